@@ -6,41 +6,36 @@ const (
 	Last  = 2932896 // 9999-12-31
 )
 
-// Day returns the day number of an existing date. The algorithms are from Howard Hinnant,
-// "chrono-Compatible Low-Level Date Algorithms".
+// Day and Date count from the 1st of March of a year long before all others, so that they divide no
+// negative numbers. The algorithms are from Neri and Schneider, "Euclidean affine functions and
+// their application to calendar algorithms", 2022.
+const (
+	erasBefore  = 1 << 12 // of 400 years, before the year 0
+	yearsBefore = 400 * erasBefore
+	daysBefore  = 146097*erasBefore + 719468 // up to 1970-01-01
+)
+
+// Day returns the day number of an existing date.
 func Day(y, m, d int) int {
+	year, month := uint64(y+yearsBefore), uint64(m)
 	if m <= 2 {
-		y--
+		year, month = year-1, month+12
 	}
-	era := y / 400
-	if y < 0 {
-		era = (y - 399) / 400
-	}
-	yoe := y - era*400
-	doy := (153*((m+9)%12)+2)/5 + d - 1
-	doe := yoe*365 + yoe/4 - yoe/100 + doy
-	return era*146097 + doe - 719468
+	century := year / 100
+	return int(1461*year/4-century+century/4+(979*month-2919)/32) + d - 1 - daysBefore
 }
 
 // Date returns the date of a day number. It is the inverse of Day.
 func Date(days int) (y, m, d int) {
-	z := days + 719468
-	era := z / 146097
-	if z < 0 {
-		era = (z - 146096) / 146097
-	}
-	doe := z - era*146097
-	yoe := (doe - doe/1460 + doe/36524 - doe/146096) / 365
-	doy := doe - (365*yoe + yoe/4 - yoe/100)
-	mp := (5*doy + 2) / 153
-	d = doy - (153*mp+2)/5 + 1
-	m = mp + 3
+	n := 4*uint64(days+daysBefore) + 3
+	century := n / 146097
+	product := 2939745 * (n%146097 | 3)
+	dayOfYear := uint32(product) / 2939745 / 4
+	monthAndDay := 2141*dayOfYear + 197913
+	y = int(100*century+product>>32) - yearsBefore
+	m, d = int(monthAndDay>>16), int(monthAndDay&0xffff/2141)+1
 	if m > 12 {
-		m -= 12
-	}
-	y = yoe + era*400
-	if m <= 2 {
-		y++
+		return y + 1, m - 12, d
 	}
 	return y, m, d
 }

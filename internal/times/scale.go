@@ -140,6 +140,9 @@ func (s *Scale) First() int64 { return s.Lo - int64(len(s.Below)) }
 // Last returns the greatest number.
 func (s *Scale) Last() int64 { return s.Hi + int64(len(s.Above)) }
 
+// IsShort reports whether s has so few numbers that a table can have an entry for each. s may be nil.
+func (s *Scale) IsShort() bool { return s != nil && s.Last()-s.First() < 1<<18 }
+
 // HasOdd reports whether there are non-time strings.
 func (s *Scale) HasOdd() bool { return len(s.Below)+len(s.Above) > 0 }
 

@@ -10,10 +10,8 @@ import (
 )
 
 // Dates repeat. So an expression over one formatted date is evaluated as one over a dictionary that
-// has all days of its scale: once for each day.
-
-// maxDays is the length of the longest such dictionary.
-const maxDays = 1 << 18
+// has all days of its scale: once for each day. A format that ends with the hour gets the same for
+// hours.
 
 // perDay is an expression over a formatted date, for all workers.
 type perDay struct {
@@ -26,24 +24,15 @@ type dayNode struct {
 	*perDay
 	scale                *times.Scale
 	numbers, rows, byDay node
-	seen                 int64
+	seen, least          int64 // rows so far, and how many pay for the dictionary
 	codes                vector.Vec
 	cols                 [1]*vector.Vec
 	batch                vector.Batch
 }
 
-// dateOf returns plan.DateOf e if its scale is short enough, and else nil.
-func dateOf(e plan.Expr) plan.Expr {
-	date := plan.DateOf(e)
-	if _, s := plan.Days(date); s == nil || s.Last()-s.First() >= maxDays {
-		return nil
-	}
-	return date
-}
-
 // byDay returns the node of e, which depends only on date.
 func (c compiler) byDay(e, date plan.Expr) node {
-	numbers, scale := plan.Days(date)
+	numbers, scale := plan.NumbersOf(date)
 	c.p.mu.Lock()
 	d := c.p.days[e]
 	if d == nil {
@@ -55,7 +44,11 @@ func (c compiler) byDay(e, date plan.Expr) node {
 		c.p.days[e] = d
 	}
 	c.p.mu.Unlock()
-	return &dayNode{perDay: d, scale: scale, numbers: c.compile(numbers), rows: compiler{c.p, true}.op(e), byDay: d.program.compile(d.program.e)}
+	least := 4 * (scale.Last() - scale.First())
+	if plan.FormatsTimes(e) { // each row costs about what an entry of the dictionary does
+		least /= 32
+	}
+	return &dayNode{perDay: d, scale: scale, least: least, numbers: c.compile(numbers), rows: compiler{c.p, true}.op(e), byDay: d.program.compile(d.program.e)}
 }
 
 func allDays(s *times.Scale) *column.Dict {
@@ -69,7 +62,7 @@ func allDays(s *times.Scale) *column.Dict {
 
 func (n *dayNode) eval(b *vector.Batch) (*vector.Vec, error) {
 	first, span := n.scale.First(), n.scale.Last()-n.scale.First()
-	if n.seen += int64(b.Len()); 8*n.seen <= span {
+	if n.seen += int64(b.Len()); n.seen <= n.least {
 		return n.rows.eval(b)
 	}
 	v, err := n.numbers.eval(b)

@@ -151,7 +151,7 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()
-		if date := dateOf(e); date != nil && !t.constant { // a Go function must see no other days
+		if date := plan.DateOf(e); date != nil && !t.constant { // a Go function must see no other days
 			t.day, days = date, true
 		}
 	case *plan.Subquery:

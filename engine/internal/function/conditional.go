@@ -28,9 +28,9 @@ var conditionalFunctions = []*Func{
 	{Name: "ISNULL", Class: classConditional, Usage: "ISNULL(a)", Doc: "whether a is NULL",
 		Overloads: overloads(isNull(column.Bool), isNull(column.Int), isNull(column.Float), isNull(column.String))},
 	{Name: "GREATEST", Class: classConditional, Orders: true, Alike: true, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
-		Overloads: overloads(extreme[int64](greater.ints), extreme[float64](greater.floats), extreme[string](greater.strings), extreme(boolsAfter))},
+		Overloads: overloads(extremeInts(greatestInts), extreme[float64](greater.floats), extreme[string](greater.strings), extreme(boolsAfter))},
 	{Name: "LEAST", Class: classConditional, Orders: true, Alike: true, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
-		Overloads: overloads(extreme[int64](less.ints), extreme[float64](less.floats), extreme[string](less.strings), extreme(boolsBefore))},
+		Overloads: overloads(extremeInts(leastInts), extreme[float64](less.floats), extreme[string](less.strings), extreme(boolsBefore))},
 }
 
 // two returns the overload o with exactly two arguments.
@@ -43,29 +43,22 @@ func coalesce[T value]() Overload {
 	t := typeOf[T]()
 	return Overload{Args: []column.Type{t}, Variadic: true, Result: t, NullSafe: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		r := of[T](out)
-		for i := range r {
-			var zero T
-			r[i] = zero
-		}
-		null := out.Nulls()
-		for i := range null {
-			null[i] = true
-		}
-		left := len(r)
-		for _, a := range args {
-			if left == 0 {
+		copy(r, of[T](args[0]))
+		out.AddNulls(args[0].Null)
+		for _, a := range args[1:] {
+			if out.Null == nil {
 				break
 			}
-			x := of[T](a)
-			for i, open := range null {
-				if open && !a.IsNull(i) {
-					r[i], null[i] = x[i], false
-					left--
+			x, left := of[T](a)[:len(r)], false
+			for i, null := range out.Null[:len(r)] {
+				if null {
+					r[i], out.Null[i] = x[i], a.IsNull(i)
+					left = left || out.Null[i]
 				}
 			}
-		}
-		if left == 0 {
-			out.Null = nil
+			if !left {
+				out.Null = nil
+			}
 		}
 		return nil
 	}}
@@ -131,6 +124,29 @@ func extreme[T value](better func(r []bool, a, b []T)) Overload {
 		}
 		return nil
 	}}
+}
+
+// extremeInts is extreme for INTs. pick leaves the winner of each row in r.
+func extremeInts(pick func(r, x []int64)) Overload {
+	return Overload{Args: twoInts, Variadic: true, Result: column.Int, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		copy(out.Int, args[0].Int)
+		for _, a := range args[1:] {
+			pick(out.Int, a.Int[:len(out.Int)])
+		}
+		return nil
+	}}
+}
+
+func greatestInts(r, x []int64) {
+	for i := range r {
+		r[i] = max(r[i], x[i])
+	}
+}
+
+func leastInts(r, x []int64) {
+	for i := range r {
+		r[i] = min(r[i], x[i])
+	}
 }
 
 func boolsAfter(r, a, b []bool) {

@@ -45,7 +45,7 @@ var dateFunctions = []*Func{
 	{Name: "TIME", Class: classDate, Returns: column.Time, readsClock: true, strictError: notATime, StrictInCasts: true, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
 	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, strictError: notATime, StrictInCasts: true, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
 		Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{m.days, m.micros, true} })},
-	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateOfDate(lastDay)},
+	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: within(times.Day, dateOfDate(lastDay))},
 	{Name: "DATE_TRUNC", Class: classDate, Truncates: ByUnit, kindOf: kindByUnit, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(withNative(text2(dateTrunc), nativeDateTrunc))},
 
 	{Name: "TIME_BUCKET", Class: classDate, Overridable: true, Truncates: ByWidth, kindOf: kindByWidth, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
@@ -80,7 +80,7 @@ var dateFunctions = []*Func{
 	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Slopes: slopesOfEpoch, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
 		Overloads: overloads(withNative(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
 	{Name: "EPOCH_MS", Class: classDate, Returns: column.Timestamp, LengthUnit: 1e3, Slopes: slopesOfEpoch, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
-		Overloads: append(ofDate(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), fromUnits(1000))},
+		Overloads: append(ofInstant(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), fromUnits(1000))},
 	{Name: "FROM_UNIXTIME", Class: classDate, kindOf: kindUnlessFormatted, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
 		Overloads: overloads(fromUnits(second), fromSeconds, text2(fromUnixFormat))},
 	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(dateOfNumbers(twoInts, makeDate))},

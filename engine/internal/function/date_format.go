@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // dateFormat appends a date in a format with MySQL's % codes.
@@ -19,7 +20,18 @@ func dateFormat(dst []byte, s, format string) ([]byte, error) {
 
 // mysqlWriter returns the writer of a format with MySQL's codes.
 func mysqlWriter(format string) (dateWriter, error) {
-	return func(dst []byte, m dateTime) []byte { return m.format(dst, format) }, nil
+	return dateWriter{func(dst []byte, m dateTime) []byte { return m.format(dst, format) }, format}, nil
+}
+
+// resolutionOf returns a unit within which a format writes all times alike.
+func resolutionOf(format string) times.Unit {
+	switch {
+	case hasCode(format, "isSfTr"+string(cNoZeros)+string(cMillis)+string(cEpoch)):
+		return times.Micro
+	case hasCode(format, timeCodes):
+		return hour * times.Micro
+	}
+	return times.Day
 }
 
 // Some codes of strftime mean something else in MySQL, or nothing. In formats they are these bytes,

@@ -65,7 +65,7 @@ func strftime(dst []byte, date, format string) ([]byte, error) {
 func cWriter(format string) (dateWriter, error) {
 	format, err := fromC(format)
 	if err != nil {
-		return nil, err
+		return dateWriter{}, err
 	}
 	return mysqlWriter(format)
 }
@@ -120,17 +120,20 @@ func toChar(dst []byte, date, format string) ([]byte, error) {
 // patternWriter returns the writer of a format of TO_CHAR.
 func patternWriter(format string) (dateWriter, error) {
 	var all []datePattern
+	var codes strings.Builder
 	for format != "" {
 		var p datePattern
 		p.written, p.code, format = nextPattern(format)
 		all = append(all, p)
+		codes.WriteString(p.code + " ") // a code of one pattern does not go on in the next
 	}
-	return func(dst []byte, m dateTime) []byte {
+	write := func(dst []byte, m dateTime) []byte {
 		for _, p := range all {
 			dst = p.append(dst, m)
 		}
 		return dst
-	}, nil
+	}
+	return dateWriter{write, codes.String()}, nil
 }
 
 // datePattern is a pattern of TO_CHAR, with its code of MySQL.

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Func is a scalar function or operator.
@@ -65,6 +66,8 @@ type Func struct {
 	// LengthUnit is not 0 if f of an interval or a time of day is its length, in units of this many
 	// microseconds.
 	LengthUnit int64
+	// Counts is not zero if f(n) is n times this interval.
+	Counts times.Interval
 	// WeekMode says that an optional second argument chooses how weeks are counted.
 	WeekMode   bool
 	readsClock bool            // it needs only the time of day of its argument
@@ -158,6 +161,8 @@ type Overload struct {
 	Lambda func(Body) Kernel
 
 	native *Overload // nil, or the same for times as numbers: see native.go
+	// resolution is nil, or returns the Resolution of a native overload.
+	resolution func(row []column.Value) times.Unit
 }
 
 // Kernel computes a function on vectors, as described at Overload.Eval.

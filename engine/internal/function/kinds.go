@@ -147,6 +147,9 @@ func (f *Func) TakesTimes() bool {
 	return f.Class == classDate && f.format == nil || f.Name == "+" || f.Name == "-"
 }
 
+// ReadsClock reports whether f needs only the time of day of its argument.
+func (f *Func) ReadsClock() bool { return f.readsClock }
+
 // Known is what the binder knows of an argument. KindOf gets only those that are STRINGs.
 type Known struct {
 	Kind column.TextKind

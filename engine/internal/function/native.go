@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // A date function computes on a dateTime. Its overloads for SQL parse and format text around that.
@@ -89,6 +90,23 @@ func (o *Overload) Probe(row []column.Value) column.Value {
 	return out.Value(0)
 }
 
+// Resolution returns a unit within which the result of a native overload does not depend on its
+// time. row has the constants among its arguments.
+func (o *Overload) Resolution(row []column.Value) times.Unit {
+	if o.resolution == nil {
+		return times.Micro
+	}
+	return o.resolution(row)
+}
+
+// within returns os, whose native forms give the same for all times within a unit.
+func within(u times.Unit, os []Overload) []Overload {
+	for _, o := range os {
+		o.native.resolution = func([]column.Value) times.Unit { return u }
+	}
+	return os
+}
+
 // withNative returns o with a native form.
 func withNative(o, native Overload) Overload {
 	o.native = &native
@@ -143,8 +161,11 @@ func mapInstants(at int, f func(micros int64) int64) Kernel {
 	}
 }
 
-// ofDate returns the overloads of a function that takes a date and returns an INT.
-func ofDate(f func(m dateTime) int64) []Overload {
+// ofDate is ofInstant for a function that does not look at the time of day.
+func ofDate(f func(m dateTime) int64) []Overload { return within(times.Day, ofInstant(f)) }
+
+// ofInstant returns the overloads of a function that takes a date and returns an INT.
+func ofInstant(f func(m dateTime) int64) []Overload {
 	text := try1(func(s string) (int64, error) {
 		m, ok := parseDateTime(s)
 		if !ok {
@@ -166,7 +187,7 @@ func ofDateInMode(f func(m dateTime, mode int64) int64) []Overload {
 		return f(m, mode), nil
 	})
 	native := fn2(func(micros, mode int64) int64 { return f(ofEpoch(micros), mode) })
-	return append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native))
+	return within(times.Day, append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native)))
 }
 
 // ofClock returns the overloads of a function that takes a time, with or without a date, and
@@ -196,7 +217,8 @@ func nameOfDate(f func(m dateTime) string) []Overload {
 		}
 		return f(m), nil
 	})
-	return overloads(withNative(text, try1(func(micros int64) (string, error) { return f(ofEpoch(micros)), nil })))
+	native := try1(func(micros int64) (string, error) { return f(ofEpoch(micros)), nil })
+	return within(times.Day, overloads(withNative(text, native)))
 }
 
 // dateOfDate returns the overloads of a function that takes a date and returns one.
@@ -236,13 +258,20 @@ func dateOfNumbers(types []column.Type, f func(args []*vector.Vec, i int) (m dat
 // function on strings. compile returns the writer for a format.
 func formatting(text func(dst []byte, s, format string) ([]byte, error), compile func(format string) (dateWriter, error)) []Overload {
 	native := withConstants(column.String, []column.Type{column.Int, column.String}, func(texts []string) (Kernel, error) {
-		write, err := compile(texts[1])
+		w, err := compile(texts[1])
 		return func(args []*vector.Vec, out *vector.Vec) error {
-			return eachString(out, func(dst []byte, i int) ([]byte, error) { return write(dst, ofEpoch(args[0].Int[i])), nil })
+			return eachString(out, func(dst []byte, i int) ([]byte, error) { return w.write(dst, ofEpoch(args[0].Int[i])), nil })
 		}, err
 	})
+	native.resolution = func(row []column.Value) times.Unit {
+		w, _ := compile(row[1].Str)
+		return resolutionOf(w.codes)
+	}
 	return overloads(withNative(text2(text), native))
 }
 
 // dateWriter appends a date in some format.
-type dateWriter func(dst []byte, m dateTime) []byte
+type dateWriter struct {
+	write func(dst []byte, m dateTime) []byte
+	codes string // a format with MySQL's codes for the parts of the time of day that it writes
+}

@@ -40,6 +40,9 @@ func toNative(c *Call) Expr {
 		scales: make([]*times.Scale, len(c.Args)), row: make([]column.Value, len(c.Args)),
 	}
 	for i := range c.Args {
+		n.row[i] = constAt(c, i)
+	}
+	for i := range c.Args {
 		if !n.convertArg(i) {
 			return nil
 		}
@@ -61,7 +64,6 @@ func (n *nativeCall) convertArg(i int) bool {
 	x := n.text.Args[i]
 	isTime := n.native.Overload.Args[i] != x.Type()
 	if c, ok := x.(*Const); ok {
-		n.row[i] = c.Value
 		if !isTime {
 			return c.Value.Valid
 		}
@@ -86,6 +88,9 @@ func (n *nativeCall) convertArg(i int) bool {
 		n.native.Scale = t.Scale
 	}
 	n.scales[i], n.row[i] = t.Scale, sampleIn(t.Forms[0])
+	if u := n.native.Overload.Resolution(n.row); u > t.Unit && t.In(u, times.Full).IsShort() {
+		t, _ = t.to(t.In(u, times.Full)) // then the function is computed once for each unit
+	}
 	n.native.Args[i] = Micros(t.text())
 	return n.native.Args[i] != nil
 }
@@ -214,10 +219,10 @@ func withoutNative(e Expr) Expr {
 // microsOfText returns the microseconds of a string, and NULL without a warning if it is no time.
 func microsOfText(e Expr) Expr { return Try(mustCall(function.BuiltIn("EPOCH_US"), e), e) }
 
-// DateOf returns the formatted date on which the value of e depends alone, or nil. e is that date
-// itself, or a native call.
+// DateOf returns the formatted time on which the value of e depends alone, if its scale is short.
+// e is a formatted date itself, or a native call. It returns nil for all others.
 func DateOf(e Expr) Expr {
-	if n, _ := Days(e); n != nil {
+	if t, ok := scaledOf(e); ok && t.Unit == times.Day && t.code == nil && t.Whole() && t.IsShort() {
 		return e
 	}
 	c, ok := e.(*Call)
@@ -231,14 +236,14 @@ func DateOf(e Expr) Expr {
 	return dateInMicros(c.Args[at])
 }
 
-// dateInMicros returns the formatted date of which e has the microseconds, or nil.
+// dateInMicros returns the formatted time of a short scale whose microseconds e is, or nil.
 func dateInMicros(e Expr) Expr {
 	args := callOf(function.Rescale, e)
 	if args == nil {
 		return nil
 	}
 	from, to := scaleIn(args[1]), scaleIn(args[2])
-	if from == nil || to == nil || from.Unit != times.Day || to.Unit != times.Micro || to.HasOdd() {
+	if from == nil || to == nil || from.Unit < times.Second || !from.IsShort() || to.Unit != times.Micro || to.HasOdd() {
 		return nil
 	}
 	return scaled{Scale: from, n: args[0]}.text()
@@ -254,5 +259,13 @@ func OverDate(e, date, text Expr) Expr {
 			return microsOfText(text)
 		}
 		return e
+	})
+}
+
+// FormatsTimes reports whether e makes strings of the numbers of times.
+func FormatsTimes(e Expr) bool {
+	return anySubexpr(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && c.Type() == column.String && c.Func.Class == "date"
 	})
 }

@@ -237,12 +237,15 @@ func shifted(minus bool, x, by Expr) Expr {
 // inOneUnit returns a whole multiple of a constant interval as a FLOAT that counts a unit, or nil if
 // e is something else.
 func inOneUnit(e Expr) (n Expr, unit string) {
-	args := callOf(function.ScaleInterval, e)
-	if args == nil {
+	c, ok := e.(*Call)
+	if !ok || len(c.Args) == 0 {
 		return nil, ""
 	}
-	iv, ok := times.ParseInterval(constAt(e.(*Call), 0).Str)
-	if whole, isCast := args[1].(*Cast); !ok || !isCast || whole.X.Type() != column.Int {
+	iv, factor := c.Func.Counts, c.Args[len(c.Args)-1]
+	if c.Func == function.ScaleInterval {
+		iv, ok = times.ParseInterval(constAt(c, 0).Str)
+	}
+	if whole, isCast := factor.(*Cast); !ok || !isCast || whole.X.Type() != column.Int || iv == (times.Interval{}) {
 		return nil, ""
 	}
 	count := int64(iv.Days)*times.DayMicros + iv.Micros
@@ -254,7 +257,7 @@ func inOneUnit(e Expr) (n Expr, unit string) {
 	default:
 		return nil, ""
 	}
-	return operator("*", args[1], integer(count)), unit
+	return operator("*", factor, integer(count)), unit
 }
 
 // checkIntervals returns an error if intervals are compared with what can be none.
@@ -275,6 +278,13 @@ func checkIntervals(ordered bool, es []Expr) error {
 	return nil
 }
 
+// isPartOfClock reports whether c returns a part of t, a time of day before 24:00, that an interval
+// of the same length has, too.
+func isPartOfClock(c *Call, t scaled) bool {
+	wrapped := callOf(function.IntervalPart, t.n) != nil && constAt(t.n.(*Call), 1).Str == function.ClockPart
+	return (wrapped || c.Func.Name != "HOUR") && c.Func.ReadsClock() && function.IsIntervalPart(c.Func.Name)
+}
+
 // simplifyLength simplifies a call whose first argument is one of function.LengthText.
 func simplifyLength(c *Call) Expr {
 	switch t, ok := scaledOf(c.Args[0]); {
@@ -283,6 +293,8 @@ func simplifyLength(c *Call) Expr {
 		return scaled{Scale: times.DurationKeys, n: t.n}.text()
 	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.Scale == times.Clocks:
 		return c.Args[0]
+	case t.Scale == times.Clocks && isPartOfClock(c, t):
+		return IntervalPart(t.n, c.Func.Name)
 	case c.Func != function.IntervalPart:
 	case slices.Contains([]string{function.LengthPart, function.EpochPart, function.FixedPart}, constAt(c, 1).Str):
 		return t.n

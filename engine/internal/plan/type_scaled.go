@@ -118,12 +118,10 @@ func wholeDays(e Expr) Expr {
 	return nil
 }
 
-// Days returns the numbers and the scale of e if it is made of days in one form, and else nil.
-func Days(e Expr) (Expr, *times.Scale) {
-	if t, ok := scaledOf(e); ok && t.Unit == times.Day && t.code == nil && t.Whole() {
-		return t.n, t.Scale
-	}
-	return nil, nil
+// NumbersOf returns the numbers and the scale of a result of DateOf.
+func NumbersOf(date Expr) (Expr, *times.Scale) {
+	t, _ := scaledOf(date)
+	return t.n, t.Scale
 }
 
 // compareScaled turns a comparison of strings into one of their numbers, if it can.

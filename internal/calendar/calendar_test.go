@@ -1,0 +1,16 @@
+package calendar
+
+import (
+	"testing"
+	"time"
+)
+
+func TestEveryDayIsThatOfGo(t *testing.T) {
+	const margin = 1000 * 366 // computations go beyond the years that values have
+	for days := First - margin; days <= Last+margin; days++ {
+		year, month, day := time.Unix(int64(days)*86400, 0).UTC().Date()
+		if y, m, d := Date(days); y != year || m != int(month) || d != day || Day(y, m, d) != days {
+			t.Fatalf("day %d is %d-%d-%d, and that is day %d; want %d-%d-%d", days, y, m, d, Day(y, m, d), year, month, day)
+		}
+	}
+}
