@@ -39,6 +39,8 @@ type Call struct {
 	Kind     collate.Kind
 	Body     Expr // of a function with a lambda, which uses the row only through Args: see Lambda
 
+	Implicit bool // the planner has added it, so String shows only Args[0]
+
 	Try   bool           // it gives NULL without a warning
 	Check function.Check // the values of Args[0] that it reports: see type_checks.go
 	// Scale is for warnings. It is that of Args[0] for a Check of numbers, and for a native function

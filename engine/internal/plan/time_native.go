@@ -89,10 +89,19 @@ func (n *nativeCall) convertArg(i int) bool {
 	}
 	n.scales[i], n.row[i] = t.Scale, sampleIn(t.Forms[0])
 	if u := n.native.Overload.Resolution(n.row); u > t.Unit && t.In(u, times.Full).IsShort() {
-		t, _ = t.to(t.In(u, times.Full)) // then the function is computed once for each unit
+		t = t.implicitly(t.In(u, times.Full)) // then the function is computed once for each unit
 	}
 	n.native.Args[i] = Micros(t.text())
 	return n.native.Args[i] != nil
+}
+
+// implicitly returns t in a scale with a larger unit, which changes no result.
+func (t scaled) implicitly(s *times.Scale) scaled {
+	t, _ = t.to(s)
+	rescale := *t.n.(*Call)
+	rescale.Implicit = true
+	t.n = &rescale
+	return t
 }
 
 func sampleIn(f times.Form) column.Value {
@@ -121,7 +130,7 @@ func (n *nativeCall) instants(clock bool) Expr {
 	}
 	t := scaled{Scale: n.bounds(), n: n.native}
 	if !clock {
-		t, _ = t.to(t.In(times.Day, times.Date))
+		t = t.implicitly(t.In(times.Day, times.Date))
 	}
 	return WithKind(t.text(), n.text.Kind)
 }

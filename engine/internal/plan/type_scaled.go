@@ -384,7 +384,7 @@ func scaledString(c *Call) string {
 	if text := OnText(c); text != nil {
 		return text.String()
 	}
-	if c.Check != function.NoCheck && len(c.Args) == 1 {
+	if c.Implicit || c.Check != function.NoCheck && len(c.Args) == 1 {
 		return c.Args[0].String()
 	}
 	switch c.Func {
