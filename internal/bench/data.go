@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,13 +18,14 @@ import (
 // A dataset is a table: as text, once as SoR and once as CSV, or as another file, or as the
 // statement that makes it.
 type dataset struct {
-	Table   string
-	Columns []field // of the text
-	Rows    int
-	SoR     string // path
-	CSV     string
-	File    string
-	Create  string
+	Table    string
+	Columns  []field // of the text
+	Rows     int
+	SoR      string // path
+	CSV      string
+	File     string
+	DuckFile string // what DuckDB loads in place of File, if anything
+	Create   string
 }
 
 // load returns the statement that gives a side the table.
@@ -36,7 +38,7 @@ func (d dataset) load(s side) string {
 	case !s.Duck:
 		return fmt.Sprintf("LOAD '%s' INTO %s", d.File, d.Table)
 	case d.CSV == "":
-		return fmt.Sprintf("CREATE TABLE %s AS FROM '%s'", d.Table, d.File)
+		return fmt.Sprintf("CREATE TABLE %s AS FROM '%s'", d.Table, cmp.Or(d.DuckFile, d.File))
 	}
 	var columns []string
 	for _, f := range d.Columns {

@@ -1,6 +1,6 @@
 // Command bench compares eau2 with DuckDB on one machine: on a wide table of page views, TPC-H,
 // one-shots on files, nested events, the group-by and join queries of the h2o.ai database
-// benchmark, scans, windows, times, loads, small statements and changes.
+// benchmark, scans, windows, times, decimals, loads, small statements and changes.
 //
 // A query has the name suite/mode/query, and -only takes a regular expression for these names.
 // suites.go lists the suites and their modes.
@@ -54,7 +54,8 @@
 //
 // DuckDB has its own types: DATE and DECIMAL in TPC-H, and structs for the events. It gets the
 // types of the narrow CSV files that it loads, of which eau2 reads the SoR, or once the CSV without
-// types. Three things would make DuckDB 2.0 slower than it need be:
+// types. Where eau2 loads times in other spellings, or with an n/a among them, DuckDB loads their
+// instants from Parquet. Three things would make DuckDB 2.0 slower than it need be:
 //
 //   - Its allocator returns the memory of a large result to the system, and the next run of a join
 //     pays for new pages. So hot sides keep their memory.
@@ -67,9 +68,10 @@
 //
 // The first run makes the data in the folder -data, and later ones reuse it. It is the same for the
 // same -n and -scale. DuckDB generates TPC-H, and with the scripts in sql/make the page views and
-// the orders (0.3 n rows each) and the events and baskets (0.1 n). DuckDB's databases and the sums
-// of its large answers are kept, too, so remove the folder after a change of DuckDB or of a
-// generator. eau2's directories are written anew by each run of the program.
+// the orders (0.3 n rows each), the shipments of the suite values (0.2 n) and the events and
+// baskets (0.1 n). DuckDB's databases and the sums of its large answers are kept, too, so remove
+// the folder after a change of DuckDB or of a generator. eau2's directories are written anew by
+// each run of the program.
 //
 // The times of TPC-H are no results in the sense of the TPC. Its decimals are floating-point
 // numbers in eau2.

@@ -101,7 +101,7 @@ func plain(v any) (any, error) {
 		}
 		return v, nil
 	case time.Time:
-		return instantText(v.UTC().Format(time.DateTime)), nil
+		return instantText(v.UTC().Format("2006-01-02 15:04:05.999999999")), nil
 	case duckdb.Decimal:
 		return v.Float64(), nil
 	case int16:

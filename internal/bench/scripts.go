@@ -24,12 +24,15 @@ func script(name string, size any) string {
 }
 
 // queriesIn returns the queries of a script. Each follows a line "-- name: NAME", which may end
-// with "statistics" or with "ties COLUMN". A second statement is its Check.
+// with "statistics" or with "ties COLUMN". A second statement is its Check. DuckDB's statement,
+// if that differs, comes last, after a line "-- duckdb:".
 func queriesIn(name string, size int) (queries []query) {
 	for _, text := range strings.Split(script(name, size), "-- name: ")[1:] {
 		head, text, _ := strings.Cut(text, "\n")
+		text, duck, _ := strings.Cut(text, "-- duckdb:\n")
 		words, statements := strings.Fields(head), strings.Split(text, ";\n")
 		q := query{Name: words[0], SQL: statements[0], Check: strings.TrimSpace(statements[1])}
+		q.DuckDB, _, _ = strings.Cut(duck, ";\n")
 		q.Statistics = strings.HasSuffix(head, " statistics")
 		q.Ties, _ = strconv.Atoi(words[len(words)-1])
 		queries = append(queries, q)
@@ -38,14 +41,19 @@ func queriesIn(name string, size int) (queries []query) {
 }
 
 // generated returns the files that DuckDB writes with a script of sql/make, unless their folder
-// exists. tables are "name=file".
+// exists. tables are "name=file", or "name=file,other" if DuckDB loads another file.
 func generated(name string, size any, tables ...string) source {
 	folder := fmt.Sprint(name, "_", size)
 	return source{name: folder, tables: func(ctx context.Context, o options) (all []dataset, err error) {
 		dir := filepath.Join(o.data, folder)
 		for _, t := range tables {
-			table, file, _ := strings.Cut(t, "=")
-			all = append(all, dataset{Table: table, File: filepath.Join(dir, file)})
+			table, files, _ := strings.Cut(t, "=")
+			file, other, hasOther := strings.Cut(files, ",")
+			d := dataset{Table: table, File: filepath.Join(dir, file)}
+			if hasOther {
+				d.DuckFile = filepath.Join(dir, other)
+			}
+			all = append(all, d)
 		}
 		return all, makeOnce(dir, func(path string) error {
 			text := strings.ReplaceAll(script("make/macros", size)+script("make/"+name, size), "$dir", path)

@@ -73,6 +73,8 @@ func (o options) suites() []suite {
 		baskets   = generated("baskets", o.rows/10, "baskets=baskets.parquet")
 		orders    = generated("orders", o.rows*3/10, "orders_csv=orders.csv", "orders_gzip=orders_part.csv.gz",
 			"customers_csv=customers.csv", "orders_parquet=orders.parquet", "daily_parquet=daily/*/*.parquet")
+		shipments = generated("shipments", o.rows/5, "shipments=shipments.parquet", "hours=hours.parquet",
+			"american=american.csv,seconds.parquet", "offsets=offsets.csv,seconds.parquet", "placeholder=placeholder.csv,placeholder.parquet")
 		many   = cmp.Or(o.beyondRows, 4*o.rows)
 		beyond = computed("beyond", many, max(10*many, 400e6), beyondTables...)
 
@@ -107,6 +109,7 @@ func (o options) suites() []suite {
 		{"times", "Times", hot, trips, timeQueries},
 		{"times", "Times", fromFiles, trips, timeQueries},
 		{"times", "Times", again, trips, timeQueries},
+		{"values", "Calculations with times and decimals", hot, shipments, queriesIn("shipments", 0)},
 		{"recursion", "Recursion", hot, graph, recursions},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}

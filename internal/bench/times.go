@@ -43,5 +43,11 @@ func timeTables(_ context.Context, o options) ([]dataset, error) {
 	return []dataset{trips, weather}, err
 }
 
-// instantText returns a time as all systems should write it: a midnight is its date.
-func instantText(s string) string { return strings.TrimSuffix(s, " 00:00:00") }
+// instantText returns a time as all systems should write it: a fraction does not end with a zero,
+// and a midnight is its date.
+func instantText(s string) string {
+	if strings.Contains(s, ".") {
+		s = strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
+	}
+	return strings.TrimSuffix(s, " 00:00:00")
+}
