@@ -70,5 +70,7 @@ func appendClock(dst []byte, micros int64, digits int) []byte {
 	if fraction == 0 {
 		return dst
 	}
-	return appendFraction(dst, uint32(fraction*1e3), digits)
+	var text [10]byte
+	kept := putFraction(&text, uint32(fraction*1e3), digits)
+	return append(dst, text[:kept]...)
 }

@@ -104,7 +104,7 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 			continue
 		}
 		// The colons become 0 and the digits their values. A sum overflows if its byte is too large.
-		x := binary.LittleEndian.Uint64(s[11:secondLen]) ^ 0x30303a30303a3030
+		x := binary.LittleEndian.Uint64(s[11:secondLen]) ^ colons
 		pairs := x*10 + x>>8
 		if (x|(x+0x767a7f767a7f767d))&0x8080808080808080 != 0 || byte(pairs) > 23 || s[10] != between {
 			break

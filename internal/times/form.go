@@ -2,6 +2,8 @@ package times
 
 import (
 	"encoding/binary"
+	"math/bits"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/codec"
@@ -63,49 +65,72 @@ func (f Form) Append(dst []byte, t Time) []byte {
 // Writer writes times that often have the date of the one before. The zero value is ready.
 type Writer struct {
 	day  int64
-	text [secondLen]byte // begins with the date of day, unless it is zero
+	date uint64 // the eightDigits of day's year, month and day; 0 before the first time
 }
 
-// Append appends the text of t in the form f to dst.
+// Append appends the text of t in the form f to dst. It may overwrite the capacity of dst.
 func (w *Writer) Append(dst []byte, f *Form, t Time) []byte {
 	day, sec := calendar.Divide(t.Sec+int64(f.Ahead), daySeconds)
-	b := &w.text
-	if day != w.day || b[0] == 0 {
-		w.day = day
-		calendar.Append(b[:0], int(day))
+	if day != w.day || w.date == 0 {
+		y, m, d := calendar.Date(int(day))
+		w.day, w.date = day, eightDigits(uint32(y%10000*10000+m*100+d))
 	}
-	b[4], b[7] = '-', '-'
+	const longest = secondLen + 10
+	le, at, n := binary.LittleEndian, len(dst), int(f.Len)
+	dst = slices.Grow(dst, longest)
+	b := (*[longest]byte)(dst[at : at+longest])
+	pattern := uint64(dashes)
 	if f.Slash {
-		b[4], b[7] = '/', '/'
+		pattern = slashes
 	}
+	le.PutUint64(b[:], pattern|w.date&0xffffffff|w.date>>32&0xffff<<40)
+	le.PutUint16(b[8:], 0x3030|uint16(w.date>>48))
 	if f.HasClock() {
 		b[10] = ' '
 		if f.T {
 			b[10] = 'T'
 		}
-		h, m, s := byte(uint32(sec)/3600), byte(uint32(sec)/60%60), byte(uint32(sec)%60)
-		*(*[8]byte)(b[11:]) = [8]byte{'0' + h/10, '0' + h%10, ':', '0' + m/10, '0' + m%10, ':', '0' + s/10, '0' + s%10}
+		s := uint32(sec)
+		pairs := uint64(s/3600) | uint64(s/60%60)<<24 | uint64(s%60)<<48
+		tens := pairs * 103 >> 10 & 0x000f00000f00000f
+		le.PutUint64(b[11:], colons|tens|(pairs-tens*10)<<8)
 	}
-	dst = append(dst, b[:f.Len]...)
 	if f.Digits > 0 && (f.Digits < Trimmed || t.Nano != 0) {
-		dst = appendFraction(dst, uint32(t.Nano), int(f.Digits))
+		n += putFraction((*[10]byte)(b[n:]), uint32(t.Nano), int(f.Digits))
 	}
-	return append(dst, f.Tail...)
+	if f.Tail == "" {
+		return dst[:at+n]
+	}
+	return append(dst[:at+n], f.Tail...)
 }
 
-func appendFraction(dst []byte, nano uint32, digits int) []byte {
-	b := [10]byte{'.'}
-	for i := 9; i > 0; i-- {
-		b[i], nano = byte('0'+nano%10), nano/10
-	}
-	switch digits {
-	case SixOrNone:
+// The texts 0000-00-, 0000/00/ and 00:00:00 as little-endian words.
+const dashes, slashes, colons = 0x2d30302d30303030, 0x2f30302f30303030, 0x30303a30303a3030
+
+// eightDigits returns the decimal digits of n in the bytes of a word, the first in the lowest. It
+// splits all halves, and then all pairs, with one multiplication each.
+func eightDigits(n uint32) uint64 {
+	halves := uint64(n/10000) | uint64(n%10000)<<32
+	hundreds := halves * 10486 >> 20 & 0x0000007f0000007f
+	pairs := hundreds | (halves-hundreds*100)<<16
+	tens := pairs * 103 >> 10 & 0x000f000f000f000f
+	return tens | (pairs-tens*10)<<8
+}
+
+// putFraction writes a point and nine digits, and returns how many of these bytes a form keeps.
+func putFraction(b *[10]byte, nano uint32, digits int) int {
+	first := eightDigits(nano / 10)
+	b[0], b[9] = '.', byte('0'+nano%10)
+	binary.LittleEndian.PutUint64(b[1:], first|0x3030303030303030)
+	switch {
+	case digits == SixOrNone:
 		digits = 6
-	case Trimmed:
-		for digits = 9; b[digits] == '0'; digits-- {
-		}
+	case digits == Trimmed && nano%10 != 0:
+		digits = 9
+	case digits == Trimmed:
+		digits = 8 - bits.LeadingZeros64(first)/8
 	}
-	return append(dst, b[:1+digits]...)
+	return 1 + digits
 }
 
 // Reader reads times that often have the date and the zone of the one before. The zero value is
@@ -167,7 +192,7 @@ var lastDigit = [...]int32{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 // readDate reads the first eight and the last two bytes of a date.
 func (r *Reader) readDate(yearMonth, day uint64) bool {
 	// The separators become 0 and the digits their values. All other bytes give more than 9.
-	const dashes, slashes, six, high = 0x2d30302d30303030, 0x2f30302f30303030, 0x0606060606060606, 0xf0f0f0f0f0f0f0f0
+	const six, high = 0x0606060606060606, 0xf0f0f0f0f0f0f0f0
 	a, b, slash := yearMonth^dashes, day^0x3030, yearMonth>>56 == '/'
 	if slash {
 		a = yearMonth ^ slashes

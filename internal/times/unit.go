@@ -23,7 +23,15 @@ func (u Unit) Time(n int64) Time {
 	if u >= Second {
 		return Time{Sec: n * int64(u/Second)}
 	}
-	sec, rest := calendar.Divide(n, int64(Second/u))
+	var sec, rest int64
+	switch u { // a division by a constant is much faster
+	case Micro:
+		sec, rest = calendar.Divide(n, 1e6)
+	case Nano:
+		sec, rest = calendar.Divide(n, 1e9)
+	default:
+		sec, rest = calendar.Divide(n, int64(Second/u))
+	}
 	return Time{Sec: sec, Nano: int32(rest * int64(u))}
 }
 

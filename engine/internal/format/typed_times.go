@@ -2,6 +2,7 @@ package format
 
 import (
 	"math"
+	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -48,6 +49,9 @@ func unitOf(typ arrow.DataType) times.Unit {
 func (c *Converter) instants(name string, k collate.Kind, unit times.Unit, v *vector.Vec) *vector.Vec {
 	if v.Type == column.Int && v.Times == nil {
 		return v
+	}
+	if t := v.Times; t != nil && t.Unit == unit && !t.HasOdd() && !slices.ContainsFunc(t.Forms, times.Form.Verbatim) {
+		return &vector.Vec{Type: column.Int, Int: v.Int, Null: v.Null}
 	}
 	out := &vector.Vec{Type: column.Int, Int: make([]int64, v.Len())}
 	out.AddNulls(v.Null)

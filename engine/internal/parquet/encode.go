@@ -78,11 +78,13 @@ func present[T any](e *encoder, dst []T, pieces []piece, of func(*vector.Vec) []
 			dst = append(dst, of(p.values)[p.lo:p.hi]...)
 			continue
 		}
+		n, null := len(dst), vector.BoolBytes(p.values.Null[p.lo:p.hi])
+		dst = slices.Grow(dst, len(null))[:n+len(null)]
 		for i, x := range of(p.values)[p.lo:p.hi] {
-			if !p.values.Null[p.lo+i] {
-				dst = append(dst, x)
-			}
+			dst[n] = x
+			n += 1 - int(null[i]) // a branch would often be mispredicted
 		}
+		dst = dst[:n]
 	}
 	return dst
 }
@@ -141,8 +143,12 @@ func (e *encoder) encodeInts(pieces []piece) {
 		}
 	}
 	e.body = e.appendLevels(e.body[:0])
-	for _, x := range e.ints {
-		e.body = e.appendNumber(e.body, x)
+	if e.chunk.kind == int64s && len(e.ints) > 0 {
+		e.body = append(e.body, view[byte](e.ints, 8*len(e.ints))...)
+	} else {
+		for _, x := range e.ints {
+			e.body = e.appendNumber(e.body, x)
+		}
 	}
 	e.dataPage(plain)
 }
