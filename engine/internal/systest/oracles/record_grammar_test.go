@@ -222,7 +222,7 @@ var recordForms = choices(`SELECT id, {x} AS x FROM {a}; SELECT id, {x} AS x FRO
 var recordTimeForms = choices(`SELECT id, {x} - LAG({x}) OVER (ORDER BY {x}, id) AS gap FROM {a}
 	SELECT id, COUNT(*) OVER (ORDER BY {x} RANGE {width of range} PRECEDING) AS n FROM {a}
 	SELECT id, MIN({y}) OVER (ORDER BY {x} DESC RANGE BETWEEN {width of range} PRECEDING AND {width of range} FOLLOWING) AS y FROM {a}
-	SELECT k, MAX({x}) - MIN({x}) AS span, AVG({x}) AS mean, QUANTILE({x}, 0.3) AS q FROM {a} GROUP BY k
+	SELECT k, MAX({x}) - MIN({x}) AS span, MAX({x}) + 7 AS later, AVG({x} - DATE '2024-01-01') AS mean FROM {a} GROUP BY k
 	SELECT a.id, {z} AS z FROM {a} ASOF JOIN {b} ON {x} >= {z}
 	SELECT s, COUNT(id) AS n FROM GENERATE_SERIES(DATE '2024-01-31', DATE '2024-04-30', INTERVAL 1 MONTH) AS s LEFT JOIN {a} ON DATE({x}) = s GROUP BY s`)
 
