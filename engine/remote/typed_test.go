@@ -1,6 +1,7 @@
 package remote_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -39,5 +40,26 @@ func TestFlightSQLGivesTypesOnlyIfAsked(t *testing.T) {
 			t.Errorf("with %s: got %v, want %v", header, got, want)
 		}
 		r.Release()
+	}
+}
+
+func TestFlightSQLSendsStoredTimesInTheSchemaThatItHasNamed(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	file := WriteFile(t, "t.csv", "at,day\n1969-12-31T23:59:59.000001001Z,1969-12-30\nn/a,\n1970-01-01 02:00+01,infinity\n")
+	RowsOf(t, e, "CREATE TABLE t AS FROM '"+file+"'")
+	c, _ := flightClientAt(t, e, ServeOptions{})
+	ctx := metadata.AppendToOutgoingContext(t.Context(), "typed", "true")
+	info, err := c.Execute(ctx, "FROM t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := c.DoGet(ctx, info.Endpoint[0].Ticket)
+	if err != nil || !r.Next() {
+		t.Fatal(err)
+	}
+	defer r.Release()
+	got := fmt.Sprint(r.Schema().Field(0).Type, r.RecordBatch().Columns())
+	if want := "timestamp[us, tz=UTC] [[-999999 (null) 3600000000] [-2 (null) 2147483647]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

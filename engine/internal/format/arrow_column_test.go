@@ -73,7 +73,7 @@ func TestArrowShowsTheValuesThatParquetShows(t *testing.T) {
 		{&arrow.Decimal128Type{Precision: 9, Scale: 2}, `["12.34", null]`, []string{"FLOAT", "12.34", "NULL"}},
 		{arrow.FixedWidthTypes.Date32, `["2024-03-01", null]`, []string{"STRING", "2024-03-01", "NULL"}},
 		{arrow.FixedWidthTypes.Time32ms, `["10:30:00.5", null]`, []string{"STRING", "10:30:00.5", "NULL"}},
-		{arrow.FixedWidthTypes.Timestamp_ns, `["1969-12-31T23:59:59.123456789Z", null]`, []string{"STRING", "1969-12-31 23:59:59.123456", "NULL"}},
+		{arrow.FixedWidthTypes.Timestamp_ns, `["1969-12-31T23:59:59.123456789Z", null]`, []string{"STRING", "1969-12-31 23:59:59.123456789", "NULL"}},
 		{arrow.BinaryTypes.Binary, `["YWJj", null]`, []string{"STRING", "abc", "NULL"}},
 		{&arrow.FixedSizeBinaryType{ByteWidth: 3}, `["YWJj", null]`, []string{"STRING", "abc", "NULL"}},
 		{arrow.ListOf(arrow.PrimitiveTypes.Float32), `[[1, null, 0.1], null, []]`, []string{"STRING", "[1.0,null,0.10000000149011612]", "NULL", "[]"}},

@@ -335,6 +335,11 @@ func (r *arrowReader) ChunkStats(_, col int) column.Stats {
 }
 
 func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
+	return r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) { appendArrow(b, r.schema.Field(col), a, lo, hi) })
+}
+
+// readRows calls use with the array that has a column of a chunk, and with the rows of the chunk.
+func (r *arrowReader) readRows(ctx context.Context, chunk, col int, use func(a arrow.Array, lo, hi int)) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -344,7 +349,7 @@ func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.
 		return record.err
 	}
 	err := recovering(func() error {
-		appendArrow(b, r.schema.Field(col), record.batch.Column(col), c.lo, c.lo+c.n)
+		use(record.batch.Column(col), c.lo, c.lo+c.n)
 		return nil
 	})
 	if err != nil {

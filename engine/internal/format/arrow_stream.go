@@ -89,7 +89,11 @@ func (s *ArrowStream) Next() (rows *vector.Batch, err error) {
 		}
 		n, cols := min(s.step, int(s.record.NumRows())-s.row), make([]*vector.Vec, len(s.Columns))
 		for i, f := range s.Columns {
-			b, a := column.NewBuilder(f.Type, nil), s.record.Column(i)
+			a := s.record.Column(i)
+			if cols[i] = timeVector(a, s.row, s.row+n); cols[i] != nil {
+				continue
+			}
+			b := column.NewBuilder(f.Type, nil)
 			appendArrow(b, s.record.Schema().Field(i), a, s.row, s.row+n)
 			cols[i] = new(vector.Vec)
 			vector.Load(cols[i], b.Finish(), 0, n, nil)

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -37,6 +38,12 @@ type Reader interface {
 	// Decode returns a column of a chunk, or perhaps only some rows of it, in the memory of d. Times
 	// may be numbers. It returns nil for a column that only ReadColumn reads.
 	Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
+	// TimeUnit returns the finest unit in which a column is stored as dates or timestamps. It returns
+	// 0 if some of its values are stored in another way.
+	TimeUnit(col int) times.Unit
+	// DecodeTimes is Decode for a column with a TimeUnit. Unless all rows are NULL, the array
+	// HasNumbers, whatever ChunkStats say. It is nil if a value is beyond the years of a times.Scale.
+	DecodeTimes(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
 }
 
 // OpenOptions say how Open makes one table of files.

@@ -36,14 +36,6 @@ func (c *Converter) Instants(name string, b *vector.Batch, col int) *vector.Vec 
 	return c.instants(name, c.Kinds.At(col), unitOf(c.columnType(col, column.String)), b.Native(col))
 }
 
-// unitOf returns what the numbers of an Arrow date32 or timestamp count.
-func unitOf(typ arrow.DataType) times.Unit {
-	if t, ok := typ.(*arrow.TimestampType); ok {
-		return times.Unit(t.Unit.Multiplier())
-	}
-	return times.Day
-}
-
 // instants returns dates or timestamps as INTs in a unit. v has their strings, the numbers of a
 // scale, or such INTs already.
 func (c *Converter) instants(name string, k collate.Kind, unit times.Unit, v *vector.Vec) *vector.Vec {

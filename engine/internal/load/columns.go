@@ -27,9 +27,11 @@ type ColumnFile struct {
 	name        string
 	in          *sor.Input
 	rows        int64
-	memory      *exec.Memory // for the cache
-	columns     []atomic.Pointer[fileColumn]
-	cachedBytes atomic.Int64 // bytes reserved from memory
+	memory      *exec.Memory                 // for the cache
+	columns     []atomic.Pointer[fileColumn] // the fields, the leaves, and the fields as numbers of times
+	width       int                          // the number of fields and leaves
+	measured    sync.Map                     // the []column.Stats of the chunks, by column: see WithTimes
+	cachedBytes atomic.Int64                 // bytes reserved from memory
 	refs        atomic.Int64
 }
 
@@ -76,7 +78,8 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	for c := range f.Chunks() {
 		f.rows += int64(f.ChunkRows(c))
 	}
-	f.columns = make([]atomic.Pointer[fileColumn], len(f.Fields())+len(f.Leaves()))
+	f.width = len(f.Fields()) + len(f.Leaves())
+	f.columns = make([]atomic.Pointer[fileColumn], f.width+len(f.Fields()))
 	f.refs.Store(1)
 	f.Evict()
 	return f, nil
@@ -178,8 +181,8 @@ func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
 func (f *ColumnFile) Evict() {
 	memory := new(slabs)
 	for i := range f.columns {
-		c := &fileColumn{typ: format.TypeOf(f, i), slabs: memory, chunks: map[int]*column.Array{}}
-		if c.typ == column.String {
+		c := &fileColumn{typ: format.TypeOf(f, i%f.width), slabs: memory, chunks: map[int]*column.Array{}}
+		if c.typ == column.String && i < f.width {
 			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one is worthwhile for few queries
 			c.dict.Ask(func(n int64) error { return f.reserve(c, n) })
 		}

@@ -164,20 +164,20 @@ type columnCopy struct {
 
 // run copies chunks until there are none left.
 func (c *columnCopy) run(ctx context.Context) error {
-	builders := make([]*column.Builder, len(c.cols))
+	builders, storesTimes := make([]*column.Builder, len(c.cols)), make([]bool, len(c.cols))
 	shared := map[column.Type]*column.Builder{} // the columns are read one after the other
 	for i, col := range c.cols {
 		t := c.r.Fields()[col].Type
 		if t == column.String || shared[t] == nil {
 			shared[t] = column.NewBuilder(t, c.dicts[i]).FindTimes(c.kinds[i])
 		}
-		builders[i] = shared[t]
+		builders[i], storesTimes[i] = shared[t], c.r.TimeUnit(col) != 0
 	}
 	for chunk := int(c.next.Add(1) - 1); chunk < c.r.Chunks(); chunk = int(c.next.Add(1) - 1) {
 		arrays := make([]*column.Array, len(builders))
 		for i, b := range builders {
 			var err error
-			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], b); err != nil {
+			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], storesTimes[i], b); err != nil {
 				return err
 			}
 		}

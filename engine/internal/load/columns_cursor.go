@@ -89,6 +89,9 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 		d = parquet.NewDecoder()
 		r.decoders[col] = d
 	}
+	if col >= r.file.width {
+		return r.file.decodeTimes(ctx, d, chunk, col-r.file.width, rows)
+	}
 	keys := slices.Contains(r.coded, col)
 	d.Shared, d.ShareAll = c.dict, (r.caches || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
@@ -84,8 +85,8 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 }
 
 // readColumn returns a column of a chunk of a file, for a table. Times that the file has as numbers
-// stay such, and b makes all other arrays.
-func readColumn(ctx context.Context, r format.Reader, chunk, col int, b *column.Builder) (*column.Array, error) {
+// stay such, and b makes all other arrays. storesTimes says that the column has a TimeUnit.
+func readColumn(ctx context.Context, r format.Reader, chunk, col int, storesTimes bool, b *column.Builder) (*column.Array, error) {
 	if b.Type() == column.String && r.ChunkStats(chunk, col).Times != nil {
 		d := parquet.NewDecoder()
 		defer d.Close()
@@ -95,6 +96,17 @@ func readColumn(ctx context.Context, r format.Reader, chunk, col int, b *column.
 		}
 		if a != nil && a.HasNumbers() {
 			return withTimeStats(a), nil
+		}
+	} else if storesTimes {
+		d := parquet.NewDecoder()
+		defer d.Close()
+		a, err := r.DecodeTimes(ctx, d, chunk, col, nil)
+		if err != nil {
+			return nil, err
+		}
+		if a != nil && a.HasNumbers() {
+			b.AppendArray(a, 0, a.N)
+			return b.Finish(), nil
 		}
 	}
 	if err := r.ReadColumn(ctx, chunk, col, b); err != nil {
@@ -109,9 +121,10 @@ func withTimeStats(a *column.Array) *column.Array {
 	numbers, b, known := *a, column.NewBuilder(column.Int, nil), a.Stats.Times
 	numbers.Type = column.Int
 	vector.Load(&v, &numbers, 0, a.N, nil)
+	unit := typetext.Coarsen(v.Int, known.Unit)
 	v.AppendTo(b, 0, a.N)
 	a = b.Finish()
-	n := times.OfOneForm(known.Forms[0], known.Unit, a.Stats.Min.Int, a.Stats.Max.Int, int64(a.N)-a.Stats.Nulls)
+	n := times.OfOneForm(known.Forms[0], unit, a.Stats.Min.Int, a.Stats.Max.Int, int64(a.N)-a.Stats.Nulls)
 	least, greatest, _ := n.Bounds()
 	a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, n, column.StringValue(least), column.StringValue(greatest)
 	return a

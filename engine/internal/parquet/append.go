@@ -11,7 +11,7 @@ import (
 func (f *File) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
 	d := NewDecoder()
 	defer d.Close()
-	return f.read(ctx, d, chunk, col, nil, false, func() { d.appendTo(b) })
+	return f.read(ctx, d, chunk, col, nil, 0, func() { d.appendTo(b) })
 }
 
 // appendTo appends the rows that d has collected to b.

@@ -20,8 +20,8 @@ func (n *node) convert(v *values) error {
 		default:
 			v.format(t.Timestamp)
 		}
-	case n.numbers && n.unit == 9:
-		v.toMicros()
+	case n.kind == int96s && n.numbers != 0:
+		return v.countInt96s(n.numbers)
 	case n.kind == int96s:
 		v.int96s()
 	case n.logical == decimal:
@@ -68,15 +68,13 @@ func (v *values) formatBytes(size int, f func(b, value []byte) []byte) {
 	v.text = text
 }
 
-// int96s makes strings of timestamps that are stored as the nanoseconds of a day, and the Julian
-// number of the day.
+// int96s makes strings of the timestamps that int96 reads.
 func (v *values) int96s() {
-	const epoch = 2440588
 	v.ints = v.ints[:0]
 	t := typetext.Times{Digits: 9}
 	v.formatBytes(30, func(b, value []byte) []byte {
-		nanos, day := int64(binary.LittleEndian.Uint64(value)), int32(binary.LittleEndian.Uint32(value[8:]))
-		return t.TimestampOn(b, int64(day)-epoch, nanos)
+		day, nanos := int96(value)
+		return t.TimestampOn(b, day, nanos)
 	})
 }
 

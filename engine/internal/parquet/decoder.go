@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Decoder decodes one column after another, of any files, into memory that it reuses. It remembers
@@ -44,7 +45,7 @@ type Decoder struct {
 type place struct {
 	file       *File
 	col, group int
-	numbers    bool
+	numbers    times.Unit
 	shareAll   bool
 	shared     *column.DictBuilder
 }
@@ -67,7 +68,7 @@ func (d *Decoder) Close() {
 func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
 	if n := f.columns[col]; n.temporal() {
 		if s := f.ChunkStats(chunk, col); s.Times != nil {
-			if err := f.read(ctx, d, chunk, col, rows, true, func() { a = d.array(false) }); err != nil {
+			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
 				return nil, err
 			}
 			if a.Stats.Nulls < int64(a.N) && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi {
@@ -76,12 +77,12 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 			}
 		}
 	}
-	err = f.read(ctx, d, chunk, col, rows, false, func() { a = d.array(rows != nil) })
+	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(rows != nil) })
 	return a, err
 }
 
 // read collects rows in d, and calls finish.
-func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers bool, finish func()) error {
+func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
 	d.borrow()
 	defer d.giveBack()
 	for d.guesses = rows != nil; ; d.guesses = false {
@@ -92,14 +93,14 @@ func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int3
 }
 
 // try does the work of read. After a wrong guess a page seems damaged.
-func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers bool, finish func()) error {
+func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
 	n, p := f.columns[col], f.chunks[chunk]
 	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
 	d.codes, d.defs = d.codes[:0], d.defs[:0]
 	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > p.lo {
-		if numbers {
+		if numbers != 0 {
 			n = new(*n)
-			n.numbers = true
+			n.numbers = numbers
 		}
 		d.place, d.row, d.own, d.mapping, d.ownTried = to, 0, nil, d.mapping[:0], false
 		d.node = n

@@ -44,7 +44,7 @@ var others = []struct {
 	{"date", arrow.FixedWidthTypes.Date32, `["2024-03-01", null, "1969-12-31"]`, column.String, []string{"2024-03-01", "NULL", "1969-12-31"}},
 	{"time", arrow.FixedWidthTypes.Time64us, `["10:30:00", null, "23:59:59.000001"]`, column.String, []string{"10:30:00", "NULL", "23:59:59.000001"}},
 	{"timestamp", arrow.FixedWidthTypes.Timestamp_us, `["2024-03-01T10:30:00Z", null, "1969-12-31T23:59:59.5Z"]`, column.String, []string{"2024-03-01 10:30:00", "NULL", "1969-12-31 23:59:59.5"}},
-	{"nanos", arrow.FixedWidthTypes.Timestamp_ns, `["2024-03-01T10:30:00.123456789Z", null, "1970-01-01T00:00:00Z"]`, column.String, []string{"2024-03-01 10:30:00.123456", "NULL", "1970-01-01 00:00:00"}},
+	{"nanos", arrow.FixedWidthTypes.Timestamp_ns, `["2024-03-01T10:30:00.123456789Z", null, "1970-01-01T00:00:00Z"]`, column.String, []string{"2024-03-01 10:30:00.123456789", "NULL", "1970-01-01 00:00:00"}},
 	{"list", arrow.ListOf(arrow.PrimitiveTypes.Int64), `[[1, null, 3], null, []]`, column.String, []string{"[1,null,3]", "NULL", "[]"}},
 	{"group", arrow.StructOf(
 		arrow.Field{Name: "a", Type: arrow.PrimitiveTypes.Int64, Nullable: true},

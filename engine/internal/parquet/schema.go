@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // node is a column of a file, or a group of columns.
@@ -19,8 +20,8 @@ type node struct {
 
 	// width is what the values of a decimal or uint64 need.
 	width typetext.Width
-	// numbers is true if dates and timestamps are read as INTs.
-	numbers bool
+	// numbers is the unit in which dates and timestamps are read as INTs, or 0 for their strings.
+	numbers times.Unit
 
 	isVariant bool
 	bytesAs   bytesForm
@@ -109,7 +110,7 @@ func (n *node) scalar() column.Type {
 	switch {
 	case n.width == typetext.WideDigits:
 		return column.String
-	case n.width == typetext.WideInt:
+	case n.width == typetext.WideInt, n.numbers != 0:
 		return column.Int
 	case n.logical == decimal, n.logical == float16, n.kind == floats, n.kind == doubles:
 		return column.Float
@@ -122,5 +123,5 @@ func (n *node) scalar() column.Type {
 }
 
 func (n *node) temporal() bool {
-	return !n.numbers && (n.logical == date || n.logical == timeOfDay || n.logical == timestamp)
+	return n.numbers == 0 && (n.logical == date || n.logical == timeOfDay || n.logical == timestamp)
 }

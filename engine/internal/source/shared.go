@@ -16,6 +16,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -40,7 +41,7 @@ const (
 type description struct {
 	ID      string // of the table in one statement
 	Path    string // which the node looks for below its own folders
-	Version uint64 // see versionOf
+	Version uint64 // see versionOf and markOf
 	Text    *textDescription
 }
 
@@ -63,6 +64,18 @@ func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
 		fmt.Fprintln(h, objstore.Name(o.Address), o.Size, o.Version)
 	}
 	return h.Sum64()
+}
+
+// nanosMark changes the version of files with timestamps in nanoseconds. Older releases cut these to
+// microseconds, so they must not share such files with this one.
+const nanosMark = 1
+
+// markOf returns what changes the version of an open table.
+func markOf(t Table) uint64 {
+	if f, ok := t.(*load.ColumnFile); ok && format.HasNanos(f) {
+		return nanosMark
+	}
+	return 0
 }
 
 // mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
@@ -134,7 +147,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	delta, _, err := lakehouse.Find(ctx, address)
 	if err != nil {
 		return err
-	} else if versionOf(address.Path(), delta) != d.Version {
+	} else if versionOf(address.Path(), delta)|nanosMark != d.Version|nanosMark {
 		return errOtherFiles
 	}
 	var t sharedTable
@@ -147,7 +160,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 		return err
 	}
 	defer t.Release()
-	if versionOf(address.Path(), delta) != d.Version { // another statement has found newer files
+	if versionOf(address.Path(), delta)^markOf(t) != d.Version { // another statement may have found newer files
 		return errOtherFiles
 	}
 	c.shared.Store(d.ID, t)
@@ -193,7 +206,7 @@ func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snaps
 	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, delta) != version {
 		return t, nil
 	}
-	d := description{ID: newID(), Path: f.name(), Version: version}
+	d := description{ID: newID(), Path: f.name(), Version: version ^ markOf(t)}
 	return &sharedColumns{t, ctx, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
 }
 

@@ -144,7 +144,11 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 	if c.Optimize != nil {
 		return c.Optimize(n), ctx.Err()
 	}
-	return plan.OptimizeWith(n, sample), ctx.Err()
+	optimized := plan.OptimizeWith(n, sample)
+	if timed := c.withFileTimes(ctx, n, optimized); timed != nil {
+		optimized = plan.OptimizeWith(timed, sample)
+	}
+	return optimized, ctx.Err()
 }
 
 // fold replaces the constant expressions of n by their values.

@@ -17,8 +17,9 @@ type Times struct {
 	text []byte // of day
 }
 
-// shown is the number of digits of fractional seconds that eau2 keeps.
-const shown = 6
+// durationDigits is the number of digits of fractional seconds that times of day and intervals
+// keep.
+const durationDigits = 6
 
 // Date appends the day that is the given number of days after 1970-01-01.
 func (t *Times) Date(b []byte, day int64) []byte {
@@ -66,7 +67,7 @@ func infinity(x, greatest int64) string {
 // TimestampOn appends the timestamp that is x after the beginning of a day.
 func (t *Times) TimestampOn(b []byte, day, x int64) []byte {
 	days, x := calendar.Divide(x, t.perDay())
-	return t.Duration(append(t.Date(b, day+days), ' '), x)
+	return t.clock(append(t.Date(b, day+days), ' '), uint64(x))
 }
 
 // Duration appends hours, minutes and seconds.
@@ -75,11 +76,16 @@ func (t *Times) Duration(b []byte, x int64) []byte {
 	if x < 0 {
 		b, n = append(b, '-'), -n
 	}
+	if t.Digits > durationDigits {
+		n -= n % uint64(math.Pow10(t.Digits-durationDigits))
+	}
+	return t.clock(b, n)
+}
+
+// clock appends hours, minutes and seconds with all their digits.
+func (t *Times) clock(b []byte, n uint64) []byte {
 	second := uint64(math.Pow10(t.Digits))
 	s, fraction := n/second, n%second
-	if t.Digits > shown {
-		fraction -= fraction % uint64(math.Pow10(t.Digits-shown))
-	}
 	if s >= 100*3600 {
 		b = strconv.AppendUint(b, s/3600, 10)
 	} else {

@@ -1,0 +1,134 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// timedFile is a ColumnFile for one plan. Some columns of dates or timestamps, for which the file
+// has no bounds, have the statistics that a first pass has found, and are read as numbers.
+type timedFile struct {
+	*ColumnFile
+	stats map[int][]column.Stats // by column and chunk
+}
+
+var (
+	_ contract.LeafTable    = (*timedFile)(nil)
+	_ contract.CursorTable  = (*timedFile)(nil)
+	_ contract.HintedCursor = timedCursor{}
+)
+
+// maxPassColumns is the number of columns up to which reading all of them once more costs less than
+// formatting and parsing one.
+const maxPassColumns = 16
+
+// WithTimes returns f as a table in which those of cols have a times.Scale that lack one only for
+// want of statistics. It reads them once for that, on some threads. It returns nil if there are none,
+// or if that would not pay.
+func (f *ColumnFile) WithTimes(ctx context.Context, cols []int, workers int) plan.Table {
+	t := &timedFile{f, map[int][]column.Stats{}}
+	for _, col := range cols {
+		if col >= len(f.Fields()) || f.TimeUnit(col) == 0 || plan.ScaleOf(f, col) != nil {
+			continue
+		}
+		if format.ColumnsPerRead(f.Reader) > maxPassColumns || objstore.Is(f.name) && !CachePolicyOf(ctx).KeepColumns {
+			return nil
+		}
+		if t.stats[col] = f.timeStats(ctx, col, workers); t.stats[col] == nil || plan.ScaleOf(t, col) == nil {
+			delete(t.stats, col)
+		}
+	}
+	if len(t.stats) == 0 {
+		return nil
+	}
+	return t
+}
+
+// errNoNumbers says that a chunk has times beyond the years of a times.Scale.
+var errNoNumbers = errors.New("a column has other times than before")
+
+// decodeTimes is DecodeTimes, with errNoNumbers in place of nil.
+func (f *ColumnFile) decodeTimes(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
+	a, err := f.DecodeTimes(ctx, d, chunk, col, rows)
+	if a == nil && err == nil {
+		err = errNoNumbers
+	}
+	return a, err
+}
+
+// timeStats returns the statistics of each chunk of a column with a TimeUnit. It returns nil if a
+// chunk has no numbers, or cannot be read; the query reports that when it reads the strings.
+func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.Stats {
+	if known, ok := f.measured.Load(col); ok {
+		return known.([]column.Stats)
+	}
+	stats := make([]column.Stats, f.Chunks())
+	var next atomic.Int64
+	g, ctx := task.WithContext(ctx)
+	for range min(threads(workers), len(stats)) {
+		g.Go(func() error {
+			cursor := f.Cursor(ctx)
+			defer cursor.Close()
+			for chunk := int(next.Add(1) - 1); chunk < len(stats); chunk = int(next.Add(1) - 1) {
+				a, err := cursor.Read(ctx, chunk, f.width+col, nil)
+				if err != nil {
+					return err
+				}
+				none := column.Null(column.String)
+				stats[chunk] = column.Stats{Rows: int64(a.N), Nulls: a.Stats.Nulls, Min: none, Max: none, Loose: true, Times: a.Stats.Times}
+			}
+			return nil
+		})
+	}
+	if err := g.Wait(); errors.Is(err, errNoNumbers) {
+		stats = nil
+	} else if err != nil {
+		return nil
+	}
+	f.measured.Store(col, stats)
+	return stats
+}
+
+// source returns the column of the ColumnFile that t reads for one of its own.
+func (t *timedFile) source(col int) int {
+	if t.stats[col] != nil {
+		return t.width + col
+	}
+	return col
+}
+
+func (t *timedFile) ChunkStats(chunk, col int) column.Stats {
+	if stats := t.stats[col]; stats != nil {
+		return stats[chunk]
+	}
+	return t.ColumnFile.ChunkStats(chunk, col)
+}
+
+func (t *timedFile) Cached(chunk, col int) bool { return t.ColumnFile.Cached(chunk, t.source(col)) }
+
+func (t *timedFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
+	return t.ColumnFile.Column(ctx, chunk, t.source(col))
+}
+
+func (t *timedFile) Cursor(ctx context.Context) column.Cursor {
+	return timedCursor{t.ColumnFile.Cursor(ctx).(*fileCursor), t}
+}
+
+// timedCursor is the column.Cursor of a timedFile.
+type timedCursor struct {
+	*fileCursor
+	table *timedFile
+}
+
+func (c timedCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
+	return c.fileCursor.Read(ctx, chunk, c.table.source(col), rows)
+}
