@@ -14,11 +14,12 @@ import (
 )
 
 // A Writer splits nested columns into leaves, and stores them as further columns, which Fields does
-// not list. The shapes that are known at the first chunk decide which leaves a table has, and its
-// segments have the same. They only save time: a query can always use the text instead.
+// not list. So it does with the numbers of times that chunks store as strings. What is known at the
+// first chunk decides which leaves a table has, and its segments have the same. They only save
+// time: a query can always use the text instead.
 
-// Leaves returns the parts of nested columns that t stores as columns. Leaf i is column
-// len(Fields())+i for all methods. The caller must not change them.
+// Leaves returns the parts of nested columns, and the numbers of times, that t stores as columns.
+// Leaf i is column len(Fields())+i for all methods. The caller must not change them.
 func (t *Table) Leaves() []shapes.Leaf {
 	if t.hasRowIDs() {
 		return nil
@@ -34,7 +35,7 @@ func (t *Table) appendedLeaves() []shapes.Leaf {
 	if g == nil {
 		return t.Leaves()
 	} else if len(g.pieces) == 0 {
-		return shapes.LeavesOf(t.Kinds())
+		return append(shapes.LeavesOf(t.Kinds()), shapes.ValueLeaves(t.Kinds(), 0, nil)...)
 	}
 	return leavesAt(g.contents[0].manifest, g.positions[0][:len(g.fields)])
 }
@@ -94,6 +95,7 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			if len(first) > 0 && first[0].N >= manyRows {
 				leaves = shapes.Affordable(leaves, texts)
 			}
+			leaves = append(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts)...)
 		}
 		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
 			return
@@ -101,6 +103,17 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 		lw.splitter = shapes.NewSplitter(leaves, w.growLeaves)
 	})
 	return lw.splitter
+}
+
+// kindsBeside returns the kinds that a reader has found, and else those that were declared.
+func (w *Writer) kindsBeside(found collate.Kinds) collate.Kinds {
+	kinds := w.Kinds()
+	for col, k := range found {
+		if k.Of != column.NoKind {
+			kinds.Set(col, k)
+		}
+	}
+	return kinds
 }
 
 // growLeaves reserves memory for the dictionaries of the leaves.

@@ -7,7 +7,8 @@ import (
 
 // Leaf is a column with a part of each value of a nested column. It has exactly what the path gives
 // for the text, and no row has a value of another type there. So a STRING leaf is also the result
-// of ->>, and the digits of an INT leaf are that result.
+// of ->>, and the digits of an INT leaf are that result. values.go has the leaves of other
+// columns.
 type Leaf struct {
 	Col    int          // the nested column
 	Path   string       // as jsontext.Path.String writes it
@@ -21,6 +22,8 @@ func (l Leaf) Field(columns []column.Field) column.Field {
 	name := columns[l.Col].Name + l.Path[1:]
 	if l.Length {
 		name = "length of " + name
+	} else if l.IsValue() {
+		name = "value of " + columns[l.Col].Name
 	}
 	return column.Field{Name: name, Type: l.Type.Storage}
 }

@@ -189,6 +189,9 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 // split adds the parts of the texts in a to some leaves of its column. It returns false if that is
 // not possible for any of them.
 func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
+	if leaves[0].IsValue() { // a column has no more than one, and then no others
+		return len(leaves) == 1 && leaves[0].addValues(a)
+	}
 	var t Tree
 	for _, b := range leaves {
 		path, err := jsontext.ParsePath(b.Path)

@@ -86,7 +86,8 @@ func (s *Scale) Find(text string) (n int64, code int, ok bool) {
 	if s.OfLengths() {
 		iv, _ := ParseInterval(text)
 		n = int64(iv.Days)*DayMicros + iv.Micros
-		return n, 0, n >= s.Lo && n <= s.Hi && s.Text(n) == text
+		var b [48]byte
+		return n, 0, n >= s.Lo && n <= s.Hi && string(s.appendLength(b[:0], n)) == text
 	}
 	n, ok = s.Number(text)
 	if n >= s.Lo && n <= s.Hi {

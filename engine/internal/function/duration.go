@@ -148,9 +148,7 @@ func intervalPart(args []*vector.Vec, out *vector.Vec) error {
 		return fmt.Errorf("an interval has no %s", args[1].Text(0))
 	}
 	if args[0].Type == column.Int {
-		for i, n := range args[0].Int[:len(out.Int)] {
-			out.Int[i] = part(times.Duration(n))
-		}
+		partOfDurations(out.Int, args[0].Int[:len(out.Int)], args[1].Text(0))
 		return nil
 	}
 	texts := args[0].Strings()
@@ -163,6 +161,31 @@ func intervalPart(args []*vector.Vec, out *vector.Vec) error {
 		}
 		return nil
 	})
+}
+
+// partOfDurations is intervalPart for the numbers of times.Durations. The parts that the binder adds
+// have loops of their own.
+func partOfDurations(dst, micros []int64, name string) {
+	switch part := intervalParts[name]; name {
+	case MonthsPart:
+		clear(dst)
+	case DaysPart:
+		for i, n := range micros {
+			dst[i] = n / day
+		}
+	case MicrosPart:
+		for i, n := range micros {
+			dst[i] = n % day
+		}
+	case ClockPart:
+		for i, n := range micros {
+			_, dst[i] = calendar.Divide(n, day)
+		}
+	default:
+		for i, n := range micros {
+			dst[i] = part(times.Duration(n))
+		}
+	}
 }
 
 // timeFunctions has the functions that make intervals and times of their parts, and that return the

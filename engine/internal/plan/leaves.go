@@ -137,6 +137,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			if p, ok := partOf(e); ok {
 				wanted = append(wanted, p)
 			}
+			wanted = append(wanted, wantedInstants(e)...)
 			return true
 		})
 	}
@@ -167,7 +168,8 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		if leaf := found.compute(e); leaf != nil {
 			return leaf, nil
 		}
-		return MapChildren(e, replace)
+		replaced, _ := MapChildren(e, replace)
+		return found.useInstants(e, replaced), nil
 	}
 	return MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins), at, found
 }

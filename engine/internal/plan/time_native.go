@@ -169,7 +169,7 @@ func (n *nativeCall) firstTime() int {
 	return -1
 }
 
-// makesTimes reports whether e has a call that makes times of numbers.
+// makesTimes reports whether e has a call that makes times of numbers, or formats them.
 func makesTimes(e Expr) bool {
 	return anySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
@@ -177,7 +177,7 @@ func makesTimes(e Expr) bool {
 			return false
 		}
 		_, o := c.Func.Native(c.Overload)
-		return o != nil && !slices.Contains(c.Overload.Args, column.String)
+		return c.Func == function.TimeText || o != nil && !slices.Contains(c.Overload.Args, column.String)
 	})
 }
 

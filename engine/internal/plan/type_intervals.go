@@ -278,22 +278,27 @@ func checkIntervals(ordered bool, es []Expr) error {
 	return nil
 }
 
-// isPartOfClock reports whether c returns a part of t, a time of day before 24:00, that an interval
-// of the same length has, too.
-func isPartOfClock(c *Call, t scaled) bool {
-	wrapped := callOf(function.IntervalPart, t.n) != nil && constAt(t.n.(*Call), 1).Str == function.ClockPart
-	return (wrapped || c.Func.Name != "HOUR") && c.Func.ReadsClock() && function.IsIntervalPart(c.Func.Name)
+// isWithinDay reports whether the numbers of a length are known to be from 00:00 to before 24:00.
+func (t scaled) isWithinDay() bool {
+	return callOf(function.IntervalPart, t.n) != nil && constAt(t.n.(*Call), 1).Str == function.ClockPart
+}
+
+// isTimeOfDay reports whether all strings of a length are times of day.
+func (t scaled) isTimeOfDay() bool {
+	return t.Scale == times.Clocks || t.Scale == times.Durations && t.isWithinDay()
 }
 
 // simplifyLength simplifies a call whose first argument is one of function.LengthText.
 func simplifyLength(c *Call) Expr {
 	switch t, ok := scaledOf(c.Args[0]); {
 	case !ok:
-	case c.Func == function.Key && t.hasKeys(c.Args[1]) && t.Scale == times.Durations:
+	case c.Func == function.Key && t.hasKeys(c.Args[1]) && collate.OfArg(constAt(c, 1)).Of == column.Interval:
 		return scaled{Scale: times.DurationKeys, n: t.n}.text()
-	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.Scale == times.Clocks:
-		return c.Args[0]
-	case t.Scale == times.Clocks && isPartOfClock(c, t):
+	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.isTimeOfDay():
+		return WithKind(scaled{Scale: times.Clocks, n: t.n}.text(), c.Kind)
+	case c.Func.Name == "HOUR" && t.isTimeOfDay(): // also of 24:00
+		return operator("DIV", t.n, integer(3600e6))
+	case c.Func.ReadsClock() && t.isTimeOfDay() && function.IsIntervalPart(c.Func.Name):
 		return IntervalPart(t.n, c.Func.Name)
 	case c.Func != function.IntervalPart:
 	case slices.Contains([]string{function.LengthPart, function.EpochPart, function.FixedPart}, constAt(c, 1).Str):

@@ -79,7 +79,7 @@ func (t scaled) hasKeys(kind Expr) bool {
 		return false
 	}
 	of := collate.OfArg(k.Value).Of
-	return of.IsTime() && t.Whole() || of == column.Interval && t.Scale == times.Durations || of == column.Time && t.Scale == times.Clocks
+	return of.IsTime() && t.Whole() || of == column.Interval && t.Scale == times.Durations || of == column.Time && t.isTimeOfDay()
 }
 
 // timeOf is scaledOf for an argument of a date function, which may be a constant, too.

@@ -96,11 +96,18 @@ func (n *Scan) useScales() (Node, []Expr) {
 			continue
 		}
 		t := scaled{Scale: ScaleOf(n.Table, c)}
-		if t.Scale == nil {
+		leaf, lengths := n.lengthLeaf(c)
+		if t.Scale == nil && lengths == nil {
 			continue
 		}
 		if columns == nil {
 			columns, views = ColumnsOf(n), make([]View, len(n.Cols))
+		}
+		if t.Scale == nil {
+			t = scaled{Scale: lengths, n: &Column{Index: len(cols), Name: fields[i].Name, T: column.Int}}
+			cols, views = append(cols, leaf), append(views, View{})
+			columns[i] = n.withinDay(t, leaf, c).text()
+			continue
 		}
 		t.n, views[i] = &Column{Index: i, Name: fields[i].Name, T: column.Int}, View{Scale: t.Scale}
 		if len(t.Forms) > 1 {

@@ -1,0 +1,94 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// A table may have the numbers of a column in a value leaf: see package shapes. Those of times of day
+// and intervals give their strings again, so a scan reads them in place of the column. Those of
+// spelled timestamps replace it only where its instants count.
+
+// lengthLeaf returns the leaf that has a column of the table as the numbers of a scale. That is nil
+// if there is none.
+func (n *Scan) lengthLeaf(col int) (leaf int, _ *times.Scale) {
+	for i, l := range LeavesOf(n.Table) {
+		if l.Col == col && !l.Unused && l.LengthScale() != nil && !isStream(n.Table) {
+			return len(n.Table.Fields()) + i, l.LengthScale()
+		}
+	}
+	return 0, nil
+}
+
+// isStream reports whether t would make its leaves while it is read.
+func isStream(t Table) bool {
+	_, ok := t.(Streamer)
+	return ok
+}
+
+// withinDay returns t, the numbers of a leaf, marked as times of day if they are durations whose
+// statistics show that.
+func (n *Scan) withinDay(t scaled, leaf, col int) scaled {
+	if t.Scale != times.Durations || n.Kinds.At(col).Of != column.Time {
+		return t
+	}
+	b := (&Scan{Table: n.Table, Cols: []int{leaf}}).bounds(0)
+	if b.Min.Valid && b.Min.Int >= 0 && b.Max.Int < times.DayMicros {
+		t.n = IntervalPart(t.n, function.ClockPart)
+	}
+	return t
+}
+
+// instantsIn returns the part from which c could take the instants of its argument i.
+func instantsIn(c *Call, i int) (_ part, ok bool) {
+	col, ok := c.Args[i].(*Column)
+	if !ok || col.T != column.String {
+		return part{}, false
+	}
+	var k collate.Kind
+	if c.Func == function.Key || c.Func == function.ISO {
+		k = collate.OfArg(constAt(c, 1))
+		ok = k.Of.IsTime()
+	} else {
+		_, native := c.Func.Native(c.Overload)
+		ok = native != nil && native.Args[i] == column.Int
+	}
+	return part{col: col.Index, path: shapes.InstantPath(k.Order)}, ok
+}
+
+// wantedInstants returns the parts from which the topmost operator of e could take instants.
+func wantedInstants(e Expr) (wanted []part) {
+	c, _ := e.(*Call)
+	for i := 0; c != nil && i < len(c.Args); i++ {
+		if p, ok := instantsIn(c, i); ok {
+			wanted = append(wanted, p)
+		}
+	}
+	return wanted
+}
+
+// useInstants returns replaced, which is e over other columns, with leaves in place of the arguments
+// whose instants it takes.
+func (leaves leafColumns) useInstants(e, replaced Expr) Expr {
+	c, _ := e.(*Call)
+	for i := 0; c != nil && len(leaves) > 0 && i < len(c.Args); i++ {
+		p, ok := instantsIn(c, i)
+		if !ok || leaves[p] == nil {
+			continue
+		}
+		leaf := NewColumn(leaves[p].Index, c.Args[i].String(), intType)
+		text := scaled{Scale: allTimes, n: leaf}.text()
+		if c.Func == function.ISO {
+			return WithKind(text, c.Kind)
+		}
+		args := slices.Clone(replaced.(*Call).Args)
+		args[i] = text
+		replaced = withChildren(replaced, args)
+	}
+	return replaced
+}
