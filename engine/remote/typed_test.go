@@ -59,7 +59,7 @@ func TestFlightSQLSendsStoredTimesInTheSchemaThatItHasNamed(t *testing.T) {
 	}
 	defer r.Release()
 	got := fmt.Sprint(r.Schema().Field(0).Type, r.RecordBatch().Columns())
-	if want := "timestamp[us, tz=UTC] [[-999999 (null) 3600000000] [-2 (null) 2147483647]]"; got != want {
+	if want := "timestamp[us, tz=UTC] [[-999999 (null) 3600000000] [1969-12-30 (null) 5881580-07-11]]"; got != want { // the greatest day
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

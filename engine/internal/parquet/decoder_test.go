@@ -64,7 +64,7 @@ func randomFile(t *testing.T, r *rand.Rand, rows int) (file []byte, want [][]str
 	for i, typ := range []arrow.DataType{
 		arrow.FixedWidthTypes.Boolean, arrow.PrimitiveTypes.Int32, arrow.PrimitiveTypes.Int64, arrow.PrimitiveTypes.Float64,
 		&arrow.Decimal128Type{Precision: 18, Scale: 2}, arrow.FixedWidthTypes.Date32, arrow.FixedWidthTypes.Timestamp_ns,
-		arrow.BinaryTypes.String, arrow.BinaryTypes.String, arrow.ListOf(arrow.PrimitiveTypes.Int64),
+		arrow.BinaryTypes.String, arrow.BinaryTypes.String, arrow.ListOf(arrow.PrimitiveTypes.Int64), arrow.FixedWidthTypes.Time64ns,
 	} {
 		fields = append(fields, arrow.Field{Name: fmt.Sprint("c", i), Type: typ, Nullable: r.Intn(4) > 0})
 	}
@@ -130,8 +130,11 @@ func appendRandom(b array.Builder, x int64, shift int) column.Value {
 		b.Append(arrow.Date32(x))
 		return column.StringValue(time.Unix(x*86400, 0).UTC().Format(time.DateOnly))
 	case *array.TimestampBuilder:
-		b.Append(arrow.Timestamp(x * 300)) // several have the same string
-		return column.StringValue(time.Unix(0, x*300).UTC().Format("2006-01-02 15:04:05.999999"))
+		b.Append(arrow.Timestamp(x * 300))
+		return column.StringValue(time.Unix(0, x*300).UTC().Format("2006-01-02 15:04:05.999999999"))
+	case *array.Time64Builder:
+		b.Append(arrow.Time64(1e9 + x*300)) // several have the same string
+		return column.StringValue(time.Unix(1, x*300).UTC().Format("15:04:05.999999"))
 	case *array.ListBuilder:
 		b.Append(true)
 		b.ValueBuilder().(*array.Int64Builder).Append(x)

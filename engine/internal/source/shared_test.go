@@ -136,6 +136,35 @@ func TestAllNodesReadWhatOneNodeReads(t *testing.T) {
 	r.wants(2, "SELECT 1")
 }
 
+func TestOnlyNodesThatKeepNanosecondsShareThem(t *testing.T) {
+	r := newRig(t, engine.Options{})
+	text := "at\n"
+	for i := range 60 {
+		text += fmt.Sprintf("2024-03-01 10:30:00.%09d\n", 1+i%7*301)
+	}
+	put(t, r.dir+"/a.csv", text)
+	contains(t, r.one, fmt.Sprintf("CREATE TABLE t AS FROM '%s/a.csv'", r.dir), "60 rows")
+	contains(t, r.one, fmt.Sprintf("COPY t TO '%s/a.parquet' (typed, ROW_GROUP_SIZE 10)", r.dir), "written")
+	r.settle()
+	const query = "SELECT at, COUNT(*) FROM '@/a.parquet' GROUP BY 1 ORDER BY 1"
+	r.wants(2, query)
+
+	const kind = "open files"
+	serve := Handlers(r.nodes[1])[kind]
+	Core(r.nodes[1]).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
+		var d struct {
+			ID, Path string
+			Version  uint64
+		}
+		if err := cluster.Decode(request, &d); err != nil {
+			return err
+		}
+		d.Version ^= 1 // as an older coordinator has it
+		return serve(ctx, cluster.Encode(d), out)
+	})
+	r.wants(0, query)
+}
+
 func TestFewGroupsOfAFileWithoutDistinctCountsAreMerged(t *testing.T) {
 	r := newRig(t, engine.Options{})
 	contains(t, r.one, "COPY (SELECT CHR(65 + i % 3) AS s FROM RANGE(300000) i) TO '"+r.dir+"/a.parquet'", "written")
