@@ -8,6 +8,8 @@ var (
 	Durations    = lengthScale(1, -2e18, 2e18)  // are written as days and a time
 	DurationKeys = lengthScale(2, -2e18, 2e18)  // are written as the keys of Durations
 	Clocks       = lengthScale(3, 0, DayMicros) // are written as times of day, which are their keys
+	// ShortDurations are the Durations from 00:00 to before 24:00, which are times of day, too.
+	ShortDurations = lengthScale(1, 0, DayMicros-1)
 )
 
 func lengthScale(form uint8, lo, hi int64) *Scale {
@@ -23,7 +25,9 @@ func LengthScale(form int64) *Scale {
 }
 
 // OfLengths reports whether s is one of the scales of lengths.
-func (s *Scale) OfLengths() bool { return s == Durations || s == DurationKeys || s == Clocks }
+func (s *Scale) OfLengths() bool {
+	return s == Durations || s == ShortDurations || s == DurationKeys || s == Clocks
+}
 
 // Duration returns microseconds as days and a time, as the difference of two timestamps has them.
 func Duration(micros int64) Interval {
@@ -32,7 +36,7 @@ func Duration(micros int64) Interval {
 
 func (s *Scale) appendLength(dst []byte, micros int64) []byte {
 	switch s {
-	case Durations:
+	case Durations, ShortDurations:
 		return Duration(micros).Append(dst)
 	case DurationKeys:
 		return Duration(micros).AppendKey(dst)

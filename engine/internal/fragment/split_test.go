@@ -1,6 +1,7 @@
 package fragment
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -117,6 +118,21 @@ Distinct by mine(c)
       Scan t (a, f, s, flag) where c`)
 	if got := strings.TrimSpace(plan.Format(cut)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestOlderNodesGetNoNativeFunctions(t *testing.T) {
+	n := optimised(t, "SELECT LAST_DAY(MAKE_TIMESTAMP(a)) AS d, COUNT(*) FROM t WHERE YEAR(FROM_DAYS(a)) > 1 GROUP BY d")
+	for _, onText := range []bool{false, true} {
+		o, nodes := everywhere, &threeNodes{t: t}
+		o.Cluster, o.OnText = nodes, onText
+		if _, err := Split(n, o); err != nil {
+			t.Fatal(err)
+		}
+		sent := string(bytes.Join(nodes.encoded, nil))
+		if !strings.Contains(sent, "LAST_DAY") || strings.Contains(sent, "NATIVE") == onText {
+			t.Errorf("with OnText %v, the nodes get %q", onText, sent)
+		}
 	}
 }
 

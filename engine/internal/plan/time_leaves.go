@@ -39,7 +39,7 @@ func (n *Scan) withinDay(t scaled, leaf, col int) scaled {
 	}
 	b := (&Scan{Table: n.Table, Cols: []int{leaf}}).bounds(0)
 	if b.Min.Valid && b.Min.Int >= 0 && b.Max.Int < times.DayMicros {
-		t.n = IntervalPart(t.n, function.ClockPart)
+		t.Scale = times.ShortDurations
 	}
 	return t
 }

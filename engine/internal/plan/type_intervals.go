@@ -278,15 +278,8 @@ func checkIntervals(ordered bool, es []Expr) error {
 	return nil
 }
 
-// isWithinDay reports whether the numbers of a length are known to be from 00:00 to before 24:00.
-func (t scaled) isWithinDay() bool {
-	return callOf(function.IntervalPart, t.n) != nil && constAt(t.n.(*Call), 1).Str == function.ClockPart
-}
-
 // isTimeOfDay reports whether all strings of a length are times of day.
-func (t scaled) isTimeOfDay() bool {
-	return t.Scale == times.Clocks || t.Scale == times.Durations && t.isWithinDay()
-}
+func (t scaled) isTimeOfDay() bool { return t.Scale == times.Clocks || t.Scale == times.ShortDurations }
 
 // simplifyLength simplifies a call whose first argument is one of function.LengthText.
 func simplifyLength(c *Call) Expr {

@@ -23,6 +23,9 @@ type scaled struct {
 func scaledOf(e Expr) (t scaled, ok bool) {
 	if args := callOf(function.LengthText, e); args != nil {
 		t.n, t.Scale = args[0], times.LengthScale(constAt(e.(*Call), 1).Int)
+		if form, ok := args[1].(*Const); ok && form.Kind == collate.TimeOfDay {
+			t.Scale = times.ShortDurations
+		}
 		return t, t.Scale != nil
 	}
 	args := callOf(function.TimeText, e)
@@ -48,7 +51,11 @@ func scaleIn(e Expr) *times.Scale {
 
 func (t scaled) text() Expr {
 	if t.OfLengths() {
-		return mustCall(function.LengthText, t.n, integer(int64(t.Forms[0].Len)))
+		form := &Const{Value: column.IntValue(int64(t.Forms[0].Len))}
+		if t.Scale == times.ShortDurations { // only rules tell them from other durations
+			form.Kind = collate.TimeOfDay
+		}
+		return mustCall(function.LengthText, t.n, form)
 	}
 	if t.code == nil {
 		return mustCall(function.TimeText, t.n, text(t.Encode()))

@@ -62,7 +62,6 @@ var timeQueries = []string{
 // because rows that each query leaves out have other spellings, and an odd text that stands among
 // the times.
 func TestTimesAnswerAsTheirStringsDo(t *testing.T) {
-	rowsOf := func(text string) string { rows, _, _ := strings.Cut(text, "warning:"); return rows }
 	r := rand.New(rand.NewPCG(9, 9))
 	for k, layout := range []string{time.DateTime, "2006-01-02T15:04:05.000Z", "2006-01-02 15:04:05.000000", time.DateOnly, time.RFC3339Nano, time.DateOnly, "2006/01/02 15:04-07"} {
 		rows := []string{"id,at"}
@@ -112,7 +111,7 @@ func TestTimesAnswerAsTheirStringsDo(t *testing.T) {
 					break
 				}
 				sort := !strings.Contains(query, "ORDER BY")
-				if got, want := rowsOf(Text(t, numbers, q, sort)), rowsOf(Text(t, texts, q, sort)); got != want {
+				if got, want := withoutWarnings(Text(t, numbers, q, sort)), withoutWarnings(Text(t, texts, q, sort)); got != want {
 					t.Errorf("%s gives\n%s\nwant\n%s", q, got, want)
 				}
 			}
