@@ -73,7 +73,7 @@ func (s storedTimes) records(r *rand.Rand) (all []arrow.RecordBatch) {
 	return all
 }
 
-type recordWriter interface {
+type fileWriter interface {
 	Write(arrow.RecordBatch) error
 	Close() error
 }
@@ -82,7 +82,7 @@ type recordWriter interface {
 func filesOf(t *testing.T, records []arrow.RecordBatch) (paths []string) {
 	for _, name := range []string{"t.arrow", "t.parquet", "stats.parquet"} {
 		var b bytes.Buffer
-		var w recordWriter
+		var w fileWriter
 		var err error
 		if name == "t.arrow" {
 			w, err = ipc.NewFileWriter(&b, ipc.WithSchema(records[0].Schema()))
