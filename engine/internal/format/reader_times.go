@@ -117,8 +117,8 @@ func timesOfArrow(a arrow.Array, lo, hi int) *column.Array {
 	return typetext.TimeArray(ints, unitOf(a.DataType()))
 }
 
-// timeVector returns the rows lo to hi of dates or timestamps as a vector with Times. It returns nil
-// for other types, and if a value is infinite or has no number.
+// timeVector returns the rows lo to hi of dates or timestamps as a vector with Times. It returns
+// nil for other types, and if a value is infinite or has no number.
 func timeVector(a arrow.Array, lo, hi int) *vector.Vec {
 	if unitOf(a.DataType()) == 0 {
 		return nil

@@ -37,8 +37,8 @@ func ArrowType(t column.Type) arrow.DataType {
 const ArrowText = 64 << 20
 
 // ArrowRecord returns the first rows of b as a record, and their number. These are all rows, unless
-// the strings of a column have more than text bytes. schema must be a result of c.Schema. The record
-// shares the memory of b, so the caller must not change b.
+// the strings of a column have more than text bytes. schema must be a result of c.Schema. The
+// record shares the memory of b, so the caller must not change b.
 func (c *Converter) ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int) (arrow.RecordBatch, int) {
 	n := b.Len()
 	for i := range b.Width() {

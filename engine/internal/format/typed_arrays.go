@@ -204,8 +204,8 @@ func (c *Converter) decimals(name string, t collate.Type, typ arrow.DataType, v 
 	return array.NewData(typ, len(v.Float), buffers, nil, nulls, 0)
 }
 
-// putLongDecimal writes the digits of x, which are more than a FLOAT can scale exactly, as 128 bits.
-// It returns false if they are too many.
+// putLongDecimal writes the digits of x, which are more than a FLOAT can scale exactly, as 128
+// bits. It returns false if they are too many.
 func putLongDecimal(dst []byte, x float64, precision, scale int) bool {
 	whole, fraction, _ := strings.Cut(strconv.FormatFloat(x, 'f', -1, 64), ".")
 	units, ok := new(big.Int).SetString(whole+(fraction + strings.Repeat("0", scale))[:scale], 10)

@@ -32,8 +32,8 @@ var (
 const maxPassColumns = 16
 
 // WithTimes returns f as a table in which those of cols have a times.Scale that lack one only for
-// want of statistics. It reads them once for that, on some threads. It returns nil if there are none,
-// or if that would not pay.
+// want of statistics. It reads them once for that, on some threads. It returns nil if there are
+// none, or if that would not pay.
 func (f *ColumnFile) WithTimes(ctx context.Context, cols []int, workers int) plan.Table {
 	t := &timedFile{f, map[int][]column.Stats{}}
 	for _, col := range cols {

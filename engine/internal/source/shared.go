@@ -66,8 +66,8 @@ func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
 	return h.Sum64()
 }
 
-// nanosMark changes the version of files with timestamps in nanoseconds. Older releases cut these to
-// microseconds, so they must not share such files with this one.
+// nanosMark changes the version of files with timestamps in nanoseconds. Older releases cut these
+// to microseconds, so they must not share such files with this one.
 const nanosMark = 1
 
 // markOf returns what changes the version of an open table.

@@ -66,8 +66,8 @@ func eachWholeScan(n plan.Node, limited bool, visit func(*plan.Scan)) {
 	}
 }
 
-// muchReadTimes returns the columns of dates and timestamps that a scan of f reads as strings, in at
-// least about an eighth of its rows.
+// muchReadTimes returns the columns of dates and timestamps that a scan of f reads as strings, in
+// at least about an eighth of its rows.
 func muchReadTimes(f *load.ColumnFile, s *plan.Scan) (cols []int) {
 	const share = 8
 	for i, field := range s.Fields() {
