@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -240,10 +241,17 @@ func extremeOfTimes(c *Call) Expr {
 	return back(mustCall(c.Func, numbers...))
 }
 
+// isTimeKind reports whether an argument stands for the kind of dates or of timestamps, whose keys
+// are alike.
+func isTimeKind(arg Expr) bool {
+	c, ok := arg.(*Const)
+	return ok && collate.OfArg(c.Value).Of.IsTime()
+}
+
 // textOfSortable returns the string of which e is the result of function.Sortable for a kind. It
 // returns nil if there is none.
 func textOfSortable(e, kind Expr) Expr {
-	if args := callOf(function.Sortable, e); args != nil && Equal(args[1], kind) {
+	if args := callOf(function.Sortable, e); args != nil && (Equal(args[1], kind) || isTimeKind(args[1]) && isTimeKind(kind)) {
 		return args[0]
 	}
 	c, ok := e.(*Const)

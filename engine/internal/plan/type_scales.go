@@ -2,6 +2,7 @@ package plan
 
 import (
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -283,22 +284,29 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 		return nil, nil
 	}
 	t = t.checked(check)
-	first, forms := integer(t.First()), integer(int64(len(t.Forms)))
+	first, codeBits := integer(t.First()), int64(bits.Len(uint(len(t.Forms)-1)))
 	number = t.n
 	if t.code != nil {
-		if t.Last()-t.First() >= math.MaxInt64/int64(len(t.Forms)) {
+		if t.Last()-t.First() >= math.MaxInt64>>codeBits {
 			return nil, nil
 		}
-		number = operator("+", operator("*", operator("-", t.n, first), forms), t.code)
+		number = implicit("+", implicit("*", implicit("-", t.n, first), integer(1<<codeBits)), t.code)
 	}
 	return number, func(x Expr) Expr {
 		t.n = x
 		if t.code != nil {
-			t.n, t.code = operator("+", operator("DIV", x, forms), first), operator("%", x, forms)
+			t.n, t.code = implicit("+", implicit(">>", x, integer(codeBits)), first), operator("&", x, integer(1<<codeBits-1))
 		}
 		if sortable != nil {
 			return mustCall(function.Sortable, t.text(), sortable[1])
 		}
 		return t.text()
 	}
+}
+
+// implicit is operator for a step that plans and warnings do not show.
+func implicit(name string, x, y Expr) Expr {
+	c := operator(name, x, y).(*Call)
+	c.Implicit = true
+	return c
 }

@@ -40,8 +40,8 @@ type recordScope struct {
 	used    []recordColumn // by the query so far
 }
 
-// recordWriter writes one query.
-type recordWriter struct {
+// queryWriter writes one query.
+type queryWriter struct {
 	r     *rand.Rand
 	all   []recordColumn
 	query recordQuery
@@ -57,7 +57,7 @@ var (
 // newRecordQuery returns query i of a seed, which does not depend on the other queries.
 func newRecordQuery(columns []recordColumn, seed uint64, i int) recordQuery {
 	r := rand.New(rand.NewPCG(seed, uint64(i)+1))
-	w := &recordWriter{r: r, all: columns, named: map[string]string{}}
+	w := &queryWriter{r: r, all: columns, named: map[string]string{}}
 	class := anyOf(r, recordClasses)
 	first, second := sourceFor(r, class), sourceFor(r, class)
 	if second.onDisk != first.onDisk || r.IntN(2) == 0 {
@@ -87,13 +87,13 @@ func sourceFor(r *rand.Rand, class string) recordSource {
 }
 
 // fill replaces the symbols of a choice, which is an expression of a class or a part of one.
-func (w *recordWriter) fill(choice string, s *recordScope, class string, depth int) string {
+func (w *queryWriter) fill(choice string, s *recordScope, class string, depth int) string {
 	return recordSymbol.ReplaceAllStringFunc(choice, func(symbol string) string {
 		return w.expand(strings.Trim(symbol, "{}"), s, class, depth)
 	})
 }
 
-func (w *recordWriter) expand(symbol string, s *recordScope, class string, depth int) string {
+func (w *queryWriter) expand(symbol string, s *recordScope, class string, depth int) string {
 	word, rest, _ := strings.Cut(symbol, " ")
 	switch {
 	case symbol == "a" || symbol == "b":
@@ -117,7 +117,7 @@ func (w *recordWriter) expand(symbol string, s *recordScope, class string, depth
 }
 
 // namedExpression returns {x}, which has the class of the query, or its peers {y} and {z}.
-func (w *recordWriter) namedExpression(name string, depth int) string {
+func (w *queryWriter) namedExpression(name string, depth int) string {
 	class := w.query.class
 	if w.named[name] == "" {
 		switch name {
@@ -133,7 +133,7 @@ func (w *recordWriter) namedExpression(name string, depth int) string {
 }
 
 // overSubquery returns an expression over v, a column of the query's class that a subquery makes.
-func (w *recordWriter) overSubquery() string {
+func (w *queryWriter) overSubquery() string {
 	class := w.query.class
 	s := &recordScope{alias: "a", source: recordSources[0], columns: []recordColumn{{name: "v", class: class}}}
 	for range 20 {
@@ -168,7 +168,7 @@ func testsFor(class string) []string {
 }
 
 // expression returns an expression of a type, with at most depth levels of calls.
-func (w *recordWriter) expression(class string, s *recordScope, depth int) string {
+func (w *queryWriter) expression(class string, s *recordScope, depth int) string {
 	switch {
 	case depth <= 0 && w.r.IntN(5) == 0:
 		return w.constant(class, w.r.IntN(5) == 0)
@@ -189,7 +189,7 @@ func (w *recordWriter) expression(class string, s *recordScope, depth int) strin
 }
 
 // column returns a column of a class, or a constant if the source has none.
-func (w *recordWriter) column(s *recordScope, class string) string {
+func (w *queryWriter) column(s *recordScope, class string) string {
 	columns := columnsWith(s.columns, func(c recordColumn) bool { return c.class == class })
 	if len(columns) == 0 || s.source.name == "constants" || s.source.name == "parameters" {
 		return w.constant(class, s.source.name == "parameters")
@@ -203,7 +203,7 @@ func (w *recordWriter) column(s *recordScope, class string) string {
 }
 
 // cell returns a cell of a column that is not NULL, if there is one.
-func (w *recordWriter) cell(c recordColumn) string {
+func (w *queryWriter) cell(c recordColumn) string {
 	cells := slices.DeleteFunc(slices.Clone(c.cells), func(cell string) bool { return cell == "" })
 	if len(cells) == 0 {
 		return ""
@@ -212,7 +212,7 @@ func (w *recordWriter) cell(c recordColumn) string {
 }
 
 // constant returns a literal or a parameter of a class.
-func (w *recordWriter) constant(class string, parameter bool) string {
+func (w *queryWriter) constant(class string, parameter bool) string {
 	if constants := recordGrammar[class+" constant"]; constants != nil && (!parameter || class == "blob") {
 		return w.fill(anyOf(w.r, constants), nil, class, 0)
 	}
