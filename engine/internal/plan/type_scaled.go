@@ -412,7 +412,7 @@ func scaledString(c *Call) string {
 	case function.Rescale:
 		from, to := scaleIn(c.Args[1]), scaleIn(c.Args[2])
 		switch {
-		case from == nil || to == nil || to.Unit <= from.Unit:
+		case from == nil || to == nil || to.Unit <= max(from.Unit, times.Micro):
 			return c.Args[0].String()
 		case to.Unit == times.Day:
 			return "DATE(" + c.Args[0].String() + ")"
