@@ -2,6 +2,7 @@
 //
 // A [Tree] has the type of all texts that were added to it. A [Leaf] names a part of a nested
 // column that a table can return without the text, and a [Splitter] makes the arrays of leaves.
+// A value leaf has the numbers of a column of times instead: see [ValueLeaves].
 //
 //	var t shapes.Tree
 //	t.Add(`{"id": 1, "at": "2024-01-31"}`)

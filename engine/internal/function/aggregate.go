@@ -150,7 +150,7 @@ var (
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true}
 	ApproxCountDistinct = &Aggregate{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many distinct values, in little memory",
 		Args: 1, Types: counts, Counts: true, Idempotent: true}
-	Avg = &Aggregate{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT",
+	Avg = &Aggregate{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT; of dates, a timestamp",
 		Args: 1, Types: floatResult, Total: true, Adds: true, TakesLengths: true}
 	BoolAnd = &Aggregate{Name: "BOOL_AND", Aliases: []string{"EVERY"}, Usage: "BOOL_AND(x)", Doc: "whether x is true in all rows",
 		Args: 1, Types: logical, Idempotent: true, Composes: true}

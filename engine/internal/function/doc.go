@@ -4,7 +4,8 @@
 // A [Func] has [Overload]s by argument types. The binder calls [Lookup] and [Func.Resolve], inserts
 // the casts that the overload asks for, and the evaluator calls Overload.Eval on vectors. To add a
 // function, add one entry to the table of its class (string.go, numeric.go, date.go, ...): binding,
-// SHOW FUNCTIONS and the documentation follow.
+// SHOW FUNCTIONS and the documentation follow. A date function is written once, and the helpers in
+// native.go make its overloads for strings and for numbers.
 //
 // The aggregates are in one table, too, in aggregate.go. To add one, add an entry whose New returns
 // a [State], which adds rows, merges with other states and is serialized between nodes. The

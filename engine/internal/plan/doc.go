@@ -22,7 +22,9 @@
 // While a plan is made, its expressions and columns have logical types (type_*.go): [TypeOf] and
 // [SchemaOf]. Rules and operators need only the storage types, because [Apply], [Keys] and
 // [Grouped] write the collation keys of the kinds into the plan (type_collate.go). [UseScales] then
-// replaces timestamp strings and their keys by integers (type_scales.go, type_scaled.go, view.go).
+// replaces the strings of times and their keys by integers (time_*.go, view.go): time_scales.go
+// carries them through the operators, time_native.go through date functions, and time_merge.go
+// through CASE, COALESCE and UNION.
 //
 // [Origin] says where the values of a column come from. [Shared] finds the common subplans that
 // should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.

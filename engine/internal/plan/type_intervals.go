@@ -11,7 +11,7 @@ import (
 )
 
 // Intervals and times of day are texts. Those that are computed from timestamps are bound as
-// microseconds in a scale of lengths, so that the rules of type_scales.go leave only the numbers.
+// microseconds in a scale of lengths, so that the rules of time_scales.go leave only the numbers.
 
 // applyToLengths is Apply for calculations with intervals and times of day. It returns nil for
 // other calls.

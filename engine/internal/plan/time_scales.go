@@ -11,8 +11,8 @@ import (
 
 // UseScales makes a plan work on integer timestamps, for the columns that have a times.Scale. Scans
 // return the numbers, and the expression that formats them moves up through the operators. Where it
-// meets a comparison, a key or a date function, Simplify lets those take the numbers: see
-// type_scaled.go. So strings are formatted only for the rows that are left, and for functions that
+// meets a comparison, a key, a date function or a choice, Simplify lets those take the numbers: see
+// time_scaled.go. So strings are formatted only for the rows that are left, and for functions that
 // need them.
 func UseScales(n Node) Node {
 	m, columns := useScales(n)
