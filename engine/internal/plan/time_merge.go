@@ -220,25 +220,30 @@ func extremeOfTimes(c *Call) Expr {
 	if ts == nil {
 		return nil
 	}
-	numbers := make([]Expr, len(ts))
-	var back func(Expr) Expr
-	for i, t := range ts {
-		x := t.text()
-		if sortable != nil {
-			marked := mustCall(function.Sortable, x, sortable.Args[1]).(*Call)
-			if own, ok := c.Args[i].(*Call); ok {
-				marked.Check = own.Check
-			}
-			x = marked
-		}
-		if numbers[i], back = packed(x, true); back == nil {
+	t := ts[0]
+	if sortable == nil && !t.Ordered() || sortable != nil && !(t.hasKeys(sortable.Args[1]) && t.Ranked()) {
+		return nil
+	}
+	numbers, withCodes := make([]Expr, len(ts)), make([]Expr, len(ts))
+	for i := range ts {
+		if withCodes[i] = ts[i].pack(); withCodes[i] == nil {
 			return nil
 		}
+		if own, ok := c.Args[i].(*Call); ok && sortable != nil {
+			ts[i] = ts[i].checked(own.Check)
+		}
+		numbers[i] = ts[i].n
 	}
-	if len(ts[0].Forms) > 1 && (!isRepeatable(numbers...) || Reporters(numbers...) > 0) {
-		return nil // back computes the result twice, for its number and its code
+	if t.code != nil && !isRepeatable(withCodes...) {
+		return nil
+	} else if t.code != nil { // among equal times the strings decide
+		t = t.unpack(silent(mustCall(c.Func, withCodes...)))
 	}
-	return back(mustCall(c.Func, numbers...))
+	t.n = mustCall(c.Func, numbers...)
+	if sortable != nil {
+		return mustCall(function.Sortable, t.text(), sortable.Args[1])
+	}
+	return t.text()
 }
 
 // isTimeKind reports whether an argument stands for the kind of dates or of timestamps, whose keys

@@ -284,25 +284,37 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 		return nil, nil
 	}
 	t = t.checked(check)
-	first, codeBits := integer(t.First()), int64(bits.Len(uint(len(t.Forms)-1)))
-	number = t.n
-	if t.code != nil {
-		if t.Last()-t.First() >= math.MaxInt64>>codeBits {
-			return nil, nil
-		}
-		number = implicit("+", implicit("*", implicit("-", t.n, first), integer(1<<codeBits)), t.code)
+	if number = t.pack(); number == nil {
+		return nil, nil
 	}
 	return number, func(x Expr) Expr {
-		t.n = x
-		if t.code != nil {
-			t.n, t.code = implicit("+", implicit(">>", x, integer(codeBits)), first), operator("&", x, integer(1<<codeBits-1))
-		}
 		if sortable != nil {
-			return mustCall(function.Sortable, t.text(), sortable[1])
+			return mustCall(function.Sortable, t.unpack(x).text(), sortable[1])
 		}
-		return t.text()
+		return t.unpack(x).text()
 	}
 }
+
+// pack returns the number and the code of t in one INT, or nil if they do not fit.
+func (t scaled) pack() Expr {
+	if t.code == nil {
+		return t.n
+	} else if t.Last()-t.First() >= math.MaxInt64>>t.codeBits() {
+		return nil
+	}
+	return implicit("+", implicit("*", implicit("-", t.n, integer(t.First())), integer(1<<t.codeBits())), t.code)
+}
+
+// unpack is the inverse of pack, for the scale of t.
+func (t scaled) unpack(x Expr) scaled {
+	if t.code == nil {
+		return scaled{Scale: t.Scale, n: x}
+	}
+	n := implicit("+", implicit(">>", x, integer(t.codeBits())), integer(t.First()))
+	return scaled{Scale: t.Scale, n: n, code: operator("&", x, integer(1<<t.codeBits()-1))}
+}
+
+func (t scaled) codeBits() int64 { return int64(bits.Len(uint(len(t.Forms) - 1))) }
 
 // implicit is operator for a step that plans and warnings do not show.
 func implicit(name string, x, y Expr) Expr {
