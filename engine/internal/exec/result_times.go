@@ -1,8 +1,10 @@
 package exec
 
 import (
+	"cmp"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -14,6 +16,7 @@ import (
 type timeColumn struct {
 	scale          *times.Scale
 	numbers, codes *eval.Program // codes is nil if the scale has only one form
+	text           *eval.Program // of a batch with the numbers and the codes
 	formatted      atomic.Bool
 }
 
@@ -30,7 +33,9 @@ func timeColumns(exprs []plan.Expr) (columns []*timeColumn) {
 		columns[i] = &timeColumn{scale: scale, numbers: eval.Prepare(n)}
 		if code != nil {
 			columns[i].codes = eval.Prepare(code)
+			code = &plan.Column{Index: 1, T: column.Int}
 		}
+		columns[i].text = eval.Prepare(plan.TimeText(scale, &plan.Column{T: column.Int}, code))
 	}
 	return columns
 }
@@ -41,22 +46,21 @@ type timeEvaluator struct {
 	text           *eval.Evaluator
 	numbers, codes *eval.Evaluator
 	out            vector.Vec
+	args           [2]*vector.Vec
+	batch          vector.Batch // of args, for text
 }
 
-// evaluator returns a timeEvaluator. text evaluates the whole expression.
-func (c *timeColumn) evaluator(text *eval.Evaluator) *timeEvaluator {
-	e := &timeEvaluator{column: c, text: text, numbers: c.numbers.New()}
+func (c *timeColumn) evaluator() *timeEvaluator {
+	e := &timeEvaluator{column: c, text: c.text.New(), numbers: c.numbers.New()}
 	if c.codes != nil {
 		e.codes = c.codes.New()
 	}
 	return e
 }
 
-// Eval returns a vector with Times, or with strings once the reader has asked for some.
+// Eval returns a vector with Times, or with strings once the reader has asked for some. One
+// evaluator computes the numbers for both, because the losses of two would not be added.
 func (e *timeEvaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
-	if e.column.formatted.Load() {
-		return e.text.Eval(b)
-	}
 	var codes *vector.Vec
 	numbers, err := e.numbers.Eval(b)
 	if err == nil && e.codes != nil {
@@ -64,6 +68,12 @@ func (e *timeEvaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if e.column.formatted.Load() {
+		e.args = [2]*vector.Vec{numbers, cmp.Or(codes, numbers)}
+		e.batch.SetCols(b.Len(), e.args[:])
+		e.batch.Like(b)
+		return e.text.Eval(&e.batch)
 	}
 	e.out.SetTimes(e.column.scale, numbers, codes)
 	e.out.Times.Formatted = &e.column.formatted

@@ -69,7 +69,7 @@ func (p *projectSink) worker(w int) (sinkWorker, error) {
 		if c, ok := e.(*plan.Column); ok {
 			pw.from[i] = c.Index
 		} else if p.times != nil && p.times[i] != nil {
-			pw.exprs[i] = p.times[i].evaluator(p.programs[i].New())
+			pw.exprs[i] = p.times[i].evaluator()
 		} else {
 			pw.exprs[i] = p.programs[i].New()
 		}

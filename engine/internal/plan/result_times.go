@@ -18,6 +18,9 @@ func TimeNumbers(e Expr) (s *times.Scale, n, code Expr) {
 	return t.Scale, t.n, t.code
 }
 
+// TimeText is the inverse of TimeNumbers.
+func TimeText(s *times.Scale, n, code Expr) Expr { return scaled{Scale: s, n: n, code: code}.text() }
+
 // NanoColumns reports for the columns of an optimized plan whether they are times whose scale is
 // finer than microseconds. It returns nil if none is.
 func NanoColumns(n Node) (nanos []bool) {

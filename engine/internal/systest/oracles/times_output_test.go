@@ -245,3 +245,15 @@ func TestWorkersFormatTimesOnceTheReaderWantsStrings(t *testing.T) {
 		}
 	}
 }
+
+// Workers begin with numbers, and format the times once the reader has asked for strings.
+func TestLossesAreCountedWhenWorkersBeginToFormatTimes(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Threads: 2})
+	const rows = 400_000
+	rest, err := e.Query(t.Context(), "SELECT MAKE_DATE(2024, 1 + n % 2, 31) FROM RANGE(?) AS n", rows)
+	ReadAll(t, rest, err)
+	if want := fmt.Sprintf("gave NULL for %d values", rows/2); !strings.Contains(strings.Join(rest.Warnings(), ""), want) {
+		t.Errorf("the warnings are %q, want one that %s", rest.Warnings(), want)
+	}
+}
