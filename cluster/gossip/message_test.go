@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"net"
 	"reflect"
 	"strings"
@@ -102,7 +103,7 @@ func TestMessagesThatNobodySendsAreNotTaken(t *testing.T) {
 	}{
 		{"nothing", nil, "0 bytes"},
 		{"too long", make([]byte, maxMessage+1), "begin"},
-		{"a newer version", seal(newer), "this node speaks version 5 of the protocol between nodes, and the sender version 6"},
+		{"a newer version", seal(newer), fmt.Sprintf("this node speaks version %d of the protocol between nodes, and the sender version %d", own.Version, own.Version+1)},
 		{"an unknown kind", (&message{protocol: own, kind: 77}).encode(), "unknown kind 77"},
 		{"a long cluster id", (&message{protocol: own, kind: kindAck, cluster: strings.Repeat("x", cluster.MaxID+1)}).encode(), "at most 64"},
 		{"more entries than bytes", many, "cut off"},
