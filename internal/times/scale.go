@@ -140,7 +140,7 @@ func (s *Scale) First() int64 { return s.Lo - int64(len(s.Below)) }
 // Last returns the greatest number.
 func (s *Scale) Last() int64 { return s.Hi + int64(len(s.Above)) }
 
-// IsShort reports whether s has so few numbers that a table can have an entry for each. s may be nil.
+// IsShort reports whether s, which may be nil, has so few numbers that a table can list them all.
 func (s *Scale) IsShort() bool { return s != nil && s.Last()-s.First() < 1<<18 }
 
 // HasOdd reports whether there are non-time strings.

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// A table may have the numbers of a column in a value leaf: see package shapes. Those of times of day
-// and intervals give their strings again, so a scan reads them in place of the column. Those of
+// A table may have the numbers of a column in a value leaf: see package shapes. Those of times of
+// day and intervals give their strings again, so a scan reads them in place of the column. Those of
 // spelled timestamps replace it only where its instants count.
 
 // lengthLeaf returns the leaf that has a column of the table as the numbers of a scale. That is nil
@@ -44,11 +44,11 @@ func (n *Scan) withinDay(t scaled, leaf, col int) scaled {
 	return t
 }
 
-// instantsIn returns the part from which c could take the instants of its argument i.
-func instantsIn(c *Call, i int) (_ part, ok bool) {
+// instantsIn returns the parts from which c could take the instants of its argument i.
+func instantsIn(c *Call, i int) []part {
 	col, ok := c.Args[i].(*Column)
 	if !ok || col.T != column.String {
-		return part{}, false
+		return nil
 	}
 	var k collate.Kind
 	if c.Func == function.Key || c.Func == function.ISO {
@@ -58,16 +58,21 @@ func instantsIn(c *Call, i int) (_ part, ok bool) {
 		_, native := c.Func.Native(c.Overload)
 		ok = native != nil && native.Args[i] == column.Int
 	}
-	return part{col: col.Index, path: shapes.InstantPath(k.Order)}, ok
+	if !ok {
+		return nil
+	}
+	// Years of four digits mean the same if the option dates allows those of two.
+	return []part{
+		{col: col.Index, path: shapes.InstantPath(k.Order)},
+		{col: col.Index, path: shapes.InstantPath(k.Order &^ times.ShortYears)},
+	}
 }
 
 // wantedInstants returns the parts from which the topmost operator of e could take instants.
 func wantedInstants(e Expr) (wanted []part) {
 	c, _ := e.(*Call)
 	for i := 0; c != nil && i < len(c.Args); i++ {
-		if p, ok := instantsIn(c, i); ok {
-			wanted = append(wanted, p)
-		}
+		wanted = append(wanted, instantsIn(c, i)...)
 	}
 	return wanted
 }
@@ -77,11 +82,12 @@ func wantedInstants(e Expr) (wanted []part) {
 func (leaves leafColumns) useInstants(e, replaced Expr) Expr {
 	c, _ := e.(*Call)
 	for i := 0; c != nil && len(leaves) > 0 && i < len(c.Args); i++ {
-		p, ok := instantsIn(c, i)
-		if !ok || leaves[p] == nil {
+		parts := instantsIn(c, i)
+		at := slices.IndexFunc(parts, func(p part) bool { return leaves[p] != nil })
+		if at < 0 {
 			continue
 		}
-		leaf := NewColumn(leaves[p].Index, c.Args[i].String(), intType)
+		leaf := NewColumn(leaves[parts[at]].Index, c.Args[i].String(), intType)
 		text := scaled{Scale: allTimes, n: leaf}.text()
 		if c.Func == function.ISO {
 			return WithKind(text, c.Kind)

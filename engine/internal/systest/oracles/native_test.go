@@ -175,6 +175,19 @@ func TestPlansWithoutNativeFunctionsAnswerAlike(t *testing.T) {
 	}
 }
 
+func TestSpelledTimestampsAreNumbersWithTheOptionDates(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RowsOf(t, e, "LOAD '"+WriteFile(t, "events.csv", eventsCSV(0, false))+"' INTO t WITH (dates = 'mdy')")
+	const q = "SELECT COUNT(*) FROM t WHERE spelled::DATE <> day"
+	if got := Text(t, e, "EXPLAIN "+q, false); !strings.Contains(got, "value of spelled") {
+		t.Errorf("the plan reads no leaf:\n%s", got)
+	}
+	if got := Cell(RowsOf(t, e, q)[0][0]); got != "0" {
+		t.Errorf("%s days differ", got)
+	}
+}
+
 // One string that a value leaf cannot hold makes queries read the strings, in a table and in a file
 // that is streamed.
 func TestAStringThatNoLeafHoldsIsNotLost(t *testing.T) {
