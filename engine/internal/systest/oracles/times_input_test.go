@@ -197,7 +197,9 @@ func int96File(t *testing.T, all []times.Time) string {
 	root := schema.MustGroup(schema.NewGroupNode("schema", parquet.Repetitions.Required, schema.FieldList{schema.NewInt96Node("at", parquet.Repetitions.Optional, -1)}, -1))
 	var b bytes.Buffer
 	w := file.NewParquetWriter(&b, root)
-	column, err := w.AppendRowGroup().NextColumn()
+	group, err := w.AppendRowGroupChecked()
+	mustWork(t, err)
+	column, err := group.NextColumn()
 	if err == nil {
 		_, err = column.(*file.Int96ColumnChunkWriter).WriteBatch(values, append(slices.Repeat([]int16{1}, len(all)), 0), nil)
 	}
