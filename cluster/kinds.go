@@ -174,7 +174,7 @@ func (w *Writer) declarations() []collate.Declaration {
 	}
 	declared := slices.Clone(w.declared)
 	for i, d := range declared {
-		declared[i].Kind = collate.OfByte(d.Byte())
+		declared[i] = collate.Declaration{Kind: collate.OfByte(d.Byte()), Given: d.Given}
 	}
 	return declared
 }

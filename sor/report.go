@@ -76,7 +76,7 @@ func (r *Report) SetType(col int, t collate.Type) {
 	if r.Types == nil {
 		r.Types = map[int]string{}
 	}
-	r.Types[col] = t.Encode()
+	r.Types[col] = t.EncodeFull()
 }
 
 // Declaration returns what the reader knows of a column.

@@ -247,8 +247,9 @@ func (w *worker) cut(lend bool) {
 			c.Arrays[i] = b.Finish()
 		}
 		if name := w.rd.schema.Logical[i]; name != "" && w.types[i] == column.Float {
-			t, _ := collate.DecodeType(name)
-			w.tally.long += t.Round(c.Arrays[i])
+			if t, _ := collate.DecodeType(name); t.Coarse().Of == column.Decimal {
+				w.tally.long += t.Round(c.Arrays[i])
+			}
 		}
 		w.made += c.Arrays[i].Size()
 	}

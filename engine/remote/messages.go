@@ -67,6 +67,7 @@ type param struct {
 	Type    column.Type `json:"type"`
 	Kind    byte        `json:"kind,omitempty"`    // of a collate.Kind
 	Logical string      `json:"logical,omitempty"` // the encoded type, if Kind does not have all of it
+	Details string      `json:"details,omitempty"` // see collate.Kind.Details
 	Null    bool        `json:"null,omitempty"`
 	Int     int64       `json:"int,omitempty"` // also for a BOOL
 	Float   float64     `json:"float,omitempty"`
@@ -130,7 +131,7 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 			continue
 		}
 		if a.List != nil {
-			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str, List: make([]param, len(a.List))}
+			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str, Details: a.Kind.Details(), List: make([]param, len(a.List))}
 			for i, v := range a.List {
 				p.List[i] = encodeValue(v)
 			}
@@ -138,7 +139,7 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 			continue
 		}
 		p := encodeValue(a.Value)
-		p.Name, p.Kind, p.Logical = a.Name, a.Kind.Byte(), a.Kind.Arg().Str
+		p.Name, p.Kind, p.Logical, p.Details = a.Name, a.Kind.Byte(), a.Kind.Arg().Str, a.Kind.Details()
 		ps = append(ps, p)
 	}
 	return ps, nil
@@ -150,6 +151,7 @@ func decodeParams(ps []param) (args []sql.Arg, err error) {
 		if p.Logical != "" {
 			a.Kind = collate.OfArg(column.StringValue(p.Logical))
 		}
+		a.Kind = a.Kind.WithDetails(p.Details)
 		switch {
 		case p.Set != nil:
 			a.Set = &set.Set{}

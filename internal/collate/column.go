@@ -14,13 +14,16 @@ import (
 type Declaration struct {
 	Kind       // its Order counts in any case
 	Given bool // Of counts even if the values are times
+	// Name is the type as PostgreSQL's catalogue spells what was declared, such as smallint or
+	// character varying(20), if the logical type does not say so. Only catalogues use it.
+	Name string
 }
 
 // Declarations returns those that give the columns of a new table the kinds of s.
 func (s Schema) Declarations() []Declaration {
 	all := make([]Declaration, len(s.Columns))
 	for i := range all {
-		all[i] = Declaration{s.Kinds.At(i), true}
+		all[i] = Declaration{Kind: s.Kinds.At(i), Given: true}
 	}
 	return all
 }

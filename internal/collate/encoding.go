@@ -1,6 +1,7 @@
 package collate
 
 import (
+	"slices"
 	"bytes"
 	"fmt"
 	"strconv"
@@ -39,9 +40,10 @@ func (t Type) String() string {
 
 var plainName = match.Regexp(`^[\pL_][\pL\pN_]*$`)
 
-// Encode returns all that t knows as text, for plans, manifests, messages and the metadata of
+// Encode returns the Coarse type of t as text, for plans, manifests, messages and the metadata of
 // files. It is the name of the type, followed by # and a number if that leaves something out.
 func (t Type) Encode() string {
+	t = t.Coarse()
 	if t.IsNested() {
 		return t.Shape
 	}
@@ -58,10 +60,10 @@ func flag(b bool) int {
 	return 0
 }
 
-// DecodeType is the inverse of Encode. It checks s, which may come from a file.
+// DecodeType is the inverse of Encode and EncodeFull. It checks s, which may come from a file.
 func DecodeType(s string) (Type, error) {
-	t := partType(s)
-	if !t.valid(MaxDepth) || t.Encode() != s {
+	t := decodeFull(s)
+	if !t.valid(MaxDepth) || !t.validDetails() || t.EncodeFull() != s {
 		return Type{Storage: column.String}, fmt.Errorf("%.100q is not a type that this version knows", s)
 	}
 	return t, nil
@@ -137,8 +139,8 @@ func (k Kind) Byte() byte {
 	return byte(k.Of) | byte(k.Order&7)<<3
 }
 
-// FitsByte reports whether Byte has all of k.
-func (k Kind) FitsByte() bool { return OfByte(k.Byte()) == k }
+// FitsByte reports whether Byte has all of k but its details.
+func (k Kind) FitsByte() bool { return OfByte(k.Byte()) == k.Coarse() }
 
 // OfByte is the inverse of Byte. A kind of a later version is text.
 func OfByte(b byte) Kind {
@@ -149,8 +151,8 @@ func OfByte(b byte) Kind {
 }
 
 // Bytes returns the Byte of each kind, for messages. If some kinds do not fit, a separator and the
-// encodings of these follow, a line for each column. They are written in half bytes that OfByte
-// reads as text, so older releases need not know.
+// encodings of these follow, a line for each column, and then again for the details. They are
+// written in half bytes that OfByte reads as text, so older releases need not know.
 func (ks Kinds) Bytes() (b []byte) {
 	var lines []byte
 	for _, k := range ks {
@@ -159,6 +161,11 @@ func (ks Kinds) Bytes() (b []byte) {
 			lines = append(lines, k.Type().Encode()...)
 		}
 		lines = append(lines, '\n')
+	}
+	if slices.ContainsFunc(ks, Kind.HasDetails) {
+		for _, k := range ks {
+			lines = append(append(lines, k.Details()...), '\n')
+		}
 	}
 	if len(lines) > len(ks) {
 		b = append(b, separator)
@@ -189,11 +196,16 @@ func OfBytes(b []byte) (ks Kinds) {
 			ks.Set(i, t.Kind)
 		}
 	}
+	for i := 0; i < len(b) && len(lines) > 0; i++ {
+		var line []byte
+		line, lines, _ = bytes.Cut(lines, []byte{'\n'})
+		ks.Set(i, ks.At(i).WithDetails(string(line)))
+	}
 	return ks
 }
 
-// Arg returns k as a constant argument of a function in a plan: its Byte as an INT if that has all
-// of it, because older nodes know only that, and else its encoding as a STRING.
+// Arg returns the Coarse kind of k as a constant argument of a function in a plan: its Byte as an
+// INT if that has all of it, because older nodes know only that, and else its encoding as a STRING.
 func (k Kind) Arg() column.Value {
 	if k.FitsByte() {
 		return column.IntValue(int64(k.Byte()))

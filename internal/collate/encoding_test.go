@@ -65,11 +65,11 @@ func TestTypesAreShownAsSQL(t *testing.T) {
 }
 
 func FuzzDecodeType(f *testing.F) {
-	for _, s := range []string{`STRUCT("a" INT, "b" MAP(STRING, DATE#1))[]`, "MAP(", "MAP(INT)", `STRUCT("`, "DECIMAL(1, 2)", "[][]", "STRUCT(a,,b)", "MAP(,,)"} {
+	for _, s := range []string{`STRUCT("a" INT, "b" MAP(STRING, DATE#1))[]`, "MAP(", "MAP(INT)", `STRUCT("`, "DECIMAL(1, 2)", "[][]", "STRUCT(a,,b)", "MAP(,,)", "FLOAT;1,0,0,false,0"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if typ, err := DecodeType(s); err == nil && (typ.Encode() != s || typ.String() == "" || typ.Depth() > MaxDepth) {
+		if typ, err := DecodeType(s); err == nil && (typ.EncodeFull() != s || typ.String() == "" || typ.Depth() > MaxDepth) {
 			t.Fatalf("%q is decoded as %q", s, typ.Encode())
 		}
 	})

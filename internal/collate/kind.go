@@ -23,6 +23,8 @@ type Kind struct {
 
 	Precision, Scale uint8 // of a DECIMAL: the number of all digits, and of those after the point
 
+	Sub Subtype
+
 	Shape string // of nested values: see shape.go
 }
 
@@ -37,7 +39,7 @@ var (
 
 // Type returns the type that has k, which is STRING for the zero Kind.
 func (k Kind) Type() Type {
-	if k.Of == column.Decimal {
+	if k.Of == column.Decimal || k.Sub == Float32 {
 		return Type{column.Float, k}
 	}
 	return Type{column.String, k}

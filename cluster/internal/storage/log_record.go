@@ -92,7 +92,7 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 		if t.Schema != old.Schema {
 			b = codec.AppendFlag(b, t.Schema != nil)
 			if t.Schema != nil {
-				b = appendSchema(b, t.Schema)
+				b = appendSchemaDetails(appendSchema(b, t.Schema), t.Schema)
 			}
 		}
 		return appendSteps(b, old.Chunks, t.Chunks)
@@ -135,7 +135,7 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 		case !next():
 			if !samePiece(piece, c.Piece) {
 				step(stepPiece, 0)
-				b, piece = appendList(codec.AppendText(b, c.Piece.ID), c.Piece.Columns, appendCount), c.Piece
+				b, piece = appendPiece(b, c.Piece), c.Piece
 			}
 			step(stepInsert, c.Index)
 			b = appendDeletions(b, nil, c.Deleted)
@@ -150,6 +150,10 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 	}
 	step(stepEnd, 0)
 	return b
+}
+
+func appendPiece(b []byte, p *Piece) []byte {
+	return appendList(codec.AppendText(b, p.ID), p.Columns, appendCount)
 }
 
 // maxSparseRow limits the memory for which a few bytes of a record can ask.
@@ -223,6 +227,7 @@ func (r *recordReader) edit(s *State) Edit {
 		t.Schema = nil
 		if r.Flag() {
 			t.Schema = r.schema()
+			r.schemaDetails(t.Schema)
 		}
 	}
 	t.Chunks, e.New = r.chunks(t.Chunks), &t
@@ -246,7 +251,7 @@ func (r *recordReader) chunks(old []Chunk) (chunks []Chunk) {
 			if pieces == nil {
 				pieces = piecesOf(old)
 			}
-			if p := (&Piece{ID: r.Text(), Columns: readList(&r.Reader, r.number)}); !samePiece(pieces[p.ID], p) {
+			if p := r.piece(); !samePiece(pieces[p.ID], p) {
 				pieces[p.ID], piece = p, p
 			} else {
 				piece = pieces[p.ID]
@@ -270,6 +275,11 @@ func (r *recordReader) chunks(old []Chunk) (chunks []Chunk) {
 		}
 	}
 	return nil
+}
+
+// piece reads what appendPiece wrote.
+func (r *recordReader) piece() *Piece {
+	return &Piece{ID: r.Text(), Columns: readList(&r.Reader, r.number)}
 }
 
 // piecesOf returns the pieces of chunks, by id.

@@ -120,7 +120,7 @@ func bound(v column.Value) column.Value {
 // A manifest is written as a frame with this payload. Numbers are varints, and strings follow their
 // length.
 //
-//	id, home, name, whether it is spread over nodes (0 or 1)
+//	id, home, name (see detailsMark), whether it is spread over nodes (0 or 1)
 //	number of chunks, and of each: its number, less that of the one before, and its rows
 //	number of columns, and of each: name, type, 1 if it has a dictionary or 1 more than the number
 //	  of its TimeForm if it has one, else 0, and of each chunk: nulls, distinct values, least and
@@ -135,7 +135,7 @@ func bound(v column.Value) column.Value {
 // Encode returns the manifest as a frame.
 func (m *Manifest) Encode() []byte {
 	var b []byte
-	for _, s := range []string{m.ID, m.Home, m.Name} {
+	for _, s := range []string{m.ID, m.Home, m.nameWithDetails()} {
 		b = codec.AppendText(b, s)
 	}
 	b = codec.AppendFlag(b, m.Distributed)
@@ -243,6 +243,7 @@ func (r *manifestReader) manifest() *Manifest {
 		r.column(m)
 	}
 	r.kinds(m)
+	m.takeDetails()
 	return m
 }
 

@@ -80,7 +80,7 @@ func (r *manifestReader) kinds(m *Manifest) {
 			continue
 		}
 		t, err := collate.DecodeType(r.Text())
-		if err != nil || col < next || t.FitsByte() || t.Storage != m.Fields[col].Type {
+		if err != nil || col < next || t.FitsByte() || t.HasDetails() || t.Storage != m.Fields[col].Type {
 			r.Failf("column %d has a wrong type", col)
 			return
 		}

@@ -32,7 +32,7 @@ func appendCount(b []byte, n int) []byte { return binary.AppendUvarint(b, uint64
 func appendSchema(b []byte, s *Schema) []byte {
 	b = appendList(b, s.Columns, func(b []byte, c Column) []byte {
 		b = codec.AppendText(codec.AppendText(appendCount(b, c.ID), c.Name), c.Type.String())
-		k, encoded := c.Declared.Kind, ""
+		k, encoded := c.Declared.Coarse(), ""
 		if collate.OfByte(k.Byte()) != k {
 			k, encoded = collate.Kind{}, k.Type().Encode()
 		}

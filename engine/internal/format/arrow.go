@@ -21,9 +21,7 @@ func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	schema := o.Schema(ArrowSchema(withUniqueNames(columns)))
 	fields := schema.Fields()
 	for i := range fields {
-		if t := o.written(i); t != "" {
-			fields[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{t})
-		}
+		fields[i].Metadata = o.metadata(i)
 	}
 	return arrowWriter{arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), schema, &o.Converter}, nil
 }

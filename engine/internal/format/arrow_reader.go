@@ -317,9 +317,7 @@ func (r *arrowReader) ChunkRows(chunk int) int { return r.chunks[chunk].n }
 
 func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 	for i := range r.fields {
-		f := r.schema.Field(i)
-		written, _ := f.Metadata.GetValue(typeKey)
-		kinds.Set(i, collate.NewType(r.fields[i].Type, r.kinds.At(i)).OrEncoded(written).Kind)
+		kinds.Set(i, writtenType(r.schema.Field(i), collate.NewType(r.fields[i].Type, r.kinds.At(i))).Kind)
 	}
 	return kinds
 }

@@ -45,8 +45,7 @@ func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
 		}
 		err := s.nextRecord(true)
 		for i, f := range schema.Fields() {
-			written, _ := f.Metadata.GetValue(typeKey)
-			s.Kinds.Set(i, s.Type(i).OrEncoded(written).Kind)
+			s.Kinds.Set(i, writtenType(f, s.Type(i)).Kind)
 		}
 		s.Columns = withUniqueNames(s.Columns)
 		return err

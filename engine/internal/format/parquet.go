@@ -24,7 +24,8 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	columns := make([]parquet.Column, len(fields))
 	for i, f := range withUniqueNames(fields) {
 		t, typ := collate.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
-		columns[i] = parquet.Column{Name: f.Name, Type: typ, Logical: o.written(i)}
+		columns[i] = parquet.Column{Name: f.Name, Type: typ}
+		columns[i].Logical, columns[i].Details = o.written(i)
 		if o.Converts(t.Kind) {
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
 				var rows vector.Vec

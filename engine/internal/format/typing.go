@@ -152,19 +152,40 @@ func (c *Converter) array(col int, f arrow.Field, v *vector.Vec) arrow.Array {
 	return array.MakeFromData(c.convert(f.Name, k.Type(), f.Type, v))
 }
 
-// typeKey is the key of a column's logical type in the metadata of an Arrow field.
-const typeKey = "eau2.type"
+// The keys of a column's logical type and of its details in the metadata of an Arrow field.
+const typeKey, detailsKey = "eau2.type", "eau2.details"
 
-// written returns the logical type that the metadata of a file has for a column, or "".
-func (c *Converter) written(col int) string {
+// written returns the logical type and the details that the metadata of a file has for a column.
+// Each may be "".
+func (c *Converter) written(col int) (encoded, details string) {
 	k := c.Kinds.At(col)
 	if c.Converts(k) {
 		k.Order = 0
 	}
-	if k == (collate.Kind{}) {
-		return ""
+	if k.Coarse() == (collate.Kind{}) {
+		return "", k.Details()
 	}
-	return k.Type().Encode()
+	return k.Type().Encode(), k.Details()
+}
+
+// metadata returns that of the Arrow field for a column.
+func (c *Converter) metadata(col int) arrow.Metadata {
+	var keys, values []string
+	encoded, details := c.written(col)
+	if encoded != "" {
+		keys, values = append(keys, typeKey), append(values, encoded)
+	}
+	if details != "" {
+		keys, values = append(keys, detailsKey), append(values, details)
+	}
+	return arrow.NewMetadata(keys, values)
+}
+
+// writtenType returns the type that the metadata of f has, or else t, which its schema says.
+func writtenType(f arrow.Field, t collate.Type) collate.Type {
+	encoded, _ := f.Metadata.GetValue(typeKey)
+	details, _ := f.Metadata.GetValue(detailsKey)
+	return t.OrEncoded(encoded).OrEncoded(details)
 }
 
 // LeftAsText returns the names of the columns that go out as strings, but would not with Typed.

@@ -20,6 +20,7 @@ type rowsRequest struct {
 	Rows      []byte // for distribute.Runner.ReadShare
 	Names     []string
 	Types     [][]byte // of the columns, and then of the new rows; see Writer.From
+	Details   []string // of each of the Types; older nodes send none
 	ChunkText int
 }
 
@@ -47,7 +48,8 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share) error {
 	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText}
 	for _, kinds := range []collate.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
 		for col, f := range t.fields {
-			q.Types = append(q.Types, []byte(collate.NewType(f.Type, kinds.At(col)).Encode()))
+			typ := collate.NewType(f.Type, kinds.At(col))
+			q.Types, q.Details = append(q.Types, []byte(typ.Encode())), append(q.Details, typ.Details())
 		}
 	}
 	for _, f := range t.fields {
@@ -85,6 +87,9 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 		t, err := collate.DecodeType(string(text))
 		if err != nil || len(q.Types) != 2*len(q.Names) {
 			return cluster.ErrGarbled
+		}
+		if i < len(q.Details) {
+			t = collate.NewType(t.Storage, t.WithDetails(q.Details[i]))
 		}
 		all.Add(q.Names[i%len(q.Names)], t)
 	}

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // ErrDamaged is the error for a file that does not follow the format.
@@ -288,6 +290,7 @@ func readFooter(b []byte) (*footer, error) {
 // them.
 func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
 	types = map[string]string{}
+	details := map[string]string{}
 	t.list(func(byte) {
 		var pair [3][]byte
 		t.fields(func(id int, _ byte) bool {
@@ -298,10 +301,17 @@ func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
 		})
 		if name, ok := bytes.CutPrefix(pair[1], []byte(typeKey)); ok {
 			types[string(name)] = string(pair[2])
+		} else if name, ok := bytes.CutPrefix(pair[1], []byte(detailsKey)); ok {
+			details[string(name)] = string(pair[2])
 		} else if string(pair[1]) == "ARROW:schema" {
 			arrowSchema = string(pair[2])
 		}
 	})
+	for name, full := range details {
+		if _, err := collate.DecodeType(full); err == nil { // else a later release has written it
+			types[name] = full
+		}
+	}
 	return types, arrowSchema
 }
 

@@ -20,12 +20,16 @@ type Column struct {
 	// bool, int64, float64 or utf8. Intervals must not be negative.
 	Convert func(v *vector.Vec, lo, hi int) arrow.ArrayData
 	Logical string // the encoded logical type for the metadata, or ""
+	Details string // the same with its details, or ""
 }
 
 // typeKey, followed by the name of a column, is the key of its logical type in the metadata. It
 // counts only in files of the creator, because other programs copy metadata when they change
 // values.
 const typeKey, creator = "eau2.type.", "eau2"
+
+// detailsKey is typeKey for the details of a type.
+const detailsKey = "eau2.details."
 
 // leaf is a column with values, which may be within lists, structs and maps.
 type leaf struct {

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"io"
 	"runtime"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -213,12 +212,12 @@ func (w *Writer) footer() []byte {
 	for i := range w.groups {
 		t.rowGroup(&w.groups[i], w.schema.leaves)
 	}
-	if typed := slices.DeleteFunc(slices.Clone(w.columns), func(c Column) bool { return c.Logical == "" }); len(typed) > 0 {
-		t.list(5, kindStruct, len(typed))
-		for _, c := range typed {
+	if pairs := w.keyValues(); len(pairs) > 0 {
+		t.list(5, kindStruct, len(pairs))
+		for _, pair := range pairs {
 			t.begin()
-			t.text(1, typeKey+c.Name)
-			t.text(2, c.Logical)
+			t.text(1, pair[0])
+			t.text(2, pair[1])
 			t.end()
 		}
 	}
@@ -283,4 +282,17 @@ func (t *thriftWriter) columnMeta(c *columnChunk, path []string) {
 			t.field(8, kindTrue)
 		}
 	})
+}
+
+// keyValues returns the metadata that holds the logical types.
+func (w *Writer) keyValues() (pairs [][2]string) {
+	for _, c := range w.columns {
+		if c.Logical != "" {
+			pairs = append(pairs, [2]string{typeKey + c.Name, c.Logical})
+		}
+		if c.Details != "" {
+			pairs = append(pairs, [2]string{detailsKey + c.Name, c.Details})
+		}
+	}
+	return pairs
 }
