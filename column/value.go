@@ -18,7 +18,7 @@ type Value struct {
 	Valid bool    // false: NULL, and the fields below are zero
 	Int   int64   // INT; BOOL as 0 or 1
 	Float float64 // FLOAT
-	Str   string  // STRING
+	Str   string  // STRING; also all digits of a DECIMAL, if Float does not hold them
 }
 
 // Null returns the NULL of type t.
@@ -84,7 +84,9 @@ func (v Value) String() string {
 	case Int:
 		return strconv.FormatInt(v.Int, 10)
 	case Float:
-		return FormatFloat(v.Float)
+		if v.Str == "" {
+			return FormatFloat(v.Float)
+		}
 	}
 	return v.Str
 }
@@ -94,7 +96,7 @@ func (v Value) Append(b []byte) []byte {
 	switch {
 	case v.Valid && v.Type == Int:
 		return strconv.AppendInt(b, v.Int, 10)
-	case v.Valid && v.Type == Float:
+	case v.Valid && v.Type == Float && v.Str == "":
 		return AppendFloat(b, v.Float)
 	}
 	return append(b, v.String()...)

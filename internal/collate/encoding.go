@@ -29,6 +29,8 @@ func (t Type) String() string {
 		return "STRUCT(" + strings.Join(parts, ", ") + ")"
 	case t.IsNested():
 		return t.Shape
+	case t.Of == column.Decimal && t.AnyScale:
+		return "NUMERIC"
 	case t.Of == column.Decimal:
 		return fmt.Sprintf("DECIMAL(%d, %d)", t.Precision, t.Scale)
 	case t.Of != column.NoKind && t.Of != column.JSON:
@@ -113,6 +115,9 @@ func partType(s string) Type {
 		if name == storage.String() {
 			return Type{Storage: storage}
 		}
+	}
+	if name == Numeric.String() {
+		return Numeric
 	}
 	if strings.HasPrefix(name, "DECIMAL(") {
 		t = Decimal(0, 0)

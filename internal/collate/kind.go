@@ -21,7 +21,12 @@ type Kind struct {
 	Units bool        // the keys of amounts tell currencies apart
 	Whole bool        // amounts are counts such as 1,250, and INTs in calculations
 
-	Precision, Scale uint8 // of a DECIMAL: the number of all digits, and of those after the point
+	// Precision and Scale are the number of all digits, and of those after the point: of a DECIMAL,
+	// and of LONG_DIGITS that were declared as one. With AnyScale, each value has its own.
+	Precision, Scale uint8
+	AnyScale         bool
+	// SeenAs is FLOAT or INT for a column that stores the digits of such numbers: see Type.Seen.
+	SeenAs column.Type
 
 	Shape string // of nested values: see shape.go
 }

@@ -28,6 +28,20 @@ func Decimal(precision, scale int) Type {
 	return Kind{Of: column.Decimal, Precision: uint8(precision), Scale: uint8(scale)}.Type()
 }
 
+// Numeric is the DECIMAL without a fixed scale.
+var Numeric = Kind{Of: column.Decimal, AnyScale: true}.Type()
+
+// Seen returns the type that queries and programs see in a column of the type t.
+func (t Type) Seen() Type {
+	switch t.SeenAs {
+	case column.Float:
+		return Kind{Of: column.Decimal, Precision: t.Precision, Scale: t.Scale, AnyScale: t.AnyScale}.Type()
+	case column.Int:
+		return Type{Storage: column.Int}
+	}
+	return t
+}
+
 // With returns the type of a column that has values of both types, which are both strings or both
 // not. A DECIMAL stays one beside whole numbers and other DECIMALs.
 func (t Type) With(o Type) Type {
@@ -39,6 +53,8 @@ func (t Type) With(o Type) Type {
 		return Type{column.String, t.Kind.With(o.Kind)}
 	case t.Of == column.Decimal && o.Storage < column.Float:
 		return t.With(Decimal(19, 0))
+	case t.Of == column.Decimal && o.Of == column.Decimal && (t.AnyScale || o.AnyScale):
+		return Numeric
 	case t.Of == column.Decimal && o.Of == column.Decimal:
 		scale := max(t.Scale, o.Scale)
 		return Decimal(int(max(t.Precision-t.Scale, o.Precision-o.Scale)+scale), int(scale))

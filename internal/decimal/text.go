@@ -1,0 +1,110 @@
+package decimal
+
+import "strconv"
+
+// maxExponent limits the numbers that Parse reads. It is far beyond the range of a float64.
+const maxExponent = 4000
+
+// Parse reads a number such as -12.50, .5 or 1e20. exact is false if it was rounded to MaxDigits
+// digits. ok is false for other texts.
+func Parse(s string) (n Number, exact, ok bool) {
+	i := 0
+	if s != "" && (s[0] == '-' || s[0] == '+') {
+		i++
+	}
+	var coef uint128
+	digits, exp, point, dropped, up := 0, 0, false, false, false
+	exact = true
+	for ; i < len(s); i++ {
+		d := uint64(s[i] - '0')
+		if d > 9 {
+			if s[i] != '.' || point {
+				break
+			}
+			point = true
+			continue
+		}
+		digits++
+		if point {
+			exp--
+		}
+		switch {
+		case coef.hi == 0 && coef.lo < 1e18:
+			coef.lo = coef.lo*10 + d
+		case coef.less(powers[MaxDigits-1]):
+			coef, _ = coef.mulWord(10)
+			coef = coef.add(uint128{lo: d})
+		default:
+			up, dropped, exact = up || !dropped && d >= 5, true, exact && d == 0
+			exp++
+		}
+	}
+	if i < len(s) && s[i]|0x20 == 'e' {
+		e, err := strconv.ParseInt(s[i+1:], 10, 31)
+		if err != nil {
+			return Number{}, false, false
+		}
+		exp, i = exp+int(e), len(s)
+	}
+	if coef.isZero() {
+		exp = 0
+	}
+	if digits == 0 || i < len(s) || exp > maxExponent || exp < -maxExponent {
+		return Number{}, false, false
+	}
+	if up {
+		coef = coef.add(uint128{lo: 1})
+	}
+	return carried(coef, int32(exp), s[0] == '-'), exact, true
+}
+
+// append appends the digits of u.
+func (u uint128) append(dst []byte) []byte {
+	if u.hi == 0 {
+		return strconv.AppendUint(dst, u.lo, 10)
+	}
+	upper, lower := u.divWord(1e19)
+	dst = appendZeros(upper.append(dst), wordDigits-max(1, uint128{lo: lower}.digits()))
+	return strconv.AppendUint(dst, lower, 10)
+}
+
+func appendZeros(dst []byte, n int) []byte {
+	for range n {
+		dst = append(dst, '0')
+	}
+	return dst
+}
+
+// Append appends the digits of n, without an exponent and without zeros at the end of a fraction.
+func (n Number) Append(dst []byte) []byte { return n.trimmed().appendPlain(dst, 0) }
+
+// String returns what Append appends.
+func (n Number) String() string { return string(n.Append(nil)) }
+
+// AppendFixed appends n with exactly scale digits after the point, rounded half away from zero.
+func (n Number) AppendFixed(dst []byte, scale int) []byte {
+	n, _ = n.Round(scale, HalfAway)
+	if n.coef.isZero() {
+		n = Number{}
+	}
+	return n.appendPlain(dst, scale)
+}
+
+// appendPlain appends all digits of the coefficient, with at least scale digits after the point.
+func (n Number) appendPlain(dst []byte, scale int) []byte {
+	if n.negative {
+		dst = append(dst, '-')
+	}
+	var buf [MaxDigits]byte
+	digits, fraction := n.coef.append(buf[:0]), max(0, -int(n.exp))
+	whole := max(0, len(digits)-fraction)
+	if whole == 0 {
+		dst = append(dst, '0')
+	}
+	dst = appendZeros(append(dst, digits[:whole]...), int(n.exp))
+	if max(fraction, scale) == 0 {
+		return dst
+	}
+	dst = appendZeros(append(dst, '.'), fraction-len(digits))
+	return appendZeros(append(dst, digits[whole:]...), scale-fraction)
+}
