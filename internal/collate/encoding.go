@@ -1,9 +1,9 @@
 package collate
 
 import (
-	"slices"
 	"bytes"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -117,9 +117,6 @@ func partType(s string) Type {
 		if name == storage.String() {
 			return Type{Storage: storage}
 		}
-	}
-	if name == Numeric.String() {
-		return Numeric
 	}
 	if strings.HasPrefix(name, "DECIMAL(") {
 		t = Decimal(0, 0)
