@@ -40,7 +40,7 @@ func OfUnits(hi int64, lo uint64, scale int) (_ Number, exact bool) {
 	return n, true
 }
 
-// OfFloat returns the shortest digits that are read as x, which must be finite.
+// OfFloat returns the shortest digits that are read as x. It returns 0 unless x is finite.
 func OfFloat(x float64) Number {
 	size := math.Abs(x)
 	if size == 0 {
@@ -128,6 +128,10 @@ func (n Number) Magnitude() int {
 	}
 	return n.coef.digits() + int(n.exp)
 }
+
+// ExponentWithin reports whether the power of ten of n is from -limit to limit. It is a quick test
+// for a number that is neither huge nor tiny.
+func (n Number) ExponentWithin(limit int) bool { return uint(int(n.exp)+limit) <= uint(2*limit) }
 
 // Cmp returns -1, 0 or 1 if n is less than, equal to or greater than o.
 func (n Number) Cmp(o Number) int {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -100,13 +101,13 @@ func (ev *Evaluator) condition() condition {
 }
 
 // Constant returns the value of an expression without columns.
-func Constant(e plan.Expr) (column.Value, error) { return constantOf(e, vector.NewBatch(1, nil)) }
+func Constant(e plan.Expr) (column.Value, error) { return exactConstant(e, vector.NewBatch(1, nil)) }
 
 // Cell is Constant for a value of the named column. It adds what is lost to losses.
 func Cell(e plan.Expr, name string, losses *loss.Tally) (column.Value, error) {
 	b := vector.NewBatch(1, nil)
 	b.Losses = new(loss.Tally)
-	v, err := constantOf(e, b)
+	v, err := exactConstant(e, b)
 	if lost := b.Losses.Take(); lost != nil {
 		l := lost[0]
 		l.Column, l.Repeated = name, false
@@ -129,6 +130,22 @@ func ShortConstant(e plan.Expr) (column.Value, error) {
 		err = errLost
 	}
 	return v, err
+}
+
+// exactConstant is constantOf with all digits of a DECIMAL.
+func exactConstant(e plan.Expr, b *vector.Batch) (column.Value, error) {
+	if c, ok := e.(*plan.Const); ok {
+		return c.Value, nil
+	}
+	e, isKey := plan.WithWideDecimals(e)
+	v, err := constantOf(e, b)
+	switch {
+	case !isKey || err != nil:
+		return v, err
+	case !v.Valid:
+		return column.Null(column.Float), nil
+	}
+	return function.NumberValue(decimal.OfKey(v.Str)), nil
 }
 
 func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {

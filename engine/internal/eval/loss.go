@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -79,6 +80,9 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 		check = c.Check
 		if c.Func == function.OfUnits { // its argument would mean nothing to users
 			args = []*vector.Vec{out}
+		} else if c.Func.Class == function.ClassWide && c.Func != function.WideOfText {
+			r.reportWide(b, c, out, args)
+			return
 		}
 	}
 	var lost lostRows
@@ -101,6 +105,29 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 		}
 	}
 	r.add(b, at, lost)
+}
+
+// reportWide is report for a function of wide numbers. The example is the number that was rounded
+// to a FLOAT, or else the rounded result.
+func (r *reporter) reportWide(b *vector.Batch, c *plan.Call, out *vector.Vec, args []*vector.Vec) {
+	var lost lostRows
+	for _, row := range out.Lost {
+		v := args[0].Value(int(row))
+		if c.Func == function.WideAdd || c.Func == function.WideSub || c.Func == function.WideMul {
+			v = out.Value(int(row))
+		}
+		n := function.NumberOf(v)
+		if v.Type == column.String {
+			n = decimal.OfKey(v.Str)
+		}
+		if c.Func == function.WideFloat || c.Func == function.WideKey {
+			n = n.Shift(int(args[1].Int[0]))
+		}
+		lost.add(function.NumberValue(n))
+	}
+	l := loss.Loss{Column: columnName(c), Example: lost.example.String(), Rows: lost.rows}
+	l.Effect, l.Advice = c.Func.DescribeWide()
+	b.Lose(r, l)
 }
 
 // culprit returns the argument that is most likely the cause of a loss in a row.
@@ -182,6 +209,13 @@ func (r *reporter) describe(name string) loss.Loss {
 	case *plan.Call:
 		if e.Func == function.AmountOf || e.Func == function.OneUnit {
 			l.Effect, l.Advice = e.Func.DescribeAmount(x, s)
+			break
+		}
+		if e.Func == function.WideOfText {
+			l.Effect, l.Advice = e.Func.DescribeWide()
+			if _, _, ok := function.ParseNumber(s); !ok {
+				l.Effect, l.Advice = "CAST to FLOAT gave NULL for", function.CastAdvice(x, s, column.Float)
+			}
 			break
 		}
 		if e.Func.ReadsNested() {

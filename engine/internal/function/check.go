@@ -19,10 +19,10 @@ func (f *Func) MayLose(o *Overload) bool {
 		return f != AsWhole
 	case "kind":
 		return f == AmountOf || f == SameID || f == OneUnit || f.ReadsNested()
-	case ClassList:
+	case ClassList, classInterval:
 		return true
-	case classInterval:
-		return true
+	case ClassWide:
+		return f != WholeInt
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -64,14 +65,21 @@ func ofUnits(args []*vector.Vec, out *vector.Vec) error {
 	}
 	return eachRow(out, func(i int) error {
 		x, digits := out.Float[i], math.Round(math.Log10(p))
-		if math.Abs(u[i]) >= MaxUnits {
-			out.Lost = append(out.Lost, int32(i))
+		lost := math.Abs(u[i]) >= MaxUnits
+		if lost && math.Abs(u[i]) < 1<<53 && p <= 1e22 {
+			_, exact := decimal.OfInt(int64(u[i])).Shift(-int(digits)).Float64()
+			lost = !exact
+		}
+		if lost {
 			digits = 12 - math.Floor(math.Log10(math.Abs(x))) // a large scale is seldom used up
 		}
 		if p >= 1e9 && digits > 0 {
 			if short := collate.CutDigits(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
-				out.Float[i] = short
+				out.Float[i], lost = short, false
 			}
+		}
+		if lost {
+			out.Lost = append(out.Lost, int32(i))
 		}
 		return nil
 	})
@@ -90,17 +98,18 @@ func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 		}
 		x, err = roundFloat(x, scale)
 		out.Float[i] = x
-		if digits == "" {
-			if math.Abs(x)*math.Pow10(int(scale)) < MaxUnits {
-				return err
-			}
-			digits, _, _ = strings.Cut(column.FormatFloat(x), "e")
-		}
-		if math.Abs(x) >= MaxUnits || len(strings.Trim(strings.Replace(digits, ".", "", 1), "-0")) > 15 {
+		if digits == "" && math.Abs(x) >= 1<<53 || digits != "" && !holds(digits) {
 			out.Lost = append(out.Lost, int32(i))
 		}
 		return err
 	})
+}
+
+// holds reports whether a FLOAT holds the digits of a number.
+func holds(digits string) bool {
+	n, parsed, _ := decimal.Parse(digits)
+	_, exact := n.Float64()
+	return parsed && exact
 }
 
 // exactly returns x, which was read from s, with all digits of s. It returns nil if x is infinite.
@@ -131,9 +140,9 @@ func (f *Func) Effect() string {
 		return "as a number it loses digits or zeros in front of"
 	}
 	if f.Class == classDecimal {
-		return "DECIMAL and FLOAT are exact up to 15 digits, which is too few for"
+		return "a FLOAT has too few digits for"
 	}
 	return f.Name + " gave NULL for"
 }
 
-const decimalAdvice = "a smaller scale leaves more digits before the point, INT computes with 18 digits, and LONG_DIGITS keeps any number of them"
+const decimalAdvice = "DECIMAL(38, s) keeps 38 digits, except in lists, structs and MEDIAN"

@@ -98,8 +98,6 @@ type Func struct {
 	StrictInCasts bool
 	// Lenient is the inverse of Strict for such a function.
 	Lenient *Func
-	// Wide is nil, or the variant for operands with more digits than a FLOAT has. See wide.go.
-	Wide *Func
 }
 
 // Period says how the first argument of a function gives a period of time.

@@ -8,14 +8,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// The operators whose result may be much smaller than their operands have a Wide variant, because
-// digits count which a FLOAT lacks. It takes two FLOATs, and then the texts that these were read
-// from.
+// Only coordinators of protocol 5 call these functions, for - and % of LONG_DIGITS. They take two
+// FLOATs, and then the texts that these were read from.
 func init() {
-	byName["-"].Wide = onWide("WIDE DIFFERENCE", func(a, b float64) (float64, error) { return float(a - b) },
+	onWide("WIDE DIFFERENCE", func(a, b float64) (float64, error) { return float(a - b) },
 		func(a, b uint64) float64 { return float64(a-min(a, b)) - float64(b-min(a, b)) },
 		func(a, b *big.Rat) { a.Sub(a, b) })
-	byName["%"].Wide = onWide("WIDE REMAINDER", modFloat,
+	onWide("WIDE REMAINDER", modFloat,
 		func(a, b uint64) float64 { return float64(a % b) },
 		func(a, b *big.Rat) {
 			q := new(big.Rat).Quo(a, b)
@@ -25,9 +24,9 @@ func init() {
 
 // onWide returns an operator that uses the first of three ways which holds its operands. exact
 // leaves its result in a.
-func onWide(name string, short func(a, b float64) (float64, error), unsigned func(a, b uint64) float64, exact func(a, b *big.Rat)) *Func {
+func onWide(name string, short func(a, b float64) (float64, error), unsigned func(a, b uint64) float64, exact func(a, b *big.Rat)) {
 	types := []column.Type{column.Float, column.Float, column.String, column.String}
-	return decimalFunc(name, Overload{Args: types, Result: column.Float, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	decimalFunc(name, Overload{Args: types, Result: column.Float, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		x, y, s, t := args[0].Float, args[1].Float, args[2].Strings(), args[3].Strings()
 		return eachRow(out, func(i int) (err error) {
 			if out.Float[i], err = short(x[i], y[i]); err != nil || max(len(s[i]), len(t[i])) <= 15 {

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -77,8 +78,11 @@ func Convert(e Expr, t column.Type) Expr {
 		case v.Type == column.Bool && t == column.Int:
 			return &Const{Value: column.IntValue(v.Int)}
 		case (v.Type == column.Bool || v.Type == column.Int) && t == column.Float:
-			return &Const{Value: column.FloatValue(float64(v.Int))}
+			return &Const{Value: function.NumberValue(decimal.OfInt(v.Int))}
 		}
+	}
+	if from := TypeOf(e); t == column.String && from.Of == column.Decimal && from.Scale == 0 && !from.AnyScale {
+		return TypedCall(function.ToText, collate.Type{Storage: t}, e, integer(0)) // 7, and not 7.0
 	}
 	return &Cast{X: e, To: t}
 }

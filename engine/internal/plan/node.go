@@ -41,11 +41,13 @@ type Scan struct {
 type Values struct {
 	collate.Schema
 	Rows [][]column.Value
+	// Literals has the DECIMALs that the FLOAT columns of literals are next to a DECIMAL.
+	Literals collate.Kinds
 }
 
 // NewValues returns rows whose columns have no kinds.
 func NewValues(columns []column.Field, rows ...[]column.Value) *Values {
-	return &Values{collate.Schema{Columns: columns}, rows}
+	return &Values{Schema: collate.Schema{Columns: columns}, Rows: rows}
 }
 
 // Filter returns the rows for which Cond is true.

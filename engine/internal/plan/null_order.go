@@ -55,7 +55,7 @@ func hasNoNulls(n Node, e Expr, visits *int) bool {
 		return x.X.Type() <= x.To && all(n, Children(x))
 	case *Call:
 		if name := x.Func.Name; !x.Func.MayLose(x.Overload) && (name == "+" || name == "*" || name == "-" && x.Args[0].Type() == x.Type()) ||
-			x.Func == function.Units || x.Func == function.OfUnits {
+			x.Func == function.Units || x.Func == function.OfUnits || x.Func.Class == function.ClassWide && !x.Func.Partial {
 			return all(n, x.Args)
 		}
 	case *Column:

@@ -68,10 +68,10 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 				cond, x = c.Whens[0].Cond, c.Whens[0].Then
 			}
 			c, ok := x.(*Column)
-			if units := callOf(function.Units, x); units != nil {
+			if units := callOf(function.Units, unwhole(x)); units != nil {
 				c, ok = units[0].(*Column)
 			}
-			if ok && other(c.Index) && g.Func == function.Sum && neverFails(j, Agg{Func: g.Func, Args: []Expr{x}}) {
+			if ok && other(c.Index) && (g.Func == function.Sum || g.Func == function.WideSum) && neverFails(j, Agg{Func: g.Func, Args: []Expr{x}}) {
 				g, factor = Agg{Func: function.Count, T: column.Int}, x // it counts once for each row
 			} else {
 				g.Args = []Expr{shift(x, -from)}
@@ -83,7 +83,9 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 			i, first.Aggs = len(first.Aggs), append(first.Aggs, g)
 		}
 		x := Expr(&Column{Index: widthOf(j) + i, Name: g.String(), T: g.T})
-		if factor != nil {
+		if factor != nil && merge == function.WideSum {
+			x = mustCall(function.WideMul, factor, x, integer(0))
+		} else if factor != nil {
 			x = operator("*", factor, x)
 		}
 		if cond != nil {
@@ -128,10 +130,18 @@ func neverFails(in Node, g Agg) bool {
 	if _, plain := g.Args[0].(*Column); plain && g.Func != function.Sum {
 		return true
 	}
-	if g.Args[0].Type() == column.Float {
-		return magnitude(in, g.Args[0]) < 1e200
+	if x := unwhole(g.Args[0]); x.Type() == column.Float {
+		return magnitude(in, x) < 1e200
 	}
 	return magnitude(in, g.Args[0]) < 1<<24 // no node adds 2^39 rows
+}
+
+// unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
+func unwhole(e Expr) Expr {
+	if args := callOf(function.WholeInt, e); args != nil {
+		return args[0]
+	}
+	return e
 }
 
 // magnitude returns a bound for the absolute values of a sum or product of columns and of its

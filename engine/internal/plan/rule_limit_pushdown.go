@@ -67,7 +67,7 @@ func pushLimit(n *Limit) Node {
 		if n.Limit >= 0 && n.Limit < to-from {
 			to = from + n.Limit
 		}
-		return &Values{in.Schema, in.Rows[from:to]}
+		return &Values{Schema: in.Schema, Rows: in.Rows[from:to]}
 	case *Union:
 		if n.Limit < 0 || n.Limit > math.MaxInt64-n.Offset {
 			break

@@ -78,6 +78,13 @@ func BoundsOf(n Node, e Expr) Bounds {
 		b.Min.Float, b.Max.Float = math.RoundToEven(b.Min.Float*p), math.RoundToEven(b.Max.Float*p)
 		return b
 	}
+	if args := callOf(function.WholeInt, e); args != nil {
+		b := BoundsOf(n, args[0])
+		if b.Min.Valid {
+			b.Min, b.Max = column.IntValue(int64(b.Min.Float)), column.IntValue(int64(b.Max.Float))
+		}
+		return b
+	}
 	if c, ok := e.(*Call); ok {
 		return boundsOfScaled(n, c)
 	}

@@ -35,6 +35,9 @@ func (e *Call) String() string {
 	if e.Func == function.Units || e.Func == function.OfUnits {
 		return e.Args[0].String()
 	}
+	if e.Func.Class == function.ClassWide {
+		return wideString(e)
+	}
 	if e.Func == function.AsDecimal {
 		return "ROUND(" + list(e.Args[:2]) + ")"
 	}
@@ -56,6 +59,18 @@ func (e *Call) String() string {
 		}
 	}
 	return e.Func.Name + "(" + list(e.Args) + ")"
+}
+
+// wideString returns a call of function.ClassWide as what it stands for.
+func wideString(e *Call) string {
+	name := e.Func.Name[strings.LastIndexByte(e.Func.Name, ' ')+1:]
+	switch {
+	case wideOperators[name] != nil:
+		return "(" + e.Args[0].String() + " " + name + " " + e.Args[1].String() + ")"
+	case e.Func == function.WideRound || e.Func == function.WideAbs:
+		return name + "(" + e.Args[0].String() + ")"
+	}
+	return e.Args[0].String()
 }
 
 // String returns CAST(x AS type).

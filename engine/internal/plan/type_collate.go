@@ -32,9 +32,6 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
-	case f.Wide != nil && areWide(args):
-		return NewCallOf(f.Wide, Convert(args[0], column.Float), Convert(args[1], column.Float),
-			Convert(args[0], column.String), Convert(args[1], column.String))
 	case f.OnlySQL:
 		return nil, fmt.Errorf("%s works only in SQL", f.Name)
 	case f.Class == "json":
@@ -54,14 +51,6 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 		c.Kind.Of, _ = f.KindOf(KnownOf(c.Args))
 	}
 	return x, err
-}
-
-// areWide reports whether two operands have exact digits, and one may have more than a FLOAT.
-func areWide(args []Expr) bool {
-	long := func(x Expr) bool { return KindOf(x).Of == column.LongDigits }
-	return len(args) == 2 && slices.ContainsFunc(args, long) && !slices.ContainsFunc(args, func(x Expr) bool {
-		return x.Type() != column.Int && KindOf(x).Of != column.Digits && !long(x) || VariesPerRow(x)
-	})
 }
 
 // ApplyNamed is Apply for the function with a name.

@@ -9,13 +9,19 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // ToDecimal returns x, a number or a string, as a value of the DECIMAL type t. It rounds half away
 // from zero, as the digits are written.
 func ToDecimal(x Expr, t collate.Type) Expr {
-	if from := TypeOf(x); from.Of == column.Decimal && from.Scale <= t.Scale {
+	switch from := TypeOf(x); {
+	case from.Of == column.Decimal && (t.AnyScale || !from.AnyScale && from.Scale <= t.Scale):
 		return WithKind(x, t.Kind)
+	case t.AnyScale && from.Storage == column.String && from.Of != column.Amount && !from.Days:
+		return OfDigits(x, t)
+	case t.AnyScale:
+		return &Cast{X: Convert(x, column.Float), To: column.Float, Kind: t.Kind}
 	}
 	args := []Expr{Convert(x, column.Float), integer(int64(t.Scale))}
 	if x.Type() == column.String {
@@ -24,8 +30,8 @@ func ToDecimal(x Expr, t collate.Type) Expr {
 	return TypedCall(function.AsDecimal, t, args...)
 }
 
-// Numeric returns the INT x as a DECIMAL. It warns of values with too many digits.
-func Numeric(x Expr) Expr { return ofUnits(Convert(x, column.Float), decimal(maxScale, 0)) }
+// Numeric returns the INT x as a DECIMAL.
+func Numeric(x Expr) Expr { return ofUnits(Convert(x, column.Float), decimalType(maxScale, 0)) }
 
 // WholeOf returns the INT that Numeric has made x of, with all its digits, or nil.
 func WholeOf(x Expr) Expr {
@@ -46,15 +52,21 @@ func Inexact(x Expr) Expr {
 }
 
 // decimalOf returns the type that e, of type t, has next to a DECIMAL. ok is false unless its
-// values are exact: those of a DECIMAL, whole numbers, and literals of up to 15 digits.
+// values are exact: those of a DECIMAL, whole numbers, LONG_DIGITS and literals.
 func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 	switch c, _ := e.(*Case); {
 	case t.Of == column.Decimal:
 		return t, true
 	case IsAlwaysNull(e):
 		return collate.Decimal(1, 0), true
+	case t.Of == column.LongDigits && t.Precision > 0:
+		return collate.Decimal(int(t.Precision), int(t.Scale)), true
+	case t.Of == column.LongDigits:
+		return collate.Numeric, true
 	case t.Storage == column.String:
 		return collate.Decimal(19, 0), t.Of == column.Digits
+	case t.Storage == column.Float && computedLiterals(e).Of == column.Decimal:
+		return computedLiterals(e).Type(), true
 	case c != nil && t.Storage == column.Float:
 		results := []Expr{c.Else}
 		for _, w := range c.Whens {
@@ -66,11 +78,64 @@ func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 	}
 	if c, ok := e.(*Const); ok {
 		digits := strconv.FormatFloat(c.Value.Float+float64(c.Value.Int), 'f', -1, 64)
+		if c.Value.Str != "" {
+			digits = c.Value.Str
+		}
 		whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "-0"), ".")
 		n := len(whole) + len(fraction)
-		return collate.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) || t.Storage != column.Float
+		return collate.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) || t.Storage != column.Float || c.Value.Str != "" && n <= 2*maxScale
 	}
 	return collate.Decimal(19, 0), t.Storage != column.Float
+}
+
+// computedLiterals returns the DECIMAL of a FLOAT that is no constant, but has only literals.
+func computedLiterals(e Expr) collate.Kind {
+	switch e := e.(type) {
+	case *Column:
+		return e.Literals
+	case *Subquery:
+		return LiteralsOf(e.Plan, 0)
+	case *Call:
+		if e.Func == function.OfUnits {
+			return decimalType(maxScale, scaleOfUnits(e)).Kind
+		}
+	}
+	return collate.Kind{}
+}
+
+// Literals returns the DECIMAL that es are next to one, if they are FLOATs that were written as
+// literals, or whole numbers. Otherwise it returns the zero Kind.
+func Literals(es ...Expr) collate.Kind {
+	t, _ := commonDecimal(es, nil)
+	return t.Kind
+}
+
+// LiteralsOf is Literals for a FLOAT column of a bound plan.
+func LiteralsOf(n Node, col int) collate.Kind {
+	switch n := n.(type) {
+	case *Values:
+		return n.Literals.At(col)
+	case *Union:
+		common := collate.Decimal(0, 0)
+		for _, in := range n.Ins {
+			common = common.With(collate.NewType(column.Float, LiteralsOf(in, col)))
+		}
+		return common.Kind
+	}
+	from := Origin(n, &Column{Index: col, T: column.Float})
+	c, isColumn := from.Expr.(*Column)
+	switch {
+	case from.Input == nil:
+		return collate.Kind{}
+	case isColumn && c.Literals.Of != column.Decimal:
+		return LiteralsOf(from.Input, c.Index)
+	}
+	if cast, ok := from.Expr.(*Cast); ok && cast.X.Type() == column.Int { // as a side of a UNION
+		if c, ok := cast.X.(*Column); !ok || !isConst(Origin(from.Input, c).Expr) {
+			return collate.Kind{}
+		}
+	}
+	return Literals(from.Expr)
 }
 
 // commonDecimal returns the DECIMAL that holds the values of all es, if there is one. types has
@@ -96,11 +161,11 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 	return common, true
 }
 
-// maxScale is the largest scale of a result. Beyond it, the result is a plain FLOAT.
+// maxScale is the largest fixed scale of a result. Beyond it, each value has its own.
 const maxScale = 38
 
-// decimal returns the type with a number of digits before and after the point.
-func decimal(whole, scale int) collate.Type {
+// decimalType returns the type with a number of digits before and after the point.
+func decimalType(whole, scale int) collate.Type {
 	return collate.Decimal(max(1, scale, min(whole+scale, maxScale)), scale)
 }
 
@@ -108,14 +173,18 @@ func decimal(whole, scale int) collate.Type {
 // result one. It returns nil for all others. Arithmetic on literals alone is exact, too, but its
 // result is a literal again.
 func applyDecimal(f *function.Func, args []Expr) Expr {
-	if f.IsUser() || f.IsComparison() || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float }) {
+	computes := f.Class == "operator" || f.Class == "numeric"
+	isLong := func(x Expr) bool { return computes && KindOf(x).Of == column.LongDigits }
+	if f.IsUser() || f.IsComparison() || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float || isLong(x) }) {
 		return nil
 	}
-	types, literals, some := make([]collate.Type, len(args)), true, false
+	types, literals, constants, some := make([]collate.Type, len(args)), true, true, false
 	for i, x := range args {
 		c, _ := x.(*Const)
+		constant := c != nil && c.Value.Valid
 		types[i] = TypeOf(x)
-		some, literals = some || types[i].Of == column.Decimal, literals && c != nil && c.Value.Valid
+		some, constants = some || types[i].Of == column.Decimal || isLong(x), constants && constant
+		literals = literals && (constant || x.Type() == column.Float && computedLiterals(x).Of == column.Decimal)
 	}
 	if !some && !literals {
 		return nil
@@ -139,41 +208,100 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	case name == "*":
 		whole, scale = int(a.Precision-a.Scale)+int(b.Precision-b.Scale), int(a.Scale)+int(b.Scale)
 	}
-	switch name := f.Name; {
+	switch {
+	case !some && constants:
+		return foldLiterals(f.Name, xs, scale)
+	case !some && (len(args) != 2 || wideOperators[f.Name] == nil || f.Name == "DIV" || scale > 15):
+		return nil
 	case !some:
-		return foldLiterals(name, xs, scale)
-	case scale > maxScale:
-	case name == "*":
-		return Try(ofUnits(inUnits(plain, scale), decimal(whole, scale)), inUnits(plain, scale))
-	case name == "%": // no remainder is -0
-		return ofUnits(inUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), 0), decimal(whole, scale))
-	case name == "+", name == "-":
-		return ofUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), decimal(whole+1, scale))
-	case name == "DIV":
+		return WithKind(fixedScale(f, plain, a, decimalType(whole, scale)), collate.Kind{})
+	case a.AnyScale || b.AnyScale || scale > maxScale:
+		return anyScale(f, plain)
+	}
+	return fixedScale(f, plain, a, decimalType(whole, scale))
+}
+
+// fixedScale returns plain, a call of f on FLOATs, for DECIMALs, or nil if its result is none. first
+// is the type of the first argument, and t that of a product, or else the common one.
+func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
+	xs, whole, scale := plain.(*Call).Args, int(t.Precision-t.Scale), int(t.Scale)
+	switch f.Name {
+	case "*":
+		return Try(ofUnits(inUnits(plain, scale), t), inUnits(plain, scale))
+	case "%": // no remainder is -0
+		return ofUnits(inUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), 0), t)
+	case "+", "-":
+		return ofUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), decimalType(whole+1, scale))
+	case "DIV":
 		return mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale))
-	case name == "NEG", name == "ABS":
-		return WithKind(plain, a.Kind)
-	case name == "ROUND", name == "TRUNCATE", name == "FLOOR", name == "CEIL":
-		digits, ok := xs[len(xs)-1].(*Const)
-		if len(xs) == 1 {
-			scale = 0
-		} else if ok {
-			scale = int(max(0, min(digits.Value.Int, int64(scale))))
+	case "NEG", "ABS":
+		return WithKind(plain, first.Kind)
+	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
+		if digits, ok := roundedScale(xs); ok {
+			scale = min(scale, digits)
 		}
-		return WithKind(plain, decimal(int(a.Precision-a.Scale)+1, scale).Kind)
+		return WithKind(plain, decimalType(int(first.Precision-first.Scale)+1, scale).Kind)
 	}
 	return nil
 }
 
+// anyScale is fixedScale for DECIMALs without one. Only UseWideDecimals makes their arithmetic exact.
+func anyScale(f *function.Func, plain Expr) Expr {
+	switch f.Name {
+	case "+", "-", "*", "%", "NEG", "ABS":
+		return WithKind(plain, collate.Numeric.Kind)
+	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
+		if digits, ok := roundedScale(plain.(*Call).Args); ok && digits < maxScale {
+			return WithKind(plain, decimalType(maxScale, digits).Kind)
+		}
+		return WithKind(plain, collate.Numeric.Kind)
+	}
+	return nil
+}
+
+// roundedScale returns the digits after the point that ROUND or the like leaves, if it is known.
+func roundedScale(args []Expr) (_ int, ok bool) {
+	if len(args) == 1 {
+		return 0, true
+	}
+	if digits, ok := args[1].(*Const); ok {
+		return int(max(0, min(digits.Value.Int, maxScale))), true
+	}
+	return 0, false
+}
+
 // foldLiterals returns the exact result of an operator, which has a scale, or nil.
 func foldLiterals(op string, xs []Expr, scale int) Expr {
-	a, b, p := constAt(&Call{Args: xs}, 0).Float, constAt(&Call{Args: xs}, len(xs)-1).Float, math.Pow10(scale)
-	x, y := math.Round(a*p), math.Round(b*p)
-	u, ok := map[string]float64{"+": x + y, "-": x - y, "*": math.Round(a * b * p), "%": math.Mod(x, y)}[op]
-	if !ok || scale == 0 || scale > 22 || !(max(math.Abs(u), math.Abs(x), math.Abs(y)) < function.MaxUnits) {
+	if len(xs) != 2 || scale == 0 {
 		return nil
 	}
-	return &Const{Value: column.FloatValue(u/p + 0)}
+	a, b := function.NumberOf(xs[0].(*Const).Value), function.NumberOf(xs[1].(*Const).Value)
+	var r decimal.Number
+	exact := false
+	switch {
+	case op == "+":
+		r, exact = a.Add(b)
+	case op == "-":
+		r, exact = a.Sub(b)
+	case op == "*":
+		r, exact = a.Mul(b)
+	case op == "%" && b.Sign() != 0:
+		_, r = a.QuoRem(b)
+		exact = true
+	}
+	if !exact {
+		return nil
+	}
+	return &Const{Value: LiteralValue(r)}
+}
+
+// LiteralValue returns n as the value of a literal: a FLOAT, with its digits if they are over 15.
+func LiteralValue(n decimal.Number) column.Value {
+	v := column.FloatValue(n.Nearest())
+	if max(0, n.Magnitude())+n.Scale() > 15 {
+		v.Str = n.String()
+	}
+	return v
 }
 
 func inUnits(x Expr, scale int) Expr { return mustCall(function.Units, x, integer(int64(scale))) }
@@ -188,10 +316,21 @@ func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
 	if len(g.Args) != 1 || g.Func != function.Sum && g.Func != function.Avg && (g.Func != function.Quantile || g.Param != 0.5) {
 		return add(g)
 	}
+	if c, ok := g.Args[0].(*Cast); ok && g.Func == function.Sum && KindOf(c.X).Of == column.LongDigits && c.To == column.Float {
+		t, _ := decimalOf(c.X, TypeOf(c.X))
+		g.Args = []Expr{OfDigits(c.X, t)}
+	}
 	t := TypeOf(g.Args[0])
 	whole, scale := int(t.Precision-t.Scale), int(t.Scale)
 	if t.Of != column.Decimal {
 		return add(g)
+	}
+	if t.AnyScale {
+		x, err := add(g)
+		if err == nil && g.Func == function.Sum {
+			x = WithKind(x, t.Kind)
+		}
+		return x, err
 	}
 	units := func(x Expr) Expr {
 		c := inUnits(x, scale).(*Call)
@@ -213,9 +352,9 @@ func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
 	case err != nil:
 		return nil, err
 	case g.Func == function.Sum:
-		return ofUnits(x, decimal(maxScale, scale)), nil
+		return ofUnits(x, decimalType(maxScale, scale)), nil
 	case g.Func == function.Quantile: // it may lie between two units
-		return ofUnits(operator("*", x, integer(10)), decimal(whole, scale+1)), nil
+		return ofUnits(operator("*", x, integer(10)), decimalType(whole, scale+1)), nil
 	}
 	n, err := add(count)
 	if err != nil {

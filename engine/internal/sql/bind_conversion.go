@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -18,12 +19,19 @@ import (
 // place, and a value that does not fit a type is an error.
 
 // numberConst returns the constant of a number that is written as digits. In the dialect Postgres,
-// one with a point is a DECIMAL.
+// one with a point is a DECIMAL. So is a whole number beyond INT, in all dialects.
 func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "+-0"), ".")
 	n := len(whole) + len(fraction)
-	if !b.dialect.Rules().decimalLiterals || v.Type != column.Float || n > 15 || strings.ContainsAny(digits, "eE") {
+	isDecimal := b.dialect.Rules().decimalLiterals || v.Str != "" && !strings.Contains(digits, ".")
+	if !isDecimal || v.Type != column.Float || n > decimal.MaxDigits || strings.ContainsAny(digits, "eE") {
 		return &plan.Const{Value: v}
+	}
+	if exact, _, ok := decimal.Parse(digits); ok && n > 15 {
+		if v.Float < 0 {
+			exact = exact.Abs().Neg() // the sign may be a token of its own
+		}
+		v = plan.LiteralValue(exact)
 	}
 	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
 }
@@ -116,6 +124,8 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 // asText returns x as the text that PostgreSQL makes of it.
 func asText(x plan.Expr) plan.Expr {
 	switch t := plan.TypeOf(x); {
+	case t.Of == column.Decimal && t.AnyScale:
+		return plan.DigitsOf(x)
 	case t.Of == column.Decimal:
 		return plan.TypedCall(function.ToText, stringType, x, intConst(int64(t.Scale)))
 	case t.Storage == column.Float:
@@ -162,7 +172,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	case c.t == stringType && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = asText(x)
 	}
-	if name == "numeric" && c.t == floatType && !c.decimal && x.Type() != column.String {
+	if name == "numeric" && c.t == floatType && !c.decimal && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
 	}
 	y, err := b.converted(x, e)

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
@@ -22,12 +23,16 @@ func toDecimal(x plan.Expr, c castType) plan.Expr {
 		return plan.ToDecimal(x, collate.Decimal(c.size, 0))
 	case constant && x.Type() == column.String:
 		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
-			return plan.Convert(x, column.Int)
+			return plan.Huge(plan.Convert(x, column.Int))
 		}
-	case x.Type() != column.String, c.t == intType && !long:
-		return plan.Convert(x, column.Int)
+	case x.Type() != column.String, c.t == intType && plan.TypeOf(x) == stringType:
+		return plan.Huge(x)
+	case c.t == intType && !long:
+		return plan.Huge(plan.Convert(x, column.Int))
 	}
-	return plan.TypedCall(function.AsWhole, wideType, plan.Convert(x, column.Float), x)
+	whole := wideType
+	whole.Precision = uint8(max(c.size, decimal.MaxDigits))
+	return plan.TypedCall(function.AsWhole, whole, plan.Convert(x, column.Float), x)
 }
 
 // keepsDigits reports whether the number at token i is compared with or cast to a type that may

@@ -237,6 +237,9 @@ func relOf(n plan.Node) *rel {
 	r := &rel{node: n, cols: make([]scopeCol, len(s.Columns))}
 	for i, f := range s.Columns {
 		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
+		if r.cols[i].t == floatType {
+			r.cols[i].literals = plan.LiteralsOf(n, i)
+		}
 	}
 	return r
 }

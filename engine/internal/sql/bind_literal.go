@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -57,6 +58,9 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		if err != nil && b.keepsDigits(i) {
 			return column.StringValue(sign + s), nil
 		}
+		if long, exact, _ := decimal.Parse(sign + s); err != nil && exact && long.Magnitude() <= decimal.MaxDigits {
+			return plan.LiteralValue(long), nil
+		}
 		if err != nil {
 			return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
 		}
@@ -68,6 +72,9 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 	}
 	if err != nil || math.IsInf(f, 0) {
 		return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of FLOAT", s)
+	}
+	if n, exact, _ := decimal.Parse(sign + s); exact && n.Sign() != 0 && !strings.ContainsAny(s, "eE") {
+		return plan.LiteralValue(n), nil
 	}
 	return column.FloatValue(f), nil
 }

@@ -51,8 +51,9 @@ const (
 type scopeCol struct {
 	table, name string
 	t           collate.Type
-	null        bool // it is the constant NULL, which fits any type
-	hidden      bool // USING or NATURAL merged it: its name alone means the other column
+	literals    collate.Kind // see plan.Column.Literals
+	null        bool         // it is the constant NULL, which fits any type
+	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
 }
 
 // item is an expression of a SELECT list.
@@ -204,7 +205,7 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 	if table := cols[i].table; table != "" && cols[0].table != cols[len(cols)-1].table {
 		name = table + "." + name
 	}
-	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind}
+	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind, Literals: cols[i].literals}
 }
 
 // find returns the index of a column, or -1 if there is none. It ignores case, but prefers an exact

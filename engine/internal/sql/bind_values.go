@@ -69,6 +69,9 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)
 		}
+		if common == floatType {
+			v.Literals.Set(i, plan.Literals(all...))
+		}
 		if slices.ContainsFunc(all, needsRows) {
 			computed[i] = all
 		}
@@ -121,5 +124,9 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 	if err != nil {
 		return nil, b.wrap(start(e), "", err)
 	}
-	return &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}, nil
+	c := &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}
+	if plan.TypeOf(x) == floatType && v.Valid && plan.Literals(x).Of != column.Decimal {
+		return plan.Inexact(c), nil
+	}
+	return c, nil
 }

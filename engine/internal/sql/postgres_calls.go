@@ -114,7 +114,7 @@ func isDouble(x plan.Expr) bool {
 	switch x := x.(type) {
 	case *plan.Column, *plan.Param, *plan.Subquery:
 		return true
-	case *plan.Cast: // see asDouble and asNumeric
+	case *plan.Cast: // see asDouble
 		return x.X.Type() == column.Float && !x.Try
 	case *aggRef:
 		return slices.ContainsFunc(x.agg.Args, isDouble)
@@ -140,7 +140,7 @@ func asNumeric(x plan.Expr) plan.Expr {
 	case plan.TypeOf(x).Of == column.Decimal:
 		return x
 	}
-	return &plan.Cast{X: plan.Convert(x, column.Float), To: column.Float, Try: true}
+	return plan.ToDecimal(x, collate.Numeric)
 }
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.

@@ -145,6 +145,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 		}
 	default:
 		if n = plan.WithParams(b.Plan, b.Args); n != nil {
+			n, _ = plan.UseWideDecimals(n, false)
 			n = plan.Optimize(fold(s.ctx, plan.AddChecks(n)))
 		}
 	}

@@ -117,6 +117,7 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 // optimize makes a bound plan ready to run. It replaces subqueries by their results or by joins,
 // folds constants, and applies the rules.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+	n, _ = plan.UseWideDecimals(n, false) // first, so that the steps of n keep all digits
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
 		n, err = c.runShared(ctx, n, true, tables)

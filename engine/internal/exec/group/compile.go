@@ -308,6 +308,9 @@ func (p *program) product(ph int, x, y int, args ...int) sum {
 
 // aggregate adds the accumulators of a, and returns how the result is computed from them.
 func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
+	if a.Func == function.WideSum {
+		return p.decimalSum(ph, a), nil
+	}
 	if a.Func.New != nil {
 		return p.custom(ph, a), nil
 	}

@@ -27,6 +27,8 @@ func (r *run) aggregate() {
 		for i, frame := range r.pieces {
 			r.out.Int[i] = int64(counts.in(frame))
 		}
+	case f == function.WideSum:
+		r.sumNumbers(args, counts)
 	case sum && args[0].Type == column.Int:
 		r.sumInts(zeroed(args[0].Int, args[0].Null), counts)
 	case sum:
@@ -63,6 +65,19 @@ func (r *run) sumInts(v []int64, counts counter) {
 		} else {
 			r.fail(function.RangeError(column.Int))
 		}
+	})
+}
+
+func (r *run) sumNumbers(args []*vector.Vec, counts counter) {
+	add := func(s function.NumberSum, i int32) function.NumberSum {
+		if !args[0].IsNull(int(i)) {
+			_ = s.Add(args, int(i)) // it never fails
+		}
+		return s
+	}
+	merge := func(a, b function.NumberSum) function.NumberSum { return a.Plus(b.Sum, b.Rounded) }
+	slide(r, counts, monoid[function.NumberSum]{add, merge}, func(i int, s function.NumberSum, _ int32) {
+		r.out.SetTail(i, s.Append(r.out.Tail()))
 	})
 }
 

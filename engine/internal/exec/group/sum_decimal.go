@@ -1,0 +1,89 @@
+package group
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
+)
+
+// decimalSum adds the accumulators of a function.WideSum.
+func (p *program) decimalSum(ph int, a *plan.Agg) result {
+	o := p.operand(a.Args[0])
+	if a.Args[0].Type() == column.Int {
+		return &decimalSumResult{ints: p.sum(ph, false, o), n: p.count(ph, o)}
+	}
+	return &decimalSumResult{numbers: share(p, ph, &sumNumbers{args: p.need(ph, o)}), n: p.count(ph, o)}
+}
+
+// sumNumbers is a sum of wide numbers. It has their decimal.Number.Words.
+type sumNumbers struct {
+	slot
+	args []int
+}
+
+// roundedBit marks the last word of a sum that has lost digits.
+const roundedBit = 1 << 32
+
+func loadSum(p []uint64) function.NumberSum {
+	return function.NumberSum{Sum: decimal.OfWords(p[0], p[1], p[2]), Rounded: p[2]&roundedBit != 0}
+}
+
+func storeSum(p []uint64, s function.NumberSum) {
+	p[0], p[1], p[2] = s.Sum.Words()
+	if s.Rounded {
+		p[2] |= roundedBit
+	}
+}
+
+func (*sumNumbers) words() int { return 3 }
+
+func (f *sumNumbers) update(w *Worker, state []uint64, off []uint32) error {
+	vs, off := w.args(f.args, off)
+	for i, x := range vs[0].Texts(&w.strBuf)[:len(off)] {
+		p := state[f.at+int(off[i]):][:3]
+		storeSum(p, loadSum(p).Plus(decimal.OfKey(x), function.IsRoundedSum(x)))
+	}
+	return nil
+}
+
+func (f *sumNumbers) updateOne(w *Worker, rec []uint64) {
+	vs, _ := w.args(f.args, nil)
+	s := loadSum(rec[f.at:])
+	for _, x := range vs[0].Texts(&w.strBuf) {
+		s = s.Plus(decimal.OfKey(x), function.IsRoundedSum(x))
+	}
+	storeSum(rec[f.at:], s)
+}
+
+func (f *sumNumbers) merge(_ *Aggregation, dst, src []uint64) {
+	s := loadSum(src[f.at:])
+	storeSum(dst[f.at:], loadSum(dst[f.at:]).Plus(s.Sum, s.Rounded))
+}
+
+// decimalSumResult returns a sum of INTs, or else of numbers, as a wide number.
+type decimalSumResult struct {
+	ints    sum
+	numbers *sumNumbers
+	n       *slot
+}
+
+func (r *decimalSumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
+	out.Reset(column.String, len(off))
+	for i, o := range off {
+		var s function.NumberSum
+		switch {
+		case state[r.n.at+int(o)] == 0:
+			setNull(out, i)
+			continue
+		case r.numbers != nil:
+			s = loadSum(state[r.numbers.at+int(o):])
+		default:
+			hi, lo := r.ints.wide(state, o)
+			s.Sum, _ = decimal.OfUnits(hi, lo, 0) // 38 digits would take 2^63 rows
+		}
+		out.SetTail(i, s.Append(out.Tail()))
+	}
+	return nil
+}

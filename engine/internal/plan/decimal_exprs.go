@@ -1,0 +1,371 @@
+package plan
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/decimal"
+)
+
+// rowScope gives the expressions of one operator their forms.
+type rowScope struct {
+	*widener
+	cols []number // of its input; nothing is known of those beyond
+}
+
+func (w *widener) over(cols []number) rowScope { return rowScope{w, cols} }
+
+// narrowed returns e in its storage type. e may be nil.
+func (s rowScope) narrowed(e Expr) Expr {
+	if e == nil {
+		return nil
+	}
+	return s.number(e).narrowed()
+}
+
+func (s rowScope) numbers(es []Expr) []number {
+	ns := make([]number, len(es))
+	for i, e := range es {
+		ns[i] = s.number(e)
+	}
+	return ns
+}
+
+// plain returns the number of an expression of which only the type is known.
+func plain(e Expr) number {
+	t := e.Type()
+	return number{x: e, storage: t, exact: t < column.Float || t == column.Float && isDecimal(e)}
+}
+
+// rebuilt returns e with other children, or e itself if they are the same.
+func rebuilt(e Expr, kids ...Expr) Expr {
+	if slices.Equal(kids, Children(e)) {
+		return e
+	}
+	return withChildren(e, kids)
+}
+
+// number returns e with exact DECIMALs.
+func (s rowScope) number(e Expr) number {
+	switch e := e.(type) {
+	case *Column:
+		return reference(e, s.cols, e.Index, func(t column.Type) Expr { return &Column{Index: e.Index, Name: e.Name, T: t} })
+	case *Param:
+		return reference(e, s.params, e.Index, func(t column.Type) Expr { return &Param{Index: e.Index, Name: e.Name, T: t} })
+	case *Const:
+		return constantNumber(e)
+	case *Cast:
+		return s.cast(e)
+	case *Call:
+		return s.call(e)
+	case *Case:
+		return s.choice(e)
+	case *In:
+		return s.in(e)
+	case *Subquery:
+		return s.subquery(e)
+	case *IsNull:
+		return plain(rebuilt(e, s.number(e.X).x))
+	}
+	return s.onNarrow(e, s.numbers(Children(e)), number.narrowed)
+}
+
+// onNarrow returns e over its children in their storage types.
+func (rowScope) onNarrow(e Expr, kids []number, convert func(number) Expr) number {
+	xs := make([]Expr, len(kids))
+	for i, k := range kids {
+		xs[i] = convert(k)
+	}
+	return plain(rebuilt(e, xs...))
+}
+
+// reference returns the number of e, which refers to one of known. retyped returns e in a type.
+func reference(e Expr, known []number, i int, retyped func(column.Type) Expr) number {
+	if i >= len(known) {
+		return plain(e)
+	}
+	n := known[i]
+	n.exact = n.exact || plain(e).exact
+	if n.wide {
+		e = retyped(n.x.Type())
+	}
+	n.x = e
+	return n
+}
+
+func constantNumber(c *Const) number {
+	n := plain(c)
+	n.exact = n.storage != column.String
+	n.bound = func() float64 { return math.Abs(c.Value.Float + float64(c.Value.Int)) }
+	if n.storage == column.Float && c.Value.Str != "" {
+		return n.widened()
+	}
+	return n
+}
+
+func (s rowScope) cast(e *Cast) number {
+	x, decimalKind := s.number(e.X), e.Kind.Of == column.Decimal
+	n := plain(e)
+	n.bound, n.huge = x.bound, decimalKind && e.To == column.Int
+	switch {
+	case e.To == column.String && x.wide && x.storage == column.Int:
+		return plain(x.as(function.WideText, integer(0)))
+	case e.To == column.String && x.wide && kindOf(e.X).Of == column.Decimal:
+		return plain(x.as(function.WideText, integer(function.AsFloat)))
+	case e.To == column.String || e.To == column.Bool:
+		return plain(rebuilt(e, x.nearest()))
+	case x.storage == column.String:
+		return castText(e, x.x, n)
+	case e.To == column.Float && x.storage == column.Float && !decimalKind && !e.Try: // see Inexact
+		return n.narrow(rebuilt(e, x.nearest()))
+	case e.To == column.Float:
+		n.exact = n.exact || x.exact
+		if x.wide {
+			n = n.with(x.x, x.shift)
+			n.isKey, n.asFloat = x.isKey, x.asFloat
+			return n
+		}
+		n.x, n.source = rebuilt(e, x.x), x.source
+		if x.storage != column.Float {
+			n.source = x.x
+		}
+		if e.Kind.AnyScale && n.mayBeLong() {
+			return n.widened()
+		}
+		return n
+	}
+	n.bound = once(func() float64 { return x.most() + 1 })
+	if n.huge && x.storage == column.Int {
+		x.huge = true
+		return x
+	}
+	if n.huge && (x.wide || x.most() >= maxIntUnits) {
+		x = x.widened().rounded(integer(0), decimal.HalfAway)
+		return n.with(x.x, x.shift).settled(0)
+	}
+	if x.wide {
+		return n.narrow(x.as(function.WideInt))
+	}
+	return n.narrow(rebuilt(e, x.x))
+}
+
+// castText returns n, the number of a cast, for the text x.
+func castText(e *Cast, x Expr, n number) number {
+	n.x, n.bound = rebuilt(e, x), nil
+	if c, ok := x.(*Const); ok {
+		if value, _, ok := function.ParseNumber(c.Value.Str); ok {
+			n.bound = func() float64 { return math.Abs(value.Nearest()) }
+		}
+	}
+	switch {
+	case n.huge:
+		return n.with(ofText(x, e), 0).rounded(integer(0), decimal.HalfAway).settled(0)
+	case e.Kind.Of == column.Decimal:
+		w := n.with(ofText(x, e), 0)
+		w.asFloat = &Cast{X: x, To: column.Float, Try: e.Try}
+		return w
+	case e.To == column.Float && KindOf(e.X).Of == column.LongDigits:
+		n.source, n.exact = x, true
+	}
+	return n
+}
+
+// oneOf is alike for the results of CASE and the like, which is e.
+func oneOf(e Expr, results []number) ([]Expr, number) {
+	if i := slices.IndexFunc(results, number.mayBeLong); i >= 0 && kindOf(e).Of == column.Decimal {
+		results[i] = results[i].widened()
+	}
+	return alike(results)
+}
+
+func (s rowScope) choice(e *Case) number {
+	kids := Children(e) // conditions and results in turn, and then Else
+	var results []number
+	for i, k := range kids {
+		if i%2 == 1 || i == len(kids)-1 {
+			results = append(results, s.number(k))
+		} else {
+			kids[i] = s.narrowed(k)
+		}
+	}
+	var xs []Expr
+	var n number
+	if len(results) == 2 && isNull(e.Else) && results[0].wide { // the form of FILTER, which rules know
+		first := results[0]
+		xs, n = []Expr{first.x, &Const{Value: column.Null(first.x.Type())}}, first.with(nil, first.shift)
+		n.isKey = first.isKey
+	} else {
+		xs, n = oneOf(e, results)
+		n.units = len(results) == 2 && isNull(e.Else) && results[0].units
+	}
+	for i, x := range xs {
+		kids[min(2*i+1, len(kids)-1)] = x
+	}
+	if n.x = rebuilt(e, kids...); n.x != Expr(e) {
+		n.x.(*Case).T = xs[0].Type()
+	}
+	return n
+}
+
+func (s rowScope) in(e *In) number {
+	x := s.number(e.X)
+	if !x.wide || e.Set != nil {
+		return plain(rebuilt(e, x.nearest()))
+	}
+	keys := &In{X: x.key(), HasNull: e.HasNull, Shown: e.List}
+	for _, v := range e.List {
+		keys.List = append(keys.List, keyConst(v).Value)
+	}
+	return plain(keys)
+}
+
+func (s rowScope) subquery(e *Subquery) number {
+	if e.Step != "" {
+		return s.onNarrow(e, s.numbers(Children(e)), number.narrowed)
+	}
+	q, args := *e, s.numbers(e.Args)
+	q.Args = nil
+	for i, a := range args {
+		args[i] = a.asColumn()
+		q.Args = append(q.Args, args[i].x)
+	}
+	within := *s.widener
+	within.params = args
+	r, n := within.node(e.Plan), plain(&q)
+	q.Plan = r.node
+	switch e.Kind {
+	case Scalar:
+		n = r.cols[0]
+		n.x, q.T = &q, r.cols[0].x.Type()
+	case InRows:
+		xs, _ := alike([]number{s.number(e.X), r.column(0)})
+		q.X = xs[0]
+		if _, same := xs[1].(*Column); !same {
+			q.Plan = r.project(func(int, number) Expr { return xs[1] })
+		}
+	case AnyRow:
+		q.X, q.Test = s.narrowed(e.X), within.over(r.cols).narrowed(e.Test)
+	}
+	if q.Plan == e.Plan && q.X == e.X && q.Test == e.Test && slices.Equal(q.Args, e.Args) {
+		n.x = e
+	}
+	return n
+}
+
+func (s rowScope) call(e *Call) number {
+	if op, ok := operationOf(e); ok {
+		return s.operation(e, op)
+	}
+	args, f := s.numbers(e.Args), e.Func
+	someWide := slices.ContainsFunc(args, number.isWide)
+	switch {
+	case f.IsUser() || len(args) == 0:
+	case f == function.Units || f == function.OfUnits:
+		return rescaled(e, args[0])
+	case f == function.FromText && e.Type() == column.Float:
+		n := s.onNarrow(e, args, number.narrowed)
+		n.source = args[0].x
+		return n
+	case f == function.AsDecimal:
+		return asDecimal(e, args)
+	case f == function.WideText && args[0].storage != column.String && args[0].mayBeLong():
+		return plain(args[0].widened().as(f, e.Args[2]))
+	case f == function.AsWhole && args[0].wide:
+		return plain(args[0].as(function.WideText, integer(0)))
+	case f == function.ToText && someWide:
+		return plain(args[0].as(function.WideText, e.Args[1]))
+	case f == function.InRange && someWide:
+		limit := math.Round(math.Log10(args[2].most()))
+		if args[0].storage == column.Float {
+			n := args[0].with(mustCall(function.WideInRange, args[0].x, integer(int64(limit)-int64(args[0].shift))), args[0].shift)
+			n.bound = func() float64 { return min(args[0].most(), math.Pow(10, limit)) }
+			return n
+		}
+	case f == function.InRange, f == function.SameID:
+		n := args[len(args)-1] // SameID returns this
+		if f == function.InRange {
+			n = args[0]
+			n.bound = func() float64 { return min(args[0].most(), max(args[1].most(), args[2].most())) }
+		}
+		if !n.wide {
+			n.x = s.onNarrow(e, args, number.nearest).x
+		}
+		return n
+	case f.IsComparison() && someWide:
+		xs, _ := alike(args)
+		return plain(mustCall(f, xs...))
+	case (f.Class == "conditional" || f == function.BuiltIn("GREATEST").Strict || f == function.BuiltIn("LEAST").Strict) && e.Type() != column.String:
+		return conditional(e, args)
+	case f.Class == "numeric" || f.Class == "operator" || f.Class == function.ClassStrict:
+		if n, ok := numeric(e, args); ok {
+			return n
+		}
+		n := s.onNarrow(e, args, number.nearest)
+		n.bound, n.huge = boundOfCall(e, args), e.Type() == column.Int && slices.ContainsFunc(args, func(a number) bool { return a.huge })
+		return n
+	}
+	return s.onNarrow(e, args, number.narrowed)
+}
+
+// conditional returns a call of a function that returns one of its arguments.
+func conditional(e *Call, args []number) number {
+	first := min(e.Func.Conditions, len(args)-1)
+	xs, n := oneOf(e, args[first:])
+	for i := first - 1; i >= 0; i-- {
+		xs = slices.Insert(xs, 0, args[i].narrowed())
+	}
+	if n.wide {
+		n.x = mustCall(e.Func, xs...)
+		return n
+	}
+	n.x, n.storage = rebuilt(e, xs...), e.Type()
+	return n
+}
+
+// rescaled returns a call of Units or OfUnits.
+func rescaled(e *Call, x number) number {
+	digits := int(constAt(e, 1).Int)
+	if e.Func == function.OfUnits {
+		digits = -scaleOfUnits(e)
+	}
+	n := plain(e)
+	n.exact, n.bound = true, once(func() float64 { return x.unitsAt(digits) })
+	if !x.wide && x.unitsAt(max(0, digits)) < maxFloatUnits || !x.wide && e.Func == function.OfUnits && x.source == nil {
+		n.x, n.units = rebuilt(e, x.x, e.Args[1]), e.Func == function.Units
+		return n
+	}
+	x = x.widened()
+	n = n.with(x.x, x.shift+digits)
+	n.isKey = x.isKey
+	return n
+}
+
+// scaleOfUnits returns the scale of a call of OfUnits.
+func scaleOfUnits(e *Call) int { return int(math.Round(math.Log10(constAt(e, 1).Float))) }
+
+// asDecimal returns a call of AsDecimal. A type of up to 15 digits stays a FLOAT.
+func asDecimal(e *Call, args []number) number {
+	x, scale, n := args[0], int(constAt(e, 1).Int), plain(e)
+	if len(args) > 2 && !x.wide {
+		if c, ok := x.x.(*Cast); ok && c.X.Type() == column.String { // an amount has no more digits than its FLOAT
+			x.source = args[2].x
+		}
+	}
+	n.bound = once(func() float64 { return x.most() + math.Pow10(-scale) })
+	if x.wide || x.source != nil && e.Kind.Precision > 15 && (x.source.Type() == column.String || x.most() >= 1<<53) {
+		r := x.widened().rounded(e.Args[1], decimal.HalfAway)
+		return n.with(r.x, r.shift).settled(scale)
+	}
+	kids := []Expr{x.x}
+	for _, a := range args[1:] {
+		kids = append(kids, a.x)
+	}
+	n.x = rebuilt(e, kids...)
+	if x.source == nil && len(args) == 2 && !e.Try && x.most() >= 1<<53 { // a FLOAT has no digits to lose
+		quiet := *n.x.(*Call)
+		quiet.Try, n.x = true, &quiet
+	}
+	return n
+}
