@@ -293,7 +293,7 @@ func wideText(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 			return xs[i].AppendFixed(dst, scale), nil
 		}
 		if scale == AsFloat {
-			if x, exact := xs[i].Float64(); exact {
+			if x, exact := xs[i].Float64(); exact && math.Abs(x) < maxPlain {
 				return column.AppendFloat(dst, x), nil
 			}
 		}
@@ -334,6 +334,9 @@ func ParseNumber(s string) (n decimal.Number, exact, ok bool) {
 	}
 	return n, exact, ok
 }
+
+// maxPlain is the least FLOAT that is written with an exponent.
+const maxPlain = 1e17
 
 // NumberValue returns n as a FLOAT, with its digits if that does not hold them.
 func NumberValue(n decimal.Number) column.Value {
