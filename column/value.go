@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -18,7 +19,7 @@ type Value struct {
 	Valid bool    // false: NULL, and the fields below are zero
 	Int   int64   // INT; BOOL as 0 or 1
 	Float float64 // FLOAT
-	Str   string  // STRING; also all digits of a DECIMAL, if Float does not hold them
+	Str   string  // STRING; also all digits of a DECIMAL or HUGEINT, if Float or Int does not hold them
 }
 
 // Null returns the NULL of type t.
@@ -57,7 +58,8 @@ func CheckString(n int) error {
 	return nil
 }
 
-// Any returns v as bool, int64, float64 or string, or nil for NULL.
+// Any returns v as bool, int64, float64 or string, or nil for NULL. A HUGEINT beyond int64 is a
+// string.
 func (v Value) Any() any {
 	if !v.Valid {
 		return nil
@@ -66,7 +68,9 @@ func (v Value) Any() any {
 	case Bool:
 		return v.Int != 0
 	case Int:
-		return v.Int
+		if v.Str == "" {
+			return v.Int
+		}
 	case Float:
 		return v.Float
 	}
@@ -82,7 +86,9 @@ func (v Value) String() string {
 	case Bool:
 		return strconv.FormatBool(v.Int != 0)
 	case Int:
-		return strconv.FormatInt(v.Int, 10)
+		if v.Str == "" {
+			return strconv.FormatInt(v.Int, 10)
+		}
 	case Float:
 		if v.Str == "" {
 			return FormatFloat(v.Float)
@@ -94,7 +100,7 @@ func (v Value) String() string {
 // Append appends the text that String returns to b.
 func (v Value) Append(b []byte) []byte {
 	switch {
-	case v.Valid && v.Type == Int:
+	case v.Valid && v.Type == Int && v.Str == "":
 		return strconv.AppendInt(b, v.Int, 10)
 	case v.Valid && v.Type == Float && v.Str == "":
 		return AppendFloat(b, v.Float)
@@ -108,6 +114,13 @@ func (v Value) Append(b []byte) []byte {
 func (v Value) Compare(w Value) int {
 	if !v.Valid || !w.Valid {
 		return boolInt(v.Valid) - boolInt(w.Valid)
+	}
+	if v.Type != String && (v.Str != "" || w.Str != "") {
+		a, _, aOK := decimal.Parse(v.String())
+		b, _, bOK := decimal.Parse(w.String())
+		if aOK && bOK {
+			return a.Cmp(b)
+		}
 	}
 	switch v.Type {
 	case Bool, Int:

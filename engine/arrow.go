@@ -70,6 +70,9 @@ func (a *arrowReader) Next() bool {
 	r := a.rows
 	var n int
 	err := task.Read(func() error {
+		if err := a.converter.NarrowBatch(r.Columns(), r.batch); err != nil {
+			return err
+		}
 		a.record, n = a.converter.ArrowRecord(a.schema, r.batch, a.text)
 		return nil
 	})

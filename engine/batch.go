@@ -36,6 +36,8 @@ type batchUse struct {
 	// texts has the STRING columns whose strings can be read. It is nil if the caller of the user's
 	// function recovers from a memory fault.
 	texts []bool
+	// narrow is Rows.narrow. It is nil unless the rows are those of a result.
+	narrow func(i int, digits string) error
 }
 
 // castColumn is a column of a Batch as another type.
@@ -50,26 +52,30 @@ func newBatch(s collate.Schema, b *vector.Batch) Batch {
 
 // callBatch calls f, a user function, with a batch; in names it in errors. It returns an error if
 // f panics, or reads a column as a type that it does not have.
-func callBatch(in string, s collate.Schema, rows *vector.Batch, f func(Batch) error) (err error) {
-	b := newBatch(s, rows)
+func callBatch(in string, s collate.Schema, rows *vector.Batch, f func(Batch) error) error {
+	return newBatch(s, rows).call(in, f)
+}
+
+// call is callBatch for a Batch that exists.
+func (b Batch) call(in string, f func(Batch) error) (err error) {
 	defer func() {
 		if b.use.err != nil {
 			err = fmt.Errorf("%s: %w", in, b.use.err)
 		}
 	}()
-	defer function.Recover(&err, in, rows.Place)
+	defer function.Recover(&err, in, b.rows.Place)
 	return f(b)
 }
 
 // column returns column i as a type.
 func (b Batch) column(i int, t Type) *vector.Vec {
-	if v := b.rows.Col(i); v.Type == t {
+	if v := b.rows.Col(i); v.Type == t && v.Digits == nil {
 		return v
 	}
 	return b.cast(i, t)
 }
 
-// cast is column for a column of another type.
+// cast is column for a column of another type, or with more digits than its type holds.
 func (b Batch) cast(i int, t Type) *vector.Vec {
 	key := castColumn{i, t}
 	if v := b.use.casts[key]; v != nil {
@@ -78,8 +84,13 @@ func (b Batch) cast(i int, t Type) *vector.Vec {
 	field, k := b.use.Columns[i], b.use.Kinds.At(i)
 	err := fmt.Errorf("column %s is %s, not %s", field.Name, field.Type, t)
 	var v *vector.Vec
-	if field.Type < t && t <= Float || k.Of.IsNumber() && t >= k.NumberType() {
+	if own := b.rows.Col(i); own.Type == t {
+		v, err = own, nil
+	} else if field.Type < t && t <= Float || k.Of.IsNumber() && t >= k.NumberType() {
 		v, err = eval.New(plan.Convert(plan.NewColumn(i, field.Name, b.use.Type(i)), t)).Eval(b.rows)
+	}
+	if digits := b.rows.Col(i).FirstDigits(); digits != "" && err == nil {
+		err = b.use.narrow(i, digits)
 	}
 	if err != nil {
 		v, b.use.err = vector.Make(t, b.Len()), cmp.Or(b.use.err, err)
@@ -208,7 +219,9 @@ func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error
 	}
 	defer rows.Close()
 	for rows.nextBatch() {
-		err := task.Read(func() error { return callBatch("a Go function", rows.result.Schema, rows.batch, f) })
+		b := newBatch(rows.result.Schema, rows.batch)
+		b.use.narrow = rows.narrow
+		err := task.Read(func() error { return b.call("a Go function", f) })
 		if err != nil {
 			return refine(ctx, err)
 		}

@@ -25,6 +25,8 @@ type Rows struct {
 	result *statement.Result
 	batch  *vector.Batch
 	row    int // the current one of batch: -1 before the first, Len after the last
+
+	narrower *format.Converter // see narrow; nil before its first call
 }
 
 // NewRows returns rows that the program has made itself: for Write, and to test code that takes
@@ -140,7 +142,8 @@ func (r *Rows) nextBatch() bool {
 }
 
 // Value returns column i of the current row; NULL where there is no row. For the kinds Digits and
-// LongDigits, Int or Float has the numeric value of the string.
+// LongDigits, Int or Float has the numeric value of the string. If a DECIMAL or HUGEINT has more
+// digits than Float or Int holds, that is the nearest value, and Str has all digits.
 func (r *Rows) Value(i int) Value {
 	if !r.atRow() {
 		return Value{Type: r.inside().Columns[i].Type}
@@ -193,6 +196,7 @@ func (r *Rows) Batches() iter.Seq[Batch] {
 	return func(yield func(Batch) bool) {
 		for r.nextBatch() {
 			c := newBatch(r.inside().Schema, r.batch)
+			c.use.narrow = r.narrow
 			c.use.texts = make([]bool, len(c.use.Columns))
 			more := yield(c)
 			if c.use.err != nil {

@@ -4,6 +4,7 @@ import (
 	stdsql "database/sql"
 	"fmt"
 	"math"
+	"math/big"
 	"slices"
 	"strings"
 	"testing"
@@ -238,7 +239,8 @@ func TestParameters(t *testing.T) {
 		{"SELECT ?", []any{struct{}{}}, "argument 1"},
 		{"SELECT ?, ?", []any{1, math.NaN()}, "argument 2: NaN"},
 		{"SELECT ?", []any{math.Inf(-1)}, "-Inf"},
-		{"SELECT ?", []any{uint64(math.MaxUint64)}, "beyond the greatest INT"},
+		{"SELECT ?", []any{big.NewRat(1, 3)}, "no end as a decimal"},
+		{"SELECT ?", []any{new(big.Int).Lsh(big.NewInt(1), 200)}, "up to 38 digits"},
 		{"SELECT 1 = ?", []any{[]int{1}}, "right side of IN"},
 		{"SELECT :a", []any{stdsql.Named("b", 1)}, ":a"},
 		{"SELECT 1 LIMIT ?", []any{"x"}, "LIMIT"},

@@ -26,6 +26,9 @@ import (
 // number takes digits and amounts, and a float the days of an interval. A time.Duration takes a
 // time of day, and an interval without months. A slice or array takes a list, and a map or struct
 // takes a map or struct, whose members find their fields as the columns of Collect do.
+//
+// A string, big.Int, big.Rat or Scanner gets all digits of a DECIMAL or HUGEINT. A float or any
+// gets the nearest float64 of a DECIMAL, with a warning if digits are lost.
 func (r *Rows) Scan(dest ...any) error {
 	if !r.atRow() {
 		return errors.New("scan: no row; call Next first")
@@ -42,11 +45,21 @@ func (r *Rows) Scan(dest ...any) error {
 		if err := r.inside().Err(); err != nil {
 			return asError(err)
 		}
-		if err := assign(d, v, r.inside().Kinds.At(i)); err != nil {
+		if err := r.scanValue(i, d, v); err != nil {
 			return fmt.Errorf("scan: column %s: %w", columns[i].Name, err)
 		}
 	}
 	return nil
+}
+
+// scanValue copies v, the value of column i, into dest.
+func (r *Rows) scanValue(i int, dest any, v Value) error {
+	if v.hasDigits() {
+		if done, err := r.scanDigits(i, dest, v); done || err != nil {
+			return err
+		}
+	}
+	return assign(dest, v, r.inside().Kinds.At(i))
 }
 
 // scanInstant copies column i into a destination for a time.Time, if that needs no text.
@@ -127,7 +140,7 @@ func Collect[T any](rows *Rows, err error) ([]T, error) {
 // destinations returns a function that gives the destinations for columns in a value of type t.
 func destinations(t reflect.Type, s collate.Schema) (func(v reflect.Value) []any, error) {
 	whole := func(v reflect.Value) []any { return []any{v.Addr().Interface()} }
-	if t.Kind() != reflect.Struct || isScanner(t) || t == reflect.TypeFor[time.Time]() || t == reflect.TypeFor[Value]() {
+	if t.Kind() != reflect.Struct || isScanner(t) || isBig(t) || t == reflect.TypeFor[time.Time]() || t == reflect.TypeFor[Value]() {
 		return whole, nil
 	}
 	fields, all := make([][]int, len(s.Columns)), nested.FieldsOf(t)
@@ -211,6 +224,9 @@ func assignReflect(d reflect.Value, v Value, k collate.Kind) error {
 	}
 	if t, ok := d.Addr().Interface().(*time.Duration); ok && (k.Of == Interval || k.Of == TimeOfDay) {
 		return assignDuration(t, v.Str, k)
+	}
+	if isBig(d.Type()) {
+		return assignBig(d.Addr().Interface(), v, k)
 	}
 	if v.Type == String && nested.IsGo(d.Type()) {
 		return assignNested(d, v.Str, k, 0)

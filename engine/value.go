@@ -31,13 +31,13 @@ type Value struct {
 	Valid bool    // false: NULL, and the fields below are zero
 	Int   int64   // INT; BOOL as 0 or 1
 	Float float64 // FLOAT
-	Str   string  // STRING
+	Str   string  // STRING; also all digits of a DECIMAL or HUGEINT, if Float or Int is only the nearest
 }
 
 // Bool reports whether v is a BOOL that is true.
 func (v Value) Bool() bool { return column.Value(v).Bool() }
 
-// Any returns v as nil, bool, int64, float64 or string.
+// Any returns v as nil, bool, int64, float64 or string. A HUGEINT beyond int64 is a string.
 func (v Value) Any() any { return column.Value(v).Any() }
 
 // String returns v as text: NULL, true, 42, 2.5, text.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // Writer writes rows as SoR so that they read back equal. Strings are in quotes, missing values are
@@ -175,6 +176,9 @@ func (w *Writer) value(i int, v column.Value) error {
 		w.buf = append(w.buf, "<>"...)
 		return nil
 	}
+	if (v.Type == column.Int || v.Type == column.Float) && v.Str != "" {
+		return w.digits(v.Str)
+	}
 	switch v.Type {
 	case column.Bool:
 		w.bool(v.Bool())
@@ -218,6 +222,15 @@ func (w *Writer) float(v float64) error {
 	w.buf = append(w.buf, '<')
 	w.buf = column.AppendFloat(w.buf, v)
 	w.buf = append(w.buf, '>')
+	return nil
+}
+
+// digits writes a number that an INT or FLOAT does not hold.
+func (w *Writer) digits(s string) error {
+	if _, _, ok := decimal.Parse(s); !ok {
+		return fmt.Errorf("%s is not a number", excerpt([]byte(s)))
+	}
+	w.buf = append(append(append(w.buf, '<'), s...), '>')
 	return nil
 }
 

@@ -28,7 +28,7 @@ type rows struct {
 func newRows(c *conn, from *engine.Rows) *rows {
 	r := &rows{conn: c, from: from}
 	for i, k := range statement.Inside.Result(from).Kinds {
-		if format.TypingOf(c.from.source.times, c.from.source.typed).Converts(k) {
+		if k.Of != engine.LongDigits && format.TypingOf(c.from.source.times, c.from.source.typed).Converts(k) {
 			r.converted.Set(i, k)
 		}
 	}
@@ -74,11 +74,17 @@ func (r *rows) value(i int) (_ driver.Value, err error) {
 	}
 	v := r.from.Value(i)
 	switch {
+	case v.Type == engine.Float && v.Str != "" && r.conn.from.source.typed && k.Of == engine.NoKind: // it has no fixed scale
+		return v.Str, nil
 	case !v.Valid || k.Of == engine.NoKind:
 	case k.Of.IsTime():
 		return r.from.Time(i)
 	case k.Of == engine.Decimal: // as other drivers give them, so that no digit is lost
-		whole, fraction, _ := strings.Cut(strconv.FormatFloat(v.Float, 'f', -1, 64), ".")
+		digits := v.Str
+		if digits == "" {
+			digits = strconv.FormatFloat(v.Float, 'f', -1, 64)
+		}
+		whole, fraction, _ := strings.Cut(digits, ".")
 		return strings.TrimSuffix(whole+"."+fraction+strings.Repeat("0", max(0, int(k.Scale)-len(fraction))), "."), nil
 	case k.Of == engine.TimeOfDay:
 		if micros, ok := times.ParseTimeOfDay(v.Str); ok {

@@ -39,3 +39,13 @@ func TestTypedGivesEveryTypeItsForm(t *testing.T) {
 		}
 	}
 }
+
+func TestTypedDecimalsHaveAllDigits(t *testing.T) {
+	const wide = "12345678901234567890.1"
+	for source, want := range map[string]any{"": 12345678901234567890.1, "typed=true": "12345678901234567890.60"} {
+		var got any
+		if err := open(t, source).QueryRow("SELECT 0.5::DECIMAL(4, 2) + ?", wide).Scan(&got); err != nil || got != want {
+			t.Errorf("with %q: got %#v, %v", source, got, err)
+		}
+	}
+}

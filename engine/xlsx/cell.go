@@ -40,7 +40,7 @@ func (w *writer) value(v *vector.Vec, i int) {
 	case v.Type == column.Bool:
 		w.cell(plainStyle, `" t="b"><v>0</v></c>`)
 	case v.Type == column.Int && (v.Int[i] >= maxWhole || v.Int[i] <= -maxWhole):
-		w.asText(strconv.FormatInt(v.Int[i], 10), "numbers of more than 15 digits are text, since Excel would round them")
+		w.asText(v.Value(i).String(), "numbers of more than 15 digits are text, since Excel would round them")
 	case v.Type == column.Int:
 		w.number(float64(v.Int[i]), "0") // General shows 12 digits with an exponent
 	case v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)):

@@ -64,6 +64,9 @@ func (w *writer) Write(b *vector.Batch) error {
 	columns := make([]*vector.Vec, b.Width())
 	for i := range columns {
 		columns[i] = b.Col(i)
+		if digits := columns[i].FirstDigits(); digits != "" && columns[i].Type == column.Float {
+			w.Rounds(w.columns[i].Name, digits)
+		}
 	}
 	err := w.begin(columns)
 	if w.row+b.Len() > workbook.MaxRows {

@@ -13,6 +13,7 @@ import (
 // arrowWriter writes an Arrow IPC file, also known as Feather version 2.
 type arrowWriter struct {
 	*arrowipc.Writer
+	columns   []column.Field
 	schema    *arrow.Schema
 	converter *Converter
 }
@@ -23,10 +24,13 @@ func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	for i := range fields {
 		fields[i].Metadata = o.metadata(i)
 	}
-	return arrowWriter{arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), schema, &o.Converter}, nil
+	return arrowWriter{arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), columns, schema, &o.Converter}, nil
 }
 
 func (w arrowWriter) Write(b *vector.Batch) error {
+	if err := w.converter.NarrowBatch(w.columns, b); err != nil {
+		return err
+	}
 	for {
 		r, n := w.converter.ArrowRecord(w.schema, b, ArrowText)
 		err := w.Writer.Write(r.Columns())

@@ -35,7 +35,7 @@ func jsonObject(columns []column.Field, kinds collate.Kinds) func(b []byte, colu
 		for c, v := range columns {
 			b = append(b, keys[c]...)
 			// JSON has no infinite numbers and no NaN.
-			if v.IsNull(i) || v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)) {
+			if v.IsNull(i) || v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)) && v.DigitsAt(i) == "" {
 				b = append(b, "null"...)
 			} else if k := kinds.At(c); k == collate.AnyJSON.Kind || (k == collate.JSON || k.IsNested()) && jsontext.BeginsNested(v.Text(i)) {
 				b = jsontext.AppendNested(b, v.Text(i))

@@ -16,6 +16,7 @@ func openParquet(s Source) (Reader, error) { return parquet.Open(s, s.Size()) }
 // parquetWriter writes a Parquet file.
 type parquetWriter struct {
 	*parquet.Writer
+	fields    []column.Field
 	converter *Converter
 }
 
@@ -37,10 +38,13 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	p := parquet.NewWriter(w, columns)
 	p.Compress(o.Compression)
 	p.SetGroupRows(o.GroupRows)
-	return parquetWriter{p, &o.Converter}, nil
+	return parquetWriter{p, fields, &o.Converter}, nil
 }
 
 func (w parquetWriter) Write(b *vector.Batch) error {
+	if err := w.converter.NarrowBatch(w.fields, b); err != nil {
+		return err
+	}
 	columns := make([]*vector.Vec, b.Width())
 	for i := range columns {
 		columns[i] = w.converter.input(b, i)

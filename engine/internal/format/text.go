@@ -167,6 +167,9 @@ func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) erro
 // appendValue appends row i of v, which must not be NULL: for example true, 42 or 2.5. It appends
 // strings with str.
 func appendValue(b []byte, v *vector.Vec, i int, str func(b []byte, s string) []byte) []byte {
+	if digits := v.DigitsAt(i); digits != "" {
+		return append(b, digits...)
+	}
 	switch v.Type {
 	case column.Bool:
 		return strconv.AppendBool(b, v.Bool[i])

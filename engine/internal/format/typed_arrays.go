@@ -3,9 +3,6 @@ package format
 import (
 	"encoding/binary"
 	"math"
-	"math/big"
-	"strconv"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -25,7 +22,7 @@ func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *
 	if t.Of.IsTime() {
 		return instantsArray(typ, c.instants(name, t.Kind, unitOf(typ), v))
 	}
-	if t.Of == column.Decimal {
+	if isDecimal128(t.Kind) {
 		return c.decimals(name, t, typ, v)
 	}
 	n := v.Len()
@@ -172,50 +169,5 @@ func (c *Converter) interval(dst []byte, name, text string) bool {
 	binary.LittleEndian.PutUint32(dst, uint32(iv.Months))
 	binary.LittleEndian.PutUint32(dst[4:], uint32(days))
 	binary.LittleEndian.PutUint64(dst[8:], uint64(micros*1000))
-	return true
-}
-
-// decimals returns FLOATs in units of their scale, as 128 bits. Those with too many digits become
-// NULL.
-func (c *Converter) decimals(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
-	factor, limit := math.Pow10(scale), math.Pow10(precision)
-	words := make([]int64, 2*len(v.Float))
-	valid, nulls := make([]byte, (len(v.Float)+7)/8), len(v.Float)
-	for row, x := range v.Float {
-		if v.IsNull(row) {
-			continue
-		}
-		units := math.Round(x * factor)
-		fits := math.Abs(units) < limit
-		if math.Abs(units) < 1e15 {
-			words[2*row], words[2*row+1] = int64(units), int64(units)>>63
-		} else {
-			fits = putLongDecimal(arrow.GetBytes(words[2*row:]), x, precision, scale)
-		}
-		if !fits {
-			c.Lose(name, "numbers with more digits than "+t.String()+" has became NULL", v.Value(row).String())
-			continue
-		}
-		valid[row>>3] |= 1 << (row & 7)
-		nulls--
-	}
-	buffers := []*memory.Buffer{memory.NewBufferBytes(valid), memory.NewBufferBytes(arrow.GetBytes(words))}
-	return array.NewData(typ, len(v.Float), buffers, nil, nulls, 0)
-}
-
-// putLongDecimal writes the digits of x, which are more than a FLOAT can scale exactly, as 128
-// bits. It returns false if they are too many.
-func putLongDecimal(dst []byte, x float64, precision, scale int) bool {
-	whole, fraction, _ := strings.Cut(strconv.FormatFloat(x, 'f', -1, 64), ".")
-	units, ok := new(big.Int).SetString(whole+(fraction + strings.Repeat("0", scale))[:scale], 10)
-	if !ok || len(strings.TrimLeft(whole, "-0"))+scale > precision {
-		return false
-	}
-	var bytes [16]byte
-	units.Mod(units, new(big.Int).Lsh(big.NewInt(1), 128)).FillBytes(bytes[:])
-	for i, b := range bytes {
-		dst[15-i] = b
-	}
 	return true
 }

@@ -1,7 +1,6 @@
 package format
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -39,8 +38,10 @@ func (y Typing) Converts(k collate.Kind) bool {
 	switch k.Shown() {
 	case column.Date, column.Timestamp:
 		return y >= TypedTimes
-	case column.Time, column.Interval, column.Decimal:
+	case column.Time, column.Interval:
 		return y == Typed
+	case column.Decimal, column.LongDigits:
+		return y == Typed && isDecimal128(k)
 	}
 	return y == Typed && (k.IsList() || k.IsMap() || len(k.Members()) > 0)
 }
@@ -62,6 +63,11 @@ type Converter struct {
 
 // Lose warns once of what happens to some values of a column. text is one of them.
 func (c *Converter) Lose(name, what, text string) {
+	c.warnOnce(name, what, func() string { return what + ", as in " + times.Quote(text) })
+}
+
+// warnOnce warns of a column, unless it has done so for the same cause.
+func (c *Converter) warnOnce(name, what string, message func() string) {
 	if c.warned[[2]string{name, what}] || c.Warn == nil {
 		return
 	}
@@ -69,7 +75,7 @@ func (c *Converter) Lose(name, what, text string) {
 		c.warned = map[[2]string]bool{}
 	}
 	c.warned[[2]string{name, what}] = true
-	c.Warn(fmt.Sprintf("column %s: %s, as in %s", name, what, times.Quote(text)))
+	c.Warn("column " + name + ": " + message())
 }
 
 // maxDigits is the precision of Arrow's decimal128.
@@ -90,7 +96,7 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 		return arrow.FixedWidthTypes.Time64us
 	case t.Of == column.Interval:
 		return arrow.FixedWidthTypes.MonthDayNanoInterval
-	case t.Of == column.Decimal:
+	case isDecimal128(t.Kind):
 		return &arrow.Decimal128Type{Precision: int32(min(max(t.Precision, 1), maxDigits)), Scale: int32(min(t.Scale, maxDigits))}
 	case t.IsList():
 		return arrow.ListOf(c.arrowType(t.Elem()))
@@ -127,8 +133,9 @@ func (c *Converter) Schema(plain *arrow.Schema) *arrow.Schema {
 	return arrow.NewSchema(fields, nil)
 }
 
-// Record returns r with its columns converted. It takes ownership of r.
-func (c *Converter) Record(r arrow.RecordBatch) arrow.RecordBatch {
+// Record returns r with its columns converted. It takes ownership of r. digits is nil, or has the
+// vector.Vec.Digits of each column.
+func (c *Converter) Record(r arrow.RecordBatch, digits [][]string) arrow.RecordBatch {
 	if !slices.ContainsFunc(c.Kinds, c.Converts) {
 		return r
 	}
@@ -136,7 +143,11 @@ func (c *Converter) Record(r arrow.RecordBatch) arrow.RecordBatch {
 	columns, schema := slices.Clone(r.Columns()), c.Schema(r.Schema())
 	for i, plain := range columns {
 		if c.Converts(c.Kinds.At(i)) {
-			columns[i] = c.array(i, schema.Field(i), VectorOf(plain, 0, plain.Len()))
+			v := VectorOf(plain, 0, plain.Len())
+			if digits != nil {
+				v.Digits = digits[i]
+			}
+			columns[i] = c.array(i, schema.Field(i), v)
 			defer columns[i].Release()
 		}
 	}

@@ -15,11 +15,17 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// ValueOf is column.ValueOf with the kind, and also takes slices, arrays, maps and structs. inner
-// returns what stands for a value of a type that only the caller knows.
+// ValueOf is column.ValueOf with the kind, and also takes slices, arrays, maps and structs, and
+// decimals: a big.Int, a big.Rat, and a uint64 beyond INT. inner returns what stands for a value of
+// a type that only the caller knows.
 func ValueOf(v any, inner func(any) any) (column.Value, collate.Kind, error) {
 	if v = inner(v); !IsGo(reflect.TypeOf(v)) {
-		x, err := column.ValueOf(v)
+		x, err := exactNumber(v)
+		if x.Type == column.Float {
+			return x, collate.Numeric.Kind, nil
+		} else if !x.Valid && err == nil {
+			x, err = column.ValueOf(v)
+		}
 		return x, collate.OfGo(v), err
 	}
 	w := goWriter{inner: inner}
@@ -42,7 +48,11 @@ func ListOf(values []column.Value, k collate.Kind) (column.Value, collate.Kind) 
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = Append(b, one, 0, &t)
+		if v.Type == column.Float && v.Str != "" {
+			b = v.Append(b)
+		} else {
+			b = Append(b, one, 0, &t)
+		}
 	}
 	return column.StringValue(string(append(b, ']'))), collate.ListOf(elem).Kind
 }

@@ -19,7 +19,7 @@ func (d *Decoder) addElement(data []byte) error {
 	case !v.Valid:
 		d.buf = append(d.buf, "null"...)
 	case v.Type != column.String || d.elem.engine.IsNested():
-		d.buf = v.Append(d.buf)
+		d.buf = d.rounded(v).Append(d.buf)
 	case d.typ.Elem == Bytea && !isClean(v.Str):
 		d.lose("invalid UTF-8 may have been replaced in", v.Str, "the strings of a list are text")
 		fallthrough

@@ -41,8 +41,20 @@ func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
 	if !ok {
 		var x column.Value
 		if x, err = d.Value(data); err == nil {
-			v.Set(row, x)
+			v.Set(row, d.forColumn(x, v.Type))
 		}
 	}
 	return err
+}
+
+// forColumn returns x for a column of the type t. A STRING column takes the digits of a numeric.
+func (d *Decoder) forColumn(x column.Value, t column.Type) column.Value {
+	if x.Valid && x.Type == column.Float && t == column.String && x.Str == "" {
+		d.buf = appendPlain(d.buf[:0], x.Float+0) // no -0
+		return column.StringValue(view(d.buf))
+	}
+	if t == column.Float {
+		return d.rounded(x)
+	}
+	return x
 }

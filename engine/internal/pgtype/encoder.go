@@ -38,6 +38,9 @@ func NewEncoder(s collate.Schema, binary []bool) *Encoder {
 // AppendRows appends a DataRow message for each row of b from lo up to hi. It stops early after a
 // row that makes dst longer than limit, and returns the next row.
 func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ []byte, next int, _ error) {
+	if err := e.Check(b); err != nil {
+		return dst, lo, err
+	}
 	for lo < hi {
 		at := len(dst)
 		dst = e.AppendTuple(append(dst, 'D', 0, 0, 0, 0), b, lo)
@@ -53,8 +56,18 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 	return dst, lo, nil
 }
 
+// Check returns an error if b has a HUGEINT that a binary bigint does not hold.
+func (e *Encoder) Check(b *vector.Batch) error {
+	for i := range e.columns {
+		if w := &e.columns[i]; w.oid == Int8 && w.binary && b.Col(i).FirstDigits() != "" {
+			return &Error{"22003", "INT overflow: column " + w.name + " has " + b.Col(i).FirstDigits() + "; a cast to text keeps all digits"}
+		}
+	}
+	return nil
+}
+
 // AppendTuple appends the number of columns, and each value of a row after its length. That is the
-// body of a DataRow, and a row of a binary COPY.
+// body of a DataRow, and a row of a binary COPY. b must have passed Check.
 func (e *Encoder) AppendTuple(dst []byte, b *vector.Batch, row int) []byte {
 	dst = be.AppendUint16(dst, uint16(len(e.columns)))
 	for i := range e.columns {
@@ -141,18 +154,26 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 		if w.binary {
 			return be.AppendUint64(dst, uint64(v.Int[row])), true
 		}
+		if digits := v.DigitsAt(row); digits != "" {
+			return append(dst, digits...), true
+		}
 		return strconv.AppendInt(dst, v.Int[row], 10), true
 	case Float8:
+		if digits := v.DigitsAt(row); digits != "" {
+			w.lose("the nearest double was sent for", digits, "a cast to numeric keeps all digits")
+		}
 		if w.binary {
 			return be.AppendUint64(dst, math.Float64bits(v.Float[row])), true
 		}
 		return appendFloat(dst, v.Float[row]), true
 	case Numeric:
-		if w.binary {
-			w.scratch = appendDecimal(w.scratch[:0], v.Float[row], int(w.typ.Scale))
-			return appendNumeric(dst, view(w.scratch)), true
+		if !w.binary {
+			return w.decimal(dst, v, row)
 		}
-		return appendDecimal(dst, v.Float[row], int(w.typ.Scale)), true
+		if w.scratch, ok = w.decimal(w.scratch[:0], v, row); !ok {
+			return dst, false
+		}
+		return appendNumeric(dst, view(w.scratch)), true
 	case Text:
 		return w.text(dst, v.Text(row)), true
 	case JSON:

@@ -8,7 +8,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // appendFloat appends the shortest digits that read back to x.
@@ -26,6 +29,30 @@ func appendPlain(dst []byte, x float64) []byte {
 	}
 	return bytes.TrimSuffix(column.AppendFloat(dst, x), []byte(".0"))
 }
+
+// decimal appends the text of a numeric, from a FLOAT or from LONG_DIGITS. ok is false if the value
+// becomes NULL.
+func (w *writer) decimal(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
+	digits := v.DigitsAt(row)
+	switch {
+	case v.Type == column.String:
+		digits = v.Text(row)
+	case digits == "" && w.typ.AnyScale:
+		return appendPlain(dst, v.Float[row]+0), true // no -0
+	case digits == "":
+		return appendDecimal(dst, v.Float[row], int(w.typ.Scale)), true
+	}
+	n, exact, ok := decimal.Parse(digits)
+	if !ok {
+		return w.null(dst, digits)
+	}
+	if !exact {
+		w.lose(beyondDecimal, digits, asText)
+	}
+	return n.AppendFixed(dst, max(int(w.typ.Scale), n.Scale())), true
+}
+
+const beyondDecimal = "digits beyond the 38th were rounded in"
 
 // appendDecimal appends x with scale digits after the point.
 func appendDecimal(dst []byte, x float64, scale int) []byte {
@@ -124,12 +151,26 @@ func (d *Decoder) float(s string) (column.Value, error) {
 	case err != nil || x == 0 && significant(s) != "":
 		return d.beyond(s)
 	case d.typ.OID == Numeric && len(significant(s)) > 15:
-		var buf [32]byte
-		if !sameDigits(significant(s), significant(view(strconv.AppendFloat(buf[:0], x, 'e', -1, 64)))) {
-			d.lose("digits beyond the 15th were rounded in", s, "a text keeps all digits")
+		if n, exact, ok := decimal.Parse(s); ok {
+			if !exact {
+				d.lose(beyondDecimal, s, "a text keeps all digits")
+			}
+			return nested.DecimalValue(n), nil
 		}
+		d.lose(roundedToFloat, s, "a text keeps all digits")
 	}
 	return d.finite(x)
+}
+
+const roundedToFloat = "the nearest double was taken for"
+
+// rounded returns v for a place that has no room for the digits beside a FLOAT.
+func (d *Decoder) rounded(v column.Value) column.Value {
+	if v.Type == column.Float && v.Str != "" {
+		d.lose(roundedToFloat, v.Str, "a text keeps all digits")
+		v.Str = ""
+	}
+	return v
 }
 
 // significant returns a number from its first to its last digit that is not 0, without exponent.
@@ -138,10 +179,6 @@ func significant(s string) string {
 		s = s[:i]
 	}
 	return strings.Trim(s, "+-0.")
-}
-
-func sameDigits(a, b string) bool {
-	return strings.Replace(a, ".", "", 1) == strings.Replace(b, ".", "", 1)
 }
 
 func (d *Decoder) finite(x float64) (column.Value, error) {

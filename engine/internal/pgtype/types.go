@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // OID is the number of a type.
@@ -106,7 +107,9 @@ func ByName(name string) (Type, bool) {
 // numeric, and is -1 for other types.
 func Of(t collate.Type) (oid OID, modifier int32) {
 	switch {
-	case t.Storage == column.Float && t.Of == column.Decimal:
+	case t.AnyScale:
+		return Numeric, -1
+	case t.Storage == column.Float && t.Of == column.Decimal, t.Of == column.LongDigits && t.Precision > 0 && t.Precision <= decimal.MaxDigits:
 		return Numeric, int32(max(t.Precision, t.Scale, 1))<<16 + int32(t.Scale) + 4
 	case t.Storage != column.String:
 		return [...]OID{column.Bool: Bool, column.Int: Int8, column.Float: Float8}[t.Storage], -1
@@ -125,8 +128,8 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 
 var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timestamp, column.Time: Time, column.Interval: Interval, column.Nested: JSON}
 
-// Engine returns the type that a Decoder gives to the values of a type. An array is a list, and a
-// numeric is a FLOAT. If ok is false the type is not known, and its text is taken as a STRING.
+// Engine returns the type that a Decoder gives to the values of a type. An array is a list. If ok is
+// false the type is not known, and its text is taken as a STRING.
 func Engine(oid OID) (_ collate.Type, ok bool) {
 	t, ok := ByOID(oid)
 	switch {
@@ -137,7 +140,9 @@ func Engine(oid OID) (_ collate.Type, ok bool) {
 		return collate.Type{Storage: column.Bool}, true
 	case oid == Int2 || oid == Int4 || oid == Int8 || oid == Oid:
 		return collate.Type{Storage: column.Int}, true
-	case oid == Float4 || oid == Float8 || oid == Numeric:
+	case oid == Numeric:
+		return collate.Numeric, true
+	case oid == Float4 || oid == Float8:
 		return collate.Type{Storage: column.Float}, true
 	case strings.HasPrefix(t.Name, "json"):
 		return collate.AnyJSON, true

@@ -163,6 +163,9 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 	c.send(&pgproto3.CopyOutResponse{OverallFormat: all, ColumnFormatCodes: each})
 	c.out = w.appendHeader(c.out, r.Columns)
 	for b := r.Next(); b != nil; b = r.Next() {
+		if err := w.Check(b); err != nil {
+			return 0, err
+		}
 		bytes := 0
 		for row := range b.Len() {
 			at := len(c.out)

@@ -384,6 +384,7 @@ func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	}
 	xs, err := b.exprs(args, sc)
 	if err == nil {
+		b.decimalParams(xs)
 		err = b.typeLiterals(tok, xs)
 	}
 	if err != nil {

@@ -328,6 +328,9 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	case err != nil:
 		return nil, err
 	case len(list) > 0:
+		if isDecimal(x) {
+			b.decimalsInList(list, toks)
+		}
 		return b.inList(x, list, func(i int) int { return toks[i] }, at)
 	case list != nil: // of an empty slice
 		return &plan.Const{Value: column.BoolValue(false)}, nil

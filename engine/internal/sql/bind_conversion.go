@@ -84,6 +84,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 
 // comparable is typeLiterals for the operands of a comparison, which may be times, too.
 func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
+	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)
 	if !b.dialect.Rules().untypedLiterals {
 		return nil

@@ -306,6 +306,7 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	if !slices.ContainsFunc(results, func(x plan.Expr) bool { return !plan.IsAlwaysNull(x) }) {
 		return c.Else, nil
 	}
+	b.decimalParams(results)
 	if err := b.typeLiterals(at(0), results); err != nil {
 		return nil, err
 	}

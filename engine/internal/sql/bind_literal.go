@@ -32,6 +32,9 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 		c = b.numberConst(x, b.value(v.Lo))
 	}
 	if b.kind(v.Lo) == param {
+		if b.params[v.Lo].isDecimal() {
+			c = decimalConst(x)
+		}
 		b.fromArgs[c] = v.Lo
 		if a := b.params[v.Lo]; a.List != nil {
 			c.Value, c.Kind = nested.ListOf(a.List, a.Kind)

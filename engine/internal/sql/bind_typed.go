@@ -11,13 +11,13 @@ import (
 )
 
 // TypedArg returns v, which is NULL or a value of type t, as the value of a parameter of that type.
-// A DECIMAL is taken as a FLOAT, so that it is not rounded to the scale of its context.
+// A DECIMAL has no fixed scale, so that it is not rounded to that of its context.
 func TypedArg(v column.Value, t collate.Type) Arg {
 	if !v.Valid {
 		v = column.Null(t.Storage)
 	}
 	if t.Of == column.Decimal {
-		t = floatType
+		t = collate.Numeric
 	} else if t.IsList() && t.Elem().Of == column.Decimal {
 		t = collate.ListOf(floatType)
 	}

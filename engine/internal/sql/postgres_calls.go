@@ -21,6 +21,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 	if f.IsUser() || len(args) == 0 {
 		return plan.Apply(f, args...)
 	}
+	args = b.withDecimalParams(f, args)
 	if !b.dialect.Rules().strictFunctions {
 		return plan.Apply(b.division(f, args), args...)
 	}

@@ -26,11 +26,15 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 		}
 		q = st.Change.For(targetOf(t))
 	}
-	n, err := s.bind(q)
+	bound, err := s.boundPlan(q)
 	if err != nil {
 		return nil, err
 	}
-	last, total := s.tables.addStep(n), int64(0)
+	p, err := s.optimizedResult(bound)
+	if err != nil {
+		return nil, err
+	}
+	last, total := s.tables.addStep(p.root), int64(0)
 	if st.Analyze {
 		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
 			total += int64(b.Len())

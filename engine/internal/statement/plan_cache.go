@@ -87,11 +87,10 @@ func (k *planCache) add(key statementKey, st sql.Statement, hasParams bool) {
 
 // template is the plan of a query for some versions of its tables.
 type template struct {
-	plan     plan.Node
+	plan     resultPlan
 	lookup   *exec.Lookup // nil if the plan has another shape
 	tables   []tableVersion
 	args     []argType
-	schema   collate.Schema
 	warnings []string
 }
 
@@ -111,11 +110,16 @@ type argType struct {
 	typ   column.Type
 	typed bool
 	plain bool // it is one value without a kind, and not NULL
+	exact bool // it is a decimal number that a FLOAT holds
 }
 
 func typeOf(a sql.Arg) argType {
-	return argType{a.Name, a.Value.Type, a.Typed, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
+	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
+	return argType{a.Name, a.Value.Type, a.Typed, one && a.Kind == collate.Kind{}, one && a.Kind == collate.Numeric.Kind}
 }
+
+// hasDigits reports whether a is a number that a FLOAT or INT does not hold.
+func hasDigits(a sql.Arg) bool { return a.Value.Type != column.String && a.Value.Str != "" }
 
 // runCached runs a query from the plan cache.
 func (s *statement) runCached(k *cachedStatement) (*Result, error) {
@@ -133,34 +137,50 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	var n plan.Node
+	var p resultPlan
 	switch _, whole := b.Plan.(*plan.Scan); {
 	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.core.Optimize != nil:
 	case len(s.args) == 0:
-		if n, err = s.optimized(b.Plan); err != nil {
+		if p, err = s.optimizedResult(b.Plan); err != nil {
 			return nil, err
 		}
 		if s.tables.uncacheable { // it has the results of steps
-			return s.core.start(s.ctx, n, plan.Kinds(b.Plan), s.tables, s.end), nil
+			return s.core.start(s.ctx, p, s.tables, s.end), nil
 		}
 	default:
-		if n = plan.WithParams(b.Plan, b.Args); n != nil {
-			n, _ = plan.UseWideDecimals(n, false)
-			n = plan.Optimize(fold(s.ctx, plan.AddChecks(n)))
+		if s.needsDigitsOfArgs(b.Plan) {
+			break
+		}
+		if n := plan.WithParams(b.Plan, b.Args); n != nil {
+			n, wide := plan.UseWideDecimals(n, true)
+			p = newResultPlan(b.Plan, plan.Optimize(fold(s.ctx, plan.AddChecks(n))), wide)
 		}
 	}
-	if n == nil || s.ctx.Err() != nil {
+	if p.root == nil || s.ctx.Err() != nil {
 		return s.rowsOf(b.Plan, s.end)
 	}
-	t, tables := s.newTemplate(n, plan.Kinds(b.Plan))
+	t, tables := s.newTemplate(p)
 	k.template.Store(t)
 	return s.runTemplate(t, tables)
 }
 
+// needsDigitsOfArgs reports whether a bound plan may use the digits of a FLOAT argument of s. A
+// Param would stand only for its binary value.
+func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
+	if slices.ContainsFunc(s.args, hasDigits) {
+		return true
+	}
+	if !slices.ContainsFunc(s.args, func(a sql.Arg) bool { return a.Value.Type == column.Float }) {
+		return false
+	}
+	n, _ := plan.UseWideDecimals(bound, true)
+	return plan.UsesWideDecimals(n)
+}
+
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
-func (s *statement) newTemplate(n plan.Node, kinds collate.Kinds) (t *template, tables []plan.Table) {
-	t = &template{schema: collate.Schema{Columns: n.Fields(), Kinds: kinds}, warnings: s.warnings}
+func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
+	t = &template{plan: p, warnings: s.warnings}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
 		t.tables, tables = append(t.tables, versionOf(a.name, a.table)), append(tables, a.table)
@@ -168,9 +188,9 @@ func (s *statement) newTemplate(n plan.Node, kinds collate.Kinds) (t *template, 
 	for _, a := range s.args {
 		t.args = append(t.args, typeOf(a))
 	}
-	t.plan = plan.Template(n, func(table plan.Table) int { return slices.Index(tables, table) })
+	t.plan.root = plan.Template(p.root, func(table plan.Table) int { return slices.Index(tables, table) })
 	if len(tables) == 1 {
-		t.lookup = exec.NewLookup(t.plan)
+		t.lookup = exec.NewLookup(t.plan.root)
 	}
 	return t, tables
 }
@@ -211,12 +231,14 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 		})
 		if err == nil {
 			s.end()
-			r := &Result{Schema: t.schema, Batches: (*batchList)(&found), End: s.tables.release}
-			r.Columns = slices.Clone(r.Columns)
+			r := t.plan.result((*batchList)(&found))
+			r.End = s.tables.release
 			return r, nil
 		}
 	}
-	return s.core.start(s.ctx, plan.Fill(t.plan, tables, values), t.schema.Kinds, s.tables, s.end), nil
+	p := t.plan
+	p.root = plan.Fill(p.root, tables, values)
+	return s.core.start(s.ctx, p, s.tables, s.end), nil
 }
 
 // batchList is a Batches whose rows are already computed.

@@ -10,9 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -138,8 +136,7 @@ func done(format string, args ...any) *Result { return &Result{Message: fmt.Spri
 
 // Values returns a Result with the given rows.
 func Values(columns []column.Field, rows [][]column.Value) *Result {
-	n := plan.NewValues(columns, rows...)
-	return &Result{Schema: n.Schema, Batches: exec.Start(context.Background(), n, exec.Options{Threads: 1})}
+	return &Result{Schema: collate.Schema{Columns: columns}, Batches: batchesOf(columns, rows)}
 }
 
 // table does what Values does, with rows of Go values.

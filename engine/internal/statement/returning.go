@@ -15,13 +15,13 @@ func (m *modifier) computeReturning(r *Result) error {
 	if err := m.returned.Flush(); err != nil {
 		return err
 	}
-	n, err := m.optimized(m.Returning.WithInputs([]plan.Node{plan.NewScan(m.returned)}))
+	p, err := m.optimizedResult(m.Returning.WithInputs([]plan.Node{plan.NewScan(m.returned)}))
 	if err != nil {
 		return err
 	}
-	rows := exec.NewTable("RETURNING", n.Fields(), m.core.Runner.Options(m.ctx))
+	rows := exec.NewTable("RETURNING", p.root.Fields(), m.core.Runner.Options(m.ctx))
 	r.Schema, r.End = plan.SchemaOf(m.Returning), func() { rows.Release() }
-	err = m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+	err = m.core.runStep(m.ctx, &step{plan: p.root}, func(b *vector.Batch) error {
 		cols := make([]*vector.Vec, b.Width())
 		for i := range cols {
 			if cols[i] = b.Col(i); cols[i].Dict != nil { // it may belong to a table
@@ -37,6 +37,6 @@ func (m *modifier) computeReturning(r *Result) error {
 		r.Close()
 		return err
 	}
-	r.Batches = exec.Start(context.Background(), plan.NewScan(rows), exec.Options{Threads: 1})
+	r.Batches = p.result(exec.Start(context.Background(), plan.NewScan(rows), exec.Options{Threads: 1})).Batches
 	return nil
 }

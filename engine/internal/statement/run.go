@@ -56,19 +56,18 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	}()
 	losses := new(loss.Tally)
 	ctx = loss.With(ctx, losses)
-	var n plan.Node
-	var kinds collate.Kinds
+	var p resultPlan
 	err = task.Run(func() error {
-		if n, err = tables.plan(ctx, build); err == nil {
-			kinds = plan.Kinds(n)
-			n, err = c.optimize(ctx, n, tables)
+		n, err := tables.plan(ctx, build)
+		if err == nil {
+			p, err = c.optimizeResult(ctx, n, tables)
 		}
 		return err
 	})
 	if err != nil {
 		return nil, c.refine(ctx, err)
 	}
-	result = c.start(ctx, n, kinds, tables, end)
+	result = c.start(ctx, p, tables, end)
 	result.Typing = c.local.Settings().Typing
 	result.warnOf(losses)
 	return result, nil
@@ -101,23 +100,35 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
 // when the Result is closed.
-func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tables *Tables, end func()) *Result {
+func (c *Core) start(ctx context.Context, p resultPlan, tables *Tables, end func()) *Result {
 	o := c.Runner.Options(ctx)
-	ctx, stop := c.report(ctx, n, &o)
+	ctx, stop := c.report(ctx, p.root, &o)
 	o.Done = func() { stop(); end() }
-	return &Result{
-		Schema:  collate.Schema{Columns: n.Fields(), Kinds: kinds},
-		Batches: exec.Start(ctx, n, o),
-		Refine:  func(err error) error { return c.refine(ctx, err) },
-		End:     tables.release,
-		nanos:   plan.NanoColumns(n),
-	}
+	r := p.result(exec.Start(ctx, p.root, o))
+	r.Refine = func(err error) error { return c.refine(ctx, err) }
+	r.End, r.nanos = tables.release, plan.NanoColumns(p.root)
+	return r
 }
 
-// optimize makes a bound plan ready to run. It replaces subqueries by their results or by joins,
-// folds constants, and applies the rules.
+// optimize makes a bound plan ready to run. The wide decimals of its columns are rounded.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, _ = plan.UseWideDecimals(n, false) // first, so that the steps of n keep all digits
+	return c.rewrite(ctx, n, tables)
+}
+
+// optimizeResult is optimize for a plan whose rows go to a user or a file, with all digits.
+func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tables) (resultPlan, error) {
+	n, wide := plan.UseWideDecimals(bound, true)
+	n, err := c.rewrite(ctx, n, tables)
+	if err != nil {
+		return resultPlan{}, err
+	}
+	return newResultPlan(bound, n, wide), nil
+}
+
+// rewrite replaces the subqueries of n by their results or by joins, folds constants, and applies
+// the rules.
+func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
 		n, err = c.runShared(ctx, n, true, tables)

@@ -309,10 +309,23 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.warnOfCrossJoins(n)
+	return n, nil
+}
+
+// optimizedResult is optimized for a plan whose rows go to a user or a file.
+func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
+	p, err := s.core.optimizeResult(s.ctx, bound, s.tables)
+	if err == nil {
+		s.warnOfCrossJoins(p.root)
+	}
+	return p, err
+}
+
+func (s *statement) warnOfCrossJoins(n plan.Node) {
 	if rows := plan.CrossRows(n); rows > manyPairs {
 		s.warnings = append(s.warnings, fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows))
 	}
-	return n, nil
 }
 
 // query runs q for a statement that uses its rows.
@@ -326,16 +339,15 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
-	kinds := plan.Kinds(bound)
-	hasTimes := slices.ContainsFunc(kinds, func(k collate.Kind) bool { return k.Of.IsTime() })
-	if _, whole := bound.(*plan.Scan); whole && !hasTimes { // the optimizer would change nothing
-		return s.core.start(s.ctx, bound, kinds, s.tables, end), nil
+	isTime := func(k collate.Kind) bool { return k.Of.IsTime() }
+	if _, whole := bound.(*plan.Scan); whole && !slices.ContainsFunc(plan.Kinds(bound), isTime) { // the optimizer would change nothing
+		return s.core.start(s.ctx, newResultPlan(bound, bound, nil), s.tables, end), nil
 	}
-	n, err := s.optimized(bound)
+	p, err := s.optimizedResult(bound)
 	if err != nil {
 		return nil, err
 	}
-	return s.core.start(s.ctx, n, kinds, s.tables, end), nil
+	return s.core.start(s.ctx, p, s.tables, end), nil
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {

@@ -61,11 +61,11 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 	}
 	// Its MIN and MAX are not the user's, and get no checks.
 	ctx := loss.With(s.ctx, nil)
-	n, err := s.core.optimize(ctx, plan.Grouped(all), s.tables)
+	p, err := s.core.optimizeResult(ctx, plan.Grouped(all), s.tables)
 	if err != nil {
 		return nil, err
 	}
-	r := s.core.start(ctx, n, nil, s.tables, func() {})
+	r := s.core.start(ctx, p, s.tables, func() {})
 	defer r.Close()
 	b := r.Next()
 	if b == nil {

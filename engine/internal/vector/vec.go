@@ -27,6 +27,10 @@ type Vec struct {
 	Dict  *column.Dict // if not nil, the values are Dict.Value(Code[i])
 	Times *Times       // if not nil, the INTs stand for strings: see Batch.Native
 
+	// Digits has all digits of the numbers that Float or Int holds only the nearest value of, and ""
+	// for other rows. It is nil if there are none. Only the vectors of a statement's result have it.
+	Digits []string
+
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
 
@@ -56,7 +60,7 @@ func Make(t column.Type, n int) *Vec {
 // memory.
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
-	v.Code, v.Lost, v.Times = v.Code[:0], v.Lost[:0], nil
+	v.Code, v.Lost, v.Times, v.Digits = v.Code[:0], v.Lost[:0], nil, nil
 	switch t {
 	case column.Bool:
 		v.Bool = resize(v.Bool, n)
@@ -193,7 +197,7 @@ func (v *Vec) TextLen() (n int64) {
 // SetDict makes v a STRING vector of n codes into d, to be filled in by the caller.
 func (v *Vec) SetDict(d *column.Dict, n int) {
 	v.Type, v.Const, v.Null, v.Dict, v.made, v.Borrowed = column.String, false, nil, d, 0, false
-	v.Code, v.Str, v.Times = resize(v.Code, n), v.Str[:0], nil
+	v.Code, v.Str, v.Times, v.Digits = resize(v.Code, n), v.Str[:0], nil, nil
 }
 
 // Value returns row i. It is slow: use it in tests and where speed does not count.
@@ -205,9 +209,9 @@ func (v *Vec) Value(i int) column.Value {
 	case column.Bool:
 		return column.BoolValue(v.Bool[i])
 	case column.Int:
-		return column.IntValue(v.Int[i])
+		return column.Value{Type: column.Int, Valid: true, Int: v.Int[i], Str: v.DigitsAt(i)}
 	case column.Float:
-		return column.FloatValue(v.Float[i])
+		return column.Value{Type: column.Float, Valid: true, Float: v.Float[i], Str: v.DigitsAt(i)}
 	}
 	return column.StringValue(v.Text(i))
 }
@@ -278,6 +282,10 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 	if src.Times != nil {
 		v.Times = src.Times.gather(sel)
 	}
+	if src.Digits != nil {
+		v.Digits = make([]string, len(sel))
+		kernel.Gather(v.Digits, src.Digits, sel)
+	}
 	if src.Null != nil {
 		v.nulls = resize(v.nulls, len(sel))
 		kernel.Gather(v.nulls, src.Null, sel)
@@ -288,7 +296,7 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 // Clone returns a copy that shares no slice with v (strings and the dictionary are shared).
 func (v *Vec) Clone() *Vec {
 	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict, Borrowed: v.Borrowed}
-	w.Null = append([]bool(nil), v.Null...)
+	w.Null, w.Digits = append([]bool(nil), v.Null...), append([]string(nil), v.Digits...)
 	if v.Times != nil {
 		w.Times = v.Times.withCodes(v.Times.Codes) // codes never change
 	}
@@ -353,6 +361,9 @@ func (v *Vec) Slice(src *Vec, lo, hi int) {
 	}
 	if src.Times != nil {
 		v.Times = src.Times.slice(lo, hi)
+	}
+	if src.Digits != nil {
+		v.Digits = src.Digits[lo:hi]
 	}
 	switch {
 	case src.Type == column.Bool:

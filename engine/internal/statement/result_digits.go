@@ -1,0 +1,88 @@
+package statement
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// resultPlan is an optimized plan whose rows go to a user or a file, with all digits of their
+// numbers.
+type resultPlan struct {
+	root   plan.Node
+	schema collate.Schema // as users see it
+	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
+}
+
+// newResultPlan returns the resultPlan for root, which is the optimized form of bound.
+func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
+	p := resultPlan{root: root, schema: collate.Schema{Columns: root.Fields(), Kinds: plan.Kinds(bound)}}
+	if !slices.Contains(wide, true) {
+		return p
+	}
+	p.wide, p.schema.Columns = wide, slices.Clone(p.schema.Columns)
+	for i, f := range bound.Fields() {
+		p.schema.Columns[i].Type = f.Type
+	}
+	return p
+}
+
+// result returns a Result with the rows that p.root has computed.
+func (p resultPlan) result(rows Batches) *Result {
+	if p.wide != nil {
+		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide}
+	}
+	return &Result{Schema: collate.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
+}
+
+// wideBatches turns the keys of wide decimals into the types that their columns have for users.
+type wideBatches struct {
+	Batches
+	columns []column.Field
+	wide    []bool
+}
+
+// Next returns the next batch, whose vectors may have Digits.
+func (w *wideBatches) Next() (*vector.Batch, error) {
+	b, err := w.Batches.Next()
+	if err != nil {
+		return nil, err
+	}
+	cols := make([]*vector.Vec, b.Width())
+	err = task.Read(func() error {
+		for i := range cols {
+			cols[i] = b.Native(i)
+			if w.wide[i] {
+				cols[i] = vector.OfKeys(cols[i], w.columns[i].Type)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return vector.NewBatch(b.Len(), cols), nil
+}
+
+// batchesOf returns rows as batches, in which numbers have all their digits.
+func batchesOf(columns []column.Field, rows [][]column.Value) Batches {
+	var all batchList
+	for part := range slices.Chunk(rows, vector.Size) {
+		cols := make([]*vector.Vec, len(columns))
+		for c, f := range columns {
+			cols[c] = vector.Make(f.Type, len(part))
+			for i, row := range part {
+				cols[c].Set(i, row[c])
+				if row[c].Valid && f.Type != column.String && row[c].Str != "" {
+					cols[c].SetDigits(i, row[c].Str)
+				}
+			}
+		}
+		all = append(all, vector.NewBatch(len(part), cols))
+	}
+	return &all
+}

@@ -1,0 +1,68 @@
+package vector
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/decimal"
+)
+
+// OfKeys returns the numbers of a vector with the keys of wide decimals as a vector of type t,
+// FLOAT or INT. It has Digits if t does not hold all of them.
+func OfKeys(keys *Vec, t column.Type) *Vec {
+	v := Make(t, keys.Len())
+	v.AddNulls(keys.Null)
+	var buf [64]byte
+	for i := range keys.Len() {
+		if keys.IsNull(i) {
+			continue
+		}
+		n, held := decimal.OfKey(keys.Text(i)), false
+		if t == column.Float {
+			v.Float[i], held = n.Float64()
+		} else {
+			v.Int[i], held = nearestInt(n)
+		}
+		if !held {
+			v.SetDigits(i, string(n.Append(buf[:0])))
+		}
+	}
+	return v
+}
+
+// nearestInt returns the INT that is nearest to the whole number n, and whether it equals n.
+func nearestInt(n decimal.Number) (_ int64, held bool) {
+	switch x, ok := n.Int64(); {
+	case ok:
+		return x, true
+	case n.Sign() < 0:
+		return math.MinInt64, false
+	}
+	return math.MaxInt64, false
+}
+
+// SetDigits gives row i the digits that its FLOAT or INT does not hold.
+func (v *Vec) SetDigits(i int, digits string) {
+	if v.Digits == nil {
+		v.Digits = make([]string, v.Len())
+	}
+	v.Digits[i] = digits
+}
+
+// DigitsAt returns all digits of row i if its FLOAT or INT does not hold them, and else "".
+func (v *Vec) DigitsAt(i int) string {
+	if v.Digits == nil {
+		return ""
+	}
+	return v.Digits[i]
+}
+
+// FirstDigits returns DigitsAt of the first row that has some, or "".
+func (v *Vec) FirstDigits() string {
+	for _, digits := range v.Digits {
+		if digits != "" {
+			return digits
+		}
+	}
+	return ""
+}
