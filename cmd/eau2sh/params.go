@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -30,6 +31,11 @@ func (p param) value() any {
 	}
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n
+	}
+	if n, exact, ok := decimal.Parse(text); ok && exact && !strings.ContainsAny(text, "eE") {
+		if x, held := n.Float64(); !held {
+			return engine.Value{Type: engine.Float, Valid: true, Float: x, Str: n.String()}
+		}
 	}
 	if strings.Trim(text, "0123456789+-.eE") == "" {
 		if f, err := strconv.ParseFloat(text, 64); err == nil {

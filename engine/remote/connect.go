@@ -225,7 +225,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 		return nil, err
 	}
 	dialect := c.session.Settings().Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints}
+	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints, Digits: true}
 	if dialect == sql.Postgres {
 		q.Postgres = q.Text
 	}
@@ -338,7 +338,8 @@ type remoteBatches struct {
 	in     *wire.Receiver
 	rows   *statement.Result // gets the columns and the outcome
 	record arrow.RecordBatch
-	at     int // number of rows of record already returned
+	digits [][]string // see note.Digits
+	at     int        // number of rows of record already returned
 	done   bool
 }
 
@@ -354,7 +355,7 @@ func (s *remoteBatches) Next() (*vector.Batch, error) {
 	}
 	lo := s.at
 	s.at = min(lo+vector.Size, int(s.record.NumRows()))
-	return batchOf(s.record, lo, s.at), nil
+	return batchOf(s.record, s.digits, lo, s.at), nil
 }
 
 // read receives the next message.
@@ -372,7 +373,7 @@ func (s *remoteBatches) read() error {
 		}
 	}
 	if m.Record != nil {
-		s.record, s.at = m.Record, 0
+		s.record, s.digits, s.at = m.Record, nil, 0
 	}
 	if len(m.Metadata) == 0 {
 		return nil
@@ -380,6 +381,12 @@ func (s *remoteBatches) read() error {
 	var n note
 	if err := cluster.Decode(m.Metadata, &n); err != nil {
 		return err
+	}
+	if n.Digits != nil {
+		if !areDigitsOf(m.Record, n.Digits) {
+			return cluster.ErrGarbled
+		}
+		s.digits = n.Digits
 	}
 	if n.Progress != nil {
 		exec.ProgressOf(s.ctx)(*n.Progress)

@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/flight"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // paramBytes is the memory reserved for the message with the values of parameters: columns, a row,
@@ -97,7 +99,11 @@ func (p *paramRows) next() (args []sql.Arg, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("parameter %d: %w", i+1, err)
 		}
-		args = append(args, sql.Arg{Name: name, Value: v, Kind: format.KindOfArrow(a.DataType())})
+		kind := format.KindOfArrow(a.DataType())
+		if id := a.DataType().ID(); v.Type == column.Float && (arrow.IsDecimal(id) || id == arrow.UINT64) {
+			kind = collate.Numeric.Kind
+		}
+		args = append(args, sql.Arg{Name: name, Value: v, Kind: kind})
 	}
 	p.row++
 	return args, nil
@@ -111,7 +117,13 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 	}
 	switch a := a.(type) {
 	case *array.Decimal128:
-		return column.CheckedFloat(a.Value(0).ToFloat64(a.DataType().(*arrow.Decimal128Type).Scale))
+		return decimalOfUnits(a.Value(0).BigInt().String(), a.DataType())
+	case *array.Decimal256:
+		return decimalOfUnits(a.Value(0).BigInt().String(), a.DataType())
+	case *array.Decimal64:
+		return decimalOfUnits(fmt.Sprint(int64(a.Value(0))), a.DataType())
+	case *array.Decimal32:
+		return decimalOfUnits(fmt.Sprint(int32(a.Value(0))), a.DataType())
 	case *array.Date32, *array.Date64, *array.Timestamp, *array.Time32, *array.Time64, *array.Duration, *array.MonthDayNanoInterval,
 		array.ListLike, *array.Struct:
 		return column.StringValue(format.TextOfArrow(a, 0)), nil
@@ -135,6 +147,8 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 		if a.Value(0) <= math.MaxInt64 {
 			return column.IntValue(int64(a.Value(0))), nil
 		}
+		n, _ := decimal.OfUnits(0, a.Value(0), 0)
+		return nested.DecimalValue(n), nil
 	case *array.Float32:
 		return column.CheckedFloat(float64(a.Value(0)))
 	case *array.Float64:
@@ -151,6 +165,15 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 		return column.StringValue(string(a.Value(0))), nil
 	}
 	return column.Value{}, fmt.Errorf("a value of type %v is no BOOL, INT, FLOAT or STRING", a.DataType())
+}
+
+// decimalOfUnits returns the value of a decimal type of Arrow that has some units.
+func decimalOfUnits(units string, t arrow.DataType) (column.Value, error) {
+	v, ok := nested.ParseDecimal(fmt.Sprint(units, "e", -int64(t.(arrow.DecimalType).GetScale())))
+	if !ok {
+		return v, fmt.Errorf("a value of type %v is no DECIMAL of up to %d digits", t, decimal.MaxDigits)
+	}
+	return v, nil
 }
 
 // unionOffset returns the offset of a union's first value in its child.

@@ -27,6 +27,15 @@ func (c *Client) Send(ctx context.Context, text string) error {
 	return err
 }
 
+// QueryWithoutDigits runs a query as a client does that takes no digits beside the records.
+func (c *Client) QueryWithoutDigits(ctx context.Context, text string) (*engine.Rows, error) {
+	r, err := c.stream(ctx, query{Text: []byte(text)})
+	if err != nil {
+		return nil, err
+	}
+	return statement.Inside.Rows(r).(*engine.Rows), nil
+}
+
 func TestProgressOfAQueryReachesTheClient(t *testing.T) {
 	var sent [][]byte
 	got := make(chan struct{}, 1)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
@@ -41,6 +42,7 @@ type query struct {
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
 
 	Constraints bool   `json:"constraints,omitempty"` // the setting
+	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	suffix      string // of the name of the call; see Client.forward
 }
 
@@ -81,6 +83,8 @@ type note struct {
 	Progress *exec.Progress `json:"progress,omitempty"`
 	Outcome  *outcome       `json:"outcome,omitempty"` // complete in the last note
 	Done     bool           `json:"done,omitempty"`    // there are no more rows
+	// Digits has the vector.Vec.Digits of each column of the record that the note comes with.
+	Digits [][]string `json:"digits,omitempty"`
 }
 
 // outcome is the result of a statement except for its rows.
@@ -114,8 +118,15 @@ func (o *outcome) apply(r *statement.Result) {
 }
 
 func encodeValue(v column.Value) param {
+	if v.Valid && v.Type != column.String && v.Str != "" {
+		return param{Type: digitsType, Str: []byte(v.Str)}
+	}
 	return param{Type: v.Type, Null: !v.Valid, Int: v.Int, Float: v.Float, Str: []byte(v.Str)}
 }
+
+// digitsType is the type of a number whose digits a FLOAT does not hold. Older nodes refuse it, and
+// so do not round it.
+const digitsType = column.Type(254)
 
 // listType is the type of a parameter with several values. Older nodes refuse it.
 const listType = column.Type(255)
@@ -169,6 +180,11 @@ func decodeParams(ps []param) (args []sql.Arg, err error) {
 					return nil, errors.New("a parameter is a list of lists")
 				}
 				a.List[i] = x.Value
+			}
+		case p.Type == digitsType:
+			var ok bool
+			if a.Value, ok = nested.ParseDecimal(string(p.Str)); !ok {
+				return nil, errors.New("a parameter is no decimal number")
 			}
 		case p.Type > column.String:
 			return nil, errors.New("a parameter has an unknown type")

@@ -25,13 +25,17 @@ const (
 	recordDelay = 20 * time.Millisecond
 )
 
+// recordFunc sends a record. digits is nil, or as note.Digits describes it.
+type recordFunc func(r arrow.RecordBatch, digits [][]string) error
+
 // rowSender collects the rows of batches and sends them as records.
 type rowSender struct {
-	out       func(arrow.RecordBatch) error
+	out       recordFunc
 	schema    *arrow.Schema           // of cols
 	converter *format.Converter       // gives the records their types; guarded by mu
 	sent      func(rows, bytes int64) // called with the size of each record that was sent
 	memory    *exec.Memory
+	narrowed  []column.Field // the columns, if the client gets no digits beside the records
 
 	mu      sync.Mutex
 	cols    []columnBuffer
@@ -51,7 +55,7 @@ const (
 	inFlightCopies = 4
 )
 
-func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, c *format.Converter, memory *exec.Memory, sent func(rows, bytes int64)) *rowSender {
+func newRowSender(out recordFunc, fields []column.Field, c *format.Converter, memory *exec.Memory, sent func(rows, bytes int64)) *rowSender {
 	s := &rowSender{out: out, converter: c, sent: sent, memory: memory, cols: make([]columnBuffer, len(fields))}
 	fields = slices.Clone(fields)
 	for i := range fields {
@@ -70,6 +74,9 @@ func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, c *f
 func (s *rowSender) add(b *vector.Batch) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.converter.NarrowBatch(s.narrowed, b); err != nil {
+		return err
+	}
 	b = s.withInstants(b)
 	for lo := 0; lo < b.Len() && s.err == nil; {
 		n, size := s.fitting(b, lo)
@@ -135,6 +142,9 @@ func (s *rowSender) fitting(b *vector.Batch, lo int) (rows, size int) {
 		switch s.cols[i].t {
 		case column.Int, column.Float:
 			width += 8
+			if b.Col(i).Digits != nil {
+				width += digitsBytes
+			}
 		case column.String:
 			width += 4
 			texts = append(texts, b.Col(i))
@@ -198,12 +208,19 @@ func (s *rowSender) release() { s.memory.Shrink(s.held) }
 func (s *rowSender) send() error {
 	cols := make([]arrow.Array, len(s.cols))
 	bytes := int64(s.bytes())
+	var digits [][]string
 	for i := range cols {
+		if own := s.cols[i].digits; own != nil {
+			if digits == nil {
+				digits = make([][]string, len(cols))
+			}
+			digits[i] = append(own, make([]string, s.rows-len(own))...)
+		}
 		cols[i] = s.cols[i].array()
 	}
 	rows := s.rows
 	s.rows = 0
-	if err := s.out(s.converter.Record(array.NewRecordBatch(s.schema, cols, int64(rows)))); err != nil {
+	if err := s.out(s.converter.Record(array.NewRecordBatch(s.schema, cols, int64(rows)), digits), digits); err != nil {
 		return err
 	}
 	s.sent(int64(rows), bytes)
@@ -221,12 +238,21 @@ type columnBuffer struct {
 	flts  []float64
 	off   []int32
 	text  []byte
+
+	digits []string // see vector.Vec.Digits; it may lack the last rows
 }
+
+// digitsBytes is about the memory that the digits of a wide number take.
+const digitsBytes = 56
 
 // add adds the rows lo to hi of v.
 func (c *columnBuffer) add(v *vector.Vec, lo, hi int) {
 	n := hi - lo
 	c.addNulls(v, lo, hi)
+	if v.Digits != nil {
+		c.digits = append(c.digits, make([]string, c.n-len(c.digits))...)
+		c.digits = append(c.digits, v.Digits[lo:hi]...)
+	}
 	switch c.t {
 	case column.Bool:
 		c.bits = growBits(c.bits, c.n+n)
@@ -281,7 +307,7 @@ func growBits(b []byte, n int) []byte {
 }
 
 func (c *columnBuffer) bytes() int {
-	return len(c.valid) + len(c.bits) + 8*len(c.ints) + 8*len(c.flts) + 4*len(c.off) + len(c.text)
+	return len(c.valid) + len(c.bits) + 8*len(c.ints) + 8*len(c.flts) + 4*len(c.off) + len(c.text) + digitsBytes*len(c.digits)
 }
 
 // array returns the collected rows, and resets c.
@@ -338,11 +364,28 @@ func fieldsOf(s *arrow.Schema) ([]column.Field, error) {
 	return fields, nil
 }
 
+// areDigitsOf reports whether digits, which a node has sent, fit the columns and rows of r.
+func areDigitsOf(r arrow.RecordBatch, digits [][]string) bool {
+	if r == nil || len(digits) != int(r.NumCols()) {
+		return false
+	}
+	for i, own := range digits {
+		id := r.Column(i).DataType().ID()
+		if own != nil && (len(own) != int(r.NumRows()) || id != arrow.FLOAT64 && id != arrow.INT64) {
+			return false
+		}
+	}
+	return true
+}
+
 // batchOf returns rows lo to hi of a record as a batch, which shares the memory of the record.
-func batchOf(r arrow.RecordBatch, lo, hi int) *vector.Batch {
+func batchOf(r arrow.RecordBatch, digits [][]string, lo, hi int) *vector.Batch {
 	cols := make([]*vector.Vec, r.NumCols())
 	for i := range cols {
 		cols[i] = format.VectorOf(r.Column(i), lo, hi)
+		if digits != nil && digits[i] != nil {
+			cols[i].Digits = digits[i][lo:hi]
+		}
 	}
 	return vector.NewBatch(hi-lo, cols)
 }

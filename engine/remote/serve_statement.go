@@ -67,7 +67,7 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 	}
 	defer rows.Close()
 	if len(rows.Columns) > 0 {
-		release, err := s.sendRows(ctx, rows, out)
+		release, err := s.sendRows(ctx, rows, q.Digits, out)
 		defer release() // a message waits until those before it have been sent
 		if err != nil {
 			out.Metadata(cluster.Encode(note{}))
@@ -77,23 +77,32 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 	return out.Metadata(cluster.Encode(note{Done: true, Outcome: outcomeOf(rows)}))
 }
 
-// sendRows sends the columns and all rows. Call release when the client has received them.
-func (s *service) sendRows(ctx context.Context, rows *statement.Result, out *wire.Sender) (release func(), err error) {
+// sendRows sends the columns and all rows, with all digits if the client takes them. Call release
+// when the client has received them.
+func (s *service) sendRows(ctx context.Context, rows *statement.Result, takesDigits bool, out *wire.Sender) (release func(), err error) {
 	if err := out.Start(format.ArrowSchema(rows.Columns), cluster.Encode(note{Outcome: outcomeOf(rows)})); err != nil {
 		return func() {}, err
 	}
-	return s.sendRecords(ctx, rows, &format.Converter{}, func(r arrow.RecordBatch) error { return out.Record(r, nil) })
+	return s.sendRecords(ctx, rows, new(rows.Converter(format.Untyped)), takesDigits, func(r arrow.RecordBatch, digits [][]string) error {
+		if digits == nil || !takesDigits {
+			return out.Record(r, nil)
+		}
+		return out.Record(r, cluster.Encode(note{Digits: digits}))
+	})
 }
 
 // sendRecords passes all rows to out, in records that are small enough for any client. The last
 // ones may wait for a client that does not read. Call release when the client has received them: it
-// gives their memory back.
-func (s *service) sendRecords(ctx context.Context, rows *statement.Result, c *format.Converter, out func(arrow.RecordBatch) error) (release func(), err error) {
+// gives their memory back. Unless out passes on digits, the statement warns of those that are lost.
+func (s *service) sendRecords(ctx context.Context, rows *statement.Result, c *format.Converter, passesDigits bool, out recordFunc) (release func(), err error) {
 	stats := s.Stats
 	sender := newRowSender(out, rows.Columns, c, exec.MemoryOf(ctx, s.Core.Memory), func(rows, bytes int64) {
 		stats.Rows.Add(rows)
 		stats.RowBytes.Add(bytes)
 	})
+	if !passesDigits {
+		sender.narrowed = rows.Columns
+	}
 	for b := rows.Next(); b != nil; b = rows.Next() {
 		if err := sender.add(b); err != nil {
 			sender.flush()

@@ -68,8 +68,8 @@ func Formatter(logicalType string) func(engine.Value) string {
 		if v.Type != engine.Float || strings.Contains(text, "e") {
 			return text
 		}
-		if _, fraction, found := strings.Cut(text, "."); found && len(fraction) < scale {
-			text += strings.Repeat("0", scale-len(fraction))
+		if whole, fraction, found := strings.Cut(text, "."); (found || v.Str != "") && len(fraction) < scale {
+			text = whole + "." + fraction + strings.Repeat("0", scale-len(fraction))
 		}
 		return text
 	}

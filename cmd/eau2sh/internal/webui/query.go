@@ -177,7 +177,7 @@ func cell(rows *engine.Rows, i int, role profile.Role, format func(engine.Value)
 		if t, err := rows.Time(i); err == nil {
 			return [2]any{text, t.UnixMilli()}, len(whole)
 		}
-	case role == profile.RoleNumber && v.Str != "" && math.Abs(v.Float) <= math.MaxFloat64: // JSON has no others
+	case role == profile.RoleNumber && v.Type == engine.String && v.Str != "" && math.Abs(v.Float) <= math.MaxFloat64: // JSON has no others
 		return [2]any{text, profile.Number(v)}, len(whole)
 	}
 	return text, len(whole)
