@@ -30,10 +30,14 @@ type layout struct {
 	// positions has the position in each piece of each column and leaf, or -1 if the piece is older
 	// than the column.
 	positions [][]int
-	columns   []layoutColumn // with the leaves
+	columns   []*layoutColumn // with the leaves
 
 	deciding sync.Once
 	kinds    collate.Kinds // if there is a state
+
+	shifting     sync.Once
+	shifted      *layout // see besideRowIDs
+	hasRowIDLeaf bool
 }
 
 // chunkRef is a chunk of a table version.
@@ -118,9 +122,11 @@ func (s *stored) layoutOf(state *storage.TableState, pieces []*Table) (*layout, 
 	}
 	l.id = versionID(state, ids)
 	l.placeColumns(listed)
-	l.columns = make([]layoutColumn, len(l.fields)+len(l.leaves))
-	for i := range l.columns {
-		l.columns[i].mu = newCtxMutex()
+	columns := make([]layoutColumn, len(l.fields)+len(l.leaves))
+	l.columns = make([]*layoutColumn, len(columns))
+	for i := range columns {
+		columns[i].mu = newCtxMutex()
+		l.columns[i] = &columns[i]
 	}
 	s.layout.Store(l)
 	return l, nil
@@ -176,11 +182,15 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 		}
 		if i == 0 {
 			l.leaves = leavesAt(c.manifest, at)
+			l.addNumberLeaves()
 		}
 		for k, leaf := range l.leaves {
 			leaf.Col = at[leaf.Col]
 			found := slices.IndexFunc(c.manifest.Leaves, func(own shapes.Leaf) bool { own.Unused = leaf.Unused; return own == leaf })
-			if found < 0 || c.manifest.Leaves[found].Unused {
+			if leaf.Col < 0 {
+				_, filled := l.leafFill(l.leaves[k])
+				l.leaves[k].Unused = leaf.Unused || !filled
+			} else if found < 0 || c.manifest.Leaves[found].Unused {
 				l.leaves[k].Unused = true
 			}
 			if found >= 0 {
@@ -218,11 +228,13 @@ func (l *layout) field(col int) column.Field {
 
 // fill returns one row with what a column shows in the pieces that lack it.
 func (l *layout) fill(col int) *column.Array {
-	c := &l.columns[col]
+	c := l.columns[col]
 	c.filling.Do(func() {
 		var own storage.Column
 		if l.state != nil && col < len(l.fields) {
 			own = l.state.Schema.Columns[col]
+		} else if col >= len(l.fields) {
+			own.Fill, _ = l.leafFill(l.leaves[col-len(l.fields)])
 		}
 		strings := column.NewDictBuilder(0)
 		b := column.NewBuilder(l.field(col).Type, strings).FindTimes(own.Declared.Of)

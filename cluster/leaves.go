@@ -14,23 +14,35 @@ import (
 )
 
 // A Writer splits nested columns into leaves, and stores them as further columns, which Fields does
-// not list. So it does with the numbers of times that chunks store as strings. What is known at the
+// not list. So it does with times and decimals that chunks store as strings. What is known at the
 // first chunk decides which leaves a table has, and its segments have the same. They only save
 // time: a query can always use the text instead.
 
-// Leaves returns the parts of nested columns, and the numbers of times, that t stores as columns.
+// Leaves returns the parts of nested columns, and the numbers of strings, that t stores as columns.
 // Leaf i is column len(Fields())+i for all methods. The caller must not change them.
 func (t *Table) Leaves() []shapes.Leaf {
 	if t.hasRowIDs() {
-		return nil
+		return t.version.leavesAfterRowID()
 	} else if t.version != nil {
 		return t.version.leaves
 	}
 	return t.content.manifest.Leaves
 }
 
-// appendedLeaves returns the leaves that new rows of t get.
+// appendedLeaves returns the leaves that new rows of t get. Their numbers may fit even if those of
+// earlier rows do not.
 func (t *Table) appendedLeaves() []shapes.Leaf {
+	leaves := slices.DeleteFunc(slices.Clone(t.firstLeaves()), shapes.Leaf.IsNumber)
+	for col := range t.Fields() {
+		if d := t.Declaration(col); d.StoresDigits() {
+			leaves = append(leaves, shapes.NumberLeaf(col, d.Kind))
+		}
+	}
+	return leaves
+}
+
+// firstLeaves returns the leaves of the first piece of t, or those that it will have.
+func (t *Table) firstLeaves() []shapes.Leaf {
 	g := t.version
 	if g == nil {
 		return t.Leaves()

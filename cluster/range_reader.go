@@ -34,7 +34,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 	if t.version == nil || t.version.isRowID(col) {
 		return 0
 	}
-	m := &t.version.columns[col]
+	m := t.version.columns[col]
 	m.sizing.Do(func() {
 		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
 		size, grows := int64(0), false

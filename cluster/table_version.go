@@ -209,9 +209,11 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 const RowIDName = "\xffrow"
 
 // WithRowIDs returns t with a last INT column that identifies each row, for a RowSet, and without
-// leaves. Only this node can read the result. It is valid as long as t, and needs no Release.
+// other leaves than those of decimals. Only this node can read the result. It is valid as long as
+// t, and needs no Release.
 func (t *Table) WithRowIDs() *Table {
 	g := *t.asVersion()
+	g.layout = g.besideRowIDs()
 	g.withIDs = append(slices.Clip(g.fields), column.Field{Name: RowIDName, Type: column.Int})
 	return &Table{stored: t.stored, content: t.content, name: t.name, version: &g}
 }

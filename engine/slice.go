@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // ColumnSlice is the values of a column, as Slice makes it.
@@ -16,7 +17,7 @@ type ColumnSlice struct {
 	text   []string // of a STRING column
 	add    func(b *column.Builder, lo, hi int)
 	check  func() error
-	asText func() ColumnSlice // of INTs, for a column of digits
+	asText func() ColumnSlice // of numbers, for a column of digits
 }
 
 // Slice returns values as those of the column called name. They must not change while they are
@@ -39,6 +40,15 @@ func SliceNulls[T Native](name string, values []T, nulls []bool) ColumnSlice {
 		}
 		s.add = func(b *column.Builder, lo, hi int) { copy(b.ExtendInts(hi-lo), v[lo:hi]) }
 	case []float64:
+		s.asText = func() ColumnSlice {
+			texts := make([]string, len(v))
+			for i, f := range v {
+				if nulls == nil || !nulls[i] {
+					texts[i] = decimal.OfFloat(f).String()
+				}
+			}
+			return SliceNulls(name, texts, nulls)
+		}
 		s.add = func(b *column.Builder, lo, hi int) { copy(b.ExtendFloats(hi-lo), v[lo:hi]) }
 		s.check = func() error {
 			for i, f := range v {

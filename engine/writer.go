@@ -75,7 +75,7 @@ func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) 
 		end(0, err)
 		return nil, refine(ctx, err)
 	}
-	w, err := newTableWriter(ctx, name, sink.Fields(), func([]Column) (load.Sink, error) { return sink, nil }, end)
+	w, err := newTableWriter(ctx, name, sink.Seen(), func([]Column) (load.Sink, error) { return sink, nil }, end)
 	if err != nil {
 		end(0, err)
 		return nil, errors.Join(refine(ctx, err), sink.Abort())
@@ -132,7 +132,7 @@ func (w *TableWriter) Row(values ...any) error {
 			}
 			x, _, err := nested.ValueOf(v, inner)
 			if err == nil {
-				w.row[i], err = collate.NewType(w.columns[i].Type, w.kinds.At(i)).Convert(x)
+				w.row[i], err = w.storedType(i).Convert(x)
 			}
 			if err != nil {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)
@@ -143,13 +143,21 @@ func (w *TableWriter) Row(values ...any) error {
 	})
 }
 
+// storedType returns the type in which the sink takes a column.
+func (w *TableWriter) storedType(col int) collate.Type {
+	if k := w.kinds.At(col); k.StoresDigits() {
+		return k.Type()
+	}
+	return collate.NewType(w.columns[col].Type, w.kinds.At(col))
+}
+
 // Slices adds rows: a slice for each column, in the order of the columns, with their names and
 // types, and all of one length.
 func (w *TableWriter) Slices(slices ...ColumnSlice) error {
 	return w.add(func() error {
 		slices = append([]ColumnSlice(nil), slices...)
 		for i, s := range slices {
-			if w.kinds.At(i).Of.IsNumber() && s.asText != nil {
+			if k := w.kinds.At(i); k.Of.IsNumber() && !k.StoresDigits() && s.column.Type == Int {
 				slices[i] = s.asText()
 			}
 		}
@@ -158,7 +166,10 @@ func (w *TableWriter) Slices(slices ...ColumnSlice) error {
 			return err
 		}
 		var texts [][]string
-		for _, s := range slices {
+		for i, s := range slices {
+			if w.kinds.At(i).StoresDigits() {
+				slices[i] = s.asText()
+			}
 			if s.text != nil {
 				texts = append(texts, s.text)
 			}

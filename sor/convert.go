@@ -44,7 +44,11 @@ func (w *worker) convert(v *vector) bool {
 		case column.Float:
 			w.floats(j)
 		case column.String:
-			w.strings(j)
+			if w.rounded.At(j).StoresDigits() {
+				w.digitStrings(j)
+			} else {
+				w.strings(j)
+			}
 		}
 		if w.giveUp {
 			for _, b := range w.builders[:j+1] {
@@ -271,22 +275,30 @@ func (w *worker) value(j int, text []byte, quoted bool) (column.Value, fit) {
 
 // typed is value for a column that is used.
 func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
+	if w.rounded.At(j).StoresDigits() {
+		return w.asDecimal(j, text, quoted)
+	}
 	if w.kinds[j].IsNumber() {
 		return w.asDigits(j, text, quoted)
 	}
-	v, fit := w.scanner.format.convert(text, quoted, w.types[j])
+	return w.typedAs(j, w.types[j], text, quoted)
+}
+
+// typedAs is typed for a column that is read as the type t.
+func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column.Value, fit) {
+	v, fit := w.scanner.format.convert(text, quoted, t)
 	if v.Valid && (v.Type == column.Int || v.Type == column.Float) && w.changesKind(j, text, v) {
 		return column.Null(v.Type), misfits
 	}
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
 		text, quoted = w.scanner.format.unescape(nil, text), false
-		v, fit = csvText{}.convert(text, false, w.types[j])
+		v, fit = csvText{}.convert(text, false, t)
 	}
-	if fit == misfits && w.types[j] == column.Bool && w.digitsAreBools(j) {
+	if fit == misfits && t == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)
 	}
-	if fit == misfits && w.types[j] != column.Bool && w.rd.schema.Typed[j] && w.rd.schema.Notes != nil && w.scanner.format != sorFormat {
-		return w.asPlain(j, text)
+	if fit == misfits && t != column.Bool && w.rd.schema.Typed[j] && w.rd.schema.Notes != nil && w.scanner.format != sorFormat {
+		return w.asPlain(t, text)
 	}
 	return v, fit
 }
@@ -325,7 +337,11 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 }
 
 func (w *worker) mismatch(j int, text []byte, what string) string {
-	return fmt.Sprintf("%s is not %s: %s", excerpt(text), cmp.Or(w.kinds[j].String(), w.types[j].String()), what)
+	name := cmp.Or(w.kinds[j].String(), w.types[j].String())
+	if k := w.rounded.At(j); k.StoresDigits() {
+		name = k.SeenAs.String()
+	}
+	return fmt.Sprintf("%s is not %s: %s", excerpt(text), name, what)
 }
 
 func (w *worker) extra(fields int) string {

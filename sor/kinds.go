@@ -30,6 +30,8 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 			if o.Logical[o.givenName(f.Name)] != "" {
 				to.Logical[i] = o.Logical[o.givenName(f.Name)]
 			}
+		case to.Typed[i] && f.Type == column.Float && storesDigits(o.Logical[o.givenName(f.Name)]):
+			f.Type, to.Kinds[i], to.Logical[i] = column.String, column.LongDigits, o.Logical[o.givenName(f.Name)]
 		case to.Typed[i] && f.Type == column.Float && o.Logical[o.givenName(f.Name)] != "":
 			to.Logical[i] = o.Logical[o.givenName(f.Name)]
 		case !to.Typed[i] && n.kind().Of != column.NoKind:
@@ -123,22 +125,29 @@ func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
 		return w.scanner.format.convert(text, quoted, column.String)
 	case v.Type == column.Bool || v.Type == column.String:
 	case shapeOf(number) == shapeInt || kind == column.LongDigits && shapeOf(number) == shapeFloat && !w.rd.layout.Comma:
+		if k := w.rounded.At(j); k.RoundsDigits() {
+			digits, _, _ := k.Fit(string(number))
+			return column.StringValue(digits), fits
+		}
 		return convert(number, false, column.String)
 	}
 	return column.Null(column.String), misfits
 }
 
-// asPlain returns an amount as a value of column j, which has been given the type INT or FLOAT. Its
-// decimal separator must be that of the plain numbers.
-func (w *worker) asPlain(j int, text []byte) (column.Value, fit) {
-	point := (w.o.CSV.Decimal + "\x00")[0]
+// asPlain returns an amount as a value of a column that has been given the type t, INT or FLOAT.
+// Its decimal separator must be that of the plain numbers.
+func (w *worker) asPlain(t column.Type, text []byte) (column.Value, fit) {
+	point := w.point()
 	a, _ := collate.ParseAmount(string(text), point)
 	if a.Point != 0 && a.Point != cmp.Or(point, '.') {
-		return column.Null(w.types[j]), misfits
+		return column.Null(t), misfits
 	}
-	v, fit := convert([]byte(a.Plain()), false, w.types[j])
+	v, fit := convert([]byte(a.Plain()), false, t)
 	return v, min(fit, misfits)
 }
+
+// point returns the decimal separator of the options, or 0.
+func (w *worker) point() byte { return (w.o.CSV.Decimal + "\x00")[0] }
 
 // checkDigits checks the fields of column j, whose kind is one of numbers, and makes missing ones
 // NULL. It returns false if the rows must be read one by one.
@@ -160,7 +169,7 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 			continue
 		}
 		v, fit := w.asDigits(j, buf[s:e], quoted)
-		if fit != fits || v.Valid && len(v.Str) != int(e-s) {
+		if fit != fits || v.Valid && v.Str != string(buf[s:e]) && (len(v.Str) != int(e-s) || w.rounded.At(j).RoundsDigits()) {
 			return false
 		}
 		if !v.Valid {

@@ -67,7 +67,8 @@ type worker struct {
 	most     int   // greatest number of rows in a chunk
 	types    []column.Type
 	kinds    []column.TextKind
-	unused   []bool // see Use
+	rounded  collate.Kinds // see Schema.roundedKinds
+	unused   []bool        // see Use
 	builders []*column.Builder
 	files    []*column.Builder // of the columns whose values depend on the file
 	lines    *lineReader
@@ -96,6 +97,7 @@ type worker struct {
 
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
+	w.rounded = rd.schema.roundedKinds()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types = append(w.types, f.Type)
@@ -209,6 +211,11 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	for i := range w.chunks {
 		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
 		s.chunks++
+		for j, k := range w.rounded {
+			if k.StoresDigits() { // so that the table gets their numbers as a leaf
+				w.chunks[i].Shapes.Set(j, k)
+			}
+		}
 	}
 	p.next <- s
 	for _, c := range w.chunks {

@@ -243,7 +243,7 @@ func (s *service) writer(ctx context.Context, t newTable, fields []column.Field)
 		return s.Core.Loader.NewWriter(ctx, string(t.Name), "", fields)
 	}
 	w, err := s.Core.Loader.Append(ctx, string(t.Name))
-	if err == nil && !slices.Equal(w.Fields(), fields) { // the table was replaced meanwhile
+	if err == nil && !slices.Equal(w.Seen(), fields) { // the table was replaced meanwhile
 		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
 	}
 	return w, err

@@ -11,6 +11,9 @@ import (
 // Round rounds the FLOATs of a to the scale of k, in place. It returns how many of them have more
 // than 15 digits, and so may have lost some when they were read.
 func (k Kind) Round(a *column.Array) (long int64) {
+	if k.AnyScale {
+		return 0
+	}
 	p := math.Pow10(int(k.Scale))
 	round := func(x float64) float64 {
 		if units := math.RoundToEven(x * p); math.Abs(units) < 1e15 && units/p == x {

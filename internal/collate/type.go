@@ -66,6 +66,10 @@ func (t Type) With(o Type) Type {
 // DECIMAL takes its digits as a string, an INT a whole FLOAT, and a DATE a number such as 20240115.
 func (t Type) Convert(v column.Value) (column.Value, error) {
 	switch {
+	case t.StoresDigits():
+		return t.digitsOf(v)
+	case t.Of == column.LongDigits && v.Type == column.Float && v.Str != "":
+		return column.StringValue(v.Str), nil
 	case t.Of == column.Decimal && v.Valid && v.Type == column.String:
 		if x, err := strconv.ParseFloat(v.Str, 64); err == nil {
 			return column.CheckedFloat(x)

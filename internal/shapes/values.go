@@ -49,7 +49,9 @@ const manyValues = 2048
 func ValueLeaves(kinds collate.Kinds, columns int, first func(col int) *column.Array) (leaves []Leaf) {
 	for col := range max(columns, len(kinds)) {
 		var paths []string
-		if first == nil {
+		if k := kinds.At(col); k.StoresDigits() {
+			leaves = append(leaves, NumberLeaf(col, k))
+		} else if first == nil {
 			paths = lengthPaths(kinds.At(col).Of)
 		} else if a := first(col); a != nil && hasManyStrings(a) {
 			paths = slices.DeleteFunc(candidatePaths(kinds.At(col), a.Stats.Times), func(path string) bool { return !beginsWithValues(a, path) })
@@ -122,6 +124,9 @@ func valueReader(path string) func(s string) (micros int64, ok bool) {
 
 // addValues adds the numbers of the strings in a to a value leaf. It returns false if one has none.
 func (b *leafBuilder) addValues(a *column.Array) bool {
+	if b.IsNumber() {
+		return b.addNumbers(a)
+	}
 	read := valueReader(b.Path)
 	for row := range a.N {
 		if a.IsNull(row) {

@@ -115,6 +115,9 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 
 // givenType returns the type that the options give to a column.
 func givenType(c sor.Column, o Options) collate.Type {
+	if t, err := collate.DecodeType(o.Logical[c.Name]); err == nil && t.StoresDigits() {
+		return t
+	}
 	return collate.NewType(c.Type, collate.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
 }
 

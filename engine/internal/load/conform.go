@@ -58,7 +58,9 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 // needsAllRows reports whether the new rows must pass this node. Only timestamps in ISO form and
 // digits are cheap enough to go without.
 func (c *conformer) needsAllRows() bool {
-	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool { return k.Of > column.JSON || k.Of == column.Date || k.Order != 0 })
+	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool {
+		return k.Of > column.JSON || k.RoundsDigits() || k.Of == column.Date || k.Order != 0
+	})
 }
 
 // chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
@@ -84,6 +86,8 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		}
 		var changed *column.Array
 		switch {
+		case t.RoundsDigits() && from.Of != column.Amount && (a.Type != column.Bool && t.StoresDigits() || a.Type == column.String):
+			changed, err = c.digitColumn(col, &a)
 		case a.Type != t.Storage:
 			changed, err = c.converted(col, &a, from)
 		case t.Of.IsTime():
@@ -163,7 +167,7 @@ func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.B
 
 // note counts a value that a column has changed or does not understand.
 func (c *conformer) note(col int, effect, advice string, v column.Value) {
-	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + c.Type(col).Brief() + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
 }
 
 // converted returns a column of the type from in that of the table.
@@ -195,7 +199,11 @@ func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *c
 		for i := range v.Len() {
 			y := out.Value(i)
 			if y.Valid && t.Of == column.Decimal && v.Type == column.Float && y.Float != v.Float[i] {
-				c.note(col, "has rounded", fmt.Sprintf("ROUND(…, %d) does so without a warning", t.Scale), v.Value(i))
+				c.noteRounded(col, v.Value(i))
+			} else if y.Valid && t.RoundsDigits() {
+				var digits []byte
+				digits, y.Valid = c.appendFitted(nil, col, out, i)
+				y.Str = string(digits)
 			} else if y.Valid && !t.Has(y.Str) {
 				y = c.unreadable(col, y)
 			}

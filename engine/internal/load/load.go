@@ -132,6 +132,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer w.Abort()
+	l.keepDigits(w, &o)
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	switch o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w}); {
@@ -147,7 +148,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), lostTypes(w, t.Fields()), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), lostTypes(w, t.Fields()), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the

@@ -105,6 +105,11 @@ func (t *Writer) begin() {
 // Fields returns the columns of the table.
 func (t *Writer) Fields() []column.Field { return t.fields }
 
+// Seen returns the columns as programs see them. Batch takes these types, too.
+func (t *Writer) Seen() []column.Field {
+	return collate.Schema{Columns: t.fields, Kinds: t.Kinds()}.Seen().Columns
+}
+
 // Schema returns the definition of the table to which t appends, or nil: see cluster.Writer.
 func (t *Writer) Schema() *cluster.Schema { return t.w.Schema() }
 
@@ -230,6 +235,10 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 // put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that
 // the cache misses in a dictionary overlap, and times are compared with the one before them.
 func (t *Writer) put(v *vector.Vec, to *column.Builder, lo, hi int) {
+	if v.Type != to.Type() && to.Type() == column.String { // a client has seen numbers there
+		appendDigits(to, v, lo, hi)
+		return
+	}
 	if !v.Borrowed || v.Type != column.String || v.Dict != nil || v.Const || v.TextLen() > 64*vector.Size {
 		v.AppendTo(to, lo, hi)
 		return

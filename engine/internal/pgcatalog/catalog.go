@@ -156,7 +156,7 @@ func (r *relation) open() *definition {
 	}
 	defer t.Release()
 	d.Schema, d.rows, d.bytes = t.Schema(), t.Rows(), t.Bytes()
-	d.columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
+	d.columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 	return d
 }
 

@@ -73,7 +73,7 @@ func ColumnList(tables []string, open func(name string) (plan.Table, error)) (*p
 		if stored, ok := t.(*cluster.Table); ok {
 			defined = stored.Schema()
 		}
-		for i, f := range t.Fields() {
+		for i, f := range (collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}).Seen().Columns {
 			notNull := i < len(defined.Columns) && defined.Columns[i].NotNull
 			var row []column.Value
 			for _, text := range []string{"main", name, f.Name, f.Type.String(), choose(notNull, "NO", "YES")} {

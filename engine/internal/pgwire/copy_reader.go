@@ -50,7 +50,8 @@ type copyColumn struct {
 	*pgtype.Decoder
 	name               string
 	narrow             map[int]*pgtype.Decoder // by size: ADBC sends the types of its CREATE TABLE
-	neverNull, mayNull bool                    // FORCE_NOT_NULL and FORCE_NULL
+	stored             collate.Type
+	neverNull, mayNull bool // FORCE_NOT_NULL and FORCE_NULL
 }
 
 // open prepares r for some columns, and reads the header.
@@ -61,8 +62,8 @@ func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
 	mayNull, err2 := forced(r.ForceNull, s)
 	for i, f := range s.Columns {
 		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
-		oid, _ := pgtype.Of(s.Type(i))
-		c := copyColumn{Decoder: decoder(oid), name: f.Name, neverNull: neverNull[i], mayNull: mayNull[i]}
+		oid, _ := pgtype.Of(s.Type(i).Seen())
+		c := copyColumn{Decoder: decoder(oid), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
 		if r.Binary && oid == pgtype.Int8 {
 			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
 		} else if r.Binary && oid == pgtype.Float8 {
@@ -161,7 +162,13 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		d = cmp.Or(c.narrow[len(data)], d)
 	}
 	v := r.vecs[col]
-	if err := d.Set(v, row, data); err != nil {
+	var err error
+	if c.stored.StoresDigits() {
+		err = c.setDigits(v, row, data)
+	} else {
+		err = d.Set(v, row, data)
+	}
+	if err != nil {
 		r.column = c.name
 		return err
 	}
@@ -171,6 +178,18 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
 	}
 	return nil
+}
+
+// setDigits is Decoder.Set for a column that stores the digits of its numbers.
+func (c *copyColumn) setDigits(v *vector.Vec, row int, data []byte) error {
+	x, err := c.Value(data)
+	if err == nil {
+		x, err = c.stored.Convert(x)
+	}
+	if err == nil {
+		v.Set(row, x)
+	}
+	return err
 }
 
 // fill appends the data of a message to r.unread, which may move.

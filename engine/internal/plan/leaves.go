@@ -25,7 +25,11 @@ func FieldOf(t Table, col int) column.Field {
 	if col < len(fields) {
 		return fields[col]
 	}
-	return LeavesOf(t)[col-len(fields)].Field(fields)
+	l := LeavesOf(t)[col-len(fields)]
+	if l.IsNumber() { // it stands for its column
+		return column.Field{Name: fields[l.Col].Name, Type: l.Type.Storage}
+	}
+	return l.Field(fields)
 }
 
 // ColumnCount returns the number of columns and leaves of t.

@@ -13,6 +13,9 @@ import (
 // x. The writer of the table does the rest, as it does for values without a type: it rounds
 // decimals, and drops the time of day for a DATE, and the day for a TIME.
 func Assign(x Expr, to collate.Type) (Expr, error) {
+	if to.StoresDigits() {
+		return assignDigits(x, to)
+	}
 	if k := KindOf(x); k.Days && to.Storage != column.String || k.Of.IsNumber() && to.Storage >= k.NumberType() && to.Storage != column.String {
 		return ConvertID(x, to.Storage), nil
 	} else if to.Storage != column.String || to.Of.IsNumber() && k.Days {
@@ -29,6 +32,8 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 		return Convert(x, column.Float), nil
 	case from.Storage == column.Int && to.Of.IsNumber():
 		return Convert(x, column.String), nil
+	case from.Storage == column.Float && to.Of == column.LongDigits && (from.Of == column.Decimal || to.RoundsDigits()):
+		return DigitsOf(x), nil
 	case from.Storage == column.Float && (to.Of == column.Amount || to.Of == column.LongDigits):
 		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:

@@ -72,7 +72,7 @@ func Bind(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, err
 func (b *binder) hasEmpty() bool {
 	for _, t := range b.tables {
 		for i, f := range t.Fields() {
-			if f.Type == column.String && isEmpty(t, i) {
+			if f.Type == column.String && isEmpty(t, i) && !t.Kinds().At(i).StoresDigits() {
 				return true
 			}
 		}

@@ -42,7 +42,8 @@ func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returni
 
 // Target is the table of a Change.
 type Target struct {
-	collate.Schema
+	collate.Schema // as it is stored
+
 	Defaults []string // by column: an expression, or ""; may be nil
 	Identity int      // the identity column, or -1
 	Always   bool     // it refuses given values
@@ -85,9 +86,10 @@ type Changes struct {
 	Candidate int
 
 	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
-	// with the values as they are stored.
-	Returning plan.Node
-	Returned  []int
+	// with the values as they are stored, and as plan.Seen shows those of the ReturnedKinds.
+	Returning     plan.Node
+	Returned      []int
+	ReturnedKinds collate.Kinds
 }
 
 // changedRows is what the body of a Change binds to. Its expressions refer to from.
@@ -156,7 +158,7 @@ func (b *binder) bindChange() (*rel, error) {
 	if b.change.returning == nil {
 		return &rel{node: p}, nil
 	}
-	in, sources := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias), slices.Clip(rows.values)
+	in, sources := relOf(&plan.Values{Schema: b.target.Seen()}).as(b.change.alias), slices.Clip(rows.values)
 	table := &scope{cols: slices.Clip(in.cols)}
 	if rows.tableFirst {
 		in.star = in.starIndexes()
@@ -180,6 +182,9 @@ func (b *binder) bindChange() (*rel, error) {
 	at := make([]int, len(sources))
 	for k, i := range read {
 		at[i] = k
+		if stored := b.target.Kinds.At(i); stored.StoresDigits() {
+			c.ReturnedKinds.Set(k, stored)
+		}
 		if i >= c.Width {
 			i = add(sources[i], in.cols[i].name)
 		}
@@ -297,7 +302,7 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	if err != nil {
 		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
-	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
+	if y, err := plan.Assign(x, t); err == nil && (plan.KindOf(x).Of != column.NoKind || computesDigits(x, t)) { // else Convert says what is wrong
 		x = y
 	}
 	v, err := eval.Cell(x, name, b.losses)

@@ -191,6 +191,8 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	switch {
 	case !b.dialect.Rules().strictCasts || plan.IsAlwaysNull(x):
+	case t.StoresDigits():
+		return b.storedDigits(x)
 	case isText(x) && t.Storage != column.String:
 		return b.fromText(x, t.Storage)
 	case t == intType && x.Type() == column.Float:

@@ -218,7 +218,7 @@ func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, e
 }
 
 // scanOf returns a scan of all columns of a table.
-func scanOf(t plan.Table) *rel { return relOf(plan.NewScan(t)) }
+func scanOf(t plan.Table) *rel { return relOf(plan.Seen(plan.NewScan(t))) }
 
 // isEmpty reports whether t has no value in column i that shows its type. A file without rows may
 // have types of its own, other than STRING.

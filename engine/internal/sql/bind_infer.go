@@ -24,6 +24,8 @@ var boolType = collate.Type{Storage: column.Bool}
 // column spells its dates or numbers does not concern a client.
 func paramType(t collate.Type) collate.Type {
 	switch of := t.Shown(); {
+	case t.StoresDigits():
+		return t.Seen()
 	case t == collate.Unknown:
 		return stringType
 	case t.IsList() && (!t.Elem().IsNested() || t.Elem() == collate.Unknown):
@@ -51,6 +53,7 @@ func (b *binder) isOpenAt(i int) bool {
 
 // want gives a type to those of es that are open.
 func (b *binder) want(t collate.Type, es ...ast.Expr) {
+	t = t.Seen()
 	for _, e := range es {
 		if !b.isOpen(e) {
 			continue

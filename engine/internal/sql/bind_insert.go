@@ -33,7 +33,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 	case in.Query != nil:
 		var cols []scopeCol
 		for _, col := range of {
-			cols = append(cols, scopeCol{t: b.target.Type(col)})
+			cols = append(cols, scopeCol{t: b.target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
 		r, err = b.query(in.Query, nil)

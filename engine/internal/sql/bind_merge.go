@@ -98,19 +98,11 @@ func (b *binder) branch(w *ast.Branch, in clause, cols []scopeCol) (a action, un
 	switch {
 	case err != nil:
 	case w.Set != nil:
-		a.values, unchanged, err = b.assignAll(w.Set, columnsOf(cols, 0, width), sc)
+		a.values, unchanged, err = b.assignAll(w.Set, b.storedRow(cols, 0), sc)
 	case w.Insert != nil:
 		a.values, err = b.insertedRow(w, sc)
 	}
 	return a, unchanged, err
-}
-
-// columnsOf returns n of cols, from index first on.
-func columnsOf(cols []scopeCol, first, n int) (all []plan.Expr) {
-	for i := range n {
-		all = append(all, columnOf(cols, first+i))
-	}
-	return all
 }
 
 // insertedRow returns the values of the row that w inserts.
@@ -178,7 +170,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		} else {
 			writes.prepend(taken, no)
 			if b.change.returning != nil {
-				a.values = columnsOf(cols, 0, width)
+				a.values = b.storedRow(cols, 0)
 			}
 		}
 		for col, x := range a.values {

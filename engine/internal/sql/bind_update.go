@@ -61,10 +61,7 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 	if r.node, err = b.limit(r.node, u.Limit, nil); err != nil {
 		return nil, err
 	}
-	for i := range width {
-		rows.values = append(rows.values, columnOf(r.cols, i))
-	}
-	rows.from = r
+	rows.from, rows.values = r, b.storedRow(r.cols, 0)
 	if u.Set != nil {
 		rows.values, rows.unchanged, err = b.assignAll(u.Set, rows.values, &scope{cols: r.cols, clause: inSet})
 	}

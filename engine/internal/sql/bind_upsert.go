@@ -98,7 +98,13 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 	for _, k := range keys {
 		var shared plan.Expr
 		rows.from.node, shared = k.Shared(rows.from.node)
-		rows.keys, rows.candidate = append(rows.keys, k.Exprs), plan.Or(rows.candidate, shared)
+		exprs := slices.Clone(k.Exprs)
+		for i, c := range k.Columns {
+			if t := b.target.Type(c.(*plan.Column).Index); t.StoresDigits() {
+				exprs[i] = plan.AsStored(c, t)
+			}
+		}
+		rows.keys, rows.candidate = append(rows.keys, exprs), plan.Or(rows.candidate, shared)
 	}
 	return rows
 }
@@ -112,7 +118,7 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	for i, c := range relOf(source).cols {
 		c.hidden = true
 		if i < width {
-			c.table, c.t = "excluded", b.target.Type(i)
+			c.table, c.t = "excluded", b.target.Type(i).Seen()
 		}
 		cols = append(cols, c)
 	}
@@ -122,7 +128,7 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	}
 	update.acts = true
 	if u.Replaces {
-		source, update.values = key.OneEach(source, true), columnsOf(cols, first, width)
+		source, update.values = key.OneEach(source, true), b.storedRow(cols, first)
 	}
 	several := plan.MaxRows(source) > 1
 	ordered := several && b.change.returning != nil // programs pair these rows with theirs
@@ -131,14 +137,15 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	}
 	j, insert := key.Join(plan.Inner, old.node, source), action{when: ast.OnlySource, acts: true}
 	joined, generated, keepsKey := plan.ColumnsOf(j), b.target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.target.Identity]), true
+	stays, excluded := b.storedRow(cols, 0), b.storedRow(cols, first)
 	for col, x := range update.values {
 		insert.values = append(insert.values, joined[first+written[col]])
-		switch own := joined[col]; {
-		case plan.Equal(x, joined[first+col]) && col == b.target.Identity: // no value is generated for a match
+		switch own := stays[col]; {
+		case plan.Equal(x, excluded[col]) && col == b.target.Identity: // no value is generated for a match
 			update.values[col], _ = plan.NewCall("COALESCE", x, own)
 		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.target.Identity):
 			return nil, false, b.errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
-		case plan.Equal(x, joined[first+col]):
+		case plan.Equal(x, excluded[col]):
 			update.values[col] = insert.values[col]
 		case !plan.Equal(x, own) && slices.Contains(keyCols, col):
 			keepsKey = false
@@ -146,7 +153,7 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	}
 	rows := b.merged(j, cols, []action{update, insert})
 	for i := 0; i < len(keyCols) && several && !u.Replaces; i++ {
-		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, columnOf(cols, first+keyCols[i])))
+		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, excluded[keyCols[i]]))
 	}
 	if ordered {
 		rows.from.node = &plan.Sort{Input: rows.from.node, Keys: []plan.SortKey{{Expr: joined[len(joined)-1]}}, Limit: -1}
@@ -171,10 +178,14 @@ func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 	return stored, written
 }
 
-// asStored returns x as a column of the type t stores it.
+// asStored returns the value that a query will see if a column of the type t stores x.
 func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	y, err, from := x, error(nil), plan.TypeOf(x)
 	switch {
+	case t.StoresDigits() && t.AnyScale:
+		return plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric)
+	case t.StoresDigits():
+		y = plan.ToDecimal(plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric), t.Seen())
 	case from == t:
 	case t.Of == column.Decimal:
 		y = plan.ToDecimal(x, t)

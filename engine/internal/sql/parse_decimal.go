@@ -2,6 +2,7 @@ package sql
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -9,6 +10,23 @@ import (
 
 // wideType is the type of numbers with any number of digits.
 var wideType = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
+
+// parseColumnType is parseType for a column of a table. A column remembers more of a type of
+// numbers than a cast does.
+func (s *tokens) parseColumnType(lo int) (t collate.Type, next int, err error) {
+	c, next, err := s.parseCastType(lo)
+	switch name := strings.ToUpper(s.value(next - 1)); {
+	case c.t == wideType && name == "UBIGINT":
+		return collate.WideNumbers(20, 0), next, err
+	case c.t == wideType && name == "UHUGEINT":
+		return collate.WideNumbers(39, 0), next, err
+	case c.t == wideType:
+		return collate.WideNumbers(c.size, 0), next, err
+	case c.t == floatType && castTypes[name].decimal && s.dialect.Rules().decimalLiterals:
+		return collate.Numeric, next, err
+	}
+	return c.t, next, err
+}
 
 // decimalType reads the (p, s) of DECIMAL at token i, which may be missing. It returns the type and
 // the next token. Whole numbers that may be too long for a FLOAT get a type that holds them.

@@ -63,6 +63,7 @@ var plainNumber = match.Regexp(`^-?\d+(\.\d+)?$`)
 // DefaultFor returns the text of a default for a column of type t. Other databases write 1 for
 // TRUE, TRUE for 1, and numbers with or without quotes.
 func DefaultFor(text string, t collate.Type) string {
+	t = t.Seen()
 	bare := strings.TrimSuffix(strings.TrimPrefix(text, "'"), "'")
 	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
 	case err == nil && t.Storage == column.Bool:

@@ -57,8 +57,8 @@ func (p *parser) columnType() (collate.Type, error) {
 	case p.is(p.i, "tinyint", "smallint", "int", "integer", "bigint") && p.kind(p.i+1) == open: // MySQL's width
 		t, p.i = intType, p.skip(p.i+1)
 	default:
-		c, next, err := p.parseCastType(p.i)
-		t, p.i = c.t, next
+		c, next, err := p.parseColumnType(p.i)
+		t, p.i = c, next
 		if err != nil {
 			return t, err
 		}

@@ -59,21 +59,22 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 		seen[c.Name] = true
 		p.i++
 		if p.i < p.end && p.kind(p.i) == word {
-			t, next, err := p.parseCastType(p.i)
+			t, next, err := p.parseColumnType(p.i)
 			if err != nil {
 				return nil, err
 			}
-			c.Type, c.Typed, p.i = t.t.Storage, true, next
-			if t.t.Of == column.Decimal || t.t.IsNested() {
+			c.Type, c.Typed, p.i = t.Storage, true, next
+			if t.Of == column.Decimal || t.RoundsDigits() || t.IsNested() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}
 				}
-				o.Logical[c.Name] = t.t.Encode()
-			} else if t.t.Of != column.NoKind {
+				o.Logical[c.Name] = t.EncodeFull()
+			}
+			if t.Of != column.NoKind && t.Of != column.Decimal && !t.IsNested() {
 				if o.Kinds == nil {
 					o.Kinds = map[string]column.TextKind{}
 				}
-				o.Kinds[c.Name] = t.t.Of
+				o.Kinds[c.Name] = t.Of
 			}
 		}
 		cols = append(cols, c)

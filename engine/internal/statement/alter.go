@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -67,7 +68,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
 		d.decide(all)
 	}
-	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == a.Type {
+	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == s.core.Loader.Stored(a.Type) {
 		return false, nil
 	}
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
@@ -116,9 +117,20 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	s, losses := d.s, new(loss.Tally)
 	col := d.find(a.Name.Name)
 	s.renewTables(s.tables.locks)
-	n, err := s.bind(a.Query)
+	n, err := s.boundPlan(a.Query)
 	if err != nil {
 		return err
+	}
+	seen, kinds := plan.SchemaOf(n), d.columns().Kinds
+	source := seen.Type(len(d.Columns) + 1).Stored().Kind
+	kinds.Set(len(d.Columns), kinds.At(col))
+	kinds.Set(len(d.Columns)+1, source)
+	kinds.Set(col, collate.Kind{}) // the old values are not written
+	if n, err = s.optimized(asStored(n, seen, kinds)); err != nil {
+		return err
+	}
+	shown := func(v column.Value) string {
+		return (&plan.Const{Value: seenValues([]column.Value{v}, func(int) collate.Kind { return source })[0]}).String()
 	}
 	if _, err := tx.Truncate(s.ctx, d.table); err != nil {
 		return err
@@ -150,10 +162,10 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 		vecs[col] = b.Col(len(vecs))
 		for row, source := 0, b.Col(len(vecs)+1); row < b.Len(); row++ {
 			if from, to := source.Value(row), vecs[col].Value(row); from.Valid && !to.Valid {
-				return lost((&plan.Const{Value: from}).String())
+				return lost(shown(from))
 			} else if from.Valid && isRounded(from, to, a.Type) {
 				if rounded.Rows++; rounded.Rows == 1 {
-					rounded.Example = strings.Clone((&plan.Const{Value: from}).String())
+					rounded.Example = strings.Clone(shown(from))
 				}
 			}
 		}
@@ -182,6 +194,11 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 		was, ok := t.Time(from.Str)
 		is, _ := t.Time(to.Str)
 		return ok && was.Sec != is.Sec
+	}
+	if to.Type == column.String && (t.Of == column.Decimal || t.RoundsDigits()) {
+		was, _, ok := decimal.Parse(strings.TrimSpace(from.String()))
+		is, _, _ := decimal.Parse(to.Str)
+		return ok && was.Cmp(is) != 0
 	}
 	if from.Type == column.String {
 		if n, err := strconv.ParseInt(from.Str, 10, 64); err == nil {

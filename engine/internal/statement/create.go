@@ -46,8 +46,11 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 
 // Save runs a plan into a new table.
 func (c *Core) Save(ctx context.Context, name string, build Build) error {
-	return c.Do(ctx, build, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
-		_, err := c.save(ctx, name, n, collate.Schema{Columns: n.Fields(), Kinds: kinds}, new([]string))
+	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
+		n, schema, err := c.forTable(ctx, n, tables, func(n plan.Node) (plan.Node, error) { return c.optimize(ctx, n, tables) })
+		if err == nil {
+			_, err = c.save(ctx, name, n, schema, new([]string))
+		}
 		return err
 	})
 }
@@ -72,11 +75,7 @@ func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Sche
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
-	schema.Kinds = plan.Kinds(n)
-	if n, err = s.optimized(n); err == nil {
-		schema.Columns = n.Fields()
-	}
-	return n, schema, err
+	return s.core.forTable(s.ctx, n, s.tables, s.optimized)
 }
 
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes

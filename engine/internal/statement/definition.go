@@ -210,6 +210,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		}
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
+	a.Type = d.s.core.Loader.Stored(a.Type)
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a.Type))
 	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
 		return err
@@ -256,7 +257,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 	case sql.RenameColumn:
 		return d.renameColumn(col, a)
 	case sql.SetType:
-		typed := newColumn(c.Name, a.Type)
+		typed := newColumn(c.Name, d.s.core.Loader.Stored(a.Type))
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
 		typed.IdentityStart = c.IdentityStart
 		*c = typed

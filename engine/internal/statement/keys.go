@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk
@@ -25,9 +26,18 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 	if firstChunk >= len(chunks) {
 		return nil
 	}
+	kinds := added.Kinds
+	added.Kinds = slices.Clone(kinds)
+	for col, k := range kinds {
+		if k.StoresDigits() { // equal numbers have equal digits
+			added.Kinds[col] = collate.Kind{}
+		}
+	}
+	old.Kinds = added.Kinds
 	old.Chunks, added.Chunks = chunks[:firstChunk], chunks[firstChunk:]
 	for _, k := range keys {
-		key, err := plan.NewUniqueKey(added, keyOf(t, k).Columns)
+		cols := keyOf(t, k).Columns
+		key, err := plan.NewUniqueKey(added, cols)
 		if err != nil {
 			return err
 		}
@@ -42,6 +52,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 			return err
 		}
 		if twice != nil {
+			twice = seenValues(twice, func(i int) collate.Kind { return kinds.At(cols[i]) })
 			return fmt.Errorf("%w: %s of %s would have %s twice", cluster.ErrConstraint, keyName(k), t.Name(), keyText(twice))
 		}
 	}

@@ -36,7 +36,7 @@ func (d *definition) checkRetention() error {
 	case !ok || !strings.ContainsFunc(d.Retain, unicode.IsLetter) || age == times.Interval{} || age.Months < 0 || age.Days < 0 || age.Micros < 0:
 		return fmt.Errorf("retain is a positive interval such as '30 days', not %s", sql.QuoteString(d.Retain))
 	case !d.typeOf(col).Of.IsTime():
-		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Brief())
+		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Seen().Brief())
 	}
 	d.s.core.startRetention()
 	return nil

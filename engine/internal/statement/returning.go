@@ -15,7 +15,9 @@ func (m *modifier) computeReturning(r *Result) error {
 	if err := m.returned.Flush(); err != nil {
 		return err
 	}
-	n, err := m.optimized(m.Returning.WithInputs([]plan.Node{plan.NewScan(m.returned)}))
+	stored := plan.NewScan(m.returned)
+	stored.Kinds = m.ReturnedKinds
+	n, err := m.optimized(m.Returning.WithInputs([]plan.Node{plan.Seen(stored)}))
 	if err != nil {
 		return err
 	}

@@ -75,7 +75,18 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 }
 
 // Do calls f with an optimized plan.
-func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) (err error) {
+func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) error {
+	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
+		optimized, err := c.optimize(ctx, n, tables)
+		if err != nil {
+			return err
+		}
+		return f(ctx, optimized, plan.Kinds(n))
+	})
+}
+
+// doBound calls f with a plan that is not optimized yet.
+func (c *Core) doBound(ctx context.Context, build Build, f func(context.Context, plan.Node, *Tables) error) (err error) {
 	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
 	defer func() { ended(0, err) }()
 	ctx, end, err := c.begin(ctx, dataFrame, nil)
@@ -90,11 +101,7 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 		if err != nil {
 			return err
 		}
-		optimized, err := c.optimize(ctx, n, tables)
-		if err != nil {
-			return err
-		}
-		return f(ctx, optimized, plan.Kinds(n))
+		return f(ctx, n, tables)
 	})
 	return c.refine(ctx, err)
 }
@@ -117,19 +124,7 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 // optimize makes a bound plan ready to run. It replaces subqueries by their results or by joins,
 // folds constants, and applies the rules.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.countPercent(ctx, n, tables)
-	if err == nil {
-		n, err = c.runShared(ctx, n, true, tables)
-	}
-	if err == nil {
-		n, err = c.runSubqueries(ctx, n, false, tables)
-	}
-	if err == nil {
-		n, err = plan.Unnest(n)
-	}
-	if err == nil {
-		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
-	}
+	n, err := c.withoutSubqueries(ctx, n, tables)
 	if err != nil {
 		return nil, err
 	}
@@ -149,6 +144,24 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		optimized = plan.OptimizeWith(timed, sample)
 	}
 	return optimized, ctx.Err()
+}
+
+// withoutSubqueries is the first half of optimize.
+func (c *Core) withoutSubqueries(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+	n, err := c.countPercent(ctx, n, tables)
+	if err == nil {
+		n, err = c.runShared(ctx, n, true, tables)
+	}
+	if err == nil {
+		n, err = c.runSubqueries(ctx, n, false, tables)
+	}
+	if err == nil {
+		n, err = plan.Unnest(n)
+	}
+	if err == nil {
+		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
+	}
+	return n, err
 }
 
 // fold replaces the constant expressions of n by their values.

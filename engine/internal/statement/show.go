@@ -52,7 +52,8 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	if estimated {
 		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
 	}
-	_, scan := n.(*plan.Scan)
+	source := plan.ScanSeenBy(n)
+	scan := source != nil && t.Traits().View == "" || source == n
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
 		return showCreate(t, plan.SchemaOf(n)), nil
@@ -66,12 +67,20 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
 		least, most := true, true // false if the value is not known, for example because strings are long
 		counted := true           // false if a file does not tell the number of NULLs
+		col, digits := i, false
+		if source != nil && source.Table == t {
+			col = source.Cols[i]
+		}
 		for c := range t.Chunks() {
-			st := t.ChunkStats(c, i)
+			st := t.ChunkStats(c, col)
 			nulls += st.Nulls
 			counted = counted && st.Rows > 0
 			if st.Nulls < st.Rows || st.Rows == 0 {
 				least, most = least && st.Min.Valid && !st.Loose, most && st.Max.Valid && !st.Loose
+			}
+			if st.Min.Type != f.Type && st.Min.Valid { // digits do not have the order of their numbers
+				digits = true
+				continue
 			}
 			if st.Min.Valid && (!lo.Valid || st.Min.Compare(lo) < 0) {
 				lo = st.Min
@@ -81,7 +90,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			}
 		}
 		stored, _ := t.(*cluster.Table)
-		compute := stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
+		compute := digits || stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
 		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
 			scale := plan.ScaleOf(t, i)
 			compute = compute || counted && (scale == nil || !scale.Ordered() || scale.HasOdd())
@@ -117,12 +126,15 @@ func kindName(k collate.Kind) any {
 func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
-	both, err := s.core.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
-	}}), s.tables)
+	}})
+	k := plan.TypeOf(x[0]).Stored().Kind
+	both, err = s.core.optimize(ctx, asStored(both, plan.SchemaOf(both), collate.Kinds{k, k}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
-			lo, hi = b.Col(0).Value(0), b.Col(1).Value(0)
+			row := seenValues([]column.Value{b.Col(0).Value(0), b.Col(1).Value(0)}, func(int) collate.Kind { return k })
+			lo, hi = row[0], row[1]
 			return nil
 		})
 	}
@@ -300,7 +312,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			infos = append(infos, TableInfo{Name: name, Problem: err.Error()})
 			continue
 		}
-		info := TableInfo{Name: name, Columns: t.Fields(), Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes(), View: t.View()}
+		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes(), View: t.View()}
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()
 		}

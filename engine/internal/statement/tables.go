@@ -159,7 +159,7 @@ func (s *Tables) bind(ctx context.Context, q *sql.Query, args []sql.Arg) (b *sql
 func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	v, ok := t.(*cluster.Table)
 	if !ok || v.View() == "" {
-		return plan.NewScan(t), nil
+		return plan.Seen(plan.NewScan(t)), nil
 	}
 	q, err := sql.ParseView(v.View())
 	if err != nil {

@@ -1,0 +1,171 @@
+package load
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/sor"
+)
+
+// StoresDigits reports whether new columns may store the digits of decimals. An older node would
+// show them as strings.
+func (l *Loader) StoresDigits() bool {
+	return !slices.ContainsFunc(l.Runner.Node.Members(), cluster.Member.LacksNativeTimes)
+}
+
+// Stored returns the type of a new column that is declared as t.
+func (l *Loader) Stored(t collate.Type) collate.Type {
+	if t.Stored() == t || l.StoresDigits() {
+		return t.Stored()
+	}
+	return t.Coarse()
+}
+
+// keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those
+// of a new table, and leaves the others to the conformer, which warns.
+func (l *Loader) keepDigits(w *cluster.Writer, o *Options) {
+	logical := map[string]string{}
+	maps.Copy(logical, o.Logical)
+	for name, encoded := range o.Logical {
+		t, err := collate.DecodeType(encoded)
+		if err == nil && !o.Append {
+			logical[name] = l.Stored(t).EncodeFull()
+		}
+	}
+	o.Columns = slices.Clone(o.Columns)
+	for i, c := range o.Columns {
+		k := w.Kinds().At(i)
+		if o.Append && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
+			o.Columns[i].Type, o.Columns[i].Typed = column.Float, true
+			logical[c.Name] = collate.Numeric.AsDigits().EncodeFull()
+		}
+	}
+	if len(logical) > 0 {
+		o.Logical = logical
+	}
+}
+
+// seenReport returns r with the types that queries see in the table t.
+func seenReport(r *sor.Report, t *cluster.Table, kinds collate.Kinds) *sor.Report {
+	if !slices.ContainsFunc(kinds, collate.Kind.StoresDigits) {
+		return r
+	}
+	seen := *r
+	seen.Fields = collate.Schema{Columns: t.Fields(), Kinds: kinds}.Seen().Columns
+	seen.Kinds, seen.Types = maps.Clone(r.Kinds), maps.Clone(r.Types)
+	for col, k := range kinds {
+		if k.StoresDigits() {
+			delete(seen.Kinds, col)
+			seen.SetType(col, k.Type().Seen())
+		}
+	}
+	return &seen
+}
+
+// appendDigits appends the rows lo to hi of v, which has numbers, to a builder of strings.
+func appendDigits(to *column.Builder, v *vector.Vec, lo, hi int) {
+	for row := lo; row < hi; row++ {
+		if v.IsNull(row) {
+			to.AppendNull()
+		} else {
+			to.AppendString(numberAt(v, row).String())
+		}
+	}
+}
+
+// numberAt returns a row of a vector of FLOATs or INTs.
+func numberAt(v *vector.Vec, row int) decimal.Number {
+	if v.Type == column.Int {
+		return decimal.OfInt(v.Int[row])
+	}
+	return decimal.OfFloat(v.Float[row])
+}
+
+// digitColumn returns a column whose kind RoundsDigits, or nil if a can stay. a has digits or
+// numbers.
+func (c *conformer) digitColumn(col int, a *column.Array) (*column.Array, error) {
+	k := c.Kinds[col]
+	if a.Type == column.String && allFit(a, k) {
+		return nil, nil
+	}
+	var text []byte
+	var starts, ends []uint32
+	return rebuild(a, k.Type(), func(v *vector.Vec, to *column.Builder) error {
+		text, starts, ends = append(text[:0], 0), starts[:0], ends[:0] // NULL ends before it starts
+		for row := range v.Len() {
+			start, end, ok := uint32(len(text)), uint32(0), false
+			if !v.IsNull(row) {
+				text, ok = c.appendFitted(text, col, v, row)
+			}
+			if ok {
+				end = uint32(len(text))
+			}
+			starts, ends = append(starts, start), append(ends, end)
+		}
+		to.ExtendStrings(text, starts, ends)
+		return nil
+	})
+}
+
+// appendFitted appends what a column stores for a row of v. ok is false if that is NULL.
+func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_ []byte, ok bool) {
+	k := c.Kinds[col]
+	if v.Type != column.String {
+		n, exact := k.Rounded(numberAt(v, row))
+		if !exact {
+			c.noteRounded(col, v.Value(row))
+		}
+		return n.Append(dst), true
+	}
+	digits, exact, isNumber := k.Fit(v.Text(row))
+	if !isNumber && k.StoresDigits() {
+		c.note(col, "cannot read", "they become NULL", v.Value(row))
+		return dst, false
+	}
+	if !exact {
+		given, _ := collate.Numeric.AsDigits().NumberOf(v.Value(row).Str)
+		c.noteRounded(col, given)
+	}
+	return append(dst, digits...), true
+}
+
+// noteRounded counts a value that a column has rounded.
+func (c *conformer) noteRounded(col int, v column.Value) {
+	advice := fmt.Sprintf("ROUND(…, %d) does so without a warning", c.Kinds[col].Scale)
+	if c.Kinds[col].AnyScale {
+		advice = fmt.Sprintf("a number has up to %d digits", decimal.MaxDigits)
+	}
+	c.note(col, "has rounded", advice, v)
+}
+
+// allFit reports whether a column of the kind k stores the strings of a as they are.
+func allFit(a *column.Array, k collate.Kind) bool {
+	var v vector.Vec
+	a = a.Texts()
+	for lo := 0; lo < a.N; lo += vector.Size {
+		vector.Load(&v, a, lo, min(a.N-lo, vector.Size), nil)
+		for row, s := range v.Strings() {
+			if v.IsNull(row) {
+				continue
+			}
+			if digits, _, ok := k.Fit(s); !ok || digits != s {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// typeName returns the type of a column as its maker has written it.
+func typeName(t collate.Type) string {
+	if t.RoundsDigits() && !t.StoresDigits() {
+		t.Of = column.Decimal
+	}
+	return t.Seen().Brief()
+}

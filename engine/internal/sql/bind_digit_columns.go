@@ -1,0 +1,48 @@
+package sql
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+)
+
+// The expressions of a Change see numbers in a column that stores digits. The rows that it writes
+// have the digits.
+
+// storedRow returns the columns of the table, from index first of cols on, as it stores them.
+func (b *binder) storedRow(cols []scopeCol, first int) []plan.Expr {
+	row := make([]plan.Expr, len(b.target.Columns))
+	for col := range row {
+		row[col] = plan.AsStored(columnOf(cols, first+col), b.target.Type(col))
+	}
+	return row
+}
+
+// storedDigits is stored for a column that stores digits.
+func (b *binder) storedDigits(x plan.Expr) (plan.Expr, error) {
+	if !isText(x) {
+		return x, nil
+	}
+	c, constant := x.(*plan.Const)
+	number, err := b.fromText(x, column.Float)
+	if err != nil {
+		return nil, err
+	}
+	if !constant {
+		return plan.IfNumber(x, number), nil
+	}
+	if _, _, ok := decimal.Parse(strings.TrimSpace(c.Value.Str)); ok {
+		return x, nil
+	}
+	return number, nil
+}
+
+// computesDigits reports whether x computes a DECIMAL of which a column of the type t needs more
+// digits than a FLOAT has.
+func computesDigits(x plan.Expr, t collate.Type) bool {
+	_, constant := x.(*plan.Const)
+	return !constant && t.Of == column.LongDigits && plan.TypeOf(x).Of == column.Decimal
+}

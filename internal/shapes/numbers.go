@@ -1,0 +1,37 @@
+package shapes
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A number leaf is the value leaf of a column that stores digits: see collate.Type.Seen. It has the
+// FLOATs or INTs that queries see, and is Unused as soon as one would lose a digit.
+
+const numberPath = valuePrefix + "number"
+
+// IsNumber reports whether l is a number leaf.
+func (l Leaf) IsNumber() bool { return l.Path == numberPath }
+
+// NumberLeaf returns the leaf of a column whose kind StoresDigits.
+func NumberLeaf(col int, k collate.Kind) Leaf {
+	return Leaf{Col: col, Path: numberPath, Type: collate.Type{Storage: k.SeenAs}}
+}
+
+// addNumbers is addValues for a number leaf.
+func (b *leafBuilder) addNumbers(a *column.Array) bool {
+	k := collate.Kind{SeenAs: b.Leaf.Type.Storage}
+	b.Reserve(a.N)
+	for row := range a.N {
+		if a.IsNull(row) {
+			b.AppendNull()
+			continue
+		}
+		v, fits := k.NumberOf(textOf(a, row))
+		if !fits {
+			return false
+		}
+		b.Append(v)
+	}
+	return true
+}
