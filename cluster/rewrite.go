@@ -39,7 +39,11 @@ func newCopier(w *Writer, t *Table) *copier {
 	for col, f := range c.fields {
 		var strings *column.DictBuilder
 		if f.Type == column.String {
-			strings = column.NewDictBuilder(0)
+			limit := 0
+			if kinds.At(col).StoresDigits() {
+				limit = collate.DigitDictLimit
+			}
+			strings = column.NewDictBuilder(limit)
 			strings.Ask(c.take)
 		}
 		w.declared[col], c.dicts = s.Columns[col].Declared, append(c.dicts, strings)

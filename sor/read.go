@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -290,6 +291,9 @@ func (rd *reader) head(ctx context.Context) error {
 			}
 			if rd.o.shapeless(i) {
 				limit = 1 // the caller only takes it apart
+			}
+			if storesDigits(s.Logical[i]) {
+				limit = collate.DigitDictLimit
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)
 			if rd.o.Memory != nil {

@@ -14,6 +14,10 @@ import (
 // are canonical: they have no exponent, no plus, and no zero that could be left out. So equal
 // numbers have equal texts.
 
+// DigitDictLimit is the largest dictionary of a column that StoresDigits. Queries seldom read its
+// strings, so a dictionary pays only while it makes writing faster.
+const DigitDictLimit = 1 << 14
+
 // floatDigits is the number of digits that every FLOAT holds.
 const floatDigits = 15
 
@@ -63,24 +67,30 @@ func (s Schema) Seen() Schema {
 
 // TrimDigits returns the canonical digits of s, if s has at most further zeros at the end of its
 // fraction, and a column of the kind k takes the number as it is. It is much faster than Fit.
-func (k Kind) TrimDigits(s string) (digits string, ok bool) {
-	number := strings.TrimPrefix(s, "-")
-	whole, rest := cutDigits(number)
-	if whole == "" || whole[0] == '0' && len(whole) > 1 {
+func (k *Kind) TrimDigits(s string) (digits string, ok bool) {
+	first := 0
+	if s != "" && s[0] == '-' {
+		first = 1
+	}
+	point, end := len(s), len(s)
+	for i := first; i < len(s); i++ {
+		if s[i]-'0' <= 9 {
+			continue
+		}
+		if s[i] != '.' || point < i {
+			return "", false
+		}
+		point = i
+	}
+	if point == first || s[first] == '0' && point > first+1 {
 		return "", false
 	}
-	digits, fraction := s[:len(s)-len(rest)], ""
-	if rest != "" && rest[0] == '.' {
-		fraction, rest = cutDigits(rest[1:])
-		for fraction != "" && fraction[len(fraction)-1] == '0' {
-			fraction = fraction[:len(fraction)-1]
-		}
+	for end > point && (s[end-1] == '0' || s[end-1] == '.') {
+		end--
 	}
-	if fraction != "" {
-		digits = s[:len(digits)+1+len(fraction)]
-	}
-	fits := (k.AnyScale || len(fraction) <= int(k.Scale)) && len(whole)+len(fraction) <= decimal.MaxDigits
-	return digits, fits && rest == "" && digits != "-0"
+	fraction := max(0, end-point-1)
+	fits := (k.AnyScale || fraction <= int(k.Scale)) && point-first+fraction <= decimal.MaxDigits
+	return s[:end], fits && s[:end] != "-0"
 }
 
 // Fit returns what a column of a kind that RoundsDigits stores for s. exact is false if that is
@@ -165,4 +175,27 @@ func (k Kind) NumberOf(digits string) (v column.Value, fits bool) {
 		v.Str = digits
 	}
 	return v, fits
+}
+
+// ShortFloat returns the FLOAT of canonical digits. ok is false unless they are so few that every
+// FLOAT holds them. It is much faster than NumberOf.
+func ShortFloat(digits string) (x float64, ok bool) {
+	number, negative := strings.CutPrefix(digits, "-")
+	if len(number) > floatDigits || number == "" {
+		return 0, false
+	}
+	units, scale := int64(0), 0
+	for i := range len(number) {
+		if d := number[i] - '0'; d <= 9 {
+			units = 10*units + int64(d)
+		} else if number[i] == '.' && scale == 0 && i < len(number)-1 {
+			scale = len(number) - 1 - i
+		} else {
+			return 0, false
+		}
+	}
+	if negative {
+		units = -units
+	}
+	return float64(units) / math.Pow10(scale), true
 }

@@ -27,7 +27,12 @@ func (b *leafBuilder) addNumbers(a *column.Array) bool {
 			b.AppendNull()
 			continue
 		}
-		v, fits := k.NumberOf(textOf(a, row))
+		digits := textOf(a, row)
+		if x, ok := collate.ShortFloat(digits); ok && k.SeenAs == column.Float {
+			b.AppendFloat(x)
+			continue
+		}
+		v, fits := k.NumberOf(digits)
 		if !fits {
 			return false
 		}

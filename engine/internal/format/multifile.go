@@ -221,6 +221,7 @@ func (t *multiFile) Kinds() collate.Kinds {
 			case from < 0:
 			case t.aligned[col][file].kind.IsNested():
 				kinds.Set(col, kinds.At(col).With(t.aligned[col][file].kind))
+			case t.constantKinds.At(col).RoundsDigits(): // see widen
 			case f.Type == column.String && fields[from].Type == column.String:
 				kinds.Set(col, kinds.At(col).With(own.At(from)))
 			case f.Type == column.Float && fields[from].Type != column.String:

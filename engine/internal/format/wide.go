@@ -16,7 +16,8 @@ import (
 // Numbers that neither a FLOAT nor the INT of their column holds would become equal. Such a column
 // gets a wider type: see typetext.Width.
 
-var longDigits = typetext.WideDigits.Type(collate.Type{})
+// longDigits is the type of such a column, without the precision and the scale.
+var longDigits = collate.WideNumbers(0, 0)
 
 // mayBeWide reports whether a column, or a part of it, may have such numbers.
 func mayBeWide(f arrow.Field) bool {
@@ -31,7 +32,7 @@ func mayBeWide(f arrow.Field) bool {
 
 // widened returns t, the type of a, with the leaves that the numbers in a need.
 func widened(t collate.Type, a arrow.Array) collate.Type {
-	if t == longDigits || t == collate.AnyJSON || !mayBeWide(arrow.Field{Type: a.DataType()}) {
+	if t.Coarse() == longDigits || t == collate.AnyJSON || !mayBeWide(arrow.Field{Type: a.DataType()}) {
 		return t
 	}
 	switch a := a.(type) {
@@ -68,6 +69,12 @@ func widened(t collate.Type, a arrow.Array) collate.Type {
 			width = max(width, own)
 		}
 	}
+	if d, ok := a.DataType().(arrow.DecimalType); ok && width == typetext.WideDigits {
+		t = longDigits
+		if d.GetScale() >= 0 && d.GetScale() <= d.GetPrecision() {
+			t = collate.Decimal(int(d.GetPrecision()), int(d.GetScale()))
+		}
+	}
 	return width.Type(t)
 }
 
@@ -85,7 +92,8 @@ func (t *multiFile) widen() {
 	t.constantKinds = slices.Clone(t.constantKinds)
 	for col, f := range t.fields {
 		wide, whole, numbers, mixed := false, true, f.Type != column.Bool, false
-		var ints []int // the files in which it is INT
+		digits, declared := collate.Decimal(0, 0), true // the DECIMAL that holds those of all files
+		var ints []int                                  // the files in which it is INT
 		for file, r := range t.readers {
 			if from, _ := t.locate(file, col); from >= 0 && numbers {
 				own := r.Fields()[from].Type
@@ -98,12 +106,20 @@ func (t *multiFile) widen() {
 		for file, r := range t.readers {
 			if from, _ := t.locate(file, col); from >= 0 && numbers && mixed && r.Fields()[from].Type != column.Int {
 				own := collate.NewType(r.Fields()[from].Type, r.Kinds().At(from))
-				wide, whole = wide || own == longDigits, whole && own.Of == column.Decimal && own.Scale == 0
-				numbers = own.Storage == column.Float || own == longDigits
+				digits = digits.With(collate.Decimal(int(own.Precision), int(own.Scale)))
+				declared = declared && own.Precision > 0
+				wide, whole = wide || own.Coarse() == longDigits, whole && own.Of == column.Decimal && own.Scale == 0
+				numbers = own.Storage == column.Float || own.Coarse() == longDigits
 			}
 		}
 		if numbers && mixed && (wide || f.Type == column.Float && slices.ContainsFunc(ints, func(file int) bool { return hasWideInts(t.readers[file], t.columns[file][col]) })) {
 			to := longDigits
+			if ints != nil {
+				digits = digits.With(collate.Type{Storage: column.Int})
+			}
+			if declared {
+				to = typetext.WideDigits.Type(digits)
+			}
 			if whole {
 				to = collate.Type{Storage: column.Int}
 			}

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -102,12 +103,16 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 	}
 	for col, f := range fields {
 		typ := typeOf(f.Type, collate.MaxDepth)
+		at := slices.IndexFunc(s.metadata.PartitionColumns, func(name string) bool { return strings.EqualFold(name, f.Name) })
+		var texts []string
+		for i := 0; at >= 0 && i < len(keys); i++ {
+			texts = append(texts, s.files[keys[i]].partitionValue(f.Name))
+		}
+		typ = widthOf(texts, typ).Type(typ)
 		out.Schema.Fields = append(out.Schema.Fields, column.Field{Name: f.Name, Type: typ.Storage})
 		out.Schema.Kinds.Set(col, typ.Kind)
-		at := slices.IndexFunc(s.metadata.PartitionColumns, func(name string) bool { return strings.EqualFold(name, f.Name) })
-		for i := 0; at >= 0 && i < len(keys); i++ {
-			text := s.files[keys[i]].partitionValue(f.Name)
-			v, err := parseValue(text, typ.Storage, typ.Of)
+		for _, text := range texts {
+			v, err := parseValue(text, typ)
 			if err != nil {
 				return nil, fmt.Errorf("%q is no value of the partition column %s, which is %v", text, f.Name, f.Type)
 			}
@@ -200,9 +205,25 @@ func (f *addFile) partitionValue(name string) string {
 	return ""
 }
 
+// widthOf returns the width that partition values need, if their type is a DECIMAL.
+func widthOf(texts []string, t collate.Type) (width typetext.Width) {
+	for i := 0; i < len(texts) && t.Of == column.Decimal; i++ {
+		n, _, _ := decimal.Parse(texts[i])
+		whole, isInt := n.Int64()
+		_, exact := n.Float64()
+		switch {
+		case t.Scale > 0 && !exact, t.Scale == 0 && !isInt:
+			return typetext.WideDigits
+		case t.Scale == 0 && (whole > 1<<53 || whole < -1<<53):
+			width = typetext.WideInt
+		}
+	}
+	return width
+}
+
 // parseValue returns a partition value as it would be if a Parquet file had it.
-func parseValue(text string, typ column.Type, kind column.TextKind) (column.Value, error) {
-	switch {
+func parseValue(text string, t collate.Type) (column.Value, error) {
+	switch typ, kind := t.Storage, t.Of; {
 	case text == "" || text == "__HIVE_DEFAULT_PARTITION__":
 		return column.Null(typ), nil
 	case typ == column.Int:
@@ -217,6 +238,12 @@ func parseValue(text string, typ column.Type, kind column.TextKind) (column.Valu
 			return column.Null(typ), err
 		}
 		return column.FloatValue(x), err
+	case kind == column.LongDigits:
+		n, _, ok := decimal.Parse(text)
+		if !ok {
+			return column.Value{}, strconv.ErrSyntax
+		}
+		return column.StringValue(string(n.AppendFixed(nil, int(t.Scale)))), nil
 	case kind == column.Timestamp:
 		t, err := time.Parse(time.DateTime, text)
 		if err != nil {

@@ -151,7 +151,7 @@ func allFit(a *column.Array, k collate.Kind) bool {
 	for lo := 0; lo < a.N; lo += vector.Size {
 		vector.Load(&v, a, lo, min(a.N-lo, vector.Size), nil)
 		for row, s := range v.Strings() {
-			if v.IsNull(row) {
+			if digits, ok := k.TrimDigits(s); ok && len(digits) == len(s) || v.IsNull(row) {
 				continue
 			}
 			if digits, _, ok := k.Fit(s); !ok || digits != s {

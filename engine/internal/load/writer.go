@@ -95,7 +95,11 @@ func (t *Writer) begin() {
 	kinds := t.Kinds()
 	for i, f := range t.fields {
 		if f.Type == column.String {
-			t.dicts[i] = column.NewDictBuilder(dictLimit)
+			limit := dictLimit
+			if kinds.At(i).StoresDigits() {
+				limit = collate.DigitDictLimit
+			}
+			t.dicts[i] = column.NewDictBuilder(limit)
 			t.dicts[i].Ask(t.take)
 		}
 		t.builders[i] = column.NewBuilder(f.Type, t.dicts[i]).FindTimes(kinds.At(i).Of)

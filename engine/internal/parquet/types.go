@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -34,7 +35,13 @@ func (n *node) leafType() collate.Type {
 	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:
 		k = collate.Decimal(n.precision, n.scale).Kind
 	}
-	return n.width.Type(collate.NewType(n.scalar(), k))
+	switch {
+	case n.width == typetext.Narrow:
+		return collate.NewType(n.scalar(), k)
+	case n.unsigned:
+		return n.width.Type(collate.Type{Storage: column.Int})
+	}
+	return n.width.Type(k.Type())
 }
 
 // A part is a nested value or a piece of one, without the groups that only wrap others: a list or

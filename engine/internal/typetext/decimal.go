@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"math"
 	"math/big"
-	"math/bits"
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // Width says which type holds a number. A column has the greatest Width of its values.
@@ -21,10 +21,22 @@ const (
 	WideDigits              // LONG_DIGITS
 )
 
-// Type returns the type of a column of width w, which by its schema has the type t.
+// Type returns the type of a column of width w, which by its schema has the type t: a DECIMAL, or
+// INT for unsigned numbers.
 func (w Width) Type(t collate.Type) collate.Type {
-	return [...]collate.Type{t, {Storage: column.Int}, collate.Kind{Of: column.LongDigits, Point: '.'}.Type()}[w]
+	switch {
+	case w == Narrow:
+		return t
+	case w == WideInt:
+		return collate.Type{Storage: column.Int}
+	case t.Storage == column.Int:
+		return collate.WideNumbers(unsignedDigits, 0)
+	}
+	return collate.WideNumbers(int(t.Precision), int(t.Scale))
 }
+
+// unsignedDigits is the number of digits of the greatest number of 64 bits.
+const unsignedDigits = 20
 
 // Units returns a big-endian number in two's complement. ok is false if it overflows an INT.
 func Units(b []byte) (n int64, ok bool) {
@@ -50,35 +62,40 @@ func Decimal(b []byte, scale int) (float64, Width) {
 	case small && scale >= 0 && scale <= 22 && (scale == 0 || n < 1e15 && n > -1e15):
 		return float64(n) / math.Pow10(scale), Narrow
 	}
-	if at := len(b) - 8; at >= 0 { // most numbers with a large scale end in zeros
-		high, ok := Units(b[:at])
-		low, _ := Units(b[at:])
-		hi, lo, sign := uint64(high), uint64(low), 1.0
-		if b[0] >= 0x80 {
-			var borrow uint64
-			lo, borrow = bits.Sub64(0, lo, 0)
-			hi, sign = -hi-borrow, -1
-			if at == 0 {
-				hi = 0
-			}
-		}
-		zeros := int(math.Log10(float64(hi)*0x1p64+float64(lo)+1)) - 13
-		if ok && zeros > 0 && zeros <= min(19, scale) && scale-zeros <= 22 {
-			if q, r := bits.Div64(hi, lo, uint64(math.Pow10(zeros))); r == 0 {
-				return sign * float64(q) / math.Pow10(scale-zeros), Narrow
-			}
-		}
+	number, ok := numberOf(b, scale)
+	if !ok { // it has more than 38 digits, most of which may be zeros
+		number, ok, _ = decimal.Parse(string(appendLong(nil, b, scale)))
 	}
-	digits := AppendDecimal(nil, b, scale)
-	x, _ := strconv.ParseFloat(string(digits), 64)
-	if scale > 0 && string(bytes.TrimSuffix(bytes.TrimRight(digits, "0"), []byte("."))) == strconv.FormatFloat(x, 'f', -1, 64) || scale < 0 {
+	x, exact := number.Float64()
+	if scale > 0 && ok && exact || scale < 0 {
 		return x, Narrow
 	}
 	return x, WideDigits
 }
 
+// numberOf returns the number that Decimal rounds. ok is false if it has more than 38 digits.
+func numberOf(b []byte, scale int) (_ decimal.Number, ok bool) {
+	at := max(0, len(b)-8)
+	lo, _ := Units(b[at:])
+	hi := lo >> 63
+	if at > 0 {
+		if hi, ok = Units(b[:at]); !ok {
+			return decimal.Number{}, false
+		}
+	}
+	return decimal.OfUnits(hi, uint64(lo), scale)
+}
+
 // AppendDecimal appends all digits of what Decimal returns.
 func AppendDecimal(dst, b []byte, scale int) []byte {
+	if n, ok := numberOf(b, scale); ok && scale >= 0 {
+		return n.AppendFixed(dst, scale)
+	}
+	return appendLong(dst, b, scale)
+}
+
+// appendLong is AppendDecimal for numbers of any length, and for a negative scale.
+func appendLong(dst, b []byte, scale int) []byte {
 	x := new(big.Int).SetBytes(b)
 	if len(b) > 0 && b[0] >= 0x80 {
 		x.Sub(new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))), x)
