@@ -33,7 +33,10 @@ func (l *layout) leafFill(leaf shapes.Leaf) (v column.Value, ok bool) {
 	if !c.Fill.Valid {
 		return column.Null(leaf.Type.Storage), true
 	}
-	return c.Declared.NumberOf(c.Fill.Str)
+	if v, ok = c.Declared.NumberOf(c.Fill.Str); !ok {
+		return column.Value{}, false
+	}
+	return v, true
 }
 
 // besideRowIDs returns the layout for Table.WithRowIDs. If there are number leaves, an unused leaf

@@ -161,16 +161,17 @@ func (t Type) digitsOf(v column.Value) (column.Value, error) {
 	return t.digitsOf(number)
 }
 
-// NumberOf returns the value that queries see for the digits of a column of the kind k. fits is
-// false unless its storage type holds them all.
+// NumberOf returns the value that queries see for the digits of a column of the kind k. Unless
+// the storage type of that holds them all, fits is false, and v is a FLOAT with the digits.
 func (k Kind) NumberOf(digits string) (v column.Value, fits bool) {
 	n, whole, ok := decimal.Parse(digits)
 	if k.SeenAs == column.Int {
-		i, small := n.Int64()
-		return column.IntValue(i), ok && whole && small && n.Scale() == 0
+		if i, small := n.Int64(); ok && whole && small && n.Scale() == 0 {
+			return column.IntValue(i), true
+		}
 	}
 	x, exact := n.Float64()
-	v, fits = column.FloatValue(x), ok && whole && exact
+	v, fits = column.FloatValue(x), ok && whole && exact && k.SeenAs == column.Float
 	if !fits {
 		v.Str = digits
 	}

@@ -21,10 +21,10 @@ func (l *Loader) StoresDigits() bool {
 
 // Stored returns the type of a new column that is declared as t.
 func (l *Loader) Stored(t collate.Type) collate.Type {
-	if t.Stored() == t || l.StoresDigits() {
+	if !t.Stored().StoresDigits() || l.StoresDigits() {
 		return t.Stored()
 	}
-	return t.Coarse()
+	return t.Seen().Coarse()
 }
 
 // keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those

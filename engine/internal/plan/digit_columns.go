@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // A table may store the digits of a DECIMAL as strings: see collate.Type.Seen. Plans read them as
@@ -24,13 +25,16 @@ func Seen(n *Scan) Node {
 			s.Kinds.Set(s.Cols[at], n.Kinds[l.Col].Type().Seen().Kind)
 		}
 	}
-	if !slices.ContainsFunc(Kinds(&s), collate.Kind.StoresDigits) {
+	if !s.needsSeen() {
 		return &s
 	}
 	p := &Project{Input: &s, Exprs: ColumnsOf(&s), Names: NamesOf(&s)}
 	for i, x := range p.Exprs {
-		if t := TypeOf(x); t.StoresDigits() {
+		switch t := n.Kinds.At(n.Cols[i]).Type(); {
+		case t.StoresDigits() && x.Type() == column.String:
 			p.Exprs[i] = OfDigits(NewColumn(i, p.Names[i], collate.Type{Storage: column.String}), t.Seen())
+		case t.SeenAs == column.Int:
+			p.Exprs[i] = Huge(x)
 		}
 	}
 	return p
@@ -40,12 +44,21 @@ func Seen(n *Scan) Node {
 func ScanSeenBy(n Node) *Scan {
 	s, _ := n.(*Scan)
 	if p, ok := n.(*Project); ok {
-		// Only Seen has such columns in its input.
-		if in, ok := p.Input.(*Scan); ok && slices.ContainsFunc(Kinds(in), collate.Kind.StoresDigits) {
+		if in, ok := p.Input.(*Scan); ok && in.needsSeen() {
 			return in
 		}
 	}
 	return s
+}
+
+// needsSeen reports whether n has digits, or the leaf of a HUGEINT. Only Seen reads these.
+func (n *Scan) needsSeen() bool {
+	for i, col := range n.Cols {
+		if own := n.TableColumn(i); n.Kinds.At(col).StoresDigits() || n.Kinds.At(own).SeenAs == column.Int {
+			return true
+		}
+	}
+	return false
 }
 
 // TableColumn returns the column of the table that column i of n shows, which may be a number leaf.
@@ -59,7 +72,7 @@ func (n *Scan) TableColumn(i int) int {
 // AsStored returns x, which has the type that is seen in a column of the type t, as the column
 // stores it.
 func AsStored(x Expr, t collate.Type) Expr {
-	if !t.StoresDigits() {
+	if !t.StoresDigits() || x.Type() == column.String {
 		return x
 	}
 	return WithKind(DigitsOf(x), t.Kind)
@@ -74,10 +87,8 @@ func assignDigits(x Expr, to collate.Type) (Expr, error) {
 		return &Const{Value: column.Null(column.String)}, nil
 	case from.Of == column.LongDigits:
 		return x, nil
-	case from.Storage == column.Int, from.Of == column.Digits:
-		return Convert(CodeAsNumber(x), column.String), nil
-	case from.Storage == column.Float:
-		return DigitsOf(x), nil
+	case from.Storage == column.Int, from.Storage == column.Float, from.Of == column.Digits:
+		return DigitsOf(CodeAsNumber(x)), nil
 	}
 	number, err := Assign(x, to.Seen())
 	switch {
@@ -85,6 +96,8 @@ func assignDigits(x Expr, to collate.Type) (Expr, error) {
 		return nil, err
 	case from.Of == column.NoKind && from.Storage == column.String:
 		return IfNumber(x, number), nil
+	case from.Of == column.Amount:
+		return IfNumber(TypedCall(function.RespellAmount, to.Coarse(), x, TypeArg(from), TypeArg(to)), number), nil
 	}
 	return DigitsOf(number), nil
 }

@@ -302,7 +302,7 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	if err != nil {
 		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
-	if y, err := plan.Assign(x, t); err == nil && (plan.KindOf(x).Of != column.NoKind || computesDigits(x, t)) { // else Convert says what is wrong
+	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
 		x = y
 	}
 	v, err := eval.Cell(x, name, b.losses)

@@ -40,9 +40,11 @@ func (b *binder) storedDigits(x plan.Expr) (plan.Expr, error) {
 	return number, nil
 }
 
-// computesDigits reports whether x computes a DECIMAL of which a column of the type t needs more
-// digits than a FLOAT has.
-func computesDigits(x plan.Expr, t collate.Type) bool {
-	_, constant := x.(*plan.Const)
-	return !constant && t.Of == column.LongDigits && plan.TypeOf(x).Of == column.Decimal
+// digitsAsStored is asStored for a column that stores digits.
+func digitsAsStored(x plan.Expr, t collate.Type) plan.Expr {
+	number := plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric)
+	if t.SeenAs == column.Int {
+		return plan.Huge(plan.ToDecimal(number, collate.Decimal(decimal.MaxDigits, 0)))
+	}
+	return plan.ToDecimal(number, t.Seen())
 }

@@ -182,10 +182,8 @@ func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	y, err, from := x, error(nil), plan.TypeOf(x)
 	switch {
-	case t.StoresDigits() && t.AnyScale:
-		return plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric)
 	case t.StoresDigits():
-		y = plan.ToDecimal(plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric), t.Seen())
+		y = digitsAsStored(x, t)
 	case from == t:
 	case t.Of == column.Decimal:
 		y = plan.ToDecimal(x, t)

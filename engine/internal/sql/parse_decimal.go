@@ -20,6 +20,8 @@ func (s *tokens) parseColumnType(lo int) (t collate.Type, next int, err error) {
 		return collate.WideNumbers(20, 0), next, err
 	case c.t == wideType && name == "UHUGEINT":
 		return collate.WideNumbers(39, 0), next, err
+	case c.t == intType && name == "HUGEINT":
+		return intType.AsDigits(), next, err
 	case c.t == wideType:
 		return collate.WideNumbers(c.size, 0), next, err
 	case c.t == floatType && castTypes[name].decimal && s.dialect.Rules().decimalLiterals:

@@ -63,7 +63,7 @@ func (p *parser) columnType() (collate.Type, error) {
 			return t, err
 		}
 	}
-	if t == intType {
+	if t.Seen() == intType {
 		p.accept("unsigned")
 	}
 	return t, nil

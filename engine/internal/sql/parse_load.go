@@ -63,6 +63,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			if err != nil {
 				return nil, err
 			}
+			t = t.Seen()
 			c.Type, c.Typed, p.i = t.Storage, true, next
 			if t.Of == column.Decimal || t.RoundsDigits() || t.IsNested() {
 				if o.Logical == nil {

@@ -121,16 +121,18 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	if err != nil {
 		return err
 	}
-	seen, kinds := plan.SchemaOf(n), d.columns().Kinds
-	source := seen.Type(len(d.Columns) + 1).Stored().Kind
+	kinds, source := d.columns().Kinds, plan.SchemaOf(n).Type(len(d.Columns)+1).Stored().Kind
+	if old := d.old.Kinds().At(col); a.Text == "" && old.StoresDigits() {
+		source = old
+	}
 	kinds.Set(len(d.Columns), kinds.At(col))
 	kinds.Set(len(d.Columns)+1, source)
 	kinds.Set(col, collate.Kind{}) // the old values are not written
-	if n, err = s.optimized(asStored(n, seen, kinds)); err != nil {
+	if n, err = s.optimized(asStored(n, kinds)); err != nil {
 		return err
 	}
 	shown := func(v column.Value) string {
-		return (&plan.Const{Value: seenValues([]column.Value{v}, func(int) collate.Kind { return source })[0]}).String()
+		return (&plan.Const{Value: seenValue(v, source)}).String()
 	}
 	if _, err := tx.Truncate(s.ctx, d.table); err != nil {
 		return err

@@ -47,7 +47,8 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 // Save runs a plan into a new table.
 func (c *Core) Save(ctx context.Context, name string, build Build) error {
 	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
-		n, schema, err := c.forTable(ctx, n, tables, func(n plan.Node) (plan.Node, error) { return c.optimize(ctx, n, tables) })
+		n, schema := c.forTable(n)
+		n, err := c.optimize(ctx, n, tables)
 		if err == nil {
 			_, err = c.save(ctx, name, n, schema, new([]string))
 		}
@@ -75,7 +76,9 @@ func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Sche
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
-	return s.core.forTable(s.ctx, n, s.tables, s.optimized)
+	n, schema = s.core.forTable(n)
+	n, err = s.optimized(n)
+	return n, schema, err
 }
 
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes

@@ -211,6 +211,9 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
 	a.Type = d.s.core.Loader.Stored(a.Type)
+	if slices.ContainsFunc(a.Parts, func(p sql.Alteration) bool { return p.Action == sql.AddIdentity }) {
+		a.Type = a.Type.Seen() // it counts in an INT
+	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a.Type))
 	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
 		return err

@@ -41,7 +41,10 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 	}
 	twice, err := m.core.firstRow(m.ctx, key.Repeated(scan))
 	if twice != nil {
-		return m.changedTwice(": two new rows have the key " + keyText(seenValues(twice, schema.Kinds.At)))
+		for i := range twice {
+			twice[i] = seenValue(twice[i], schema.Kinds.At(i))
+		}
+		return m.changedTwice(": two new rows have the key " + keyText(twice))
 	}
 	return err
 }

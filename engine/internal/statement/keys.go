@@ -52,7 +52,9 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 			return err
 		}
 		if twice != nil {
-			twice = seenValues(twice, func(i int) collate.Kind { return kinds.At(cols[i]) })
+			for i, col := range cols {
+				twice[i] = seenValue(twice[i], kinds.At(col))
+			}
 			return fmt.Errorf("%w: %s of %s would have %s twice", cluster.ErrConstraint, keyName(k), t.Name(), keyText(twice))
 		}
 	}

@@ -124,7 +124,19 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 // optimize makes a bound plan ready to run. It replaces subqueries by their results or by joins,
 // folds constants, and applies the rules.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.withoutSubqueries(ctx, n, tables)
+	n, err := c.countPercent(ctx, n, tables)
+	if err == nil {
+		n, err = c.runShared(ctx, n, true, tables)
+	}
+	if err == nil {
+		n, err = c.runSubqueries(ctx, n, false, tables)
+	}
+	if err == nil {
+		n, err = plan.Unnest(n)
+	}
+	if err == nil {
+		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -144,24 +156,6 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		optimized = plan.OptimizeWith(timed, sample)
 	}
 	return optimized, ctx.Err()
-}
-
-// withoutSubqueries is the first half of optimize.
-func (c *Core) withoutSubqueries(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.countPercent(ctx, n, tables)
-	if err == nil {
-		n, err = c.runShared(ctx, n, true, tables)
-	}
-	if err == nil {
-		n, err = c.runSubqueries(ctx, n, false, tables)
-	}
-	if err == nil {
-		n, err = plan.Unnest(n)
-	}
-	if err == nil {
-		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
-	}
-	return n, err
 }
 
 // fold replaces the constant expressions of n by their values.

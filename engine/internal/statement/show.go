@@ -53,7 +53,11 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
 	}
 	source := plan.ScanSeenBy(n)
-	scan := source != nil && t.Traits().View == "" || source == n
+	scan := source != nil && source.Table == t
+	var scanned collate.Kinds
+	if scan {
+		scanned = plan.Kinds(source)
+	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
 		return showCreate(t, plan.SchemaOf(n)), nil
@@ -67,8 +71,8 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
 		least, most := true, true // false if the value is not known, for example because strings are long
 		counted := true           // false if a file does not tell the number of NULLs
-		col, digits := i, false
-		if source != nil && source.Table == t {
+		col, digits := i, scanned.At(i).StoresDigits() // these do not have the order of their numbers
+		if scan {
 			col = source.Cols[i]
 		}
 		for c := range t.Chunks() {
@@ -77,10 +81,6 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			counted = counted && st.Rows > 0
 			if st.Nulls < st.Rows || st.Rows == 0 {
 				least, most = least && st.Min.Valid && !st.Loose, most && st.Max.Valid && !st.Loose
-			}
-			if st.Min.Type != f.Type && st.Min.Valid { // digits do not have the order of their numbers
-				digits = true
-				continue
 			}
 			if st.Min.Valid && (!lo.Valid || st.Min.Compare(lo) < 0) {
 				lo = st.Min
@@ -96,7 +96,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			compute = compute || counted && (scale == nil || !scale.Ordered() || scale.HasOdd())
 		}
 		if compute {
-			if lo, hi, err = s.minMax(n, i); err != nil {
+			if lo, hi, err = s.minMax(n, i, scanned.At(i)); err != nil {
 				return nil, err
 			}
 			least, most = true, true
@@ -122,19 +122,18 @@ func kindName(k collate.Kind) any {
 	return k.Type().Brief()
 }
 
-// minMax returns MIN and MAX of a column whose statistics do not tell them.
-func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
+// minMax returns MIN and MAX of a column whose statistics do not tell them. The scan of
+// n has it with the kind k.
+func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
-	k := plan.TypeOf(x[0]).Stored().Kind
-	both, err = s.core.optimize(ctx, asStored(both, plan.SchemaOf(both), collate.Kinds{k, k}), s.tables)
+	both, err = s.core.optimize(ctx, asStored(both, collate.Kinds{k, k}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
-			row := seenValues([]column.Value{b.Col(0).Value(0), b.Col(1).Value(0)}, func(int) collate.Kind { return k })
-			lo, hi = row[0], row[1]
+			lo, hi = seenValue(b.Col(0).Value(0), k), seenValue(b.Col(1).Value(0), k)
 			return nil
 		})
 	}
