@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // A table may store the digits of a DECIMAL as strings: see collate.Type.Seen. Plans read them as

@@ -69,8 +69,8 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			continue
 		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
-		least, most := true, true // false if the value is not known, for example because strings are long
-		counted := true           // false if a file does not tell the number of NULLs
+		least, most := true, true                      // false if the value is not known, for example because strings are long
+		counted := true                                // false if a file does not tell the number of NULLs
 		col, digits := i, scanned.At(i).StoresDigits() // these do not have the order of their numbers
 		if scan {
 			col = source.Cols[i]
