@@ -74,7 +74,18 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 }
 
 // Do calls f with an optimized plan.
-func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) (err error) {
+func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) error {
+	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
+		optimized, err := c.optimize(ctx, n, tables)
+		if err != nil {
+			return err
+		}
+		return f(ctx, optimized, plan.Kinds(n))
+	})
+}
+
+// doBound calls f with a plan that is not optimized yet.
+func (c *Core) doBound(ctx context.Context, build Build, f func(context.Context, plan.Node, *Tables) error) (err error) {
 	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
 	defer func() { ended(0, err) }()
 	ctx, end, err := c.begin(ctx, dataFrame, nil)
@@ -89,11 +100,7 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 		if err != nil {
 			return err
 		}
-		optimized, err := c.optimize(ctx, n, tables)
-		if err != nil {
-			return err
-		}
-		return f(ctx, optimized, plan.Kinds(n))
+		return f(ctx, n, tables)
 	})
 	return c.refine(ctx, err)
 }

@@ -52,7 +52,12 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	if estimated {
 		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
 	}
-	_, scan := n.(*plan.Scan)
+	source := plan.ScanSeenBy(n)
+	scan := source != nil && source.Table == t
+	var scanned collate.Kinds
+	if scan {
+		scanned = plan.Kinds(source)
+	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
 		return showCreate(t, plan.SchemaOf(n)), nil
@@ -64,10 +69,14 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			continue
 		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
-		least, most := true, true // false if the value is not known, for example because strings are long
-		counted := true           // false if a file does not tell the number of NULLs
+		least, most := true, true                      // false if the value is not known, for example because strings are long
+		counted := true                                // false if a file does not tell the number of NULLs
+		col, digits := i, scanned.At(i).StoresDigits() // these do not have the order of their numbers
+		if scan {
+			col = source.Cols[i]
+		}
 		for c := range t.Chunks() {
-			st := t.ChunkStats(c, i)
+			st := t.ChunkStats(c, col)
 			nulls += st.Nulls
 			counted = counted && st.Rows > 0
 			if st.Nulls < st.Rows || st.Rows == 0 {
@@ -81,13 +90,13 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			}
 		}
 		stored, _ := t.(*cluster.Table)
-		compute := stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
+		compute := digits || stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
 		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
 			scale := plan.ScaleOf(t, i)
 			compute = compute || counted && (scale == nil || !scale.Ordered() || scale.HasOdd())
 		}
 		if compute {
-			if lo, hi, err = s.minMax(n, i); err != nil {
+			if lo, hi, err = s.minMax(n, i, scanned.At(i)); err != nil {
 				return nil, err
 			}
 			least, most = true, true
@@ -113,16 +122,18 @@ func kindName(k collate.Kind) any {
 	return k.Type().Brief()
 }
 
-// minMax returns MIN and MAX of a column whose statistics do not tell them.
-func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
+// minMax returns MIN and MAX of a column whose statistics do not tell them. The scan of
+// n has it with the kind k.
+func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
-	both, err := s.core.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
-	}}), s.tables)
+	}})
+	both, err = s.core.optimize(ctx, asStored(both, collate.Kinds{k, k}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
-			lo, hi = b.Col(0).Value(0), b.Col(1).Value(0)
+			lo, hi = seenValue(b.Col(0).Value(0), k), seenValue(b.Col(1).Value(0), k)
 			return nil
 		})
 	}
@@ -300,7 +311,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			infos = append(infos, TableInfo{Name: name, Problem: err.Error()})
 			continue
 		}
-		info := TableInfo{Name: name, Columns: t.Fields(), Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes(), View: t.View()}
+		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes(), View: t.View()}
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()
 		}
