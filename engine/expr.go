@@ -235,6 +235,7 @@ func (e Expr) In(values ...any) Expr {
 				any = append(any, equal)
 			}
 		}
+		in.List = plan.ListFor(x, in.List)
 		if len(any) == 1 {
 			return in, nil
 		}

@@ -41,6 +41,7 @@ func (s Schema) OfResult() []Declaration {
 // it has times, and all chunks whether the day or the month comes first.
 func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	k := d.Kind
+	d.Given = d.Given || k.Sub != NoSubtype
 	if k.Of > column.JSON || d.Given && !k.Of.IsTime() {
 		k.Order = 0
 		return k

@@ -9,7 +9,7 @@
 // A [Schema] has the names and types of the columns of a plan or a result. A table stores a
 // [Declaration] for each STRING column in its manifest, and its values decide what that leaves
 // open. Plans, manifests, messages and files have a type as [Type.Encode], beside the [Kind.Byte]
-// that older releases read.
+// that older releases read, and apart from them its [Kind.Details], such as a [Subtype].
 //
 // The [Kind.Collation] of a type gives each string a key, and keys compare by their bytes. So there
 // is one order and one equality for all values, and no comparison fails because of an odd string.

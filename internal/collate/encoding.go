@@ -40,6 +40,14 @@ func (t Type) String() string {
 	return t.Storage.String()
 }
 
+// FullName is String with the subtype, which has a name of its own.
+func (t Type) FullName() string {
+	if t.Sub != NoSubtype {
+		return t.Sub.String()
+	}
+	return t.String()
+}
+
 var plainName = match.Regexp(`^[\pL_][\pL\pN_]*$`)
 
 // Encode returns the Coarse type of t as text, for plans, manifests, messages and the metadata of

@@ -51,8 +51,9 @@ func (k Kind) Type() Type {
 }
 
 // Collation returns the kind by which strings are compared. JSON is text there, and a DECIMAL needs
-// none.
+// none. No subtype counts.
 func (k Kind) Collation() Kind {
+	k.Sub = NoSubtype
 	if k.Of == column.JSON || k.Of == column.Decimal {
 		return Kind{}
 	}
@@ -91,10 +92,14 @@ func (k Kind) NumberType() column.Type {
 }
 
 // With returns the collation of a STRING column that has values of both kinds. Text takes the kind
-// of the other side, and kinds that do not mix give text. It is JSON only if both are.
+// of the other side, and kinds that do not mix give text. It is JSON only if both are. So it is
+// with subtypes, but a BLOB holds any text.
 func (k Kind) With(o Kind) Kind {
-	if k == o {
+	if k == o || k.Sub == Blob && o.Collation() == (Kind{}) {
 		return k
+	}
+	if o.Sub == Blob && k.Collation() == (Kind{}) {
+		return o
 	}
 	switch k, o = k.Collation(), o.Collation(); {
 	case k.Of == column.NoKind:

@@ -51,6 +51,8 @@ func (t Type) With(o Type) Type {
 	switch {
 	case t.Storage == column.String:
 		return Type{column.String, t.Kind.With(o.Kind)}
+	case t.Sub == Float32 && o.Sub == Float32:
+		return t
 	case t.Of == column.Decimal && o.Storage < column.Float:
 		return t.With(Decimal(19, 0))
 	case t.Of == column.Decimal && o.Of == column.Decimal && (t.AnyScale || o.AnyScale):
@@ -76,6 +78,8 @@ func (t Type) Convert(v column.Value) (column.Value, error) {
 		if day, ok := times.Parse(v.String(), 0); ok {
 			return column.StringValue(string(times.Date.Append(nil, day))), nil
 		}
+	case t.Sub == UUID && v.Valid && v.Type == column.String:
+		v.Str, _ = UsualUUID(v.Str)
 	case !t.Of.IsNumber() || !v.Valid:
 	case v.Type == column.Int:
 		return column.StringValue(v.String()), nil

@@ -18,6 +18,7 @@ type arrowWriter struct {
 }
 
 func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
+	o.file = true
 	schema := o.Schema(ArrowSchema(withUniqueNames(columns)))
 	fields := schema.Fields()
 	for i := range fields {

@@ -305,7 +305,7 @@ func (r *arrowReader) readSchema(source Source, m arrowMessage) error {
 	defer s.Release()
 	r.schema = s.Schema()
 	for i, f := range r.schema.Fields() {
-		r.kinds.Set(i, KindOfArrow(f.Type))
+		r.kinds.Set(i, kindOfField(f))
 		r.fields = append(r.fields, column.Field{Name: f.Name, Type: typeOfArrow(f.Type)})
 	}
 	return nil

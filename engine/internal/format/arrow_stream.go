@@ -38,7 +38,7 @@ func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
 			return cmp.Or(records.Err(), fmt.Errorf("the rows have no columns"))
 		}
 		for _, f := range schema.Fields() {
-			s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), KindOfArrow(f.Type)))
+			s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), kindOfField(f)))
 			if f.Type.ID() == arrow.NULL {
 				s.Kinds.Set(len(s.Columns)-1, collate.Unknown.Kind)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
@@ -63,6 +64,9 @@ func unionChild(a array.Union, i int) (arrow.Array, int) {
 	return part, i
 }
 
+// uuidExtension is the name of the extension type of UUIDs.
+const uuidExtension = "arrow.uuid"
+
 // isUUID reports whether a column has UUIDs. If the program does not know this type, only the
 // metadata of the column says so.
 func isUUID(f arrow.Field, width int) bool {
@@ -70,7 +74,7 @@ func isUUID(f arrow.Field, width int) bool {
 	if t, ok := f.Type.(arrow.ExtensionType); ok {
 		name = t.ExtensionName()
 	}
-	return name == "arrow.uuid" && width == typetext.UUIDBytes
+	return name == uuidExtension && width == collate.UUIDBytes
 }
 
 // stringAppender returns a function that appends the value of a row as a string. The row must not
@@ -82,7 +86,7 @@ func stringAppender(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case *array.FixedSizeBinary:
 		if isUUID(f, a.DataType().(*arrow.FixedSizeBinaryType).ByteWidth) {
-			return func(b []byte, i int) []byte { return typetext.UUID(b, a.Value(i)) }
+			return func(b []byte, i int) []byte { return collate.AppendUUID(b, a.Value(i)) }
 		}
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case interface{ Value(i int) []byte }: // the other types of bytes

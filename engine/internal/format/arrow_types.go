@@ -18,6 +18,14 @@ func KindOfArrow(t arrow.DataType) collate.Kind {
 	return shapeOfArrow(t, collate.MaxDepth).Kind
 }
 
+// kindOfField is KindOfArrow for a field, whose metadata may say that it has UUIDs.
+func kindOfField(f arrow.Field) collate.Kind {
+	if t, ok := valuesOf(f.Type).(*arrow.FixedSizeBinaryType); ok && isUUID(f, t.ByteWidth) {
+		return collate.UUID.Type().Kind
+	}
+	return KindOfArrow(f.Type)
+}
+
 // valuesOf returns t without the encodings and extensions around it.
 func valuesOf(t arrow.DataType) arrow.DataType {
 	switch t := t.(type) {
@@ -39,6 +47,13 @@ func leafOfArrow(t arrow.DataType) collate.Type {
 		k = collate.Date
 	case *arrow.TimestampType:
 		k = collate.Timestamp
+		if t.TimeZone != "" {
+			k.Sub = collate.WithZone
+		}
+	case *arrow.Float32Type:
+		k.Sub = collate.Float32
+	case *arrow.BinaryType, *arrow.LargeBinaryType, *arrow.BinaryViewType, *arrow.FixedSizeBinaryType:
+		k.Sub = collate.Blob
 	case *arrow.Time32Type, *arrow.Time64Type:
 		k.Of = column.Time
 	case *arrow.MonthIntervalType, *arrow.DayTimeIntervalType, *arrow.MonthDayNanoIntervalType:

@@ -222,7 +222,12 @@ func (t *multiFile) Kinds() collate.Kinds {
 			case t.aligned[col][file].kind.IsNested():
 				kinds.Set(col, kinds.At(col).With(t.aligned[col][file].kind))
 			case f.Type == column.String && fields[from].Type == column.String:
-				kinds.Set(col, kinds.At(col).With(own.At(from)))
+				k := kinds.At(col).With(own.At(from))
+				if !seen[col] && k == own.At(from).Coarse() {
+					k = own.At(from)
+				}
+				kinds.Set(col, k)
+				seen[col] = true
 			case f.Type == column.Float && fields[from].Type != column.String:
 				typ := collate.NewType(fields[from].Type, own.At(from))
 				if seen[col] {

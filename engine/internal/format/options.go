@@ -88,6 +88,9 @@ func (f *Format) Check(o Options) error {
 // nil after the last batch. If its first call fails, Copy writes nothing. Other goroutines read the
 // batches until Copy returns, so their tables must stay until then.
 func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func() (*vector.Batch, error)) (rows int64, err error) {
+	if f.Name != "parquet" && f.Name != "arrow" {
+		next = withBlobsAsText(next, o.Kinds)
+	}
 	b, err := next()
 	if err != nil {
 		return 0, err

@@ -20,13 +20,13 @@ type parquetWriter struct {
 }
 
 func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
-	o.parquet = true
+	o.file, o.parquet = true, true
 	columns := make([]parquet.Column, len(fields))
 	for i, f := range withUniqueNames(fields) {
 		t, typ := collate.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
 		columns[i] = parquet.Column{Name: f.Name, Type: typ}
 		columns[i].Logical, columns[i].Details = o.written(i)
-		if o.Converts(t.Kind) {
+		if o.Converts(t.Kind) && t.Sub != collate.Blob { // its values are written as those of a string
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
 				var rows vector.Vec
 				rows.Slice(v, lo, hi)

@@ -22,6 +22,9 @@ import (
 // convert returns the values of v, of the column called name, in the type typ that c gives to t. It
 // avoids array.NewBuilder, which links the builders of all types.
 func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
+	if subtypesInArrow[t.Sub] != nil {
+		return c.subtypeArray(name, typ, v)
+	}
 	if t.Of.IsTime() {
 		return instantsArray(typ, c.instants(name, t.Kind, unitOf(typ), v))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/ipc"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -56,6 +57,7 @@ type Converter struct {
 	// Warn gets a message for the first value of a column that is lost. It may get the same again.
 	Warn func(text string)
 
+	file    bool // the rows go into a file
 	parquet bool // intervals are limited to what Parquet can store
 	warned  map[[2]string]bool
 }
@@ -80,6 +82,8 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 	switch {
 	case !c.Converts(t.Kind):
 		return ArrowType(t.Storage)
+	case subtypesInArrow[t.Sub] != nil:
+		return subtypesInArrow[t.Sub]
 	case t.Of == column.Date:
 		return arrow.FixedWidthTypes.Date32
 	case t.Of == column.Timestamp && t.Local && c.Typing == Typed:
@@ -177,6 +181,9 @@ func (c *Converter) metadata(col int) arrow.Metadata {
 	}
 	if details != "" {
 		keys, values = append(keys, detailsKey), append(values, details)
+	}
+	if k := c.Kinds.At(col); k.Sub == collate.UUID && c.Converts(k) {
+		keys, values = append(keys, ipc.ExtensionTypeKeyName, ipc.ExtensionMetadataKeyName), append(values, uuidExtension, "")
 	}
 	return arrow.NewMetadata(keys, values)
 }

@@ -35,6 +35,8 @@ func (f *Func) Advice(x string, v column.Value) string {
 	switch {
 	case f == SameID:
 		return "they share a column with numbers; CAST all of them to STRING to keep ids and codes apart"
+	case f == ToUUID:
+		return "a UUID has 32 hexadecimal digits; TRY_CAST gives NULL without a warning"
 	case f.Class == classDecimal:
 		return decimalAdvice
 	case v.Type != column.String:

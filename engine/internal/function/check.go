@@ -18,7 +18,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case classDecimal:
 		return f != AsWhole
 	case "kind":
-		return f == AmountOf || f == SameID || f == OneUnit || f.ReadsNested()
+		return f == AmountOf || f == ToUUID || f == SameID || f == OneUnit || f.ReadsNested()
 	case ClassList:
 		return true
 	case classInterval:

@@ -49,7 +49,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		f := r.Fields()[col]
 		report.Fields = append(report.Fields, f)
 		own := collate.NewType(f.Type, declared.At(col))
-		if !own.FitsByte() || own.Order != 0 {
+		if !own.FitsByte() || own.HasDetails() || own.Order != 0 {
 			report.SetType(i, own)
 		}
 		if f.Type == column.String {

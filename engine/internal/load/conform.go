@@ -29,6 +29,8 @@ type conformer struct {
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
+	fromFile bool // LOAD reads the rows
+
 	unchanged map[int]bool // see Writer.Unchanged
 
 	mu      sync.Mutex
@@ -58,7 +60,9 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 // needsAllRows reports whether the new rows must pass this node. Only timestamps in ISO form and
 // digits are cheap enough to go without.
 func (c *conformer) needsAllRows() bool {
-	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool { return k.Of > column.JSON || k.Of == column.Date || k.Order != 0 })
+	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool {
+		return k.Of > column.JSON || k.Of == column.Date || k.Order != 0 || c.respells(k)
+	})
 }
 
 // chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
@@ -70,7 +74,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	arrays = slices.Clone(arrays)
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
 		a, t, from := *arrays[col], c.Type(col), collate.NewType(arrays[col].Type, c.from.At(col))
-		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
+		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && !c.respells(t.Kind) || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
 			continue
 		}
 		if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
@@ -86,6 +90,8 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		switch {
 		case a.Type != t.Storage:
 			changed, err = c.converted(col, &a, from)
+		case c.respells(t.Kind):
+			changed, err = c.respelled(col, &a)
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t == collate.AnyJSON:
@@ -163,7 +169,7 @@ func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.B
 
 // note counts a value that a column has changed or does not understand.
 func (c *conformer) note(col int, effect, advice string, v column.Value) {
-	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + c.Type(col).Brief() + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + c.typeName(col) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
 }
 
 // converted returns a column of the type from in that of the table.

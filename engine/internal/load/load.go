@@ -134,7 +134,9 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	defer w.Abort()
 	in = in.With(&o.Options)
 	var t *cluster.Table
-	switch o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w}); {
+	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
+	o.conformer.fromFile = true
+	switch {
 	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // convert turns the stored values of a column into those of its type in eau2.
@@ -32,7 +33,7 @@ func (n *node) convert(v *values) error {
 			v.floats = append(v.floats, half(binary.LittleEndian.Uint16(v.text[at:])))
 		}
 	case n.logical == uuid:
-		v.formatBytes(36, typetext.UUID)
+		v.formatBytes(36, collate.AppendUUID)
 	case n.logical == interval:
 		v.intervals()
 	case n.unsigned && n.kind == int32s:

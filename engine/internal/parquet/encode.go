@@ -58,7 +58,7 @@ func (c *columnChunk) encode(pages []byte, l *leaf, pieces []piece) []byte {
 		e.encodeStrings(pieces)
 	case boolean:
 		e.encodeBools(pieces)
-	case doubles:
+	case floats, doubles:
 		e.encodeFloats(pieces)
 	default:
 		e.encodeInts(pieces)
@@ -122,12 +122,16 @@ func (e *encoder) encodeFixed(pieces []piece) {
 func (e *encoder) encodeFloats(pieces []piece) {
 	e.floats = present(e, e.floats[:0], pieces, func(v *vector.Vec) []float64 { return v.Float })
 	e.body = e.appendLevels(e.body[:0])
-	for _, x := range e.floats {
-		e.body = binary.LittleEndian.AppendUint64(e.body, math.Float64bits(x))
+	if e.chunk.kind == floats {
+		for _, x := range e.floats {
+			e.body = e.appendFloat(e.body, x)
+		}
+	} else if len(e.floats) > 0 {
+		e.body = append(e.body, view[byte](e.floats, 8*len(e.floats))...)
 	}
 	if len(e.floats) > 0 {
 		lo, hi := kernel.MinMax(e.floats)
-		e.chunk.stats.min, e.chunk.stats.max = e.appendNumber(nil, int64(math.Float64bits(lo))), e.appendNumber(nil, int64(math.Float64bits(hi)))
+		e.chunk.stats.min, e.chunk.stats.max = e.appendFloat(nil, lo), e.appendFloat(nil, hi)
 	}
 	e.dataPage(plain)
 }
@@ -180,6 +184,14 @@ func (e *encoder) appendNumber(b []byte, x int64) []byte {
 		return binary.LittleEndian.AppendUint32(b, uint32(x))
 	}
 	return binary.LittleEndian.AppendUint64(b, uint64(x))
+}
+
+// appendFloat appends x in the width of the column.
+func (e *encoder) appendFloat(b []byte, x float64) []byte {
+	if e.chunk.kind == floats {
+		return binary.LittleEndian.AppendUint32(b, math.Float32bits(float32(x)))
+	}
+	return binary.LittleEndian.AppendUint64(b, math.Float64bits(x))
 }
 
 // addLevels adds a piece to the levels of the current page.

@@ -74,6 +74,8 @@ type element struct {
 	scale      int // of decimal
 	unit       int // of times: the number of digits of fractional seconds
 	unsigned   bool
+	isText     bool   // only its ConvertedType says so
+	inUTC      bool   // of timestamps: they are instants
 	unread     string // the name of its logical type, if that is unknown or does not fit its values
 }
 
@@ -153,6 +155,8 @@ func (t *thrift) logical(e *element) {
 					e.unit = 3 * id
 					return false
 				})
+			case e.logical == timestamp && id == 1:
+				e.inUTC = kind == kindTrue
 			case e.logical == integer && id == 2:
 				e.unsigned = kind == kindFalse
 			default:
@@ -174,6 +178,8 @@ func (e *element) convert(converted, scale int) {
 		e.logical = mapType
 	case 3:
 		e.logical = listType
+	case 4: // an enum
+		e.isText = true
 	case 5:
 		e.logical, e.scale = decimal, scale
 	case 6:
@@ -183,9 +189,9 @@ func (e *element) convert(converted, scale int) {
 	case 8:
 		e.logical, e.unit = timeOfDay, 6
 	case 9:
-		e.logical, e.unit = timestamp, 3
+		e.logical, e.unit, e.inUTC = timestamp, 3, true
 	case 10:
-		e.logical, e.unit = timestamp, 6
+		e.logical, e.unit, e.inUTC = timestamp, 6, true
 	case 11, 12, 13, 14:
 		e.logical, e.unsigned = integer, true
 	case 19:

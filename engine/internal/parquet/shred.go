@@ -17,7 +17,8 @@ type Column struct {
 	Name string
 	Type arrow.DataType
 	// Convert returns the rows lo to hi of a vector in Type. It is nil if that is the vector's own:
-	// bool, int64, float64 or utf8. Intervals must not be negative.
+	// bool, int64, float64, utf8 or binary. Intervals must not be negative. Fixed-size binary values
+	// are UUIDs.
 	Convert func(v *vector.Vec, lo, hi int) arrow.ArrayData
 	Logical string // the encoded logical type for the metadata, or ""
 	Details string // the same with its details, or ""
@@ -104,10 +105,14 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	kind := map[arrow.Type]physical{
 		arrow.BOOL: boolean, arrow.DATE32: int32s, arrow.INT64: int64s, arrow.TIMESTAMP: int64s, arrow.TIME64: int64s, arrow.DECIMAL128: int64s,
 		arrow.FLOAT64: doubles, arrow.STRING: byteArrays, arrow.INTERVAL_MONTH_DAY_NANO: fixedArrays,
+		arrow.FLOAT32: floats, arrow.BINARY: byteArrays, arrow.FIXED_SIZE_BINARY: fixedArrays,
 	}[typ.ID()]
 	length := 12
 	if d, ok := typ.(*arrow.Decimal128Type); ok && d.Precision > maxInt64Digits {
 		kind, length = fixedArrays, 16
+	}
+	if t, ok := typ.(*arrow.FixedSizeBinaryType); ok {
+		length = t.ByteWidth
 	}
 	s.int32(1, int(kind))
 	if kind == fixedArrays {
@@ -125,6 +130,8 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	switch t := typ.(type) {
 	case *arrow.StringType:
 		s.annotate(0, 1, func() {})
+	case *arrow.FixedSizeBinaryType:
+		s.annotate(-1, uuid, func() {})
 	case *arrow.Date32Type:
 		s.annotate(6, date, func() {})
 	case *arrow.Time64Type:
@@ -208,6 +215,10 @@ func appendLeaf(v *vector.Vec, a arrow.ArrayData, row int) {
 		v.Bool = append(v.Bool, b[row>>3]>>(row&7)&1 != 0)
 	case *arrow.Float64Type:
 		v.Type, v.Float = column.Float, append(v.Float, arrow.GetData[float64](b)[row])
+	case *arrow.Float32Type:
+		v.Type, v.Float = column.Float, append(v.Float, float64(arrow.GetData[float32](b)[row]))
+	case *arrow.FixedSizeBinaryType:
+		v.Type, v.Str = column.String, append(v.Str, unsafe.String(&b[row*t.ByteWidth], t.ByteWidth))
 	case *arrow.Date32Type:
 		v.Type, v.Int = column.Int, append(v.Int, int64(int32(le.Uint32(b[4*row:]))))
 	case *arrow.StringType:

@@ -23,12 +23,20 @@ func (n *node) leafType() collate.Type {
 	switch {
 	case n.logical == date:
 		k = collate.Date
+	case n.logical == timestamp && n.inUTC:
+		k = collate.WithZone.Type().Kind
 	case n.logical == timestamp, n.kind == int96s:
 		k = collate.Timestamp
 	case n.logical == timeOfDay:
 		k.Of = column.Time
 	case n.logical == interval:
 		k.Of = column.Interval
+	case n.logical == uuid:
+		k.Sub = collate.UUID
+	case n.logical == noLogical && n.kind == floats:
+		k.Sub = collate.Float32
+	case n.logical == noLogical && n.kind >= byteArrays && !n.isText:
+		k.Sub = collate.Blob
 	case n.logical == jsonType:
 		k = collate.AnyJSON.Kind
 	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:

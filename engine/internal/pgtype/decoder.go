@@ -90,12 +90,8 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 	case Bytea:
 		return d.bytea(s)
 	case UUID:
-		digits := s
-		if len(s) > 2 && s[0] == '{' && s[len(s)-1] == '}' {
-			digits = s[1 : len(s)-1]
-		}
-		if id, err := hex.DecodeString(strings.ReplaceAll(digits, "-", "")); err == nil && len(id) == typetext.UUIDBytes {
-			return d.ofBinary(id)
+		if id, ok := collate.ParseUUID(s); ok {
+			return d.made(collate.AppendUUID(d.buf[:0], id[:]))
 		}
 		return d.invalid(s)
 	case JSON, JSONB:
@@ -160,7 +156,7 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 	case Bytea:
 		return column.StringValue(view(data)), nil
 	case UUID:
-		return d.made(typetext.UUID(d.buf[:0], data))
+		return d.made(collate.AppendUUID(d.buf[:0], data))
 	case JSONB:
 		if len(data) == 0 || data[0] != 1 { // the version
 			return d.malformed()

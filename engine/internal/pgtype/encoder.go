@@ -74,7 +74,7 @@ func (e *Encoder) AppendValue(dst []byte, b *vector.Batch, col, row int) (_ []by
 
 // column returns a column of b. That of dates or timestamps may have their numbers.
 func (e *Encoder) column(b *vector.Batch, i int) *vector.Vec {
-	if oid := e.columns[i].oid; oid == Date || oid == Timestamp {
+	if oid := e.columns[i].oid; oid == Date || oid == Timestamp || oid == Timestamptz {
 		return b.Native(i)
 	}
 	return b.Col(i)
@@ -161,11 +161,22 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 			return jsontext.AppendNested(dst, s), true
 		}
 		return w.text(dst, v.Text(row)), true
-	case Date, Timestamp:
+	case Date, Timestamp, Timestamptz:
 		if v.Times != nil {
-			return w.scaledInstant(dst, v, row)
+			dst, ok = w.scaledInstant(dst, v, row)
+		} else {
+			dst, ok = w.instant(dst, v.Text(row))
 		}
-		return w.instant(dst, v.Text(row))
+		if ok && w.oid == Timestamptz && !w.binary {
+			dst = withOffset(dst)
+		}
+		return dst, ok
+	case Float4:
+		return w.float4(dst, v.Float[row]), true
+	case Bytea:
+		return w.bytea(dst, v.Text(row)), true
+	case UUID:
+		return w.uuid(dst, v.Text(row))
 	case Time:
 		return w.timeOfDay(dst, v.Text(row))
 	case Interval:

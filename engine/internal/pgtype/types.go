@@ -106,6 +106,8 @@ func ByName(name string) (Type, bool) {
 // numeric, and is -1 for other types.
 func Of(t collate.Type) (oid OID, modifier int32) {
 	switch {
+	case t.Sub != collate.NoSubtype && !t.Unclear():
+		return ofSubtype[t.Sub], -1
 	case t.Storage == column.Float && t.Of == column.Decimal:
 		return Numeric, int32(max(t.Precision, t.Scale, 1))<<16 + int32(t.Scale) + 4
 	case t.Storage != column.String:
@@ -146,5 +148,6 @@ func Engine(oid OID) (_ collate.Type, ok bool) {
 }
 
 var kinds = map[OID]collate.Kind{
-	Date: collate.Date, Timestamp: collate.Timestamp, Timestamptz: collate.Timestamp, Time: collate.TimeOfDay, Interval: collate.Interval,
+	Date: collate.Date, Timestamp: collate.Timestamp, Time: collate.TimeOfDay, Interval: collate.Interval,
+	Timestamptz: collate.WithZone.Type().Kind, Bytea: collate.Blob.Type().Kind, UUID: collate.UUID.Type().Kind,
 }

@@ -62,6 +62,11 @@ func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
 	for i, f := range s.Columns {
 		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
 		oid, _ := pgtype.Of(s.Type(i))
+		if oid == pgtype.Float4 { // the column holds all digits of a double
+			oid = pgtype.Float8
+		} else if oid == pgtype.UUID && !r.Binary { // it keeps other text, with a warning
+			oid = pgtype.Text
+		}
 		c := copyColumn{Decoder: decoder(oid), name: f.Name, neverNull: neverNull[i], mayNull: mayNull[i]}
 		if r.Binary && oid == pgtype.Int8 {
 			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}

@@ -39,7 +39,7 @@ func newCopyWriter(st *sql.CopyStream, s collate.Schema) (w *copyWriter, err err
 	usual := strings.IndexByte(",\t;|", st.Delimiter) >= 0 && st.Quote == '"' && (st.Null == "" || !st.CSV)
 	for i, f := range s.Columns {
 		oid, _ := pgtype.Of(s.Type(i))
-		w.plain = append(w.plain, usual && !w.quoted[i] && (f.Type != column.String || oid == pgtype.Date || oid == pgtype.Timestamp))
+		w.plain = append(w.plain, usual && !w.quoted[i] && (f.Type != column.String || oid == pgtype.Date || oid == pgtype.Timestamp || oid == pgtype.Timestamptz || oid == pgtype.UUID))
 	}
 	return w, err
 }

@@ -215,6 +215,9 @@ func withoutNative(e Expr) Expr {
 	if !ok {
 		return e
 	}
+	if older := withoutUUIDs(c); older != nil {
+		return older
+	}
 	text := OnText(c)
 	switch {
 	case text == nil:

@@ -33,6 +33,8 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:
 		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
+	case to.Sub == collate.UUID:
+		return storedUUID(x), nil
 	case to.Of == column.Time && from.Of == column.Timestamp:
 		return Respell(x, collate.Timestamp), nil
 	}

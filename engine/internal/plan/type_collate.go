@@ -18,6 +18,21 @@ import (
 // Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
 // result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) != collate.NoSubtype }) {
+		return applyToKinds(f, args)
+	}
+	if x := applyToSubtypes(f, args); x != nil {
+		return x, nil
+	}
+	x, err := applyToKinds(f, args)
+	if err != nil {
+		return x, err
+	}
+	return withSubtype(x, f, args), nil
+}
+
+// applyToKinds is Apply without regard to subtypes.
+func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 	if x := applyToLengths(f, args); x != nil {
 		return x, nil
 	}
@@ -178,7 +193,7 @@ func InISO(args []Expr) []Expr {
 // and not only their equality.
 func Keys(ordered bool, es ...Expr) ([]Expr, error) {
 	written := es
-	es = unified(AsDates(es...))
+	es = unified(AsDates(withUsualUUIDs(es)...))
 	kinds, err := comparisonKinds(ordered, es)
 	if !ordered && len(kinds) > 0 && kinds[0].Of.IsNumber() {
 		kinds = equalityKinds(kinds, written)
@@ -317,7 +332,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -235,7 +236,17 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		}
 	}
 	if c.date != "" {
-		return b.apply(tok, c.date, x)
+		y, err := b.apply(tok, c.date, x)
+		if err == nil && c.t == zonedType {
+			y = plan.WithKind(y, zonedType.Kind)
+		}
+		return y, err
+	}
+	switch c.t {
+	case uuidType:
+		return plan.ToUUID(x, false), nil
+	case blobType:
+		return toBlob(x), nil
 	}
 	if c.decimal {
 		return toDecimal(x, c), nil
@@ -249,7 +260,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	case from == column.Amount && c.t.Of.IsNumber():
 		x = plan.AsNumber(x)
 	}
-	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of {
+	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of || plan.SubtypeOf(x) != collate.NoSubtype {
 		x = plan.WithKind(x, c.t.Kind)
 	}
 	if c.t == floatType {

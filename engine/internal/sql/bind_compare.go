@@ -415,7 +415,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 		set.Collect(c, ints)
 		in.List, in.Set = nil, set.Union(c)
 	} else {
-		in.List = unique(in.List)
+		in.List = unique(plan.ListFor(in.X, in.List))
 	}
 	switch {
 	case len(in.List) > 0, in.Set != nil:

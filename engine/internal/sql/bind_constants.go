@@ -136,7 +136,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {
 				*v = d
 			}
-			if t := into.Type(n - 1); b.dialect.Rules().strictCasts && (v.Type != t.Storage || (t.Of.IsTime() || t.IsList()) && b.kind(at) != param) {
+			if t := into.Type(n - 1); b.dialect.Rules().strictCasts && (v.Type != t.Storage || (t.Of.IsTime() || t.IsList()) && b.kind(at) != param || t == blobType && b.kind(at) == stringLit) {
 				c := &plan.Const{Value: *v}
 				if b.kind(at) != param {
 					c = b.numberConst(*v, b.value(b.afterConstant(at)-1))
@@ -149,7 +149,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
 			}
-			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type {
+			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type || into.Type(n-1) == uuidType {
 				if *v, err = into.Type(n - 1).Convert(*v); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}

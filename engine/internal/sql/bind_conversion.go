@@ -28,16 +28,21 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
 }
 
-func isText(x plan.Expr) bool { return plan.TypeOf(x) == stringType && !plan.IsAlwaysNull(x) }
+func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse() == stringType && !plan.IsAlwaysNull(x) }
 
 // quoted returns the text of x if it is a literal in quotes whose type is open.
 func (b *binder) quoted(x plan.Expr) (string, bool) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) {
+	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype {
 		return "", false
 	}
 	_, parameter := b.fromArgs[c]
 	return c.Value.Str, !parameter
+}
+
+func (b *binder) isQuoted(x plan.Expr) bool {
+	_, ok := b.quoted(x)
+	return ok
 }
 
 // literalAs returns x in the type t if it is a literal in quotes, and else as it is.
@@ -59,6 +64,8 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	if !b.dialect.Rules().untypedLiterals {
 		return nil
 	} else if err := b.arrayLiterals(at, xs); err != nil {
+		return err
+	} else if err := b.byteaLiterals(at, xs); err != nil {
 		return err
 	}
 	for i := range xs {
@@ -149,6 +156,11 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	switch {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
+	case c.t == uuidType:
+		return plan.ToUUID(plan.Unquoted(x), true), nil
+	case c.t == blobType:
+		x, err = b.toBytea(plan.Unquoted(x))
+		return x, b.at(start(e.X), err)
 	case c.t.IsList():
 		if x, err = b.arrayLiteral(x, c.t); err != nil {
 			return nil, b.wrap(start(e.X), "", err)
@@ -195,7 +207,9 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return b.fromText(x, t.Storage)
 	case t == intType && x.Type() == column.Float:
 		return asInt(x), nil
-	case t == stringType && x.Type() != column.String:
+	case t == blobType && b.isQuoted(x):
+		return b.toBytea(x)
+	case t.Coarse() == stringType && x.Type() != column.String:
 		return asText(x), nil
 	case t.IsList():
 		return b.arrayLiteral(x, t)

@@ -30,6 +30,8 @@ func paramType(t collate.Type) collate.Type {
 		return collate.ListOf(paramType(t.Elem()))
 	case t.IsNested():
 		return collate.AnyJSON
+	case t.Storage == column.String && t.Sub != collate.NoSubtype && !t.Unclear():
+		return t.Sub.Type()
 	case of.IsTime(), of == column.Time, of == column.Interval:
 		return kindType(of)
 	case of == column.Decimal:

@@ -23,6 +23,8 @@ func (b *binder) kindAt(i int) collate.Kind {
 		return b.params[i].Kind
 	case b.kind(i) == number: // if it is a STRING at all
 		return collate.Kind{Of: column.LongDigits, Point: '.'}
+	case b.kind(i) == hexLit:
+		return b.hexKind(i)
 	case b.kind(i+1) == stringLit:
 		word = b.raw(i)
 	}

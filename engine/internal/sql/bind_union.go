@@ -99,7 +99,7 @@ func respelled(r, l *rel, how int) *rel {
 	out, exprs := r, plan.ColumnsOf(r.node)
 	for i, c := range l.cols[:min(len(l.cols), len(r.cols))] {
 		switch own := r.cols[i].t; {
-		case own.IsNested() && c.t == stringType && !c.null && !isLiteralColumn(l.node, i):
+		case own.IsNested() && c.t.Coarse() == stringType && !c.null && !isLiteralColumn(l.node, i):
 			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
 		case how != textOnly && c.t.Clashes(own.Kind):
 			exprs[i] = plan.Respell(exprs[i], c.t.Kind)

@@ -45,16 +45,17 @@ var castTypes = map[string]castType{
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
 	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: wideType, decimal: true}, "UHUGEINT": {t: wideType, decimal: true},
 	"AMOUNT": {t: kindType(column.Amount)},
-	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval), date: "CAST AS INTERVAL"},
+	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: uuidType}, "INTERVAL": {t: kindType(column.Interval), date: "CAST AS INTERVAL"},
 	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: kindType(column.Time), date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
-	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
+	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: zonedType, date: "TIMESTAMP"},
+	"BLOB": {t: blobType}, "BYTEA": {t: blobType}, "VARBINARY": {t: blobType},
 }
 
 // postgresTypes has the types that only the dialect of PostgreSQL has. Those of the catalogue are
 // numbers that stand for names.
 var postgresTypes = map[string]castType{
 	"REGCLASS": {t: intType}, "REGTYPE": {t: intType}, "REGPROC": {t: intType}, "REGPROCEDURE": {t: intType}, "REGNAMESPACE": {t: intType}, "REGROLE": {t: intType},
-	"INT2VECTOR": {t: collate.ListOf(intType)}, "OIDVECTOR": {t: collate.ListOf(intType)}, "BYTEA": {t: stringType},
+	"INT2VECTOR": {t: collate.ListOf(intType)}, "OIDVECTOR": {t: collate.ListOf(intType)},
 }
 
 // typeWords has the second words of types, which make no difference.
@@ -90,6 +91,9 @@ func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
 		next += 3 // all digits of a fraction are kept
 	}
 	if (w == "TIMESTAMP" || w == "TIME") && s.is(next, "with", "without") && s.is(next+1, "time") && s.is(next+2, "zone") {
+		if w == "TIMESTAMP" && s.is(next, "with") {
+			c.t = zonedType
+		}
 		next += 3 // all times are in UTC
 	}
 	if c.decimal && c.t == floatType {

@@ -67,7 +67,7 @@ func DefaultFor(text string, t collate.Type) string {
 	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
 	case err == nil && t.Storage == column.Bool:
 		return strconv.FormatBool(on)
-	case plainNumber().MatchString(bare) && t == stringType:
+	case plainNumber().MatchString(bare) && t.Coarse() == stringType:
 		return QuoteString(bare)
 	case plainNumber().MatchString(bare) && t.Storage != column.String:
 		return bare

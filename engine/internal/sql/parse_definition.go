@@ -45,7 +45,7 @@ const (
 // columnTypes has the names of types that only a column can have.
 var columnTypes = map[string]collate.Type{
 	"SERIAL": intType, "BIGSERIAL": intType, "SMALLSERIAL": intType, "SERIAL4": intType, "SERIAL8": intType, "UINT64": intType,
-	"BLOB": stringType, "BYTEA": stringType, "CLOB": stringType, "MEDIUMTEXT": stringType, "LONGTEXT": stringType,
+	"CLOB": stringType, "MEDIUMTEXT": stringType, "LONGTEXT": stringType,
 }
 
 // columnType reads the type of a column.

@@ -111,10 +111,15 @@ type argType struct {
 	typ   column.Type
 	typed bool
 	plain bool // it is one value without a kind, and not NULL
+
+	sub       collate.Subtype
+	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
 }
 
 func typeOf(a sql.Arg) argType {
-	return argType{a.Name, a.Value.Type, a.Typed, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
+	usual, _ := collate.UsualUUID(a.Value.Str)
+	plain := a.Value.Valid && a.Kind == collate.Kind{Sub: a.Kind.Sub} && a.Set == nil && a.List == nil
+	return argType{a.Name, a.Value.Type, a.Typed, plain, a.Kind.Sub, usual != a.Value.Str}
 }
 
 // runCached runs a query from the plan cache.

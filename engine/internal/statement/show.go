@@ -107,6 +107,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 
 // kindName returns a kind as DESCRIBE shows it.
 func kindName(k collate.Kind) any {
+	if k.Of == column.NoKind && k.Sub != collate.NoSubtype {
+		return k.Sub.String()
+	}
 	if k.Shown() == column.NoKind {
 		return nil
 	}

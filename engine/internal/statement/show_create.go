@@ -35,11 +35,19 @@ func showCreate(t plan.Table, columns collate.Schema) *Result {
 	return r
 }
 
+// typeText returns the name of t in CREATE TABLE. Only files make floats of 32 bits.
+func typeText(t collate.Type) string {
+	if t.Sub == collate.Float32 {
+		return t.String()
+	}
+	return t.FullName()
+}
+
 // definitionText returns what follows the name in CREATE TABLE.
 func definitionText(columns collate.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
-		text := sql.Name(columns.Columns[i].Name) + " " + columns.Type(i).String()
+		text := sql.Name(columns.Columns[i].Name) + " " + typeText(columns.Type(i))
 		switch {
 		case isIdentity(c):
 			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]

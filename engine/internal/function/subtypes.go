@@ -1,0 +1,32 @@
+package function
+
+import (
+	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// The functions that convert text to the subtypes of STRING.
+var (
+	// ToUUID returns the usual text of a UUID, and NULL for other text.
+	ToUUID = withKind("CAST AS UUID", try1(func(s string) (string, error) {
+		if usual, ok := collate.UsualUUID(s); ok {
+			return usual, nil
+		}
+		return "", errNull
+	}))
+	// StoredUUID is ToUUID for a column, which keeps other text.
+	StoredUUID = withKind("STORED UUID", fn1(func(s string) string {
+		usual, _ := collate.UsualUUID(s)
+		return usual
+	}))
+	// ToBytea returns the bytes for a text of PostgreSQL's type bytea.
+	ToBytea = strict("BYTEA", try1(func(s string) (string, error) {
+		v, _, err := pgtype.Decode(pgtype.Bytea, false, []byte(s), "", nil)
+		return v.Str, err
+	}))
+)
+
+func init() {
+	hide(ToUUID, StoredUUID)
+	addFailing(ToUUID, &strictError{"22P02", "is not a UUID"})
+}

@@ -1,0 +1,59 @@
+package pgtype
+
+import (
+	"encoding/hex"
+	"math"
+	"strconv"
+
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// ofSubtype has the types that clients see for subtypes.
+var ofSubtype = [...]OID{collate.Float32: Float4, collate.Blob: Bytea, collate.UUID: UUID, collate.WithZone: Timestamptz}
+
+func (w *writer) float4(dst []byte, x float64) []byte {
+	short, fits := collate.ToFloat32(x)
+	if !fits {
+		w.lose("digits beyond 32 bits were left out in", strconv.FormatFloat(x, 'g', -1, 64), "a cast to double precision keeps them")
+	}
+	if w.binary {
+		return be.AppendUint32(dst, math.Float32bits(short))
+	}
+	if a := math.Abs(float64(short)); a != 0 && (a < 1e-4 || a >= 1e6) {
+		return strconv.AppendFloat(dst, float64(short), 'e', -1, 32)
+	}
+	return strconv.AppendFloat(dst, float64(short), 'f', -1, 32)
+}
+
+func (w *writer) bytea(dst []byte, s string) []byte {
+	if w.binary {
+		return append(dst, s...)
+	}
+	return hex.AppendEncode(append(dst, `\x`...), bytesOf(s))
+}
+
+func (w *writer) uuid(dst []byte, s string) (_ []byte, ok bool) {
+	if !w.binary && collate.IsUsualUUID(s) {
+		return append(dst, s...), true
+	}
+	id, ok := collate.ParseUUID(s)
+	switch {
+	case !ok:
+		return w.null(dst, s)
+	case w.binary:
+		return append(dst, id[:]...), true
+	}
+	return collate.AppendUUID(dst, id[:]), true
+}
+
+// withOffset adds the offset of UTC to the text of a timestamp at the end of dst.
+func withOffset(dst []byte) []byte {
+	const offset, era = "+00", " BC"
+	switch dst[len(dst)-1] {
+	case 'y': // infinity
+		return dst
+	case era[len(era)-1]:
+		return append(dst[:len(dst)-len(era)], offset+era...)
+	}
+	return append(dst, offset...)
+}

@@ -1,0 +1,62 @@
+package sql
+
+import (
+	"slices"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// The types with a subtype that have names in SQL.
+var (
+	blobType  = collate.Blob.Type()
+	uuidType  = collate.UUID.Type()
+	zonedType = collate.WithZone.Type()
+)
+
+// hexKind returns the kind of the literal x'…' at token i. It is a BLOB if it cannot be text.
+func (b *binder) hexKind(i int) collate.Kind {
+	if v, err := b.constantAt(i); err == nil && !utf8.ValidString(v.Str) {
+		return blobType.Kind
+	}
+	return collate.Kind{}
+}
+
+// toBlob returns CAST(x AS BLOB), which has the bytes of the text of x.
+func toBlob(x plan.Expr) plan.Expr {
+	if plan.SubtypeOf(x) == collate.Blob {
+		return x
+	}
+	return plan.WithKind(plan.Convert(x, column.String), blobType.Kind)
+}
+
+// toBytea is toBlob in the dialect Postgres, where a text may have \x and digits, or escapes.
+func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
+	if !isText(x) || plan.SubtypeOf(x) == collate.Blob {
+		return toBlob(x), nil
+	}
+	call := plan.TypedCall(function.ToBytea, blobType, x)
+	if !b.isQuoted(x) {
+		return call, nil
+	}
+	v, err := eval.Constant(call)
+	return &plan.Const{Value: v, Kind: blobType.Kind}, err
+}
+
+// byteaLiterals makes BLOBs of the literals in quotes among xs, if another is one. Errors refer to
+// token at.
+func (b *binder) byteaLiterals(at int, xs []plan.Expr) (err error) {
+	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.Blob }) {
+		return nil
+	}
+	for i := 0; i < len(xs) && err == nil; i++ {
+		if b.isQuoted(xs[i]) {
+			xs[i], err = b.toBytea(xs[i])
+		}
+	}
+	return b.at(at, err)
+}
