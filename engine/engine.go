@@ -115,6 +115,7 @@ func init() {
 		return t, form != nil
 	}
 	statement.Inside.Error = asError
+	collate.IsBlobColumn = func(rows any, col int) bool { return rows.(*Rows).inside().Kinds.At(col).Sub == collate.Blob }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}

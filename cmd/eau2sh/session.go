@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // session is what the shell needs from an engine. One goroutine calls its methods, but completion
@@ -103,7 +104,18 @@ func (s dbSession) Query(ctx context.Context, text string, args ...any) (result,
 	if err != nil {
 		return nil, err
 	}
-	return rows, nil
+	return shownRows{rows}, nil
+}
+
+// shownRows has the text of each BLOB in place of its bytes, as CSV has.
+type shownRows struct{ *engine.Rows }
+
+func (r shownRows) Value(i int) engine.Value {
+	v := r.Rows.Value(i)
+	if v.Type == engine.String && collate.IsBlobColumn(r.Rows, i) {
+		v.Str = collate.BlobText(v.Str)
+	}
+	return v
 }
 
 func (s dbSession) WithProgress(ctx context.Context, f func(engine.Progress)) context.Context {

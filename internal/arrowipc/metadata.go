@@ -21,7 +21,8 @@ const (
 	typeList, typeStruct, typeMap                      = 12, 13, 17
 	monthDayNano, defaultTimeUnit, defaultTimeBits     = 2, 1, 32
 	typeDate, typeTimestamp                            = 8, 10
-	versionV5, precisionDouble                         = 4, 2
+	typeFixedBinary                                    = 15
+	versionV5, precisionSingle, precisionDouble        = 4, 1, 2
 	dateDays, dateMilliseconds                         = 0, 1
 )
 
@@ -107,6 +108,12 @@ func (w *Writer) typeTable(t arrow.DataType) (kind byte, table offset) {
 		kind = typeInt
 		b.PrependInt32Slot(0, int32(t.(arrow.FixedWidthDataType).BitWidth()), 0)
 		b.PrependBoolSlot(1, arrow.IsSignedInteger(id), false)
+	case id == arrow.FIXED_SIZE_BINARY:
+		kind = typeFixedBinary
+		b.PrependInt32Slot(0, int32(t.(*arrow.FixedSizeBinaryType).ByteWidth), 0)
+	case id == arrow.FLOAT32:
+		kind = typeFloat
+		b.PrependInt16Slot(0, precisionSingle, 0)
 	case id == arrow.FLOAT64:
 		kind = typeFloat
 		b.PrependInt16Slot(0, precisionDouble, 0)

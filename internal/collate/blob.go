@@ -27,3 +27,7 @@ func BlobOfText(text string) string {
 	}
 	return string(bytes)
 }
+
+// IsBlobColumn reports whether a column of an *engine.Rows has BLOBs, which programs see as
+// STRINGs. The engine sets it when the program starts, for the shell.
+var IsBlobColumn func(rows any, col int) bool

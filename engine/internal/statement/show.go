@@ -95,6 +95,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		if counted && scan { // nobody knows what is in a view
 			rows[i][2] = nulls
 		}
+		if kinds.At(i).Sub == collate.Blob {
+			lo.Str, hi.Str = collate.BlobText(lo.Str), collate.BlobText(hi.Str)
+		}
 		if least && lo.Valid {
 			rows[i][3] = lo.String()
 		}
