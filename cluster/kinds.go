@@ -62,6 +62,7 @@ func (w *Writer) First() bool { return w.first }
 func (t *Table) Declared() []collate.Declaration {
 	all := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
 	for col := range all {
+		all[col].Name = t.Declaration(col).Name
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
 			all[col] = t.Declaration(col)
 		} else if all[col].IsNested() {

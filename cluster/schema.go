@@ -80,7 +80,7 @@ func (t *Table) decided(col int, k collate.Kind) collate.Declaration {
 	case k.IsNested():
 		d.Kind = k
 	case hasValues(t.statsOf(len(t.pieces()), col)):
-		d = collate.Declaration{Kind: k, Given: true}
+		d = collate.Declaration{Kind: k, Given: true, Name: d.Name}
 	case !d.Given && t.state() == nil:
 		d.Kind = collate.Kind{Order: d.Order}
 	}

@@ -232,6 +232,7 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 			case !utf8.ValidString(c.Name):
 				return fmt.Errorf("the name of column %d is not UTF-8: %q", i, c.Name)
 			case known:
+				was.Declared.Name = c.Declared.Name // no value depends on it
 				c.Type, c.Declared, c.Fill = was.Type, was.Declared, was.Fill
 			case c.ID != 0 || c.Fill.Valid && c.Fill.Type != c.Type:
 				return fmt.Errorf("column %s has a wrong id or a wrong value for older rows", c.Name)

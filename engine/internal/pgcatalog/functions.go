@@ -90,11 +90,7 @@ var routines = []routine{
 		return ""
 	}},
 	{"format_type", 2, 2, column.String, func(_ *Catalog, a arguments) any {
-		t, known := pgtype.ByOID(pgtype.OID(number(a[0])))
-		if m := number(a[1]) - 4; m >= 0 && cmp.Or(t.Elem, t.OID) == pgtype.Numeric {
-			return strings.Replace(t.SQLName, "numeric", fmt.Sprintf("numeric(%d,%d)", m>>16, m&0xffff), 1)
-		}
-		return choose(known, t.SQLName, choose(number(a[0]) == 0, "-", "???"))
+		return formatType(pgtype.OID(number(a[0])), number(a[1]))
 	}},
 }
 

@@ -206,11 +206,12 @@ func (a *attribute) get(column string) any {
 		return []any{nil, "d", "a"}[c.Identity]
 	case "identity_generation":
 		return []any{nil, "BY DEFAULT", "ALWAYS"}[c.Identity]
-	case "atttypid", "atttypmod", "attlen", "attbyval", "attalign", "attstorage", "attndims", "attcollation", "data_type", "udt_name",
-		"numeric_precision", "numeric_precision_radix", "numeric_scale", "datetime_precision":
-		oid, modifier := pgtype.Of(d.columns.Type(a.index))
-		t, _ := pgtype.ByOID(oid)
-		return typeRow(t).with(modifier, column)
+	case "atttypid", "atttypmod", "attlen", "attbyval", "attalign", "attstorage", "attndims", "attcollation":
+		sent, _ := typesOf(d.columns.Type(a.index), c.Declared.Name)
+		return typeRow(sent.Type).with(sent.modifier, column)
+	case "data_type", "udt_name", "character_maximum_length", "numeric_precision", "numeric_precision_radix", "numeric_scale", "datetime_precision":
+		_, declared := typesOf(d.columns.Type(a.index), c.Declared.Name)
+		return typeRow(declared.Type).with(declared.modifier, column)
 	}
 	if a.key != nil {
 		return a.key.get(column)
@@ -226,7 +227,10 @@ func (t typeRow) with(modifier int32, column string) any {
 	if column == "atttypmod" {
 		return modifier
 	}
-	sizes := map[string][3]any{"int8": {64, 2, 0}, "float8": {53, 2}, "numeric": {nil, 10}}[t.Name]
+	if column == "character_maximum_length" {
+		return choose[any](t.Category == 'S' && modifier >= 4, modifier-4, nil)
+	}
+	sizes := map[string][3]any{"int2": {16, 2, 0}, "int4": {32, 2, 0}, "int8": {64, 2, 0}, "float4": {24, 2}, "float8": {53, 2}, "numeric": {nil, 10}}[t.Name]
 	if t.Name == "numeric" && modifier >= 4 {
 		sizes = [3]any{(modifier - 4) >> 16, 10, (modifier - 4) & 0xffff}
 	}

@@ -98,7 +98,7 @@ func UsesWideDecimals(n Node) bool {
 	}
 	isWide := func(e Expr) bool {
 		c, ok := e.(*Call)
-		return ok && c.Func.Class == function.ClassWide
+		return ok && (c.Func.Class == function.ClassWide || castsToSubtype(c.Func))
 	}
 	return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) || slices.ContainsFunc(n.Inputs(), UsesWideDecimals) ||
 		slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, isWide) })

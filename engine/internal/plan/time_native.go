@@ -215,8 +215,8 @@ func withoutNative(e Expr) Expr {
 	if !ok {
 		return e
 	}
-	if older := withoutUUIDs(c); older != nil {
-		return older
+	if c.Func == function.StoredUUID { // the writer of the table does the same
+		return c.Args[0]
 	}
 	text := OnText(c)
 	switch {

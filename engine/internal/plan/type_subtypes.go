@@ -60,7 +60,7 @@ func applyToSubtypes(f *function.Func, args []Expr) Expr {
 // values of 32 bits it is the comparison with the rounded constant. A column of a table may have
 // been given the constant with all its digits later, so that counts as equal, too.
 func compareFloat32(op string, x, y Expr) Expr {
-	exact, ok := constantNumber(y)
+	exact, ok := floatConstant(y)
 	if !ok {
 		return nil
 	}
@@ -83,13 +83,13 @@ func compareFloat32(op string, x, y Expr) Expr {
 	return Or(with(op, exact), with(op, rounded))
 }
 
-// constantNumber returns the value of an INT or a FLOAT that is a constant, or one that is cast to
+// floatConstant returns the value of an INT or a FLOAT that is a constant, or one that is cast to
 // FLOAT.
-func constantNumber(e Expr) (_ float64, ok bool) {
+func floatConstant(e Expr) (_ float64, ok bool) {
 	switch e := e.(type) {
 	case *Cast:
 		if e.To == column.Float {
-			return constantNumber(e.X)
+			return floatConstant(e.X)
 		}
 	case *Const:
 		if e.Value.Type == column.Int {
@@ -170,13 +170,7 @@ func ToUUID(x Expr, strict bool) Expr {
 	return TypedCall(function.ToUUID, t, Convert(x, column.String))
 }
 
-// withoutUUIDs returns what stands for c beside nodes that know no UUIDs, or nil if that is c.
-func withoutUUIDs(c *Call) Expr {
-	switch c.Func {
-	case function.ToUUID, function.ToUUID.Strict:
-		return mustCall(function.BuiltIn("LOWER"), c.Args[0])
-	case function.StoredUUID: // the writer of the table does the same
-		return c.Args[0]
-	}
-	return nil
+// castsToSubtype reports whether f is the cast of a text to UUID or bytea.
+func castsToSubtype(f *function.Func) bool {
+	return f == function.ToUUID || f == function.ToUUID.Strict || f == function.ToBytea
 }

@@ -15,6 +15,7 @@ type Alteration struct {
 	Optional bool // IF EXISTS, or IF NOT EXISTS
 	Text     string
 	Type     collate.Type
+	TypeName string // with a Type: see collate.Declaration.Name
 	Columns  []Ref
 	Primary  bool
 	Always   bool
@@ -69,6 +70,15 @@ func (p *parser) columnType() (collate.Type, error) {
 	return t, nil
 }
 
+// declaredType reads the type of a column into a.
+func (p *parser) declaredType(a *Alteration) (err error) {
+	lo := p.i
+	if a.Type, err = p.columnType(); err == nil {
+		a.TypeName = p.declaredName(lo, a.Type)
+	}
+	return err
+}
+
 // columnRef reads the name of a column.
 func (p *parser) columnRef(usage string) (Ref, error) {
 	if p.i >= p.end || !p.isName(p.i) {
@@ -88,7 +98,7 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if strings.Contains(strings.ToUpper(p.raw(p.i)), "SERIAL") {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
-	for c.Type, err = p.columnType(); err == nil && p.i < p.end && p.startsPart(p.i); {
+	for err = p.declaredType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
 		if p.isNamed(p.i) && p.is(p.i+2, "default", "generated") {
 			p.i += 2
 		}

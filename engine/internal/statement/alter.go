@@ -68,7 +68,11 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		d.decide(all)
 	}
 	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == a.Type {
-		return false, nil
+		if d.Columns[col].Declared.Name == a.TypeName {
+			return false, nil
+		}
+		d.Columns[col].Declared.Name = a.TypeName
+		return true, tx.Alter(s.ctx, d.table, d.Schema)
 	}
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
 		return false, err

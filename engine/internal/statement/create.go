@@ -160,7 +160,7 @@ func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
 			return err
 		}
 		columns := d.columns()
-		w, err := s.core.Loader.Replace(ctx, r, columns.Columns, columns.Declarations()...)
+		w, err := s.core.Loader.Replace(ctx, r, columns.Columns, d.declarations()...)
 		if err != nil {
 			return err
 		}

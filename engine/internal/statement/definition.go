@@ -67,7 +67,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 // create stores the new table.
 func (d *definition) create(ctx context.Context) error {
 	columns := d.columns()
-	w, err := d.s.core.Loader.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
+	w, err := d.s.core.Loader.NewWriter(ctx, d.table, "", columns.Columns, d.declarations()...)
 	if err != nil {
 		return err
 	}
@@ -80,6 +80,15 @@ func (d *definition) columns() (columns collate.Schema) {
 		columns.Add(c.Name, d.typeOf(i))
 	}
 	return columns
+}
+
+// declarations returns those of the columns.
+func (d *definition) declarations() []collate.Declaration {
+	all := d.columns().Declarations()
+	for i, c := range d.Columns {
+		all[i].Name = c.Declared.Name
+	}
+	return all
 }
 
 // commit gives the new table of w its constraints, and commits it.
@@ -210,7 +219,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		}
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
-	d.Columns = append(d.Columns, newColumn(a.Name.Name, a.Type))
+	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
 	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
 		return err
 	}
@@ -229,8 +238,10 @@ func (d *definition) addColumn(a sql.Alteration) error {
 	return err
 }
 
-func newColumn(name string, t collate.Type) cluster.Column {
-	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: collate.Declaration{Kind: t.Kind, Given: true}, Fill: column.Null(t.Storage)}
+// newColumn returns a column of the type that a gives.
+func newColumn(name string, a sql.Alteration) cluster.Column {
+	t := a.Type
+	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: collate.Declaration{Kind: t.Kind, Given: true, Name: a.TypeName}, Fill: column.Null(t.Storage)}
 }
 
 // alterColumn applies a part to an existing column.
@@ -256,7 +267,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 	case sql.RenameColumn:
 		return d.renameColumn(col, a)
 	case sql.SetType:
-		typed := newColumn(c.Name, a.Type)
+		typed := newColumn(c.Name, a)
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
 		typed.IdentityStart = c.IdentityStart
 		*c = typed
