@@ -119,7 +119,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 	case p.acceptWords("drop", "not", "null"):
 		a.Action = DropNotNull
 	case p.accept("type"), p.acceptWords("set", "data", "type"), p.acceptWords("set", "type"):
-		if err = p.declaredType(&a); err != nil {
+		if err = p.declaredType(a); err != nil {
 			return err
 		}
 		from := sqltext.QuoteName(a.Name.Name)
