@@ -161,11 +161,3 @@ func allFit(a *column.Array, k collate.Kind) bool {
 	}
 	return true
 }
-
-// typeName returns the type of a column as its maker has written it.
-func typeName(t collate.Type) string {
-	if t.RoundsDigits() && !t.StoresDigits() {
-		t.Of = column.Decimal
-	}
-	return t.Seen().Brief()
-}

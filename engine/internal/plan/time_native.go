@@ -215,6 +215,9 @@ func withoutNative(e Expr) Expr {
 	if !ok {
 		return e
 	}
+	if c.Func == function.StoredUUID { // the writer of the table does the same
+		return c.Args[0]
+	}
 	text := OnText(c)
 	switch {
 	case text == nil:

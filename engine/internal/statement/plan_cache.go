@@ -111,11 +111,20 @@ type argType struct {
 	typed bool
 	plain bool // it is one value without a kind, and not NULL
 	exact bool // it is a decimal number that a FLOAT holds
+
+	sub       collate.Subtype
+	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
 }
 
 func typeOf(a sql.Arg) argType {
+	usual, _ := collate.UsualUUID(a.Value.Str)
 	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
-	return argType{a.Name, a.Value.Type, a.Typed, one && a.Kind == collate.Kind{}, one && a.Kind == collate.Numeric.Kind}
+	return argType{
+		name: a.Name, typ: a.Value.Type, typed: a.Typed,
+		plain: one && a.Kind == collate.Kind{Sub: a.Kind.Sub},
+		exact: one && a.Kind == collate.Numeric.Kind,
+		sub:   a.Kind.Sub, otherUUID: usual != a.Value.Str,
+	}
 }
 
 // hasDigits reports whether a is a number that a FLOAT or INT does not hold.

@@ -104,6 +104,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		if counted && scan { // nobody knows what is in a view
 			rows[i][2] = nulls
 		}
+		if kinds.At(i).Sub == collate.Blob {
+			lo.Str, hi.Str = collate.BlobText(lo.Str), collate.BlobText(hi.Str)
+		}
 		if least && lo.Valid {
 			rows[i][3] = lo.String()
 		}
@@ -116,6 +119,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 
 // kindName returns a kind as DESCRIBE shows it.
 func kindName(k collate.Kind) any {
+	if k.Of == column.NoKind && k.Sub != collate.NoSubtype {
+		return k.Sub.String()
+	}
 	if k.Shown() == column.NoKind {
 		return nil
 	}

@@ -1,0 +1,33 @@
+package collate
+
+import (
+	"encoding/hex"
+	"strings"
+	"unicode/utf8"
+)
+
+// BlobText returns a BLOB for a format that has only text. Bytes that are UTF-8 stay, unless
+// BlobOfText would change them. Others are \x and hexadecimal digits, as PostgreSQL writes them.
+func BlobText(bytes string) string {
+	if utf8.ValidString(bytes) && BlobOfText(bytes) == bytes {
+		return bytes
+	}
+	return string(hex.AppendEncode([]byte(`\x`), []byte(bytes)))
+}
+
+// BlobOfText is the inverse of BlobText.
+func BlobOfText(text string) string {
+	digits, ok := strings.CutPrefix(text, `\x`)
+	if !ok {
+		return text
+	}
+	bytes, err := hex.DecodeString(digits)
+	if err != nil {
+		return text
+	}
+	return string(bytes)
+}
+
+// IsBlobColumn reports whether a column of an *engine.Rows has BLOBs, which programs see as
+// STRINGs. The engine sets it when the program starts, for the shell.
+var IsBlobColumn func(rows any, col int) bool
