@@ -142,7 +142,7 @@ func TestDoublesWarnOnlyOfLostDigits(t *testing.T) {
 			t.Errorf("%s: %v, %q and %v, %q", name, lossy.Err(), lossy.Warnings(), exact.Err(), exact.Warnings())
 		}
 	}
-	if got := Text(t, e, "SELECT CAST(x AS STRING) AS s FROM ("+wideQuery+") WHERE x > 2", false); got != "s STRING\n"+wideDigits+"\n" {
+	if got := Text(t, e, "SELECT CAST(x AS STRING) AS s FROM ("+wideQuery+") WHERE x > 2", false); got != "s STRING\n'"+wideDigits+"'\n" {
 		t.Errorf("the advice of the warning gives %s", got)
 	}
 }

@@ -25,9 +25,9 @@ func TestCatalogueFollowsChanges(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	RowsOf(t, e, "SET dialect = 'postgres'")
 	for _, step := range [][2]string{
-		{"CREATE TABLE t (a int)", "t.a bigint"},
-		{"CREATE VIEW v AS SELECT a FROM t", "t.a bigint,v.a bigint"},
-		{"ALTER TABLE t ADD b date", "t.a bigint,t.b date,v.a bigint"},
+		{"CREATE TABLE t (a int)", "t.a integer"},
+		{"CREATE VIEW v AS SELECT a FROM t", "t.a integer,v.a bigint"},
+		{"ALTER TABLE t ADD b date", "t.a integer,t.b date,v.a bigint"},
 		{"CREATE OR REPLACE TABLE t AS SELECT TIME '10:00:00' AS a", "t.a time without time zone,v.a time without time zone"},
 		{"DROP VIEW v", "t.a time without time zone"},
 	} {

@@ -28,7 +28,7 @@ func subtypesFile(t *testing.T, dir string) string {
 		{Name: "z", Type: arrow.FixedWidthTypes.Timestamp_us, Nullable: true},
 	}, nil)
 	record, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(`[
-		{"f": 0.1, "b": "AP8Q", "u": "AAECAwQFBgcICQoLDA0ODw==", "z": "2024-01-01 03:00:00"}, {"f": 0.7, "b": "w6k="}, {}]`))
+		{"f": 0.1, "b": "AP8Q", "u": "AAECAwQFBgcICQoLDA0ODw==", "z": "2024-01-01T03:00:00Z"}, {"f": 0.7, "b": "w6k="}, {}]`))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -241,8 +241,9 @@ func TestValuesForStatements(t *testing.T) {
 		t.Errorf("args %v, want %v", r.session.args, want)
 	}
 	for text, want := range map[string]any{
-		"0": int64(0), "-7": int64(-7), "1e3": 1000.0, "99999999999999999999": 1e20, "": nil, "null": nil, `"null"`: "null",
-		"e": "e", "2024-01-05": "2024-01-05", "Infinity": "Infinity", "'": "'", "''": "", "FALSE": false, "0x10": "0x10",
+		"0": int64(0), "-7": int64(-7), "1e3": 1000.0, "100000000000000000000": 1e20, "": nil, "null": nil, `"null"`: "null",
+		"99999999999999999999": engine.Value{Type: engine.Float, Valid: true, Float: 1e20, Str: "99999999999999999999"},
+		"e":                    "e", "2024-01-05": "2024-01-05", "Infinity": "Infinity", "'": "'", "''": "", "FALSE": false, "0x10": "0x10",
 	} {
 		if got := (param{text: text}).value(); got != want {
 			t.Errorf("%s is %v (%[2]T), want %v (%[3]T)", text, got, want)

@@ -162,7 +162,8 @@ func (n Number) Float64() (x float64, exact bool) {
 	if !n.isShort() {
 		n = n.trimmed()
 	}
-	if x = n.Nearest(); n.isShort() {
+	x = n.Nearest()
+	if n.isShort() {
 		return x, true
 	}
 	return x, n.coef.hi == 0 && n.coef.lo < 1e17 && !math.IsInf(x, 0) && OfFloat(x).trimmed() == n

@@ -79,8 +79,10 @@ func withBlobsAsText(next func() (*vector.Batch, error), kinds collate.Kinds) fu
 		}
 		columns := make([]*vector.Vec, b.Width())
 		for i := range columns {
-			if columns[i] = b.Native(i); kinds.At(i).Sub == collate.Blob {
+			if kinds.At(i).Sub == collate.Blob {
 				columns[i] = blobTexts(b.Col(i))
+			} else {
+				columns[i] = b.Native(i)
 			}
 		}
 		return vector.NewBatch(b.Len(), columns), nil

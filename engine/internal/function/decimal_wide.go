@@ -107,7 +107,8 @@ func wideBinary(name string, k func(as, bs []decimal.Number, out *vector.Vec)) *
 			os = append(os, Overload{Args: []column.Type{a, b, column.Int}, Result: column.String, Prepare: func() Kernel {
 				var as, bs []decimal.Number
 				return func(args []*vector.Vec, out *vector.Vec) error {
-					if as, bs = loadNumbers(as, args[0], out), loadNumbers(bs, args[1], out); len(as) == 0 {
+					as, bs = loadNumbers(as, args[0], out), loadNumbers(bs, args[1], out)
+					if len(as) == 0 {
 						return nil
 					}
 					shiftAll(bs, args[2])

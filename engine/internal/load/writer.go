@@ -239,7 +239,7 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 // put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that
 // the cache misses in a dictionary overlap, and times are compared with the one before them.
 func (t *Writer) put(v *vector.Vec, to *column.Builder, lo, hi int) {
-	if v.Type != to.Type() && to.Type() == column.String { // a client has seen numbers there
+	if v.Type != to.Type() && to.Type() == column.String && v.Times == nil { // a client has seen numbers there
 		appendDigits(to, v, lo, hi)
 		return
 	}

@@ -165,7 +165,8 @@ func numeric(e *Call, args []number) (_ number, ok bool) {
 			digits = args[1].nearest()
 		}
 		r := x.rounded(digits, to)
-		if n = n.with(r.x, r.shift); e.Kind.Of != column.Decimal || e.Kind.AnyScale {
+		n = n.with(r.x, r.shift)
+		if e.Kind.Of != column.Decimal || e.Kind.AnyScale {
 			return n, true
 		}
 		return n.settled(int(e.Kind.Scale)), true

@@ -67,7 +67,11 @@ func (s rowScope) number(e Expr) number {
 	case *Subquery:
 		return s.subquery(e)
 	case *IsNull:
-		return plain(rebuilt(e, s.number(e.X).x))
+		x := e.X
+		if args := callOf(function.SameID, x); args != nil { // only a use of the value loses digits
+			x = args[1]
+		}
+		return plain(rebuilt(e, s.number(x).x))
 	}
 	return s.onNarrow(e, s.numbers(Children(e)), number.narrowed)
 }

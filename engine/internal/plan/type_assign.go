@@ -84,6 +84,9 @@ func CodeAsNumber(e Expr) Expr {
 // different orders, or their amounts different separators, the first one decides.
 func ConvertAll(es []Expr, t column.Type) []Expr {
 	es = slices.Clone(es)
+	if t == column.Float {
+		declaredAsDecimals(es)
+	}
 	var common collate.Kind
 	for i, e := range es {
 		if e = ConvertID(e, t); common.Clashes(KindOf(e)) {

@@ -161,6 +161,25 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 	return common, true
 }
 
+// declaredAsDecimals replaces the LONG_DIGITS among es that have been declared as numbers by their
+// DECIMALs, if all of es are exact.
+func declaredAsDecimals(es []Expr) {
+	isDeclared := func(e Expr) bool { return KindOf(e).RoundsDigits() }
+	isInexact := func(e Expr) bool {
+		_, ok := decimalOf(e, TypeOf(e))
+		return !ok
+	}
+	if !slices.ContainsFunc(es, isDeclared) || slices.ContainsFunc(es, isInexact) {
+		return
+	}
+	for i, e := range es {
+		if isDeclared(e) {
+			t, _ := decimalOf(e, TypeOf(e))
+			es[i] = OfDigits(e, t)
+		}
+	}
+}
+
 // maxScale is the largest fixed scale of a result. Beyond it, each value has its own.
 const maxScale = 38
 
@@ -316,9 +335,9 @@ func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
 	if len(g.Args) != 1 || g.Func != function.Sum && g.Func != function.Avg && (g.Func != function.Quantile || g.Param != 0.5) {
 		return add(g)
 	}
-	if c, ok := g.Args[0].(*Cast); ok && g.Func == function.Sum && KindOf(c.X).Of == column.LongDigits && c.To == column.Float {
-		t, _ := decimalOf(c.X, TypeOf(c.X))
-		g.Args = []Expr{OfDigits(c.X, t)}
+	if x := g.Args[0]; g.Func == function.Sum && KindOf(x).Of == column.LongDigits {
+		t, _ := decimalOf(x, TypeOf(x))
+		g.Args = []Expr{OfDigits(x, t)}
 	}
 	t := TypeOf(g.Args[0])
 	whole, scale := int(t.Precision-t.Scale), int(t.Scale)

@@ -158,13 +158,15 @@ func asInt(x plan.Expr) plan.Expr {
 
 // strictCast is converted in the dialect Postgres.
 func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
-	c, _, _ := b.parseCastType(e.Type)
+	c, next, _ := b.parseCastType(e.Type)
 	name, text := b.typeName(e.Type), isText(x)
 	if c.t.IsList() {
 		name = "" // it is that of the elements
 	}
 	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
 	switch {
+	case plan.IsAlwaysNull(x) && b.isBareNumeric(c, next):
+		return &plan.Const{Value: column.Null(column.Float), Kind: collate.Numeric.Kind}, nil
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
 	case c.t == uuidType:
@@ -185,7 +187,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	case c.t == stringType && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = asText(x)
 	}
-	if name == "numeric" && c.t == floatType && !c.decimal && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
+	if b.isBareNumeric(c, next) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
 	}
 	y, err := b.converted(x, e)

@@ -1,12 +1,14 @@
 package sql
 
 import (
+	"maps"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/sor"
 )
 
 // The expressions of a Change see numbers in a column that stores digits. The rows that it writes
@@ -47,4 +49,20 @@ func digitsAsStored(x plan.Expr, t collate.Type) plan.Expr {
 		return plan.Huge(plan.ToDecimal(number, collate.Decimal(decimal.MaxDigits, 0)))
 	}
 	return plan.ToDecimal(number, t.Seen())
+}
+
+// withAllDigits returns the options of a file so that its DECIMALs are read as a table would store
+// them. o may be nil.
+func withAllDigits(o *sor.Options) *sor.Options {
+	if o == nil || o.Logical == nil {
+		return o
+	}
+	own := *o
+	own.Logical = maps.Clone(o.Logical)
+	for name, encoded := range o.Logical {
+		if t, err := collate.DecodeType(encoded); err == nil && t.Stored().StoresDigits() {
+			own.Logical[name] = t.Stored().EncodeFull()
+		}
+	}
+	return &own
 }

@@ -229,9 +229,11 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 			b.same(sc, append(slices.Clip(e.Whens), e.X)...)
 		}
 	case *ast.Cast:
-		c, _, _ := b.parseCastType(e.Type)
+		c, next, _ := b.parseCastType(e.Type)
 		if b.aliasType(e) != "" { // a name
 			c.t = stringType
+		} else if b.isBareNumeric(c, next) {
+			c.t = collate.Numeric
 		}
 		b.want(c.t, e.X)
 	case *ast.Interval:

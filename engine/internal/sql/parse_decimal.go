@@ -24,10 +24,16 @@ func (s *tokens) parseColumnType(lo int) (t collate.Type, next int, err error) {
 		return intType.AsDigits(), next, err
 	case c.t == wideType:
 		return collate.WideNumbers(c.size, 0), next, err
-	case c.t == floatType && castTypes[name].decimal && s.dialect.Rules().decimalLiterals:
+	case s.isBareNumeric(c, next):
 		return collate.Numeric, next, err
 	}
 	return c.t, next, err
+}
+
+// isBareNumeric reports whether c, which ends before token next, is a NUMERIC without a scale in a
+// dialect in which that is exact.
+func (s *tokens) isBareNumeric(c castType, next int) bool {
+	return c.t == floatType && castTypes[strings.ToUpper(s.value(next-1))].decimal && s.dialect.Rules().decimalLiterals
 }
 
 // decimalType reads the (p, s) of DECIMAL at token i, which may be missing. It returns the type and

@@ -60,7 +60,8 @@ func createWide(t *testing.T, e *Engine, rows int) (all []wideRow) {
 		row, plain := make(wideRow, len(wideColumns)), fmt.Sprintf("(%d, %d", id, id%wideGroups)
 		text := plain
 		for i, c := range wideColumns {
-			if s := randomDigits(r, c.whole, c.scale); r.IntN(12) > 0 {
+			s := randomDigits(r, c.whole, c.scale)
+			if r.IntN(12) > 0 {
 				row[i], plain, text = ratOf(s), plain+", "+s, text+", '"+s+"'"
 			} else {
 				plain, text = plain+", NULL", text+", NULL"
