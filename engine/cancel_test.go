@@ -136,14 +136,21 @@ func TestReduceAndForEachChunkEndWithTheirContext(t *testing.T) {
 	}
 }
 
+// awaited is the context whose end the function until_cancelled waits for.
+var awaited atomic.Pointer[context.Context]
+
+var _ = RegisterFunc1("until_cancelled", func(n int64) int64 {
+	<-(*awaited.Load()).Done()
+	return n
+})
+
 // Statements report progress; a first report cancels them.
 func TestCancelledStatementsLeaveNothing(t *testing.T) {
 	dir := t.TempDir()
 	e := Sample(t, testsize.Of(20_000, 60_000, 60_000), Options{Threads: 2, Dir: filepath.Join(dir, "tables")})
 	big := filepath.Join(dir, "big.sor")
 	QueryAll(t, e, "COPY (SELECT row, u, s, f FROM t) TO '"+big+"'")
-	// Slow for each row, so that they run when the progress is first reported.
-	const slow = "SELECT row, LENGTH(REGEXP_REPLACE(REPEAT(CONCAT(row, 'abcdefgh'), 20), '(a|b)+(c?)', 'x')) n FROM t"
+	const slow = "SELECT row, until_cancelled(row) n FROM t"
 	for _, stmt := range []string{
 		slow,
 		slow + " ORDER BY n",
@@ -157,6 +164,7 @@ func TestCancelledStatementsLeaveNothing(t *testing.T) {
 		"COPY (" + slow + ") TO '" + dir + "/out.arrow'",
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
+		awaited.Store(&ctx)
 		rows, err := e.Query(WithProgress(ctx, func(Progress) { cancel() }), stmt)
 		if err == nil {
 			for rows.Next() {
