@@ -290,7 +290,7 @@ func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {
 		}
 	}
 	if err := n.kernel(n.args, &n.out); err != nil {
-		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && !n.f.IsUser() { // their errors name them
+		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() { // their errors name them
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
 		return nil, err
