@@ -89,6 +89,9 @@ SELECT region, SUM(price * quantity * (1 - discount)), AVG(price) FROM shipments
 -- name: dec_round_convert
 SELECT region, SUM(ROUND(price * rate, 2)) FROM shipments GROUP BY region ORDER BY region;
 
+-- name: dec_sum_wide
+SELECT SUM(price * quantity * (1 - discount) * rate)::VARCHAR FROM shipments;
+
 -- name: dec_group_by
 SELECT price, COUNT(*) AS n FROM shipments GROUP BY price ORDER BY n DESC, price LIMIT 5;
 
