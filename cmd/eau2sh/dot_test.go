@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/engine"
 )
 
 func TestDotCommands(t *testing.T) {
