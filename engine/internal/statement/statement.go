@@ -294,15 +294,6 @@ func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
 	return b, err
 }
 
-// bind returns the prepared plan of a query.
-func (s *statement) bind(q *sql.Query) (plan.Node, error) {
-	n, err := s.boundPlan(q)
-	if err != nil {
-		return nil, err
-	}
-	return s.optimized(n)
-}
-
 // optimized makes a bound plan ready to run.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	n, err := s.core.optimize(s.ctx, n, s.tables)
