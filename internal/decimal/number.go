@@ -60,6 +60,12 @@ func OfFloat(x float64) Number {
 	return n
 }
 
+// OfWhole returns all digits of a whole x, which must be below 10^38.
+func OfWhole(x float64) Number {
+	hi := math.Floor(math.Abs(x) * 0x1p-64)
+	return signed(uint128{uint64(hi), uint64(math.Abs(x) - hi*0x1p64)}, 0, x < 0)
+}
+
 // floatPowers has the powers of ten that a float64 holds.
 var floatPowers = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22}
 

@@ -10,11 +10,37 @@ import (
 
 // decimalSum adds the accumulators of a function.WideSum.
 func (p *program) decimalSum(ph int, a *plan.Agg) result {
+	if c, ok := a.Args[0].(*plan.Call); ok && c.Func == function.WholeInt && !a.Distinct {
+		if r := p.sumOfUnits(ph, c.Args[0]); r != nil {
+			return r
+		}
+	}
 	o := p.operand(a.Args[0])
 	if a.Args[0].Type() == column.Int {
 		return &decimalSumResult{ints: p.sum(ph, false, o), n: p.count(ph, o)}
 	}
 	return &decimalSumResult{numbers: share(p, ph, &sumNumbers{args: p.need(ph, o)}), n: p.count(ph, o)}
+}
+
+// sumOfUnits adds whole FLOATs as they are, or returns nil if that may not be exact. The rounding
+// errors of their sum are whole, too, and each is at most 2^-53 of it. So the word in which
+// sumFloat collects the errors is exact while it stays below 2^53.
+func (p *program) sumOfUnits(ph int, units plan.Expr) result {
+	most, rows := function.MaxUnits, float64(p.rows)
+	if b := plan.BoundsOf(p.input, units); b.Min.Valid {
+		most = max(-b.Min.Float, b.Max.Float)
+	}
+	if most*rows*rows >= 0x1p105 {
+		return nil
+	}
+	o := p.operand(units)
+	f := &sumFloat{args: p.need(ph, o)}
+	if most*hotFloatRows < 1<<53 { // a hot record has no errors
+		f.unit = 1
+	}
+	f = share(p, ph, f)
+	p.precise[f] = true
+	return &decimalSumResult{ints: sum{&f.slot, floatSum}, n: p.count(ph, o)}
 }
 
 // sumNumbers is a sum of wide numbers. It has their decimal.Number.Words.
@@ -62,7 +88,7 @@ func (f *sumNumbers) merge(_ *Aggregation, dst, src []uint64) {
 	storeSum(dst[f.at:], loadSum(dst[f.at:]).Plus(s.Sum, s.Rounded))
 }
 
-// decimalSumResult returns a sum of INTs, or else of numbers, as a wide number.
+// decimalSumResult returns a sum of INTs or whole FLOATs, or else of numbers, as a wide number.
 type decimalSumResult struct {
 	ints    sum
 	numbers *sumNumbers
@@ -79,6 +105,9 @@ func (r *decimalSumResult) emit(_ *reader, state []uint64, off []uint32, out *ve
 			continue
 		case r.numbers != nil:
 			s = loadSum(state[r.numbers.at+int(o):])
+		case r.ints.kind == floatSum:
+			x, rest := r.ints.float(state, o)
+			s.Sum, _ = decimal.OfWhole(x).Add(decimal.OfWhole(rest))
 		default:
 			hi, lo := r.ints.wide(state, o)
 			s.Sum, _ = decimal.OfUnits(hi, lo, 0) // 38 digits would take 2^63 rows
