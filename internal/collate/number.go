@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // IsCode reports whether the values are postcodes, ids or the like, where two texts are different
@@ -21,7 +22,11 @@ const maxPadded = 1000
 // appendNumberKey appends the sign of a number, the count of its digits before the point, and all
 // its digits. Other texts come after all numbers. Older nodes make the same keys of whole numbers.
 func appendNumberKey(dst []byte, s string) []byte {
-	number, negative := cutSign(strings.Trim(s, " \t"))
+	number := s
+	if s != "" && (s[0] <= ' ' || s[len(s)-1] <= ' ') {
+		number = strings.Trim(s, " \t")
+	}
+	number, negative := cutSign(number)
 	whole, rest := cutDigits(number)
 	fraction, exponent, err := "", int64(0), error(nil)
 	if rest != "" && rest[0] == '.' {
@@ -34,9 +39,17 @@ func appendNumberKey(dst []byte, s string) []byte {
 	if err != nil || rest != "" || len(whole)+len(fraction) == 0 {
 		return append(append(dst, 't'), s...)
 	}
-	digits := strings.TrimLeft(whole+fraction, "0")
-	count := len(digits) - len(fraction) + int(exponent)
-	if digits = strings.TrimRight(digits, "0"); digits == "" {
+	whole = strings.TrimLeft(whole, "0")
+	count := len(whole) + int(exponent)
+	if whole == "" {
+		significant := strings.TrimLeft(fraction, "0")
+		count, fraction = count-len(fraction)+len(significant), significant
+	}
+	if fraction = strings.TrimRight(fraction, "0"); fraction == "" {
+		whole = strings.TrimRight(whole, "0")
+	}
+	digits := len(whole) + len(fraction)
+	if digits == 0 {
 		return append(dst, 'p', 0, 0, 0, 0)
 	}
 	at := len(dst)
@@ -44,15 +57,15 @@ func appendNumberKey(dst []byte, s string) []byte {
 	if count <= 0 { // the more zeros follow the point, the less
 		dst = binary.BigEndian.AppendUint32(dst, uint32(count-1))
 	}
-	dst = append(dst, digits...)
+	dst = append(append(dst, whole...), fraction...)
 	padded := count > 0 && count <= maxPadded
-	for n := len(digits); padded && n < count; n++ {
+	for n := digits; padded && n < count; n++ {
 		dst = append(dst, '0')
 	}
 	if !negative {
 		return dst
 	}
-	if !padded || len(digits) > count {
+	if !padded || digits > count {
 		dst = append(dst, 0)
 		if padded {
 			dst[at+4+count]++ // the key of -1.5 continues that of -2
@@ -74,6 +87,11 @@ func cutSign(s string) (rest string, negative bool) {
 
 func cutDigits(s string) (digits, rest string) {
 	n := 0
+	for ; n+8 <= len(s); n += 8 {
+		if _, ok := kernel.EightDigits(binary.LittleEndian.Uint64([]byte(s[n:n+8])), 8); !ok {
+			break
+		}
+	}
 	for n < len(s) && s[n]-'0' <= 9 {
 		n++
 	}

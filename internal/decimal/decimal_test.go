@@ -156,3 +156,28 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestPlainNumbersAreParsedAsAllOthers(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	for range 50_000 {
+		text := make([]byte, r.IntN(42))
+		for i := range text {
+			text[i] = "00123456789"[r.IntN(11)]
+		}
+		for range min(len(text), r.IntN(3)) {
+			text[r.IntN(len(text))] = "....-/:e\xff"[r.IntN(9)]
+		}
+		want, exact, ok := parseAny(string(text))
+		if got, plain := parsePlain(string(text)); plain && (got != want || !exact || !ok) {
+			t.Fatalf("%q is read as %v, not %v", text, got, want)
+		}
+	}
+}
+
+func TestOfWholeHasAllDigits(t *testing.T) {
+	for _, x := range []float64{0, -1, 1 << 53, -(1<<63 + 2048), 1 << 64, 3<<70 + 1<<20, -9e37} {
+		if got, want := OfWhole(x).String(), big.NewFloat(x).Text('f', 0); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package decimal
 
-import "strconv"
+import (
+	"encoding/binary"
+	"strconv"
+)
 
 // maxExponent limits the numbers that Parse reads. It is far beyond the range of a float64.
 const maxExponent = 4000
@@ -8,6 +11,53 @@ const maxExponent = 4000
 // Parse reads a number such as -12.50, .5 or 1e20. exact is false if it was rounded to MaxDigits
 // digits. ok is false for other texts.
 func Parse(s string) (n Number, exact, ok bool) {
+	if n, ok = parsePlain(s); ok {
+		return n, true, true
+	}
+	return parseAny(s)
+}
+
+// parsePlain is a faster Parse for up to 19 digits on each side of the point.
+func parsePlain(s string) (_ Number, ok bool) {
+	negative := s != "" && s[0] == '-'
+	if negative {
+		s = s[1:]
+	}
+	whole, n := leadingDigits(s)
+	if n == 0 || n == len(s) {
+		return signed(uint128{lo: whole}, 0, negative), n > 0
+	}
+	fraction, scale := leadingDigits(s[n+1:])
+	if s[n] != '.' || n+1+scale != len(s) {
+		return Number{}, false
+	}
+	coef, _ := uint128{lo: whole}.mulWord(powers[scale].lo)
+	coef = coef.add(uint128{lo: fraction})
+	if coef.isZero() {
+		return Number{}, true
+	}
+	return Number{coef, int32(-scale), negative}, true
+}
+
+// leadingDigits returns the value and the number of the digits that s begins with, up to 19.
+func leadingDigits(s string) (value uint64, n int) {
+	const ones = 0x0101010101010101
+	for ; n < 16 && n+8 <= len(s); n += 8 {
+		w := binary.LittleEndian.Uint64([]byte(s[n:n+8])) ^ '0'*ones
+		if (w|(w+0x76*ones))&(0x80*ones) != 0 {
+			break
+		}
+		w = (w*10 + w>>8) & 0x00ff00ff00ff00ff
+		w = (w*100 + w>>16) & 0x0000ffff0000ffff
+		value = value*1e8 + (w*1e4+w>>32)&0xffffffff
+	}
+	for ; n < min(len(s), wordDigits) && s[n]-'0' <= 9; n++ {
+		value = value*10 + uint64(s[n]-'0')
+	}
+	return value, n
+}
+
+func parseAny(s string) (n Number, exact, ok bool) {
 	i := 0
 	if s != "" && (s[0] == '-' || s[0] == '+') {
 		i++

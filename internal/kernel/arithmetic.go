@@ -114,6 +114,28 @@ func Units(dst, src []float64, by, limit float64) bool {
 	return ok
 }
 
+// RoundHalfAway sets dst to src, rounded to multiples of 1/by, a power of ten. It rounds the
+// shortest digits of a value. All src * by must be below 10^14: the half between two results then
+// has at most 15 digits, so its float64 has its place among the others.
+func RoundHalfAway(dst, src []float64, by float64) {
+	n := blocks(len(dst))
+	src = src[:len(dst)]
+	if n > 0 {
+		roundBlocks(width, n, start(dst), start(src), math.Float64bits(by))
+	}
+	for i := n; i < len(dst); i++ {
+		dst[i] = RoundOne(src[i], by)
+	}
+}
+
+// RoundOne is RoundHalfAway for one value.
+func RoundOne(x, by float64) float64 {
+	size := math.Abs(x)
+	units := math.Floor(size * by)
+	units += float64(int64(^math.Float64bits(size-(units+0.5)/by) >> 63))
+	return math.Copysign(units/by, x) + 0
+}
+
 // DivideDown sets dst to src / by, rounded down, for the values from lo to hi. Other results have
 // no meaning. by must be at least 2. It multiplies by the inverse. In floating point that is exact
 // up to 2^50, if a half is added first, and in integers for 63 bits (Granlund and Montgomery,

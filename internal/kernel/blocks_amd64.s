@@ -2716,6 +2716,112 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func roundBlocks(variant int, n int, dst *byte, src *byte, by uint64)
+// Requires: AVX, AVX2, AVX512F
+TEXT ·roundBlocks(SB), NOSPLIT, $0-40
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         by+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTQ X0, Y0
+	MOVQ         $0x7fffffffffffffff, BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Y1
+	MOVQ         $0x0000000000000000, BX
+	VMOVQ        BX, X2
+	VPBROADCASTQ X2, Y2
+	MOVQ         $0x3fe0000000000000, BX
+	VMOVQ        BX, X3
+	VPBROADCASTQ X3, Y3
+	MOVQ         $0x3ff0000000000000, BX
+	VMOVQ        BX, X4
+	VPBROADCASTQ X4, Y4
+	MOVQ         $0x4330000000000000, BX
+	VMOVQ        BX, X5
+	VPBROADCASTQ X5, Y5
+	MOVQ         n+8(FP), BX
+
+variant0_loop:
+	VMOVUPS  (DX)(AX*8), Y6
+	VPAND    Y1, Y6, Y7
+	VMULPD   Y0, Y7, Y8
+	VROUNDPD $0x09, Y8, Y8
+	VADDPD   Y3, Y8, Y9
+	VDIVPD   Y0, Y9, Y9
+	VSUBPD   Y9, Y7, Y9
+	VPSRLQ   $0x3f, Y9, Y9
+	VPOR     Y5, Y9, Y9
+	VSUBPD   Y5, Y9, Y9
+	VADDPD   Y4, Y8, Y8
+	VSUBPD   Y9, Y8, Y8
+	VDIVPD   Y0, Y8, Y8
+	VPXOR    Y7, Y6, Y6
+	VPOR     Y6, Y8, Y6
+	VADDPD   Y2, Y6, Y6
+	VMOVUPS  Y6, (CX)(AX*8)
+	ADDQ     $0x00000004, AX
+	CMPQ     AX, BX
+	JLT      variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         by+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTQ X0, Z0
+	MOVQ         $0x7fffffffffffffff, BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Z1
+	MOVQ         $0x0000000000000000, BX
+	VMOVQ        BX, X2
+	VPBROADCASTQ X2, Z2
+	MOVQ         $0x3fe0000000000000, BX
+	VMOVQ        BX, X3
+	VPBROADCASTQ X3, Z3
+	MOVQ         $0x3ff0000000000000, BX
+	VMOVQ        BX, X4
+	VPBROADCASTQ X4, Z4
+	MOVQ         $0x4330000000000000, BX
+	VMOVQ        BX, X5
+	VPBROADCASTQ X5, Z5
+	MOVQ         n+8(FP), BX
+
+variant32_loop:
+	VMOVUPS     (DX)(AX*8), Z6
+	VPANDQ      Z1, Z6, Z7
+	VMULPD      Z0, Z7, Z8
+	VRNDSCALEPD $0x09, Z8, Z8
+	VADDPD      Z3, Z8, Z9
+	VDIVPD      Z0, Z9, Z9
+	VSUBPD      Z9, Z7, Z9
+	VPSRLQ      $0x3f, Z9, Z9
+	VPORQ       Z5, Z9, Z9
+	VSUBPD      Z5, Z9, Z9
+	VADDPD      Z4, Z8, Z8
+	VSUBPD      Z9, Z8, Z8
+	VDIVPD      Z0, Z8, Z8
+	VPXORQ      Z7, Z6, Z6
+	VPORQ       Z6, Z8, Z6
+	VADDPD      Z2, Z6, Z6
+	VMOVUPS     Z6, (CX)(AX*8)
+	ADDQ        $0x00000008, AX
+	CMPQ        AX, BX
+	JLT         variant32_loop
+	VZEROUPPER
+	RET
+
 // func divideBlocks(variant int, n int, dst *byte, src *byte, base int64, first int64, inverse uint64)
 // Requires: AVX, AVX2, AVX512F
 TEXT ·divideBlocks(SB), NOSPLIT, $0-56

@@ -34,3 +34,20 @@ func TestUnitsRoundsAndNoticesLargeNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestRoundHalfAwayRoundsTheShortestDigits(t *testing.T) {
+	r := rand.New(rand.NewSource(1))
+	for _, n := range lengths {
+		src, want, dst := make([]float64, n), make([]float64, n), make([]float64, n)
+		for i := range src {
+			thousandths, sign := r.Int63n(int64(math.Pow10(1+r.Intn(14)))), float64(1-2*r.Intn(2))
+			src[i], want[i] = sign*float64(thousandths)/1000, sign*float64((thousandths+5)/10)/100+0
+		}
+		RoundHalfAway(dst, src, 100)
+		for i, x := range src {
+			if math.Float64bits(dst[i]) != math.Float64bits(want[i]) {
+				t.Fatalf("%v is rounded to %v, not %v", x, dst[i], want[i])
+			}
+		}
+	}
+}

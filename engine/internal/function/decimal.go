@@ -5,14 +5,24 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not
 // numbers.
 func ParseFloat(s string) (float64, bool) {
-	if len(s) == 0 || len(strings.Trim(s, "0123456789+-.eE")) > 0 {
-		return 0, false
+	if 15 < len(s) && len(s) <= 28 { // Nearest rounds so few digits correctly, and is faster
+		if n, _, ok := decimal.Parse(s); ok && n.Sign() != 0 && n.ExponentWithin(19) {
+			return n.Nearest(), true
+		}
+	}
+	for i := range len(s) {
+		if c := s[i]; c-'0' > 9 && c != '.' && c != '-' && c != '+' && c|0x20 != 'e' {
+			return 0, false
+		}
 	}
 	f, err := strconv.ParseFloat(s, 64)
 	if err != nil {
@@ -63,13 +73,38 @@ func ParseInt(s string) (int64, bool) {
 // 2.35, although the FLOAT is a little less than 2.345.
 func roundFloat(x float64, digits int64) (float64, error) {
 	if y, p, _ := scaled(math.Abs(x), digits); p > 0 && y < MaxUnits/10 {
-		// The half between two results has at most 15 digits, so its FLOAT has its place among others.
-		units := math.Floor(y)
-		half := (units + 0.5) / p
-		units += float64(int64(^math.Float64bits(math.Abs(x)-half) >> 63))
-		return math.Copysign(units/p, x) + 0, nil
+		return kernel.RoundOne(x, p), nil
 	}
 	return float(collate.CutDigits(x, digits, true))
+}
+
+// roundAll is roundFloat for a vector. It returns false unless the digits are a constant, and all
+// results are below MaxUnits/10.
+func roundAll(out, xs []float64, digits *vector.Vec) bool {
+	if len(out) == 0 || !digits.Const {
+		return false
+	}
+	xs = xs[:len(out)]
+	lo, hi := kernel.MinMax(xs)
+	most, p, _ := scaled(max(-lo, hi), digits.Int[0])
+	if p == 0 || !(most < MaxUnits/10) {
+		return false
+	}
+	kernel.RoundHalfAway(out, xs, p)
+	return true
+}
+
+// roundFloats returns the overload of ROUND for a FLOAT and digits.
+func roundFloats() Overload {
+	o := try2(roundFloat)
+	byRow := o.Eval
+	o.Eval = func(args []*vector.Vec, out *vector.Vec) error {
+		if roundAll(out.Float, args[0].Float, args[1]) {
+			return nil
+		}
+		return byRow(args, out)
+	}
+	return o
 }
 
 // truncateFloat cuts the shortest decimal representation of x to a number of digits after the

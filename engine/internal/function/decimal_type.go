@@ -89,6 +89,8 @@ func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 	var texts []string
 	if len(args) > 2 {
 		texts = args[2].Strings()
+	} else if roundAll(out.Float, args[0].Float, args[1]) {
+		return nil
 	}
 	return eachRow(out, func(i int) (err error) {
 		x, scale, digits := args[0].Float[i], args[1].Int[i], ""

@@ -48,7 +48,7 @@ var numericFunctions = []*Func{
 	{Name: "SIGN", Class: classNumeric, Usage: "SIGN(x)", Doc: "-1, 0 or 1, as x is negative, zero or positive",
 		Overloads: overloads(fn1(func(x int64) int64 { return signOf(x < 0, x > 0) }), fn1(func(x float64) int64 { return signOf(x < 0, x > 0) }))},
 	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
-		Overloads: overloads(fn1(same), fn1(whole(math.Round)), try2(roundInt), try2(roundFloat))},
+		Overloads: overloads(fn1(same), fn1(whole(math.Round)), try2(roundInt), roundFloats())},
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
 		Overloads: overloads(fn1(same), fn1(whole(math.Trunc)), fn2(truncateInt), try2(truncateFloat))},
 	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",

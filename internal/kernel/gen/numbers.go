@@ -127,6 +127,20 @@ func arithmetic() {
 		})
 		Store(v.nonZero(v.do(VPSRLQ, U8(63), failed), v.constant(8, 0)), ReturnIndex(0))
 	})
+	function("round", "dst, src *byte, by uint64)", only, 1, func(v *variant) {
+		dst, src, by := v.values("dst", 8), v.values("src", 8), v.all(8, argument("by"))
+		abs, zero, half := v.constant(8, math.MaxInt64), v.constant(8, 0), v.constant(8, math.Float64bits(0.5))
+		one, magic := v.constant(8, math.Float64bits(1)), v.constant(8, two52)
+		v.loop(v.bytes/8, func() {
+			x := v.load(src)
+			size := v.do(v.and, abs, x)
+			units := v.do(either(v, three(VROUNDPD), VRNDSCALEPD), U8(9), v.do(VMULPD, by, size))
+			above := v.do(VSUBPD, v.do(VDIVPD, by, v.do(VADDPD, half, units)), size)
+			below := v.do(VSUBPD, magic, v.do(v.or, magic, v.do(VPSRLQ, U8(63), above))) // 1 or 0
+			r := v.do(VDIVPD, by, v.do(VSUBPD, below, v.do(VADDPD, one, units)))
+			VMOVUPS(v.do(VADDPD, zero, v.do(v.or, v.do(v.xor, size, x), r)), dst)
+		})
+	})
 	// first + floor((src-base+0.5) * inverse)
 	function("divide", "dst, src *byte, base, first int64, inverse uint64)", only, 1, func(v *variant) {
 		dst, src, magic := v.values("dst", 8), v.values("src", 8), v.constant(8, two52)
