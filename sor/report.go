@@ -199,7 +199,7 @@ func (r *Report) TextWarnings() []string {
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
 	}
 	if r.Long > 0 {
-		w = append(w, "DECIMAL is exact up to 15 digits, which is too few for "+count(r.Long, "value")+"; the type LONG_DIGITS keeps all digits")
+		w = append(w, "the declared DECIMAL is exact up to 15 digits, which is too few for "+count(r.Long, "value")+"; DECIMAL(38, s) keeps 38 digits")
 	}
 	if r.Invalid == 0 {
 		return w

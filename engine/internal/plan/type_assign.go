@@ -85,7 +85,7 @@ func CodeAsNumber(e Expr) Expr {
 func ConvertAll(es []Expr, t column.Type) []Expr {
 	es = slices.Clone(es)
 	if t == column.Float {
-		declaredAsDecimals(es)
+		asDecimals(es, collate.Kind.RoundsDigits)
 	}
 	var common collate.Kind
 	for i, e := range es {

@@ -116,6 +116,9 @@ func unified(es []Expr) []Expr {
 		return es
 	}
 	es = slices.Clone(es)
+	if t == column.Float {
+		asDecimals(es, func(collate.Kind) bool { return true })
+	}
 	for i := range es {
 		es[i] = Convert(es[i], t)
 	}

@@ -161,19 +161,19 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 	return common, true
 }
 
-// declaredAsDecimals replaces the LONG_DIGITS among es that have been declared as numbers by their
-// DECIMALs, if all of es are exact.
-func declaredAsDecimals(es []Expr) {
-	isDeclared := func(e Expr) bool { return KindOf(e).RoundsDigits() }
+// asDecimals replaces the LONG_DIGITS among es whose kind is chosen by their DECIMALs, if all of es
+// are exact.
+func asDecimals(es []Expr, chosen func(collate.Kind) bool) {
+	isChosen := func(e Expr) bool { return KindOf(e).Of == column.LongDigits && chosen(KindOf(e)) }
 	isInexact := func(e Expr) bool {
 		_, ok := decimalOf(e, TypeOf(e))
 		return !ok
 	}
-	if !slices.ContainsFunc(es, isDeclared) || slices.ContainsFunc(es, isInexact) {
+	if !slices.ContainsFunc(es, isChosen) || slices.ContainsFunc(es, isInexact) {
 		return
 	}
 	for i, e := range es {
-		if isDeclared(e) {
+		if isChosen(e) {
 			t, _ := decimalOf(e, TypeOf(e))
 			es[i] = OfDigits(e, t)
 		}
@@ -240,8 +240,8 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	return fixedScale(f, plain, a, decimalType(whole, scale))
 }
 
-// fixedScale returns plain, a call of f on FLOATs, for DECIMALs, or nil if its result is none. first
-// is the type of the first argument, and t that of a product, or else the common one.
+// fixedScale returns plain, a call of f on FLOATs, for DECIMALs, or nil if its result is none.
+// first is the type of the first argument, and t that of a product, or else the common one.
 func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
 	xs, whole, scale := plain.(*Call).Args, int(t.Precision-t.Scale), int(t.Scale)
 	switch f.Name {
@@ -264,7 +264,8 @@ func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
 	return nil
 }
 
-// anyScale is fixedScale for DECIMALs without one. Only UseWideDecimals makes their arithmetic exact.
+// anyScale is fixedScale for DECIMALs without one. Only UseWideDecimals makes their arithmetic
+// exact.
 func anyScale(f *function.Func, plain Expr) Expr {
 	switch f.Name {
 	case "+", "-", "*", "%", "NEG", "ABS":
