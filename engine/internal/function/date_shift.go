@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -79,16 +80,68 @@ func shiftKernel(time, amount int, u unit, sign int64) Kernel {
 			})
 		case u.micros > 0:
 			most, step := maxMicros/u.micros, sign*u.micros
+			if shiftWithinRange(out.Int, in, by.Int, step, most) {
+				return nil
+			}
 			return eachInstant(out, func(i int) (int64, bool) {
 				n := by.Int[i]
 				return in[i] + n*step, n >= -most && n <= most
 			})
+		case by.Const && out.Len() > 0:
+			iv, ok := u.times(by.Int[0])
+			if shiftEachDay(out.Int, in, func(micros int64) (int64, bool) { return move(micros, iv, ok) }) {
+				return nil
+			}
 		}
 		return eachInstant(out, func(i int) (int64, bool) {
 			iv, ok := u.times(by.Int[i])
 			return move(in[i], iv, ok)
 		})
 	}
+}
+
+// shiftWithinRange sets dst to src + counts * step. It returns false if some count exceeds most, or
+// some result is no time.
+func shiftWithinRange(dst, src, counts []int64, step, most int64) bool {
+	if len(dst) == 0 {
+		return true
+	}
+	src, counts = src[:len(dst)], counts[:len(dst)]
+	if lo, hi := kernel.MinMax(counts); lo < -most || hi > most {
+		return false
+	}
+	for i, micros := range src {
+		dst[i] = micros + counts[i]*step
+	}
+	lo, hi := kernel.MinMax(dst)
+	return lo >= firstMicro && hi <= lastMicro
+}
+
+// shiftEachDay sets dst to the moved times of src, and calls move only once for each day. It returns
+// false if src spans too many days for that, or some result is no time.
+func shiftEachDay(dst, src []int64, move func(micros int64) (int64, bool)) bool {
+	var offsets [256]int64
+	src = src[:len(dst)]
+	lo, hi := kernel.MinMax(src)
+	if lo < firstMicro || hi > lastMicro {
+		return false
+	}
+	lo -= (lo - firstMicro) % day
+	days := (hi-lo)/day + 1
+	if days > int64(min(len(offsets), len(src))) {
+		return false
+	}
+	for d := range days {
+		moved, ok := move(lo + d*day)
+		if !ok || moved < firstMicro || moved+day-1 > lastMicro {
+			return false
+		}
+		offsets[d] = moved - (lo + d*day)
+	}
+	for i, micros := range src {
+		dst[i] = micros + offsets[uint8(uint64(micros-lo)/day)]
+	}
+	return true
 }
 
 func shiftInt(dst []byte, s string, n int64, name string, sign int64) ([]byte, error) {
