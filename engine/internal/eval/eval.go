@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -145,7 +146,7 @@ func exactConstant(e plan.Expr, b *vector.Batch) (column.Value, error) {
 	case !v.Valid:
 		return column.Null(column.Float), nil
 	}
-	return function.NumberValue(decimal.OfKey(v.Str)), nil
+	return nested.DecimalValue(decimal.OfKey(v.Str)), nil
 }
 
 func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -123,7 +124,7 @@ func (r *reporter) reportWide(b *vector.Batch, c *plan.Call, out *vector.Vec, ar
 		if c.Func == function.WideFloat || c.Func == function.WideKey {
 			n = n.Shift(int(args[1].Int[0]))
 		}
-		lost.add(function.NumberValue(n))
+		lost.add(nested.DecimalValue(n))
 	}
 	l := loss.Loss{Column: columnName(c), Example: lost.example.String(), Rows: lost.rows}
 	l.Effect, l.Advice = c.Func.DescribeWide()

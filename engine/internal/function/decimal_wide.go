@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -281,7 +282,7 @@ func wideInt(xs []decimal.Number, _ []*vector.Vec, out *vector.Vec) error {
 	for i, x := range xs {
 		var ok bool
 		if out.Int[i], ok = x.Int64(); !ok {
-			return intOverflow("CAST(%s AS INT)", NumberValue(x))
+			return intOverflow("CAST(%s AS INT)", nested.DecimalValue(x))
 		}
 	}
 	return nil
@@ -338,16 +339,6 @@ func ParseNumber(s string) (n decimal.Number, exact, ok bool) {
 
 // maxPlain is the least FLOAT that is written with an exponent.
 const maxPlain = 1e17
-
-// NumberValue returns n as a FLOAT, with its digits if that does not hold them.
-func NumberValue(n decimal.Number) column.Value {
-	x, exact := n.Float64()
-	v := column.FloatValue(x)
-	if !exact {
-		v.Str = n.String()
-	}
-	return v
-}
 
 // NumberOf returns the number that a BOOL, an INT or a FLOAT stands for.
 func NumberOf(v column.Value) decimal.Number {

@@ -130,8 +130,8 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 
 var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timestamp, column.Time: Time, column.Interval: Interval, column.Nested: JSON}
 
-// Engine returns the type that a Decoder gives to the values of a type. An array is a list. If ok is
-// false the type is not known, and its text is taken as a STRING.
+// Engine returns the type that a Decoder gives to the values of a type. An array is a list. If ok
+// is false the type is not known, and its text is taken as a STRING.
 func Engine(oid OID) (_ collate.Type, ok bool) {
 	t, ok := ByOID(oid)
 	switch {

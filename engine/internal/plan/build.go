@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -78,7 +79,7 @@ func Convert(e Expr, t column.Type) Expr {
 		case v.Type == column.Bool && t == column.Int:
 			return &Const{Value: column.IntValue(v.Int)}
 		case (v.Type == column.Bool || v.Type == column.Int) && t == column.Float:
-			return &Const{Value: function.NumberValue(decimal.OfInt(v.Int))}
+			return &Const{Value: nested.DecimalValue(decimal.OfInt(v.Int))}
 		}
 	}
 	if from := TypeOf(e); t == column.String && from.Of == column.Decimal && from.Scale == 0 && !from.AnyScale {

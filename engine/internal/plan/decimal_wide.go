@@ -9,8 +9,8 @@ import (
 )
 
 // The binder writes a DECIMAL as a FLOAT, which stands for its shortest digits, and its arithmetic
-// as that of whole FLOATs (type_decimal.go). That is exact up to 15 digits. UseWideDecimals keeps it
-// where statistics prove that these suffice, and computes with 38 digits everywhere else.
+// as that of whole FLOATs (type_decimal.go). That is exact up to 15 digits. UseWideDecimals keeps
+// it where statistics prove that these suffice, and computes with 38 digits everywhere else.
 //
 // decimal_number.go has the forms of a value, decimal_exprs.go chooses them for expressions,
 // decimal_arithmetic.go for operators, and decimal_nodes.go carries them through the plan.
