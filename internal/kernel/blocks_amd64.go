@@ -32,6 +32,9 @@ func mulInt8Blocks(variant int, n int, dst *byte, a *byte, b *byte)
 func unitsBlocks(variant int, n int, dst *byte, src *byte, by uint64, limit uint64) (failed uint64)
 
 //go:noescape
+func productsBlocks(variant int, n int, a *byte, b *byte, sums *byte)
+
+//go:noescape
 func roundBlocks(variant int, n int, dst *byte, src *byte, by uint64)
 
 //go:noescape

@@ -127,6 +127,27 @@ func arithmetic() {
 		})
 		Store(v.nonZero(v.do(VPSRLQ, U8(63), failed), v.constant(8, 0)), ReturnIndex(0))
 	})
+	// n is a multiple of 8, and each of the four sums has 8 lanes.
+	function("products", "a, b, sums *byte)", only, 1, func(v *variant) {
+		a, b, out := v.values("a", 8), v.values("b", 8), Mem{Base: argument("sums")}
+		sums := make([]vec, 4*64/v.bytes)
+		for i := range sums {
+			sums[i] = v.constant(8, 0)
+		}
+		v.loop(8, func() {
+			for half := range 64 / v.bytes {
+				x, y := v.load(a.Offset(half*v.bytes)), v.load(b.Offset(half*v.bytes))
+				d := v.do(VSUBPD, y, x)
+				for k, pair := range [][2]vec{{x, y}, {x, x}, {y, y}, {d, d}} {
+					sum := sums[k*64/v.bytes+half]
+					VADDPD(v.do(VMULPD, pair[0], pair[1]), sum, sum)
+				}
+			}
+		})
+		for i, sum := range sums {
+			VMOVUPS(sum, out.Offset(i*v.bytes))
+		}
+	})
 	function("round", "dst, src *byte, by uint64)", only, 1, func(v *variant) {
 		dst, src, by := v.values("dst", 8), v.values("src", 8), v.all(8, argument("by"))
 		abs, zero, half := v.constant(8, math.MaxInt64), v.constant(8, 0), v.constant(8, math.Float64bits(0.5))
