@@ -22,6 +22,10 @@ const (
 	Code16                // STRING: uint16 codes into Dict
 	Code32                // STRING: uint32 codes into Dict
 	Plain                 // STRING: Off and Data
+	List                  // STRING: JSON arrays, as Off and Children; see Layout.IsNested
+	Struct                // STRING: JSON objects, as Names and Children
+	Map                   // STRING: JSON objects, as Off and Children
+	Leaf                  // a child without values, which are a column of their own in its table
 )
 
 // Array is one column of one chunk: N values of one type, in the memory layout of the Arrow array
@@ -43,13 +47,21 @@ type Array struct {
 	C8   []uint8
 	C16  []uint16
 	C32  []uint32
-	Off  []int32 // N+1 offsets into Data
+	Off  []int32 // N+1 offsets into Data, or into the rows of Children
 	Data []byte
 
 	Dict  *Dict // for the Code layouts; has at least one string
 	Stats Stats
 
 	Forms []int8 // with the numbers of times in several forms: the code of each row's form
+
+	// These are for nested arrays and their children, which a table returns only to the engine.
+	Children []*Array
+	Names    []string
+	JSON     bool // the strings of this child are JSON texts, and not the contents of JSON strings
+	// Spelling is nil, or has strings for the rows that are not written as a Formatter would write
+	// them on its own, such as 1.50 or {"b": 1}. Its other rows are NULL. See Gap.
+	Spelling *Array
 
 	// Transient means that the array was decoded for its readers, and that no table owns its memory.
 	// Whoever retains some of its values must account for them, or copy them.
@@ -99,6 +111,8 @@ func (a *Array) Value(i int) Value {
 		return StringValue(a.Dict.Value(uint32(a.C16[i])))
 	case Code32:
 		return StringValue(a.Dict.Value(a.C32[i]))
+	case List, Struct, Map:
+		return StringValue(string(NewFormatter(a).Append(nil, i)))
 	}
 	return StringValue(string(a.Data[a.Off[i]:a.Off[i+1]]))
 }

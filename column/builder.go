@@ -176,11 +176,20 @@ func (b *Builder) toPlain() {
 	b.off = slices.Grow(b.off[:1], len(b.codes))
 	for i, c := range b.codes {
 		if !b.isNull(i) {
-			b.data = append(b.data, table.str(c)...)
+			b.data = appendDoubling(b.data, table.str(c))
 		}
 		b.off = append(b.off, b.textEnd())
 	}
 	b.codes = b.codes[:0]
+}
+
+// appendDoubling is append, but doubles a large buffer, too. Growing by a quarter would copy the
+// text of a chunk four times.
+func appendDoubling[T string | []byte](data []byte, text T) []byte {
+	if len(text) > cap(data)-len(data) && len(data) < ChunkText {
+		data = append(make([]byte, 0, 2*len(data)+len(text)), data...)
+	}
+	return append(data, text...)
 }
 
 // SetNull makes a row NULL that was appended before. Rows are counted from the chunk's first.

@@ -8,6 +8,9 @@ import (
 // AppendArray adds the rows of a from lo up to hi. a must be of the column's type. Only the strings
 // of these rows get into the dictionary. Their text must be far below 2 GiB: see Full.
 func (b *Builder) AppendArray(a *Array, lo, hi int) {
+	if a.Layout.IsNested() {
+		a, lo, hi = a.Slice(lo, hi-lo).Texts(), 0, hi-lo
+	}
 	first := b.n - lo
 	switch {
 	case a.Type == Bool:

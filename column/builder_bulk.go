@@ -84,7 +84,7 @@ func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 	b.off = slices.Grow(b.off, n)
 	for i, s := range start {
 		if s < end[i] {
-			b.data = append(b.data, text[s:end[i]]...)
+			b.data = appendDoubling(b.data, text[s:end[i]])
 		}
 		b.off = append(b.off, b.textEnd())
 	}

@@ -143,9 +143,12 @@ func (a *Array) appendText(dst []byte, w *times.Writer, i int) []byte {
 	return w.Append(dst, &n.Forms[code], n.Unit.Time(a.int(i)))
 }
 
-// Strings returns a with strings in place of the numbers of times. It returns other Arrays as they
-// are.
+// Texts returns a with strings in place of the numbers of times, or of children. It returns other
+// Arrays as they are.
 func (a *Array) Texts() *Array {
+	if a.Layout.IsNested() {
+		return a.nestedTexts()
+	}
 	if !a.HasNumbers() {
 		return a
 	}

@@ -29,8 +29,15 @@ const (
 // record batch with one column, and a second for Forms.
 // The codes of a dictionary layout are stored as plain unsigned
 // integers, without the dictionary. In memory and in a mapped file, a frame should begin at an
-// address that is a multiple of 64.
+// address that is a multiple of 64. A nested array is packed at once, with its dictionaries.
 func (a *Array) AppendBytes(dst []byte) ([]byte, error) {
+	if a.Layout.IsNested() {
+		return a.appendNested(dst)
+	}
+	return a.appendFlat(dst)
+}
+
+func (a *Array) appendFlat(dst []byte) ([]byte, error) {
 	t, name := a.Layout.ArrowType(), "value"
 	keys := []string{metaType, metaDistinct}
 	vals := []string{a.Type.String(), strconv.FormatInt(a.Stats.Distinct, 10)}

@@ -31,7 +31,7 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 // AppendPaged appends what AppendPaged makes of AppendBytes, without a copy of a large text.
 func (d *Dict) AppendPaged(dst []byte) ([]byte, error) {
 	off, text := d.Text()
-	if size := len(text) + 8*d.n; size >= minPagedBytes {
+	if size := len(text) + 8*d.n; size >= minPagedBytes && d.n <= mostPackedRows {
 		r := &batch{rows: d.n, columns: []batchColumn{
 			{typ: arrow.BINARY, buffers: [3][]byte{nil, bytesOf(off), text}},
 			{typ: arrow.UINT32, buffers: [3][]byte{nil, bytesOf(d.Rank())}},

@@ -6,7 +6,8 @@
 // A table is an ordered list of chunks, and a chunk has one [Array] for every column: values of one
 // [Type], with [Stats]. The values have the narrowest [Layout] that holds them, and are laid out
 // as in Apache Arrow. Strings that repeat are dictionary-encoded as codes into a [Dict], which the
-// chunks of a table share.
+// chunks of a table share. Lists, structs and maps are STRINGs of JSON text, but their Array may
+// have Children in place of the texts: see [Layout.IsNested] and [Formatter].
 //
 // # Making columns
 //

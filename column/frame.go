@@ -70,6 +70,7 @@ const (
 	packedVersion = 2 // of arrays and dictionaries; see AppendPacked
 	pagedVersion  = 3 // the same; see AppendPaged
 	typedVersion  = 4 // of manifests; see AppendTypedManifest
+	nestedVersion = 5 // of nested arrays; see nested_bytes.go
 	frameMagic    = "EAU2"
 )
 

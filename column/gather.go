@@ -26,6 +26,7 @@ func (a *Array) pick(s selection, old *Array) *Array {
 	if a.Layout == Plain {
 		r.Off, r.Data = pickText(old, a, s)
 	}
+	r.pickParts(a, s)
 	if r.Stats = r.sliceStats(a.Stats); r.Stats.Nulls == 0 {
 		r.Valid = nil
 	}
@@ -56,20 +57,25 @@ func pick[T any](old, values []T, s selection) []T {
 	return r
 }
 
-// pickText is pick for plain strings.
-func pickText(old, a *Array, s selection) (off []int32, data []byte) {
-	off = resized(old.Off, s.n+1)
+// pickOffsets fills and returns off, which begins with 0, with the offsets that some rows get.
+func pickOffsets(off, from []int32, s selection) []int32 {
 	for i, row := range s.rows {
-		off[i+1] = off[i] + a.Off[row+1] - a.Off[row]
+		off[i+1] = off[i] + from[row+1] - from[row]
 	}
 	rest := off
 	for _, x := range s.runs {
-		shift := rest[0] - a.Off[x.lo]
-		for i, end := range a.Off[x.lo+1 : x.hi+1] {
+		shift := rest[0] - from[x.lo]
+		for i, end := range from[x.lo+1 : x.hi+1] {
 			rest[i+1] = end + shift
 		}
 		rest = rest[x.hi-x.lo:]
 	}
+	return off
+}
+
+// pickText is pick for plain strings.
+func pickText(old, a *Array, s selection) (off []int32, data []byte) {
+	off = pickOffsets(resized(old.Off, s.n+1), a.Off, s)
 	data = resized(old.Data, int(off[s.n]))
 	for i, row := range s.rows {
 		copy(data[off[i]:], a.Data[a.Off[row]:a.Off[row+1]])

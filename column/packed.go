@@ -29,7 +29,7 @@ import (
 const (
 	minPackedBytes = 4 << 10 // bytes of a frame
 	minPagedBytes  = 128 << 10
-	mostPackedRows = 1 << 21
+	mostPackedRows = 1 << 21 // older releases read no more; a child may have more
 	mostPackedText = 256 << 20
 	textWindow     = 1 << 20 // of zstd
 )
@@ -39,22 +39,27 @@ var errNotPacked = errors.New("the values cannot be packed")
 // AppendPacked appends frame, which the AppendBytes of an Array or a Dict has written, in its
 // packed form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
 // ReadArray and ReadDict read both forms, and return the same values to the last bit.
-func AppendPacked(dst, frame []byte) []byte { return appendPacked(dst, frame, packedVersion) }
+func AppendPacked(dst, frame []byte) []byte {
+	return appendPacked(dst, frame, packedVersion, mostPackedRows)
+}
 
 // AppendPaged is AppendPacked, but a large frame becomes a paged one. An [Unpacker] reads any rows
 // of that without reading or checking the others.
-func AppendPaged(dst, frame []byte) []byte {
+func AppendPaged(dst, frame []byte) []byte { return appendPaged(dst, frame, mostPackedRows) }
+
+// appendPaged is AppendPaged for arrays of up to most rows.
+func appendPaged(dst, frame []byte, most int) []byte {
 	if len(frame) < minPagedBytes {
 		return AppendPacked(dst, frame)
 	}
-	return appendPacked(dst, frame, pagedVersion)
+	return appendPacked(dst, frame, pagedVersion, most)
 }
 
-func appendPacked(dst, frame []byte, version uint16) []byte {
+func appendPacked(dst, frame []byte, version uint16, most int) []byte {
 	if len(frame) < minPackedBytes || IsPacked(frame) {
 		return append(dst, frame...)
 	}
-	if r, err := new(Unpacker).batch(frame, Kind(frame[6]), nil); err == nil {
+	if r, err := new(Unpacker).batch(frame, Kind(frame[6]), nil); err == nil && r.rows <= most {
 		var ok bool
 		if dst, ok = r.appendFrame(dst, Kind(frame[6]), version, len(frame)); ok {
 			return dst
@@ -80,12 +85,15 @@ func (r *batch) appendFrame(dst []byte, kind Kind, version uint16, size int) (_ 
 // IsPacked reports whether a frame has the packed form, with or without pages. It does not check
 // the frame.
 func IsPacked(frame []byte) bool {
-	return len(frame) >= FrameHeader && (versionOf(frame) == packedVersion || versionOf(frame) == pagedVersion) &&
+	return IsNestedFrame(frame) || len(frame) >= FrameHeader && (versionOf(frame) == packedVersion || versionOf(frame) == pagedVersion) &&
 		(Kind(frame[6]) == KindArray || Kind(frame[6]) == KindDict)
 }
 
 // AppendUnpacked appends a packed frame as AppendBytes has written it.
 func AppendUnpacked(dst, frame []byte) ([]byte, error) {
+	if IsNestedFrame(frame) {
+		return append(dst, frame...), nil
+	}
 	if len(frame) >= FrameHeader && Kind(frame[6]) == KindDict {
 		d, err := ReadDict(frame)
 		if err != nil {
@@ -101,7 +109,7 @@ func AppendUnpacked(dst, frame []byte) ([]byte, error) {
 }
 
 func (r *batch) appendPacked(dst []byte, paged bool) (_ []byte, err error) {
-	if r.rows == 0 || r.rows > mostPackedRows || len(r.columns) > 2 {
+	if r.rows == 0 || len(r.columns) > 2 {
 		return dst, errNotPacked
 	}
 	dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(r.rows)), uint64(len(r.meta)))

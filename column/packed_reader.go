@@ -60,7 +60,7 @@ func (c *packedColumn) width() int {
 // which appendIndex wrote, says where they are.
 func (p *Packed) parse(payload []byte, index *codec.Reader) error {
 	in, head := &codec.Reader{B: payload}, payload // head begins after the last block
-	p.rows = in.Count(mostPackedRows)
+	p.rows = in.Count(max(mostPackedRows, min(len(payload)*(packedBlock/2), maxElements)))
 	for n := in.Count(len(payload)); n > 0 && in.Err == nil; n-- {
 		p.meta = append(p.meta, in.Text())
 	}
@@ -154,6 +154,9 @@ func UnpackedSize(frame []byte) (size int64) {
 	if !IsPacked(frame) {
 		return 0
 	}
+	if IsNestedFrame(frame) {
+		return openNested(frame).Size()
+	}
 	p, err := parseFrame(frame, false)
 	if err != nil {
 		return 0
@@ -168,9 +171,10 @@ func UnpackedSize(frame []byte) (size int64) {
 	return size + min(p.textLen(), mostPackedText)
 }
 
-// OpenPacked checks a frame of an array or a dictionary for which IsPacked is true.
+// OpenPacked checks a frame of an array or a dictionary for which IsPacked is true, and
+// IsNestedFrame is not.
 func OpenPacked(frame []byte) (*Packed, error) {
-	if !IsPacked(frame) {
+	if !IsPacked(frame) || IsNestedFrame(frame) {
 		return nil, fmt.Errorf("%w: the frame is not packed", ErrCorrupt)
 	}
 	return openPacked(frame, Kind(frame[6]), false)

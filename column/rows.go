@@ -47,8 +47,8 @@ func AppendRows(dst []byte, arrays []*Array) ([]byte, error) {
 
 // Size returns the number of bytes that a's values take, without the dictionary.
 func (a *Array) Size() int64 {
-	return int64(len(a.Valid) + len(a.Bits) + len(a.I8) + 2*len(a.I16) + 4*len(a.I32) + 8*len(a.I64) + 8*len(a.F64) +
-		len(a.C8) + 2*len(a.C16) + 4*len(a.C32) + 4*len(a.Off) + len(a.Data) + len(a.Forms))
+	return int64(len(a.Valid)+len(a.Bits)+len(a.I8)+2*len(a.I16)+4*len(a.I32)+8*len(a.I64)+8*len(a.F64)+
+		len(a.C8)+2*len(a.C16)+4*len(a.C32)+4*len(a.Off)+len(a.Data)+len(a.Forms)) + a.nestedSize()
 }
 
 // ReadRows reads the frame b, which AppendRows wrote. types has the types of its columns. ReadRows
@@ -176,6 +176,13 @@ func Floats(vals []float64, valid []byte) *Array {
 	return a
 }
 
+// Ints is NarrowInts, but keeps vals in their 64 bits.
+func Ints(vals []int64, valid []byte) *Array {
+	a := rows(Int, len(vals), valid)
+	a.Layout, a.I64 = Int64, vals
+	return a
+}
+
 // Bools is NarrowInts for a BOOL Array.
 func Bools(vals []bool, valid []byte) *Array {
 	a := rows(Bool, len(vals), valid)
@@ -183,7 +190,7 @@ func Bools(vals []bool, valid []byte) *Array {
 	return a
 }
 
-// Strings is NarrowInts for a STRING Array of the strings text[off[i]:off[i+1]]. It keeps off and
+// Texts is NarrowInts for a STRING Array of the strings text[off[i]:off[i+1]]. It keeps off and
 // text.
 func Texts(off []int32, text []byte, valid []byte) *Array {
 	a := rows(String, len(off)-1, valid)

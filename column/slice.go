@@ -9,15 +9,22 @@ func (a *Array) Slice(lo, n int) *Array {
 	r.C8, r.C16, r.C32 = sliceOf(a.C8, lo, n), sliceOf(a.C16, lo, n), sliceOf(a.C32, lo, n)
 	r.F64, r.Forms = sliceOf(a.F64, lo, n), sliceOf(a.Forms, lo, n)
 	if a.Layout == Plain {
-		r.Off, r.Data = make([]int32, n+1), a.Data[a.Off[lo]:a.Off[lo+n]]
-		for i := range r.Off {
-			r.Off[i] = a.Off[lo+i] - a.Off[lo]
-		}
+		r.Off, r.Data = sliceOffsets(a.Off, lo, n), a.Data[a.Off[lo]:a.Off[lo+n]]
 	}
+	r.sliceParts(a, lo)
 	if r.Stats = r.sliceStats(a.Stats); r.Stats.Nulls == 0 {
 		r.Valid = nil
 	}
 	return &r
+}
+
+// sliceOffsets returns the offsets of n rows from lo on, which begin with 0 again.
+func sliceOffsets(off []int32, lo, n int) []int32 {
+	r := make([]int32, n+1)
+	for i := range r {
+		r[i] = off[lo+i] - off[lo]
+	}
+	return r
 }
 
 // sliceStats returns the statistics of a, which has some rows of an array with the statistics s.

@@ -33,6 +33,9 @@ type Unpacker struct {
 // Array returns the given rows of an array, which ascend, or all if rows is nil. An array with
 // codes needs SetDict or LookUp next.
 func (u *Unpacker) Array(frame []byte, rows []int32) (*Array, error) {
+	if IsNestedFrame(frame) {
+		return readNested(frame, rows)
+	}
 	r, err := u.batch(frame, KindArray, rows)
 	if err != nil {
 		return nil, err
@@ -95,7 +98,7 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 // batch checks a frame, and returns its record batch: of a packed one only the given rows.
 func (u *Unpacker) batch(frame []byte, kind Kind, rows []int32) (r *batch, err error) {
 	var p *Packed
-	if IsPacked(frame) {
+	if IsPacked(frame) && !IsNestedFrame(frame) {
 		if p, err = openPacked(frame, kind, rows != nil); err != nil {
 			return nil, err
 		}

@@ -2,23 +2,54 @@ package jsontext
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"math/bits"
+	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
+	"unsafe"
 )
 
 const blanks = " \t\r\n"
 
 // AppendString appends s as a JSON string. Bytes that are not UTF-8 become U+FFFD.
-func AppendString(b []byte, s string) []byte {
+func AppendString(b []byte, s string) []byte { return appendString(b, s, true) }
+
+// AppendBytes is AppendString, but keeps the bytes that are not UTF-8.
+func AppendBytes(b []byte, s string) []byte {
+	if IsPlain(s) {
+		return append(append(append(b, '"'), s...), '"')
+	}
+	return appendString(b, s, false)
+}
+
+// IsPlain reports whether s has no byte that needs an escape.
+func IsPlain(s string) bool { return PlainEnd(s, 0) == len(s) }
+
+// PlainEnd returns the index of the first byte from i on that needs an escape, or len(s).
+func PlainEnd(s string, i int) int {
+	for ; i+8 <= len(s); i += 8 {
+		w := binary.LittleEndian.Uint64([]byte(s[i : i+8]))
+		if found := (((w ^ '"'*ones) - ones) | ((w ^ '\\'*ones) - ones) | (w - ' '*ones)) &^ w & highs; found != 0 {
+			return i + bits.TrailingZeros64(found)/8
+		}
+	}
+	for i < len(s) && s[i] >= ' ' && s[i] != '"' && s[i] != '\\' {
+		i++
+	}
+	return i
+}
+
+const ones, highs = 0x0101010101010101, 0x8080808080808080
+
+func appendString(b []byte, s string, onlyUTF8 bool) []byte {
 	const hex = "0123456789abcdef"
 	b = append(b, '"')
 	start := 0 // of the part that is not appended yet
 	for i := 0; i < len(s); {
 		c := s[i]
 		if c >= utf8.RuneSelf {
-			if r, width := utf8.DecodeRuneInString(s[i:]); r != utf8.RuneError || width > 1 {
+			if r, width := utf8.DecodeRuneInString(s[i:]); r != utf8.RuneError || width > 1 || !onlyUTF8 {
 				i += width
 				continue
 			}
@@ -57,11 +88,47 @@ func Text(value string) string {
 	if strings.IndexByte(value, '\\') < 0 {
 		return value[1 : len(value)-1]
 	}
-	var s string
-	if json.Unmarshal([]byte(value), &s) != nil {
-		return value
+	if text, ok := AppendText(make([]byte, 0, len(value)), value); ok {
+		return unsafe.String(unsafe.SliceData(text), len(text))
 	}
-	return s
+	return value
+}
+
+// AppendText appends the Text of a string with its quotes. ok is false if it has a wrong escape, a
+// control character or a further quote. Half of a surrogate pair becomes U+FFFD.
+func AppendText(b []byte, value string) (_ []byte, ok bool) {
+	s, ok := strings.CutSuffix(value[1:], `"`)
+	for ok {
+		plain, rest, escaped := strings.Cut(s, `\`)
+		b, ok = append(b, plain...), IsPlain(plain)
+		if !escaped || !ok {
+			return b, ok
+		}
+		if r, isRune := escapedRune(rest); isRune {
+			s = rest[5:]
+			if next, _ := strings.CutPrefix(s, `\`); utf16.IsSurrogate(r) && len(next) < len(s) {
+				low, _ := escapedRune(next)
+				if pair := utf16.DecodeRune(r, low); pair != utf8.RuneError {
+					r, s = pair, next[5:]
+				}
+			}
+			b = utf8.AppendRune(b, r)
+		} else if at := strings.Index(`"\/bfnrt`, rest[:min(1, len(rest))]); rest != "" && at >= 0 {
+			b, s = append(b, "\"\\/\b\f\n\r\t"[at]), rest[1:]
+		} else {
+			ok = false
+		}
+	}
+	return b, false
+}
+
+// escapedRune reads a u and four hexadecimal digits.
+func escapedRune(s string) (_ rune, ok bool) {
+	if len(s) < 5 || s[0] != 'u' {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(s[1:5], 16, 16)
+	return rune(n), err == nil
 }
 
 // First returns the first byte of s that is no blank, or 0.
@@ -123,7 +190,6 @@ func end(s string) int {
 
 // stringEnd returns the index after the quote that ends a string whose content begins at i, or -1.
 func stringEnd(s string, i int) int {
-	const ones, highs = 0x0101010101010101, 0x8080808080808080
 	for ; i < len(s); i++ {
 		for ; i+8 <= len(s); i += 8 { // skips to the next quote or backslash
 			w := binary.LittleEndian.Uint64([]byte(s[i : i+8]))
