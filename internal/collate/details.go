@@ -9,10 +9,13 @@ import (
 
 // The details of a kind are what releases before protocol 6 do not know of it. They refuse an
 // encoded type that has more, so manifests, messages and files hold the coarse type where they look
-// for it, and the full encoding in a place that they pass over. Shapes have no details.
+// for it, and the full encoding in a place that they pass over.
 
 // Coarse returns k without its details.
 func (k Kind) Coarse() Kind {
+	if k.IsNested() {
+		return k.coarseShape()
+	}
 	if k.Of == column.Decimal && k.AnyScale {
 		return Kind{}
 	}
@@ -36,7 +39,19 @@ func (t Type) EncodeFull() string {
 	if !t.HasDetails() {
 		return t.Encode()
 	}
+	if t.IsNested() {
+		return t.Shape
+	}
 	return t.Encode() + ";" + fmt.Sprintf(detailsFormat, t.Sub, t.Precision, t.Scale, t.AnyScale, t.SeenAs)
+}
+
+// EncodeForParts is Encode with the details that decide how the parts of nested values are read and
+// written. Older nodes refuse these.
+func (t Type) EncodeForParts() string {
+	if t.IsNested() || t.Sub == Blob {
+		return t.EncodeFull()
+	}
+	return t.Encode()
 }
 
 // decodeFull decodes what EncodeFull returns, without checking it.
@@ -58,6 +73,8 @@ func decodeFull(s string) Type {
 // validDetails reports whether the coarse type of t can have the details of t.
 func (t Type) validDetails() bool {
 	switch {
+	case t.IsNested():
+		return true
 	case t.Sub != NoSubtype:
 		return t.Sub < subtypes && t.Storage == t.Sub.Type().Storage && t.Of == t.Sub.Type().Of && t.Precision == 0 && !t.AnyScale && t.SeenAs == 0
 	case t.Of == column.LongDigits:

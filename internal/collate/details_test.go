@@ -22,7 +22,7 @@ func TestDetailsStayBesideTheCoarseType(t *testing.T) {
 		if got, err := DecodeType(name); got != full || err != nil {
 			t.Errorf("%s is decoded as %+v, %v", name, got, err)
 		}
-		if full.Encode() != coarse.Encode() || full.Arg() != coarse.Arg() || ListOf(full) != ListOf(coarse) {
+		if full.Encode() != coarse.Encode() || full.Arg() != coarse.Arg() || ListOf(full).Encode() != ListOf(coarse).Encode() {
 			t.Errorf("older releases get %s as %s and %v", name, full.Encode(), full.Arg())
 		}
 		if got := coarse.WithDetails(full.Details()); got != full.Kind {

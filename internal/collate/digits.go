@@ -18,6 +18,15 @@ import (
 // strings, so a dictionary pays only while it makes writing faster.
 const DigitDictLimit = 1 << 14
 
+// DictLimit returns the limit for the dictionary of a column of the kind k, given the usual one. A
+// table stores no dictionary for nested values, either.
+func (k Kind) DictLimit(usual int) int {
+	if k.StoresDigits() || k.IsList() || k.IsStruct() || k.IsMap() {
+		return DigitDictLimit
+	}
+	return usual
+}
+
 // floatDigits is the number of digits that every FLOAT holds.
 const floatDigits = 15
 

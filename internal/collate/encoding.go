@@ -13,19 +13,23 @@ import (
 )
 
 // String returns t as it is written in CREATE TABLE.
-func (t Type) String() string {
+func (t Type) String() string { return t.name(false) }
+
+func (t Type) name(full bool) string {
 	switch {
+	case full && t.Sub != NoSubtype:
+		return t.Sub.String()
 	case t.IsList():
-		return t.Elem().String() + "[]"
+		return t.Elem().name(full) + "[]"
 	case t.IsMap():
-		return "MAP(" + t.KeyType().String() + ", " + t.Elem().String() + ")"
+		return "MAP(" + t.KeyType().name(full) + ", " + t.Elem().name(full) + ")"
 	case t.IsStruct():
 		var parts []string
 		for _, m := range t.Members() {
 			if !plainName().MatchString(m.Name) {
 				m.Name = `"` + strings.ReplaceAll(m.Name, `"`, `""`) + `"`
 			}
-			parts = append(parts, m.Name+" "+m.Type.String())
+			parts = append(parts, m.Name+" "+m.Type.name(full))
 		}
 		return "STRUCT(" + strings.Join(parts, ", ") + ")"
 	case t.IsNested():
@@ -40,13 +44,8 @@ func (t Type) String() string {
 	return t.Storage.String()
 }
 
-// FullName is String with the subtype, which has a name of its own.
-func (t Type) FullName() string {
-	if t.Sub != NoSubtype {
-		return t.Sub.String()
-	}
-	return t.String()
-}
+// FullName is String with the subtypes, which have names of their own.
+func (t Type) FullName() string { return t.name(true) }
 
 var plainName = match.Regexp(`^[\pL_][\pL\pN_]*$`)
 
@@ -107,12 +106,18 @@ func (t Type) valid(depth int) bool {
 		}
 		return StructOf(members...) == t
 	}
-	return t.Scale <= t.Precision
+	return t.Scale <= t.Precision && (t.Sub == NoSubtype || t.validDetails())
 }
 
 // partType decodes a type without looking into its shape. What it does not know is STRING.
 func partType(s string) Type {
 	if t := shaped(s); t.IsList() || t.IsStruct() || t.IsMap() || t == AnyJSON || t == Unknown {
+		return t
+	}
+	if coarse, number, ok := strings.Cut(s, subtypeMark); ok {
+		t := partType(coarse)
+		sub, _ := strconv.ParseUint(number, 10, 8) // DecodeType notices an error
+		t.Sub = Subtype(sub)
 		return t
 	}
 	name, details, _ := strings.Cut(s, "#")
@@ -214,9 +219,13 @@ func OfBytes(b []byte) (ks Kinds) {
 	return ks
 }
 
-// Arg returns the Coarse kind of k as a constant argument of a function in a plan: its Byte as an
-// INT if that has all of it, because older nodes know only that, and else its encoding as a STRING.
+// Arg returns k, without most details, as a constant argument of a function in a plan: its Byte as
+// an INT if that has all of it, because older nodes know only that, and else its encoding as a
+// STRING.
 func (k Kind) Arg() column.Value {
+	if k.IsNested() && strings.Contains(k.Shape, subtypeMark+strconv.Itoa(int(Blob))) {
+		return column.StringValue(k.Shape)
+	}
 	if k.FitsByte() {
 		return column.IntValue(int64(k.Byte()))
 	}

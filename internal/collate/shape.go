@@ -60,7 +60,33 @@ func (t Type) inShape() string {
 	if t.Of == column.JSON {
 		return anyShape
 	}
+	if t.IsNested() {
+		return t.Shape
+	}
+	if t.Sub != NoSubtype {
+		return t.Encode() + subtypeMark + strconv.Itoa(int(t.Sub))
+	}
 	return t.Encode()
+}
+
+// subtypeMark precedes the number of the Subtype of a part. Shapes have no other details.
+const subtypeMark = "!"
+
+// coarseShape returns k, which is nested, without the subtypes of its parts.
+func (k Kind) coarseShape() Kind {
+	switch {
+	case !strings.Contains(k.Shape, subtypeMark):
+		return k
+	case k.IsList():
+		return ListOf(k.Elem().Coarse()).Kind
+	case k.IsMap():
+		return MapOf(k.KeyType().Coarse(), k.Elem().Coarse()).Kind
+	}
+	members := k.Members()
+	for i := range members {
+		members[i].Type = members[i].Type.Coarse()
+	}
+	return StructOf(members...).Kind
 }
 
 // IsNested reports whether the values are JSON text: lists, structs, maps or AnyJSON.
@@ -167,6 +193,8 @@ func Merge(a, b Type) Type {
 		return Merge(asMap(a.Members()), b)
 	case a.IsMap() && b.IsStruct():
 		return Merge(a, asMap(b.Members()))
+	case a.Sub != b.Sub && !a.IsNested() && !b.IsNested():
+		return Merge(a.Coarse(), b.Coarse())
 	case a.IsNested() || b.IsNested() || a.Storage == column.Bool || b.Storage == column.Bool:
 	case a.Storage == column.String && b.Storage == column.String:
 		if a.Of == column.NoKind || b.Of == column.NoKind {

@@ -108,6 +108,9 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 		return append(dst, keyNull)
 	case t.Storage == column.String && !t.IsNested(), s[0] == '"':
 		s = jsontext.Text(s)
+		if t.Sub == Blob {
+			s = BlobOfText(s)
+		}
 		if t.Shown() != column.NoKind && !t.IsNested() {
 			s = string(t.Kind.AppendKey(nil, s))
 		}
@@ -163,7 +166,7 @@ func (t *Tree) appendParts(dst []byte, s string, depth int) (_ []byte, last stri
 
 // appendTextKey appends s and a 1, which is less than all bytes that stand for those of s.
 func appendTextKey(dst []byte, first byte, s string) []byte {
-	dst = append(dst, first)
+	dst = slices.Grow(append(dst, first), len(s)+1)
 	for i := range len(s) {
 		if c := s[i]; c <= 2 {
 			dst = append(dst, 2, c+1)
@@ -174,17 +177,21 @@ func appendTextKey(dst []byte, first byte, s string) []byte {
 	return append(dst, 1)
 }
 
+func appendNumberBits(dst []byte, f float64) []byte {
+	bits := math.Float64bits(f+0) | 1<<63
+	if f < 0 {
+		bits = ^bits
+	}
+	return binary.BigEndian.AppendUint64(append(dst, keyNumber), bits)
+}
+
 // appendFloatKey appends the key of a number. Whole numbers that a FLOAT rounds stay different.
 func appendFloatKey(dst []byte, s string) []byte {
 	f, err := strconv.ParseFloat(s, 64)
 	if err != nil {
 		return appendTextKey(dst, keyMalformed, s)
 	}
-	bits := math.Float64bits(f+0) | 1<<63
-	if f < 0 {
-		bits = ^bits
-	}
-	dst = binary.BigEndian.AppendUint64(append(dst, keyNumber), bits)
+	dst = appendNumberBits(dst, f)
 	if !(math.Abs(f) >= 1<<53) || math.IsInf(f, 0) {
 		return dst
 	}

@@ -1,0 +1,111 @@
+package collate
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// RowKeyer makes the keys of the rows of a nested array: the same as Tree.AppendKey makes of their
+// texts, but mostly without these. It is for one goroutine.
+type RowKeyer struct {
+	t      *Tree
+	a      *column.Array
+	depth  int
+	direct bool        // the layout of a is that of t
+	parts  []*RowKeyer // the elements, or each member of t; nil for one that a lacks
+	texts  *column.Formatter
+	text   []byte
+	keys   [][]byte // see coded
+}
+
+// RowKeyer returns a RowKeyer for an array whose values have the type t.
+func (t *Tree) RowKeyer(a *column.Array) *RowKeyer { return t.rowKeyer(a, MaxDepth) }
+
+func (t *Tree) rowKeyer(a *column.Array, depth int) *RowKeyer {
+	k := &RowKeyer{t: t, a: a, depth: depth}
+	switch {
+	case depth == 0:
+	case a.Layout == column.List && t.IsList():
+		k.direct, k.parts = true, []*RowKeyer{t.Inner.rowKeyer(a.Children[0], depth-1)}
+	case a.Layout == column.Struct && t.IsStruct():
+		k.direct = !slices.ContainsFunc(a.Names, func(name string) bool { return t.Index(name) < 0 })
+		k.parts = make([]*RowKeyer, len(t.Names))
+		for i, name := range a.Names {
+			if at := t.Index(name); at >= 0 {
+				k.parts[at] = t.Parts[at].rowKeyer(a.Children[i], depth-1)
+			}
+		}
+	case a.Layout.IsNested() || a.JSON || t.IsNested():
+	case a.Type == column.String:
+		k.direct = t.Storage == column.String && t.Sub != Blob && t.Shown() == column.NoKind && !a.HasNumbers()
+	default:
+		k.direct = t.Storage != column.String
+	}
+	return k
+}
+
+// Append appends the key of a row.
+func (k *RowKeyer) Append(dst []byte, row int) []byte {
+	a := k.a
+	switch {
+	case a.IsNull(row):
+		return append(dst, keyNull)
+	case !k.direct || a.Spelling != nil && !a.Spelling.IsNull(row) && !a.HasGaps(row):
+	case a.Layout == column.List:
+		return append(k.parts[0].appendRows(append(dst, keyList), a.Off[row], a.Off[row+1]), keyEnd)
+	case a.Layout == column.Struct:
+		dst = append(dst, keyObject)
+		for _, part := range k.parts {
+			if part == nil {
+				dst = append(dst, keyNull)
+			} else {
+				dst = part.Append(dst, row)
+			}
+		}
+		return append(dst, keyEnd)
+	case a.Layout == column.Code8:
+		return append(dst, k.coded(a.C8[row])...)
+	case a.Type == column.String:
+		return appendTextKey(dst, keyString, a.Text(row))
+	case a.Type != column.Bool:
+		v := a.Value(row)
+		if f := v.Float + float64(v.Int); math.Abs(f) < 1<<53 {
+			return appendNumberBits(dst, f)
+		}
+	}
+	if k.texts == nil {
+		k.texts = column.NewFormatter(a)
+	}
+	k.text = k.texts.Append(k.text[:0], row)
+	if k.depth == MaxDepth {
+		return k.t.AppendKey(dst, string(k.text))
+	}
+	return k.t.appendKey(dst, string(k.text), k.depth)
+}
+
+// appendRows appends the keys of the rows from lo up to hi.
+func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
+	if a := k.a; k.direct && a.Layout == column.Code8 && a.Valid == nil && a.Spelling == nil {
+		for _, code := range a.C8[lo:hi] {
+			dst = append(dst, k.coded(code)...)
+		}
+		return dst
+	}
+	for row := lo; row < hi; row++ {
+		dst = k.Append(dst, int(row))
+	}
+	return dst
+}
+
+// coded returns the key of the string with a code.
+func (k *RowKeyer) coded(code uint8) []byte {
+	if int(code) >= len(k.keys) {
+		k.keys = append(k.keys, make([][]byte, int(code)+1-len(k.keys))...)
+	}
+	if k.keys[code] == nil {
+		k.keys[code] = appendTextKey(nil, keyString, k.a.Dict.Value(uint32(code)))
+	}
+	return k.keys[code]
+}
