@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Cached reports whether Column returns an array of this node without unpacking or checking it. It
@@ -37,6 +38,7 @@ type cursor struct {
 	expected int64
 	columns  map[int]*storage.ColumnReader
 	sieve    *column.Sieve // nil until a chunk has deletions
+	leaves   *cursor       // of the piece of the last nested array
 	ownCodes bool          // arrays have the dictionaries of their pieces, so that none is merged
 }
 
@@ -50,14 +52,17 @@ func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*colum
 	t := c.table
 	if t.check(ctx, col) == nil && chunk >= 0 && chunk < t.Chunks() {
 		if a := c.read(ctx, chunk, col, rows); a != nil {
-			return a, nil
+			return forReader(ctx, a)
 		}
 	}
-	a, err := t.Column(ctx, chunk, col) // it finds damage too, names it, and asks other nodes
-	if err != nil || rows == nil {
-		return a, err
+	a, err := t.Column(task.WithChildren(ctx), chunk, col) // it finds damage too, names it, and asks other nodes
+	if err != nil {
+		return nil, err
 	}
-	return a.Gather(rows), nil
+	if rows != nil {
+		a = a.Gather(rows)
+	}
+	return forReader(ctx, a)
 }
 
 // read returns nil if Table.Column is the better way, and after an error.
@@ -90,7 +95,10 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 		}
 		r.Col = at.col
 		var err error
-		if a, err = at.piece.content.values.ReadRows(ctx, r, at.chunk, rows, c.expected); err != nil {
+		if a, err = at.piece.content.values.ReadRows(ctx, r, at.chunk, rows, c.expected); a != nil && err == nil {
+			a, err = c.withLeaves(ctx, a, at, rows)
+		}
+		if err != nil {
 			return nil
 		}
 	}
@@ -149,6 +157,7 @@ func (at location) countRead(ctx context.Context, all bool) int {
 
 func (c *cursor) Close() {
 	clear(c.columns)
+	c.leaves = nil
 	if c.sieve != nil {
 		sieves.Put(c.sieve)
 		c.sieve = nil

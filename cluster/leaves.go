@@ -13,10 +13,10 @@ import (
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
-// A Writer splits nested columns into leaves, and stores them as further columns, which Fields does
-// not list. So it does with times and decimals that chunks store as strings. What is known at the
-// first chunk decides which leaves a table has, and its segments have the same. They only save
-// time: a query can always use the text instead.
+// A Writer stores the members of structs as leaves: further columns, which Fields does not list. So
+// it does with the numbers of times and decimals that chunks store as strings. What is known at the
+// first chunk decides which leaves a table has, and its segments have the same. A query can always
+// read their column instead: see nested.go.
 
 // Leaves returns the parts of nested columns, and the numbers of strings, that t stores as columns.
 // Leaf i is column len(Fields())+i for all methods. The caller must not change them.
@@ -59,14 +59,15 @@ type leafWriter struct {
 	held     atomic.Int64     // bytes of the budget, for dictionaries
 }
 
-// SkipLeaves makes w store no leaves, because the table is read only once. Call it before Write.
+// SkipLeaves makes w store no leaves and no children, because the table is read only once. Call it
+// before Write.
 func (w *Writer) SkipLeaves() { w.skipsLeaves = true }
 
-// WriteNested is Write with what lets the table store leaves: the kinds of the columns of a new
-// table if they are not declared yet, and the dictionaries of the arrays that have codes but no
-// Dict. Both are by column, and may be shorter than arrays.
+// WriteNested is Write with what lets the table store children and leaves: the kinds of the columns
+// of a new table if they are not declared yet, and the dictionaries of the arrays that have codes
+// but no Dict. Both are by column, and may be shorter than arrays.
 func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds collate.Kinds, dicts []*column.DictBuilder) error {
-	return w.write(ctx, seq, arrays, func() []*column.Array {
+	return w.write(ctx, seq, func() []*column.Array {
 		texts := func(col int) *column.Array {
 			if col >= len(arrays) || arrays[col].Type != column.String {
 				return nil
@@ -82,16 +83,50 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 		}
 		s := w.splitter(kinds, arrays, texts)
 		if s == nil || len(arrays) == 0 {
-			return nil
+			return withStored(arrays, nil, nil, texts)
 		}
-		size := splitBytes(s.Leaves(), arrays)
-		if w.hasRoom(size) && w.node.memory.Grow(size, "the leaves of a table") == nil {
-			defer w.node.memory.Shrink(size)
-		} else {
-			texts = func(int) *column.Array { return nil }
+		nested := w.nestedKinds(kinds, len(arrays))
+		size := splitBytes(s.Leaves(), nested, arrays)
+		if !w.hasRoom(size) || w.node.memory.Grow(size, "the leaves of a table") != nil {
+			return append(withStored(arrays, nil, nil, texts), s.Split(arrays[0].N, func(int) *column.Array { return nil })...)
 		}
-		return s.Split(arrays[0].N, texts)
+		defer w.node.memory.Shrink(size)
+		stored, leaves := s.Store(arrays[0].N, nested, texts)
+		return append(withStored(arrays, stored, nested, texts), leaves...)
 	})
+}
+
+// nestedKinds returns the kinds of the columns that w may store as nested arrays.
+func (w *Writer) nestedKinds(found collate.Kinds, columns int) (nested collate.Kinds) {
+	if w.keepsText || slices.ContainsFunc(w.Members(), lacksChildren) {
+		return nil
+	}
+	for col, k := range w.kindsBeside(found) {
+		if k.IsNested() && col < columns {
+			nested.Set(col, k)
+		}
+	}
+	return nested
+}
+
+// withStored returns arrays with those of stored in their place that are not nil. The other nested
+// columns become plain texts, so that they need no dictionary.
+func withStored(arrays, stored []*column.Array, nested collate.Kinds, texts func(col int) *column.Array) []*column.Array {
+	arrays = slices.Clone(arrays)
+	for col, a := range arrays {
+		switch {
+		case col < len(stored) && stored[col] != nil:
+			arrays[col] = stored[col]
+		case a.Layout.IsNested() || a.Reused && a.Layout == column.Plain:
+			arrays[col] = a.Texts().Owned()
+			arrays[col].Transient = false
+		case nested.At(col).IsNested() && storage.IsCoded(a.Layout) && texts(col) != nil && texts(col).Weight(0, a.N) < int64(shapes.MinStoredBytes):
+			plain := column.NewBuilder(column.String, nil)
+			plain.AppendArray(texts(col), 0, a.N)
+			arrays[col] = plain.Finish()
+		}
+	}
+	return arrays
 }
 
 // splitter chooses the leaves when it is first called, for a first chunk that may be nil.
@@ -105,11 +140,12 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			}
 			leaves = shapes.LeavesOf(kinds)
 			if len(first) > 0 && first[0].N >= manyRows {
-				leaves = shapes.Affordable(leaves, texts)
+				leaves = shapes.Dense(leaves, kinds, texts)
 			}
 			leaves = append(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts)...)
 		}
-		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
+		nested := w.nestedKinds(kinds, len(first))
+		if leaves == nil && nested == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {
 			return
 		}
 		lw.splitter = shapes.NewSplitter(leaves, w.growLeaves)
@@ -119,7 +155,7 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 
 // kindsBeside returns the kinds that a reader has found, and else those that were declared.
 func (w *Writer) kindsBeside(found collate.Kinds) collate.Kinds {
-	kinds := w.Kinds()
+	kinds := slices.Clone(w.Kinds())
 	for col, k := range found {
 		if k.Of != column.NoKind {
 			kinds.Set(col, k)
@@ -173,9 +209,15 @@ const manyRows = 1 << 13
 
 var errNoRoom = errors.New("the leaves have used up their share of the memory")
 
-// splitBytes returns about the memory that it takes to make the leaves of a chunk.
-func splitBytes(leaves []shapes.Leaf, arrays []*column.Array) (size int64) {
+// splitBytes returns about the memory that it takes to make the leaves and the nested arrays of a
+// chunk.
+func splitBytes(leaves []shapes.Leaf, nested collate.Kinds, arrays []*column.Array) (size int64) {
 	counted := map[int]bool{}
+	for col, k := range nested {
+		if k.IsNested() {
+			size, counted[col] = size+2*arrays[col].Size(), true
+		}
+	}
 	for _, l := range leaves {
 		if l.Col < len(arrays) {
 			size += 12 * int64(arrays[l.Col].N)
@@ -210,7 +252,13 @@ func (w *Writer) withLeaves(fields []column.Field, dicts []*column.Dict) ([]colu
 	for _, l := range leaves {
 		all = append(all, l.Field(fields))
 	}
-	return all, slices.Concat(dicts, leafDicts), leaves
+	dicts = slices.Concat(dicts, leafDicts)
+	for col, k := range w.Kinds() {
+		if k.IsNested() && col < len(fields) && col < len(dicts) && !storage.HasCodes(w.chunks, col) {
+			dicts[col] = nil
+		}
+	}
+	return all, dicts, leaves
 }
 
 // resetLeaves releases the memory of the leaves, and forgets them.

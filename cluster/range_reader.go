@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // UnpackedSize returns about the memory that Column takes for an array: to unpack it, and to merge
@@ -66,10 +67,11 @@ type RangeReader struct {
 	columns map[int]*rangeColumn
 }
 
-// rangeColumn has either the whole array or its packed form, or neither if it is not stored.
+// rangeColumn has the whole array, its packed form or a cursor, or none if it is not stored.
 type rangeColumn struct {
 	from   location
 	whole  *column.Array
+	nested *cursor // of its piece
 	packed *column.Packed
 	at     storage.Location // of packed
 	dict   *column.Dict     // of its codes
@@ -96,12 +98,16 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 	if at < 0 {
 		return c, nil
 	}
+	if p.content.values.IsNested(chunk, at) {
+		c.nested, r.columns[col] = p.newCursor(), c
+		return c, nil
+	}
 	if p.UnpackedSize(chunk, at) != 0 {
 		c.packed, c.dict, c.at, err = p.content.values.OpenPacked(ctx, chunk, at)
 	}
 	if c.packed == nil || err != nil {
 		c.packed = nil // after damage, Column finds it too, and asks other nodes
-		if c.whole, err = p.Column(ctx, chunk, at); err != nil {
+		if c.whole, err = p.Column(task.WithChildren(ctx), chunk, at); err != nil {
 			return nil, err
 		}
 	}
@@ -115,8 +121,13 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 // Size returns about the memory that Column takes for n rows from lo on.
 func (r *RangeReader) Size(ctx context.Context, col, lo, n int) (size int64, err error) {
 	c, err := r.open(ctx, col)
-	if err != nil || c.packed == nil {
+	if err != nil || c.packed == nil && c.nested == nil {
 		return 0, err
+	}
+	p := c.from.piece
+	if c.nested != nil {
+		_, rows := c.stored(lo, n)
+		return p.UnpackedSize(c.from.chunk, c.from.col) * int64(rows) / int64(p.ChunkRows(c.from.chunk)), nil
 	}
 	return c.packed.Size(c.stored(lo, n)), nil
 }
@@ -144,17 +155,24 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 		return repeat(g.fill(col), n), nil
 	}
 	first, rows := c.stored(lo, n)
-	if a, err = c.read(first, rows); err != nil {
+	if a, err = c.read(ctx, first, rows); err != nil {
 		return nil, storage.Wrap(Error{Op: "read", Table: r.table.name, Chunk: r.chunk, Column: r.table.columnName(col)}, err)
 	}
 	if rows > n {
 		a = a.Gather(c.from.deleted.Live(first, rows))
 	}
-	return a, nil
+	return forReader(ctx, a)
 }
 
 // read returns n stored rows from lo on.
-func (c *rangeColumn) read(lo, n int) (a *column.Array, err error) {
+func (c *rangeColumn) read(ctx context.Context, lo, n int) (a *column.Array, err error) {
+	if c.nested != nil {
+		rows := make([]int32, n)
+		for i := range rows {
+			rows[i] = int32(lo + i)
+		}
+		return c.nested.Read(task.WithChildren(task.Once(ctx)), c.from.chunk, c.from.col, rows)
+	}
 	if c.whole != nil {
 		return c.whole.Slice(lo, n), nil
 	}

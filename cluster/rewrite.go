@@ -39,11 +39,7 @@ func newCopier(w *Writer, t *Table) *copier {
 	for col, f := range c.fields {
 		var strings *column.DictBuilder
 		if f.Type == column.String {
-			limit := 0
-			if kinds.At(col).StoresDigits() {
-				limit = collate.DigitDictLimit
-			}
-			strings = column.NewDictBuilder(limit)
+			strings = column.NewDictBuilder(kinds.At(col).DictLimit(0))
 			strings.Ask(c.take)
 		}
 		w.declared[col], c.dicts = s.Columns[col].Declared, append(c.dicts, strings)

@@ -176,6 +176,9 @@ func (t *Table) Column(ctx context.Context, chunk, col int) (*column.Array, erro
 	if err == nil {
 		a, err = t.array(ctx, chunk, col)
 	}
+	if err == nil {
+		a, err = forReader(ctx, a)
+	}
 	if err != nil {
 		return nil, storage.Wrap(Error{Op: "read", Table: t.name, Chunk: chunk, Column: t.columnName(col)}, err)
 	}
@@ -187,6 +190,15 @@ func (t *Table) array(ctx context.Context, chunk, col int) (*column.Array, error
 	if t.version != nil {
 		return t.version.array(ctx, chunk, col)
 	}
+	a, err := t.storedArray(ctx, chunk, col)
+	if err != nil {
+		return nil, err
+	}
+	return t.withLeaves(a, col, func(col int) (*column.Array, error) { return t.storedArray(ctx, chunk, col) })
+}
+
+// storedArray is array for a piece, without the leaves of a nested array.
+func (t *Table) storedArray(ctx context.Context, chunk, col int) (*column.Array, error) {
 	a, err := t.content.values.Array(ctx, chunk, col)
 	r := t.stored.node.remote
 	if errors.Is(err, ErrCorrupt) && r != nil {

@@ -33,6 +33,7 @@ type Writer struct {
 	tableLeaves    []shapes.Leaf         // of the table to which it appends
 	typed          bool                  // the table to which it appends is Typed
 	skipsLeaves    bool
+	keepsText      bool // of nested columns, for older nodes
 	leaves         *leafWriter
 
 	schema        *Schema       // see Schema
@@ -112,14 +113,14 @@ func (w *Writer) Write(ctx context.Context, seq int, arrays []*column.Array) err
 	return w.WriteNested(ctx, seq, arrays, nil, nil)
 }
 
-// write is Write with a function that returns the arrays of the leaves.
-func (w *Writer) write(ctx context.Context, seq int, arrays []*column.Array, leaves func() []*column.Array) error {
+// write is Write with a function that returns the arrays to store, with those of the leaves.
+func (w *Writer) write(ctx context.Context, seq int, stored func() []*column.Array) error {
 	w.end.RLock()
 	defer w.end.RUnlock()
 	if w.done {
 		return w.fail(seq, ErrClosed)
 	}
-	if err := w.add(ctx, seq, append(slices.Clip(arrays), leaves()...)); err != nil {
+	if err := w.add(ctx, seq, stored()); err != nil {
 		err = w.fail(seq, err)
 		w.mu.Lock()
 		defer w.mu.Unlock()

@@ -147,6 +147,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
 	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
 	w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations()
+	w.keepsText = slices.ContainsFunc(p.share.Members, lacksChildren)
 	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}
@@ -166,7 +167,7 @@ func (s bufferSink) Abort() error                                { return nil }
 
 // Write is like Writer.Write. Each chunk number may be used in one part only.
 func (p *Part) Write(ctx context.Context, seq int, arrays []*column.Array) error {
-	return p.w.Write(ctx, seq, arrays)
+	return p.w.write(ctx, seq, func() []*column.Array { return arrays })
 }
 
 // Finish waits until all chunks are stored, and returns the argument for Writer.Add. fields are the

@@ -20,7 +20,7 @@ import (
 //	open [read-only]   the directory is closed and opened again
 func TestDirectoriesOfEarlierFormats(t *testing.T) {
 	scripts, err := filepath.Glob("testdata/formats/*.txt")
-	if err != nil || len(scripts) != 11 {
+	if err != nil || len(scripts) != 13 {
 		t.Fatal(scripts, err)
 	}
 	for _, path := range scripts {
@@ -50,7 +50,7 @@ func TestDirectoriesOfEarlierFormats(t *testing.T) {
 
 // TestDirectoriesOfEarlierFormatsGetALog deletes from every table and alters it.
 func TestDirectoriesOfEarlierFormatsGetALog(t *testing.T) {
-	for _, format := range []string{"1", "2", "3", "4", "4-segments", "5", "5-segments", "6-texts", "7"} {
+	for _, format := range []string{"1", "2", "3", "4", "4-segments", "5", "5-segments", "6-texts", "7", "8"} {
 		t.Run(format, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")
 			if err := os.CopyFS(dir, os.DirFS("testdata/formats/"+format)); err != nil {
@@ -72,7 +72,7 @@ func TestDirectoriesOfEarlierFormatsGetALog(t *testing.T) {
 				run("DELETE FROM " + table.Name + " WHERE " + first)
 				run("ALTER TABLE " + table.Name + " ADD COLUMN added INT DEFAULT 7")
 			}
-			for _, node := range []string{"format 8", "format 7"} {
+			for _, node := range []string{"format 10", "format 9"} {
 				if err := e.Close(); err != nil {
 					t.Fatal(err)
 				}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -140,6 +141,7 @@ func (rd *reader) stopped(ctx context.Context, all sheets) {
 
 // reader is the state of one Read.
 type reader struct {
+	shaped     sync.Map // has the columns in which LendsNested has found nested values
 	in         *Input
 	o          Options
 	emit       func(Chunk) error
@@ -296,9 +298,7 @@ func (rd *reader) head(ctx context.Context) error {
 				limit = collate.DigitDictLimit
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)
-			if rd.o.Memory != nil {
-				rd.dicts[i].Ask(rd.growDict)
-			}
+			rd.dicts[i].Ask(func(bytes int64) error { return rd.growDictOf(i, bytes) })
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"errors"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -36,7 +37,25 @@ func (w *worker) addShapes(v *vector) {
 		for i := range v.n {
 			w.addShape(j, v.buf[place[i*stride]+2:place[i*stride+1]])
 		}
+		if w.o.LendsNested && w.tally.shapes[j] != nil {
+			w.rd.shaped.LoadOrStore(j, true)
+		}
 	}
+}
+
+var errShaped = errors.New("nested values get no large dictionary")
+
+// growDictOf reserves memory for the dictionary of a column. That of nested values, which the table
+// takes apart, pays only while it is small.
+func (rd *reader) growDictOf(col int, bytes int64) error {
+	const small = 1 << 20
+	if _, shaped := rd.shaped.Load(col); shaped && bytes > small {
+		return errShaped
+	}
+	if rd.o.Memory == nil {
+		return nil
+	}
+	return rd.growDict(bytes)
 }
 
 // shape returns the shape of a column in the rows so far.

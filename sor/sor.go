@@ -65,6 +65,9 @@ type Options struct {
 	// with column.Builder.FindTimes. In CSV and JSON, a column of numbers is a STRING if an INT or
 	// FLOAT would lose some of their digits, and amounts such as $9.50 get a kind: see Report.Kinds.
 	ForTable bool
+	// LendsNested allows the Arrays of columns that get a shape to be Reused, and valid only until
+	// emit returns. A table takes their texts apart, and so needs no copy.
+	LendsNested bool
 	// InOrder refuses a CSV whose header has names of Columns at other positions. Without it, names
 	// in a header do not matter if Columns has others.
 	InOrder bool

@@ -191,7 +191,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 			return err
 		}
 	}
-	w.cut(w.o.streams() && w.o.Use.Borrows)
+	w.cut(true)
 	w.setLimit()
 	return nil
 }
@@ -236,8 +236,8 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	return nil
 }
 
-// cut makes a chunk of the collected rows. lend says that it is consumed before more are collected.
-func (w *worker) cut(lend bool) {
+// cut makes a chunk of the collected rows. last says that it is consumed before more are collected.
+func (w *worker) cut(last bool) {
 	if len(w.builders) == 0 || w.builders[0].Len() == 0 {
 		return
 	}
@@ -248,7 +248,7 @@ func (w *worker) cut(lend bool) {
 			b.Truncate(0)
 			continue
 		}
-		if lend {
+		if last && (w.o.streams() && w.o.Use.Borrows || w.o.LendsNested && w.findsShape(i)) {
 			c.Arrays[i] = b.Lend()
 		} else {
 			c.Arrays[i] = b.Finish()

@@ -12,7 +12,7 @@ import (
 type Leaf struct {
 	Col    int          // the nested column
 	Path   string       // as jsontext.Path.String writes it
-	Type   collate.Type // not a nested one
+	Type   collate.Type // not a nested one, except for Elements
 	Length bool         // it has the number of elements of the list or map at Path, as an INT
 	Unused bool         // some value did not fit, so nothing may read it
 }
@@ -28,10 +28,6 @@ func (l Leaf) Field(columns []column.Field) column.Field {
 	return column.Field{Name: name, Type: l.Type.Storage}
 }
 
-// These follow the path of a list in the leaves from which UNNEST reads it. A chunk has a row of
-// the first for each list, and a row of the others for each element of all its lists.
-const (
-	Spans     = "[:]" // the row of its first element times 2^32, plus its length
-	Positions = "[#]" // in its list, from 1
-	Elements  = "[*]" // the element; a path in it may follow
-)
+// Elements follows the path of a list in a leaf of a file, and a path in its elements may follow.
+// The leaf is the list of just that part of each element.
+const Elements = "[*]"

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"unicode/utf8"
-	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -31,13 +30,14 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 		switch l := queue[0]; {
 		case l.Type.IsList():
 			leaves = append(leaves, Leaf{Col: l.Col, Path: l.Path, Type: collate.Type{Storage: column.Int}, Length: true})
+		case l.Type.Sub == collate.Blob: // its child has texts, and not its bytes
 		case !l.Type.IsNested():
+			l.Type = l.Type.Coarse()
 			leaves = append(leaves, l)
 		default:
 			for _, m := range l.Type.Members() {
-				step := (jsontext.Path{{Key: m.Name}}).String()[1:]
 				if utf8.ValidString(m.Name) {
-					queue = append(queue, Leaf{Col: l.Col, Path: l.Path + step, Type: m.Type})
+					queue = append(queue, Leaf{Col: l.Col, Path: memberPath(l.Path, m.Name), Type: m.Type})
 				}
 			}
 		}
@@ -45,35 +45,18 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 	return leaves
 }
 
-// Affordable returns the first leaves of each column that take no more room than its texts, even if
-// most rows lack them. texts returns an array of the column, or nil.
-func Affordable(leaves []Leaf, texts func(col int) *column.Array) []Leaf {
-	const nullBytes, sampled = 4, 1024
-	room := map[int]int{} // bytes of a row
-	return slices.DeleteFunc(leaves, func(l Leaf) bool {
-		if _, known := room[l.Col]; !known {
-			bytes, rows := 0, 0
-			for a := texts(l.Col); a != nil && rows < min(a.N, sampled); rows++ {
-				bytes += len(textOf(a, rows))
-			}
-			room[l.Col] = nullBytes + bytes/max(rows, 1)
-		}
-		room[l.Col] -= nullBytes
-		return room[l.Col] < 0
-	})
-}
-
-// Splitter makes the arrays of some leaves, with one pass over each text. Any number of goroutines
-// may use it.
+// Splitter makes the arrays of some leaves, and the stored form of nested columns. Any number of
+// goroutines may use it.
 type Splitter struct {
 	dicts []leafDict // without a DictBuilder for leaves without strings
 	// For a stream: the kinds of the columns. A leaf is Unused as soon as the texts would widen a
 	// type on its path.
 	kinds collate.Kinds
 
-	mu     sync.Mutex
-	leaves []Leaf
-	idle   [][]*leafBuilder
+	mu      sync.Mutex
+	leaves  []Leaf
+	idle    [][]*leafBuilder
+	parsers map[int][]*Parser // that are idle, by column
 }
 
 // NewSplitter returns a Splitter for the chunks of a table. grow reserves memory for dictionaries.
@@ -91,7 +74,7 @@ func NewStreamSplitter(leaves []Leaf, kinds collate.Kinds) *Splitter {
 }
 
 func newSplitter(leaves []Leaf, dictLimit int, grow func(int64) error) *Splitter {
-	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]leafDict, len(leaves))}
+	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]leafDict, len(leaves)), parsers: map[int][]*Parser{}}
 	for i, l := range leaves {
 		d := &s.dicts[i]
 		if l.Type.Storage == column.String {
@@ -126,6 +109,13 @@ func (s *Splitter) Dicts() []*column.DictBuilder {
 // Split returns an array of n rows for each leaf. texts returns the array of a nested column. If
 // that is nil, its leaves become Unused.
 func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Array {
+	_, leaves := s.Store(n, nil, texts)
+	return leaves
+}
+
+// Store is Split, and also returns what a table stores in place of the columns whose kinds are
+// nested. It is nil for those that stay text.
+func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column.Array) (columns, leaves []*column.Array) {
 	all := s.builders()
 	byColumn := map[int][]*leafBuilder{}
 	for _, b := range all {
@@ -133,8 +123,17 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 			byColumn[b.Col] = append(byColumn[b.Col], b)
 		}
 	}
+	columns = make([]*column.Array, len(kinds))
+	for col, k := range kinds {
+		if a := texts(col); a != nil && k.IsNested() {
+			columns[col], byColumn[col] = s.store(col, k.Type(), a, byColumn[col])
+		}
+	}
 	for col, some := range byColumn {
-		if a := texts(col); a == nil || !s.split(a, some) {
+		if len(some) == 0 {
+			continue
+		}
+		if a := texts(col); a == nil || !s.split(textsOf(a), some) {
 			for _, b := range some {
 				b.Unused = true
 			}
@@ -162,7 +161,53 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 		}
 	}
 	s.idle = append(s.idle, all)
-	return arrays
+	return columns, arrays
+}
+
+// textsOf returns a with texts in place of children.
+func textsOf(a *column.Array) *column.Array {
+	if a.Layout.IsNested() {
+		return a.Texts()
+	}
+	return a
+}
+
+// store returns the stored form of a nested column, or nil, and those of its leaves that are none
+// of its children, and so have no rows yet.
+func (s *Splitter) store(col int, t collate.Type, a *column.Array, leaves []*leafBuilder) (_ *column.Array, rest []*leafBuilder) {
+	if a.Weight(0, a.N) < int64(MinStoredBytes) || a.HasNumbers() {
+		return nil, leaves
+	}
+	parsed := a
+	if !a.Layout.IsNested() {
+		p := s.takeParser(col, t)
+		if parsed = p.Parse(a); parsed == nil {
+			return nil, leaves
+		}
+		defer s.putParser(col, p)
+	}
+	to := storer{leaves: leaves}
+	r := to.stored(parsed, collate.NewTree(t), "$")
+	r.Stats.Min, r.Stats.Max, r.Stats.Distinct = a.Stats.Min, a.Stats.Max, a.Stats.Distinct
+	r.Stats.Loose = a.Stats.Loose
+	return r, to.leaves
+}
+
+func (s *Splitter) takeParser(col int, t collate.Type) (p *Parser) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := len(s.parsers[col]) - 1
+	if last < 0 {
+		return NewParser(t)
+	}
+	p, s.parsers[col] = s.parsers[col][last], s.parsers[col][:last]
+	return p
+}
+
+func (s *Splitter) putParser(col int, p *Parser) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.parsers[col] = append(s.parsers[col], p)
 }
 
 // builders returns an empty builder for each leaf.
@@ -234,11 +279,10 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 
 // textOf returns a row of a without a copy.
 func textOf(a *column.Array, row int) string {
-	if a.Layout != column.Plain {
+	if a.HasNumbers() || a.IsNull(row) {
 		return a.Value(row).Str
 	}
-	text := a.Data[a.Off[row]:a.Off[row+1]]
-	return unsafe.String(unsafe.SliceData(text), len(text))
+	return a.Text(row)
 }
 
 // leafDict is the dictionary of a leaf. It gives up sooner than that of a column if strings do not
@@ -255,6 +299,9 @@ var errUnique = errors.New("the strings do not repeat")
 // added notes that further strings were looked up.
 func (d *leafDict) added(n int) {
 	const enough = 1 << 15
+	if d.DictBuilder == nil {
+		return
+	}
 	if rows := d.rows.Add(int64(n)); rows >= enough && rows-int64(n) < enough {
 		d.unique.Store(int64(d.Len()) > rows-rows/64)
 	}

@@ -90,7 +90,7 @@ func (t *Tree) Widen(by collate.Type) { t.widen(&t.root, by) }
 
 func (n *node) typ() collate.Type {
 	switch {
-	case n.given.Of != column.NoKind:
+	case n.given != collate.Type{}:
 		return n.given
 	case n.seen == 0:
 		return collate.Unknown

@@ -113,6 +113,9 @@ type Values interface {
 	InPacks() bool
 	// Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
 	Cached(i, col int) bool
+	// IsNested reports whether an array of the i-th chunk is a nested array in a pack. Cached and
+	// ArraySize count its leaves as a part of it.
+	IsNested(i, col int) bool
 	// Uncache removes an unpacked array of the i-th chunk from the cache.
 	Uncache(i, col int)
 	// ArraySize returns the memory that an array of the i-th chunk takes when it is unpacked. It is
@@ -135,6 +138,7 @@ type NoPacks struct{}
 
 func (NoPacks) InPacks() bool                         { return false }
 func (NoPacks) Cached(int, int) bool                  { return true }
+func (NoPacks) IsNested(int, int) bool                { return false }
 func (NoPacks) Uncache(int, int)                      {}
 func (NoPacks) ArraySize(int, int) int64              { return 0 }
 func (NoPacks) DictSize(int) (unpacked, stored int64) { return 0, 0 }

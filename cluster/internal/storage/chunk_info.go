@@ -42,6 +42,16 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 	return c, nil
 }
 
+// HasCodes reports whether some of the chunks have codes in a column.
+func HasCodes(chunks map[int]*ChunkInfo, col int) bool {
+	for _, c := range chunks {
+		if col < len(c.columns) && c.columns[col].coded {
+			return true
+		}
+	}
+	return false
+}
+
 func (c *ChunkInfo) check(fields []column.Field, dicts []*column.Dict) error {
 	if len(c.columns) != len(fields) {
 		return fmt.Errorf("%d arrays for %d columns", len(c.columns), len(fields))

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
@@ -57,7 +58,7 @@ func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, 
 	switch {
 	case err != nil || a.Type != m.Fields[r.Col].Type || rows == nil && a.N != m.Rows[i]:
 		return nil, err
-	case !IsCoded(a.Layout) && a.Reused:
+	case !IsCoded(a.Layout) && a.Reused, a.Layout.IsNested():
 		return a, nil
 	case !IsCoded(a.Layout):
 		return nil, nil // it is used in place, and need not be checked again
@@ -85,7 +86,27 @@ func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, 
 
 // Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
 func (v *DirectoryValues) Cached(i, col int) bool {
-	return !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
+	cached := !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
+	return cached && !slices.ContainsFunc(v.children(i, col), func(leaf int) bool { return !v.Cached(i, leaf) })
+}
+
+// IsNested reports whether an array of the i-th chunk is a nested array.
+func (v *DirectoryValues) IsNested(i, col int) bool {
+	if !v.Has(i) || v.manifest.Fields[col].Type != column.String {
+		return false
+	}
+	l := &v.arrays[i*len(v.manifest.Fields)+col]
+	return l.isPacked() && l.nested.Load()
+}
+
+// children returns the columns that may be children of an array of the i-th chunk.
+func (v *DirectoryValues) children(i, col int) (leaves []int) {
+	for k, l := range v.manifest.Leaves {
+		if l.Col == col && !l.Length && !l.IsValue() && !l.Unused && v.IsNested(i, col) {
+			leaves = append(leaves, len(v.manifest.Columns())+k)
+		}
+	}
+	return leaves
 }
 
 // Uncache removes an unpacked array of the i-th chunk from the cache.

@@ -31,9 +31,10 @@ const (
 	nodeCopy  = nodeFile + ".copy"
 	nodeTitle = "eau2 store"
 	// 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing
-	// packed, 5 no pages, 6 no decimals, intervals and shapes.
-	DirectoryFormat = 7
-	LogFormat       = 8 // DirectoryFormat with a logFile
+	// packed, 5 no pages, 6 no decimals, intervals and shapes, 7 and 8 no nested arrays.
+	DirectoryFormat = 9
+	LogFormat       = 10 // DirectoryFormat with a logFile
+	oldLogFormat    = 8  // the same for format 7
 )
 
 // writeNode writes the node file and its copy, unless they are up to date. The log must be locked.
@@ -53,7 +54,7 @@ func (d *Directory) writeNode() error {
 	return nil
 }
 
-// needsLog reports whether the node file or its copy has LogFormat.
+// needsLog reports whether the node file or its copy has a format with a log.
 func (d *Directory) needsLog() (bool, error) {
 	b, err := d.fs.ReadFile(d.file(nodeFile))
 	copied, copyErr := d.fs.ReadFile(d.file(nodeCopy))
@@ -62,7 +63,7 @@ func (d *Directory) needsLog() (bool, error) {
 	}
 	says := func(b []byte) bool {
 		i, err := parseNode(string(b))
-		return err == nil && bytes.Equal(b, FormatNode(i, LogFormat))
+		return err == nil && (bytes.Equal(b, FormatNode(i, LogFormat)) || bytes.Equal(b, FormatNode(i, oldLogFormat)))
 	}
 	return says(b) || says(copied), nil
 }

@@ -23,6 +23,7 @@ type LimitedBudget interface{ Limit() int64 }
 func (l *lazy[T]) isPacked() bool {
 	if !l.packed.Load() && l.value.Load() == nil {
 		_ = l.at.Read(func(b []byte) error {
+			l.nested.Store(column.IsNestedFrame(b))
 			l.packed.Store(column.IsPacked(b))
 			return nil
 		})
@@ -184,7 +185,11 @@ func (v *DirectoryValues) ArraySize(i, col int) int64 {
 	if !v.Has(i) {
 		return 0
 	}
-	return v.arrays[i*len(v.manifest.Fields)+col].unpackedSize()
+	size := v.arrays[i*len(v.manifest.Fields)+col].unpackedSize()
+	for _, leaf := range v.children(i, col) {
+		size += v.ArraySize(i, leaf)
+	}
+	return size
 }
 
 // DictSize is ArraySize for the dictionary of a column. It also returns its size in the pack.

@@ -33,6 +33,7 @@ type lazy[T any] struct {
 	value   atomic.Pointer[T]
 	recheck atomic.Bool // the next reader must check the bytes again
 	packed  atomic.Bool
+	nested  atomic.Bool  // it is set before packed
 	size    atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
 	reads   atomic.Int64 // by ColumnReaders, in small reads
 }

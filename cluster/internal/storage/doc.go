@@ -18,7 +18,8 @@
 // method of theirs would be public API, so helpers such as [HasValues] are functions.
 //
 // The last columns of a manifest may be leaves: parts of its nested columns, which package cluster
-// derives and hides. They are stored, replicated, repaired and cached like all others.
+// derives and hides. They are stored, replicated, repaired and cached like all others. A nested
+// array has a column.Leaf in the place of each.
 //
 // # Files of a directory
 //

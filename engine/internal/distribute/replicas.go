@@ -324,7 +324,7 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 // types or a function of the plan, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
 	o := r.places()
-	return len(r.Node.Members()) > 1 && !o.Basic && (!o.OnText || plan.WithoutNative(n) == n && !plan.UsesWideDecimals(n)) && fragment.Streams(n, shared)
+	return len(r.Node.Members()) > 1 && !o.Basic && (!o.OnText || plan.WithoutNative(n) == n && !plan.NeedsProtocol6(n)) && fragment.Streams(n, shared)
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and

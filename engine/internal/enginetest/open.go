@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc/test/bufconn"
-
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
@@ -18,6 +16,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/shapes"
+	"google.golang.org/grpc/test/bufconn"
 )
 
 // Layers has the fields and methods of all layers of an engine, so that a test need not know which
@@ -32,6 +32,9 @@ type Layers struct {
 	Memory *exec.Memory
 	Begin  func(context.Context) (_ context.Context, end func(), err error)
 }
+
+// The small tables of tests store children, as large ones do. Only a few short values stay text.
+func init() { shapes.MinStoredBytes = 64 }
 
 // Core returns the inside of an engine, for tests that need what users cannot see.
 func Core(e *engine.Engine) Layers {

@@ -18,6 +18,7 @@ type caseOf struct {
 	sub              vector.Batch
 	undecided, taken []int32
 	places           []int32
+	nested           nestedBranches
 }
 
 // code is a string constant of a CASE.
@@ -35,7 +36,14 @@ func (c compiler) caseOf(e *plan.Case) node {
 		results = append(results, w.Then)
 	}
 	results = append(results, e.Else)
-	n.conds, n.results = c.compileAll(conds), c.compileAll(results)
+	n.conds = c.compileAll(conds)
+	for _, x := range results {
+		if mayBeNested(x) {
+			n.results = append(n.results, c.compileNested(x))
+		} else {
+			n.results = append(n.results, c.compile(x))
+		}
+	}
 	n.safeConds, n.safe = c.safe(conds), c.safe(results)
 	if e.T == column.String {
 		n.dict, n.codes = constantStrings(results)
@@ -79,9 +87,10 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 		n.out.Reset(n.typ, b.Len())
 	}
 	n.undecided = allRows(n.undecided, b.Len())
+	n.nested.reset()
 	for i, cond := range n.conds {
 		if len(n.undecided) == 0 {
-			return &n.out, nil
+			break
 		}
 		v, whole, err := n.evaluate(cond, n.safeConds[i], b, n.undecided)
 		if err != nil {
@@ -92,7 +101,11 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 			return nil, err
 		}
 	}
-	return &n.out, n.take(b, len(n.conds), n.undecided)
+	if err := n.take(b, len(n.conds), n.undecided); err != nil {
+		return nil, err
+	}
+	n.nested.finish(&n.out)
+	return &n.out, nil
 }
 
 // evaluate evaluates x for some rows of b, or for all rows if that is safe and not much more work.
@@ -159,7 +172,11 @@ func (n *caseOf) take(b *vector.Batch, i int, rows []int32) error {
 		scatter(n.out.Float, v.Float, rows, from)
 	case column.String:
 		n.out.For(b, v)
-		scatter(n.out.Str, v.Strings(), rows, from)
+		if !v.IsNested() || !v.IsLight() {
+			scatter(n.out.Str, v.Strings(), rows, from)
+		} else if err := n.nested.add(&n.out, v, rows, from); err != nil {
+			return err
+		}
 	}
 	if v.Null != nil {
 		scatter(n.out.Nulls(), v.Null, rows, from)

@@ -212,6 +212,7 @@ type dictNode struct {
 	out     vector.Vec
 
 	probe loss.Tally   // of batch
+	texts formatted    // of inner
 	sub   vector.Batch // the rows with losses
 	rows  []int32
 }
@@ -226,7 +227,7 @@ func (p *Program) dict(e plan.Expr, c *plan.Column) *dictNode {
 	}
 	p.mu.Unlock()
 	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), rowCost: rowCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
-	n.cols[c.Index] = &n.strs
+	n.cols[c.Index], n.texts.x = &n.strs, n.inner
 	return n
 }
 
@@ -261,15 +262,15 @@ func (n *dictNode) compute(strs []string, null bool) (*vector.Vec, error) {
 		n.strs.Null = n.null[:]
 	}
 	n.batch.SetCols(len(strs), n.cols)
-	return n.inner.eval(&n.batch)
+	return n.texts.eval(&n.batch)
 }
 
 // dictOf returns the dictionary of a column of b, or nil.
 func dictOf(b *vector.Batch, col int) *column.Dict {
-	if a, _, _, ok := b.Array(col); ok {
+	if a, _, _, ok := b.AnyArray(col); ok {
 		return a.Dict
 	}
-	return b.Col(col).Dict
+	return b.Nested(col).Dict
 }
 
 func (n *dictNode) eval(b *vector.Batch) (*vector.Vec, error) {

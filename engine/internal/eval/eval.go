@@ -52,6 +52,18 @@ func (ev *Evaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 	if ev.root == nil {
 		ev.root = ev.program.compile(ev.program.e)
 	}
+	return ev.evalRoot(b)
+}
+
+// EvalNested is Eval, but may return a nested vector. An Evaluator serves only one of the two.
+func (ev *Evaluator) EvalNested(b *vector.Batch) (*vector.Vec, error) {
+	if ev.root == nil {
+		ev.root = compiler{p: ev.program}.compileNested(ev.program.e)
+	}
+	return ev.evalRoot(b)
+}
+
+func (ev *Evaluator) evalRoot(b *vector.Batch) (*vector.Vec, error) {
 	v, err := ev.root.eval(b)
 	if err != nil {
 		return nil, withPosition(err, b)

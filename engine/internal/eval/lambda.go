@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -12,11 +13,11 @@ type lambda struct {
 }
 
 func (c compiler) lambda(e *plan.Call) node {
-	n, body := &lambda{}, c.p.compile(e.Body)
-	kernel := e.Overload.Lambda(func(rows int, cols []*vector.Vec) (*vector.Vec, error) {
+	n, body := &lambda{}, compiler{p: c.p}.compileNested(e.Body)
+	kernel := e.Overload.Lambda(function.Body{Columns: plan.ColumnsIn(e.Body), Eval: func(rows int, cols []*vector.Vec) (*vector.Vec, error) {
 		n.elements.SetCols(rows, cols)
 		return body.eval(&n.elements)
-	})
+	}})
 	n.call = c.call(e, kernel)
 	return n
 }

@@ -254,7 +254,7 @@ func (i *nullIs) narrow(b *vector.Batch, m bitmap) {
 		}
 		return
 	}
-	switch v := b.Col(i.col); {
+	switch v := b.Nested(i.col); {
 	case v.Null != nil:
 		m.and(v.Null, i.null)
 	case i.null:

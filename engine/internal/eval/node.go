@@ -27,6 +27,20 @@ type compiler struct {
 func (p *Program) compile(e plan.Expr) node { return compiler{p: p}.compile(e) }
 
 func (c compiler) compile(e plan.Expr) node {
+	if col, ok := e.(*plan.Column); ok {
+		return columnRef(col.Index)
+	}
+	if cast, ok := e.(*plan.Cast); ok && cast.X.Type() == cast.To && !c.p.traits(e).constant {
+		return c.compile(cast.X)
+	}
+	if mayBeNested(e) {
+		return &formatted{x: c.compileNested(e)}
+	}
+	return c.compileNested(e)
+}
+
+// compileNested is compile for a node that may return nested vectors.
+func (c compiler) compileNested(e plan.Expr) node {
 	if k, ok := e.(*plan.Const); ok {
 		return &constant{value: k.Value, known: true}
 	}
@@ -48,6 +62,9 @@ func (c compiler) compile(e plan.Expr) node {
 func (c compiler) op(e plan.Expr) node {
 	switch e := e.(type) {
 	case *plan.Column:
+		if e.T == column.String {
+			return nestedRef(e.Index)
+		}
 		return columnRef(e.Index)
 	case *plan.Call:
 		if e.Check != function.NoCheck && len(e.Args) == 1 && function.SkipOf(e.Func) == nil {
@@ -59,7 +76,7 @@ func (c compiler) op(e plan.Expr) node {
 		return c.call(e, e.Overload.Kernel())
 	case *plan.Cast:
 		if e.X.Type() == e.To {
-			return c.compile(e.X)
+			return c.compileNested(e.X)
 		}
 		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e)}
 	case *plan.Logic:
@@ -67,7 +84,7 @@ func (c compiler) op(e plan.Expr) node {
 	case *plan.Not:
 		return &not{x: c.compile(e.X)}
 	case *plan.IsNull:
-		return &isNull{x: c.compile(e.X), negate: e.Negate}
+		return &isNull{x: c.compileNested(e.X), negate: e.Negate}
 	case *plan.Case:
 		return c.caseOf(e)
 	case *plan.In:
@@ -211,6 +228,7 @@ type constant struct {
 	typ    column.Type
 	known  bool
 	value  column.Value
+	nested *vector.Vec // one row, in place of value
 	full   vector.Vec  // as long as the longest batch so far
 	view   vector.Vec  // its head
 	losses []loss.Loss // of inner
@@ -228,12 +246,10 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 		if err != nil {
 			return nil, err
 		}
-		v.Trim()
-		value := v.Value(0)
-		if err := b.Keep(len(value.Str)); err != nil {
+		if err := n.keep(b, v); err != nil {
 			return nil, err
 		}
-		n.value, n.known, n.inner, n.losses = value, true, nil, one.Losses.Take()
+		n.known, n.inner, n.losses = true, nil, one.Losses.Take()
 	}
 	for _, l := range n.losses {
 		l.Repeated = true
@@ -242,10 +258,30 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 		}
 	}
 	if !n.full.Const || n.full.Len() < b.Len() {
-		n.full.Fill(n.value, max(b.Len(), 1))
+		n.fill(max(b.Len(), 1))
 	}
 	n.view.Slice(&n.full, 0, b.Len())
 	return &n.view, nil
+}
+
+// keep makes the only row of v the value.
+func (n *constant) keep(b *vector.Batch, v *vector.Vec) error {
+	if v.IsNested() {
+		n.nested = v.Clone()
+		return b.Keep(int(v.Weight()))
+	}
+	v.Trim()
+	n.value = v.Value(0)
+	return b.Keep(len(n.value.Str))
+}
+
+func (n *constant) fill(rows int) {
+	if n.nested == nil {
+		n.full.Fill(n.value, rows)
+		return
+	}
+	n.full.Gather(n.nested, make([]int32, rows))
+	n.full.Const = true
 }
 
 // call applies a function.
@@ -260,7 +296,15 @@ type call struct {
 }
 
 func (c compiler) call(e *plan.Call, kernel function.Kernel) *call {
-	return &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), nodes: c.compileAll(e.Args), args: make([]*vector.Vec, len(e.Args))}
+	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), args: make([]*vector.Vec, len(e.Args))}
+	if !e.Overload.Nested {
+		n.nodes = c.compileAll(e.Args)
+		return n
+	}
+	for _, x := range e.Args {
+		n.nodes = append(n.nodes, c.compileNested(x))
+	}
+	return n
 }
 
 func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {

@@ -2,9 +2,7 @@ package exec
 
 import (
 	"context"
-	"sync"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -16,18 +14,10 @@ type flatSink struct {
 	q    *query
 	node *plan.FlatMap
 	down sink
-
-	mu      sync.Mutex // guards cursors
-	cursors []column.Cursor
 }
 
 func (q *query) flatMap(n *plan.FlatMap, s sink) error {
 	f := &flatSink{q: q, node: n, down: s}
-	defer func() {
-		for _, c := range f.cursors {
-			c.Close()
-		}
-	}()
 	return q.feed(n.Input, q.observe(n.Input, n, f))
 }
 
@@ -36,9 +26,6 @@ func (f *flatSink) worker(w int) (sinkWorker, error) {
 	out := flatOutput{sinkWorker: down}
 	if n := f.node; n.Func != nil {
 		return &flatWorker{out, n.Func.New(collate.Schema{Columns: n.Input.Fields(), Kinds: n.Kinds})}, err
-	}
-	if f.node.Lists[0].X.Type() == column.Int {
-		return newLeafWorker(f, out), err
 	}
 	return newUnnestWorker(f, out), err
 }

@@ -131,7 +131,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if err != nil {
 			return nil, err
 		}
-		w.rows = rowsWithKey(w.rows[:0], keys, key)
+		w.rows = rowsWithKey(w.rows[:0], keys.Texts(), key)
 		if found += len(w.rows); found > lookupFound {
 			return nil, ErrNoLookup
 		}

@@ -45,6 +45,8 @@ func downstream(s sink) sink {
 		return k.sink
 	case *countSink:
 		return k.sink
+	case *nestedResult:
+		return k.sink
 	case *seqSink:
 		return k.down
 	case *projectSink:

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"io"
 	"sync"
-
-	"golang.org/x/sync/semaphore"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
+	"golang.org/x/sync/semaphore"
 )
 
 // Stream is the result of a running plan, in batches in the order of the rows. It must be
@@ -59,7 +59,8 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		return task.Run(func() error {
 			return q.start(n, func(n plan.Node) sink {
 				q.result = n
-				return newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s}))
+				rows := newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s}))
+				return &nestedResult{rows, make([]atomic.Bool, len(s.fields))}
 			})
 		})
 	}

@@ -58,9 +58,9 @@ func (c *timeColumn) evaluator() *timeEvaluator {
 	return e
 }
 
-// Eval returns a vector with Times, or with strings once the reader has asked for some. One
+// EvalNested returns a vector with Times, or with strings once the reader has asked for some. One
 // evaluator computes the numbers for both, because the losses of two would not be added.
-func (e *timeEvaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
+func (e *timeEvaluator) EvalNested(b *vector.Batch) (*vector.Vec, error) {
 	var codes *vector.Vec
 	numbers, err := e.numbers.Eval(b)
 	if err == nil && e.codes != nil {

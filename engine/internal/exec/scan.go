@@ -260,7 +260,7 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 	if len(sel) >= sw.few && len(sw.passed) == 0 {
 		return sw.push(b)
 	}
-	_, lo, rows, _ := b.Array(0)
+	_, lo, rows, _ := b.AnyArray(0)
 	if rows == nil {
 		rows = sel // all
 	}

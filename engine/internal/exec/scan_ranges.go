@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A table in a directory unpacks whole arrays, and caches them. Its chunks may have been made with
@@ -137,7 +138,7 @@ func (r *rangeScan) load(cols []int) (err error) {
 
 // readRange returns n rows from lo on of column i of a scan.
 func readRange(ctx context.Context, s *plan.Scan, r contract.RangeReader, i, lo, n int) (*column.Array, error) {
-	a, err := r.Column(ctx, s.Cols[i], lo, n)
+	a, err := r.Column(task.WithChildren(ctx), s.Cols[i], lo, n)
 	if err != nil {
 		return nil, err
 	}

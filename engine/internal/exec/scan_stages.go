@@ -253,7 +253,7 @@ func (r *chunkReader) narrow(ctx context.Context, st *stage) bool {
 // run notes the rows of b that pass the stage.
 func (r *chunkReader) run(b *vector.Batch) error {
 	kept, err := r.filter.Filter(b)
-	_, lo, sel, _ := b.Array(r.stage.cols[0])
+	_, lo, sel, _ := b.AnyArray(r.stage.cols[0])
 	at := len(r.passed)
 	if len(kept) > cap(r.passed)-at && at+len(kept) > vector.Size { // growing in steps touches five times the memory
 		r.passed = append(make([]int32, 0, r.n), r.passed...)
@@ -302,6 +302,7 @@ func readColumn(ctx context.Context, n *plan.Scan, c column.Cursor, chunk, i int
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	ctx = task.WithChildren(ctx)
 	if col := n.Cols[i]; !n.Table.(contract.CursorTable).Cached(chunk, col) {
 		a, err = c.Read(ctx, chunk, col, rows)
 	} else if a, err = n.Table.Column(ctx, chunk, col); err == nil && rows != nil {

@@ -82,7 +82,7 @@ func (p *projectSink) finish(ctx context.Context) error { return p.down.finish(c
 
 // evaluator is an eval.Evaluator or a timeEvaluator.
 type evaluator interface {
-	Eval(b *vector.Batch) (*vector.Vec, error)
+	EvalNested(b *vector.Batch) (*vector.Vec, error)
 }
 
 type projectWorker struct {
@@ -101,7 +101,7 @@ func (p *projectWorker) run(b *vector.Batch) error {
 		if e == nil {
 			continue
 		}
-		v, err := e.Eval(b)
+		v, err := e.EvalNested(b)
 		if err != nil {
 			return err
 		}

@@ -15,11 +15,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
-	flatbuffers "github.com/google/flatbuffers/go"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+	flatbuffers "github.com/google/flatbuffers/go"
 )
 
 // arrowReader reads an Arrow IPC stream, or a file, which has a stream after its magic. The columns
@@ -322,7 +322,23 @@ func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 	return kinds
 }
 
-func (r *arrowReader) Decode(context.Context, *parquet.Decoder, int, int, []int32) (*column.Array, error) {
+func (r *arrowReader) Decode(ctx context.Context, _ *parquet.Decoder, chunk, col int, _ []int32) (*column.Array, error) {
+	f := r.schema.Field(col)
+	if !isNestedArrow(f.Type) {
+		return nil, nil
+	}
+	var parts []*column.Array
+	weight := int64(0)
+	err := r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) {
+		part := childOfArrow(f, a, lo, hi)
+		parts, weight = append(parts, part), weight+part.Weight(0, part.N)
+	})
+	if err != nil || weight > shapes.MaxWeight {
+		return nil, err
+	}
+	if a := shapes.Concat(parts); a.Layout.IsNested() {
+		return a, nil
+	}
 	return nil, nil
 }
 

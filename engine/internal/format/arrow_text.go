@@ -1,8 +1,6 @@
 package format
 
 import (
-	"strconv"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
@@ -19,6 +17,10 @@ const stringBatchBytes = 1 << 20
 
 // appendStrings appends the rows lo to hi of a column that has strings in eau2.
 func appendStrings(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
+	if isNestedArrow(a.DataType()) {
+		b.AppendArray(childOfArrow(f, a, lo, hi), 0, hi-lo)
+		return
+	}
 	write := stringAppender(f, a)
 	var text []byte
 	var start, end []uint32
@@ -129,94 +131,10 @@ func stringAppender(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 			units, scale := decimalAt(new([32]byte), a, i)
 			return typetext.AppendDecimal(b, units, scale)
 		}
-	case array.Union:
-		return func(b []byte, i int) []byte {
-			part, at := unionChild(a, i)
-			return append(b, jsontext.Text(string(appendArrowJSON(nil, unionField(a, i), part, at)))...)
-		}
 	}
-	return func(b []byte, i int) []byte { return appendArrowJSON(b, f, a, i) }
-}
-
-// unionField returns the field of a union that has row i.
-func unionField(a array.Union, i int) arrow.Field { return a.UnionType().Fields()[a.ChildID(i)] }
-
-// appendArrowJSON appends the value of a row as JSON: as in a list or group of a Parquet file.
-func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
-	if isNull(a, i) {
-		return append(b, "null"...)
+	asJSON := func(b []byte, i int) []byte { return column.NewFormatter(childOfArrow(f, a, i, i+1)).Append(b, 0) }
+	if _, ok := a.(array.Union); ok {
+		return func(b []byte, i int) []byte { return append(b, jsontext.Text(string(asJSON(nil, i)))...) }
 	}
-	switch a := a.(type) {
-	case array.ExtensionArray:
-		return appendArrowJSON(b, f, a.Storage(), i)
-	case *array.Dictionary:
-		return appendArrowJSON(b, f, a.Dictionary(), a.GetValueIndex(i))
-	case *array.RunEndEncoded:
-		return appendArrowJSON(b, f, a.Values(), a.GetPhysicalIndex(i))
-	case array.Union:
-		part, at := unionChild(a, i)
-		return appendArrowJSON(b, unionField(a, i), part, at)
-	case *array.Struct:
-		b = append(b, '{')
-		for k, field := range a.DataType().(*arrow.StructType).Fields() {
-			if k > 0 {
-				b = append(b, ',')
-			}
-			b = append(jsontext.AppendString(b, field.Name), ':')
-			b = appendArrowJSON(b, field, a.Field(k), i)
-		}
-		return append(b, '}')
-	case *array.Map:
-		t := a.DataType().(*arrow.MapType)
-		return appendItems(b, "{}", a, i, func(b []byte, at int) []byte {
-			key := appendArrowJSON(nil, t.KeyField(), a.Keys(), at)
-			if key[0] != '"' {
-				key = jsontext.AppendString(nil, string(key))
-			}
-			return appendArrowJSON(append(append(b, key...), ':'), t.ItemField(), a.Items(), at)
-		})
-	case array.ListLike:
-		item := a.DataType().(arrow.ListLikeType).ElemField()
-		return appendItems(b, "[]", a, i, func(b []byte, at int) []byte { return appendArrowJSON(b, item, a.ListValues(), at) })
-	case *array.Boolean:
-		return strconv.AppendBool(b, a.Value(i))
-	case *array.Duration:
-		return strconv.AppendInt(b, int64(a.Value(i)), 10)
-	}
-	if d, ok := a.DataType().(arrow.DecimalType); ok && d.GetPrecision() > 15 {
-		units, scale := decimalAt(new([32]byte), a, i)
-		if _, width := typetext.Decimal(units, scale); width != typetext.Narrow {
-			return typetext.AppendDecimal(b, units, scale)
-		}
-	}
-	switch typeOfArrow(a.DataType()) {
-	case column.Int:
-		return append(b, a.ValueStr(i)...)
-	case column.Float:
-		x := arrowFloat(a, i)
-		if x-x != 0 {
-			return append(b, "null"...)
-		}
-		return column.AppendFloat(b, x)
-	}
-	return jsontext.AppendString(b, string(stringAppender(f, a)(nil, i)))
-}
-
-// appendItems appends what item appends for each element of a list, in brackets and with commas
-// between them.
-func appendItems(b []byte, brackets string, a array.ListLike, i int, item func(b []byte, at int) []byte) []byte {
-	b = append(b, brackets[0])
-	from, to := a.ValueOffsets(i)
-	if n := uint64(to - from); from < to && n > 1<<20 && n/8 > a.Data().SizeInBytes() { // of the type Null, or of runs
-		panic("a list has more than a million elements that take no space")
-	}
-	for at := from; at < to; at++ {
-		if at > from {
-			b = append(b, ',')
-		}
-		if b = item(b, int(at)); len(b) > ArrowStreamBytes && uint64(len(b))/64 > a.Data().SizeInBytes()+stringBatchBytes/4 {
-			panic("a list has far more text than its column has bytes")
-		}
-	}
-	return append(b, brackets[1])
+	return asJSON
 }

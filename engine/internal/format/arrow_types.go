@@ -66,6 +66,14 @@ func leafOfArrow(t arrow.DataType) collate.Type {
 	return collate.NewType(typeOfArrow(t), k)
 }
 
+// shapeOfField is shapeOfArrow for a field, whose metadata may say that it has UUIDs.
+func shapeOfField(f arrow.Field, depth int) collate.Type {
+	if t, ok := valuesOf(f.Type).(*arrow.FixedSizeBinaryType); ok && isUUID(f, t.ByteWidth) {
+		return collate.UUID.Type()
+	}
+	return shapeOfArrow(f.Type, depth)
+}
+
 // shapeOfArrow returns the type of a part of a nested value. What lies deeper than depth is JSON.
 func shapeOfArrow(t arrow.DataType, depth int) collate.Type {
 	t = valuesOf(t)
@@ -76,13 +84,13 @@ func shapeOfArrow(t arrow.DataType, depth int) collate.Type {
 	case *arrow.NullType:
 		return collate.Unknown
 	case *arrow.MapType:
-		return collate.MapOf(shapeOfArrow(t.KeyType(), depth-1), shapeOfArrow(t.ItemType(), depth-1))
+		return collate.MapOf(shapeOfField(t.KeyField(), depth-1), shapeOfField(t.ItemField(), depth-1))
 	case arrow.ListLikeType:
-		return collate.ListOf(shapeOfArrow(t.Elem(), depth-1))
+		return collate.ListOf(shapeOfField(t.ElemField(), depth-1))
 	case *arrow.StructType:
 		var members []collate.Member
 		for _, f := range t.Fields() {
-			members = append(members, collate.Member{Name: f.Name, Type: shapeOfArrow(f.Type, depth-1)})
+			members = append(members, collate.Member{Name: f.Name, Type: shapeOfField(f, depth-1)})
 		}
 		return collate.StructOf(members...)
 	}

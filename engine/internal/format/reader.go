@@ -36,7 +36,8 @@ type Reader interface {
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
 	// Decode returns a column of a chunk, or perhaps only some rows of it, in the memory of d. Times
-	// may be numbers. It returns nil for a column that only ReadColumn reads.
+	// may be numbers, and nested values a nested array. It returns nil for a column that only
+	// ReadColumn reads.
 	Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
 	// TimeUnit returns the finest unit in which a column is stored as dates or timestamps. It returns
 	// 0 if some of its values are stored in another way.

@@ -42,7 +42,7 @@ const ArrowText = 64 << 20
 func (c *Converter) ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int) (arrow.RecordBatch, int) {
 	n := b.Len()
 	for i := range b.Width() {
-		if v := c.input(b, i); v.Type == column.String {
+		if v := c.input(b, i); v.Type == column.String && !v.IsNested() {
 			n = vector.FirstText(v.Strings()[:n], text)
 		}
 	}

@@ -30,7 +30,7 @@ type Options struct {
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the
 // coordinator. It returns n itself if no other node has anything to do.
 func Split(n plan.Node, o Options) (plan.Node, error) {
-	if o.OnText && plan.UsesWideDecimals(n) { // the coordinator reads all chunks
+	if o.OnText && plan.NeedsProtocol6(n) { // the coordinator reads all chunks
 		o.Remote = func(*plan.Scan) bool { return false }
 	}
 	p := newPlanner(o)

@@ -21,7 +21,7 @@ func (e *encoder) unnest(n *plan.FlatMap) {
 		e.count(p.List + 1)
 		e.byte(byte(p.Of))
 		e.shared(p.Path)
-		e.shared(p.Type.Encode())
+		e.shared(p.Type.EncodeForParts())
 	}
 	e.lossy = true
 }

@@ -141,12 +141,15 @@ type Overload struct {
 	Args     []column.Type
 	Optional int  // number of arguments at the end that may be left out
 	Variadic bool // the last argument may repeat
+	Mixed    bool // any arguments of any types may follow; only the binder makes such a call
 	AsText   bool // STRING arguments also take BOOL, INT and FLOAT, cast to STRING
 	Result   column.Type
 	// A NullSafe overload sees NULL arguments and sets out.Null itself. For all others, a row with
 	// a NULL argument is NULL. The evaluator sets out.Null before it calls Eval. In such rows Eval
 	// may return any value, but must not fail because of them.
 	NullSafe bool
+	// A Nested overload gets nested vectors as they are, and not their texts. It may return one.
+	Nested bool
 	// Eval computes one vector. out has the type and length of the result and, unless NullSafe, its
 	// NULLs. All args have the same length. A constant argument has Const set, and its value in
 	// every row. Eval may add NULLs with out.SetNull. Any number of goroutines may call Eval at the
@@ -256,7 +259,7 @@ func (f *Func) Resolve(types []column.Type, isNull []bool) (o *Overload, want []
 func (o *Overload) arg(i int) column.Type { return o.Args[min(i, len(o.Args)-1)] }
 
 func (o *Overload) takes(n int) bool {
-	return n >= len(o.Args)-o.Optional && (n <= len(o.Args) || o.Variadic)
+	return n >= len(o.Args)-o.Optional && (n <= len(o.Args) || o.Variadic || o.Mixed)
 }
 
 // cost returns how far the arguments must be cast, summed over all arguments.
@@ -352,7 +355,7 @@ func (o *Overload) Takes(types []column.Type) bool {
 		return false
 	}
 	for i, t := range types {
-		if t != o.arg(i) {
+		if t != o.arg(i) && !(o.Mixed && i >= len(o.Args)) {
 			return false
 		}
 	}

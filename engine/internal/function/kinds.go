@@ -14,7 +14,7 @@ import (
 // constant from collate.Kind.Arg.
 var (
 	// Key returns the collation key by which a string is compared.
-	Key = ofKind("KEY OF", keys)
+	Key = withRowKeys(ofKind("KEY OF", keys))
 	// Sortable returns the key and then the string, for functions that choose a value by its key.
 	Sortable = ofKind("KEY AND TEXT", sortables)
 	// Original returns the original string in a result of Sortable.
@@ -52,6 +52,34 @@ func ofKind(name string, f func(k collate.Kind, texts []string, out *vector.Vec)
 		Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
 			return func(args []*vector.Vec, out *vector.Vec) error { return f(t.Kind, args[0].Strings(), out) }
 		})})
+}
+
+// withRowKeys gives the overload of Key for shapes a kernel that takes nested vectors.
+func withRowKeys(f *Func) *Func {
+	o := &f.Overloads[1]
+	o.Nested, o.Prepare = true, WithType(1, func(t collate.Type) Kernel {
+		tree := collate.NewTree(t)
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			v := args[0]
+			if !v.IsNested() || !t.IsNested() {
+				return keys(t.Kind, v.Strings(), out)
+			}
+			k := tree.RowKeyer(v.Nested.Array)
+			out.Own()
+			for i, row := range v.Nested.Rows {
+				if out.IsNull(i) {
+					continue
+				}
+				key := k.Append(out.Tail(), int(row))
+				if err := out.Take(len(key)); err != nil {
+					return err
+				}
+				out.SetTail(i, key)
+			}
+			return nil
+		}
+	})
+	return f
 }
 
 // WithType returns the Prepare of an overload whose argument at is a constant from plan.TypeArg.

@@ -2,12 +2,15 @@ package function
 
 import (
 	"errors"
+	"slices"
+	"sort"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // A function with a lambda evaluates an expression, its body, for the elements of a list. Besides
@@ -24,38 +27,55 @@ const (
 	LambdaParams
 )
 
-// Body evaluates the body of a lambda for n rows, at most vector.Size.
-type Body func(n int, cols []*vector.Vec) (*vector.Vec, error)
+// Body is the body of a lambda.
+type Body struct {
+	Columns []int // that it uses
+	// Eval evaluates it for n rows, at most vector.Size. The result may be nested.
+	Eval func(n int, cols []*vector.Vec) (*vector.Vec, error)
+}
 
-// groupElements is the number of elements from which no further row joins a group.
-const groupElements = 4 * vector.Size
-
-// lambda is the state of a kernel with a lambda. It works on groups of rows.
+// lambda is the state of a kernel with a lambda. It works on groups of rows, which have at most
+// vector.Size elements unless they are a single row.
 type lambda struct {
-	lists
 	body        Body
 	elem, value collate.Type
 	cols        []*vector.Vec // of the body
+	needsRows   bool          // the body uses more than the element
 
-	// These have an entry for each element of the group.
-	parts           []string
-	rows            []int32
-	values, indexes vector.Vec
+	args  []*vector.Vec
+	out   *vector.Vec
+	lists nested.Lists
+	maker nested.Maker
 
-	spans       []span
-	order, kept []int // scratch
+	// The current group.
+	spans    []span
+	elements int
+	adjacent bool        // its elements follow each other in their array
+	values   *vector.Vec // of the body, for each of them; never nested
+
+	at, rows    []int32 // for the elements that the body gets next: where they are, and their rows
+	all, text   vector.Vec
+	order, kept []int32 // scratch
 	aggregate   *Aggregate
 	stateArgs   []*vector.Vec
+	others      nested.Lists // of makeMap
+	otherMaker  nested.Maker
 }
 
-// span has the elements of one row, from lo up to hi.
-type span struct{ row, lo, hi int }
+// span has the elements of one row: those of the group from lo up to hi.
+type span struct {
+	row, lo, hi int
+	first       int32 // the place of lo in the array
+}
 
-// withLambda returns an overload that calls group for each group of rows.
-func withLambda(result column.Type, group func(l *lambda) error, more ...column.Type) Overload {
+// place returns where element i of the group is in the array.
+func (s span) place(i int32) int32 { return s.first + i - int32(s.lo) }
+
+// withLambda returns an overload that calls run with the opened lists.
+func withLambda(result column.Type, run func(l *lambda) error, more ...column.Type) Overload {
 	args := append([]column.Type{column.String, column.String, column.String}, more...)
-	return Overload{Args: args, Result: result, NullSafe: true, Lambda: func(body Body) Kernel {
-		l := &lambda{body: body}
+	return Overload{Args: args, Result: result, NullSafe: true, Nested: true, Lambda: func(body Body) Kernel {
+		l := &lambda{body: body, needsRows: slices.ContainsFunc(body.Columns, func(c int) bool { return c != LambdaElement })}
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if out.Len() == 0 {
 				return nil
@@ -63,18 +83,13 @@ func withLambda(result column.Type, group func(l *lambda) error, more ...column.
 			if err := l.prepare(args); err != nil {
 				return err
 			}
-			l.begin(args, out)
+			l.args, l.out = args, out
 			out.AddNulls(args[0].Null)
-			for row := 0; row < out.Len(); {
-				var err error
-				if row, err = l.collect(row); err == nil {
-					err = group(l)
-				}
-				if err != nil {
-					return err
-				}
+			if err := l.lists.Open(args[0], out); err != nil {
+				return err
 			}
-			return nil
+			l.lists.LoseWrong(out)
+			return run(l)
 		}
 	}}
 }
@@ -93,72 +108,193 @@ func (l *lambda) prepare(args []*vector.Vec) (err error) {
 	return err
 }
 
-// collect makes a group of the rows from row on, and returns the row after them.
-func (l *lambda) collect(row int) (_ int, err error) {
-	l.parts, l.rows, l.spans = l.parts[:0], l.rows[:0], l.spans[:0]
-	l.indexes.Reset(column.Int, 0)
-	for ; row < l.out.Len() && len(l.parts) < groupElements; row++ {
-		if l.out.IsNull(row) {
-			continue
+// eachGroup calls f for each group of the rows that are not NULL.
+func (l *lambda) eachGroup(f func() error) error {
+	start, end := l.lists.Start, l.lists.End
+	for row := 0; row < len(start); {
+		spans, n, next, adjacent := l.spans[:0], 0, start[row], true
+		for ; row < len(start); row++ {
+			size := int(end[row] - start[row])
+			if n+size > vector.Size && n > 0 {
+				break
+			}
+			if !l.out.IsNull(row) {
+				spans, adjacent = append(spans, span{row, n, n + size, start[row]}), adjacent && start[row] == next
+				n, next = n+size, end[row]
+			}
 		}
-		lo := len(l.parts)
-		if l.parts, err = l.split(l.parts, l.args[0].Text(row)); err == errNull {
-			l.out.Lose(row)
-			continue
-		} else if err != nil {
-			return 0, err
+		l.spans, l.elements, l.adjacent = spans, n, adjacent
+		if err := f(); err != nil {
+			return err
 		}
-		for i := range len(l.parts) - lo {
-			l.rows, l.indexes.Int = append(l.rows, int32(row)), append(l.indexes.Int, int64(i+1))
-		}
-		l.spans = append(l.spans, span{row, lo, len(l.parts)})
 	}
-	return row, nil
+	return nil
 }
 
-// eval evaluates the body for some elements, which are in these rows.
-func (l *lambda) eval(parts []string, rows []int32) (*vector.Vec, error) {
-	elems := l.cols[LambdaElement]
-	nested.Decode(elems, parts, &l.elem)
-	for _, i := range elems.Lost {
-		l.note(rows[i])
+// evalGroup evaluates the body for the elements of the group, and passes those from lo on to take.
+func (l *lambda) evalGroup(take func(lo int, v *vector.Vec) error) error {
+	for lo := 0; lo < l.elements; lo += vector.Size {
+		n := min(vector.Size, l.elements-lo)
+		if l.needsRows || !l.adjacent {
+			l.locate(lo, lo+n)
+		}
+		elements := l.cols[LambdaElement]
+		if l.adjacent {
+			nested.Load(elements, l.lists.Elements, int(l.spans[0].first)+lo, n, nil, &l.elem)
+		} else {
+			nested.Load(elements, l.lists.Elements, 0, n, l.at, &l.elem)
+		}
+		for _, i := range elements.Lost {
+			l.note(l.spans[sort.Search(len(l.spans), func(k int) bool { return l.spans[k].hi > lo+int(i) })].row)
+		}
+		v, err := l.eval(n)
+		if err == nil {
+			err = take(lo, v)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	for i := LambdaParams; i < len(l.cols); i++ {
-		l.cols[i].Gather(l.args[i], rows)
+	return nil
+}
+
+// locate sets the places, the rows and the indexes of the elements of the group from lo up to hi.
+func (l *lambda) locate(lo, hi int) {
+	l.at, l.rows = slices.Grow(l.at[:0], hi-lo)[:hi-lo], slices.Grow(l.rows[:0], hi-lo)[:hi-lo]
+	l.cols[LambdaIndex].Reset(column.Int, hi-lo)
+	at, rows, indexes := l.at, l.rows, l.cols[LambdaIndex].Int
+	for _, s := range l.spans {
+		for i := max(s.lo, lo); i < min(s.hi, hi); i++ {
+			at[i-lo], rows[i-lo], indexes[i-lo] = s.place(int32(i)), int32(s.row), int64(i-s.lo+1)
+		}
 	}
-	return l.body(len(parts), l.cols)
+}
+
+// eval evaluates the body for n elements, which are loaded, and belong to l.rows.
+func (l *lambda) eval(n int) (*vector.Vec, error) {
+	for _, c := range l.body.Columns {
+		if c >= LambdaParams {
+			l.cols[c].Gather(l.args[c], l.rows)
+		}
+	}
+	if l.out.Stop != nil {
+		if err := l.out.Stop(); err != nil {
+			return nil, err
+		}
+	}
+	return l.body.Eval(n, l.cols)
+}
+
+// flat returns v, or its texts if it is nested.
+func (l *lambda) flat(v *vector.Vec) (*vector.Vec, error) {
+	if !v.IsNested() {
+		return v, nil
+	}
+	if err := l.out.Take(int(v.Weight())); err != nil {
+		return nil, err
+	}
+	l.text.Format(v)
+	return &l.text, nil
 }
 
 // note notes a row for a warning, because one of its elements has another type.
-func (l *lambda) note(row int32) {
-	if n := len(l.out.Lost); n == 0 || l.out.Lost[n-1] != row {
-		l.out.Lost = append(l.out.Lost, row)
+func (l *lambda) note(row int) {
+	if n := len(l.out.Lost); n == 0 || l.out.Lost[n-1] != int32(row) {
+		l.out.Lost = append(l.out.Lost, int32(row))
 	}
 }
 
-// fold returns an overload that evaluates the body for all elements, and then calls f for each row
-// with a list. f may return errAbsent.
+// foldGroups evaluates the body for all elements, and calls f for each group with its values.
+func (l *lambda) foldGroups(f func() error) error {
+	return l.eachGroup(func() error {
+		l.values = &l.all
+		if l.elements > vector.Size {
+			const valueBytes = 16
+			if err := l.out.TakeElements(valueBytes * int64(l.elements)); err != nil {
+				return err
+			}
+			defer func() { l.all = vector.Vec{} }()
+		}
+		l.all.Reset(l.value.Storage, l.elements)
+		err := l.evalGroup(func(lo int, v *vector.Vec) (err error) {
+			if v, err = l.flat(v); err == nil && l.elements <= vector.Size {
+				l.values = v
+			} else if err == nil {
+				copyTo(&l.all, lo, v)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return f()
+	})
+}
+
+// foldRows is foldGroups with an f for each row, which may return errAbsent.
+func (l *lambda) foldRows(f func(l *lambda, s span) error) error {
+	return l.foldGroups(func() error { return l.eachSpan(f) })
+}
+
+func (l *lambda) eachSpan(f func(l *lambda, s span) error) error {
+	for _, s := range l.spans {
+		if err := f(l, s); err == errAbsent {
+			l.out.SetNull(s.row)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fold returns an overload that evaluates the body for all elements, and calls f for each row with
+// a list.
 func fold(result column.Type, f func(l *lambda, s span) error, more ...column.Type) Overload {
-	return withLambda(result, func(l *lambda) error {
-		l.values.Reset(l.value.Storage, len(l.parts))
-		for lo := 0; lo < len(l.parts); lo += vector.Size {
-			hi := min(lo+vector.Size, len(l.parts))
-			l.cols[LambdaIndex].Slice(&l.indexes, lo, hi)
-			v, err := l.eval(l.parts[lo:hi], l.rows[lo:hi])
-			if err != nil {
+	return withLambda(result, func(l *lambda) error { return l.foldRows(f) }, more...)
+}
+
+// picking is fold for a function that returns some of the elements. f appends their places.
+func picking(f func(l *lambda, s span, picks []int32) []int32, more ...column.Type) Overload {
+	return withLambda(column.String, func(l *lambda) error {
+		m := &l.maker
+		m.Begin(l.out)
+		err := l.foldGroups(func() error {
+			if err := m.Reserve(l.elements); err != nil {
 				return err
 			}
-			copyTo(&l.values, lo, v)
-		}
-		for _, s := range l.spans {
-			if err := f(l, s); err == errAbsent {
-				l.out.SetNull(s.row)
-			} else if err != nil {
-				return err
+			for _, s := range l.spans {
+				m.Picks = f(l, s, m.Picks)
+				m.End(s.row)
 			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
-		return nil
+		return m.FinishPicked(l.lists.Elements)
 	}, more...)
+}
+
+// transform computes LIST_TRANSFORM.
+func transform(l *lambda) error {
+	var parts []*column.Array
+	n := 0
+	l.maker.Begin(l.out)
+	err := l.eachGroup(func() error {
+		for _, s := range l.spans {
+			l.maker.EndAt(s.row, n+s.hi)
+		}
+		n += l.elements
+		return l.evalGroup(func(_ int, v *vector.Vec) error {
+			part, err := nested.Child(l.out, v, &l.value)
+			parts = append(parts, part)
+			return err
+		})
+	})
+	if err == nil {
+		l.maker.Finish(shapes.Concat(parts))
+	}
+	return err
 }
 
 // copyTo copies v to the rows of dst from at on.
@@ -189,39 +325,60 @@ func reduce(result column.Type) Overload {
 		if l.value.Storage != result {
 			return errors.New("the lambda has another type than the result")
 		}
-		var parts []string
-		var rows, going []int32
-		open, before := l.spans, l.cols[LambdaResult]
-		results := &l.values // row i is for open[i]
-		results.Reset(result, len(open))
-		for i, s := range open {
-			if s.lo == s.hi {
-				results.SetNull(i)
-			} else if !nested.Set(results, i, l.parts[s.lo], &l.value) {
-				l.note(int32(s.row))
+		results, before := &l.all, l.cols[LambdaResult] // row i is for l.rows[i]
+		l.rows = l.rows[:0]
+		for row := range l.out.Len() {
+			if l.lists.Len(row) == 0 {
+				l.out.SetNull(row)
+			} else {
+				l.rows = append(l.rows, int32(row))
 			}
 		}
+		l.loadRound(before, 0, &l.value)
+		l.values = before
 		for k := 1; ; k++ {
-			parts, rows, going = parts[:0], rows[:0], going[:0]
-			for i, s := range open {
-				if s.lo+k >= s.hi {
-					l.out.Set(s.row, results.Value(i))
-					continue
-				}
-				open[len(going)] = s
-				parts, rows, going = append(parts, l.parts[s.lo+k]), append(rows, int32(s.row)), append(going, int32(i))
-			}
-			if open = open[:len(going)]; len(open) == 0 {
-				return nil
-			}
-			before.Gather(results, going)
-			l.cols[LambdaIndex].Fill(column.IntValue(int64(k+1)), len(open))
-			v, err := l.eval(parts, rows)
+			v, err := l.flat(l.values)
 			if err != nil {
 				return err
 			}
-			results.Reset(result, len(open)) // v may be one of the columns
+			results.Reset(result, len(l.rows)) // v may be one of the columns
 			copyTo(results, 0, v)
+			before.Gather(results, l.endRound(results, k))
+			if len(l.rows) == 0 {
+				return nil
+			}
+			l.loadRound(l.cols[LambdaElement], k, &l.elem)
+			l.cols[LambdaIndex].Fill(column.IntValue(int64(k+1)), len(l.rows))
+			if l.values, err = l.eval(len(l.rows)); err != nil {
+				return err
+			}
 		}
 	})
+}
+
+// loadRound makes v element k of the lists in l.rows, as values of a type.
+func (l *lambda) loadRound(v *vector.Vec, k int, t *collate.Type) {
+	l.at = slices.Grow(l.at[:0], 1)
+	for _, row := range l.rows {
+		l.at = append(l.at, l.lists.Start[row]+int32(k))
+	}
+	nested.Load(v, l.lists.Elements, 0, 0, l.at, t)
+	for _, i := range v.Lost {
+		l.note(int(l.rows[i]))
+	}
+}
+
+// endRound gives the lists with k elements their results, and removes them from l.rows. It returns
+// where the others were.
+func (l *lambda) endRound(results *vector.Vec, k int) (going []int32) {
+	going, rows := l.kept[:0], l.rows[:0]
+	for i, row := range l.rows {
+		if l.lists.Len(int(row)) == k {
+			l.out.Set(int(row), results.Value(i))
+		} else {
+			going, rows = append(going, int32(i)), append(rows, row)
+		}
+	}
+	l.kept, l.rows = going, rows
+	return going
 }

@@ -4,7 +4,10 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // ClassList is the class of the functions of lists and maps. One that takes a lambda or a key for
@@ -15,12 +18,42 @@ const ClassList = "list"
 // These functions are written by the planner, which gives them the lambda or the types they need.
 var (
 	// AnyElement is true if the lambda is true for an element, else NULL if it is NULL for one.
-	AnyElement = &Func{Name: "ANY ELEMENT", Class: ClassList, Overloads: overloads(fold(column.Bool, anyElement))}
+	AnyElement = &Func{Name: "ANY ELEMENT", Class: ClassList, Overloads: overloads(withLambda(column.Bool, anyElement))}
+	// DistinctElements is LIST_DISTINCT for the result of Collect. It keeps one NULL.
+	DistinctElements = &Func{Name: "DISTINCT ELEMENTS", Class: ClassList, Overloads: overloads(collected(picking(distinctWithNull)))}
 	// SplitElement is an element of STRING_SPLIT, at an index of a jsontext.Step.
 	SplitElement = withKind("ELEMENT OF SPLIT", try3(splitElement))
 	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false)), withKind("ALL REGEXP GROUPS", regexpGroups(true))
 )
+
+// Collect is LIST(x) for a group. Its arguments are a BOOL, which is NULL in the rows to leave out,
+// and x. Its separator is what its text has between elements. For CollectJSON, x is a JSON text.
+var Collect, CollectJSON = collecting("COLLECT LIST"), collecting("COLLECT JSON")
+
+func collecting(name string) *Aggregate {
+	anyType := Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}
+	return &Aggregate{Name: name, Usage: "LIST(x)", Args: 2, Types: anyType, Ordered: true, Joins: true}
+}
+
+// CollectedComma is the separator of LIST(x).
+const CollectedComma = ", "
+
+// collected returns o, whose lists have the CollectedComma.
+func collected(o Overload) Overload {
+	plain := o.Lambda
+	o.Lambda = func(body Body) Kernel {
+		k := plain(body)
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			err := k(args, out)
+			if err == nil && out.IsNested() {
+				nested.WithComma(out.Nested.Array, CollectedComma)
+			}
+			return err
+		}
+	}
+	return o
+}
 
 var listOfStrings = collate.ListOf(collate.Type{Storage: column.String})
 
@@ -29,36 +62,36 @@ var seriesLists = overloads(seriesList(Series, column.Int, column.Int, column.In
 
 var listFunctions = append([]*Func{
 	{Name: "LIST_TRANSFORM", Aliases: []string{"ARRAY_TRANSFORM", "LIST_APPLY", "ARRAY_APPLY", "APPLY"}, OnlySQL: true, Usage: "LIST_TRANSFORM(l, lambda x[, i]: expression)", Doc: "the list of the expression's values for each element x, at position i",
-		Overloads: overloads(fold(column.String, transform))},
+		Overloads: overloads(withLambda(column.String, transform))},
 	{Name: "LIST_FILTER", Aliases: []string{"ARRAY_FILTER", "FILTER"}, OnlySQL: true, Usage: "LIST_FILTER(l, lambda x[, i]: condition)", Doc: "the elements for which the condition is true",
-		Overloads: overloads(fold(column.String, filter))},
+		Overloads: overloads(picking(filter))},
 	{Name: "LIST_REDUCE", Aliases: []string{"ARRAY_REDUCE", "REDUCE"}, OnlySQL: true, Usage: "LIST_REDUCE(l, lambda a, x[, i]: expression[, first])", Doc: "the expression for the last element, where a is its value for the element before",
 		Overloads: ofEachType(reduce)},
 	{Name: "LIST_CONTAINS", Aliases: []string{"LIST_HAS", "ARRAY_CONTAINS", "ARRAY_HAS"}, Params: "lx", Usage: "LIST_CONTAINS(l, x) or x IN l", Doc: "whether an element equals x",
-		Overloads: overloads(fold(column.Bool, listContains, column.Bool))},
+		Overloads: overloads(withLambda(column.Bool, listContains, column.Bool))},
 	{Name: "LIST_POSITION", Aliases: []string{"LIST_INDEXOF", "ARRAY_POSITION", "ARRAY_INDEXOF"}, Params: "lx", Harmless: true, Usage: "LIST_POSITION(l, x)", Doc: "the position of the first element that is x, from 1; NULL if there is none",
 		Overloads: overloads(fold(column.Int, listPosition))},
 	{Name: "LIST_HAS_ANY", Aliases: []string{"ARRAY_HAS_ANY"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ANY(a, b)", Doc: "whether the lists have a common element"},
 	{Name: "LIST_HAS_ALL", Aliases: []string{"ARRAY_HAS_ALL"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ALL(a, b)", Doc: "whether a has all elements of b that are not NULL",
 		Overloads: overloads(fold(column.Bool, listHasAll, column.Int))},
 	{Name: "LIST_INTERSECT", Aliases: []string{"ARRAY_INTERSECT"}, Params: "ll", Alike: true, Usage: "LIST_INTERSECT(a, b)", Doc: "the distinct elements of a that b has too",
-		Overloads: overloads(fold(column.String, listDistinct(true), column.Int))},
+		Overloads: overloads(picking(listIntersect, column.Int))},
 	{Name: "LIST_DISTINCT", Aliases: []string{"ARRAY_DISTINCT"}, Usage: "LIST_DISTINCT(l)", Doc: "l without repeated elements and NULLs",
-		Overloads: overloads(fold(column.String, listDistinct(false)))},
+		Overloads: overloads(picking(listDistinct))},
 	{Name: "LIST_UNIQUE", Aliases: []string{"ARRAY_UNIQUE"}, Usage: "LIST_UNIQUE(l)", Doc: "the number of distinct elements that are not NULL"},
 	{Name: "LIST_SORT", Aliases: []string{"ARRAY_SORT"}, Params: "l ss", Usage: "LIST_SORT(l[, 'DESC'[, 'NULLS FIRST']])", Doc: "the elements in order, NULLs last",
-		Overloads: overloads(fold(column.String, listSort, column.Bool, column.Bool))},
+		Overloads: overloads(picking(listSort, column.Bool, column.Bool))},
 	{Name: "LIST_REVERSE_SORT", Aliases: []string{"ARRAY_REVERSE_SORT"}, Params: "l s", Usage: "LIST_REVERSE_SORT(l[, 'NULLS FIRST'])", Doc: "the elements in descending order"},
 	{Name: "LIST_REVERSE", Aliases: []string{"ARRAY_REVERSE"}, KeepsElements: true, Usage: "LIST_REVERSE(l)", Doc: "the elements from the last to the first",
-		Overloads: overloads(ofLists(column.String, listReverse, column.String))},
+		Overloads: overloads(moving(listReverse, column.String))},
 	{Name: "LIST_CONCAT", Aliases: []string{"LIST_CAT", "ARRAY_CONCAT", "ARRAY_CAT"}, Params: "l+", KeepsElements: true, Alike: true, Usage: "LIST_CONCAT(a, …)", Doc: "the elements of all lists; a NULL has none",
-		Overloads: overloads(ofSeveral(listConcat))},
+		Overloads: overloads(movingSeveral(listConcat))},
 	{Name: "LIST_APPEND", Aliases: []string{"ARRAY_APPEND", "ARRAY_PUSH_BACK"}, Params: "lx", Usage: "LIST_APPEND(l, x)", Doc: "l with x at its end"},
 	{Name: "LIST_PREPEND", Aliases: []string{"ARRAY_PREPEND"}, Params: "xl", Usage: "LIST_PREPEND(x, l)", Doc: "l with x at its start"},
 	{Name: "FLATTEN", Usage: "FLATTEN(l)", Doc: "the elements of a list of lists, as one list",
-		Overloads: overloads(ofLists(column.String, flatten, column.String))},
+		Overloads: overloads(moving(flatten, column.String))},
 	{Name: "LIST_ZIP", Aliases: []string{"ARRAY_ZIP"}, Params: "l+", Usage: "LIST_ZIP(a, …[, shortest])", Doc: "structs of the elements at each position, up to the end of the longest list, or of the shortest",
-		Overloads: overloads(ofSeveral(listZip, column.Bool))},
+		Overloads: overloads(movingSeveral(listZip, column.Bool))},
 	{Name: "ARRAY_TO_STRING", Params: "ls", Usage: "ARRAY_TO_STRING(l, separator)", Doc: "the elements that are not NULL, as one string",
 		Overloads: overloads(fold(column.String, join, column.String))},
 	{Name: "LIST_AGGREGATE", Aliases: []string{"LIST_AGGR", "ARRAY_AGGREGATE", "ARRAY_AGGR"}, Params: "ls x", Harmless: true, Usage: "LIST_AGGREGATE(l, 'name'[, p or separator])", Doc: "the aggregate with this name, of the elements",
@@ -66,13 +99,13 @@ var listFunctions = append([]*Func{
 	{Name: "LIST_FIRST", Usage: "LIST_FIRST(l)", Doc: "the first element"},
 	{Name: "LIST_LAST", Usage: "LIST_LAST(l)", Doc: "the last element"},
 	{Name: "LIST_DISTANCE", Aliases: []string{"ARRAY_DISTANCE"}, Params: "ll", Usage: "LIST_DISTANCE(a, b)", Doc: "the Euclidean distance of two lists of numbers",
-		Overloads: ofVectors(func(_, _, _, squares float64) float64 { return math.Sqrt(squares) })},
+		Overloads: ofVectors(func(s kernel.Products) float64 { return math.Sqrt(s.Distance) })},
 	{Name: "LIST_DOT_PRODUCT", Aliases: []string{"LIST_INNER_PRODUCT", "ARRAY_DOT_PRODUCT", "ARRAY_INNER_PRODUCT"}, Params: "ll", Usage: "LIST_DOT_PRODUCT(a, b)", Doc: "the sum of the products of the elements",
-		Overloads: ofVectors(func(ab, _, _, _ float64) float64 { return ab })},
+		Overloads: ofVectors(func(s kernel.Products) float64 { return s.AB })},
 	{Name: "LIST_COSINE_SIMILARITY", Aliases: []string{"ARRAY_COSINE_SIMILARITY"}, Params: "ll", Usage: "LIST_COSINE_SIMILARITY(a, b)", Doc: "the cosine of the angle between two lists of numbers",
 		Overloads: ofVectors(cosine)},
 	{Name: "LIST_COSINE_DISTANCE", Aliases: []string{"ARRAY_COSINE_DISTANCE"}, Params: "ll", Usage: "LIST_COSINE_DISTANCE(a, b)", Doc: "1 minus that cosine",
-		Overloads: ofVectors(func(ab, aa, bb, _ float64) float64 { return 1 - cosine(ab, aa, bb, 0) })},
+		Overloads: ofVectors(func(s kernel.Products) float64 { return 1 - cosine(s) })},
 	{Name: "REGEXP_SPLIT_TO_ARRAY", Aliases: []string{"STRING_SPLIT_REGEX", "STR_SPLIT_REGEX"}, Shape: listOfStrings, Usage: "REGEXP_SPLIT_TO_ARRAY(s, pattern[, flags])", Doc: "the parts of s between matches",
 		Overloads: overloads(regexpOverload(column.String, str1, 1, 2, -1, regexpSplit))},
 	{Name: "REGEXP_EXTRACT_ALL", Shape: listOfStrings, Usage: "REGEXP_EXTRACT_ALL(s, pattern[, group or names[, flags]])", Doc: "all parts of s that match, or what a group of the pattern matches there",
@@ -80,17 +113,17 @@ var listFunctions = append([]*Func{
 	{Name: "RANGE", OnlySQL: true, Usage: "RANGE([from, ]to[, step])", Doc: "the list of the INTs or dates from from, or 0, up to but not including to", Overloads: seriesLists},
 	{Name: "GENERATE_SERIES", OnlySQL: true, Usage: "GENERATE_SERIES([from, ]to[, step])", Doc: "the same, including to", Overloads: seriesLists},
 	{Name: "MAP", Params: "ll", Usage: "MAP([keys, values])", Doc: "the map of a list of different keys and a list of their values",
-		Overloads: overloads(fold(column.String, makeMap, column.String, column.Bool))},
+		Overloads: overloads(withLambda(column.String, makeMap, column.String, column.Bool))},
 	{Name: "MAP_FROM_ENTRIES", Usage: "MAP_FROM_ENTRIES(l)", Doc: "the map of a list of structs with a key and a value"},
 	{Name: "MAP_KEYS", Params: "m", Usage: "MAP_KEYS(m)", Doc: "the list of the keys",
-		Overloads: ofEntries(func(b []byte, key, _ string) []byte { return append(b, key...) })},
+		Overloads: ofEntries(mapKeys)},
 	{Name: "MAP_VALUES", Params: "m", Usage: "MAP_VALUES(m)", Doc: "the list of the values",
-		Overloads: ofEntries(func(b []byte, _, value string) []byte { return append(b, value...) })},
-	{Name: "MAP_ENTRIES", Params: "m", Usage: "MAP_ENTRIES(m)", Doc: "a list of structs with the members key and value", Overloads: ofEntries(mapEntry)},
+		Overloads: ofEntries(mapValues)},
+	{Name: "MAP_ENTRIES", Params: "m", Usage: "MAP_ENTRIES(m)", Doc: "a list of structs with the members key and value", Overloads: ofEntries(mapEntries)},
 	{Name: "MAP_CONTAINS", Params: "mx", Usage: "MAP_CONTAINS(m, key) or key IN m", Doc: "whether m has the key"},
 	{Name: "MAP_EXTRACT", Aliases: []string{"ELEMENT_AT"}, Params: "mx", Usage: "MAP_EXTRACT(m, key)", Doc: "a list with the value of the key, or an empty one"},
 	{Name: "MAP_CONCAT", Params: "m+", Usage: "MAP_CONCAT(a, …)", Doc: "the entries of all maps; the last value of a key counts",
-		Overloads: overloads(ofSeveral(mapConcat))},
+		Overloads: overloads(movingSeveral(mapConcat))},
 }, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "STRING_AGG", "SUM")...)
 
 func aggregatesOfLists(names ...string) (fs []*Func) {
@@ -101,9 +134,10 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 }
 
 func init() {
-	hide(AnyElement, SplitElement, RegexpStruct, RegexpStructs)
+	hide(AnyElement, DistinctElements, SplitElement, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
 		f.Class, f.Overridable = ClassList, true
 	}
 	aggregateByName[MaxN.Name], aggregateByName[MinN.Name] = MaxN, MinN
+	aggregateByName[Collect.Name], aggregateByName[CollectJSON.Name] = Collect, CollectJSON
 }

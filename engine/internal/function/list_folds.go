@@ -5,35 +5,31 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // The functions in this file compute one row from its elements and the values of the body: see
-// fold.
-
-func transform(l *lambda, s span) error {
-	b := l.open('[')
-	for i := s.lo; i < s.hi && len(b) <= maxString; i++ {
-		b = append(nested.Append(b, &l.values, i, &l.value), ',')
-	}
-	return l.close(s.row, b, ']')
-}
+// fold and picking.
 
 func (l *lambda) isTrue(i int) bool { return l.values.Bool[i] && !l.values.IsNull(i) }
 
-func filter(l *lambda, s span) error {
-	b := l.open('[')
+func filter(l *lambda, s span, picks []int32) []int32 {
+	n, keep := len(picks), vector.BoolBytes(l.values.Bool)
+	picks = slices.Grow(picks, s.hi-s.lo)[:n+s.hi-s.lo]
 	for i := s.lo; i < s.hi; i++ {
-		if l.isTrue(i) {
-			b = append(append(b, l.parts[i]...), ',')
+		picks[n] = s.place(int32(i))
+		if !l.values.IsNull(i) {
+			n += int(keep[i]) // a branch would often be mispredicted
 		}
 	}
-	return l.close(s.row, b, ']')
+	return picks[:n]
 }
 
 // firstTrue returns the position of the first element for which the body is true, from 1, or 0.
@@ -53,21 +49,49 @@ func listPosition(l *lambda, s span) error {
 	return nil
 }
 
-// listContains has a further argument: whether the value is NULL.
-func listContains(l *lambda, s span) error {
-	l.out.Bool[s.row] = l.firstTrue(s) > 0
-	if l.args[LambdaParams].Bool[s.row] {
-		return errAbsent
+// markTrue sets each row of the group to whether the body is true for one of its elements.
+func (l *lambda) markTrue() {
+	before := append(l.order[:0], 0) // the true values before each
+	count := int32(0)
+	for i, b := range vector.BoolBytes(l.values.Bool) {
+		if !l.values.IsNull(i) {
+			count += int32(b)
+		}
+		before = append(before, count)
 	}
-	return nil
+	for _, s := range l.spans {
+		l.out.Bool[s.row] = before[s.hi] > before[s.lo]
+	}
+	l.order = before
+}
+
+// listContains has a further argument: whether the value is NULL.
+func listContains(l *lambda) error {
+	err := l.foldGroups(func() error {
+		l.markTrue()
+		return nil
+	})
+	if null := l.args[LambdaParams].Bool; slices.Contains(null, true) {
+		l.out.AddNulls(null)
+	}
+	return err
 }
 
 // anyElement is the three-valued OR.
-func anyElement(l *lambda, s span) error {
-	if l.out.Bool[s.row] = l.firstTrue(s) > 0; !l.out.Bool[s.row] && l.values.Null != nil && slices.Contains(l.values.Null[s.lo:s.hi], true) {
-		return errAbsent
-	}
-	return nil
+func anyElement(l *lambda) error {
+	return l.foldGroups(func() error {
+		l.markTrue()
+		for _, s := range l.spans {
+			if !l.out.Bool[s.row] && l.hasNull(s) {
+				l.out.SetNull(s.row)
+			}
+		}
+		return nil
+	})
+}
+
+func (l *lambda) hasNull(s span) bool {
+	return l.values.Null != nil && slices.Contains(l.values.Null[s.lo:s.hi], true)
 }
 
 // join has a further argument, the separator.
@@ -80,47 +104,155 @@ func join(l *lambda, s span) error {
 		if n++; n > 1 {
 			b = append(b, separator.Text(s.row)...)
 		}
-		b = append(b, l.values.Str[i]...)
+		b = append(b, l.values.Text(i)...)
 	}
 	if n == 0 && s.lo < s.hi || separator.IsNull(s.row) {
 		return errAbsent
 	}
-	return l.set(s.row, b)
+	return setText(l.out, s.row, b)
 }
 
 // aggregateElements has the name of the aggregate and its fraction as further arguments.
 func aggregateElements(result column.Type) Overload {
-	return fold(result, func(l *lambda, s span) error {
-		if l.aggregate == nil {
-			name := l.args[LambdaParams].Text(0)
-			if l.aggregate = aggregateByName[name]; l.aggregate == nil || !l.aggregate.OfElements() {
-				return fmt.Errorf("no aggregate is called %s", name)
-			}
-			l.stateArgs = []*vector.Vec{&l.values, &l.indexes}
-			if !l.aggregate.Ordered {
-				l.stateArgs = l.stateArgs[:1]
-			}
+	return withLambda(result, func(l *lambda) error {
+		name := l.args[LambdaParams].Text(0)
+		if l.aggregate = aggregateByName[name]; l.aggregate == nil || !l.aggregate.OfElements() {
+			return fmt.Errorf("no aggregate is called %s", name)
 		}
-		state, empty := l.aggregate.NewState(l.args[LambdaParams+1].Float[0], ""), true
-		for i := s.lo; i < s.hi; i++ {
-			if l.values.IsNull(i) {
-				l.values.Set(i, column.Value{}) // for the bounds below
-				continue
+		return l.foldGroups(func() error {
+			if l.aggregateNumbers() {
+				return nil
 			}
-			if err := state.Add(l.stateArgs, i); err != nil {
-				return err
+			l.stateArgs = append(l.stateArgs[:0], l.values)
+			if l.aggregate.Ordered {
+				positions := vector.Make(column.Int, l.elements)
+				for i := range positions.Int {
+					positions.Int[i] = int64(i)
+				}
+				l.stateArgs = append(l.stateArgs, positions)
 			}
-			empty = false
-		}
-		if empty && !l.aggregate.Counts {
-			return errAbsent
-		}
-		if l.aggregate == Sum && result == column.Float {
-			least, greatest := slices.Min(l.values.Float[s.lo:s.hi]), slices.Max(l.values.Float[s.lo:s.hi])
-			return (&Summands{Largest: max(-least, greatest), Signed: least < 0}).Result(state, l.out, s.row)
-		}
-		return state.Result(l.out, s.row)
+			return l.eachSpan(aggregateWithState)
+		})
 	}, column.String, column.Float)
+}
+
+func aggregateWithState(l *lambda, s span) error {
+	state, empty := l.aggregate.NewState(l.args[LambdaParams+1].Float[0], ""), true
+	var summands Summands
+	for i := s.lo; i < s.hi; i++ {
+		if l.values.IsNull(i) {
+			continue
+		}
+		if err := state.Add(l.stateArgs, i); err != nil {
+			return err
+		}
+		empty = false
+		if l.values.Type == column.Float {
+			x := l.values.Float[i]
+			summands.Largest, summands.Signed = max(summands.Largest, math.Abs(x)), summands.Signed || x < 0
+		}
+	}
+	if empty && !l.aggregate.Counts {
+		return errAbsent
+	}
+	if l.aggregate == Sum && l.out.Type == column.Float {
+		return summands.Result(state, l.out, s.row)
+	}
+	return state.Result(l.out, s.row)
+}
+
+// aggregateNumbers computes the commonest aggregates of a group without states. It returns false
+// for all others.
+func (l *lambda) aggregateNumbers() bool {
+	v, f := l.values, l.aggregate
+	switch {
+	case l.elements == 0 || v.Null != nil && slices.Contains(v.Null, true):
+		return false
+	case f == Count && l.out.Type == column.Int:
+		for _, s := range l.spans {
+			l.out.Int[s.row] = int64(s.hi - s.lo)
+		}
+		return true
+	case v.Type == column.Int && l.out.Type == column.Int && f.Extreme != 0:
+		extremes(l.out.Int, v.Int, l.spans, f.Extreme)
+	case v.Type == column.Float && l.out.Type == column.Float && f.Extreme != 0:
+		extremes(l.out.Float, v.Float, l.spans, f.Extreme)
+	case v.Type == column.Int && l.out.Type == column.Int && f == Sum:
+		if !l.sumInts() {
+			return false
+		}
+	case v.Type == column.Float && l.out.Type == column.Float && (f == Sum || f == Avg):
+		if !l.sumFloats(f == Avg) {
+			return false
+		}
+	default:
+		return false
+	}
+	null := l.out.Nulls()
+	for _, s := range l.spans {
+		null[s.row] = s.lo == s.hi
+	}
+	return true
+}
+
+func extremes[T int64 | float64](out, values []T, spans []span, sign int) {
+	for _, s := range spans {
+		if s.lo == s.hi {
+			continue
+		}
+		best := values[s.lo]
+		for _, x := range values[s.lo+1 : s.hi] {
+			if sign > 0 {
+				best = max(best, x)
+			} else {
+				best = min(best, x)
+			}
+		}
+		out[s.row] = best
+	}
+}
+
+// sumInts returns false if a sum may overflow.
+func (l *lambda) sumInts() bool {
+	values := l.values.Int
+	if lo, hi := kernel.MinMax(values); max(hi, ^lo) >= math.MaxInt64/int64(len(values)) {
+		return false
+	}
+	if len(l.spans) == 1 {
+		l.out.Int[l.spans[0].row] = kernel.Sum(values)
+		return true
+	}
+	l.text.Reset(column.Int, len(values)+1)
+	before := l.text.Int // the sum of the values before each
+	before[0] = 0
+	for i, x := range values {
+		before[i+1] = before[i] + x
+	}
+	for _, s := range l.spans {
+		l.out.Int[s.row] = before[s.hi] - before[s.lo]
+	}
+	return true
+}
+
+// sumFloats returns false if a sum may overflow, or its values may cancel each other.
+func (l *lambda) sumFloats(mean bool) bool {
+	values := l.values.Float
+	if lo, hi := kernel.MinMax(values); lo < 0 || hi > 1e290 {
+		return false
+	}
+	for _, s := range l.spans {
+		var sum, lost float64
+		for _, x := range values[s.lo:s.hi] {
+			var e float64
+			sum, e = TwoSum(sum, x)
+			lost += e
+		}
+		l.out.Float[s.row] = sum + lost
+		if mean && s.hi > s.lo {
+			l.out.Float[s.row] /= float64(s.hi - s.lo)
+		}
+	}
+	return true
 }
 
 // OfElements reports whether LIST_AGGREGATE can compute f with a State.
@@ -129,36 +261,79 @@ func (f *Aggregate) OfElements() bool {
 }
 
 // compare compares the values of two elements, which are not NULL.
-func (l *lambda) compare(a, b int) int {
-	switch v := &l.values; v.Type {
+func (l *lambda) compare(a, b int32) int {
+	switch v := l.values; v.Type {
 	case column.Int:
 		return cmp.Compare(v.Int[a], v.Int[b])
 	case column.Float:
 		return cmp.Compare(v.Float[a], v.Float[b])
 	case column.String:
-		return cmp.Compare(v.Str[a], v.Str[b])
+		return cmp.Compare(v.Text(int(a)), v.Text(int(b)))
 	}
-	return l.values.Value(a).Compare(l.values.Value(b))
+	return l.values.Value(int(a)).Compare(l.values.Value(int(b)))
 }
 
-// sorted returns the indexes of the elements in the order of their values, times sign, and else in
-// their own. The NULLs begin at nulls.
-func (l *lambda) sorted(s span, sign int) (order []int, nulls int) {
-	l.order = l.order[:0]
-	for _, null := range []bool{false, true} {
-		nulls = len(l.order)
+// sorted returns the elements in the order of their values, times sign, and else in their own. The
+// NULLs begin at nulls.
+func (l *lambda) sorted(s span, sign int) (order []int32, nulls int) {
+	order = nested.AppendRange(l.order[:0], int32(s.lo), int32(s.hi))
+	nulls = len(order)
+	if l.hasNull(s) {
+		order = slices.DeleteFunc(order, func(i int32) bool { return l.values.Null[i] })
+		nulls = len(order)
 		for i := s.lo; i < s.hi; i++ {
-			if l.values.IsNull(i) == null {
-				l.order = append(l.order, i)
+			if l.values.Null[i] {
+				order = append(order, int32(i))
 			}
 		}
 	}
-	slices.SortFunc(l.order[:nulls], func(a, b int) int { return cmp.Or(sign*l.compare(a, b), a-b) })
-	return l.order, nulls
+	l.order = order
+	switch v := l.values; {
+	case v.Type == column.Int && nulls <= shortList:
+		sortShort(order[:nulls], v.Int, sign)
+	case v.Type == column.Float && nulls <= shortList:
+		sortShort(order[:nulls], v.Float, sign)
+	default:
+		slices.SortFunc(order[:nulls], func(a, b int32) int { return cmp.Or(sign*l.compare(a, b), int(a-b)) })
+	}
+	return order, nulls
+}
+
+// shortList is the length up to which it is fastest to compare all pairs of elements.
+const shortList = 32
+
+// sortShort is sorted for few numbers. It counts the values that come before each, without
+// branches.
+func sortShort[T int64 | float64](order []int32, values []T, sign int) {
+	var keys [shortList]T
+	var own [shortList]int32
+	n := copy(own[:], order)
+	for k, i := range order {
+		keys[k] = values[i]
+	}
+	for k, key := range keys[:n] {
+		less, equalBefore, equal := 0, 0, 0
+		for j, other := range keys[:n] {
+			less += int(boolByte(other < key))
+			equal += int(boolByte(other == key))
+			equalBefore += int(boolByte(other == key) & boolByte(j < k))
+		}
+		if sign < 0 {
+			less = n - less - equal
+		}
+		order[less+equalBefore] = own[k]
+	}
+}
+
+func boolByte(b bool) uint8 {
+	if b {
+		return 1
+	}
+	return 0
 }
 
 // listSort has two further arguments: whether the order descends, and whether NULLs come first.
-func listSort(l *lambda, s span) error {
+func listSort(l *lambda, s span, picks []int32) []int32 {
 	sign := 1
 	if l.args[LambdaParams].Bool[0] {
 		sign = -1
@@ -167,16 +342,19 @@ func listSort(l *lambda, s span) error {
 	if !l.args[LambdaParams+1].Bool[0] {
 		nulls = 0
 	}
-	b := l.open('[')
-	for k := range order {
-		b = append(append(b, l.parts[order[(k+nulls)%len(order)]]...), ',')
-	}
-	return l.close(s.row, b, ']')
+	return s.appendPlaces(s.appendPlaces(picks, order[nulls:]), order[:nulls])
 }
 
-// distinct returns, for each value that is not NULL, the indexes of its first and last element.
-func (l *lambda) distinct(s span) iter.Seq2[int, int] {
-	return func(yield func(first, last int) bool) {
+func (s span) appendPlaces(picks, elements []int32) []int32 {
+	for _, i := range elements {
+		picks = append(picks, s.place(i))
+	}
+	return picks
+}
+
+// distinct returns, for each value that is not NULL, its first and its last element.
+func (l *lambda) distinct(s span) iter.Seq2[int32, int32] {
+	return func(yield func(first, last int32) bool) {
 		order, nulls := l.sorted(s, 1)
 		for lo, hi := 0, 1; hi <= nulls; hi++ {
 			if hi < nulls && l.compare(order[lo], order[hi]) == 0 {
@@ -191,24 +369,52 @@ func (l *lambda) distinct(s span) iter.Seq2[int, int] {
 }
 
 // The functions of two lists get them as one. A further argument is the length of the first.
-func (l *lambda) second(s span) int { return s.lo + int(l.args[LambdaParams].Int[s.row]) }
+func (l *lambda) second(s span) int32 { return int32(s.lo) + int32(l.args[LambdaParams].Int[s.row]) }
 
-// listDistinct is also LIST_INTERSECT, if both is set.
-func listDistinct(both bool) func(l *lambda, s span) error {
-	return func(l *lambda, s span) error {
-		l.kept = l.kept[:0]
-		for first, last := range l.distinct(s) {
-			if !both || first < l.second(s) && last >= l.second(s) {
-				l.kept = append(l.kept, first)
+// firsts sets l.kept to the first element with each value that is not NULL, in any order.
+func (l *lambda) firsts(s span) {
+	l.kept = l.kept[:0]
+	if v := l.values; v.Type == column.Int && s.hi-s.lo <= 4*shortList && !l.hasNull(s) {
+		for i := s.lo; i < s.hi; i++ {
+			if !slices.ContainsFunc(l.kept, func(k int32) bool { return v.Int[k] == v.Int[i] }) {
+				l.kept = append(l.kept, int32(i))
 			}
 		}
-		slices.Sort(l.kept)
-		b := l.open('[')
-		for _, i := range l.kept {
-			b = append(append(b, l.parts[i]...), ',')
-		}
-		return l.close(s.row, b, ']')
+		return
 	}
+	for first := range l.distinct(s) {
+		l.kept = append(l.kept, first)
+	}
+}
+
+// appendKept appends the places of l.kept, in the order of the list.
+func (l *lambda) appendKept(s span, picks []int32) []int32 {
+	slices.Sort(l.kept)
+	return s.appendPlaces(picks, l.kept)
+}
+
+func listDistinct(l *lambda, s span, picks []int32) []int32 {
+	l.firsts(s)
+	return l.appendKept(s, picks)
+}
+
+// distinctWithNull is listDistinct, but keeps the first NULL.
+func distinctWithNull(l *lambda, s span, picks []int32) []int32 {
+	l.firsts(s)
+	if l.hasNull(s) {
+		l.kept = append(l.kept, int32(s.lo+slices.Index(l.values.Null[s.lo:s.hi], true)))
+	}
+	return l.appendKept(s, picks)
+}
+
+func listIntersect(l *lambda, s span, picks []int32) []int32 {
+	l.kept = l.kept[:0]
+	for first, last := range l.distinct(s) {
+		if first < l.second(s) && last >= l.second(s) {
+			l.kept = append(l.kept, first)
+		}
+	}
+	return l.appendKept(s, picks)
 }
 
 func listHasAll(l *lambda, s span) error {
@@ -221,37 +427,55 @@ func listHasAll(l *lambda, s span) error {
 
 // makeMap gets the keys as its list. Further arguments are the list of values, and whether the keys
 // must be different.
-func makeMap(l *lambda, s span) error {
-	if l.args[LambdaParams].IsNull(s.row) {
-		return errAbsent
-	}
-	values, err := l.list(LambdaParams, s.row)
-	keys := s.hi - s.lo
-	switch {
-	case err == errNull:
-		return errors.New("the values are no list")
-	case err != nil:
+func makeMap(l *lambda) error {
+	l.out.AddNulls(l.args[LambdaParams].Null)
+	l.lists.Skip(l.out.Null)
+	if err := l.others.Open(l.args[LambdaParams], l.out); err != nil {
 		return err
-	case len(values) != keys:
-		return fmt.Errorf("there are %s and %s", plural(keys, "key"), plural(len(values), "value"))
-	case l.values.Null != nil && slices.Contains(l.values.Null[s.lo:s.hi], true):
+	}
+	keys, values := &l.maker, &l.otherMaker
+	keys.Begin(l.out)
+	values.Begin(l.out)
+	err := l.foldRows(func(l *lambda, s span) error {
+		if err := cmp.Or(l.checkEntries(s), keys.Reserve(s.hi-s.lo), values.Reserve(s.hi-s.lo)); err != nil {
+			return err
+		}
+		keys.Picks = nested.AppendRange(keys.Picks, s.first, s.place(int32(s.hi)))
+		values.Picks = nested.AppendRange(values.Picks, l.others.Start[s.row], l.others.End[s.row])
+		keys.End(s.row)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	names, err := keys.Picked(l.lists.Elements)
+	if err != nil {
+		return err
+	}
+	picked, err := values.Picked(l.others.Elements)
+	if err == nil {
+		l.out.ReplaceByNested(column.NewMap(keys.Offsets(), nil, nested.AsKeys(names), picked), nil)
+	}
+	return err
+}
+
+// checkEntries returns an error unless the lists of a row make a map.
+func (l *lambda) checkEntries(s span) error {
+	switch keys, values := s.hi-s.lo, l.others.Len(s.row); {
+	case slices.Contains(l.others.Wrong, int32(s.row)):
+		return errors.New("the values are no list")
+	case values != keys:
+		return fmt.Errorf("there are %s and %s", plural(keys, "key"), plural(values, "value"))
+	case l.hasNull(s):
 		return errors.New("a key must not be NULL")
+	case !l.args[LambdaParams+1].Bool[0]:
+		return nil
 	}
-	if l.args[LambdaParams+1].Bool[0] {
-		for first, last := range l.distinct(s) {
-			if first != last {
-				return fmt.Errorf("the key %s comes twice", Quote(jsontext.Text(l.parts[first])))
-			}
+	for first, last := range l.distinct(s) {
+		if first != last {
+			key := column.NewFormatter(l.lists.Elements).Append(nil, int(s.place(first)))
+			return fmt.Errorf("the key %s comes twice", Quote(jsontext.Text(string(key))))
 		}
 	}
-	b := l.open('{')
-	for i, key := range l.parts[s.lo:s.hi] {
-		if key[0] == '"' {
-			b = append(b, key...)
-		} else {
-			b = jsontext.AppendString(b, key)
-		}
-		b = append(append(append(b, ':'), values[i]...), ',')
-	}
-	return l.close(s.row, b, '}')
+	return nil
 }

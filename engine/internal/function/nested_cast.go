@@ -17,13 +17,19 @@ import (
 
 // NestedCast converts a text or a nested value to a nested type. Its other arguments are the type
 // that it has, and the new one. A part that cannot be converted becomes NULL.
-var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Prepare: WithType(1, func(from collate.Type) Kernel {
+// Of the entries of a map whose keys become equal, the first stays.
+var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Nested: true, Prepare: WithType(1, func(from collate.Type) Kernel {
 	return WithType(2, func(to collate.Type) Kernel { return castKernel(collate.NewTree(from), collate.NewTree(to)) })()
 })})
 
 func castKernel(from, to *collate.Tree) Kernel {
 	var c caster
 	return func(args []*vector.Vec, out *vector.Vec) error {
+		if args[0].IsNested() && from.IsNested() && args[0].IsLight() {
+			if done, err := c.children(args[0], out, from, to); done || err != nil {
+				return err
+			}
+		}
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			s := args[0].Text(i)
 			c.lost = false
@@ -94,6 +100,10 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	}
 	dst = append(dst, s[0])
 	start := len(dst)
+	var keys map[string]bool // so far, if the cast can make two of them equal
+	if to.IsMap() && from.Key.Type != to.Key.Type {
+		keys = map[string]bool{}
+	}
 	for key, part := range jsontext.Members(s) {
 		before, of := len(dst), from.Inner
 		if before > maxString {
@@ -105,11 +115,15 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 			if i := from.Index(jsontext.Text(key)); i >= 0 {
 				of = from.Parts[i]
 			}
-			if key = string(c.value(nil, key, from.Key, to.Key)); key == "null" {
-				dst = dst[:before]
+			key = string(c.value(nil, key, from.Key, to.Key))
+			if key == "null" || keys[key] {
+				dst, c.lost = dst[:before], c.lost || keys[key]
 				continue
 			}
-			dst = append(jsontext.AppendString(dst, jsontext.Text(key)), ':')
+			if keys != nil {
+				keys[key] = true
+			}
+			dst = append(jsontext.AppendBytes(dst, jsontext.Text(key)), ':')
 		}
 		dst = c.value(dst, part, of, to.Inner)
 	}
@@ -148,7 +162,7 @@ func (c *caster) members(dst []byte, s string, from, to *collate.Tree) []byte {
 // leaf appends the text of a scalar as a CAST converts it.
 func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 	if to.Storage == column.String && (to.Shown() == column.NoKind || to.Of.IsNumber()) {
-		return jsontext.AppendString(dst, s)
+		return c.string(dst, s, from, to)
 	}
 	if s = strings.TrimSpace(s); s == "" {
 		return append(dst, "null"...)
@@ -184,6 +198,24 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		return c.lose(dst[:before])
 	}
 	return dst
+}
+
+// string is leaf for a STRING that is no time.
+func (c *caster) string(dst []byte, s string, from, to collate.Type) []byte {
+	if from.Sub == collate.Blob {
+		s = collate.BlobOfText(s)
+	}
+	ok := true
+	switch {
+	case to.Sub == collate.UUID:
+		s, ok = collate.UsualUUID(s)
+	case to.Sub == collate.Blob && !from.IsNested(): // JSON has the text of a BLOB already
+		s = collate.BlobText(s)
+	}
+	if !ok {
+		return c.lose(dst)
+	}
+	return jsontext.AppendBytes(dst, s)
 }
 
 // appendTimeAs appends s, which has the kind from, as a date, timestamp, time of day or interval.

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -21,11 +20,11 @@ var (
 	// Element is Path for one computed step: an index from 1, or a key.
 	Element = withKind("ELEMENT OF", elementOverloads()...)
 	// ListSlice returns the elements of a list from one index to another, with a step.
-	ListSlice = withKind("SLICE OF", sliceOf(true))
+	ListSlice = withKind("SLICE OF", moving(listSlice, column.String, column.Int, column.Int, column.Int))
 	// TextSlice is ListSlice for the characters of a string.
-	TextSlice = withKind("CHARACTERS OF", sliceOf(false))
+	TextSlice = withKind("CHARACTERS OF", textSlice)
 	// JoinedLists returns the elements of two lists as one.
-	JoinedLists = withKind("JOINED LISTS", text2(joinLists))
+	JoinedLists = withKind("JOINED LISTS", moving(listConcat, column.String, column.String))
 	// AsPart returns a nested value as a part of another one. Its second argument is its type.
 	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, NullSafe: true, Prepare: WithType(1, func(t collate.Type) Kernel {
 		return func(args []*vector.Vec, out *vector.Vec) error {
@@ -41,26 +40,61 @@ func init() {
 func elementOverloads() (all []Overload) {
 	for result := column.Bool; result <= column.String; result++ {
 		for _, by := range []column.Type{column.Int, column.String} {
-			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Prepare: WithType(2, func(t collate.Type) Kernel {
+			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t collate.Type) Kernel {
 				t.Storage = result
-				var l lists
-				return func(args []*vector.Vec, out *vector.Vec) error {
-					l.begin(args, out)
-					return eachRow(out, func(i int) error {
-						step, ok := StepTo(args[1].Value(i))
-						if !ok {
-							return errAbsent
-						}
-						if part, broken := l.search(args[0].Text(i), step); !nested.Set(out, i, part, &t) || broken {
-							return errNull
-						}
-						return nil
-					})
-				}
+				return (&elementFinder{t: t}).find
 			})})
 		}
 	}
 	return all
+}
+
+// elementFinder is the state of a kernel of Element.
+type elementFinder struct {
+	t      collate.Type
+	finder nested.Finder
+	lists  nested.Lists
+	parsed vector.Vec
+}
+
+func (f *elementFinder) find(args []*vector.Vec, out *vector.Vec) error {
+	v, by := args[0], args[1]
+	if by.Type == column.Int && !v.IsNested() { // in a lambda, a list comes once for each of its elements
+		if err := f.lists.Open(v, out); err != nil {
+			return err
+		}
+		if len(f.lists.Wrong) == 0 {
+			v = &f.parsed
+			v.Reset(column.String, out.Len())
+			f.lists.SetWith(v, f.lists.Elements)
+		}
+	}
+	switch {
+	case v.IsNested() && v.Nested.Layout == column.List && by.Type == column.Int:
+		f.finder.Begin(v.Nested.Array, v.Nested.Rows, out.Null)
+		f.finder.Index(func(i int) int64 {
+			if step, ok := StepTo(column.IntValue(by.Int[i])); ok {
+				return step.Index
+			}
+			return math.MaxInt32
+		})
+	case v.IsNested() && v.Nested.Layout == column.Map && by.Type == column.String:
+		f.finder.Begin(v.Nested.Array, v.Nested.Rows, out.Null)
+		f.finder.Key(by.Text)
+	default:
+		return eachRow(out, func(i int) error {
+			step, ok := StepTo(by.Value(i))
+			if !ok {
+				return errAbsent
+			}
+			if part, _, broken := (jsontext.Path{step}).Search(v.Text(i)); !nested.Set(out, i, part, &f.t) || broken {
+				return errNull
+			}
+			return nil
+		})
+	}
+	f.finder.Load(out, &f.t)
+	return nil
 }
 
 // StepTo returns the step for a subscript: a key, an index from 1, or one from the end. There is
@@ -75,41 +109,14 @@ func StepTo(v column.Value) (_ jsontext.Step, ok bool) {
 	return jsontext.Step{Index: v.Int, Array: true}, v.Valid && v.Int < 0
 }
 
-func sliceOf(list bool) Overload {
-	return Overload{Args: []column.Type{column.String, column.Int, column.Int, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-		var parts []string
-		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			s, step := args[0].Text(i), args[3].Int[i]
-			parts = parts[:0]
-			switch {
-			case step == 0:
-				return nil, errors.New("the step of a slice cannot be 0")
-			case !list:
-				for c := range strings.SplitSeq(s, "") {
-					parts = append(parts, c)
-				}
-			case jsontext.First(s) != '[':
-				return nil, errNull
-			default:
-				for _, part := range jsontext.Members(s) {
-					parts = append(parts, part)
-				}
-				dst = append(dst, '[')
-			}
-			first, last := sliceBounds(args[1].Int[i], args[2].Int[i], step, int64(len(parts)))
-			for at := first; at >= 1 && at <= int64(len(parts)) && (step > 0 && at <= last || step < 0 && at >= last); at += step {
-				if list && at != first {
-					dst = append(dst, ',')
-				}
-				dst = append(dst, parts[at-1]...)
-			}
-			if list {
-				dst = append(dst, ']')
-			}
-			return dst, nil
-		})
-	}}
-}
+var textSlice = Overload{Args: []column.Type{column.String, column.Int, column.Int, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	var characters []string
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
+		characters = slices.AppendSeq(characters[:0], strings.SplitSeq(args[0].Text(i), ""))
+		err := eachOfSlice(args, i, len(characters), func(at int) { dst = append(dst, characters[at]...) })
+		return dst, err
+	})
+}}
 
 // sliceBounds returns the positions, from 1, at which a slice of n elements begins and ends.
 func sliceBounds(from, to, step, n int64) (first, last int64) {
@@ -126,21 +133,6 @@ func sliceBounds(from, to, step, n int64) (first, last int64) {
 		return min(position(from, n), n), position(to, 1)
 	}
 	return max(position(from, 1), 1), position(to, n)
-}
-
-func joinLists(dst []byte, a, b string) ([]byte, error) {
-	dst = append(dst, '[')
-	for _, list := range [...]string{a, b} {
-		list = strings.TrimSpace(list)
-		if len(list) < 2 || list[0] != '[' || list[len(list)-1] != ']' {
-			return nil, errNull
-		}
-		if list = strings.TrimSpace(list[1 : len(list)-1]); list != "" && len(dst) > 1 {
-			dst = append(dst, ',')
-		}
-		dst = append(dst, list...)
-	}
-	return append(dst, ']'), nil
 }
 
 // ReadsNested reports whether f is one of the binder's functions that may meet text that is no

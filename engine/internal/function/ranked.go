@@ -93,12 +93,11 @@ func (s *ranked) Merge(other State) {
 
 func (s *ranked) Result(out *vector.Vec, i int) error {
 	s.trim()
-	l := lists{out: out}
-	b := l.open('[')
+	b := append(out.Tail(), '[')
 	for _, r := range s.rows {
 		b = append(append(b, r.json...), ',')
 	}
-	return l.close(i, b, ']')
+	return setText(out, i, closeList(b))
 }
 
 func (s *ranked) AppendBinary(b []byte) ([]byte, error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -23,32 +24,39 @@ func init() {
 	Flats.Add(Dates.Name, Dates)
 }
 
+// seriesBytes returns about the memory for the lists of Series in the rows of out.
+func seriesBytes(args []*vector.Vec, out *vector.Vec) (bytes float64) {
+	for i := range out.Len() {
+		if step := args[2].Int[i]; step != 0 && !out.IsNull(i) {
+			bytes += 8 * max(0, (float64(args[1].Int[i])-float64(args[0].Int[i]))/float64(step))
+		}
+	}
+	return bytes
+}
+
 // seriesList returns an overload that makes a list of what a Flat returns for its arguments.
 func seriesList(f *Flat, args ...column.Type) Overload {
-	return Overload{Args: args, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-		l, row := lists{out: out}, 0
-		b := l.open('[')
-		endBefore := func(next int) (err error) {
-			for ; row < next && err == nil; row++ {
-				err = l.close(row, b, ']')
-				b = l.open('[')
-			}
-			return err
+	return Overload{Args: args, Result: column.String, Nested: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		var m nested.Maker
+		m.Begin(out)
+		all, in := column.NewBuilder(f.Result, nil), vector.NewBatch(out.Len(), args)
+		in.Stop = out.Stop
+		all.Brief()
+		if f == Series && seriesBytes(args, out) > shapes.MaxWeight { // refuse it before it is made
+			return out.TakeElements(shapes.MaxWeight + 1)
 		}
-		err := f.New(collate.Schema{})(vector.NewBatch(out.Len(), args), func(rows []int32, values *vector.Vec) error {
-			err := endBefore(int(rows[0]))
-			for i := range rows {
-				b = append(nested.Append(b, values, i, &collate.Type{}), ',')
-			}
-			if len(b) > maxString {
-				return errTooLong
+		err := f.New(collate.Schema{})(in, func(rows []int32, values *vector.Vec) error {
+			err := out.TakeElements(8*int64(len(rows)) + values.TextLen())
+			if err == nil {
+				values.AppendTo(all, 0, len(rows))
+				m.EndAt(int(rows[0]), all.Len())
 			}
 			return err
 		})
-		if err != nil {
-			return err
+		if err == nil {
+			m.Finish(all.Finish())
 		}
-		return endBefore(out.Len())
+		return err
 	}}
 }
 

@@ -42,7 +42,7 @@ var stringFunctions = []*Func{
 	{Name: "SPLIT_PART", Class: classString, Usage: "SPLIT_PART(s, separator, n)", Doc: "the n-th part of s between separators, from the end if negative; empty if there is none",
 		Overloads: overloads(fn3(splitPart))},
 	{Name: "STRING_SPLIT", Aliases: []string{"SPLIT", "STR_SPLIT", "STRING_TO_ARRAY"}, Class: classString, OverridableAlias: "SPLIT", Shape: listOfStrings, Usage: "STRING_SPLIT(s, separator)", Doc: "the parts of s between separators, as a list",
-		Overloads: overloads(text2(stringSplit))},
+		Overloads: overloads(stringSplit)},
 	{Name: "ELT", Class: classString, Usage: "ELT(n, a, ...)", Doc: "the n-th of the strings, NULL if there is none", Overloads: overloads(elt)},
 
 	{Name: "REPLACE", Class: classString, Usage: "REPLACE(s, from, to)", Doc: "s with every from replaced by to", Overloads: overloads(text3(replace))},
@@ -112,4 +112,10 @@ var stringFunctions = []*Func{
 		Overloads: overloads(regexpOverload(column.Int, nil, 0, -1, 1, regexpInstr))},
 	{Name: "REGEXP_REPLACE", Class: classString, Usage: "REGEXP_REPLACE(s, pattern, to[, flags])", Doc: "s with every match replaced; \\1 to \\9 in to are the pattern's groups",
 		Overloads: overloads(regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, -1, regexpReplace))},
+}
+
+// SeesCharacters reports whether f is a string function whose result depends on how its first
+// argument is spelled, other than by joining it with others.
+func (f *Func) SeesCharacters() bool {
+	return (f.Class == classString || strings.HasPrefix(f.Name, "REGEXP_")) && !strings.HasPrefix(f.Name, "CONCAT")
 }

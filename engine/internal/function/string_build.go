@@ -8,7 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // strs returns the strings of each argument.
@@ -180,18 +179,6 @@ func initcap(dst []byte, s string) ([]byte, error) {
 		}
 		return unicode.ToLower(r)
 	}), nil
-}
-
-func stringSplit(dst []byte, s, separator string) ([]byte, error) {
-	dst = append(dst, '[')
-	first := true
-	for part := range strings.SplitSeq(s, separator) {
-		if !first {
-			dst = append(dst, ", "...)
-		}
-		dst, first = jsontext.AppendString(dst, part), false
-	}
-	return append(dst, ']'), nil
 }
 
 func repeat(dst []byte, s string, n int64) ([]byte, error) {

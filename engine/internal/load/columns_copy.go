@@ -93,6 +93,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	c.conformer.casts = true
 	for i := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
+		k := fileKinds.At(i)
+		c.isNested = append(c.isNested, k.IsNested() && k != collate.AnyJSON.Kind && c.shapes.At(i) == k)
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
@@ -158,6 +160,7 @@ type columnCopy struct {
 	cols      []int
 	kinds     map[int]column.TextKind
 	shapes    collate.Kinds
+	isNested  []bool                // the file has lists, structs or maps there, and the table keeps them
 	dicts     []*column.DictBuilder // nil for columns without strings
 	w         *cluster.Writer
 	progress  func(rows int64)
@@ -180,7 +183,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 		arrays := make([]*column.Array, len(builders))
 		for i, b := range builders {
 			var err error
-			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], storesTimes[i], b); err != nil {
+			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], storesTimes[i], c.isNested[i], b); err != nil {
 				return err
 			}
 		}

@@ -148,6 +148,7 @@ func shapeOf(a *column.Array, from collate.Type, wrong func(column.Value)) colla
 		return from
 	}
 	var own shapes.Tree
+	a = a.Texts()
 	for row := range a.N {
 		if v := a.Value(row); v.Valid && !own.Add(v.Str) {
 			wrong(v)

@@ -46,7 +46,10 @@ type waitingCommit struct {
 // isSmall reports whether t is a segment that may commit with others.
 func (t *Writer) isSmall() bool {
 	text := 0
-	for _, b := range t.builders {
+	for col, b := range t.builders {
+		if t.nested[col].rows > 0 {
+			return false
+		}
 		text += b.TextLen()
 	}
 	return t.w.Plain() && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows

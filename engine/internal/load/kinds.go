@@ -86,8 +86,14 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 
 // readColumn returns a column of a chunk of a file, for a table. Times that the file has as numbers
 // stay such, and b makes all other arrays. storesTimes says that the column has a TimeUnit.
-func readColumn(ctx context.Context, r format.Reader, chunk, col int, storesTimes bool, b *column.Builder) (*column.Array, error) {
-	if b.Type() == column.String && r.ChunkStats(chunk, col).Times != nil {
+func readColumn(ctx context.Context, r format.Reader, chunk, col int, storesTimes, isNested bool, b *column.Builder) (*column.Array, error) {
+	if isNested {
+		d := parquet.NewDecoder()
+		defer d.Close()
+		if a, err := r.Decode(ctx, d, chunk, col, nil); err != nil || a != nil && a.Layout.IsNested() {
+			return a, err
+		}
+	} else if b.Type() == column.String && r.ChunkStats(chunk, col).Times != nil {
 		d := parquet.NewDecoder()
 		defer d.Close()
 		a, err := r.Decode(ctx, d, chunk, col, nil)

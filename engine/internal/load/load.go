@@ -204,7 +204,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 // readSingleNode reads an open input into w on this node, and commits the table.
 func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
-	so.Restart = func() error { return w.Restart(ctx) }
+	so.Restart, so.LendsNested = func() error { return w.Restart(ctx) }, true
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error {
 		arrays, err := o.conformer.chunk(c.Arrays, c.Dicts)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -149,6 +150,9 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 					col = len(fields) + leaves[i-len(fields)]
 				}
 				arrays[i] = all[col].Recode(codes[col])
+				if arrays[i], err = withOtherLeaves(arrays[i], col, result.Leaves, leaves, all[len(fields):]); err != nil {
+					return err
+				}
 			}
 			return p.Write(gctx, number, arrays)
 		})
@@ -161,6 +165,22 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 		return err
 	}
 	return out(chunks)
+}
+
+// withOtherLeaves returns the array of a column with those of its leaves as children that the table
+// does not get. own are the leaves of the part, which have these arrays, and chosen has indexes of
+// them.
+func withOtherLeaves(a *column.Array, col int, own []shapes.Leaf, chosen []int, arrays []*column.Array) (*column.Array, error) {
+	if !a.Layout.IsNested() {
+		return a, nil
+	}
+	return shapes.JoinLeaves(a, func(path string) (*column.Array, error) {
+		i := slices.IndexFunc(own, func(l shapes.Leaf) bool { return l.Col == col && l.Path == path })
+		if i < 0 || slices.Contains(chosen, i) {
+			return nil, nil
+		}
+		return shapes.Compact(arrays[i], own[i].Type.Of), nil
+	})
 }
 
 // fetchCodes waits for all parts. It returns the number of each chunk, and which of its leaves the

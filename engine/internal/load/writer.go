@@ -41,6 +41,7 @@ type Writer struct {
 	conformed bool // the rows have passed it already: see Conform
 	fields    []column.Field
 	builders  []*column.Builder // of the current chunk
+	nested    []nestedRows      // likewise
 	dicts     []*column.DictBuilder
 	chunk     int
 	chunkRows int // most rows of a chunk, or 0
@@ -93,13 +94,10 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 // begin makes the builders for the first chunk.
 func (t *Writer) begin() {
 	kinds := t.Kinds()
+	t.nested = make([]nestedRows, len(t.fields))
 	for i, f := range t.fields {
 		if f.Type == column.String {
-			limit := dictLimit
-			if kinds.At(i).StoresDigits() {
-				limit = collate.DigitDictLimit
-			}
-			t.dicts[i] = column.NewDictBuilder(limit)
+			t.dicts[i] = column.NewDictBuilder(kinds.At(i).DictLimit(dictLimit))
 			t.dicts[i].Ask(t.take)
 		}
 		t.builders[i] = column.NewBuilder(f.Type, t.dicts[i]).FindTimes(kinds.At(i).Of)
@@ -228,12 +226,22 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 // Batch adds the rows of a batch.
 func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 	var texts [][]string
+	children := make([]bool, len(t.fields))
 	for i := range t.fields {
+		if children[i] = t.takesChildren(b, i); children[i] {
+			continue
+		}
 		if v := b.Native(i); v.Type == column.String && !fewCodedBytes(v, cmp.Or(t.chunkText, stringBatchBytes)) {
 			texts = append(texts, v.Strings())
 		}
 	}
-	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { t.put(b.Native(i), to, lo, hi) })
+	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) {
+		if children[i] {
+			t.nested[i].add(b.Nested(i), to, lo, hi)
+		} else {
+			t.put(b.Native(i), to, lo, hi)
+		}
+	})
 }
 
 // put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that
@@ -275,8 +283,8 @@ func fewCodedBytes(v *vector.Vec, most int) bool {
 func (t *Writer) added(ctx context.Context) error {
 	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
 	bytes := int64(0)
-	for _, b := range t.builders {
-		bytes += 8*int64(b.Len()) + int64(b.TextLen())
+	for i, b := range t.builders {
+		bytes += 8*int64(b.Len()) + int64(b.TextLen()) + t.nested[i].weight
 	}
 	if more := bytes - t.rows; more > 0 {
 		more = max(more, step)
@@ -285,8 +293,8 @@ func (t *Writer) added(ctx context.Context) error {
 		}
 		t.rows += more
 	}
-	for _, b := range t.builders {
-		if b.Full() || t.chunkRows > 0 && b.Len() >= t.chunkRows || t.chunkText > 0 && b.TextLen() >= t.chunkText {
+	for i, b := range t.builders {
+		if b.Full() || t.nested[i].weight >= column.ChunkText || t.chunkRows > 0 && b.Len() >= t.chunkRows || t.chunkText > 0 && b.TextLen() >= t.chunkText {
 			return t.flush(ctx)
 		}
 	}
@@ -310,7 +318,7 @@ func (t *Writer) flush(ctx context.Context) error {
 func (t *Writer) finish() []*column.Array {
 	arrays := make([]*column.Array, len(t.builders))
 	for i, b := range t.builders {
-		arrays[i] = b.Finish()
+		arrays[i] = t.nested[i].finish(b.Finish(), t.dicts[i])
 	}
 	return arrays
 }

@@ -31,11 +31,24 @@ func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
 		} else if ok {
 			out.Str[i] = jsontext.Text(part)
 		}
+		if t.Sub == collate.Blob {
+			out.Str[i] = collate.BlobOfText(out.Str[i])
+		}
 	}
 	if !ok {
 		out.SetNull(i)
 	}
 	return ok || absent
+}
+
+// Decode makes out the values of parts, which have the type t. Those that do not are in out.Lost.
+func Decode(out *vector.Vec, parts []string, t *collate.Type) {
+	out.Reset(t.Storage, len(parts))
+	for i, part := range parts {
+		if !Set(out, i, part, t) {
+			out.Lost = append(out.Lost, int32(i))
+		}
+	}
 }
 
 func parseInt(s string) (int64, bool) {
@@ -71,17 +84,18 @@ func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
 		return strconv.AppendInt(dst, v.Int[i], 10)
 	case v.Type != column.String:
 		return v.Value(i).Append(dst)
-	case t.IsNested() || t.Of == column.JSON:
-		return appendNested(dst, v.Text(i), t.Kind)
+	case t.Sub == collate.Blob:
+		return jsontext.AppendBytes(dst, collate.BlobText(v.Text(i)))
 	}
-	return jsontext.AppendString(dst, v.Text(i))
-}
-
-// appendNested appends s as it is if it is one JSON value, and else as a string. So no text can add
-// members to the value around it.
-func appendNested(dst []byte, s string, k collate.Kind) []byte {
-	if jsontext.IsValue(s) && (k == collate.AnyJSON.Kind || jsontext.BeginsNested(s)) {
+	s := v.Text(i)
+	if (t.IsNested() || t.Of == column.JSON) && isValue(s, t.Kind) {
 		return append(dst, s...)
 	}
-	return jsontext.AppendString(dst, s)
+	return jsontext.AppendBytes(dst, s)
+}
+
+// isValue reports whether s is one JSON value of a kind. Any other text becomes a string, so that
+// it cannot add members to the value around it.
+func isValue(s string, k collate.Kind) bool {
+	return jsontext.IsValue(s) && (k == collate.AnyJSON.Kind || jsontext.BeginsNested(s))
 }

@@ -11,6 +11,16 @@ import (
 func (f *File) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
 	d := NewDecoder()
 	defer d.Close()
+	if n := f.columns[col]; n.isNested() {
+		a, err := f.decodeNested(ctx, d, chunk, n, nil)
+		if err != nil {
+			return err
+		}
+		return recovering(func() error {
+			b.AppendArray(a, 0, a.N)
+			return nil
+		})
+	}
 	return f.read(ctx, d, chunk, col, nil, 0, func() { d.appendTo(b) })
 }
 

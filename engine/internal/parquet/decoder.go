@@ -38,7 +38,8 @@ type Decoder struct {
 	off    []int32
 	text   []byte
 
-	narrow, valid []uint64 // memory of the array
+	narrow, valid []uint64  // memory of the array
+	levelRuns     levelRuns // memory of a nestedReader
 }
 
 // place says what a Decoder reads.
@@ -62,11 +63,13 @@ func (d *Decoder) Close() {
 	decoders.Put(d)
 }
 
-// Decode returns a column of a chunk, or only some rows of it, which ascend. It returns all
-// rows of a leaf in a list. The array is valid until the next use of d. Times whose ChunkStats have
+// Decode returns a column of a chunk, or only some rows of it, which ascend. It returns all lengths
+// of lists. The array is valid until the next use of d if it is Reused. Times whose ChunkStats have
 // Times are numbers, unless these are wrong.
 func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
-	if n := f.columns[col]; n.temporal() {
+	if n := f.columns[col]; n.isNested() {
+		return f.decodeNested(ctx, d, chunk, n, rows)
+	} else if n.temporal() {
 		if s := f.ChunkStats(chunk, col); s.Times != nil {
 			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
 				return nil, err
@@ -79,6 +82,38 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 	}
 	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(rows != nil) })
 	return a, err
+}
+
+// decodeNested is Decode for a nested column or leaf.
+func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk int, n *node, rows []int32) (a *column.Array, err error) {
+	d.borrow()
+	defer d.giveBack()
+	p := n.part()
+	if n.take == listed {
+		p = n.access.part(n)
+	}
+	err = recovering(func() (err error) {
+		a, err = d.nested(ctx, f, f.chunks[chunk], p)
+		return err
+	})
+	switch {
+	case err != nil && ctx.Err() == nil:
+		return nil, fmt.Errorf("column %s, row group %d: %w", n.name, f.chunks[chunk].group, err)
+	case err == nil && rows != nil:
+		a = a.Gather(rows)
+	}
+	return a, err
+}
+
+// reset forgets the rows so far.
+func (d *Decoder) reset() {
+	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
+	d.codes, d.defs = d.codes[:0], d.defs[:0]
+}
+
+// begin forgets the row group, and goes to another place.
+func (d *Decoder) begin(to place, n *node) {
+	d.place, d.node, d.row, d.own, d.mapping, d.ownTried = to, n, 0, nil, d.mapping[:0], false
 }
 
 // read collects rows in d, and calls finish.
@@ -95,27 +130,20 @@ func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int3
 // try does the work of read. After a wrong guess a page seems damaged.
 func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
 	n, p := f.columns[col], f.chunks[chunk]
-	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
-	d.codes, d.defs = d.codes[:0], d.defs[:0]
+	d.reset()
 	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > p.lo {
 		if numbers != 0 {
 			n = new(*n)
 			n.numbers = numbers
 		}
-		d.place, d.row, d.own, d.mapping, d.ownTried = to, 0, nil, d.mapping[:0], false
-		d.node = n
-		if n.flat() || n.take != 0 {
-			d.open(f, n, p.group)
-		}
+		d.begin(to, n)
+		d.open(f, n, p.group)
 	}
 	err := recovering(func() (err error) {
-		switch {
-		case n.take != 0:
-			err = d.list(ctx, p)
-		case n.flat():
+		if n.take == lengths {
+			err = d.lengths(ctx, p)
+		} else {
 			err = d.flat(ctx, p, rows)
-		default:
-			err = d.nested(ctx, f, p, rows)
 		}
 		if err == nil {
 			d.padDefs(len(d.defs) > 0)

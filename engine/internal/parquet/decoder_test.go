@@ -24,6 +24,21 @@ import (
 	"github.com/eau2db/eau2/internal/testsize"
 )
 
+// empty returns the text that a NULL has in a STRING array, besides "".
+func empty(a *column.Array) string {
+	if a.Dict != nil {
+		return a.Dict.Value(0)
+	}
+	if a.Layout == column.Struct {
+		var members []*column.Array
+		for range a.Names {
+			members = append(members, column.NewNulls(1))
+		}
+		return column.NewStruct(1, nil, a.Names, members).Value(0).Str
+	}
+	return map[column.Layout]string{column.List: "[]", column.Map: "{}"}[a.Layout]
+}
+
 // decoded returns some rows of a chunk as strings, or all for nil. It checks the rules of arrays.
 func decoded(f *File, d *Decoder, chunk, col int, rows []int32) (all []string, err error) {
 	a, err := f.Decode(context.Background(), d, chunk, col, rows)
@@ -48,7 +63,7 @@ func decoded(f *File, d *Decoder, chunk, col int, rows []int32) (all []string, e
 			continue
 		}
 		nulls++
-		if slot.Int != 0 || slot.Float != 0 || slot.Str != "" && (a.Dict == nil || slot.Str != a.Dict.Value(0)) {
+		if slot.Int != 0 || slot.Float != 0 || slot.Str != "" && slot.Str != empty(a) {
 			panic(fmt.Sprintf("a NULL has the value %v", slot))
 		}
 	}

@@ -10,8 +10,8 @@
 // of its rows. [File.ReadColumn] passes the same values to a column.Builder, for tables.
 //
 // The levels of a value tell whether it, or a group around it, is NULL (definition), and whether it
-// continues a list (repetition). Columns with lists or groups become JSON, and their leaves are
-// further columns: see [File.Leaves]. Variants become JSON, too.
+// continues a list (repetition). Columns with lists or groups become nested arrays, and their
+// leaves are further columns: see [File.Leaves]. Variants become JSON texts.
 //
 // [Parquet]: https://parquet.apache.org/docs/file-format/
 package parquet

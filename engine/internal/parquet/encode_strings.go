@@ -122,6 +122,9 @@ func appendString(b []byte, s string) []byte {
 
 // textBytes returns the number of bytes that some rows of v have as plain strings.
 func textBytes(v *vector.Vec, lo, hi int) (n int) {
+	if v.IsNested() {
+		return int(vector.WeightOf(v.Nested.Array, v.Nested.Rows[lo:hi]))
+	}
 	for row := lo; row < hi && v.Type == column.String; row++ {
 		n += len(v.Text(row))
 	}

@@ -10,31 +10,24 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
-// access says what is read of a leaf within a list that no other list contains.
+// access says what is read of a leaf of a nested column.
 type access struct {
-	take  take
-	index int // for nth, from 0
-	list  *part
+	take take
+	list *part // that no other list contains
 }
 
 type take uint8
 
 const (
-	each      take = iota + 1 // a row for each element
-	nth                       // one element of each list
-	lengths                   // this and those below need only the levels
-	spans                     // see shapes.Spans
-	positions                 // see shapes.Positions
+	each    take = iota + 1 // a row for each of its slots; see nestedReader
+	listed                  // the list with only this leaf of each element
+	lengths                 // of the list, which need only the levels
 )
 
-const (
-	maxLeaves  = 1 << 11
-	maxIndexes = 3 // the first elements of a list that are leaves
-)
+const maxLeaves = 1 << 11
 
 // NoLeaves makes the files that are opened have no leaves. It is for tests.
 var NoLeaves atomic.Bool
@@ -51,6 +44,9 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 		if a.take < lengths {
 			l.Type = leaf.value().shape(0)
 		}
+		if a.take == listed {
+			l.Type = collate.ListOf(l.Type)
+		}
 		f.columns, f.parts = append(f.columns, n), append(f.parts, l)
 	}
 	switch {
@@ -63,101 +59,45 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 			}
 			seen[m.name] = true
 		}
-	case p.items == nil: // JSON cannot have all bytes, so the text of binary values differs
-		if p.logical != nullType && (p.kind < byteArrays || p.logical != noLogical) {
+	case p.items == nil: // ->> gives the text of a BLOB, and not its bytes
+		if p.logical != nullType && (a.take == listed || p.leafType().Sub != collate.Blob) {
 			add(path, p.node, a)
 		}
 	case a.list == nil:
 		sizes := f.groups[0].columns
 		smallest := slices.MinFunc(p.appendLeaves(nil), func(a, b *node) int { return cmp.Compare(sizes[a.leaf].plain, sizes[b.leaf].plain) })
 		add(path, smallest, access{take: lengths, list: p})
-		if p.key != nil {
-			break
-		}
-		add(path+shapes.Spans, smallest, access{take: spans, list: p})
-		add(path+shapes.Positions, smallest, access{take: positions, list: p})
-		f.addLeaves(col, path+shapes.Elements, p.elem, access{take: each, list: p})
-		for i := range maxIndexes {
-			f.addLeaves(col, path+jsontext.Path{{Index: int64(i), Array: true}}.String()[1:], p.elem, access{nth, i, p})
+		if p.key == nil && (path != "$" || p.elem.members != nil) { // else it is the column
+			f.addLeaves(col, path+shapes.Elements, p.elem, access{take: listed, list: p})
 		}
 	}
 }
 
-// list collects what the access of d.node takes from the lists of a chunk.
-func (d *Decoder) list(ctx context.Context, p chunk) error {
-	a, most := d.node.access, uint32(d.node.def)
-	element := uint32(a.list.items.def) // the definition level from which there is one
-	var seen, all int64                 // the elements of the current list, and of all
+// part returns what a leaf of a list reads.
+func (a access) part(leaf *node) *part {
+	return &part{node: a.list.node, present: a.list.present, items: a.list.items, elem: leaf.value()}
+}
+
+// lengths collects the lengths of the lists of a chunk.
+func (d *Decoder) lengths(ctx context.Context, p chunk) error {
+	present, element := uint32(d.node.list.present), uint32(d.node.list.items.def)
 	ints := d.wide[:0]
-	err := d.pages(ctx, p.lo, p.lo+p.n, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
-		n, values, picks := len(d.defs), 0, d.picks[:0]
-		d.defs, ints = resize(d.defs, n+len(defs)+1), grow(ints, len(defs))
-		switch out := d.defs; a.take {
-		case each:
-			for _, def := range defs {
-				out[n] = one(def == most)
-				n += int(one(def >= element))
-			}
-			values, picks = int(kernel.Sum(out[d.n:n])), nil
-		case nth:
-			for i, def := range defs {
-				seen++
-				if reps[i] == 0 {
-					out[n], n, seen = 0, n+1, 0
-				}
-				if seen == int64(a.index) && def == most {
-					out[n-1], picks = 1, append(picks, uint32(values))
-				}
-				values += int(one(def == most))
-			}
-			d.picks = picks
-			if len(picks) == 0 {
-				values = 0
-			}
-		default:
-			for i, def := range defs {
-				if reps[i] == 0 {
-					seen = 0
-					switch {
-					case a.take == spans:
-						ints = append(ints, all<<32)
-					case a.take == lengths:
-						out[n], n = one(def >= uint32(a.list.present)), n+1
-						if out[n-1] == 1 {
-							ints = append(ints, 0)
-						}
-					}
-				}
-				if reps[i] > 1 || def < element {
-					continue
-				}
-				seen, all = seen+1, all+1
-				if a.take == positions {
-					ints = append(ints, seen)
-				} else {
-					ints[len(ints)-1]++
+	err := d.pages(ctx, p.lo, p.lo+p.n, func(_ pageHeader, _ []byte, reps, defs []uint32, _ int) error {
+		for i, def := range defs {
+			if reps[i] == 0 {
+				d.defs = append(d.defs, one(def >= present))
+				if def >= present {
+					ints = append(ints, 0)
 				}
 			}
+			if reps[i] <= 1 && def >= element {
+				ints[len(ints)-1]++
+			}
 		}
-		d.defs, d.n = d.defs[:n], n
-		if values == 0 {
-			return nil
-		}
-		if !h.encoding.coded() {
-			d.expand()
-		}
-		err := d.values(h, data, skip, values, picks)
-		if err == nil && !h.encoding.coded() {
-			d.addValues(false)
-		}
-		return err
+		return nil
 	})
-	if a.take >= lengths {
-		d.wide, d.ints, d.plain, d.n = ints, ints, true, max(d.n, len(ints))
-	}
-	if int(kernel.Sum(d.defs)) == len(d.defs) {
-		d.defs = d.defs[:0]
-	}
+	d.wide, d.ints, d.plain, d.n = ints, ints, true, len(d.defs)
+	d.dropDefsUnlessNull()
 	return err
 }
 

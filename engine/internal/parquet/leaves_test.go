@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -14,7 +15,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	other "github.com/apache/arrow-go/v18/parquet"
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -52,39 +52,25 @@ func randomJSON(r *rand.Rand, t arrow.DataType) string {
 
 // partsOf returns what a leaf should have for some texts.
 func partsOf(texts []string, l shapes.Leaf) (want []string) {
-	cut := strings.Index(l.Path+"[*", "[*")
-	for _, marker := range []string{shapes.Spans, shapes.Positions} {
-		cut = min(cut, len(strings.TrimSuffix(l.Path, marker)))
-	}
-	path, _ := jsontext.ParsePath(l.Path[:cut])
-	inner, _ := jsontext.ParsePath("$" + strings.TrimPrefix(l.Path[cut:], shapes.Elements))
-	add := func(part string) {
-		if part == "" || part == "null" {
-			part = "NULL"
-		}
-		want = append(want, jsontext.Text(part))
-	}
-	all := int64(0)
+	outer, rest, listed := strings.Cut(l.Path, shapes.Elements)
+	path, _ := jsontext.ParsePath(outer)
+	inner, _ := jsontext.ParsePath("$" + rest)
 	for _, text := range texts {
 		part, _ := path.Find(text)
-		switch rest, n := l.Path[cut:], jsontext.Len(part); {
-		case l.Length && jsontext.BeginsNested(part):
-			add(fmt.Sprint(n))
-		case rest == "":
-			add(part)
-		case rest == shapes.Spans:
-			add(fmt.Sprint(all<<32 + n))
-			all += n
-		case rest == shapes.Positions:
-			for i := range n {
-				add(fmt.Sprint(i + 1))
-			}
-		default:
+		switch {
+		case part == "" || part == "null":
+			part = "NULL"
+		case l.Length:
+			part = fmt.Sprint(jsontext.Len(part))
+		case listed:
+			var elements []string
 			for _, element := range jsontext.Members(part) {
 				element, _ = inner.Find(element)
-				add(element)
+				elements = append(elements, cmp.Or(element, "null"))
 			}
+			part = "[" + strings.Join(elements, ",") + "]"
 		}
+		want = append(want, jsontext.Text(part))
 	}
 	return want
 }
@@ -115,7 +101,7 @@ func TestLeavesHaveThePartsOfTheText(t *testing.T) {
 			t.Fatal(err)
 		}
 		f, err := Open(bytes.NewReader(file.Bytes()), int64(file.Len()))
-		if err != nil || len(f.Leaves()) < 30 {
+		if err != nil || len(f.Leaves()) < 12 {
 			t.Fatal(f, err)
 		}
 		f.chunks = []chunk{{0, 0, 1}, {0, 1, 60}, {0, 61, 2}, {0, 63, 87}}
@@ -123,7 +109,7 @@ func TestLeavesHaveThePartsOfTheText(t *testing.T) {
 		for i, l := range append([]shapes.Leaf{{Path: "$"}}, f.Leaves()...) {
 			for _, c := range append(r.Perm(4), 0, 1, 2, 3) {
 				texts, some := rows[f.chunks[c].lo:][:f.chunks[c].n], []int32(nil)
-				if !strings.Contains(l.Path, "[") && !l.Length && len(texts) > 9 && r.IntN(2) == 0 {
+				if !l.Length && len(texts) > 9 && r.IntN(2) == 0 {
 					texts, some = []string{texts[3], texts[4], texts[50]}, []int32{3, 4, 50}
 				}
 				a, err := f.Decode(t.Context(), d, c, i, some)

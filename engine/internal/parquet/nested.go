@@ -3,238 +3,233 @@ package parquet
 import (
 	"context"
 	"math"
-	"strconv"
-	"unsafe"
+	"math/bits"
+	"slices"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // maxText is the greatest length of the text of a column of a chunk.
 const maxText = math.MaxInt32
 
-// nested collects rows of a column with groups or lists, as JSON.
-func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) error {
-	root, streams := d.node.part(), map[*node]*stream{}
-	for _, leaf := range root.appendLeaves(nil) {
-		r := reader{scratch: d.scratch}
-		r.open(f, leaf, p.group)
-		s, err := r.stream(ctx, p.lo, p.lo+p.n)
-		if err != nil {
-			return err
-		}
-		streams[leaf] = s
-	}
-	root.readFrom(streams)
-	var variants variantDecoder
-	d.codes, d.plain = d.codes[:0], true
-	for row := range p.n {
-		for _, s := range root.streams {
-			if s.at >= len(s.defs) || s.rep() != 0 {
-				return damaged("its columns have different rows")
-			}
-		}
-		if rows != nil && (d.n == len(rows) || int(rows[d.n]) != row) {
-			for _, s := range root.streams {
-				for s.next(); s.rep() != 0; {
-					s.next()
-				}
-			}
-			continue
-		}
-		from := len(d.text)
-		d.text = root.append(d.text, &variants)
-		if variants.err != nil {
-			return variants.err
-		}
-		if err := column.CheckString(len(d.text) - from); err != nil {
-			return err
-		}
-		switch {
-		case len(d.text) > maxText:
-			return column.ErrTooMuchText
-		case string(d.text[from:]) == "null":
-			d.padDefs(true)
-			d.text, d.defs = d.text[:from], append(d.defs, 0)
-		default:
-			d.off = append(d.off, int32(len(d.text)))
-		}
-		d.n++
-	}
-	return nil
+var errRows = damaged("its columns have different rows")
+
+// nestedReader makes the nested array of a column with groups or lists. Each leaf is decoded alone,
+// and the levels of the last leaf in a group or list tell which rows that has.
+type nestedReader struct {
+	file    *File
+	chunk   chunk
+	scratch *scratch
+	levels  levelRuns // of the last leaf
 }
 
-// stream has the values of one column in a group, as JSON, with their levels.
-type stream struct {
-	defs, reps []uint8
-	text       []byte
-	start, end []uint32 // of the text of each value that is not NULL
-	most       uint8
-	at, value  int // the next levels, and the next value
+// levelRuns has the levels of all entries of a leaf in a chunk.
+type levelRuns struct{ reps, defs []uint8 }
+
+func (l *levelRuns) add(reps, defs []uint32) {
+	n := len(l.defs)
+	l.reps, l.defs = resize(l.reps, n+len(reps)), resize(l.defs, n+len(defs))
+	kernel.Convert(l.reps[n:], reps)
+	kernel.Convert(l.defs[n:], defs)
 }
 
-// stream reads the rows lo to hi.
-func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
-	defer r.drop()
-	s, dict := &stream{most: uint8(r.node.def)}, stream{}
-	return s, r.pages(ctx, lo, hi, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
-		r.codes = r.codes[:0]
-		n, values := len(s.defs), countOf(defs, uint32(s.most))
-		if err := r.values(h, data, skip, values, nil); err != nil || r.checks {
-			return err
-		}
-		s.reps, s.defs = resize(s.reps, n+len(reps)), resize(s.defs, n+len(defs))
-		kernel.Convert(s.reps[n:], reps)
-		kernel.Convert(s.defs[n:], defs)
-		if !h.encoding.coded() {
-			s.start, s.end = s.addJSON(s.start, s.end, r.node, &r.page, values)
-			return nil
-		}
-		if dict.start == nil {
-			dict.start, dict.end = s.addJSON(nil, nil, r.node, &r.dict, r.entries)
-		}
-		s.start, s.end = grow(s.start, values), grow(s.end, values)
-		for _, code := range r.codes {
-			s.start, s.end = append(s.start, dict.start[code]), append(s.end, dict.end[code])
-		}
-		return nil
-	})
+// slots says which entries of a leaf begin a row of a child: those with up to this repetition
+// level, and at least this definition level. They are the levels of the innermost list around it.
+type slots struct{ rep, def uint8 }
+
+// nested returns the rows of p in a chunk: a nested array, or the texts of variants.
+func (d *Decoder) nested(ctx context.Context, f *File, c chunk, p *part) (*column.Array, error) {
+	r := nestedReader{file: f, chunk: c, scratch: d.scratch, levels: d.levelRuns}
+	a, err := r.read(ctx, p, slots{})
+	d.levelRuns = r.levels
+	switch {
+	case err != nil:
+		return nil, err
+	case a.N != c.n:
+		return nil, errRows
+	case a.Weight(0, a.N) > maxText:
+		return nil, column.ErrTooMuchText
+	}
+	a.JSON = false
+	return a, nil
 }
 
-// addJSON adds the text of n values of a column to s, and appends where each starts and ends.
-func (s *stream) addJSON(start, end []uint32, of *node, v *values, n int) (_, _ []uint32) {
-	for i, t := 0, of.scalar(); i < n; i++ {
-		start, s.text = append(start, uint32(len(s.text))), grow(s.text, 0)
-		switch {
-		case t == column.Bool:
-			s.text = strconv.AppendBool(s.text, v.ints[i] != 0)
-		case t == column.Int:
-			s.text = strconv.AppendInt(s.text, v.ints[i], 10)
-		case t == column.String && (of.mayBeWide() || of.bytesAs == rawBytes):
-			s.text = append(s.text, v.text[v.start[i]:v.end[i]]...)
-		case t == column.String && of.bytesAs == base64Bytes:
-			s.text = appendBase64(s.text, v.text[v.start[i]:v.end[i]])
-		case t == column.String:
-			s.text = appendJSON(s.text, v.text[v.start[i]:v.end[i]])
-		default:
-			s.text = appendFloat(s.text, v.floats[i])
-		}
-		end = append(end, uint32(len(s.text)))
-		if len(s.text) > maxText {
-			panic(column.ErrTooMuchText)
-		}
+func (r *nestedReader) read(ctx context.Context, p *part, in slots) (*column.Array, error) {
+	switch {
+	case p.variant != nil:
+		return r.variants(ctx, p, in)
+	case p.items != nil:
+		return r.lists(ctx, p, in)
+	case p.members != nil:
+		return r.structs(ctx, p, in)
 	}
-	return start, end
+	return r.values(ctx, p.node, in)
 }
 
-// appendFloat appends a JSON number, or null for NaN and infinite numbers.
-func appendFloat(b []byte, x float64) []byte {
-	if x-x != 0 {
-		return append(b, null...)
-	}
-	return column.AppendFloat(b, x)
-}
-
-// appendJSON appends a JSON string.
-func appendJSON(b, s []byte) []byte {
-	return jsontext.AppendString(b, unsafe.String(unsafe.SliceData(s), len(s))) // which keeps nothing
-}
-
-// def returns the next definition level, or 0 after the last.
-func (s *stream) def() int {
-	if s.at < len(s.defs) {
-		return int(s.defs[s.at])
-	}
-	return 0
-}
-
-// rep returns the next repetition level, or 0 after the last.
-func (s *stream) rep() int {
-	if s.at < len(s.reps) {
-		return int(s.reps[s.at])
-	}
-	return 0
-}
-
-var null = []byte("null")
-
-// next moves to the next levels, and returns the value of the last as JSON, or null.
-func (s *stream) next() []byte {
-	has := s.at < len(s.defs) && s.defs[s.at] == s.most
-	s.at++
-	if !has {
-		return null
-	}
-	s.value++
-	return s.text[s.start[s.value-1]:s.end[s.value-1]]
-}
-
-// readFrom gives p and all parts in it the streams of their leaves.
-func (p *part) readFrom(streams map[*node]*stream) {
-	for _, leaf := range p.appendLeaves(nil) {
-		p.streams = append(p.streams, streams[leaf])
-	}
-	p.label = append(jsontext.AppendString(nil, p.name), ':')
-	for _, inner := range append([]*part{p.key, p.elem}, p.members...) {
-		if inner != nil {
-			inner.readFrom(streams)
-		}
-	}
-}
-
-// isNull reports whether the next value of p, which may be nil, is NULL.
-func (p *part) isNull() bool { return p == nil || p.streams[0].def() < p.present }
-
-// skip passes a value of p, which may be nil, that is NULL or an empty list. Each stream has
-// one entry for it.
-func (p *part) skip() {
-	if p == nil {
-		return
-	}
-	for _, s := range p.streams {
-		s.next()
-	}
-}
-
-// append appends the next value of p (Dremel's record assembly). The levels of its first leaf tell
-// what there is of it.
-func (p *part) append(b []byte, variants *variantDecoder) []byte {
-	if p.variant != nil {
-		return p.variant.appendVariant(b, variants)
-	}
-	s, brackets := p.streams[0], "[]"
-	if p.elem == nil && p.members == nil {
-		return append(b, s.next()...)
-	}
-	if p.key != nil || p.elem == nil {
-		brackets = "{}"
-	}
-	if def := s.def(); def < p.present || p.items != nil && def < p.items.def {
-		p.skip()
-		if def < p.present {
-			return append(b, null...)
-		}
-		return append(b, brackets...)
-	}
-	from := len(b)
+func (r *nestedReader) structs(ctx context.Context, p *part, in slots) (*column.Array, error) {
+	var names []string
+	var members []*column.Array
 	for _, m := range p.members {
-		b = m.append(append(append(grow(b, 0), ','), m.label...), variants)
-	}
-	for more := p.items != nil; more && variants.err == nil; more = s.rep() == p.items.rep {
-		b = append(grow(b, 0), ',')
-		if p.key != nil {
-			at := len(b)
-			if b = p.key.append(b, variants); len(b) > at && b[at] != '"' {
-				b = jsontext.AppendString(b[:at], string(b[at:]))
-			}
-			b = append(b, ':')
+		a, err := r.read(ctx, m, in)
+		if err != nil {
+			return nil, err
 		}
-		b = p.elem.append(b, variants)
+		names, members = append(names, m.name), append(members, a)
+		if a.N != members[0].N {
+			return nil, errRows
+		}
 	}
-	if variants.err != nil {
-		return b
+	return checkNulls(column.NewStruct(members[0].N, r.validity(members[0].N, p, in), names, members))
+}
+
+// validity returns which of the n rows of p are not NULL, or nil if all are.
+func (r *nestedReader) validity(n int, p *part, in slots) []byte {
+	present := uint8(p.present)
+	if len(r.levels.defs) == 0 {
+		return nil
 	}
-	b[from] = brackets[0] // in place of the first comma
-	return append(b, brackets[1])
+	if least, _ := kernel.MinMax(r.levels.defs); least >= present {
+		return nil
+	}
+	valid, row := make([]byte, n/8+1), uint(0)
+	for i, def := range r.levels.defs {
+		isSlot := one(r.levels.reps[i] <= in.rep) & one(def >= in.def)
+		valid[row>>3] |= uint8(isSlot&one(def >= present)) << (row & 7)
+		row += uint(isSlot)
+	}
+	return valid[:(n+7)/8]
+}
+
+func (r *nestedReader) lists(ctx context.Context, p *part, in slots) (_ *column.Array, err error) {
+	items := slots{uint8(p.items.rep), uint8(p.items.def)}
+	var keys *column.Array
+	if p.key != nil {
+		if keys, err = r.read(ctx, p.key, items); err != nil {
+			return nil, err
+		}
+	}
+	elements, err := r.read(ctx, p.elem, items)
+	if err != nil {
+		return nil, err
+	}
+	off, rows, n := make([]int32, min(len(r.levels.defs), r.mostRows(in))+2), uint32(0), uint32(0)
+	for i, def := range r.levels.defs { // branches would often be mispredicted
+		rep := r.levels.reps[i]
+		off[rows] = int32(n)
+		rows += one(rep <= in.rep) & one(def >= in.def)
+		n += one(rep <= items.rep) & one(def >= items.def)
+	}
+	off = off[:rows+1]
+	off[rows] = int32(n)
+	if int(n) != elements.N || off[0] != 0 || keys != nil && keys.N != elements.N {
+		return nil, errRows
+	}
+	if keys == nil {
+		return checkNulls(column.NewList(off, r.validity(int(rows), p, in), elements))
+	}
+	return checkNulls(column.NewMap(off, r.validity(int(rows), p, in), nested.AsKeys(keys), elements))
+}
+
+// checkNulls returns a, or an error if a NULL in it has elements or members.
+func checkNulls(a *column.Array) (*column.Array, error) {
+	for i, valid := range a.Valid {
+		for nulls := ^valid; nulls != 0; nulls &= nulls - 1 {
+			row := 8*i + bits.TrailingZeros8(nulls)
+			switch {
+			case row >= a.N:
+			case a.Layout != column.Struct && a.Off[row] != a.Off[row+1],
+				a.Layout == column.Struct && slices.ContainsFunc(a.Children, func(c *column.Array) bool { return !c.IsNull(row) }):
+				return nil, errRows
+			}
+		}
+	}
+	return a, nil
+}
+
+// mostRows returns a limit for the number of slots.
+func (r *nestedReader) mostRows(in slots) int {
+	if in.rep == 0 {
+		return r.chunk.n
+	}
+	return len(r.levels.defs)
+}
+
+// values returns a row of a leaf for each of its slots, and notes its levels.
+func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*column.Array, error) {
+	d := NewDecoder()
+	defer d.Close()
+	d.scratch = r.scratch
+	defer func() { d.scratch = nil }()
+	n := new(*leaf)
+	n.access = access{take: each}
+	d.reset()
+	d.begin(place{}, n)
+	d.open(r.file, n, r.chunk.group)
+	r.levels = levelRuns{r.levels.reps[:0], r.levels.defs[:0]}
+	err := d.pages(ctx, r.chunk.lo, r.chunk.lo+r.chunk.n, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
+		r.levels.add(reps, defs)
+		if len(r.levels.defs) > maxText/8 {
+			return column.ErrTooMuchText
+		}
+		return d.addSlots(h, data, defs, skip, uint32(in.def))
+	})
+	if err != nil {
+		return nil, err
+	}
+	if d.n == 0 {
+		return column.NewNulls(0), nil
+	}
+	d.dropDefsUnlessNull()
+	a := d.array(false).Owned()
+	a.JSON = a.Type == column.String && n.mayBeWide()
+	if n.leafType().Sub == collate.Blob && !isText(a) {
+		var bytes vector.Vec
+		vector.Load(&bytes, a, 0, a.N, nil)
+		return nested.BlobChild(&bytes), nil
+	}
+	return a, nil
+}
+
+// isText reports whether all strings of a are their own collate.BlobText.
+func isText(a *column.Array) bool {
+	text := a.Data
+	if a.Dict != nil {
+		_, text = a.Dict.Text()
+	}
+	return !slices.ContainsFunc(text, func(c byte) bool { return c >= utf8.RuneSelf || c == '\\' })
+}
+
+// addSlots collects a row for each entry of a page that has at least a definition level.
+func (d *Decoder) addSlots(h pageHeader, data []byte, defs []uint32, skip int, least uint32) error {
+	n, most := len(d.defs), uint32(d.node.def)
+	d.defs = resize(d.defs, n+len(defs)+1)
+	out := d.defs
+	for _, def := range defs {
+		out[n] = one(def == most)
+		n += int(one(def >= least))
+	}
+	values := int(kernel.Sum(out[d.n:n]))
+	d.defs, d.n = d.defs[:n], n
+	if values == 0 {
+		return nil
+	}
+	if !h.encoding.coded() {
+		d.expand()
+	}
+	err := d.values(h, data, skip, values, nil)
+	if err == nil && !h.encoding.coded() {
+		d.addValues(false)
+	}
+	return err
+}
+
+func (d *Decoder) dropDefsUnlessNull() {
+	if int(kernel.Sum(d.defs)) == len(d.defs) {
+		d.defs = d.defs[:0]
+	}
 }

@@ -94,12 +94,15 @@ func tree(schema []element) ([]*node, error) {
 // flat reports whether the column has one value in each row.
 func (n *node) flat() bool { return n.leaf >= 0 && n.rep == 0 }
 
-// typ returns the type of a column in eau2. Values that are not flat are JSON.
+// isNested reports whether the column or leaf is read as a nested array, or as variants.
+func (n *node) isNested() bool { return n.take == listed || n.take == 0 && !n.flat() }
+
+// typ returns the type of a column in eau2. Values that are not flat are nested.
 func (n *node) typ() column.Type {
 	switch {
 	case n.take >= lengths:
 		return column.Int
-	case n.take == 0 && !n.flat():
+	case n.isNested():
 		return column.String
 	}
 	return n.scalar()

@@ -198,46 +198,73 @@ func shred(pieces []piece, a arrow.ArrayData, nullable bool, slots []slot, rep u
 		}
 		return pieces
 	}
-	values := &vector.Vec{}
+	rows := make([]int32, 0, len(slots))
 	for _, s := range slots {
 		if s.row >= 0 {
-			appendLeaf(values, a, int(s.row))
+			rows = append(rows, s.row)
 		}
 	}
+	values := leafValues(a, rows)
 	return append(pieces, piece{values, 0, values.Len(), slots})
 }
 
-// appendLeaf appends a value of a to v, as the encoder of its physical type takes it.
-func appendLeaf(v *vector.Vec, a arrow.ArrayData, row int) {
+// leafValues returns some rows of a, as the encoder of its physical type takes them.
+func leafValues(a arrow.ArrayData, rows []int32) *vector.Vec {
+	if len(rows) == 0 {
+		return &vector.Vec{}
+	}
 	b, le := a.Buffers()[1].Bytes(), binary.LittleEndian
+	ints := func(f func(row int32) int64) *vector.Vec { return &vector.Vec{Type: column.Int, Int: mapRows(rows, f)} }
+	floats := func(f func(row int32) float64) *vector.Vec {
+		return &vector.Vec{Type: column.Float, Float: mapRows(rows, f)}
+	}
+	texts := func(f func(row int) []byte) *vector.Vec {
+		return &vector.Vec{Type: column.String, Str: mapRows(rows, func(row int32) string {
+			text := f(int(row))
+			return unsafe.String(unsafe.SliceData(text), len(text))
+		})}
+	}
 	switch t := a.DataType().(type) {
 	case *arrow.BooleanType:
-		v.Bool = append(v.Bool, b[row>>3]>>(row&7)&1 != 0)
+		return &vector.Vec{Bool: mapRows(rows, func(row int32) bool { return b[row>>3]>>(row&7)&1 != 0 })}
 	case *arrow.Float64Type:
-		v.Type, v.Float = column.Float, append(v.Float, arrow.GetData[float64](b)[row])
+		values := arrow.GetData[float64](b)
+		return floats(func(row int32) float64 { return values[row] })
 	case *arrow.Float32Type:
-		v.Type, v.Float = column.Float, append(v.Float, float64(arrow.GetData[float32](b)[row]))
+		values := arrow.GetData[float32](b)
+		return floats(func(row int32) float64 { return float64(values[row]) })
 	case *arrow.FixedSizeBinaryType:
-		v.Type, v.Str = column.String, append(v.Str, unsafe.String(&b[row*t.ByteWidth], t.ByteWidth))
+		return texts(func(row int) []byte { return b[row*t.ByteWidth:][:t.ByteWidth] })
 	case *arrow.Date32Type:
-		v.Type, v.Int = column.Int, append(v.Int, int64(int32(le.Uint32(b[4*row:]))))
-	case *arrow.StringType:
-		text := a.Buffers()[2].Bytes()[le.Uint32(b[4*row:]):le.Uint32(b[4*row+4:])]
-		v.Type, v.Str = column.String, append(v.Str, unsafe.String(unsafe.SliceData(text), len(text)))
+		values := arrow.GetData[int32](b)
+		return ints(func(row int32) int64 { return int64(values[row]) })
+	case *arrow.StringType, *arrow.BinaryType:
+		off, text := arrow.GetData[int32](b), a.Buffers()[2].Bytes()
+		return texts(func(row int) []byte { return text[off[row]:off[row+1]] })
 	case *arrow.MonthDayNanoIntervalType:
-		fixed := le.AppendUint32(slices.Clone(b[16*row:][:8]), uint32(le.Uint64(b[16*row+8:])/1e6))
-		v.Type, v.Str = column.String, append(v.Str, string(fixed))
+		return texts(func(row int) []byte {
+			return le.AppendUint32(slices.Clone(b[16*row:][:8]), uint32(le.Uint64(b[16*row+8:])/1e6))
+		})
 	case *arrow.Decimal128Type:
 		if t.Precision <= maxInt64Digits {
-			v.Type, v.Int = column.Int, append(v.Int, int64(le.Uint64(b[16*row:])))
-			break
+			return ints(func(row int32) int64 { return int64(le.Uint64(b[16*int(row):])) })
 		}
-		fixed := slices.Clone(b[16*row:][:16])
-		slices.Reverse(fixed)
-		v.Type, v.Str = column.String, append(v.Str, string(fixed))
-	default:
-		v.Type, v.Int = column.Int, append(v.Int, int64(le.Uint64(b[8*row:])))
+		return texts(func(row int) []byte {
+			fixed := slices.Clone(b[16*row:][:16])
+			slices.Reverse(fixed)
+			return fixed
+		})
 	}
+	values := arrow.GetData[int64](b)
+	return ints(func(row int32) int64 { return values[row] })
+}
+
+func mapRows[T any](rows []int32, f func(row int32) T) []T {
+	values := make([]T, len(rows))
+	for i, row := range rows {
+		values[i] = f(row)
+	}
+	return values
 }
 
 // piecesOf returns the piece of each leaf of a column for some of its rows.

@@ -63,7 +63,7 @@ type part struct {
 	members   []*part
 	variant   *shredded // if it is a variant, whose fields are in members
 
-	// For its text: the streams of its leaves, and its name as that of a member.
+	// In a variant: the streams of its leaves, and its name as that of a member.
 	streams []*stream
 	label   []byte
 }

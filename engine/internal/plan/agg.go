@@ -65,8 +65,11 @@ func NewAgg(a Agg) (Agg, error) {
 // String returns the aggregate as SQL.
 func (a Agg) String() string {
 	args := list(a.Args)
+	name := a.Func.Name
 	if len(a.Args) == 0 && a.Func == function.Count {
 		args = "*"
+	} else if a.Func == function.Collect || a.Func == function.CollectJSON {
+		name, args = "LIST", a.Args[1].String()
 	}
 	switch a.Func.Param {
 	case function.Fraction:
@@ -83,5 +86,5 @@ func (a Agg) String() string {
 	if a.Distinct {
 		args = "DISTINCT " + args
 	}
-	return a.Func.Name + "(" + args + ")"
+	return name + "(" + args + ")"
 }

@@ -91,27 +91,12 @@ func WithWideDecimals(e Expr) (_ Expr, key bool) {
 	}
 }
 
-// UsesWideDecimals reports whether n calls functions that the nodes before protocol 6 lack.
+// UsesWideDecimals reports whether n calculates with wide numbers.
 func UsesWideDecimals(n Node) bool {
-	if t := DeferredOf(n); t != nil && UsesWideDecimals(t.Plan) {
-		return true
-	}
-	isWide := func(e Expr) bool {
-		c, ok := e.(*Call)
-		return ok && (c.Func.Class == function.ClassWide || castsToSubtype(c.Func))
-	}
-	return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) || slices.ContainsFunc(n.Inputs(), UsesWideDecimals) ||
-		slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, isWide) })
-}
-
-func anyAggregate(n Node, f func(Agg) bool) bool {
-	switch n := n.(type) {
-	case *Aggregate:
-		return slices.ContainsFunc(n.Aggs, f)
-	case *Window:
-		return slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return f(c.Agg) })
-	}
-	return false
+	return anyNode(n, func(n Node) bool {
+		return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) ||
+			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
+	})
 }
 
 // isDecimal reports whether e itself may make or use a wide number.

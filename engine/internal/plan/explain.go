@@ -94,7 +94,7 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 		c = w
 	case *FlatMap:
 		f := *n
-		f.Lists, f.Spans = slices.Clone(n.Lists), one(n.Spans)
+		f.Lists = slices.Clone(n.Lists)
 		for i, l := range n.Lists {
 			f.Lists[i].X = one(l.X)
 		}

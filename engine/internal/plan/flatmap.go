@@ -28,9 +28,8 @@ type FlatMap struct {
 	Parts []Part
 	Outer bool // a row without elements is returned once, and its Parts are NULL
 
-	// Spans is nil, or a column with the leaf shapes.Spans of the only list. If all Parts that are
-	// used have a Leaf, PruneColumns puts it in place of the list, whose text is then not needed.
-	Spans Expr
+	// Aligned says that all Lists have the same lengths, so that only those of used Parts count.
+	Aligned bool
 }
 
 // List is a STRING whose elements a FlatMap returns: a JSON array, unless the fields say otherwise.
@@ -47,7 +46,6 @@ type Part struct {
 	Of   PartKind
 	Path string // of a Value or Length in the element, as jsontext.Path.String writes it
 	Type collate.Type
-	Leaf int // the column of the table that has it for all elements, or 0
 }
 
 // PartKind says what a Part has of an element.
@@ -153,16 +151,11 @@ func (n *FlatMap) elements() float64 {
 // operator above would keep a copy of them for each element.
 func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
 	width := widthOf(n.Input)
-	m, text := new(*n), n.Spans == nil
-	for i, p := range n.Parts {
-		text = text || need[width+i] && p.Leaf == 0
+	if n.Aligned {
+		n = n.withUsedLists(need[width:])
 	}
-	m.Spans = nil
-	if !text {
-		m.Lists = []List{{X: n.Spans}}
-	}
-	in, at := pruneInput(n.Input, need[:width], Exprs(m))
-	m = MapExprs(m, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
+	in, at := pruneInput(n.Input, need[:width], Exprs(n))
+	m := MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
 	m.Parts = nil
 	p := &Project{Input: m}
 	for i, f := range n.Fields() {

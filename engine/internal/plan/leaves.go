@@ -58,6 +58,10 @@ func hasLeaves(n Node) bool {
 		return LeavesOf(n.Table) != nil
 	case *Read:
 		return hasLeaves(n.Sample)
+	case *Project:
+		if slices.ContainsFunc(n.Exprs, isStructLiteral) {
+			return true
+		}
 	}
 	return unnestOf(n) != nil || slices.ContainsFunc(n.Inputs(), hasLeaves)
 }
@@ -85,16 +89,20 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	case *Project:
 		p, found := n.useLeaves(wanted)
 		return p, identity(len(n.Exprs)), found
+	case *Aggregate:
+		a, found := n.useLeaves(wanted)
+		return a, identity(widthOf(n)), found
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
 		return mapInputs(n, UseLeaves), identity(widthOf(n)), nil
 	}
-	var spans []part
-	if f := unnestOf(n); f != nil {
-		spans = f.spans()
+	var members []part
+	unnest := unnestOf(n)
+	if unnest != nil {
+		members = unnest.wantedMembers(wanted, passed)
 	}
-	m, at, found := overLeaves(n, append(slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }), spans...))
+	m, at, found := overLeaves(n, append(slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }), members...))
 	now, _ := passedColumns(m)
 	at = at[:passed]
 	for i := range widthOf(n) - passed {
@@ -106,10 +114,11 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		}
 	}
 	if f := unnestOf(m); f != nil {
-		f.addPaths(wanted, passed, found)
-		if spans != nil && found[spans[0]] != nil {
-			f.findLeaves(found[spans[0]])
-		}
+		lists := f.addLeaves(members, found)
+		f.addPaths(wanted, passed, found, func(path string) int {
+			leaf, _ := unnest.memberLeaf(path)
+			return lists[leaf]
+		})
 	}
 	return m, at, found
 }
@@ -118,8 +127,6 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 // inputs with further columns, too.
 func passedColumns(n Node) (passed int, ok bool) {
 	switch n := n.(type) {
-	case *Aggregate:
-		return 0, true
 	case *FlatMap:
 		return widthOf(n.Input), n.Func == nil
 	case *Filter, *Sort, *Limit, *Window:
@@ -139,6 +146,9 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	for _, e := range Exprs(n) {
 		Walk(e, func(e Expr) bool {
 			if p, ok := partOf(e); ok {
+				wanted = append(wanted, p)
+			}
+			if p, _, ok := listPartOf(e); ok {
 				wanted = append(wanted, p)
 			}
 			wanted = append(wanted, wantedInstants(e)...)
@@ -172,6 +182,9 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		if leaf := found.compute(e); leaf != nil {
 			return leaf, nil
 		}
+		if leaf := found.computeOfList(e); leaf != nil {
+			return leaf, nil
+		}
 		replaced, _ := MapChildren(e, replace)
 		return found.useInstants(e, replaced), nil
 	}
@@ -201,8 +214,9 @@ func (n *Project) useLeaves(wanted []part) (*Project, leafColumns) {
 			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
 		}
 	}
+	n, found := n.withMembers(wanted)
 	m, _, leaves := overLeaves(n, slices.Clip(below))
-	p, found := *m.(*Project), leafColumns{}
+	p := *m.(*Project)
 	p.Exprs, p.Names = slices.Clip(p.Exprs), slices.Clip(p.Names)
 	for i, from := range below {
 		if c := leaves[from]; c != nil {
@@ -252,6 +266,41 @@ func partOf(e Expr) (p part, ok bool) {
 	return p, ok
 }
 
+// listPartOf returns the leaf with the elements of a list from which e, a path, can be computed. e
+// is that list if index is nil, and else one element of it.
+func listPartOf(e Expr) (p part, index jsontext.Path, ok bool) {
+	x, steps, t, ok := PathOf(e)
+	if !ok {
+		return p, nil, false
+	}
+	p.col, p.path, ok = placeOf(x)
+	at := slices.IndexFunc(steps, func(s jsontext.Step) bool { return s.Array })
+	if at < 0 {
+		p.path += steps.String()[1:] + shapes.Elements
+		return p, nil, ok && t.IsList()
+	}
+	p.path += steps[:at].String()[1:] + shapes.Elements + steps[at+1:].String()[1:]
+	return p, steps[at : at+1], ok && !t.IsNested()
+}
+
+// computeOfList is compute for the leaves of lists.
+func (leaves leafColumns) computeOfList(e Expr) Expr {
+	if len(leaves) == 0 {
+		return nil
+	}
+	p, index, ok := listPartOf(e)
+	leaf := leaves[p]
+	switch {
+	case !ok || leaf == nil:
+		return nil
+	case index == nil:
+		return ColumnFor(e, leaf.Index, leaf.Name)
+	}
+	element := *e.(*Call)
+	element.Args = []Expr{leaf, text(index.String()), element.Args[2]}
+	return &element
+}
+
 // compute returns e as an expression over a leaf, or nil if it is none.
 func (leaves leafColumns) compute(e Expr) Expr {
 	if len(leaves) == 0 {
@@ -276,7 +325,10 @@ func (leaves leafColumns) compute(e Expr) Expr {
 		if isText(want) && cast.Kind.Of == column.NoKind && (has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
 			return Convert(leaf, cast.To)
 		}
-	case has == want || isText(want) && has.Storage == column.String:
+	case has.Coarse() == want.Coarse() && (has.Sub == collate.Blob) == (want.Sub == collate.Blob):
+		return ColumnFor(e, leaf.Index, leaf.Name)
+	case has.Sub == collate.Blob || want.Sub == collate.Blob:
+	case isText(want) && has.Storage == column.String:
 		return ColumnFor(e, leaf.Index, leaf.Name)
 	case isText(want) && has.Storage == column.Int:
 		return &Cast{X: leaf, To: column.String}

@@ -102,6 +102,9 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "LIST_POSITION":
 		return c.search(intType, "<=>")
 	case "LIST_HAS_ANY":
+		if x := c.hasAnyConstant(); x != nil {
+			return x
+		}
 		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
 	case "LIST_HAS_ALL":
 		return c.ofTwo(boolType)
@@ -272,6 +275,25 @@ func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem
 		key = checkOrder(nil, key)
 	}
 	return c.check(l.Call(f, result, list, key, more...))
+}
+
+// hasAnyConstant returns LIST_HAS_ANY as one search if its second list is a literal of a few plain
+// constants, and else nil.
+func (c *listCall) hasAnyConstant() Expr {
+	const few = 8
+	literal, t := callOf(function.MakeList, c.args[1]), c.elem(0)
+	if len(literal) < 2 || len(literal) > 1+few || t != c.elem(1) || t != stringType && t != intType {
+		return nil
+	}
+	l := NewLambda(t, true)
+	var tests []Expr
+	for _, x := range literal[1:] {
+		if k, ok := x.(*Const); !ok || !k.Value.Valid {
+			return nil
+		}
+		tests = append(tests, c.apply("=", l.ElementOf(c.args[0]), x))
+	}
+	return c.check(l.Call(lookup("LIST_CONTAINS"), boolType, c.args[0], Or(tests...), boolean(false)))
 }
 
 // ofTwo returns a call that compares the elements of two lists.

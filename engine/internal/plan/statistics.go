@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // ChunkList returns the numbers of the chunks that the scan reads. The caller must not change it.
@@ -49,9 +50,9 @@ func (n *Scan) Stats(chunk, i int) column.Stats {
 	return n.view(i).stats(n.Table.ChunkStats(chunk, n.Cols[i]))
 }
 
-// Column returns column i of the scan in one chunk.
+// Column returns column i of the scan in one chunk. It may be a nested array.
 func (n *Scan) Column(ctx context.Context, chunk, i int) (*column.Array, error) {
-	a, err := n.Table.Column(ctx, chunk, n.Cols[i])
+	a, err := n.Table.Column(task.WithChildren(ctx), chunk, n.Cols[i])
 	if err != nil {
 		return nil, err
 	}

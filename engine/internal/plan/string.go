@@ -29,7 +29,7 @@ func literal(v column.Value) string {
 
 // String returns NAME(args), or the operator between its arguments.
 func (e *Call) String() string {
-	if s := cmp.Or(scaledString(e), pathString(e)); s != "" {
+	if s := cmp.Or(scaledString(e), pathString(e), literalString(e)); s != "" {
 		return s
 	}
 	if e.Func == function.Units || e.Func == function.OfUnits {

@@ -321,6 +321,9 @@ func Grouped(a *Aggregate) Node {
 	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, AddsAmounts) {
 		return a
 	}
+	if n := groupedByMembers(a); n != nil {
+		return n
+	}
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
@@ -335,11 +338,17 @@ func Grouped(a *Aggregate) Node {
 		}
 	}
 	for i, x := range a.Keys {
-		if needsKey(x) && !KindOf(x).IsCode() {
-			written(i, len(g.Names))
-			g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
-			g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{wrap(function.Sortable, x, KindOf(x))}, T: column.String})
+		if !needsKey(x) || KindOf(x).IsCode() {
+			continue
 		}
+		shown := wrap(function.Sortable, x, KindOf(x))
+		if KindOf(x).IsNested() { // its long key need not be made twice
+			shown, p.Exprs[i] = WithKind(x, collate.Kind{}), NewColumn(len(g.Names), a.Names[i], TypeOf(x))
+		} else {
+			written(i, len(g.Names))
+		}
+		g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
+		g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{shown}, T: column.String})
 	}
 	return p
 }

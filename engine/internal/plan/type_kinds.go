@@ -202,7 +202,7 @@ func TypedCall(f *function.Func, result collate.Type, args ...Expr) *Call {
 }
 
 // TypeArg returns t as an argument of a call. The kernel decodes it with function.WithType.
-func TypeArg(t collate.Type) Expr { return text(t.Encode()) }
+func TypeArg(t collate.Type) Expr { return text(t.EncodeForParts()) }
 
 // KnownOf returns what is known of the STRING arguments of a function.
 func KnownOf(args []Expr) (known []function.Known) {

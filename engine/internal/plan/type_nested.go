@@ -9,7 +9,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -31,7 +30,7 @@ func isExtract(x Expr) bool {
 
 // ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
 func ToJSON(x Expr) Expr {
-	if t := TypeOf(x); t.IsNested() {
+	if t := TypeOf(x); t.IsNested() || t.Sub == collate.Blob {
 		return TypedCall(function.AsPart, collate.AnyJSON, x, TypeArg(t))
 	} else if isExtract(x) {
 		return ToJSON(AsJSON(x))
@@ -50,7 +49,7 @@ func PartType(x Expr) collate.Type {
 
 // ListLiteral returns the list of elems, which have the same storage type.
 func ListLiteral(elems []Expr) (Expr, error) {
-	elem, parts := collate.Unknown, []Expr{text("[")}
+	elem := collate.Unknown
 	elems = slices.Clone(elems)
 	for i, x := range elems {
 		elems[i] = AsJSON(x)
@@ -62,39 +61,68 @@ func ListLiteral(elems []Expr) (Expr, error) {
 		elem, _, _ = CommonType(elems...)
 	}
 	for i, x := range elems {
-		if i > 0 {
-			parts = append(parts, text(","))
-		}
 		if elem.IsNested() && !IsAlwaysNull(x) && !KindOf(x).IsNested() {
 			x, _ = ConvertNested(x, elem) // a string always fits
 		} else if !elem.IsNested() && KindOf(x).IsNested() {
 			x = WithKind(x, elem.Kind)
 		}
-		parts = append(parts, ToJSON(x))
+		elems[i] = x
 	}
-	return joined(append(parts, text("]")), collate.ListOf(elem))
+	return literalOf(function.MakeList, collate.ListOf(elem), elems)
 }
 
 // StructLiteral returns the struct with these members.
 func StructLiteral(names []string, values []Expr) (Expr, error) {
-	members, parts, seen := make([]collate.Member, len(names)), []Expr{text("{")}, map[string]bool{}
+	members, seen := make([]collate.Member, len(names)), map[string]bool{}
 	for i, name := range names {
 		if seen[name] {
 			return nil, fmt.Errorf("two members are called %s", name)
 		}
-		key := string(jsontext.AppendString([]byte(","[:min(i, 1)]), name)) + ":"
 		members[i], seen[name] = collate.Member{Name: name, Type: PartType(values[i])}, true
-		parts = append(parts, text(key), ToJSON(AsJSON(values[i])))
 	}
-	return joined(append(parts, text("}")), collate.StructOf(members...))
+	return literalOf(function.MakeStruct, collate.StructOf(members...), values)
 }
 
 // maxShape limits the encoded type of a literal, which may double in each subquery.
 const maxShape = 1 << 20
 
-// joined returns the value of type t whose text consists of parts.
-func joined(parts []Expr, t collate.Type) (Expr, error) {
-	return TypedCall(lookup("CONCAT"), t, parts...), checkShape(t)
+// literalOf returns the value of type t that f makes of its parts.
+func literalOf(f *function.Func, t collate.Type, parts []Expr) (Expr, error) {
+	return TypedCall(f, t, append([]Expr{TypeArg(t)}, parts...)...), checkShape(t)
+}
+
+// literalString returns a list or a struct as SQL, and "" for any other call.
+func literalString(c *Call) string {
+	switch c.Func {
+	case function.MakeList:
+		return "[" + list(c.Args[1:]) + "]"
+	case function.MakeStruct:
+		t, _ := collate.DecodeType(constAt(c, 0).Str)
+		var members []string
+		for i, m := range t.Members() {
+			members = append(members, text(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
+		}
+		return "{" + strings.Join(members, ", ") + "}"
+	}
+	return ""
+}
+
+// Collected returns the aggregate LIST(x) with a separator.
+func Collected(x Expr, separator string) Agg {
+	g := Agg{Func: function.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
+	if t := TypeOf(AsJSON(x)); t.IsNested() || t.Sub == collate.Blob {
+		g.Func, g.Args[1] = function.CollectJSON, ToJSON(x)
+	}
+	return g
+}
+
+// DistinctByValue returns a list of the distinct texts of x without those that have the same value.
+func DistinctByValue(list, x Expr) (Expr, error) {
+	l := NewLambda(TypeOf(list).Elem(), true)
+	if Equal(KeyOf(x), x) {
+		return list, nil
+	}
+	return l.Call(function.DistinctElements, TypeOf(list), list, KeyOf(l.ElementOf(list)))
 }
 
 func checkShape(t collate.Type) error {

@@ -57,6 +57,9 @@ func (v View) stats(s column.Stats) column.Stats {
 
 // array returns an array as v sees it. Most arrays keep their memory.
 func (v View) array(a *column.Array) (*column.Array, error) {
+	if v.Scale == nil && a.Layout.IsNested() {
+		return a, nil
+	}
 	if v.Scale == nil {
 		r := a.Texts()
 		if r != a && a.Reused {

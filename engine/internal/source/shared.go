@@ -12,18 +12,18 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zeebo/xxh3"
-
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
+	"github.com/zeebo/xxh3"
 )
 
 // kindOpen is the request to open the files of a description. The response is one block, and stays
@@ -66,16 +66,22 @@ func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
 	return h.Sum64()
 }
 
-// nanosMark changes the version of files with timestamps in nanoseconds. Older releases cut these
-// to microseconds, so they must not share such files with this one.
-const nanosMark = 1
+// releaseMark changes the version of files that older releases read in another way, so that they do
+// not share them with this one: they cut nanoseconds to microseconds, and number the leaves of
+// lists and of binary values differently.
+const releaseMark = 1
 
 // markOf returns what changes the version of an open table.
 func markOf(t Table) uint64 {
-	if f, ok := t.(*load.ColumnFile); ok && format.HasNanos(f) {
-		return nanosMark
+	if f, ok := t.(*load.ColumnFile); ok && (format.HasNanos(f) || slices.ContainsFunc(f.Kinds(), hasListOrBlob)) {
+		return releaseMark
 	}
 	return 0
+}
+
+func hasListOrBlob(k collate.Kind) bool {
+	return k.IsList() || k.IsMap() || k.IsStruct() &&
+		slices.ContainsFunc(k.Members(), func(m collate.Member) bool { return m.Type.Sub == collate.Blob || hasListOrBlob(m.Type.Kind) })
 }
 
 // mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
@@ -147,7 +153,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	delta, _, err := lakehouse.Find(ctx, address)
 	if err != nil {
 		return err
-	} else if versionOf(address.Path(), delta)|nanosMark != d.Version|nanosMark {
+	} else if versionOf(address.Path(), delta)|releaseMark != d.Version|releaseMark {
 		return errOtherFiles
 	}
 	var t sharedTable

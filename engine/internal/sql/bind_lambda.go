@@ -298,13 +298,17 @@ func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
 	if c, ok := list.(*plan.Const); ok {
 		v, err = c.Value, nil
 	}
-	parts, ok := nested.Elements(nil, v.Str)
-	var all vector.Vec
-	nested.Decode(&all, parts, &t)
-	if err != nil || !ok || len(all.Lost) > 0 {
+	var text, all vector.Vec
+	var l nested.Lists
+	text.Fill(v, 1)
+	if err != nil || !v.Valid || v.Type != column.String || l.Open(&text, nil) != nil || len(l.Wrong) > 0 {
 		return nil
 	}
-	for i := range parts {
+	nested.Load(&all, l.Elements, int(l.Start[0]), l.Len(0), nil, &t)
+	if len(all.Lost) > 0 {
+		return nil
+	}
+	for i := range all.Len() {
 		values = append(values, &plan.Const{Value: all.Value(i), Kind: t.Kind})
 	}
 	return values

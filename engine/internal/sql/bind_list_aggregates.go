@@ -94,23 +94,38 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
 }
 
-// bracketed returns the list of the values of x, of which elements has the JSON texts.
-func (b *binder) bracketed(tok int, elements, x plan.Expr) (plan.Expr, error) {
-	list, err := b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, elements, &plan.Const{Value: column.StringValue("]")})
+// collected binds LIST(x), whose arguments have the scope inner. A window joins the texts of the
+// elements, as it does for GROUP_CONCAT.
+func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) (list plan.Expr, err error) {
+	g := plan.Collected(x, function.CollectedComma)
+	if sc.over != nil {
+		g.Func, g.Args = function.GroupConcat, []plan.Expr{plan.ToJSON(x)}
+	}
+	g.Distinct = e.Distinct
+	if g.OrderBy, err = b.innerOrder(e, inner); err != nil {
+		return nil, err
+	}
+	if list, err = b.addAggregate(g, tok, sc); err == nil && sc.over != nil {
+		list, err = b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, list, &plan.Const{Value: column.StringValue("]")})
+	}
 	if err != nil {
 		return nil, err
 	}
-	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+	list = plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind)
+	if g.Distinct {
+		return plan.DistinctByValue(list, x)
+	}
+	return list, nil
 }
 
 // array binds ARRAY(SELECT …), of which q is the scalar subquery.
 func (b *binder) array(e *ast.Subquery, q *plan.Subquery) (plan.Expr, error) {
 	x := plan.ColumnsOf(q.Plan)[0]
-	g := plan.Agg{Func: function.GroupConcat, Args: []plan.Expr{plan.ToJSON(x)}, Separator: ",", T: column.String}
+	g := plan.Collected(x, ",")
 	q.Plan, q.T = &plan.Aggregate{Input: q.Plan, Aggs: []plan.Agg{g}, Names: []string{g.String()}}, column.String
-	elements, err := b.apply(e.Lo, "COALESCE", q, &plan.Const{Value: column.StringValue("")})
+	list, err := b.apply(e.Lo, "COALESCE", q, &plan.Const{Value: column.StringValue("[]")})
 	if err != nil {
 		return nil, err
 	}
-	return b.bracketed(e.Lo, elements, x)
+	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
 }

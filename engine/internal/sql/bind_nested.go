@@ -281,6 +281,8 @@ func (b *binder) ofList(e *ast.Call, f *function.Func, args []plan.Expr, sc *sco
 		b.warn("LENGTH counts the characters in the text of a list; LEN counts its elements")
 	case e.Name == "CONTAINS":
 		b.warn("CONTAINS searches the text of a list; LIST_CONTAINS looks for an element")
+	case f.SeesCharacters():
+		b.warn(e.Name + " works on the JSON text of a list; LIST_TRANSFORM applies it to each element, and CAST(… AS STRING) gives the text without a warning")
 	}
 	return nil, nil
 }

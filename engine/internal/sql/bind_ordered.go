@@ -187,8 +187,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	}
 	joined := args[0]
 	if f == function.ArrayAgg {
-		g.Separator = ", "
-		joined = plan.ToJSON(joined)
+		return b.collected(e, tok, args[0], inner, sc)
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}
@@ -199,9 +198,5 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if g.OrderBy, err = b.innerOrder(e, inner); err != nil {
 		return nil, err
 	}
-	x, err := b.addAggregate(g, tok, sc)
-	if err != nil || f != function.ArrayAgg {
-		return x, err
-	}
-	return b.bracketed(tok, x, args[0])
+	return b.addAggregate(g, tok, sc)
 }

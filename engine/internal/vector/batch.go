@@ -35,6 +35,7 @@ type Batch struct {
 	own  []Vec  // backing memory of loaded columns
 
 	gathered []*Vec // by column: what Native has returned for a selection; may be nil
+	nested   []Vec  // by column: what Nested has returned, if it IsNested
 
 	arrays []*column.Array // by column; nil for computed ones, and if all are computed
 	vecs   []*Vec          // by column; nil for those of arrays, and if all are
@@ -54,7 +55,7 @@ type Place struct {
 // vectors afterwards.
 func NewBatch(n int, cols []*Vec) *Batch {
 	b := &Batch{n: n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
-	b.unloadTimes()
+	b.unloadTexts()
 	return b
 }
 
@@ -69,6 +70,7 @@ func (b *Batch) SetWindow(arrays []*column.Array, lo, n int) {
 func (b *Batch) SetCols(n int, cols []*Vec) {
 	b.arrays, b.vecs, b.n, b.cols, b.fresh, b.Place, b.Expected = nil, cols, n, cols, false, Place{}, 0
 	b.oneSource(0)
+	b.unloadTexts()
 }
 
 // oneSource gives all columns the rows from lo on.
@@ -94,11 +96,13 @@ func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
 	for i, c := range computed {
 		b.arrays[i], b.vecs[i], b.source[i] = nil, c, uint8(last)
 		switch {
-		case hasTimes(c): // Col formats it
+		case lacksText(c): // Col formats it
 		case c != nil:
 			b.cols[i] = c
 		case src.arrays != nil && src.arrays[from[i]] != nil:
 			b.arrays[i], b.cols[i], b.source[i] = src.arrays[from[i]], src.cols[from[i]], src.sourceOf(from[i])
+		case src.IsNested(from[i]):
+			b.vecs[i] = src.Nested(from[i])
 		default:
 			b.vecs[i] = src.Col(from[i])
 			b.cols[i] = b.vecs[i]
@@ -204,6 +208,9 @@ func (b *Batch) unload(width int) {
 	}
 	b.cols, b.gathered = b.mine[:width], nil
 	clear(b.cols)
+	for i := range b.nested {
+		b.nested[i].Nested.Array = nil
+	}
 }
 
 // Len returns the number of rows.
@@ -231,6 +238,8 @@ func (b *Batch) load(i int) *Vec {
 func (b *Batch) fill(i int, v *Vec) *Vec {
 	in := &b.rows[b.sourceOf(i)]
 	switch {
+	case b.IsNested(i):
+		v.Format(b.Nested(i))
 	case b.arrays != nil && b.arrays[i] != nil:
 		Load(v, b.arrays[i], in.lo, b.n, in.rows)
 	case b.hasTimes(i):
@@ -249,8 +258,16 @@ func (b *Batch) fill(i int, v *Vec) *Vec {
 
 // Array returns column i in its encoded form. Row k of the batch is row lo+sel[k] of the array, or
 // lo+k if sel is nil. The rows of sel may repeat, and come in any order. ok is false if the column
-// is a computed vector, or padded with NULLs.
+// is a computed vector, nested, or padded with NULLs.
 func (b *Batch) Array(i int) (a *column.Array, lo int, sel []int32, ok bool) {
+	if a, lo, sel, ok = b.AnyArray(i); ok && a.Layout.IsNested() {
+		return nil, 0, nil, false
+	}
+	return a, lo, sel, ok
+}
+
+// AnyArray is Array, but returns nested arrays, too.
+func (b *Batch) AnyArray(i int) (a *column.Array, lo int, sel []int32, ok bool) {
 	if b.arrays == nil || b.arrays[i] == nil || b.rows[b.sourceOf(i)].null != nil {
 		return nil, 0, nil, false
 	}
@@ -320,6 +337,10 @@ func (b *Batch) Bytes() int64 {
 			n += timeBytes * int64(b.n)
 			continue
 		}
+		if b.IsNested(i) {
+			n += b.Nested(i).Weight()
+			continue
+		}
 		v := b.Col(i)
 		n += v.TextLen()
 		if v.Type == column.String && v.Dict == nil {
@@ -347,6 +368,8 @@ func (b *Batch) Detach() *Batch {
 	for i := range cols {
 		if b.hasTimes(i) {
 			cols[i] = b.Native(i).Clone()
+		} else if b.keepsNested(i) {
+			cols[i] = detachNested(b.Nested(i))
 		} else {
 			cols[i] = b.Take(i)
 		}
@@ -367,8 +390,11 @@ func (b *Batch) Retain() *Batch {
 	k.arrays, k.vecs = make([]*column.Array, len(b.cols)), make([]*Vec, len(b.cols))
 	ranges := false
 	for i := range b.cols {
-		a, lo, sel, ok := b.Array(i)
-		if ok && len(sel) > 0 && a.Valid == nil && a.Layout != column.Plain && a.Layout != column.Bits && k.rows[0].lo == 0 {
+		a, lo, sel, ok := b.AnyArray(i)
+		if b.IsNested(i) && (!ok || sel != nil) && k.rows[0].lo == 0 && b.Nested(i).IsLight() {
+			a, lo, sel = b.Nested(i).Compact(), 0, nil
+			ok = a.Layout.IsNested()
+		} else if ok && !a.Layout.IsNested() && len(sel) > 0 && a.Valid == nil && a.Layout != column.Plain && a.Layout != column.Bits && k.rows[0].lo == 0 {
 			a, lo, sel = a.Slice(lo, a.N-lo).Gather(sel), 0, nil
 		}
 		if !ok || sel != nil || ranges && lo != k.rows[0].lo {

@@ -6,7 +6,8 @@
 // that can work on the encoded form gets it from [Batch.Array]. All others call [Batch.Col] and get
 // int64, float64, bool or strings. Strings that come from a dictionary stay codes until somebody
 // calls [Vec.Strings]. Likewise, the dates and timestamps in the result of a plan stay numbers
-// until somebody calls Col: writers get the numbers from [Batch.Native].
+// until somebody calls Col: writers get the numbers from [Batch.Native]. And lists,
+// structs and maps stay children for those who call [Batch.Nested].
 //
 // Batches and vectors belong to one worker, which reuses them for the next rows. An operator that
 // keeps rows must copy them.

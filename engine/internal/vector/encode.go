@@ -13,14 +13,10 @@ func (v *Vec) Encode() *column.Array {
 
 // Array is like Encode, but copies strings without a dictionary. They must have less than 2 GB.
 func (v *Vec) Array() *column.Array {
-	var valid []byte
-	if v.Null != nil {
-		valid = make([]byte, (len(v.Null)+7)/8)
-	}
+	valid := v.Valid()
 	for i, null := range v.Null {
 		switch {
 		case !null:
-			valid[i/8] |= 1 << (i % 8)
 		case v.Type == column.Bool:
 			v.Bool[i] = false
 		case v.Type == column.Int:
@@ -49,6 +45,18 @@ func (v *Vec) Array() *column.Array {
 		off[i+1] = int32(len(text))
 	}
 	return column.Texts(off, text, valid)
+}
+
+// Valid returns the bitmap of the rows that are not NULL, or nil if Null is.
+func (v *Vec) Valid() []byte {
+	if v.Null == nil {
+		return nil
+	}
+	valid := make([]byte, (len(v.Null)+7)/8)
+	for i, null := range BoolBytes(v.Null) {
+		valid[i>>3] |= (null ^ 1) << (i & 7)
+	}
+	return valid
 }
 
 // Gather returns column i of some batches, one after the other, in the narrowest layout that holds

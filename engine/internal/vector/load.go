@@ -8,10 +8,16 @@ import (
 )
 
 // Load makes v the rows lo+sel[k] of a, or the n rows from lo on if sel is nil. Numbers are
-// widened; strings with a dictionary stay codes.
+// widened; strings with a dictionary stay codes; nested values become texts.
 func Load(v *Vec, a *column.Array, lo, n int, sel []int32) {
 	if sel != nil {
 		n = len(sel)
+	}
+	if a.Layout.IsNested() {
+		var rows Vec
+		rows.SetNested(a, lo, n, sel)
+		v.Format(&rows)
+		return
 	}
 	switch a.Layout {
 	case column.Code8, column.Code16, column.Code32:
@@ -42,6 +48,10 @@ func Load(v *Vec, a *column.Array, lo, n int, sel []int32) {
 		loadStrings(v.Str, a, lo, sel)
 		v.Borrowed = a.Transient
 	}
+	v.loadNulls(a, lo, n, sel)
+}
+
+func (v *Vec) loadNulls(a *column.Array, lo, n int, sel []int32) {
 	if a.Valid != nil && (sel != nil || !allSet(a.Valid, lo, n)) {
 		v.nulls = resize(v.nulls, n)
 		LoadBits(v.nulls, a.Valid, lo, sel, true)

@@ -14,6 +14,8 @@ import (
 // than they may take.
 var ErrRoom = sqlstate.New(sqlstate.ProgramLimitExceeded, "functions would make too much text from a batch")
 
+var errRowRoom = sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "functions would make more than %d MiB of text from one row", rowRoom>>20)
+
 // Room is the allowance of one worker for the strings that functions compute from a batch. A batch
 // that needs more is split, down to one row.
 type Room struct {
@@ -22,6 +24,7 @@ type Room struct {
 	most    int           // bytes that may be reserved
 	share   int           // the same for a batch of several rows
 	budget  column.Budget // nil if there is no limit
+	oneRow  bool          // the batch cannot be split
 	refused error         // error of the budget
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
@@ -78,7 +81,7 @@ func (r *Room) Free() {
 	if r.taken > 0 {
 		for _, v := range r.vecs {
 			clear(v.Str)
-			v.text = nil
+			v.text, v.Nested.Array = nil, nil
 		}
 	}
 	if r.budget != nil && r.taken > 0 {
@@ -112,8 +115,8 @@ func (b *Batch) Lose(site any, l loss.Loss) {
 // Run passes b to the worker's function, as a whole or in parts.
 func (r *Room) Run(b *Batch) error {
 	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
-	r.most = r.share
-	if b.n <= 1 {
+	r.most, r.oneRow = r.share, b.n <= 1
+	if r.oneRow {
 		r.most = rowRoom
 	}
 	err := r.run(b)
@@ -125,7 +128,7 @@ func (r *Room) Run(b *Batch) error {
 	case b.n <= 1 && r.refused != nil:
 		return r.refused
 	case b.n <= 1:
-		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "functions would make more than %d MiB of text from one row", rowRoom>>20)
+		return errRowRoom
 	}
 	for _, undo := range r.undo {
 		undo()

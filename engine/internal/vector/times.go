@@ -160,14 +160,17 @@ func (b *Batch) Native(i int) *Vec {
 	return b.gathered[i]
 }
 
-// unloadTimes leaves the vectors with Times of a new batch for Col to format.
-func (b *Batch) unloadTimes() {
-	if !slices.ContainsFunc(b.vecs, hasTimes) {
+// lacksText reports whether v has numbers or children in place of its strings.
+func lacksText(v *Vec) bool { return v != nil && (v.Times != nil || v.IsNested()) }
+
+// unloadTexts leaves the vectors of a new batch that lack their text for Col to format.
+func (b *Batch) unloadTexts() {
+	if !slices.ContainsFunc(b.vecs, lacksText) {
 		return
 	}
 	b.unload(len(b.vecs))
 	for i, v := range b.vecs {
-		if !hasTimes(v) {
+		if !lacksText(v) {
 			b.cols[i] = v
 		}
 	}

@@ -11,7 +11,7 @@ import (
 const Size = 2048
 
 // Vec is a vector: the values of one column for some rows. Only the slice of its Type is set,
-// except that a STRING vector may be in dictionary form, with Code and Dict instead of Str. The
+// except that a STRING vector may have Code and Dict instead of Str, or be Nested. The
 // value of a NULL row is zero (code 0, empty string). In results of functions it is undefined, so
 // check Null first.
 type Vec struct {
@@ -27,6 +27,7 @@ type Vec struct {
 	Dict  *column.Dict // if not nil, the values are Dict.Value(Code[i])
 	Times *Times       // if not nil, the INTs stand for strings: see Batch.Native
 
+	Nested Nested // see IsNested
 	// Digits has all digits of the numbers that Float or Int holds only the nearest value of, and ""
 	// for other rows. It is nil if there are none. Only the vectors of a statement's result have it.
 	Digits []string
@@ -61,6 +62,7 @@ func Make(t column.Type, n int) *Vec {
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
 	v.Code, v.Lost, v.Times, v.Digits = v.Code[:0], v.Lost[:0], nil, nil
+	v.Nested.Array, v.Nested.Formatted = nil, nil
 	switch t {
 	case column.Bool:
 		v.Bool = resize(v.Bool, n)
@@ -97,6 +99,9 @@ func (v *Vec) Len() int {
 	}
 	if v.Dict != nil {
 		return len(v.Code)
+	}
+	if v.IsNested() {
+		return len(v.Nested.Rows)
 	}
 	return len(v.Str)
 }
@@ -144,6 +149,10 @@ func (v *Vec) AddNulls(src []bool) {
 // Strings returns the values of a STRING vector, looked up in the dictionary if it has one. The
 // strings may point into the memory of a chunk: clone a string to keep it after the query.
 func (v *Vec) Strings() []string {
+	if v.IsNested() && len(v.Str) != v.Len() {
+		v.Str = resize(v.Str, v.Len())
+		v.formatTo(v)
+	}
 	if v.Dict == nil {
 		return v.Str
 	}
@@ -177,6 +186,9 @@ func (v *Vec) Text(i int) string {
 	if v.Dict != nil {
 		return v.Dict.Value(v.Code[i])
 	}
+	if v.IsNested() {
+		return v.Strings()[i]
+	}
 	return v.Str[i]
 }
 
@@ -198,6 +210,7 @@ func (v *Vec) TextLen() (n int64) {
 func (v *Vec) SetDict(d *column.Dict, n int) {
 	v.Type, v.Const, v.Null, v.Dict, v.made, v.Borrowed = column.String, false, nil, d, 0, false
 	v.Code, v.Str, v.Times, v.Digits = resize(v.Code, n), v.Str[:0], nil, nil
+	v.Nested.Array, v.Lost = nil, v.Lost[:0]
 }
 
 // Value returns row i. It is slow: use it in tests and where speed does not count.
@@ -265,6 +278,10 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 	if src.Dict != nil {
 		v.SetDict(src.Dict, len(sel))
 		kernel.Gather(v.Code, src.Code, sel)
+	} else if src.IsNested() {
+		v.Reset(column.String, 0)
+		v.Nested = Nested{src.Nested.Array, resize(v.Nested.Rows, len(sel)), src.Nested.Formatted}
+		kernel.Gather(v.Nested.Rows, src.Nested.Rows, sel)
 	} else {
 		v.Reset(src.Type, len(sel))
 		switch src.Type {
@@ -309,6 +326,8 @@ func (v *Vec) Clone() *Vec {
 		w.Float = append([]float64{}, v.Float...)
 	case v.Dict != nil:
 		w.Code = append([]uint32{}, v.Code...)
+	case v.IsNested():
+		w.Nested = Nested{v.Nested.Array, append([]int32{}, v.Nested.Rows...), v.Nested.Formatted}
 	default:
 		w.Str = append([]string{}, v.Str...)
 	}
@@ -374,6 +393,8 @@ func (v *Vec) Slice(src *Vec, lo, hi int) {
 		v.Float = src.Float[lo:hi]
 	case src.Dict != nil:
 		v.Code = src.Code[lo:hi]
+	case src.IsNested():
+		v.Nested = Nested{src.Nested.Array, src.Nested.Rows[lo:hi], src.Nested.Formatted}
 	default:
 		v.Str = src.Str[lo:hi]
 	}

@@ -363,9 +363,9 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case function.ApproxCountDistinct:
 		o := p.operand(a.Args[0])
 		return &sketchResult{sketch: share(p, ph, &sketch{args: p.need(ph, o)})}, nil
-	case function.GroupConcat:
+	case function.GroupConcat, function.Collect, function.CollectJSON:
 		if len(a.OrderBy) > maxConcatKeys {
-			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "GROUP_CONCAT: more than %d keys in ORDER BY", maxConcatKeys)
+			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "%s: more than %d keys in ORDER BY", a.Func.Name, maxConcatKeys)
 		}
 		return p.concat(ph, a), nil
 	case function.Largest, function.Smallest:
@@ -425,10 +425,15 @@ func (p *program) extreme(ph int, a *plan.Agg) result {
 func (p *program) concat(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
 	f := &concat{args: p.need(ph, o), keys: a.OrderBy}
+	f.value = p.need(ph, p.operand(a.Args[len(a.Args)-1]))[0]
 	for _, k := range a.OrderBy {
 		f.order = append(f.order, p.need(ph, p.operand(k.Expr))...)
 	}
-	return &concatResult{agg: a, concat: share(p, ph, f), typ: p.exprs[o].Type()}
+	r := concatResult{agg: a, concat: share(p, ph, f), typ: p.exprs[f.value].Type()}
+	if a.Func == function.GroupConcat {
+		return &r
+	}
+	return &collectResult{r}
 }
 
 func (p *program) top(ph int, a *plan.Agg) result {

@@ -3,6 +3,7 @@ package group
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -19,7 +20,8 @@ type custom struct {
 	args  []int
 	agg   *function.Aggregate
 	param float64
-	size  int64 // of a state
+	size  int64               // of a state
+	batch function.BatchState // or nil
 }
 
 func (f *custom) newState() function.PortableState {
@@ -28,6 +30,9 @@ func (f *custom) newState() function.PortableState {
 
 func (p *program) custom(ph int, a *plan.Agg) result {
 	f := &custom{agg: a.Func, param: a.Param, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
+	if !a.Func.User {
+		f.batch, _ = f.newState().(function.BatchState)
+	}
 	for _, e := range a.Args {
 		f.args = append(f.args, p.need(ph, p.operand(e))...)
 	}
@@ -49,6 +54,9 @@ func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 		}
 		args = append(args, at)
 	}
+	if f.batch != nil {
+		return f.updateAll(w, state, off, args)
+	}
 	add := func(lo, hi int) error {
 		for i, o := range off[lo:hi] {
 			s, err := f.state(w, &state[f.at+int(o)])
@@ -68,6 +76,26 @@ func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 		return add(0, len(off))
 	}
 	return function.InBatches(len(off), w.batch.Stop, add)
+}
+
+// updateAll is update for a function.BatchState.
+func (f *custom) updateAll(w *Worker, state []uint64, off []uint32, args []*vector.Vec) (err error) {
+	w.stateBuf = key.Resize(w.stateBuf, len(off))
+	for i, o := range off {
+		if w.stateBuf[i], err = f.state(w, &state[f.at+int(o)]); err != nil {
+			return fmt.Errorf("%s: %w", f.agg.Name, err)
+		}
+	}
+	f.batch.AddToEach(w.stateBuf, args)
+	if !slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.Type == column.String }) {
+		return nil
+	}
+	for _, s := range w.stateBuf {
+		if err := f.charge(w, s); err != nil {
+			return fmt.Errorf("%s: %w", f.agg.Name, err)
+		}
+	}
+	return nil
 }
 
 // state returns the state for a word. If the word is 0, this is a new state of the worker.

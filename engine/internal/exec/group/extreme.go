@@ -150,6 +150,7 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 		return f.updateRanks(v, w, p, off)
 	}
 	text := v.Texts(&w.strBuf)
+	strs.prefetch(p, off)
 	for i, o := range off {
 		if p[o] == 0 || f.better(text[i], strs.value(p[o])) {
 			h, err := strs.replace(p[o], w.ownString(f.args[0], text[i]))

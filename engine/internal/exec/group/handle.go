@@ -29,6 +29,7 @@ type stringHandles struct {
 	worker   int
 	ranked   int // rows with codes that MIN or MAX has seen
 	pool     []string
+	loaded   byte // keeps the compiler from dropping the loads of prefetch
 	memory   *key.Account
 }
 
@@ -78,6 +79,24 @@ func (s *stringHandles) value(h uint64) string {
 		return s.baseDict.Load().Value(handleCode(h))
 	}
 	return s.pool[h&(1<<workerShift-1)]
+}
+
+// prefetch loads the pooled strings with the handles p[o]. Its loop is so short that many cache
+// misses overlap.
+func (s *stringHandles) prefetch(p []uint64, off []uint32) {
+	const cached = 1 << 11
+	if len(s.pool) <= cached {
+		return
+	}
+	sum := byte(0)
+	for _, o := range off {
+		if h := p[o]; h&pooled != 0 {
+			if str := s.pool[h&(1<<workerShift-1)]; str != "" {
+				sum += str[0]
+			}
+		}
+	}
+	s.loaded = sum
 }
 
 // handles returns the handles of all values.

@@ -58,15 +58,20 @@ func (f *list) updateFloats(w *Worker, p []uint64, off []uint32, v []float64) er
 
 func (f *list) merge(a *Aggregation, dst, src []uint64) { a.link(dst[f.at:], src[f.at:]) }
 
-// concat has the values of GROUP_CONCAT, and the keys that order them. An entry has the position of
-// the row, and the value. For DISTINCT, this is the first row with the value. Then come two words
-// for each ORDER BY key: 1 and its plain word, or 0 and 0 if it is NULL.
+// concat has the values of GROUP_CONCAT or LIST, and the keys that order them. An entry has the
+// position of the row, and the value. The position of a NULL has nullEntry. For DISTINCT, this is
+// the first row with the value. Then come two words for each ORDER BY key: 1 and its plain word, or
+// 0 and 0 if it is NULL.
 type concat struct {
 	slot
-	args  []int
+	args  []int // rows in which its operand is NULL are left out
+	value int   // the same operand, or else one whose NULLs are values, too
 	order []int // operands of the ORDER BY keys
 	keys  []plan.SortKey
 }
+
+// nullEntry is a bit that no position has.
+const nullEntry = 1 << 63
 
 // maxConcatKeys keeps a block of entries much smaller than a chunk of a pool.
 const maxConcatKeys = 1000
@@ -76,18 +81,20 @@ func (*concat) words() int { return listWords }
 func (f *concat) entryWords() int { return 2 + 2*len(f.order) }
 
 func (f *concat) update(w *Worker, state []uint64, off []uint32) error {
-	vs, off := w.args(f.args, off)
-	p := state[f.at:]
+	_, off = w.args(f.args, off)
+	p, value := state[f.at:], w.operands[f.value]
 	for i, o := range off {
 		e, err := w.pool.append(w.number, p[o:o+listWords], f.entryWords())
 		if err != nil {
 			return err
 		}
-		e[0] = w.position(i)
-		if e[1], err = w.plainWord(vs[0], f.args[0], i); err != nil {
+		row := w.rowInBatch(i)
+		e[0], e[1] = w.position(i), 0
+		if value.Null != nil && value.Null[row] {
+			e[0] |= nullEntry
+		} else if e[1], err = w.plainWord(&value.All, f.value, row); err != nil {
 			return err
 		}
-		row := w.rowInBatch(i)
 		for k, operand := range f.order {
 			o := w.operands[operand]
 			e[2+2*k], e[3+2*k] = 0, 0

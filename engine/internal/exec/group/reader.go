@@ -216,6 +216,9 @@ type reader struct {
 	batch   vector.Batch
 	checks  int
 
+	entryRuns, sortedEntries [][]uint64
+	listBytes                int64 // see takeForLists
+
 	handles   []uint64
 	floats    []float64
 	runs      [][]float64

@@ -2,10 +2,8 @@ package group
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -146,63 +144,6 @@ func (r *reader) entries(list []uint64, entryWords int, f func(run []uint64)) er
 // floatBits returns the FLOATs with the bits in w, without copying.
 func floatBits(w []uint64) []float64 {
 	return unsafe.Slice((*float64)(unsafe.Pointer(unsafe.SliceData(w))), len(w))
-}
-
-type concatResult struct {
-	agg    *plan.Agg
-	concat *concat
-	typ    column.Type
-}
-
-func (s *concatResult) emit(r *reader, state []uint64, off []uint32, out *vector.Vec) error {
-	out.Reset(column.String, len(off))
-	p, size := state[s.concat.at:], s.concat.entryWords()
-	for i, o := range off {
-		var entries [][]uint64
-		err := r.entries(p[o:o+listWords], size, func(run []uint64) {
-			entries = slices.AppendSeq(entries, slices.Chunk(run, size))
-		})
-		if err != nil {
-			return err
-		}
-		if len(entries) == 0 {
-			setNull(out, i)
-			continue
-		}
-		if err := kernel.SortFunc(entries, r.ctx.Err, func(x, y []uint64) int { return s.compare(r, x, y) }); err != nil {
-			return err
-		}
-		var b strings.Builder
-		for k, e := range entries {
-			if k > 0 {
-				b.WriteString(s.agg.Separator)
-			}
-			b.WriteString(r.a.plainValue(s.concat.args[0], s.typ, e[1]).String())
-			if err := column.CheckString(b.Len()); err != nil {
-				return fmt.Errorf("GROUP_CONCAT: %w", err)
-			}
-		}
-		out.Str[i] = b.String()
-	}
-	return nil
-}
-
-func (s *concatResult) compare(r *reader, x, y []uint64) int {
-	for k, key := range s.concat.keys {
-		a, b := 2+2*k, 3+2*k
-		c := cmp.Compare(x[a], y[a])
-		if c == 0 && x[a] == 1 && x[b] != y[b] {
-			operand, typ := s.concat.order[k], key.Expr.Type()
-			c = r.a.plainValue(operand, typ, x[b]).Compare(r.a.plainValue(operand, typ, y[b]))
-		}
-		if c != 0 {
-			if key.Desc {
-				return -c
-			}
-			return c
-		}
-	}
-	return cmp.Compare(x[0], y[0])
 }
 
 // topListResult has the k largest or smallest values of a list with all values.

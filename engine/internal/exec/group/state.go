@@ -148,7 +148,7 @@ func (a *Aggregation) stateOf(x accumulator) stateCodec {
 	case *list:
 		return a.listState(x, &x.slot, x.args[0])
 	case *concat:
-		operands := []int{-1, x.args[0]}
+		operands := []int{-1, x.value}
 		for _, o := range x.order {
 			operands = append(operands, -1, o)
 		}

@@ -51,6 +51,7 @@ type Worker struct {
 
 	intBuf     [2][]int64
 	floatBuf   [4][]float64
+	stateBuf   []function.PortableState
 	wordBuf    []uint64
 	codeBuf    []uint32
 	strBuf     []string

@@ -58,6 +58,9 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	g.SetLimit(j.threads)
 	for i, f := range fields {
 		g.Go(func() error {
+			if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
+				return nil
+			}
 			var err error
 			arrays[i], vecs[i], err = vector.Gather(all, i, f.Type, ctx.Err)
 			if vecs[i] != nil && n > 0 && n <= maxDictRows && vecs[i].TextLen() <= 64*maxDictRows && plan.Rows(j.node) >= 3*float64(n) {

@@ -151,7 +151,7 @@ func TestLeavesOfParquetGiveWhatTheTextGives(t *testing.T) {
 					t.Errorf("%s of %s gives\n%s, want\n%s", q, files, Head(got), Head(answers[q]))
 				}
 			}
-			if plan := Text(t, e, "EXPLAIN "+queries[2], false); strings.Contains(plan, "(items[:])") == off {
+			if plan := Text(t, e, "EXPLAIN "+queries[2], false); strings.Contains(plan, "items[*].s") == off {
 				t.Errorf("leaves are off: %v\n%s", off, plan)
 			}
 		}

@@ -1,0 +1,33 @@
+package exec
+
+import (
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// nestedResult lets the nested columns of a result keep their children, until its reader asks for
+// their text: see vector.Nested. From then on the workers make the texts.
+type nestedResult struct {
+	sink
+	formatted []atomic.Bool // by column
+}
+
+func (r *nestedResult) worker(w int) (sinkWorker, error) {
+	down, err := r.sink.worker(w)
+	return &nestedResultWorker{sinkWorker: down, formatted: r.formatted}, err
+}
+
+type nestedResultWorker struct {
+	sinkWorker // downstream
+	formatted  []atomic.Bool
+}
+
+func (w *nestedResultWorker) push(b *vector.Batch) error {
+	for i := range min(b.Width(), len(w.formatted)) {
+		if b.IsNested(i) && !w.formatted[i].Load() {
+			b.Nested(i).Nested.Formatted = &w.formatted[i]
+		}
+	}
+	return w.sinkWorker.push(b)
+}

@@ -1,0 +1,131 @@
+package function
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// The functions in this file make lists and structs of the parts of a string.
+
+// stringSplit is the overload of STRING_SPLIT.
+var stringSplit = Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Nested: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	var parts nested.Texts
+	var m nested.Maker
+	m.Begin(out)
+	texts, separators := args[0].Strings(), args[1].Strings()
+	err := eachRow(out, func(row int) error {
+		s, separator := texts[row], separators[row]
+		if err := out.TakeElements(int64(len(s) + 8*(strings.Count(s, separator)+1))); err != nil {
+			return err
+		}
+		for part := range strings.SplitSeq(s, separator) {
+			parts.Add(part)
+		}
+		m.EndAt(row, parts.Len())
+		return nil
+	})
+	if err == nil {
+		nested.WithComma(m.Finish(parts.Child(false)), ", ")
+	}
+	return err
+}}
+
+// closeList ends the text of a list, in which a comma follows each element.
+func closeList(b []byte) []byte {
+	if len(b) > 1 {
+		b = b[:len(b)-1]
+	}
+	return append(b, ']')
+}
+
+// setText makes b, which began as the Tail of out, the result of a row.
+func setText(out *vector.Vec, row int, b []byte) error {
+	if len(b) > maxString {
+		return errTooLong
+	}
+	out.SetTail(row, b)
+	return out.Take(len(b))
+}
+
+// splitElement returns element at of STRING_SPLIT, from 0 or from the end.
+func splitElement(s, separator string, at int64) (string, error) {
+	if at < 0 {
+		for range strings.SplitSeq(s, separator) {
+			at++
+		}
+	}
+	for part := range strings.SplitSeq(s, separator) {
+		if at == 0 {
+			return part, nil
+		}
+		at--
+	}
+	return "", errAbsent
+}
+
+// regexpSplit ignores empty matches at the ends of s.
+func regexpSplit(out *vector.Vec, i int, e *match.Expression, s string, matches []int, _ []*vector.Vec) error {
+	b, end := append(out.Tail(), '['), 0
+	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
+		if at[1] > 0 && at[0] < len(s) {
+			b, end = append(jsontext.AppendBytes(b, s[end:at[0]]), ','), at[1]
+		}
+	}
+	return setText(out, i, append(jsontext.AppendBytes(b, s[end:]), ']'))
+}
+
+func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
+	group := int64(0)
+	if len(args) > 2 {
+		group = args[2].Int[i]
+	}
+	if group < 0 || group > int64(e.Groups()) {
+		return fmt.Errorf("the pattern has no group %d", group)
+	}
+	b := append(out.Tail(), '[')
+	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
+		if at = at[2*group:]; at[0] < 0 {
+			b = append(b, "null,"...)
+		} else {
+			b = append(jsontext.AppendBytes(b, s[at[0]:at[1]]), ',')
+		}
+	}
+	return setText(out, i, closeList(b))
+}
+
+// regexpGroups returns an overload that makes a struct of the groups of the first match, or a list
+// of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
+func regexpGroups(all bool) Overload {
+	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all], func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
+		names, b := args[3:], out.Tail()
+		if len(names) > e.Groups() {
+			return fmt.Errorf("the pattern has no group %d", len(names))
+		}
+		if all {
+			b = append(b, '[')
+		} else if len(matches) == 0 {
+			matches = make([]int, 2+2*e.Groups()) // all groups are empty
+		}
+		for at := range slices.Chunk(matches, 2+2*e.Groups()) {
+			b = append(b, '{')
+			for k := 0; k < len(names) && len(b) <= maxString; k++ {
+				b = append(jsontext.AppendBytes(b, names[k].Text(i)), ':')
+				b = append(jsontext.AppendBytes(b, s[max(at[2*k+2], 0):max(at[2*k+3], 0)]), ',')
+			}
+			b = append(b[:len(b)-1], "},"...)
+		}
+		if all {
+			return setText(out, i, closeList(b))
+		}
+		return setText(out, i, b[:len(b)-1])
+	})
+	o.Variadic = true
+	return o
+}

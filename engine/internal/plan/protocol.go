@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// NeedsProtocol6 reports whether n has functions or types that older nodes lack, and that
+// WithoutNative cannot replace.
+func NeedsProtocol6(n Node) bool {
+	collects := func(g Agg) bool { return g.Func == function.Collect || g.Func == function.CollectJSON }
+	return UsesWideDecimals(n) || anyNode(n, func(n Node) bool {
+		m, ok := n.(*FlatMap)
+		if ok && slices.ContainsFunc(m.Parts, func(p Part) bool { return p.Type.EncodeForParts() != p.Type.Encode() }) {
+			return true
+		}
+		return anyAggregate(n, collects) || anyCall(n, isOfProtocol6)
+	})
+}
+
+func isOfProtocol6(c *Call) bool {
+	return castsToSubtype(c.Func) || c.Overload.Mixed || c.Func == function.DistinctElements || slices.ContainsFunc(c.Args, isTypeWithDetails)
+}
+
+// isTypeWithDetails reports whether e may be a TypeArg that older nodes refuse.
+func isTypeWithDetails(e Expr) bool {
+	c, ok := e.(*Const)
+	if !ok || c.Value.Type != column.String {
+		return false
+	}
+	t, err := collate.DecodeType(c.Value.Str)
+	return err == nil && t.HasDetails()
+}
+
+// anyNode reports whether f is true for n, or for a node below it, also in deferred tables.
+func anyNode(n Node, f func(Node) bool) bool {
+	if t := DeferredOf(n); t != nil && anyNode(t.Plan, f) {
+		return true
+	}
+	return f(n) || slices.ContainsFunc(n.Inputs(), func(in Node) bool { return anyNode(in, f) })
+}
+
+// anyCall reports whether f is true for a call in the expressions of n itself.
+func anyCall(n Node, f func(*Call) bool) bool {
+	found := func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && f(c)
+	}
+	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, found) })
+}
+
+// anyAggregate reports whether f is true for an aggregate or a window function of n itself.
+func anyAggregate(n Node, f func(Agg) bool) bool {
+	switch n := n.(type) {
+	case *Aggregate:
+		return slices.ContainsFunc(n.Aggs, f)
+	case *Window:
+		return slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return f(c.Agg) })
+	}
+	return false
+}

@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// The members of a struct can pass operators as columns of their own, as the leaves of a table do.
+// The struct is then made only if something else needs it.
+
+// structParts returns the members of a struct literal and their expressions, or nil.
+func structParts(e Expr) ([]collate.Member, []Expr) {
+	if cast, ok := e.(*Cast); ok && cast.X.Type() == cast.To {
+		e = cast.X
+	}
+	c, ok := e.(*Call)
+	if !ok || c.Func != function.MakeStruct {
+		return nil, nil
+	}
+	t, err := collate.DecodeType(constAt(c, 0).Str)
+	if err != nil || len(t.Members()) != len(c.Args)-1 {
+		return nil, nil
+	}
+	return t.Members(), c.Args[1:]
+}
+
+func isStructLiteral(e Expr) bool {
+	members, _ := structParts(e)
+	return members != nil
+}
+
+// isScalar reports whether a member of the type t is read as it was written.
+func isScalar(t collate.Type) bool { return !t.IsNested() && t.Of != column.JSON }
+
+// literalMember returns the member of a struct literal that is a wanted part, and its type. It
+// returns nil if there is none, or if it matters how often that is computed.
+func literalMember(e Expr, p part) (x Expr, t collate.Type) {
+	path, err := jsontext.ParsePath(p.path)
+	if err != nil || p.length || len(path) == 0 {
+		return nil, t
+	}
+	for _, step := range path {
+		members, parts := structParts(e)
+		i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key })
+		if i < 0 || step.Array {
+			return nil, t
+		}
+		e, t = parts[i], members[i].Type
+	}
+	if !isScalar(t) || e.Type() != t.Storage || isUnrepeatable(e) {
+		return nil, t
+	}
+	return e, t
+}
+
+// withMembers returns n with a further column for each wanted member of its struct literals.
+func (n *Project) withMembers(wanted []part) (*Project, leafColumns) {
+	m, found := *n, leafColumns{}
+	m.Exprs, m.Names = slices.Clip(n.Exprs), slices.Clip(n.Names)
+	for _, p := range wanted {
+		if x, t := literalMember(n.Exprs[p.col], p); x != nil && found[p] == nil {
+			name := n.Names[p.col] + p.path[1:]
+			found[p] = NewColumn(len(m.Exprs), name, t)
+			m.Exprs, m.Names = append(m.Exprs, x), append(m.Names, name)
+		}
+	}
+	return &m, found
+}
+
+// useLeaves gives n a further ARG_MAX or ARG_MIN of a leaf for each wanted part of such a result.
+// These leave out NULLs, so the leaf must have none.
+func (n *Aggregate) useLeaves(wanted []part) (*Aggregate, leafColumns) {
+	var above, below []part
+	for _, p := range wanted {
+		if p.col < len(n.Keys) || slices.Contains(above, p) {
+			continue
+		}
+		g := n.Aggs[p.col-len(n.Keys)]
+		if g.Func != function.ArgMax && g.Func != function.ArgMin || !KindOf(g.Args[0]).IsNested() || slices.ContainsFunc(g.Args, isUnrepeatable) {
+			continue
+		}
+		if col, path, ok := placeOf(g.Args[0]); ok {
+			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
+		}
+	}
+	m, _, leaves := overLeaves(n, slices.Clip(below))
+	a, found := *m.(*Aggregate), leafColumns{}
+	a.Aggs, a.Names = slices.Clip(a.Aggs), slices.Clip(a.Names)
+	for i, from := range below {
+		if c := leaves[from]; c != nil && isScalar(TypeOf(c)) && BoundsOf(a.Input, c).NonNull {
+			g := a.Aggs[above[i].col-len(a.Keys)]
+			g.Args, g.T = append([]Expr{c}, g.Args[1:]...), c.T
+			found[above[i]] = ColumnFor(c, len(a.Names), g.String())
+			a.Aggs, a.Names = append(a.Aggs, g), append(a.Names, g.String())
+		}
+	}
+	return &a, found
+}
+
+func isUnrepeatable(e Expr) bool { return VariesPerRow(e) || CallsUser(e) || Reporters(e) > 0 }
+
+// groupedByMembers is Grouped if a key is a struct literal of scalars: it groups by these, and
+// makes a struct for each group. It returns nil for other keys.
+func groupedByMembers(a *Aggregate) Node {
+	at := slices.IndexFunc(a.Keys, func(k Expr) bool {
+		members, parts := structParts(k)
+		return members != nil && !slices.ContainsFunc(members, func(m collate.Member) bool { return !isScalar(m.Type) }) &&
+			!slices.ContainsFunc(parts, func(x Expr) bool { _, constant := x.(*Const); return constant })
+	})
+	if at < 0 {
+		return nil
+	}
+	_, parts := structParts(a.Keys[at])
+	g := *a
+	g.Keys = slices.Concat(a.Keys[:at], parts, a.Keys[at+1:])
+	g.Names = slices.Concat(a.Names[:at], slices.Repeat(a.Names[at:at+1], len(parts)), a.Names[at+1:])
+	columns, t := ColumnsOf(&g), TypeOf(a.Keys[at])
+	whole, _ := literalOf(function.MakeStruct, t, columns[at:at+len(parts)])
+	return &Project{Input: Grouped(&g), Exprs: slices.Concat(columns[:at], []Expr{whole}, columns[at+len(parts):]), Names: a.Names}
+}
