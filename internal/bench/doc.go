@@ -68,13 +68,12 @@
 //
 // The first run makes the data in the folder -data, and later ones reuse it. It is the same for the
 // same -n and -scale. DuckDB generates TPC-H, and with the scripts in sql/make the page views and
-// the orders (0.3 n rows each), the shipments of the suite values (0.2 n) and the events and
-// baskets (0.1 n). DuckDB's databases and the sums of its large answers are kept, too, so remove
-// the folder after a change of DuckDB or of a generator. eau2's directories are written anew by
-// each run of the program.
+// the orders (0.3 n rows each), the shipments and documents of the suites values and nested (0.2 n)
+// and the events and baskets (0.1 n). DuckDB's databases and the sums of its large answers are
+// kept, too, so remove the folder after a change of DuckDB or of a generator. eau2's directories
+// are written anew by each run of the program.
 //
-// The times of TPC-H are no results in the sense of the TPC. Its decimals are floating-point
-// numbers in eau2.
+// The times of TPC-H are no results in the sense of the TPC.
 //
 // # Changes
 //

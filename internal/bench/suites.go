@@ -75,8 +75,9 @@ func (o options) suites() []suite {
 			"customers_csv=customers.csv", "orders_parquet=orders.parquet", "daily_parquet=daily/*/*.parquet")
 		shipments = generated("shipments", o.rows/5, "shipments=shipments.parquet", "hours=hours.parquet",
 			"american=american.csv,seconds.parquet", "offsets=offsets.csv,seconds.parquet", "placeholder=placeholder.csv,placeholder.parquet")
-		many   = cmp.Or(o.beyondRows, 4*o.rows)
-		beyond = computed("beyond", many, max(10*many, 400e6), beyondTables...)
+		documents = generated("documents", o.rows/5, "documents=documents.parquet", "embeddings=embeddings.parquet")
+		many      = cmp.Or(o.beyondRows, 4*o.rows)
+		beyond    = computed("beyond", many, max(10*many, 400e6), beyondTables...)
 
 		views, nested = queriesIn("pageviews", o.rows*3/10), queriesIn("events", 0)
 		decisions     = tpchQueries(o.scale, parametersOf(o.parameters))
@@ -88,6 +89,7 @@ func (o options) suites() []suite {
 			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "tpch", Load: &tpch}, {Name: "shop", Load: &shop}}},
 		{"pageviews_load", "Load of the page views", stored, source{}, []query{{Name: "pageviews", Load: &pageViews}}},
 		{"events_load", "Load of the nested events", stored, source{}, []query{{Name: "events", Load: &events}}},
+		{"nested_load", "Load of lists, structs and maps", stored, source{}, []query{{Name: "documents", Load: &documents}}},
 		{"pageviews", "Page views", hotStored, pageViews, views},
 		{"pageviews", "Page views", stored, pageViews, views},
 		{"pageviews", "Page views", fromFiles, pageViews, views},
@@ -110,6 +112,8 @@ func (o options) suites() []suite {
 		{"times", "Times", fromFiles, trips, timeQueries},
 		{"times", "Times", again, trips, timeQueries},
 		{"values", "Calculations with times and decimals", hot, shipments, queriesIn("shipments", 0)},
+		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
+		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
