@@ -49,11 +49,11 @@ type Backend interface {
 	// Open does it.
 	RemoveValues(id string)
 
-	// State returns what the commit log says. It is never nil.
-	State() *State
+	ReplicatedLog
 	// Commit makes all edits or none, and returns the new state, which has their New pointers. Their
 	// pieces must be durable. After a drop, call DeleteEntry, or PutEntry with a tombstone. Unless the
-	// error is ErrUnknownOutcome, nothing has changed; it may be ErrConflict.
+	// error is ErrUnknownOutcome, nothing has changed; it may be ErrConflict. The log must have no
+	// other replicas.
 	Commit(edits []Edit) (*State, error)
 	// RemoveDamaged removes the files that Quarantine has left, or at which RemoveValues failed.
 	RemoveDamaged() error

@@ -153,8 +153,10 @@ func (d *Directory) recover() error {
 	if err := d.PutEntries(d.unfinished); err != nil {
 		return err
 	}
-	if _, err := d.Commit(d.ended); err != nil {
-		return err
+	if d.log.replica == nil { // else the leader does it
+		if _, err := d.Commit(d.ended); err != nil {
+			return err
+		}
 	}
 	if err := d.removeObsolete(); err != nil {
 		return err
@@ -346,7 +348,7 @@ func (d *Directory) awaited(id string) bool {
 		return !errors.Is(err, ErrCorrupt) && !errors.Is(err, fs.ErrNotExist)
 	}
 	defer v.Close()
-	return m.Distributed
+	return m.Distributed || d.log.replica != nil // a transaction writes its pieces here first
 }
 
 // Classify returns the kind of a file, which is its suffix, and the id in its name. For files that
@@ -389,6 +391,7 @@ func (d *Directory) Close() error {
 	d.log.mu.Lock()
 	defer d.log.mu.Unlock()
 	d.log.closeFile()
+	d.log.unsynced.Store(false) // the log must not be written without the lock
 	return d.lock.Close()
 }
 

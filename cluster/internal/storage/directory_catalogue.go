@@ -192,6 +192,7 @@ func (d *Directory) PutEntry(e Entry) error {
 	if HasValues(e) {
 		return d.putEntry(e)
 	}
+	_ = d.syncCommitIndex() // a commit may have ended the table; a DROP must work even if this fails
 	err := d.withReserve(func() error { return d.putEntry(e) })
 	if err == nil && e.Dropped {
 		d.forgetDrops(e.ID)
@@ -371,7 +372,7 @@ func (d *Directory) hasFile(id string) bool {
 }
 
 func (d *Directory) DiscardEntry(id string) {
-	if d.writable() != nil || !d.hasFile(id) || d.fs.Remove(d.file(id+entrySuffix)) != nil {
+	if d.writable() != nil || !d.hasFile(id) || d.syncCommitIndex() != nil || d.fs.Remove(d.file(id+entrySuffix)) != nil {
 		return
 	}
 	d.mu.Lock()
@@ -403,7 +404,11 @@ func (d *Directory) RemoveValues(id string) {
 	delete(d.packs, id)
 	d.mu.Unlock()
 	for _, f := range files {
-		if err := d.fs.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		err := d.syncCommitIndex()
+		if err == nil {
+			err = d.fs.Remove(f)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			d.mu.Lock()
 			d.leftovers[filepath.Base(f)] = true
 			d.mu.Unlock()

@@ -2,7 +2,7 @@ package storage
 
 import (
 	"cmp"
-	"encoding/binary"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,12 +11,13 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster/vfs"
-	"github.com/eau2db/eau2/internal/codec"
 )
 
 // commitLog is the log of a directory.
 type commitLog struct {
-	current atomic.Pointer[State] // for readers, who need not wait for a sync
+	current        atomic.Pointer[State]   // for readers, who need not wait for a sync
+	currentReplica atomic.Pointer[Replica] // likewise
+	unsynced       atomic.Bool             // the commit index is not durable
 
 	mu sync.Mutex // comes before that of the Directory
 	logContent
@@ -50,25 +51,63 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	if _, _, err := apply(l.state, record); err != nil { // the directory would never open again
 		return nil, fmt.Errorf("the commit cannot be stored: %w", err)
 	}
-	room := logHeader + len(record)
-	if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
-		room += d.logReserve(next)
+	if l.replica != nil {
+		err = d.commitAsSole(record)
+	} else if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
+		err = d.appendToLog(record, d.logReserve(next))
+	} else {
+		err = d.appendToLog(record, 0)
 	}
-	if err := d.withReserve(func() error { return d.prepareLog(room) }); err != nil {
-		d.retireLog()
+	if errors.Is(err, ErrUnknownOutcome) {
 		return nil, err
 	}
-	b := withHeader(record, l.end)
-	if err = l.writeTwice(l.file, b, l.end); err == nil {
-		err = l.file.Sync()
+	if err == nil {
+		l.advance(next, edits, 0)
+		l.publish()
 	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, d.poison(InFile(d.file(logFile), err)))
-	}
-	l.advance(next, edits, len(b))
-	l.current.Store(next)
 	d.retireLog()
-	return next, nil
+	return l.state, err
+}
+
+// appendToLog writes a record durably, and leaves spare bytes after it.
+func (d *Directory) appendToLog(record []byte, spare int) error {
+	l := &d.log
+	if err := d.writable(); err != nil {
+		return err
+	}
+	if err := d.withReserve(func() error { return d.prepareLog(logHeader + len(record) + spare) }); err != nil {
+		return err
+	}
+	b := withHeader(record, l.end)
+	err := l.writeTwice(l.file, b, l.end)
+	if err == nil {
+		err = l.sync()
+	}
+	if err == nil {
+		l.end += len(b)
+		return nil
+	}
+	l.closeFile()
+	err = InFile(d.file(logFile), err)
+	if l.replica == nil || l.replica.IsSole() { // else the record commits nothing
+		err = d.poison(err)
+	}
+	return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+}
+
+func (l *commitLog) sync() error {
+	if err := l.file.Sync(); err != nil {
+		l.closeFile()
+		return err
+	}
+	l.unsynced.Store(false)
+	return nil
+}
+
+// publish shows the content to readers.
+func (l *commitLog) publish() {
+	l.current.Store(l.state)
+	l.currentReplica.Store(l.replica)
 }
 
 // prepareLog makes sure that there is a log with room further bytes, and that the node file
@@ -102,10 +141,8 @@ func (c *logContent) writeTwice(f vfs.File, b []byte, off int) error {
 // files say the same, so it does not matter which one an error leaves.
 func (d *Directory) rewriteLog(room int) error {
 	l, name := &d.log, d.file(logFile)
-	c, snapshot := l.logContent, l.snapshot()
-	c.half = (d.LogSize + 3*len(snapshot) + 2*room) &^ 4095
-	b := withHeader(append(binary.AppendUvarint(codec.AppendText(nil, NewID()), uint64(c.half)), snapshot...), 0)
-	c.first, c.end = string(b[:logHeader]), len(b)
+	c := l.logContent
+	b := c.begin(d.LogSize + 2*room)
 	f, err := d.fs.Create(name + tempSuffix)
 	if err != nil {
 		return InFile(name, err)
@@ -139,13 +176,15 @@ func (d *Directory) rewriteLog(room int) error {
 	}
 	if err != nil {
 		_ = d.fs.Remove(name + tempSuffix) // otherwise the next Open does it
+		return InFile(name, err)
 	}
-	return InFile(name, err)
+	l.unsynced.Store(false)
+	return nil
 }
 
 func (l *commitLog) closeFile() {
 	if l.file != nil {
-		_ = l.file.Close() // all is synced
+		_ = l.file.Close() // all that must be is synced
 		l.file = nil
 	}
 }
@@ -153,7 +192,7 @@ func (l *commitLog) closeFile() {
 // retireLog removes the log if it says nothing. After an error it stays.
 func (d *Directory) retireLog() {
 	l := &d.log
-	if l.half == 0 || len(l.state.Tables) > 0 || len(l.dropped) > 0 {
+	if l.half == 0 || l.replica != nil || len(l.state.Tables) > 0 || len(l.dropped) > 0 {
 		return
 	}
 	l.closeFile()
@@ -201,8 +240,8 @@ func (d *Directory) recoverLog() (err error) {
 // halves. Nothing tells a commit that a crash has torn from one that was damaged later.
 func (d *Directory) checkLogEnd() {
 	l := &d.log
-	bad := l.half > 0
-	for look := 0; bad && look < 2; look++ { // a node that only reads may see another process append
+	bad := l.half > 0 && (l.replica == nil || l.replica.IsSole()) // else others have the commit
+	for look := 0; bad && look < 2; look++ {                      // a node that only reads may see another process append
 		err := d.mapLog(func(file []byte) error {
 			bad = len(file) == 2*l.half && usedBytes(file) > l.end && recordAt(file, l.end) == nil
 			return nil
@@ -223,6 +262,9 @@ func (d *Directory) Warnings() []string { return d.warnings }
 func (d *Directory) loggedPieces() map[string]bool {
 	ids := map[string]bool{}
 	for _, t := range d.log.state.Tables {
+		if slices.ContainsFunc(d.ended, func(e Edit) bool { return e.ID == t.ID }) {
+			continue
+		}
 		for id := range piecesOf(t.Chunks) {
 			ids[id] = true
 		}
@@ -246,11 +288,10 @@ func (d *Directory) overrideEntries() {
 	all := d.entries
 	d.entries, d.overridden, d.ended = nil, nil, nil
 	for id, t := range l.state.Tables {
-		e := own[id]
-		if gone[id] {
-			d.ended = append(d.ended, Edit{ID: id, Old: t})
+		e := t.EntryWith(own[id])
+		if gone[id] || e.Dropped {
+			gone[id], d.ended = true, append(d.ended, Edit{ID: id, Old: t})
 		} else {
-			e.ID, e.Name, e.View = id, t.Name, t.View
 			d.entries = append(d.entries, e)
 		}
 	}
@@ -259,7 +300,7 @@ func (d *Directory) overrideEntries() {
 		switch {
 		case e.Dropped:
 			d.entries = append(d.entries, e)
-		case gone[table] || l.dropped[table] || of != nil && e.Made.Count <= of.Adopted:
+		case gone[table] || l.dropped[table] || of != nil && of.StatusOf(e, OriginOf(e)) == SegmentAdopted:
 			d.overridden = append(d.overridden, e)
 		case l.state.Tables[e.ID] != nil:
 		case e.Name == "" && e.Of == "": // of a piece, and damaged
@@ -268,11 +309,11 @@ func (d *Directory) overrideEntries() {
 			d.entries = append(d.entries, e)
 		}
 	}
-	s := l.state
-	if d.ended != nil {
-		s, _ = s.with(d.ended)
+	l.publish()
+	if d.ended != nil && l.replica == nil {
+		s, _ := l.state.with(d.ended)
+		l.current.Store(s)
 	}
-	l.current.Store(s)
 }
 
 func (d *Directory) RemoveDamaged() error {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,11 +32,14 @@ const (
 	nodeCopy  = nodeFile + ".copy"
 	nodeTitle = "eau2 store"
 	// 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing
-	// packed, 5 no pages, 6 no decimals, intervals and shapes, 7 and 8 no nested arrays.
+	// packed, 5 no pages, 6 no decimals, intervals and shapes, 7 and 8 no nested arrays, 10 no
+	// replicated log.
 	DirectoryFormat = 9
-	LogFormat       = 10 // DirectoryFormat with a logFile
-	oldLogFormat    = 8  // the same for format 7
+	LogFormat       = 11 // DirectoryFormat with a logFile
 )
+
+// logFormats are all formats with a logFile.
+var logFormats = []int{8, 10, LogFormat}
 
 // writeNode writes the node file and its copy, unless they are up to date. The log must be locked.
 func (d *Directory) writeNode() error {
@@ -63,7 +67,7 @@ func (d *Directory) needsLog() (bool, error) {
 	}
 	says := func(b []byte) bool {
 		i, err := parseNode(string(b))
-		return err == nil && (bytes.Equal(b, FormatNode(i, LogFormat)) || bytes.Equal(b, FormatNode(i, oldLogFormat)))
+		return err == nil && slices.ContainsFunc(logFormats, func(format int) bool { return bytes.Equal(b, FormatNode(i, format)) })
 	}
 	return says(b) || says(copied), nil
 }

@@ -303,3 +303,21 @@ func (v *DirectoryValues) Close() error {
 	}
 	return errors.Join(errs...)
 }
+
+// AppendStored appends a value as it is stored, which unlike Values.Raw may be packed.
+func AppendStored(to []byte, values Values, p ValueID) ([]byte, error) {
+	v, packed := values.(*DirectoryValues)
+	if !packed {
+		b, err := values.Raw(p)
+		return append(to, b...), err
+	}
+	at := v.slot(p)
+	if at == nil || at.pack == nil {
+		return nil, ErrNoValue
+	}
+	err := at.Read(func(b []byte) error {
+		to = append(to, b...)
+		return nil
+	})
+	return to, err
+}

@@ -2,13 +2,14 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -25,7 +26,14 @@ import (
 //	8  8  checksum of the record
 //
 // The first record is a snapshot. It begins with a new id and the size of a half.
+//
+// In a replicated log that id begins with replicatedMark, and the snapshot with the Replica. The
+// second record is a commit index, which is overwritten in the first half, and may be lost. Each
+// further record is a Batch.
 const (
+	replicatedMark = "replicated "
+	slotSize       = logHeader + 8
+
 	logFile    = "eau2.log"
 	logHeader  = 16
 	lengthBits = 40
@@ -37,6 +45,9 @@ type logContent struct {
 	dropped   map[string]bool // ids of tables that may still have entries
 	first     string          // the header of the snapshot, which tells this file from others
 	half, end int             // both are 0 if there is no file
+
+	replica *Replica // nil unless the log is replicated
+	slot    int      // the position of the commit index then
 }
 
 func emptyLog() logContent { return logContent{state: &State{}, dropped: map[string]bool{}} }
@@ -52,16 +63,50 @@ func (c *logContent) advance(next *State, edits []Edit, size int) {
 	}
 }
 
-// snapshot returns a record that makes c of an empty log.
-func (c *logContent) snapshot() []byte {
+// snapshotRecord returns a record that makes s of an empty state, and drops some tables.
+func snapshotRecord(s *State, dropped map[string]bool) []byte {
 	var edits []Edit
-	for _, id := range slices.Sorted(maps.Keys(c.state.Tables)) {
-		edits = append(edits, Edit{ID: id, New: c.state.Tables[id]})
+	for _, id := range slices.Sorted(maps.Keys(s.Tables)) {
+		edits = append(edits, Edit{ID: id, New: s.Tables[id]})
 	}
-	for _, id := range slices.Sorted(maps.Keys(c.dropped)) {
+	for _, id := range slices.Sorted(maps.Keys(dropped)) {
 		edits = append(edits, Edit{ID: id})
 	}
 	return appendRecord(nil, &State{}, edits)
+}
+
+// begin makes c the content of a new file with some room, and returns the first bytes of a half.
+func (c *logContent) begin(room int) []byte {
+	id, snapshot := NewID(), []byte(nil)
+	if c.replica == nil {
+		snapshot = snapshotRecord(c.state, c.dropped)
+	} else {
+		id, snapshot = replicatedMark+id, appendState(appendReplica(nil, c.replica), c.state, c.dropped)
+	}
+	c.half = (3*len(snapshot) + room) &^ 4095
+	b := withHeader(append(appendCount(codec.AppendText(nil, id), c.half), snapshot...), 0)
+	if c.replica != nil {
+		c.slot = len(b)
+		b = append(b, commitSlot(0, c.slot)...)
+	}
+	c.first, c.end = string(b[:logHeader]), len(b)
+	return b
+}
+
+func commitSlot(index uint64, off int) []byte {
+	return withHeader(binary.LittleEndian.AppendUint64(nil, index), off)
+}
+
+// commitIndex returns the commit index in the slot of a replicated log, or 0.
+func (c *logContent) commitIndex(file []byte) uint64 {
+	if c.replica == nil || c.slot+slotSize > len(file) {
+		return 0
+	}
+	b := bytes.Clone(file[c.slot:][:slotSize]) // another process may be writing it
+	if index := binary.LittleEndian.Uint64(b[logHeader:]); bytes.Equal(b, commitSlot(index, c.slot)) {
+		return index
+	}
+	return 0
 }
 
 func checkedLength(n uint64, off int) uint64 {
@@ -99,19 +144,54 @@ func (c *logContent) read(file []byte) (changed bool, err error) {
 	if c.half == 0 || len(file) != 2*c.half || string(file[:logHeader]) != c.first && string(file[c.half:][:logHeader]) != c.first {
 		return true, c.readAll(file)
 	}
+	commit := c.commitIndex(file) // first, so that its entries are among those that are read
 	for b := recordAt(file, c.end); b != nil; b = recordAt(file, c.end) {
 		changed, err = true, c.replay(b[logHeader:], len(b))
 		if err != nil {
-			break
+			return true, err
 		}
 	}
-	return changed, err
+	if commit > 0 && len(c.accept(c.replica.committing(commit))) > 0 {
+		changed = true
+	}
+	return changed, nil
+}
+
+// replayBatch is replay for a replicated log.
+func (c *logContent) replayBatch(record []byte, size int) error {
+	r := &codec.Reader{B: record}
+	b := readBatch(r)
+	if err := cmp.Or(r.End(), c.replica.check(b)); err != nil {
+		return c.misfit(err)
+	}
+	c.accept(b)
+	c.end += size
+	return nil
+}
+
+// replayReplica is replay for the first record of a replicated log.
+func (c *logContent) replayReplica(record []byte, size int) error {
+	r := &codec.Reader{B: record}
+	c.replica, c.slot = readReplica(r), size
+	s, edits, err := readState(r)
+	if err != nil {
+		return c.misfit(err)
+	}
+	c.advance(s, edits, size+slotSize)
+	return nil
+}
+
+func (c *logContent) misfit(err error) error {
+	return fmt.Errorf("%w: the record at byte %d does not fit those before: %v", ErrCorrupt, c.end, err)
 }
 
 func (c *logContent) replay(record []byte, size int) error {
+	if c.replica != nil {
+		return c.replayBatch(record, size)
+	}
 	next, edits, err := apply(c.state, record)
 	if err != nil {
-		return fmt.Errorf("%w: the record at byte %d does not fit those before: %v", ErrCorrupt, c.end, err)
+		return c.misfit(err)
 	}
 	c.advance(next, edits, size)
 	return nil
@@ -120,12 +200,17 @@ func (c *logContent) replay(record []byte, size int) error {
 func (c *logContent) readAll(file []byte) error {
 	b := recordAt(file, 0)
 	r := codec.Reader{B: b[min(logHeader, len(b)):]}
-	if _, half := r.Text(), r.Size(); r.Err != nil || half != int64(len(file)/2) || len(file)%2 != 0 {
+	id, half := r.Text(), r.Size()
+	if r.Err != nil || half != int64(len(file)/2) || len(file)%2 != 0 {
 		return fmt.Errorf("%w: the file is cut short, or both copies of its beginning are damaged", ErrCorrupt)
 	}
 	all := emptyLog()
 	all.first, all.half = string(b[:logHeader]), len(file)/2
-	if err := all.replay(r.B, len(b)); err != nil {
+	replay := all.replay
+	if strings.HasPrefix(id, replicatedMark) {
+		replay = all.replayReplica
+	}
+	if err := replay(r.B, len(b)); err != nil {
 		return err
 	}
 	if _, err := all.read(file); err != nil {
@@ -141,11 +226,7 @@ func (c *logContent) readAll(file []byte) error {
 		}
 		break
 	}
-	for id, t := range all.state.Tables {
-		if old := c.state.Tables[id]; reflect.DeepEqual(old, t) {
-			all.state.Tables[id] = old
-		}
-	}
+	all.state = all.state.sharing(c.state)
 	*c = all
 	return nil
 }
@@ -165,6 +246,9 @@ func usedBytes(file []byte) (used int) {
 // repair writes the records over their damaged copies, and zeros over a torn one at the end.
 func (c *logContent) repair(file []byte, f vfs.File) error {
 	for off := 0; ; {
+		if c.replica != nil && off == c.slot {
+			off += slotSize
+		}
 		last := off == c.end
 		b := recordAt(file, off)
 		if last {

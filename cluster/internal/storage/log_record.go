@@ -26,7 +26,7 @@ func (e Edit) drops() bool { return e.New == nil && !e.Release }
 
 // with returns the state after the edits, or ErrConflict.
 func (s *State) with(edits []Edit) (*State, error) {
-	next := &State{Tables: make(map[string]*TableState, len(s.Tables))}
+	next := &State{Tables: make(map[string]*TableState, len(s.Tables)), Epochs: s.Epochs}
 	maps.Copy(next.Tables, s.Tables)
 	edited, named := map[string]bool{}, map[string]string{} // ids, and ids by new name
 	for _, e := range edits {
@@ -40,13 +40,13 @@ func (s *State) with(edits []Edit) (*State, error) {
 			continue
 		}
 		next.Tables[e.ID] = e.New
-		if now == nil || now.Name != e.New.Name {
+		if (now == nil || now.Name != e.New.Name) && !e.New.HasEnded() {
 			named[e.New.Name] = e.ID
 		}
 	}
 	if len(named) > 0 {
 		for id, t := range next.Tables {
-			if owner, ok := named[t.Name]; ok && owner != id {
+			if owner, ok := named[t.Name]; ok && owner != id && !t.HasEnded() {
 				return nil, fmt.Errorf("%w: another table is called %s", ErrConflict, t.Name)
 			}
 		}
@@ -58,6 +58,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 //
 //	the id, whether the table is in the log, and if so its revision
 //	Release, and whether there is a new state; if so:
+//	the fields for a cluster, unless they are as before
 //	name, whether the view follows, the view, the counters, whether the schema follows, the schema
 //	steps that make the new list of chunks of the old one, each with a number n
 //
@@ -77,10 +78,11 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables[e.ID], &TableState{}), e.New
 		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
-		b = codec.AppendFlag(codec.AppendFlag(b, e.Release), t != nil)
+		b = codec.AppendFlag(b, e.Release)
 		if t == nil {
-			return b
+			return append(b, noState)
 		}
+		b = appendClusterFields(b, old, t)
 		b = codec.AppendFlag(codec.AppendText(b, t.Name), t.View != old.View)
 		if t.View != old.View {
 			b = codec.AppendText(b, t.View)
@@ -97,6 +99,36 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 		}
 		return appendSteps(b, old.Chunks, t.Chunks)
 	})
+}
+
+// What follows Release in an edit.
+const (
+	noState = iota
+	plainState
+	clusterState // since format 11
+)
+
+// appendClusterFields appends the kind of a state, and what only a node with a network changes.
+// Adopted rows are only ever added.
+func appendClusterFields(b []byte, old, t *TableState) []byte {
+	added := slices.DeleteFunc(slices.Clone(t.AdoptedRows), old.AdoptedRows.Contains)
+	if len(added) == 0 && t.Entry == old.Entry && t.OldestSchema == old.OldestSchema && t.Vacuumed == old.Vacuumed {
+		return append(b, plainState)
+	}
+	b = appendRanges(appendNumbers(append(b, clusterState), t.OldestSchema, t.Vacuumed), added)
+	e := t.Entry
+	for _, text := range []string{e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces} {
+		b = codec.AppendText(b, text)
+	}
+	return appendNumbers(b, e.Named.Count, e.Made.Count, uint64(e.Replicas))
+}
+
+func (r *recordReader) clusterFields(t *TableState) {
+	t.OldestSchema, t.Vacuumed = r.Uvarint(), r.Uvarint()
+	t.AdoptedRows = t.AdoptedRows.With(readRanges(&r.Reader)...)
+	e := &t.Entry
+	e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces = r.Text(), r.Text(), r.Text(), r.Text(), r.Text(), r.Text()
+	e.Named.Count, e.Made.Count, e.Replicas = r.Uvarint(), r.Uvarint(), r.Count(maxReplicas)
 }
 
 func samePiece(p, q *Piece) bool {
@@ -213,10 +245,14 @@ func (r *recordReader) edit(s *State) Edit {
 		e.Old = &TableState{Name: e.ID, Revision: revision}
 	}
 	e.Release = r.Flag()
-	if !r.Flag() {
+	kind := r.Count(clusterState)
+	if kind == noState {
 		return e
 	}
 	t := *cmp.Or(s.Tables[e.ID], &TableState{ID: e.ID})
+	if kind == clusterState {
+		r.clusterFields(&t)
+	}
 	t.Name = r.Text()
 	if r.Flag() {
 		t.View = r.Text()

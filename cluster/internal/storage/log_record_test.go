@@ -167,7 +167,7 @@ func TestReplayGivesTheSameStates(t *testing.T) {
 			live = next
 			replayed.advance(again, read, 0)
 			restored := emptyLog()
-			if err := restored.replay(replayed.snapshot(), 0); err != nil || describe(restored.state) != describe(live) || !maps.Equal(restored.dropped, replayed.dropped) {
+			if err := restored.replay(snapshotRecord(replayed.state, replayed.dropped), 0); err != nil || describe(restored.state) != describe(live) || !maps.Equal(restored.dropped, replayed.dropped) {
 				t.Fatalf("%v: the snapshot gives\n%swant\n%s", err, describe(restored.state), describe(live))
 			}
 		}

@@ -1,9 +1,17 @@
 package storage
 
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"strings"
+)
+
 // State is what the commit log says of the tables that it has changed. It overrides their entries.
 // A State and all that it points to never change.
 type State struct {
 	Tables map[string]*TableState // by id
+	Epochs map[string]uint64      // how often each node was fenced, by its id; see Proposal
 }
 
 // TableState is a version of a table in the log. Its rows are those of Chunks, followed by those of
@@ -20,10 +28,17 @@ type TableState struct {
 	LastColumn    int     // the greatest id that a column has had
 	NextIdentity  int64
 
-	// Adopted is the greatest Made.Count of the segments whose rows Chunks accounts for. Their entries
-	// no longer count.
+	// AdoptedRows has the appended rows that Chunks accounts for. They no longer count in a segment.
+	AdoptedRows RowRanges
+	// Adopted stands for all segments without an Origin up to this Made.Count. Only a node without a
+	// network raises it, because no segment can reach that late.
 	Adopted uint64
 	Chunks  []Chunk
+
+	// For a cluster:
+	Entry        Entry  // without Name and View; zero if the table has never been served
+	OldestSchema uint64 // segments of an earlier SchemaVersion no longer fit the table
+	Vacuumed     uint64 // the last Version that has no deleted values in its pieces
 }
 
 // Piece is a table or segment as it was written, in the role of a part of a table in the log. All
@@ -38,4 +53,55 @@ type Chunk struct {
 	Piece   *Piece
 	Index   int        // in the manifest of the piece
 	Deleted *Deletions // nil if all rows are live
+}
+
+// Ended returns what a replicated log remembers of a table that is dropped or replaced, until all
+// nodes have its tombstone. A replaced table is superseded, and so waits for late segments.
+func (t *TableState) Ended(replaced *Supersession) *TableState {
+	end := &TableState{ID: t.ID, Name: t.Name, View: droppedMark, Schema: &Schema{}, Entry: t.Entry}
+	if replaced != nil {
+		end.Name, end.View, end.Adopted, end.AdoptedRows = SupersededName(t.Name), replaced.Mark(), t.Adopted, t.AdoptedRows
+	}
+	return end
+}
+
+// HasEnded reports whether t is a result of Ended.
+func (t *TableState) HasEnded() bool { return strings.HasPrefix(t.View, markPrefix) }
+
+// OverriddenBy reports whether an entry of the table has a change that the log lacks, because it
+// was made without a majority: the table was dropped, replaced or renamed.
+func (t *TableState) OverriddenBy(e Entry) bool {
+	switch {
+	case e.Dropped:
+		return true
+	case t.Entry.Named.Count == 0:
+		return false
+	case IsSuperseded(e):
+		return e.View != t.View
+	}
+	return !t.HasEnded() && e.Named.Compare(t.Entry.Named) > 0
+}
+
+// EntryWith returns the entry that is in force, given the one that the node has, which may be zero.
+func (t *TableState) EntryWith(e Entry) Entry {
+	switch {
+	case t.View == droppedMark:
+		return Entry{ID: t.ID, Dropped: true}
+	case t.OverriddenBy(e):
+		return e
+	}
+	e = cmp.Or(t.Entry, e)
+	e.ID, e.Name, e.View = t.ID, t.Name, t.View
+	return e
+}
+
+// sharing returns s with the pointers of an earlier state for the tables that are the same.
+func (s *State) sharing(earlier *State) *State {
+	same := &State{Tables: maps.Clone(s.Tables), Epochs: s.Epochs}
+	for id, t := range s.Tables {
+		if old := earlier.Tables[id]; reflect.DeepEqual(old, t) {
+			same.Tables[id] = old
+		}
+	}
+	return same
 }

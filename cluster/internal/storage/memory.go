@@ -16,11 +16,11 @@ type memory struct {
 	budget column.Budget // of the tables
 	mu     sync.Mutex
 	pairs  map[Key][]byte
-	state  *State
+	logContent
 }
 
 func NewMemory(b column.Budget) *memory {
-	return &memory{budget: b, pairs: map[Key][]byte{}, state: &State{}}
+	return &memory{budget: b, pairs: map[Key][]byte{}, logContent: emptyLog()}
 }
 
 func (m *memory) State() *State {
@@ -37,6 +37,28 @@ func (m *memory) Commit(edits []Edit) (*State, error) {
 		m.state = next
 	}
 	return next, err
+}
+
+func (m *memory) Replica() *Replica {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.replica
+}
+
+func (m *memory) Restore(r Replica, s *State) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.replica, m.state = &r, s.sharing(m.state)
+	return nil
+}
+
+func (m *memory) Save(b Batch) ([]Outcome, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.replica.check(b); err != nil {
+		return nil, err
+	}
+	return m.accept(b), nil
 }
 
 func (m *memory) NewTable(string, bool) Sink {

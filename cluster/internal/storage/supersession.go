@@ -20,6 +20,8 @@ const (
 	supersededMark = markPrefix + "superseded " // of a table; its supersession follows
 	RecoveredMark  = markPrefix + "recovered"   // of a late segment whose rows are in another table
 	commitMark     = markPrefix + "commit "     // of a segment; see CommitMark. RecoveredMark is greater
+	originMark     = markPrefix + "origin "     // of a segment; see Origin. RecoveredMark is greater
+	droppedMark    = markPrefix + "dropped"     // of a TableState only; see TableState.Ended
 )
 
 // CommitMark returns the View of a segment that a transaction has written under the lock of its
@@ -54,6 +56,8 @@ type Supersession struct {
 	At     time.Time
 	Absent []string          // ids of the nodes that were missing then
 	Seen   map[string][]Span // by the node that made the segments, in order
+
+	Version uint64 // of the table in the commit log, or 0. Later commits were missed
 }
 
 // Span stands for a segment, by the counters of the first and the last append in it.
@@ -88,6 +92,9 @@ func (r *Supersession) Mark() string {
 	for _, id := range r.Absent {
 		b = codec.AppendText(b, id)
 	}
+	if r.Version > 0 { // in the place of a node without an id
+		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
+	}
 	room := base64.RawStdEncoding.DecodedLen(MaxView-len(supersededMark)) - 2*MaxID
 	for _, node := range slices.Sorted(maps.Keys(r.Seen)) {
 		var spans []byte
@@ -118,6 +125,9 @@ func SupersessionOf(e Entry) *Supersession {
 	}
 	for len(in.B) > 0 && in.Err == nil {
 		node, spans := in.Text(), codec.Reader{B: in.Bytes()}
+		if node == "" {
+			r.Version = spans.Uvarint()
+		}
 		for last := uint64(0); len(spans.B) > 0 && spans.Err == nil; {
 			s := Span{first: last + spans.Uvarint()}
 			s.last, s.Rows, s.Hash = s.first+spans.Uvarint(), spans.Size(), spans.Uvarint()
