@@ -11,7 +11,7 @@ import (
 )
 
 // A plain append holds no lock while it writes, so its table may be rewritten meanwhile: by Vacuum,
-// by a change in a cluster, or by a replacement. If the new table has the same definition, the rows
+// or by a replacement. If the new table has the same definition, the rows
 // go there, as if they had come afterwards. Other definitions need other rows. So a statement can
 // make changes of the definition wait for it: see Node.ShareSchema.
 
@@ -120,7 +120,7 @@ func (w *Writer) follow(ctx context.Context) error {
 	if !w.fits(t) {
 		return ErrReplaced
 	}
-	w.entry.Of, w.schemaVersion = t.stored.id, schemaVersion(t.state())
+	w.entry.Of, w.schemaVersion, w.columnIDs = t.stored.id, schemaVersion(t.state()), columnIDs(t.state())
 	return nil
 }
 

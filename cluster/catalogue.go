@@ -15,6 +15,7 @@ type catalogue struct {
 	entries    Entries
 	nameIndex                         // of the present entries
 	superseded []string               // ids of the superseded tables
+	hidden     map[string][]string    // ids of the early and late segments of each table
 	obsolete   map[string]bool        // ids of obsolete entries
 	targets    map[*appendTarget]bool // of the running appends
 	clock      uint64                 // the greatest counter of all stamps so far
@@ -31,6 +32,7 @@ type nameIndex struct {
 	// commits has the greatest commit mark among the segments of each table, by its id.
 	commits map[string]uint64
 	logged  map[string]*storage.TableState // the tables of the log, by id
+	origins map[string]*storage.Origin     // of the segments that have one, by id
 
 	recovered map[string][]string // see Snapshot.Recovered
 }
@@ -70,6 +72,11 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 	if !known {
 		return Merge(e, e), true
 	}
+	if t := c.logged[e.ID]; t != nil && !t.OverriddenBy(e) {
+		return old, false
+	} else if t != nil && !t.OverriddenBy(old) {
+		return Merge(e, e), true
+	}
 	merged = Merge(old, e)
 	return merged, merged != old
 }
@@ -80,6 +87,7 @@ func (c *catalogue) resolve() {
 	c.nameIndex = nameIndex{
 		ids: make(map[string]string, len(c.live())), renamed: map[string]string{},
 		segments: map[string][]string{}, watermarks: map[string]uint64{}, commits: map[string]uint64{}, logged: c.logged,
+		origins: c.origins,
 	}
 	c.resolveSegments()
 	c.superseded = nil
@@ -95,7 +103,7 @@ func (c *catalogue) resolve() {
 		}
 		if id, taken := c.ids[e.Name]; taken {
 			other := c.live()[id]
-			if compareAge(other, e) < 0 {
+			if c.keepsName(other, e) {
 				e, other = other, e
 			}
 			late = append(late, other)
@@ -112,6 +120,14 @@ func (c *catalogue) resolve() {
 	}
 	c.resolveRecovered()
 	c.resolveTargets()
+}
+
+// keepsName reports whether e keeps a name that f has, too: a table of the log does, or the older.
+func (c *catalogue) keepsName(e, f Entry) bool {
+	if logged := c.logged[e.ID] != nil; logged != (c.logged[f.ID] != nil) {
+		return logged
+	}
+	return compareAge(e, f) < 0
 }
 
 // isNamed reports whether a table has a name, and so was neither dropped nor replaced.

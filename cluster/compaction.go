@@ -29,6 +29,7 @@ const (
 type mergeInput struct {
 	entry       Entry
 	stored      *stored // without a reference
+	origin      *storage.Origin
 	rows, bytes int64
 }
 
@@ -89,10 +90,10 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 // mergeInputs returns the table with the id of, or nil, and the segments that this node has made.
 func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all []mergeInput) {
 	n.mu.RLock()
-	table = n.tables[of]
+	table, state := n.tables[of], n.catalogue.logged[of]
 	for _, id := range n.catalogue.segments[of] {
 		if e := n.catalogue.live()[id]; e.Made.Node == n.id && n.tables[id] != nil {
-			all = append(all, mergeInput{entry: e, stored: n.tables[id]})
+			all = append(all, mergeInput{entry: e, stored: n.tables[id], origin: n.catalogue.origins[id]})
 		}
 	}
 	n.mu.RUnlock()
@@ -102,7 +103,9 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 	for i := range all {
 		s := &all[i]
 		size := s.stored.size.Load()
-		if size == nil {
+		if !mayMerge(state, s.origin) {
+			size = &segmentSize{bytes: math.MaxInt64}
+		} else if size == nil {
 			var err error
 			if size, err = n.measure(ctx, s.entry.ID); err == nil {
 				s.stored.size.Store(size)
@@ -232,6 +235,15 @@ func nextRun(all []segmentSize, limit int64) (run chunkRange, bytes int64) {
 
 // mergeSegments makes one segment of several, which follow each other among those of this node.
 func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64) error {
+	var merged storage.Origin
+	for i, s := range run {
+		ranges := s.origin.Ranges(s.entry.ID, s.rows)
+		if len(merged.Rows)+len(ranges) > maxMergedRanges {
+			run = run[:i]
+			break
+		}
+		merged.Append(ranges...)
+	}
 	first, last := run[0].entry, run[len(run)-1].entry
 	table, err := n.Table(ctx, n.nameOf(first.Of))
 	if err != nil {
@@ -247,19 +259,20 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 		defer pieces[i].Release()
 		size.rows += s.rows
 	}
-	if !slices.Equal(table.Fields(), pieces[0].Fields()) {
+	irregular := func(s mergeInput) bool { return isIrregular(table.state(), s.origin) }
+	if !slices.Equal(table.Fields(), pieces[0].Fields()) || slices.ContainsFunc(run, irregular) {
 		return ErrReplaced
 	}
 	w := &Writer{
 		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: table.Fields(), size: size, tableLeaves: table.appendedLeaves(),
 		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)}, typed: table.Typed(),
-		schemaVersion: schemaVersion(table.state()),
+		schemaVersion: schemaVersion(table.state()), columnIDs: columnIDs(table.state()), mergedRows: merged.Rows,
 	}
 	commit := uint64(0)
 	for _, s := range run {
 		commit = max(commit, storage.CommitOf(s.entry))
 	}
-	if commit > 0 {
+	if commit > 0 && n.logMode() == noLog {
 		w.entry.View = storage.CommitMark(commit)
 	}
 	if err := w.begin(ctx); err != nil {

@@ -2,15 +2,16 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // The compaction of a table in the log rewrites chunks in their places: those that are a quarter
 // deleted, those of a piece whose files are a third dead, and runs of small ones. It needs the lock
-// of the table only to commit.
+// of the table only to commit. In a cluster it runs on the leader.
 const (
 	minGarbage = 1024 // deleted rows that are worth a rewrite
 	// Chunks that are a quarter deleted wait until this part of the table is. So the oldest one, which
@@ -38,7 +39,7 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 		return false, nil
 	}
 	runs := t.version.dueRuns(n.mergeLimit())
-	if runs == nil {
+	if runs == nil || n.LogStatus().Role != RoleLeader {
 		return false, nil
 	}
 	r, err := rewriteChunks(ctx, t, runs, false)
@@ -46,40 +47,47 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 		return false, err
 	}
 	defer r.piece.Release()
-	r.piece.stored.acquire()
 	err = n.commitRewritten(ctx, t, r)
 	return err == nil, err
 }
 
-// commitRewritten puts the chunks of r into the present version of t. It takes over a reference to
-// their piece.
+// commitRewritten puts the chunks of r into the present version of t, or else removes their files.
 func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) error {
-	piece := r.piece.stored
-	defer func() {
-		if piece != nil {
-			n.discard(piece)
+	mode, piece := n.logMode(), r.piece.stored
+	pieces := map[string]*stored{piece.id: piece}
+	err := n.withReplicas(ctx, mode, pieces, func() error {
+		waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
+		defer cancel()
+		release, err := n.lockAtLeader(waiting, lockReplacing, t.name)
+		if err != nil {
+			return err
 		}
-	}()
-	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
-	defer cancel()
-	release, err := n.locks.lock(waiting, lockReplacing+t.name)
-	if err != nil {
-		return err
+		defer release()
+		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return r.record(ctx, n.logged(t.stored.id)) })
+	})
+	if !mayHaveCommitted(err) {
+		n.removeValues(piece)
 	}
-	defer release()
-	n.change.Lock()
-	defer n.change.Unlock()
-	old := n.logged(t.stored.id)
-	if old == nil || n.tables == nil {
-		return ErrReplaced
+	if errors.Is(err, errAllDeleted) {
+		return nil
+	}
+	return err
+}
+
+var errAllDeleted = errors.New("all rewritten rows are deleted by now")
+
+// record returns the commit of r to the present state of its table, which may be nil.
+func (r *rewritten) record(ctx context.Context, old *storage.TableState) (record, error) {
+	if old == nil {
+		return record{}, ErrReplaced
 	}
 	next, err := r.apply(ctx, old)
 	if err != nil {
-		return err
+		return record{}, err
+	} else if !slices.Contains(pieceIDs(next), r.piece.ID()) {
+		return record{}, errAllDeleted
 	}
-	pending := map[string]*stored{piece.id: piece}
-	piece = nil
-	return n.commitEdits([]storage.Edit{{ID: old.ID, Old: old, New: successor(old, *next)}}, pending)
+	return record{edits: []storage.Edit{revise(old, *next)}}, nil
 }
 
 // dueRuns returns the runs of the chunks of g's state that compaction should rewrite next, or nil.
@@ -126,42 +134,6 @@ func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) 
 	return nil
 }
 
-// Vacuum returns when the values that were deleted from a table have left the directory, and so
-// have the files that were set aside as damaged. A table of the log becomes a plain one, with
-// another id, unless it has retention.
-func (n *Node) Vacuum(ctx context.Context, name string) error {
-	return failTable("vacuum", name, n.vacuum(ctx, name))
-}
-
-func (n *Node) vacuum(ctx context.Context, name string) error {
-	now := n.Snapshot()
-	switch id := now.ids[name]; {
-	case n.txOf(ctx) != nil:
-		return sqlstate.New(sqlstate.ActiveTransaction, "that is not possible within a transaction")
-	case id == "":
-		return ErrNoTable
-	case now.logged[id] != nil:
-		release, err := n.locks.lock(ctx, lockRewriting+id) // a compaction may have copied deleted rows
-		if err != nil {
-			return err
-		}
-		defer release()
-		if err := n.Retaining(ctx, now.logged[id].Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) }); err != nil {
-			return err
-		}
-	}
-	return n.Purge(ctx)
-}
-
-// Logged returns the schemas of the tables in the log, by name. The caller must not change them.
-func (n *Node) Logged() map[string]*Schema {
-	all := map[string]*Schema{}
-	for _, state := range n.Snapshot().logged {
-		all[state.Name] = state.Schema
-	}
-	return all
-}
-
 // Logged reports whether t is in the log, so that its dictionaries and statistics may have values
 // of deleted rows.
 func (t *Table) Logged() bool { return t.state() != nil }
@@ -178,20 +150,4 @@ func (n *Node) Retaining(ctx context.Context, s *Schema, f func(context.Context)
 		return err
 	}
 	return tx.Commit(ctx)
-}
-
-// makePlain replaces a table by a copy.
-func (n *Node) makePlain(ctx context.Context, name string) error {
-	r, err := n.Replacing(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer r.End()
-	t, err := n.Table(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer t.Release()
-	r.Read(t)
-	return r.commitCopy(ctx, t)
 }

@@ -35,7 +35,7 @@ func bitsOf(c *content) chunkBits {
 func (n *Node) durableChunks(id string) (chunkBits, error) {
 	leaving := n.withdrawn.of(id) // read before the chunks: see the package documentation
 	n.mu.RLock()
-	s, owed := n.tables[id], n.dirty[id]
+	s, owed := n.piece(nil, id), n.dirty[id]
 	if s != nil && !s.acquire() {
 		s = nil
 	}
@@ -99,7 +99,7 @@ func (n *Node) askDurableChunks(ctx context.Context, id string, members []Member
 // member does not answer.
 func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
 	kept, err := n.askDurableChunks(ctx, s.id, members)
-	if s.manifest() == nil { // a segment that a standalone node began, and that could not be stored
+	if s.manifest() == nil { // a small segment that could not be stored
 		return 0, err
 	}
 	nodes = len(kept)
@@ -139,21 +139,25 @@ func (n *Node) liveReplicas(ctx context.Context, s *stored) int {
 	return nodes
 }
 
-// mayStillCommit reports whether the entry of a prepared table may still come. Only the coordinator
-// of its load can say that it will not. While that node does not answer, and is not permanently
-// lost, the table is retained.
+// mayStillCommit reports whether the entry or the record of a prepared table may still come. Only
+// the coordinator of its load can say that it will not. While that node does not answer, and is not
+// permanently lost, the table is retained. A coordinator that has restarted or given up cannot
+// speak for what it has proposed, so a fence decides that.
 func (n *Node) mayStillCommit(s *stored) bool {
 	m := s.manifest()
-	if n.net == nil || m == nil || m.Home == n.id {
+	if n.net == nil || m == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
 	defer cancel()
-	answer, err := n.net.Call(ctx, m.Home, kindAwait, []byte(s.id))
-	if err != nil {
-		return !n.permanentlyLost(m.Home)
+	answer, err := n.call(ctx, Member{ID: m.Home}, kindAwait, []byte(s.id))
+	if len(answer) > 0 || err != nil && !n.permanentlyLost(m.Home) {
+		return true
+	} else if n.backend.Replica() == nil {
+		return false
 	}
-	return len(answer) > 0
+	g, err := n.logGroup()
+	return err != nil || g.Fence(ctx, m.Home) != nil
 }
 
 // permanentlyLost reports whether a node has left permanently, or has been away for lostTime.
@@ -169,7 +173,7 @@ func (n *Node) permanentlyLost(id string) bool {
 func (n *Node) commitStatus(id string) []byte {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	if _, live := n.catalogue.live()[id]; live || n.coordinating[id] {
+	if n.piece(nil, id) != nil || n.coordinating[id] {
 		return []byte{1}
 	}
 	return nil

@@ -28,10 +28,21 @@ func (n *Node) Depart(ctx context.Context) error {
 	r := n.repairer()
 	select {
 	case <-r.drained:
-		return nil
+		return n.resign(ctx)
 	case <-r.ctx.Done():
 		return ErrClosed
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// resign gives up the vote of a node that departs. Without a majority it counts as a dead voter.
+func (n *Node) resign(ctx context.Context) error {
+	if g := n.group.Load(); g != nil {
+		if err := (*g).Resign(ctx); !errors.Is(err, ErrNoMajority) {
+			return err
+		}
+		n.warn(ctx, "there is no majority, so this node still counts as a voter: run ALTER CLUSTER FORGET for it at another")
+	}
+	return nil
 }

@@ -44,6 +44,8 @@ var (
 	ErrConflict = storage.ErrConflict
 	// ErrConstraint means that a row violates NOT NULL or a key.
 	ErrConstraint = errors.New("constraint violated")
+	// ErrNoMajority means that too few voters can be reached for a change. It has changed nothing.
+	ErrNoMajority = errors.New("the commit log has no majority")
 	// ErrUnknownOutcome means that a commit may or may not have taken effect.
 	ErrUnknownOutcome = storage.ErrUnknownOutcome
 )
@@ -59,6 +61,10 @@ var (
 	ErrUnavailable = errors.New("the node cannot be reached") // or the connection broke
 	ErrGarbled     = errors.New("garbled message")            // the bytes are not what a node sends
 )
+
+// ErrStandalone means that two nodes cannot join, because one has a commit log and cannot replicate
+// it: it runs an older release, or its program does not import package cluster/replicate.
+var ErrStandalone = errors.New("has changes that only a single node can store: before it forms a cluster, end its transactions, turn off retention, and run VACUUM")
 
 // ErrClosed is returned for an object that was closed, committed, aborted or released, and for a
 // change at a node that has left its cluster.
@@ -88,7 +94,7 @@ var registry = struct {
 		"canceled": context.Canceled, "deadline": context.DeadlineExceeded, "not exist": fs.ErrNotExist, "permission": fs.ErrPermission,
 		"no table": ErrNoTable, "replaced": ErrReplaced, "table exists": ErrTableExists, "no value": ErrNoValue, "value exists": ErrValueExists, "no node": ErrNoNode,
 		"moved": ErrMoved, "read only": ErrReadOnly, "corrupt": ErrCorrupt, "version": ErrVersion, "garbled": ErrGarbled, "node closed": ErrClosed, "node unavailable": ErrUnavailable,
-		"conflict": ErrConflict, "constraint": ErrConstraint, "unknown outcome": ErrUnknownOutcome,
+		"conflict": ErrConflict, "constraint": ErrConstraint, "unknown outcome": ErrUnknownOutcome, "no majority": ErrNoMajority,
 	},
 	types: map[string]errorType{},
 }

@@ -38,6 +38,14 @@ const (
 	kindVersions = "versions" // Call: names of tables; a tableReport for each
 	kindPurge    = "purge"    // Call: nothing; see Node.purge
 	kindRelay    = "relay"    // Call: entries, which this node announces; see Node.relay
+
+	// Since logProtocol. All but the first have one block as their answer; see Node.exchange.
+	kindWriteLock = "write lock" // Fetch: the name of a lock; see Node.serveWriteLock
+	kindLog       = "log"        // Fetch, or Send if it is large: a request to a consensus.Group
+	kindLogIndex  = "log index"  // Fetch: nothing; LogStatus.Applied
+	kindPiece     = "piece"      // Fetch: the id of a piece and the blocks of its load; nothing
+	kindEntries   = "entries"    // Fetch: an entryRequest; entries
+	kindRevision  = "revision"   // Fetch: a revisionID; a state with that table
 )
 
 // handler is a Node as other nodes see it.
@@ -46,7 +54,33 @@ type handler Node
 func (h *handler) Merge(entries []Entry) error { return (*Node)(h).merge(entries) }
 
 func (h *handler) Entries() []Entry {
-	return (*Node)(h).entries()
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return slices.DeleteFunc(h.catalogue.list(), func(e Entry) bool { return !e.Dropped && !h.catalogue.gossips(e.ID) })
+}
+
+// Keeps reports whether Entries still has a live entry. A Network that holds a copy of the
+// catalogue must remove the others, because the log has taken their place.
+func (h *handler) Keeps(id string) bool {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return h.catalogue.gossips(id)
+}
+
+// Leaving is for a Network that closes: no statement runs any more, and it still reaches others.
+func (h *handler) Leaving() { (*Node)(h).stopLog() }
+
+// maxRequest is the most bytes that should be sent as a request, and not as blocks.
+const maxRequest = 512 << 10
+
+// exchange is a Fetch whose answer is one block. It costs less than a Call, and the answer may be
+// large.
+func (n *Node) exchange(ctx context.Context, node, kind string, request []byte) (reply []byte, err error) {
+	err = n.net.Fetch(ctx, node, kind, request, func(b []byte) error {
+		reply = b
+		return nil
+	})
+	return reply, err
 }
 
 // call calls a member, which may be this node.
@@ -105,7 +139,25 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 
 func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out func([]byte) error) error {
 	n := (*Node)(h)
+	reply := func(b []byte, err error) error {
+		if err != nil {
+			return err
+		}
+		return out(b)
+	}
 	switch kind {
+	case kindWriteLock:
+		return n.serveWriteLock(ctx, string(request), out)
+	case kindLog:
+		return reply(n.serveLog(ctx, request))
+	case kindLogIndex:
+		return out(Encode(n.LogStatus().Applied))
+	case kindPiece:
+		return n.evictIfFull(n.receivePiece(ctx, request))
+	case kindEntries:
+		return reply(n.serveEntries(request))
+	case kindRevision:
+		return reply(n.serveRevision(string(request)))
 	case kindValues:
 		return n.serveValues(ctx, request, out)
 	case kindClaim:
@@ -129,6 +181,12 @@ func (h *handler) Receive(ctx context.Context, kind string, request []byte, next
 		return nil, n.evictIfFull(n.receive(ctx, string(request), next))
 	case kindPart:
 		return nil, n.evictIfFull(n.receivePart(ctx, string(request), next))
+	case kindLog:
+		b, err := next()
+		if err != nil {
+			return nil, err
+		}
+		return n.serveLog(ctx, slices.Clone(b))
 	case kindPut, kindCopy:
 		return nil, n.store.servePut(ctx, kind, request, next)
 	}

@@ -28,6 +28,8 @@ type NodeHealth struct {
 	Lacks  int    // chunks that it should have but does not have yet
 	Repair Repair // how far it is with copying them
 	Err    error  // why there is no report
+	Role   Role   // in the replication of the commit log
+	Lag    int64  // entries of that log which another node shows, and this one does not
 }
 
 // TableHealth is the state of the chunks of a table.
@@ -54,18 +56,17 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 	}
 	asking.Wait()
 	h := Health{Nodes: make([]NodeHealth, len(members))}
-	for i, m := range members {
-		h.Nodes[i] = NodeHealth{Member: m, Repair: reports[i].repair, Err: reports[i].err}
+	roles, applied := n.LogStatus().Roles, uint64(0)
+	for _, r := range reports {
+		applied = max(applied, r.applied)
 	}
-	for _, e := range n.entries() {
-		if !storage.HasValues(e) {
-			continue
-		}
-		if state := n.logged(e.ID); state != nil && len(members) > 0 { // this node is the only one
-			h.Nodes[0].Chunks += len(state.Chunks)
-			h.Tables = append(h.Tables, TableHealth{Name: state.Name, Chunks: len(state.Chunks), Copies: 1})
-			continue
-		}
+	for i, m := range members {
+		h.Nodes[i] = NodeHealth{Member: m, Repair: reports[i].repair, Err: reports[i].err, Role: roles[m.ID], Lag: int64(applied - reports[i].applied)}
+	}
+	for _, t := range n.findLogged(func(t *storage.TableState, e Entry) bool { return storage.HasValues(e) && len(t.Chunks) == 0 }) {
+		h.Tables = append(h.Tables, TableHealth{Name: t.name, Copies: max(t.entry.Replicas, 1)})
+	}
+	for _, e := range n.livePieces() {
 		err := n.tableHealth(ctx, e, members, reports, &h)
 		if err != nil && !errors.Is(err, ErrNoTable) {
 			h.Tables = append(h.Tables, TableHealth{Name: n.nameOf(e.ID), Err: err})
@@ -92,7 +93,7 @@ func joinSegments(sorted []TableHealth) (tables []TableHealth) {
 }
 
 // tableHealth adds a table to h.
-func (n *Node) tableHealth(ctx context.Context, e Entry, members []Member, reports []report, h *Health) error {
+func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, reports []report, h *Health) error {
 	t, err := n.TableOf(ctx, e.ID)
 	if err != nil {
 		return err
@@ -128,7 +129,7 @@ func (n *Node) tableHealth(ctx context.Context, e Entry, members []Member, repor
 func (n *Node) nameOf(id string) string {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return n.catalogue.name(id)
+	return n.catalogue.name(n.entryID(id))
 }
 
 // entries returns the catalogue in order of ids.
@@ -143,10 +144,7 @@ func (n *Node) entries() []Entry {
 func (n *Node) Lacks(ctx context.Context) (int, error) {
 	members := n.Members()
 	lacks := 0
-	for _, e := range n.entries() {
-		if !storage.HasValues(e) {
-			continue
-		}
+	for _, e := range n.livePieces() {
 		t, err := n.TableOf(ctx, e.ID)
 		if errors.Is(err, ErrNoTable) {
 			continue
@@ -165,9 +163,10 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 
 // report is what a node says about itself.
 type report struct {
-	repair Repair
-	have   map[string]chunkBits // by table
-	err    error
+	repair  Repair
+	have    map[string]chunkBits // by table
+	applied uint64               // see LogStatus; it is not among the bytes
+	err     error
 }
 
 func (n *Node) askHealth(ctx context.Context, m Member) report {
@@ -179,6 +178,11 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 		return report{err: atNode(m.ID, err)}
 	}
 	r, err := parseReport(b)
+	if err == nil && !lacksLog(m) {
+		if b, err = n.exchange(ctx, m.ID, kindLogIndex, nil); err == nil {
+			err = Decode(b, &r.applied)
+		}
+	}
 	if err != nil {
 		return report{err: atNode(m.ID, err)}
 	}
@@ -186,11 +190,8 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 }
 
 func (n *Node) report() report {
-	r := report{repair: n.Progress(), have: map[string]chunkBits{}}
-	for _, e := range n.entries() {
-		if !storage.HasValues(e) {
-			continue
-		}
+	r := report{repair: n.Progress(), applied: n.LogStatus().Applied, have: map[string]chunkBits{}}
+	for _, e := range n.livePieces() {
 		if b, err := n.localChunks(e.ID); err == nil { // without an answer the node has no chunk
 			r.have[e.ID] = b
 		}

@@ -296,6 +296,7 @@ type prepared struct {
 	node    *Node
 	timer   *time.Timer
 	awaited bool          // its entry may still come
+	orphan  bool          // it was found when the node was opened
 	ttl     time.Duration // how long it is retained
 
 	mu     sync.Mutex
@@ -308,6 +309,9 @@ func (n *Node) prepare(s *stored, ttl time.Duration) error {
 	defer n.mu.Unlock()
 	if n.tables == nil {
 		return ErrClosed
+	}
+	if n.pieces[s.id] != nil { // its coordinator has given up on this node
+		return errLoadEnded
 	}
 	n.retain(s, ttl, true)
 	return nil
@@ -331,6 +335,7 @@ func (n *Node) retainOrphans() {
 	for _, id := range n.backend.Orphans() {
 		if c, err := n.loadContent(id); err == nil { // else installEntries tries again
 			n.retain(newStored(id, n, c), prepareTimeout, true)
+			n.prepared[id].orphan = true
 		}
 	}
 }

@@ -25,6 +25,8 @@ type layout struct {
 	chunks   []chunkRef
 	rows     int64
 
+	irregular map[int]irregularSegment // by the position of the piece
+
 	fields []column.Field
 	leaves []shapes.Leaf
 	// positions has the position in each piece of each column and leaf, or -1 if the piece is older
@@ -53,11 +55,13 @@ type layoutColumn struct {
 	fill    *column.Array // see layout.fill
 }
 
-// Separators in the id of a version: between those of its pieces, and before the revision of a
-// table in the log.
+// Separators in the id of a version: between those of its pieces, before the revision of a table in
+// the log, and before the origin of a segment. The id of Table.WithRowIDs has a suffix.
 const (
 	idSeparator       = "+"
 	revisionSeparator = "@"
+	originSeparator   = "~"
+	rowIDSuffix       = "#"
 )
 
 var uncommitted atomic.Uint64 // counts the versions that only a Tx sees
@@ -90,14 +94,27 @@ func piecesOf(state *storage.TableState) (pieces []*storage.Piece) {
 	return pieces
 }
 
-// layoutOf returns the layout of a version of the table s. Its pieces are those of the state, if
-// there is one, and then whole ones. It caches the last layout.
-func (s *stored) layoutOf(state *storage.TableState, pieces []*Table) (*layout, error) {
-	same := func(c *content, p *Table) bool { return c == p.content }
-	if l := s.layout.Load(); l != nil && l.state == state && slices.EqualFunc(l.contents, pieces, same) {
+// layoutOf returns the layout of a version of the table s, which is not in the log.
+func (s *stored) layoutOf(pieces []*Table) (*layout, error) {
+	if l := s.cachedLayout(nil, pieces); l != nil {
 		return l, nil
 	}
-	l := &layout{state: state, contents: make([]*content, len(pieces))}
+	return s.newLayout(nil, pieces, nil)
+}
+
+// cachedLayout returns the last result of newLayout if it is that of this version, or else nil.
+func (s *stored) cachedLayout(state *storage.TableState, pieces []*Table) *layout {
+	same := func(c *content, p *Table) bool { return c == p.content }
+	if l := s.layout.Load(); l != nil && l.state == state && slices.EqualFunc(l.contents, pieces, same) {
+		return l
+	}
+	return nil
+}
+
+// newLayout returns the layout of a version of the table s. Its pieces are those of the state, if
+// there is one, and then segments.
+func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular map[int]irregularSegment) (*layout, error) {
+	l := &layout{state: state, contents: make([]*content, len(pieces)), irregular: irregular}
 	for i, p := range pieces {
 		l.contents[i] = p.content
 	}
@@ -109,6 +126,13 @@ func (s *stored) layoutOf(state *storage.TableState, pieces []*Table) (*layout, 
 	}
 	var ids []string
 	for i := len(listed); i < len(pieces); i++ {
+		if segment, is := irregular[i]; is {
+			for _, c := range segment.chunks {
+				l.chunks = append(l.chunks, chunkRef{i, c.Index, c.Deleted})
+			}
+			ids = append(ids, segment.ref)
+			continue
+		}
 		if !slices.Equal(pieces[i].Fields(), l.fields) {
 			return nil, errOtherColumns
 		}
@@ -170,13 +194,16 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 		plain[col] = col
 	}
 	for i, c := range l.contents {
-		at := plain
+		at, piece := plain, l.irregular[i].piece
 		if i < len(listed) {
+			piece = listed[i]
+		}
+		if piece != nil {
 			at = make([]int, len(l.fields))
 			for col, f := range l.state.Schema.Columns {
 				at[col] = col
-				if col >= len(listed[i].Columns) || listed[i].Columns[col] != f.ID {
-					at[col] = slices.Index(listed[i].Columns, f.ID)
+				if col >= len(piece.Columns) || piece.Columns[col] != f.ID {
+					at[col] = slices.Index(piece.Columns, f.ID)
 				}
 			}
 		}

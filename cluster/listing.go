@@ -3,7 +3,7 @@ package cluster
 import "context"
 
 // BaseID returns the id of the table, which is the same in all its versions. A table that replaces
-// it has another one, as has the result of an UPDATE or DELETE in a cluster.
+// it has another one.
 func (t *Table) BaseID() string { return t.stored.id }
 
 // Listed is what a Snapshot knows of a table without opening it.

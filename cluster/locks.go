@@ -158,25 +158,15 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 	if !m.LacksTypes() {
 		name += holderSeparator + n.id
 	}
-	running, cancel := context.WithCancel(ctx)
-	answers, done := make(chan struct{}), make(chan struct{})
-	task.Go(new(sync.WaitGroup), func() error {
-		return n.net.Fetch(running, m.ID, kindClaim, []byte(name), func([]byte) error {
-			select {
-			case answers <- struct{}{}:
-			case <-running.Done():
-			}
-			return nil
-		})
-	}, func(error) { close(done) }) // after a panic, too, the member has not answered
-	release = func() { cancel(); <-done }
+	claim := n.startClaim(ctx, m.ID, kindClaim, name)
+	release = claim.release
 	silent := time.NewTimer(lockTimeout)
 	defer silent.Stop()
 	for range 2 { // one answer comes at once, the other when the name is free
 		select {
-		case <-answers:
+		case <-claim.answers:
 			silent.Stop()
-		case <-done:
+		case <-claim.done:
 			return release, false, nil
 		case <-silent.C:
 			return release, false, nil
@@ -186,6 +176,37 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 		}
 	}
 	return release, true, nil
+}
+
+// claim is a request for a lock at another node, which holds the lock while the request runs.
+type claim struct {
+	answers chan []byte
+	done    chan struct{} // closed when the request has ended, also by a panic
+	err     error         // of the request then
+	cancel  context.CancelFunc
+}
+
+func (n *Node) startClaim(ctx context.Context, node, kind, request string) *claim {
+	ctx, cancel := context.WithCancel(ctx)
+	c := &claim{answers: make(chan []byte), done: make(chan struct{}), cancel: cancel}
+	task.Go(new(sync.WaitGroup), func() error {
+		return n.net.Fetch(ctx, node, kind, []byte(request), func(answer []byte) error {
+			select {
+			case c.answers <- answer:
+			case <-ctx.Done():
+			}
+			return nil
+		})
+	}, func(err error) {
+		c.err = err
+		close(c.done)
+	})
+	return c
+}
+
+func (c *claim) release() {
+	c.cancel()
+	<-c.done
 }
 
 // heldLocks are locks that are released together.
@@ -224,7 +245,7 @@ const holderSeparator = "\xfe"
 // serveLock holds a lock for another node, until that releases it by ending ctx, or cannot be
 // reached. The connection of a node that is cut off would end much later.
 func (n *Node) serveLock(ctx context.Context, request string, out func([]byte) error) error {
-	name, holder, named := strings.Cut(request, holderSeparator)
+	name, holder, _ := strings.Cut(request, holderSeparator)
 	if err := out([]byte{0}); err != nil {
 		return err
 	}
@@ -236,7 +257,12 @@ func (n *Node) serveLock(ctx context.Context, request string, out func([]byte) e
 	if err := out([]byte{1}); err != nil {
 		return err
 	}
-	for named {
+	return n.awaitRelease(ctx, holder)
+}
+
+// awaitRelease waits until ctx ends, or the holder of a lock, unless that is "", cannot be reached.
+func (n *Node) awaitRelease(ctx context.Context, holder string) error {
+	for holder != "" {
 		select {
 		case <-ctx.Done():
 			return nil

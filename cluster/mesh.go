@@ -8,8 +8,10 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -71,24 +73,17 @@ type meshNode struct {
 	cancel  context.CancelCauseFunc
 	serving sync.WaitGroup
 
-	standalone bool // guarded by mesh.mu
+	standalone atomic.Bool // see ErrStandalone
 }
 
-// Isolate makes the node admit no members, unless it has some, or has died.
-func (n *meshNode) Isolate() bool {
-	n.mesh.mu.Lock()
-	defer n.mesh.mu.Unlock()
-	n.standalone = n.handler == nil || len(n.mesh.nodes) == 1 && n.ctx.Err() == nil
-	return n.standalone
+// RequireProtocol notes whether the node has a log. Either all nodes of a process can replicate it,
+// or none.
+func (n *meshNode) RequireProtocol(oldest byte) {
+	n.standalone.Store(oldest >= logProtocol && consensus.New == nil)
 }
 
-// Admit ends Isolate.
-func (n *meshNode) Admit([]Entry) error {
-	n.mesh.mu.Lock()
-	defer n.mesh.mu.Unlock()
-	n.standalone = false
-	return nil
-}
+// Stop takes the node out of the mesh.
+func (n *meshNode) Stop(error) { n.mesh.Kill(n.self.ID) }
 
 func (n *meshNode) Self() Member {
 	n.mesh.mu.Lock()
@@ -143,7 +138,7 @@ func (n *meshNode) Serve(_ context.Context, h Handler) error {
 	n.handler = h
 	var others []*meshNode
 	for _, o := range n.mesh.nodes {
-		if n.standalone || o.standalone {
+		if n.standalone.Load() || o.standalone.Load() {
 			n.mesh.mu.Unlock()
 			return fmt.Errorf("join: one of the nodes %s and %s %w", n.self, o.self, ErrStandalone)
 		}
@@ -331,6 +326,9 @@ func (n *meshNode) Announce(ctx context.Context, entries []Entry) error {
 }
 
 func (n *meshNode) Close() error {
+	if h, ok := n.handler.(*handler); ok {
+		h.Leaving()
+	}
 	n.mesh.mu.Lock()
 	if n.mesh.nodes[n.self.ID] == n {
 		delete(n.mesh.nodes, n.self.ID)

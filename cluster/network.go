@@ -127,7 +127,7 @@ func (n *Node) Lost() []Lost {
 	if n.net == nil {
 		return nil
 	}
-	return slices.DeleteFunc(n.net.Lost(), func(l Lost) bool { return time.Since(l.Since) > lostTime })
+	return slices.DeleteFunc(n.net.Lost(), func(l Lost) bool { return time.Since(l.Since) > lostTime || n.isBanned(l.Member) })
 }
 
 // absent returns the ids of the nodes that may come back: those that have died, however long ago,
@@ -137,7 +137,9 @@ func (n *Node) absent() (ids []string) {
 		return nil
 	}
 	for _, l := range n.net.Lost() {
-		ids = append(ids, l.ID)
+		if !n.isBanned(l.Member) {
+			ids = append(ids, l.ID)
+		}
 	}
 	for _, m := range n.stopped() {
 		ids = append(ids, m.ID)
@@ -145,10 +147,22 @@ func (n *Node) absent() (ids []string) {
 	return slices.DeleteFunc(ids, n.isMember)
 }
 
+// missing returns the absent nodes that are expected back. It gives up on a dead one after
+// lostTime, and on any as soon as a member has its name and address.
+func (n *Node) missing() []Member {
+	all := n.stopped()
+	for _, l := range n.Lost() {
+		all = append(all, l.Member)
+	}
+	return slices.DeleteFunc(all, func(m Member) bool {
+		return slices.ContainsFunc(n.Members(), func(o Member) bool { return o.ID == m.ID || o.Name == m.Name && o.Addr == m.Addr })
+	})
+}
+
 // stopped returns the nodes that were stopped, if the Network has a method Stopped that lists them.
 func (n *Node) stopped() []Member {
 	if net, ok := n.net.(interface{ Stopped() []Member }); ok {
-		return net.Stopped()
+		return slices.DeleteFunc(net.Stopped(), n.isBanned)
 	}
 	return nil
 }
@@ -172,8 +186,7 @@ func (n *Node) SetReplicas(replicas int) { n.replicas = max(replicas, 1) }
 
 // Join makes a newly opened node a member of a cluster. join connects it: see Mesh.Join and package
 // peers. The other nodes learn of the tables that the node has already. After an error the node
-// must be closed. It is ErrStandalone if this node has a log and would meet another, or the
-// reverse.
+// must be closed.
 func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Network, error)) error {
 	if n.reader != nil {
 		return storage.Wrap(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
@@ -190,7 +203,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 		return err
 	}
 	n.startRepair(repairDelay)
-	return nil
+	return n.startLog(ctx)
 }
 
 // Leave takes the node out of its cluster, and waits for the requests that it is answering. Tables
@@ -204,5 +217,6 @@ func (n *Node) Leave() error {
 	if r := n.repairer(); r != nil {
 		r.close()
 	}
+	defer n.stopLog() // unless the Network has called Leaving
 	return n.net.Close()
 }

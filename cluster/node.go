@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
@@ -70,7 +70,9 @@ type Node struct {
 
 	checkKeys     KeyCheck
 	births        atomic.Uint64 // counts the stored pieces
-	mode          mode
+	hooks         Hooks
+	group         atomic.Pointer[consensus.Group] // nil unless it has joined, and can replicate the log
+	revisions     revisions
 	compactor     compactor
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster
@@ -78,10 +80,12 @@ type Node struct {
 	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
-	tablesChanged chan struct{}      // closed when there is a new table or a new name
-	tables        map[string]*stored // by id; nil once closed
-	pieces        map[string]*stored // of the tables in the log, by id
-	transactions  map[*Tx]bool       // that have a snapshot
+	state         *storage.State              // of the log, as far as it is installed
+	streams       map[string]storage.RowRange // the last rows that it has appended, by the id of the table
+	tablesChanged chan struct{}               // closed when there is a new table or a new name
+	tables        map[string]*stored          // by id; nil once closed
+	pieces        map[string]*stored          // of the tables in the log, by id
+	transactions  map[*Tx]bool                // that have a snapshot
 	handlers      map[string]fetchHandler
 	prepared      map[string]*prepared // tables that are not in the catalogue yet, by id
 	repair        *repairer
@@ -103,6 +107,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n.tablesChanged = make(chan struct{})
 	n.pieces, n.transactions = map[string]*stored{}, map[*Tx]bool{}
 	n.coordinating = map[string]bool{}
+	n.state, n.streams = &storage.State{}, map[string]storage.RowRange{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
 	n.catalogue.put()
 	n.store = newStore(n)
@@ -220,40 +225,6 @@ func (n *Node) WaitTable(ctx context.Context, name string) (*Table, error) {
 	}
 }
 
-// TableOf is like Table, but takes the id of a version of the table.
-func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
-	if of, _, logged := strings.Cut(id, revisionSeparator); logged {
-		return n.loggedVersion(ctx, of, id)
-	}
-	var all []*stored
-	name := id
-	for id := range strings.SplitSeq(id, idSeparator) {
-		s, called, err := n.findID(id)
-		if err != nil {
-			for _, s := range all {
-				err = storage.WithCleanup(err, s.release())
-			}
-			return nil, failTable("open", id, err)
-		}
-		all, name = append(all, s), called
-	}
-	pieces, err := openAll(ctx, name, all)
-	if err != nil {
-		return nil, failTable("open", name, err)
-	}
-	return newVersion(name, pieces)
-}
-
-// loggedVersion is TableOf for the table of the log with the id of. Only its present version
-// exists.
-func (n *Node) loggedVersion(ctx context.Context, of, id string) (*Table, error) {
-	t, err := n.Table(ctx, n.nameOf(of))
-	if err == nil && t.ID() != id {
-		return nil, failTable("open", id, storage.WithCleanup(ErrNoTable, t.Release()))
-	}
-	return t, err
-}
-
 // find returns a table with a new reference.
 func (n *Node) find(name string) (*stored, error) {
 	n.mu.RLock()
@@ -275,8 +246,8 @@ func (n *Node) findID(id string) (*stored, string, error) {
 	if n.tables == nil {
 		return nil, "", ErrClosed
 	}
-	if s := n.tables[id]; s != nil && !s.head && s.acquire() {
-		return s, n.catalogue.name(id), nil
+	if s := n.piece(nil, id); s != nil && s.acquire() {
+		return s, n.catalogue.name(n.entryID(id)), nil
 	}
 	if p := n.prepared[id]; p != nil { // other nodes may have its entry already
 		if s := p.acquire(); s != nil {
@@ -389,8 +360,10 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	}
 	e := w.entry
 	e.ID = s.id
-	defer n.holdMode()()
-	if n.clustered() {
+	if e.Of != "" {
+		e.View = w.originMark()
+	}
+	if n.net != nil {
 		return n.announce(ctx, e, w, s, copies)
 	}
 	n.change.Lock()
@@ -405,7 +378,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		e.Made = n.nextStamp()
 	}
 	entries := []Entry{e}
-	if old, _ := n.entry(e.Replaces); storage.IsSupersedable(old) && n.logged(old.ID) == nil { // the directory is that of a node of a cluster
+	if old, _ := n.entry(e.Replaces); n.supersedes(old) { // the directory is that of a node of a cluster
 		entries = n.commitEntries(ctx, e, w.replacement)
 	}
 	if err := n.backend.PutEntries(entries); err != nil {
@@ -417,7 +390,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	}
 	n.install(entries[0], s, entries[1:]...)
 	if e.Replaces != "" {
-		_ = n.dropReplaced() // else the next Open does it
+		n.applyOverrides()
 	}
 	n.sweep()
 	n.store.wakeTable(s.id)
@@ -448,7 +421,7 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 	switch state := n.catalogue.logged[e.Of]; {
 	case n.tables == nil:
 		return ErrClosed
-	case !n.catalogue.isNamed(e.Of), schemaVersion(state) != w.schemaVersion, state != nil && e.From > 0 && e.From <= state.Adopted:
+	case !n.catalogue.isNamed(e.Of), schemaVersion(state) != w.schemaVersion, state != nil && n.net == nil && e.From > 0 && e.From <= state.Adopted:
 		return ErrReplaced
 	}
 	return nil
@@ -483,10 +456,4 @@ func (n *Node) entry(id string) (Entry, bool) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	return n.catalogue.entries.Get(id)
-}
-
-// isLive reports whether the catalogue has a table or segment.
-func (n *Node) isLive(id string) bool {
-	e, known := n.entry(id)
-	return known && storage.HasValues(e)
 }

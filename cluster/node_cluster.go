@@ -1,14 +1,35 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
+
+// connect makes net the Network of a node that is about to join.
+func (n *Node) connect(net Network) error {
+	n.change.Lock()
+	defer n.change.Unlock()
+	n.net, n.remote = net, newRemote(n)
+	if _, gated := net.(protocolGate); n.hasLog() && !gated && consensus.New == nil {
+		return fmt.Errorf("this node %w", ErrStandalone)
+	}
+	n.retainOrphans()
+	var edits []storage.Edit
+	for _, t := range n.findLogged(func(t *storage.TableState, _ Entry) bool { return t.Entry.ID == "" }) {
+		edits = append(edits, n.changing(t.TableState, *t.TableState))
+	}
+	if err := n.commitLocally(edits, nil); err != nil {
+		return err
+	}
+	return n.stampLocalTables()
+}
 
 // stampLocalTables gives a version to the tables that have none, because the node made them without
 // a cluster.
@@ -76,22 +97,35 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if err := n.prepare(s, prepareTimeout); err != nil {
 		return nil, storage.WithCleanup(err, s.release())
 	}
+	if done, err := n.replaceLogged(ctx, e, w, s); done {
+		if err == nil {
+			return n.announced(ctx, w, s, copies, nil)
+		} else if !mayHaveCommitted(err) {
+			n.unprepare(s.id)
+		}
+		return nil, err
+	}
 	old, _ := n.entry(e.Replaces)
+	if n.supersedes(old) {
+		w.superseded = old.ID
+	}
 	send := n.net.Announce
 	if e.Replaces != "" {
 		send = n.announceReplacement
 	}
 	err := send(ctx, n.commitEntries(ctx, e, w.replacement))
-	if storage.IsSupersedable(old) {
-		w.superseded = old.ID
-	}
+	confirmed := copies
 	if err == nil {
-		copies, err = n.confirm(ctx, s, copies)
+		confirmed, err = n.confirm(ctx, s, copies)
 	}
 	_, here := n.entry(e.ID)
+	if n.isInLog(e) { // a commit was faster, and has taken the rows with their replicas
+		return n.announced(ctx, w, s, copies, nil)
+	}
+	copies = confirmed
 	if here && !final && e.Of != "" && err != nil { // queries may have read the rows, so they stay if they can
 		copies = n.liveReplicas(ctx, s)
-		final = copies > 0
+		final = copies > 0 || n.logMode() == replicatedLog // a commit may be adopting them
 	}
 	var few error
 	if here && final {
@@ -111,15 +145,51 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		}
 		return nil, err
 	}
-	if _, known := n.entry(e.ID); !known { // the table that it was appended to was dropped meanwhile
+	if _, known := n.entry(e.ID); !known && !n.isInLog(e) { // the table that it was appended to was dropped meanwhile
 		return nil, ErrReplaced
 	}
-	t, err := n.TableOf(ctx, s.id)
+	return n.announced(ctx, w, s, copies, few)
+}
+
+// announced returns the table s, which takes over the caller's reference.
+func (n *Node) announced(ctx context.Context, w *Writer, s *stored, copies int, few error) (*Table, error) {
+	t, err := s.hold(ctx, w.name)
 	if err != nil {
 		return nil, err
 	}
-	n.checkReplication(ctx, t.name, e.ID, copies, few)
+	n.checkReplication(ctx, t.name, s.id, copies, few)
 	return t, s.release()
+}
+
+// isInLog reports whether a commit has taken all rows of a table or segment.
+func (n *Node) isInLog(e Entry) bool {
+	t := n.logged(cmp.Or(e.Of, e.ID))
+	return t != nil && (e.Of == "" || t.HasAdopted(e.ID, storage.OriginOf(e)))
+}
+
+// replaceLogged lets the prepared table s replace one of a replicated log. See changeLogged.
+func (n *Node) replaceLogged(ctx context.Context, e Entry, w *Writer, s *stored) (done bool, err error) {
+	if e.Replaces == "" || n.logMode() != replicatedLog {
+		return false, nil
+	}
+	t, err := s.hold(ctx, e.Name)
+	if err != nil {
+		return true, err
+	}
+	defer t.Release()
+	next := t.newState()
+	next.View, next.Vacuumed = e.View, 1
+	return n.changeLogged(ctx, e.Name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+		if err := n.checkCommit(&e, w); err != nil {
+			return nil, err
+		}
+		return []storage.Edit{n.ending(mode, now, e.Name, true), n.changing(nil, *next)}, nil
+	})
+}
+
+// supersedes reports whether a table that is replaced must wait for late segments.
+func (n *Node) supersedes(old Entry) bool {
+	return storage.IsSupersedable(old) && (n.logged(old.ID) == nil || n.logMode() != localLog)
 }
 
 // commitEntries returns the entry of a new table or segment, and then those that end the table that
@@ -130,7 +200,7 @@ func (n *Node) commitEntries(ctx context.Context, e Entry, replacement *Replacem
 		return []Entry{e}
 	}
 	end := Entry{ID: old.ID, Dropped: true}
-	if storage.IsSupersedable(old) {
+	if n.supersedes(old) {
 		e.Replaces, end = "", n.supersede(ctx, old, replacement)
 	}
 	return append(append([]Entry{e}, n.pinRenamed(old)...), end)
@@ -159,11 +229,6 @@ func (n *Node) dropInCluster(ctx context.Context, name string) error {
 }
 
 func (n *Node) renameInCluster(ctx context.Context, from, to string) error {
-	release, err := n.lock(ctx, to)
-	if err != nil {
-		return err
-	}
-	defer release()
 	if err := n.commits.lock(ctx); err != nil {
 		return err
 	}
@@ -211,13 +276,14 @@ func (n *Node) merge(entries []Entry) error {
 		return errors.Join(append(errs, fmt.Errorf("take over changes of the catalogue: %w", err))...)
 	}
 	if len(live) > 0 {
-		n.installEntries(live)
+		late := n.installEntries(live)
+		n.applyOverrides()
 		n.sweep()
 		for _, e := range live {
 			n.store.wakeTable(e.ID)
 		}
 		n.repairer().notify()
-		if slices.ContainsFunc(live, storage.IsSuperseded) {
+		if late || slices.ContainsFunc(live, storage.IsSuperseded) {
 			n.repairer().notifySuperseded()
 		}
 	}
@@ -227,6 +293,7 @@ func (n *Node) merge(entries []Entry) error {
 	})
 	if len(dropped) > 0 {
 		errs = append(errs, n.applyTombstones(dropped))
+		n.applyOverrides()
 		n.sweep()
 	}
 	if n.flushDirty() != nil { // tables that were dropped may have made room
@@ -251,30 +318,30 @@ func (n *Node) mergeEntry(e Entry) (merged Entry, changed bool, err error) {
 	if n.tables == nil {
 		return e, false, ErrClosed
 	}
+	// An adopted segment that is still prepared passes through the catalogue, which retires it.
+	if t := n.catalogue.logged[e.Of]; e.Of != "" && n.pieces[e.ID] != nil ||
+		t != nil && (n.prepared[e.ID] == nil || n.isRetired(e.ID)) && t.StatusOf(e, storage.OriginOf(e)) == storage.SegmentAdopted {
+		return e, false, nil
+	}
 	merged, changed = n.catalogue.with(e)
 	return merged, changed, nil
 }
 
 // installEntries adds tables to the catalogue in memory. It does so in one step, because other
-// nodes may already ask for their chunks.
-func (n *Node) installEntries(entries []Entry) {
+// nodes may already ask for their chunks. It reports whether a segment may be late.
+func (n *Node) installEntries(entries []Entry) (late bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, e := range entries {
 		s := n.tables[e.ID]
 		if s == nil {
-			if p := n.prepared[e.ID]; p != nil {
-				s = p.take()
-			}
+			s = n.takePrepared(e.ID)
 		}
-		if s == nil {
-			s = newStored(e.ID, n, nil)
-		}
-		delete(n.prepared, e.ID)
 		n.setTable(e, s)
 	}
 	n.catalogue.put(entries...)
 	n.notifyWaiters()
+	return len(n.catalogue.hidden) > 0
 }
 
 // applyTombstones removes tables that were dropped on some node.
@@ -288,7 +355,7 @@ func (n *Node) applyTombstones(entries []Entry) error {
 			loads[i] = p
 			delete(n.prepared, e.ID)
 		}
-		if s := n.tables[e.ID]; s != nil {
+		if s := n.tables[e.ID]; s != nil && !s.head {
 			delete(n.tables, e.ID)
 			n.handOver(s)
 			n.retain(s, dropRetentionTime, false)

@@ -25,11 +25,32 @@ type mesh struct {
 	replicas int
 	disks    []*vfstest.Disk
 	nodes    []*Node // nil if killed
+	protocol byte    // that the nodes claim when they start; 0 is that of this program
 }
 
 // startMesh starts nodes, on disks or in memory.
 func startMesh(t *testing.T, nodes, replicas int, disks bool) *mesh {
-	m := &mesh{Mesh: NewMesh(), t: t, replicas: replicas, disks: make([]*vfstest.Disk, nodes), nodes: make([]*Node, nodes)}
+	return startMeshOf(t, 0, nodes, replicas, disks)
+}
+
+// startOlderMesh starts nodes that seem unable to replicate the log.
+func startOlderMesh(t *testing.T, nodes, replicas int, disks bool) *mesh {
+	return startMeshOf(t, logProtocol-1, nodes, replicas, disks)
+}
+
+// Join is that of the Mesh, with the protocol of m.
+func (m *mesh) Join(name string) func(context.Context, Local) (Network, error) {
+	return func(ctx context.Context, l Local) (Network, error) {
+		net, err := m.Mesh.Join(name)(ctx, l)
+		if err == nil {
+			net.(*meshNode).self.Protocol = m.protocol
+		}
+		return net, err
+	}
+}
+
+func startMeshOf(t *testing.T, protocol byte, nodes, replicas int, disks bool) *mesh {
+	m := &mesh{Mesh: NewMesh(), t: t, protocol: protocol, replicas: replicas, disks: make([]*vfstest.Disk, nodes), nodes: make([]*Node, nodes)}
 	for i := range nodes {
 		if disks {
 			m.disks[i] = vfstest.NewDisk()

@@ -39,6 +39,15 @@ func (n *Node) awaitTransactions(ctx context.Context, name string) (release func
 	return locks.release, nil
 }
 
+// holdName waits for a replacement that is committing in a cluster, which would bring back the name
+// of a table that is dropped or renamed.
+func (n *Node) holdName(ctx context.Context, name string) (release func(), err error) {
+	if n.net == nil {
+		return func() {}, nil
+	}
+	return n.locks.lock(ctx, lockAppending+name)
+}
+
 // dropLocked is drop outside a transaction, for the holder of lockChanging.
 func (n *Node) dropLocked(ctx context.Context, name string) error {
 	release, err := n.holdName(ctx, name)
@@ -46,7 +55,12 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	if n.clustered() {
+	done, err := n.changeLogged(ctx, name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+		return []storage.Edit{n.ending(mode, now, name, false)}, nil
+	})
+	if done {
+		return err
+	} else if n.net != nil {
 		return n.dropInCluster(ctx, name)
 	}
 	n.change.Lock()
@@ -58,13 +72,11 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if state := n.logged(s.id); state != nil {
-		return storage.WithCleanup(n.commitEdits([]storage.Edit{{ID: s.id, Old: state}}, nil), s.release())
-	}
 	if err := storage.WithCleanup(n.dropEntry(s), s.release()); err != nil {
 		return err
 	}
 	n.removeValues(s)
+	n.applyOverrides()
 	n.sweep()
 	return s.release()
 }
@@ -119,7 +131,25 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer release()
-	if n.clustered() {
+	unlock, err := n.lock(ctx, to)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	done, err := n.changeLogged(ctx, from, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
+		e, s, err := n.renamedEntry(ctx, from, to)
+		if err != nil {
+			return nil, err
+		} else if from == to {
+			return nil, s.release()
+		}
+		next := *now.logged[e.ID]
+		next.Name = to
+		return []storage.Edit{n.changing(now.logged[e.ID], next)}, s.release()
+	})
+	if done {
+		return err
+	} else if n.net != nil {
 		return n.renameInCluster(ctx, from, to)
 	}
 	n.change.Lock()
@@ -131,11 +161,6 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 	defer s.release()
 	if from == to {
 		return nil
-	}
-	if old := n.logged(e.ID); old != nil {
-		next := successor(old, *old)
-		next.Name, next.Version = to, old.Version+1
-		return n.commitEdits([]storage.Edit{{ID: e.ID, Old: old, New: next}}, nil)
 	}
 	if e.Named.Count > 0 { // other nodes know of it
 		e.Named = n.nextStamp()

@@ -19,14 +19,18 @@ import (
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
-	protocolVersion = 6
+	protocolVersion = 7
 	oldestProtocol  = 2
 
 	kindsProtocol  = 3 // the first with kinds; see lacksKinds
 	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
 	typesProtocol  = 5 // the first with decimals, intervals, shapes and stages; see LacksTypes
 	nativeProtocol = 6 // the first with date functions on numbers; see LacksNativeTimes
+	logProtocol    = 7 // the first that replicates the commit log; see lacksLog
 )
+
+// lacksLog reports whether a node runs a release that cannot replicate the commit log.
+func lacksLog(m Member) bool { return m.Protocol != 0 && m.Protocol < logProtocol }
 
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
 func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < rangesProtocol }

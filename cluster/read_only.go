@@ -57,12 +57,18 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	}
 	entries, damaged := d.Catalogue()
 	n.damaged, n.tables, n.pieces, n.catalogue = damaged, map[string]*stored{}, map[string]*stored{}, catalogue{}
-	n.catalogue.logged = d.State().Tables
+	n.state, n.catalogue.logged = d.State(), map[string]*storage.TableState{}
+	for _, e := range entries {
+		if t := n.state.Tables[e.ID]; t != nil && !e.Dropped {
+			n.catalogue.logged[e.ID] = t
+		}
+	}
 	n.catalogue.put(entries...)
 	for id, state := range n.catalogue.logged {
 		n.tables[id], n.catalogue.clock = newHead(id, n), max(n.catalogue.clock, state.Adopted)
 		for _, p := range piecesOf(state) {
 			n.pieces[p.ID] = piece(p.ID)
+			n.pieces[p.ID].of = id
 		}
 	}
 	for _, e := range entries {

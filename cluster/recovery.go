@@ -33,10 +33,9 @@ func (c *catalogue) resolveRecovered() {
 			add(of, name)
 		}
 	}
-	isLate := func(segment string) bool { return c.live()[segment].View != storage.RecoveredMark }
 	for _, id := range c.superseded {
 		of := strings.TrimSuffix(c.live()[id].Name, storage.SupersededSuffix)
-		if c.recovered[of] == nil && slices.ContainsFunc(c.segments[id], isLate) {
+		if c.recovered[of] == nil && c.lateSegments(id) != nil {
 			add(of, storage.WithSuffix(of, recoveredSuffix))
 		}
 	}
@@ -52,9 +51,36 @@ func (n *Node) superseded() (entries []Entry) {
 	return entries
 }
 
-// lateSegments returns the segments of a superseded table whose rows are in no other table yet.
+// lateSegments returns the late segments of a table whose rows are in no other table yet.
+func (c *catalogue) lateSegments(of string) (late []Entry) {
+	superseded := storage.IsSuperseded(c.live()[of])
+	for _, id := range slices.Concat(c.segments[of], c.hidden[of]) {
+		e := c.live()[id]
+		if e.View != storage.RecoveredMark && (superseded || c.logged[of].StatusOf(e, c.origins[id]) == storage.SegmentLate) {
+			late = append(late, e)
+		}
+	}
+	slices.SortFunc(late, compareAge)
+	return late
+}
+
 func (n *Node) lateSegments(of string) []Entry {
-	return slices.DeleteFunc(n.segmentEntries(of), func(e Entry) bool { return e.View == storage.RecoveredMark })
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.catalogue.lateSegments(of)
+}
+
+// mayHaveLateSegments returns the superseded tables, and the others with hidden segments.
+func (n *Node) mayHaveLateSegments() []Entry {
+	tables := n.superseded()
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	for id := range n.catalogue.hidden {
+		if e, live := n.catalogue.live()[id]; live && !storage.IsSuperseded(e) {
+			tables = append(tables, e)
+		}
+	}
+	return tables
 }
 
 // awaitCommits waits for the commits that have begun. Later ones see the catalogue as it is now.
@@ -80,8 +106,9 @@ func (r *repairer) recoverOwn() {
 // recoverLate copies the rows of late segments to tables that users see: of all, or only of those
 // that this node has made.
 func (n *Node) recoverLate(ctx context.Context, own bool) error {
+	_ = n.reconcile(ctx) // so that a table with missed commits gets the rows; else they go to another
 	var errs []error
-	for _, table := range n.superseded() {
+	for _, table := range n.mayHaveLateSegments() {
 		for _, e := range n.lateSegments(table.ID) {
 			if !own || e.Made.Node == n.id {
 				errs = append(errs, failTable("recover rows of", table.Name, n.recoverSegment(ctx, table, e)))
@@ -108,14 +135,34 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	}
 	defer t.Release()
 	seen, err := seenRows(ctx, t, e, storage.SupersessionOf(table))
-	if err == nil && seen < t.Rows() {
-		err = n.copyLate(ctx, t, seen, storage.WithSuffix(strings.TrimSuffix(table.Name, storage.SupersededSuffix), recoveredSuffix))
-	}
 	if err != nil {
 		return err
 	}
-	e.View = storage.RecoveredMark
-	return n.net.Announce(context.WithoutCancel(ctx), []Entry{e})
+	skip, done := rowsBefore(seen), e // only a merged segment has rows to skip, so they are not many
+	done.View = storage.RecoveredMark
+	if state := n.logged(table.ID); state != nil {
+		for _, row := range state.AdoptedRows.Positions(storage.OriginOf(e).Ranges(e.ID, t.Rows())) {
+			skip[row] = true
+		}
+	}
+	if !storage.IsSuperseded(table) { // it lives on, so a marked entry would stay for ever
+		done = Entry{ID: e.ID, Dropped: true}
+	}
+	if int64(len(skip)) < t.Rows() {
+		name := storage.WithSuffix(strings.TrimSuffix(table.Name, storage.SupersededSuffix), recoveredSuffix)
+		if err := n.copyLate(ctx, t, skip, name); err != nil {
+			return err
+		}
+	}
+	return n.net.Announce(context.WithoutCancel(ctx), []Entry{done})
+}
+
+func rowsBefore(end int64) map[int]bool {
+	rows := map[int]bool{}
+	for row := range int(end) {
+		rows[row] = true
+	}
+	return rows
 }
 
 // seenRows returns how many of the first rows of a late segment the replacement has seen. There are
@@ -136,9 +183,9 @@ func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (
 	return rows, nil
 }
 
-// copyLate adds the rows of t after the first skip to the table with a name, and makes that if
+// copyLate adds the rows of t but those in skip to the table with a name, and makes that if
 // there is none. If it has other columns, the name gets a number.
-func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) error {
+func (n *Node) copyLate(ctx context.Context, t *Table, skip map[int]bool, name string) error {
 	w, err := n.Append(ctx, name)
 	for number := 2; err == nil && !slices.Equal(w.Fields(), t.Fields()); number++ {
 		if err = w.Abort(); err == nil {
@@ -155,16 +202,15 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) 
 	defer w.Abort()
 	dicts := make([]*column.Dict, len(t.Fields()))
 	for col := range dicts {
-		if skip == 0 { // else the dictionary has strings of the rows that are left out
+		if len(skip) == 0 { // else the dictionary has strings of the rows that are left out
 			if dicts[col], err = t.Dict(ctx, col); err != nil {
 				return err
 			}
 		}
 	}
-	kinds, whole := t.Kinds(), skip == 0
+	kinds, whole, first := t.Kinds(), len(skip) == 0, 0
 	for chunk := range t.Chunks() {
 		arrays := make([]*column.Array, len(dicts))
-		first := int(min(skip, int64(t.ChunkRows(chunk))))
 		for col := range arrays {
 			if arrays[col], err = t.Column(ctx, chunk, col); err != nil {
 				return err
@@ -172,8 +218,10 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) 
 			a := arrays[col]
 			if !whole {
 				b := column.NewBuilder(a.Type, nil).FindTimes(kinds.At(col).Of)
-				for row := first; row < a.N; row++ {
-					b.Append(a.Value(row))
+				for row := range a.N {
+					if !skip[first+row] {
+						b.Append(a.Value(row))
+					}
 				}
 				arrays[col] = b.Finish()
 			}
@@ -181,7 +229,7 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) 
 		if err := w.Write(ctx, chunk, arrays); err != nil {
 			return err
 		}
-		skip -= int64(first)
+		first += t.ChunkRows(chunk)
 	}
 	copied, err := w.Commit(ctx, t.Fields(), dicts)
 	if err != nil {
@@ -199,7 +247,8 @@ type lateReport struct {
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	done := !storage.HasValues(e) && !n.dirty[id]
+	state := n.catalogue.logged[id] // until it has ended, it may have commits that must be kept
+	done := !storage.HasValues(e) && !n.dirty[id] && (state == nil || state.HasEnded())
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {
 		return nil, err

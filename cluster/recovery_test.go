@@ -226,7 +226,7 @@ func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
 		defer late.Release()
 		done := int64(0)
 		for _, skip := range []int64{10, 0} {
-			must(t, n.copyLate(t.Context(), late, skip, "t@recovered"))
+			must(t, n.copyLate(t.Context(), late, rowsBefore(skip), "t@recovered"))
 			copied, err := n.Table(t.Context(), "t@recovered2")
 			must(t, err)
 			want, errWant := hashRows(t.Context(), late, skip, 50)

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -42,18 +41,24 @@ func (n *Node) relay(ctx context.Context, entries []Entry) (asked bool) {
 
 // serveRelay announces the entries of another node, even if that dies meanwhile.
 func (n *Node) serveRelay(ctx context.Context, request []byte) error {
-	var entries []Entry
-	if err := Decode(request, &entries); err != nil {
+	entries, err := decodeEntries(request)
+	if err != nil {
 		return err
-	}
-	var errs []error
-	for _, e := range entries {
-		errs = append(errs, e.Check())
-	}
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("%w: %w", ErrGarbled, err)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 	defer cancel()
 	return n.net.Announce(ctx, entries)
+}
+
+// decodeEntries reads and checks entries from another node.
+func decodeEntries(b []byte) (entries []Entry, err error) {
+	if err := Decode(b, &entries); err != nil {
+		return nil, err
+	}
+	for _, e := range entries {
+		if err := e.Check(); err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrGarbled, err)
+		}
+	}
+	return entries, nil
 }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -55,7 +57,7 @@ func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read f
 		}
 		members = again
 	}
-	return errors.Join(append([]error{fmt.Errorf("%w: no live node has it", ErrNoValue)}, errs...)...)
+	return errors.Join(append([]error{sqlstate.Errorf(sqlstate.CannotConnectNow, "%w: no live node has it", ErrNoValue)}, errs...)...)
 }
 
 // valueAt reads a value from a member, which may be this node.
@@ -171,8 +173,9 @@ func (v *remoteValues) Raw(storage.ValueID) ([]byte, error) { return nil, ErrNoV
 // chunk, then others. Nodes that cannot be reached are left out.
 func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	n := t.stored.node
-	if t.state() != nil { // only this node knows the version
-		return slices.Repeat([][]Member{{n.Self()}}, t.Chunks()), nil
+	var ids []string
+	for _, p := range t.pieces() {
+		ids = append(ids, p.ID())
 	}
 	members := n.Members()
 	have := make([][]byte, len(members))
@@ -180,7 +183,7 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	for i, m := range members {
 		g.Go(func() (err error) {
 			if m.ID != n.id {
-				have[i], err = n.net.Call(ctx, m.ID, kindHave, []byte(t.ID()))
+				have[i], err = n.net.Call(ctx, m.ID, kindHave, []byte(strings.Join(ids, idSeparator)))
 			}
 			if errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) || errors.Is(err, ErrCorrupt) {
 				return nil
@@ -195,7 +198,7 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	for i := range answers {
 		answers[i].B = have[i]
 	}
-	holders := make([][]Member, 0, t.Chunks())
+	var byPiece [][][]Member
 	for _, p := range t.pieces() {
 		bits := map[string]chunkBits{}
 		for i, m := range members {
@@ -204,7 +207,14 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 				bits[m.ID] = bitsOf(p.content)
 			}
 		}
-		holders = append(holders, p.holders(members, bits)...)
+		byPiece = append(byPiece, p.holders(members, bits))
+	}
+	if t.version == nil {
+		return byPiece[0], nil
+	}
+	holders := make([][]Member, t.Chunks())
+	for i, c := range t.version.chunks {
+		holders[i] = byPiece[c.piece][c.index]
 	}
 	return holders, nil
 }
@@ -229,8 +239,7 @@ func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member 
 
 // preferenceList returns the members, with the homes of a chunk first.
 func (n *Node) preferenceList(id string, chunk int, members []Member) []Member {
-	e, _ := n.entry(id)
-	homes := n.placements.of(id, members, e.Replicas).homes(chunk)
+	homes := n.placements.of(id, members, n.replicasOf(id)).homes(chunk)
 	for _, m := range rank(members, chunkHash(id, chunk)) {
 		if !slices.ContainsFunc(homes, func(h Member) bool { return h.ID == m.ID }) {
 			homes = append(homes, m)

@@ -175,14 +175,6 @@ func (r *repairer) updateProgress(f func(*Repair)) {
 
 // repairAll repairs all tables and values.
 func (r *repairer) repairAll() error {
-	release, err := r.node.locks.lock(r.ctx, lockRepairing)
-	if err != nil {
-		return err
-	}
-	defer release()
-	if !r.node.clustered() {
-		return nil
-	}
 	members := r.node.Members()
 	if !slices.Equal(members, r.members) {
 		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false
@@ -192,6 +184,7 @@ func (r *repairer) repairAll() error {
 	}
 	maps.DeleteFunc(r.healthy, func(id string, _ bool) bool { return !r.node.isLive(id) })
 	late := r.node.cleanUpSuperseded(r.ctx)
+	_ = r.node.tidyLog(r.ctx) // else the next repair does it
 	tables, err := r.tables()
 	toCopy := 0
 	for _, t := range tables {
@@ -239,8 +232,8 @@ type tableRepair struct {
 // tables returns the tables that need repair, and holds them.
 func (r *repairer) tables() (tables []*tableRepair, err error) {
 	var errs []error
-	for _, e := range r.node.entries() {
-		if !storage.HasValues(e) || r.healthy[e.ID] || r.ctx.Err() != nil {
+	for _, e := range r.node.livePieces() {
+		if r.healthy[e.ID] || r.ctx.Err() != nil {
 			continue
 		}
 		t, err := r.node.TableOf(r.ctx, e.ID)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -72,12 +71,13 @@ func (r *repairer) restore(t *tableRepair) error {
 			return fmt.Errorf("no other node keeps chunk %d: %w", i, t.damage)
 		}
 	}
-	e, known := r.node.entry(t.ID())
-	if !known || !storage.HasValues(e) {
+	if !r.node.isLive(t.ID()) {
 		return ErrNoTable
 	}
-	if err := r.node.backend.PutEntry(e); err != nil { // it may be in one of the files
-		return err
+	if e, known := r.node.entry(t.ID()); known && r.node.logged(e.ID) == nil {
+		if err := r.node.backend.PutEntry(e); err != nil { // it may be in one of the files
+			return err
+		}
 	}
 	if err := r.node.backend.Quarantine(t.ID()); err != nil {
 		return err

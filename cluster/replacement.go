@@ -23,12 +23,13 @@ import (
 //	more, err := r.Later(ctx) // and write these rows, too
 //	_, err = w.Commit(ctx, fields, dicts)
 type Replacement struct {
-	node  *Node
-	name  string
-	seen  string // the version whose rows the new table has; "" if it is not made from the old one
-	holds bool   // others wait before they append
-	inTx  bool   // which has the locks, and checks for appends at its commit
-	locks heldLocks
+	node    *Node
+	name    string
+	seen    string // the version whose rows the new table has; "" if it is not made from the old one
+	version uint64 // of that in the log
+	holds   bool   // others wait before they append
+	inTx    bool   // which has the locks, and checks for appends at its commit
+	locks   heldLocks
 
 	// For commitCopy:
 	check  func() error // is called when the others wait; may be nil
@@ -45,9 +46,6 @@ const (
 	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
 
 	lockChanging   = "\xffchanging "   // while a transaction of this node has the write lock
-	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
-	lockCommitting = "\xffcommitting " // while a transaction of this node commits; see Tx.validate
-
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
 )
@@ -63,9 +61,8 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 		}
 		return r, nil
 	}
-	release, err := n.lock(ctx, lockReplacing+name)
+	err := r.lock(ctx)
 	if err == nil {
-		r.locks.add(release)
 		err = r.hold(ctx, lockCompacting)
 	}
 	if err != nil {
@@ -73,6 +70,21 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 		return nil, failTable("replace", name, err)
 	}
 	return r, nil
+}
+
+// lock takes the write lock: at the leader, or without one among the members.
+func (r *Replacement) lock(ctx context.Context) error {
+	if r.node.logMode() == replicatedLog {
+		if err := r.node.lockForWriting(ctx, &r.locks, r.name); !errors.Is(err, ErrNoMajority) {
+			return err
+		}
+		r.locks.release()
+	}
+	release, err := r.node.lock(ctx, lockReplacing+r.name)
+	if err == nil {
+		r.locks.add(release)
+	}
+	return err
 }
 
 // Hold makes others wait before they append to the table, until End.
@@ -102,7 +114,12 @@ func (r *Replacement) hold(ctx context.Context, kind string) error {
 }
 
 // Read says that the new table is made from t, a version of the old one.
-func (r *Replacement) Read(t *Table) { r.seen = t.ID() }
+func (r *Replacement) Read(t *Table) {
+	r.seen = t.ID()
+	if state := t.state(); state != nil {
+		r.version = state.Version
+	}
+}
 
 // Later returns the rows that were appended after the version that was read, or after the last
 // call, or nil if there are none. The new table must have them, too. The error is ErrReplaced if
@@ -153,6 +170,9 @@ func (n *Node) createLike(ctx context.Context, t *Table, replaces string, typed 
 	if n.isMember(t.Home()) {
 		w.home = t.Home()
 	}
+	if tx := n.txOf(ctx); tx != nil {
+		w.deliver = tx.create
+	}
 	return w, w.begin(ctx)
 }
 
@@ -163,9 +183,6 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 		return err
 	}
 	w.replacement = r
-	if r.inTx {
-		w.deliver = r.node.txOf(ctx).create
-	}
 	c := newCopier(w, t)
 	defer c.close()
 	addLater := func() error {

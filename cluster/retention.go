@@ -50,7 +50,7 @@ func (n *Node) retire(s *stored) {
 	}
 	r.count++
 	r.all[s.id] = retired{s, r.count}
-	if storage.IsSuperseded(n.catalogue.live()[s.id]) { // each DELETE leaves a copy of the whole table
+	if storage.IsSuperseded(n.catalogue.live()[s.id]) { // each replacement leaves a copy of the whole table
 		r.collected -= collectEvery / 2
 	}
 	if r.running || !r.due() {
@@ -163,11 +163,11 @@ func (n *Node) inUse(ids string) (used []byte) {
 		if r, ok := n.retention.all[id]; ok {
 			holders = r.stored.refs.Load()
 		}
-		if p := n.prepared[id]; p != nil && !p.awaited {
+		if n.isRetired(id) {
 			holders--
 		}
 		used = append(used, 0)
-		if holders > 0 || n.tables[id] != nil {
+		if holders > 0 || n.piece(nil, id) != nil {
 			used[len(used)-1] = 1
 		}
 	}

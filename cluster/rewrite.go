@@ -252,7 +252,7 @@ func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*stor
 		if run == nil {
 			next.Chunks = append(next.Chunks, c)
 		} else if run != last {
-			chunks, err := run.without(ctx, r.piece, run.deletedSince(left))
+			chunks, err := chunksWithout(ctx, r.piece, run.to, run.deletedSince(left))
 			if err != nil {
 				return nil, err
 			}
@@ -285,10 +285,10 @@ func (r *rewrittenRun) deletedSince(left map[chunkKey]*storage.Deletions) (rows 
 	return rows
 }
 
-// without returns the new chunks, which are in piece, without some rows.
-func (r *rewrittenRun) without(ctx context.Context, piece *Table, rows []int) (chunks []storage.Chunk, err error) {
+// chunksWithout returns whole chunks of a piece without some rows, which count through all of them.
+func chunksWithout(ctx context.Context, piece *Table, whole []storage.Chunk, rows []int) (chunks []storage.Chunk, err error) {
 	first := 0
-	for _, c := range r.to {
+	for _, c := range whole {
 		var own []int32
 		end := first + piece.ChunkRows(c.Index)
 		for ; len(rows) > 0 && rows[0] < end; rows = rows[1:] {

@@ -122,10 +122,14 @@ func (t *Table) newState() *storage.TableState {
 	if state.Schema == nil || !slices.Equal(s.Columns, state.Schema.Columns) {
 		state.Schema = &s
 	}
-	segments := t.pieces()[len(piecesOf(state)):]
+	listed := len(piecesOf(state))
 	state.Chunks = slices.Clone(state.Chunks)
-	for _, p := range segments {
-		state.Chunks = append(state.Chunks, chunksOf(p, state.Schema)...)
+	for i, p := range t.pieces()[listed:] {
+		if t.version != nil && t.version.irregular[listed+i].piece != nil {
+			state.Chunks = append(state.Chunks, t.version.irregular[listed+i].chunks...)
+		} else {
+			state.Chunks = append(state.Chunks, chunksOf(p, state.Schema)...)
+		}
 	}
 	return state
 }
@@ -136,6 +140,10 @@ func chunksOf(p *Table, s *Schema) []storage.Chunk {
 	for _, c := range s.Columns {
 		piece.Columns = append(piece.Columns, c.ID)
 	}
+	return chunksOfPiece(p, piece)
+}
+
+func chunksOfPiece(p *Table, piece *storage.Piece) []storage.Chunk {
 	chunks := make([]storage.Chunk, p.Chunks())
 	for i := range chunks {
 		chunks[i] = storage.Chunk{Piece: piece, Index: i}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -22,10 +21,8 @@ const (
 func (r *repairer) scrub() {
 	for r.ctx.Err() == nil {
 		next := time.Now().Add(scrubInterval)
-		for _, e := range r.node.entries() {
-			if storage.HasValues(e) {
-				_ = task.Run(func() error { return r.scrubTable(e.ID) }) // else it is gone, or the repairer finds out
-			}
+		for _, e := range r.node.livePieces() {
+			_ = task.Run(func() error { return r.scrubTable(e.ID) }) // else it is gone, or the repairer finds out
 		}
 		r.wait(nil, nil, max(0, time.Until(next)))
 	}

@@ -11,7 +11,8 @@ import (
 
 // resolveSegments finds the segments of each table, in the order in which they were made.
 func (c *catalogue) resolveSegments() {
-	c.obsolete = c.entries.Over()
+	known := c.origins
+	c.obsolete, c.hidden, c.origins = c.entries.Over(), map[string][]string{}, make(map[string]*storage.Origin, len(known))
 	// Each INSERT comes here, so the sort compares small values and looks up no entries.
 	type segment struct {
 		of, id string
@@ -22,7 +23,22 @@ func (c *catalogue) resolveSegments() {
 		if e.Of == "" || c.obsolete[id] {
 			continue
 		}
-		all = append(all, segment{e.Of, id, e.Made})
+		o := known[id]
+		if o == nil {
+			o = storage.OriginOf(e)
+		}
+		if o != nil {
+			c.origins[id] = o
+		}
+		switch c.logged[e.Of].StatusOf(e, o) {
+		case storage.SegmentVisible:
+			all = append(all, segment{e.Of, id, e.Made})
+		case storage.SegmentAdopted:
+			c.obsolete[id] = true
+			continue
+		default:
+			c.hidden[e.Of] = append(c.hidden[e.Of], id)
+		}
 		if commit := storage.CommitOf(e); commit > 0 {
 			c.commits[e.Of] = max(c.commits[e.Of], commit)
 		}
@@ -95,12 +111,12 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 	w := &Writer{
 		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), typed: t.Typed(),
 		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.appendedLeaves(), schemaVersion: schemaVersion(t.state()),
-		target: target,
+		columnIDs: columnIDs(t.state()), target: target,
 	}
 	if isConstrained(t.definition()) {
 		s := t.Schema()
 		w.schema, w.keys = &s, storage.EnforcedKeys(&s)
-		if err := checkShared(name, &s); err != nil && n.hasPeers() {
+		if err := checkShared(name, &s); err != nil && n.logMode() == noLog {
 			return nil, err
 		}
 	}
@@ -131,10 +147,10 @@ func (n *Node) sweep() {
 	var superseded []*stored
 	gone, kept := map[string]*stored{}, map[string]bool{}
 	for _, id := range n.catalogue.superseded { // its entry stays
-		if s := n.tables[id]; s != nil {
+		if s := n.tables[id]; s != nil && !s.head {
 			delete(n.tables, id)
 			n.handOver(s)
-			if n.clustered() {
+			if n.net != nil {
 				n.retain(s, retentionTime, false)
 			} else {
 				superseded = append(superseded, s)
@@ -156,8 +172,10 @@ func (n *Node) sweep() {
 			ttl := retentionTime
 			if p := n.prepared[e.Of]; p != nil {
 				ttl = p.ttl
+			} else if n.state.Tables[e.Of] != nil {
+				ttl = dropRetentionTime
 			}
-			if kept[id] = n.clustered() && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil); kept[id] {
+			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil || n.state.Tables[e.Of] != nil); kept[id] {
 				n.retain(s, ttl, false)
 				s = nil
 			}

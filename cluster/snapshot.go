@@ -88,7 +88,7 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	if state != nil {
 		ids = append(pieceIDs(state), ids...)
 	}
-	head, all, err := m.find(name, state, ids)
+	all, err := m.find(name, state, ids)
 	if errors.Is(err, ErrNoTable) {
 		err = m.node.damageByName(ctx, name)
 	}
@@ -104,7 +104,7 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	case state == nil:
 		return newVersion(name, pieces)
 	}
-	return head.version(name, state, pieces)
+	return m.node.loggedVersion(ctx, name, state, ids, pieces)
 }
 
 // unobserved returns m for opening a locked table in order to write to it. The transaction does not
@@ -124,22 +124,19 @@ func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
 	if c.SchemaVersion != schemaVersion(m.logged[c.ID]) { // later segments have other columns
 		return c.TableState, nil
 	}
-	state, segments := c.TableState, m.segments[c.ID]
-	if merged := difference(c.segments, segments); len(merged) > 0 { // a later one has their rows
-		rest := *state
-		rest.Chunks = slices.DeleteFunc(slices.Clone(state.Chunks), func(c storage.Chunk) bool {
-			return slices.Contains(merged, c.Piece.ID)
-		})
-		state = &rest
+	later := difference(m.segments[c.ID], c.segments)
+	if m.tx.isLegacy() {
+		return c.withoutMerged(m.segments[c.ID]), later
 	}
-	return state, difference(segments, c.segments)
+	later = slices.DeleteFunc(slices.Clone(later), func(id string) bool { return c.HasAdopted(id, m.origins[id]) })
+	return c.TableState, m.segmentRefs(c.TableState, later)
 }
 
-// version returns what the log says of a table, or nil, and the ids of its other pieces.
+// version returns what the log says of a table, or nil, and references to its other pieces.
 func (n nameIndex) version(name string) (*storage.TableState, []string) {
 	id := n.ids[name]
 	if state := n.logged[id]; state != nil {
-		return state, n.segments[id]
+		return state, n.segmentRefs(state, n.segments[id])
 	}
 	return nil, append([]string{id}, n.segments[id]...)
 }
@@ -154,36 +151,32 @@ func pieceIDs(state *storage.TableState) (ids []string) {
 	return ids
 }
 
-// find returns the pieces of a table, each with a new reference. If the table has a state, it also
-// returns what stands for the table.
-func (m Snapshot) find(name string, state *storage.TableState, ids []string) (head *stored, all []*stored, err error) {
+// find returns the pieces of a table, each with a new reference.
+func (m Snapshot) find(name string, state *storage.TableState, refs []string) (all []*stored, err error) {
 	n := m.node
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	if n.tables == nil {
-		return nil, nil, ErrClosed
+		return nil, ErrClosed
 	}
 	if !m.Has(name) {
-		return nil, nil, ErrNoTable
+		return nil, ErrNoTable
 	}
-	for _, id := range ids {
+	for _, ref := range refs {
+		id := pieceID(ref)
 		s := n.piece(m.tx, id)
-		gone := m.tx != nil && n.clustered() && n.tables[id] == nil && n.prepared[id] == nil && !m.tx.isPending(id) // from other nodes, too
+		// Other nodes have removed their chunks of it, too.
+		gone := m.tx != nil && n.net != nil && n.piece(nil, id) == nil && n.prepared[id] == nil && !m.tx.isPending(id) && n.hasPeers()
 		if s == nil || gone || !s.acquire() {
 			for _, s := range all {
 				_ = s.release() // the catalogue still holds it
 			}
 			if state == nil && n.catalogue.versionID(name) == m.versionID(name) {
-				return nil, nil, ErrNoTable
+				return nil, ErrNoTable
 			}
-			return nil, nil, ErrStaleSnapshot
+			return nil, ErrStaleSnapshot
 		}
 		all = append(all, s)
 	}
-	if state != nil {
-		if head = n.tables[state.ID]; head == nil {
-			head = newHead(state.ID, n)
-		}
-	}
-	return head, all, nil
+	return all, nil
 }

@@ -52,6 +52,9 @@ func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
 		mappings, descriptors := disks[i].Open()
 		files, _ := disks[i].List(dataDir)
 		counts["mappings"] += mappings
+		if n.backend.Replica() != nil {
+			descriptors-- // the log stays open
+		}
 		counts["descriptors"] += descriptors
 		counts["files"] += len(files)
 		n.locks.mu.Lock() // the next repair takes a lock

@@ -22,11 +22,16 @@ const recoveredSuffix = "@recovered"
 // Replacement, or nil.
 func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement) Entry {
 	r := &storage.Supersession{At: time.Now(), Absent: n.absent(), Seen: map[string][]storage.Span{}}
+	if t := n.logged(e.ID); t != nil && (replacement == nil || replacement.seen == "") {
+		r.Version = t.Version
+	} else if replacement != nil {
+		r.Version = replacement.version
+	}
 	segments := n.segmentEntries(e.ID)
 	if replacement != nil && replacement.seen != "" { // others may have arrived since checkCommit has looked
 		read := map[string]bool{}
 		for id := range strings.SplitSeq(replacement.seen, idSeparator) {
-			read[id] = true
+			read[pieceID(id)] = true
 		}
 		segments = slices.DeleteFunc(segments, func(s Entry) bool { return !read[s.ID] })
 	}

@@ -29,7 +29,7 @@ func (t *Table) Name() string { return t.name }
 // and Rename does not change it unless the table is in the log.
 func (t *Table) ID() string {
 	if t.hasRowIDs() {
-		return t.version.id + RowIDName
+		return t.version.id + rowIDSuffix
 	} else if t.version != nil {
 		return t.version.id
 	}
@@ -60,7 +60,13 @@ func (t *Table) View() string {
 }
 
 // Shared reports whether other nodes know of this version of the table.
-func (t *Table) Shared() bool { return t.stored.node.clustered() && t.state() == nil && !t.hasRowIDs() }
+func (t *Table) Shared() bool {
+	n, state := t.stored.node, t.state()
+	if state == nil && !t.hasRowIDs() {
+		return n.net != nil
+	}
+	return n.net != nil && n.backend.Replica() != nil && (state == nil && !n.knowsOlder() || state != nil && state.Revision > 0)
+}
 
 // Rows returns the number of rows.
 func (t *Table) Rows() int64 {
@@ -291,6 +297,7 @@ type stored struct {
 	refs atomic.Int64
 
 	head  bool   // see newHead
+	of    string // the id of the table of a piece in Node.pieces, which Node.mu guards
 	birth uint64 // counts those of the node; see Node.handOver
 
 	layout atomic.Pointer[layout] // of the version of the table that was opened last

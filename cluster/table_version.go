@@ -24,25 +24,16 @@ func newVersion(name string, pieces []*Table) (*Table, error) {
 	if len(pieces) == 1 {
 		return pieces[0], nil
 	}
-	return pieces[0].stored.version(name, nil, pieces)
+	first := pieces[0]
+	l, err := first.stored.layoutOf(pieces)
+	if err != nil {
+		return nil, storage.WithCleanup(failTable("open", name, err), releaseAll(pieces))
+	}
+	return &Table{stored: first.stored, content: first.content, name: name, version: &tableVersion{layout: l, pieces: pieces}}, nil
 }
 
 // noContent is the content of a Table whose columns are those of a state.
 var noContent = &content{manifest: &storage.Manifest{}}
-
-// version returns a version of the table s; see layoutOf. It takes over the pieces, also after an
-// error.
-func (s *stored) version(name string, state *storage.TableState, pieces []*Table) (*Table, error) {
-	l, err := s.layoutOf(state, pieces)
-	if err != nil {
-		return nil, storage.WithCleanup(failTable("open", name, err), releaseAll(pieces))
-	}
-	t := &Table{stored: s, content: noContent, name: name, version: &tableVersion{layout: l, pieces: pieces}}
-	if state == nil {
-		t.content = pieces[0].content
-	}
-	return t, nil
-}
 
 func releaseAll(pieces []*Table) error {
 	var errs []error
@@ -209,8 +200,7 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 const RowIDName = "\xffrow"
 
 // WithRowIDs returns t with a last INT column that identifies each row, for a RowSet, and without
-// other leaves than those of decimals. Only this node can read the result. It is valid as long as
-// t, and needs no Release.
+// other leaves than those of decimals. It is valid as long as t, and needs no Release.
 func (t *Table) WithRowIDs() *Table {
 	g := *t.asVersion()
 	g.layout = g.besideRowIDs()
@@ -223,7 +213,7 @@ func (t *Table) asVersion() *tableVersion {
 	if t.version != nil {
 		return t.version
 	}
-	l, _ := t.stored.layoutOf(nil, []*Table{t}) // it has its own columns
+	l, _ := t.stored.layoutOf([]*Table{t}) // it has its own columns
 	return &tableVersion{layout: l, pieces: []*Table{t}}
 }
 

@@ -2,11 +2,8 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"sync"
-	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -19,8 +16,8 @@ type Tx struct {
 
 	mu         sync.Mutex // after Node.mu
 	ended      bool
-	logs       bool                   // it has a lock, and commits to the log
-	shared     bool                   // it has a lock, and commits to a cluster
+	mode       logMode                // of the node at the first lock
+	bypass     error                  // why it cannot use the log; see tx_entries.go
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // of the node when the snapshot was taken
 	read       map[string]readVersion // by name: the tables that were read or locked
@@ -29,6 +26,7 @@ type Tx struct {
 	locks      map[string]func() // their releases
 	savepoints map[*Savepoint]bool
 	pending    map[string]*stored // the pieces that it has written, by id
+	committing map[string]*stored // those that Commit has taken
 	collected  int                // pending pieces after the last collection
 	retained   map[string]*stored // the pieces of the snapshot that have left the catalogue since
 }
@@ -43,6 +41,7 @@ type change struct {
 	// segments has the ids of the table's segments whose rows the state accounts for. The snapshot
 	// may have later ones.
 	segments []string
+	rewrites bool // it does more than to append or rename
 }
 
 // Begin starts a transaction. It takes its snapshot at the first read.
@@ -76,96 +75,6 @@ func (n *Node) txOf(ctx context.Context) *Tx {
 }
 
 var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
-
-// deadlockTimeout is how long a transaction that holds a lock waits for another.
-const deadlockTimeout = 5 * time.Second
-
-// Lock takes the write lock of a name until tx ends, and moves the snapshot forward, unless others
-// have appended to a table that tx has read. So call it before reading what the change depends on.
-// All methods that change a table call it. The error is ErrConflict if a table that tx has read has
-// changed, if the snapshot stays and this table has changed, or if tx holds other locks and must
-// wait long. In a cluster it needs every node.
-func (tx *Tx) Lock(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, lockEverywhere)
-}
-
-// LockLocal is Lock for a change that does not rewrite the table, and so needs no other node.
-func (tx *Tx) LockLocal(ctx context.Context, name string) error {
-	if tx.holds(lockEverywhere + name) {
-		return nil
-	}
-	return tx.lock(ctx, name, lockReplacing)
-}
-
-// LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
-// called Node.ShareSchema.
-func (tx *Tx) LockSchema(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, lockEverywhere, lockSchema, lockAppending)
-}
-
-func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
-	if err := tx.begin(ctx); err != nil {
-		return err
-	}
-	shared := tx.isShared()
-	taken := map[string]func(){}
-	defer func() { // unless tx has them
-		for _, release := range taken {
-			release()
-		}
-	}()
-	for _, kind := range append([]string{lockChanging}, kinds...) {
-		if kind == lockEverywhere && !shared {
-			kind = lockReplacing
-		}
-		release, err := tx.wait(ctx, kind, name)
-		if err != nil {
-			return err
-		} else if release != nil {
-			taken[kind+name] = release
-		}
-	}
-	if len(taken) > 0 {
-		if err := tx.advanceLocked(ctx, name); err != nil {
-			return err
-		}
-		tx.noteRead(tx.snapshot().nameIndex, name, false)
-	}
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.ended {
-		return errTxEnded
-	}
-	maps.Copy(tx.locks, taken)
-	clear(taken)
-	if kinds[0] == lockEverywhere {
-		tx.exclusive[name] = true
-	}
-	return nil
-}
-
-// wait waits for a lock. It returns nil if tx has it already.
-func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
-	tx.mu.Lock()
-	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0, tx.ended
-	tx.mu.Unlock()
-	if ended {
-		return nil, errTxEnded
-	} else if has {
-		return nil, nil
-	}
-	waiting := ctx
-	if others {
-		var cancel context.CancelFunc
-		waiting, cancel = context.WithTimeout(ctx, deadlockTimeout)
-		defer cancel()
-	}
-	release, err = tx.takeLock(waiting, kind, name)
-	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		err = fmt.Errorf("%w: another transaction has held table %s for more than %v", ErrConflict, name, deadlockTimeout)
-	}
-	return release, err
-}
 
 // Savepoint is a state of a transaction.
 type Savepoint struct{ changed changes }
@@ -202,9 +111,6 @@ func (tx *Tx) Rollback() {
 	tx.mu.Lock()
 	delete(n.transactions, tx)
 	locks, pending, retained := tx.locks, tx.pending, tx.retained
-	if tx.logs && !tx.ended {
-		defer n.endWriting()
-	}
 	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, nil, nil, nil, nil
 	clear(tx.savepoints)
 	tx.mu.Unlock()
@@ -230,42 +136,4 @@ func (n *Node) handOver(s *stored) {
 		}
 		tx.mu.Unlock()
 	}
-}
-
-// removeValues removes the files of a piece. Those who hold it can go on reading.
-func (n *Node) removeValues(s *stored) {
-	if s.head {
-		return
-	}
-	if s.refs.Load() > 1 {
-		if c, err := s.loadLocal(); err == nil { // else they get the error
-			_ = c.release()
-		}
-	}
-	n.backend.RemoveValues(s.id)
-}
-
-// discard removes a piece that is not in the catalogue, and releases it.
-func (n *Node) discard(s *stored) {
-	n.removeValues(s)
-	_ = s.release() // nothing depends on it any more
-}
-
-// piece returns the piece with an id as tx sees it, or nil. tx may be nil. n.mu must be held.
-func (n *Node) piece(tx *Tx, id string) *stored {
-	if s := n.pieces[id]; s != nil {
-		return s
-	}
-	if s := n.tables[id]; s != nil && !s.head {
-		return s
-	}
-	if tx == nil {
-		return nil
-	}
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if s := tx.pending[id]; s != nil {
-		return s
-	}
-	return tx.retained[id]
 }

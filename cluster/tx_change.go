@@ -15,8 +15,9 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// edit locks a table, and calls f with it and with its next state, which f changes.
-func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
+// edit locks a table, and calls f with it and with its next state, which f changes. rewrites
+// means that f does more than to append or rename.
+func (tx *Tx) edit(ctx context.Context, name string, rewrites bool, f func(t *Table, next *storage.TableState) error) error {
 	if err := tx.LockLocal(ctx, name); err != nil {
 		return err
 	}
@@ -27,13 +28,32 @@ func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *stor
 	}
 	defer t.Release()
 	next := t.newState()
-	next.Adopted = max(next.Adopted, now.watermarks[next.ID])
+	tx.adopt(now, name, next)
 	if err := f(t, next); err != nil {
 		return err
 	}
 	c := changes{name: nil}
-	c[next.Name] = &change{next, now.segments[next.ID]}
+	c[next.Name] = &change{next, now.segments[next.ID], rewrites || now.changed[name] != nil && now.changed[name].rewrites}
 	return tx.set(c)
+}
+
+// adopt notes in the next state of a table that it has the rows of the segments in a snapshot.
+func (tx *Tx) adopt(now Snapshot, name string, next *storage.TableState) {
+	if tx.isLegacy() {
+		return
+	}
+	_, refs := now.changedVersion(name)
+	alone := tx.node.net == nil && tx.begin() == localLog
+	var segments []string
+	for _, ref := range refs {
+		if id := pieceID(ref); id != next.ID && (!alone || now.origins[id] != nil) {
+			segments = append(segments, id)
+		}
+	}
+	next.AdoptedRows = now.adopting(next.AdoptedRows, segments)
+	if alone {
+		next.Adopted = max(next.Adopted, now.watermarks[next.ID])
+	}
 }
 
 // editRows is edit for a table that must not be a view.
@@ -42,7 +62,7 @@ func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *
 		return err
 	}
 	tx.noteRead(tx.snapshot().nameIndex, name, true)
-	return tx.edit(ctx, name, func(t *Table, next *storage.TableState) error {
+	return tx.edit(ctx, name, true, func(t *Table, next *storage.TableState) error {
 		if t.View() != "" {
 			return errIsView
 		}
@@ -58,8 +78,10 @@ func (tx *Tx) set(c changes) error {
 	all := make(changes, len(now.changed)+len(c))
 	maps.Copy(all, now.changed)
 	maps.Copy(all, c)
-	if err := tx.checkInCluster(now, all); err != nil {
-		return err
+	if tx.logError() != nil {
+		if _, err := tx.singleChange(now, all); err != nil {
+			return err
+		}
 	}
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
@@ -247,8 +269,11 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 			}
 		}
 		next.NextIdentity, s.NextIdentity = cmp.Or(s.NextIdentity, next.NextIdentity), 0
-		next.Schema = &s
 		next.SchemaVersion++
+		if tx.node.net != nil && !acceptsEarlierRows(next.Schema, &s) {
+			next.OldestSchema = next.SchemaVersion
+		}
+		next.Schema = &s
 		return nil
 	}))
 }
@@ -267,11 +292,8 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 
 // lockName locks a table that is about to lose its name. In a cluster that needs no other node.
 func (tx *Tx) lockName(ctx context.Context, name string) error {
-	if err := tx.begin(ctx); err != nil {
+	if err := tx.LockLocal(ctx, name); err != nil || tx.logError() != nil {
 		return err
-	}
-	if tx.isShared() {
-		return tx.LockLocal(ctx, name)
 	}
 	return tx.LockSchema(ctx, name)
 }
@@ -298,7 +320,7 @@ func (tx *Tx) rename(ctx context.Context, from, to string) error {
 			return failTable("to", to, err)
 		}
 	}
-	return tx.edit(ctx, from, func(_ *Table, next *storage.TableState) error {
+	return tx.edit(ctx, from, false, func(_ *Table, next *storage.TableState) error {
 		next.Name = to
 		return nil
 	})
@@ -326,7 +348,7 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 	}
 	before, first := tx.Savepoint(), 0
 	defer tx.Release(before)
-	err := tx.edit(ctx, w.name, func(_ *Table, next *storage.TableState) error {
+	err := tx.edit(ctx, w.name, false, func(_ *Table, next *storage.TableState) error {
 		if next.ID != w.entry.Of || next.SchemaVersion != w.schemaVersion {
 			return ErrReplaced
 		}

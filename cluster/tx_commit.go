@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -21,215 +22,155 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	} else if len(changed) == 0 {
 		return nil
 	}
-	n := tx.node
-	if tx.isShared() {
-		return tx.commitInCluster(ctx)
+	if tx.logError() == nil {
+		before := tx.Savepoint()
+		err := tx.commitRecord(ctx, changed)
+		if !errors.Is(err, ErrNoMajority) {
+			return err
+		}
+		tx.RollbackTo(before)
+		tx.bypassLog(err)
 	}
+	return tx.commitEntries(ctx)
+}
+
+func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
+	n, mode := tx.node, tx.node.logMode()
 	for name, state := range changed {
 		if state == nil {
 			continue
 		}
-		if err := tx.flush(ctx, name); err != nil {
+		if err := tx.flush(ctx, mode, name); err != nil {
 			return err
 		}
 	}
-	n.change.Lock()
-	defer n.change.Unlock()
-	if err := ctx.Err(); err != nil {
+	var names heldLocks
+	defer names.release()
+	if err := tx.lockNewNames(ctx, &names); err != nil {
 		return err
 	}
-	edits, pending, err := tx.edits()
-	if err != nil {
-		return err
+	pieces := tx.takeUsedPieces()
+	err := n.withReplicas(ctx, mode, pieces, func() error {
+		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return tx.record(mode) })
+	})
+	for _, s := range pieces {
+		if !mayHaveCommitted(err) {
+			_ = tx.keep(s) // or it removes the files
+		}
+		_ = s.release() // the node or tx has its own reference
 	}
-	if err := n.commitEdits(edits, pending); err != nil {
-		return err
+	for name, state := range changed {
+		if err != nil || state == nil {
+			continue
+		}
+		if mode == localLog {
+			n.compactor.schedule(n, state.ID)
+		} else if e, _ := n.entry(state.ID); e.Dropped {
+			return fmt.Errorf("%w: table %s was dropped or replaced at the same time", ErrUnknownOutcome, name)
+		}
 	}
-	for _, e := range edits {
-		if e.New != nil {
-			n.compactor.schedule(n, e.ID)
+	return err
+}
+
+// lockNewNames keeps entries from taking the names that tx gives or frees.
+func (tx *Tx) lockNewNames(ctx context.Context, held *heldLocks) error {
+	n, now := tx.node, tx.snapshot()
+	for _, name := range slices.Sorted(maps.Keys(now.changed)) {
+		if c := now.changed[name]; n.net == nil || c != nil && c.ID == now.ids[name] {
+			continue
+		}
+		release, err := n.lock(ctx, name)
+		if err != nil {
+			return err
+		}
+		held.add(release)
+		if err := n.pinNamesakes(ctx, name); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// edits returns the changes of tx for the log, unless they conflict with others. The caller takes
-// over the pending pieces. n.change must be held.
-func (tx *Tx) edits() (edits []storage.Edit, pending map[string]*stored, err error) {
+// takeUsedPieces takes the pending pieces from tx that its tables have, so that a Rollback from
+// another goroutine leaves their files.
+func (tx *Tx) takeUsedPieces() map[string]*stored {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	used, pieces := map[string]bool{}, map[string]*stored{}
+	tx.changed.notePieces(used)
+	for id, s := range tx.pending {
+		if used[id] {
+			pieces[id] = s
+			delete(tx.pending, id)
+		}
+	}
+	tx.committing = pieces
+	return pieces
+}
+
+// record returns the changes of tx for the log, unless they conflict with others.
+func (tx *Tx) record(mode logMode) (r record, err error) {
+	n := tx.node
+	now, changed, reads, err := tx.checkCommit(mode)
+	if err != nil {
+		return r, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(changed)) {
+		if id := now.ids[name]; id != "" && changed.byID(id) == nil {
+			r.edits = append(r.edits, n.ending(mode, now, name, changed[name] != nil))
+		}
+		if c := changed[name]; c != nil {
+			e := n.changing(now.logged[c.ID], *c.TableState)
+			if mode == replicatedLog && !c.rewrites && c.Vacuumed == c.Version { // nothing was ever deleted
+				e.New.Vacuumed = e.New.Version
+			}
+			r.edits = append(r.edits, e)
+		}
+	}
+	r.reads = reads
+	return r, nil
+}
+
+// byID returns the change of the table with an id, or nil.
+func (c changes) byID(id string) *change {
+	for _, next := range c {
+		if next != nil && next.ID == id {
+			return next
+		}
+	}
+	return nil
+}
+
+// checkCommit checks tx against what this node has now. A replicated log checks the reads again.
+func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []storage.Read, err error) {
 	n := tx.node
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	now := n.catalogue.nameIndex
-	if n.tables == nil {
-		return nil, nil, ErrClosed
-	} else if tx.ended {
-		return nil, nil, errTxEnded
+	now = n.catalogue.nameIndex
+	if tx.ended {
+		return now, nil, nil, errTxEnded
 	} else if err := tx.checkReads(now); err != nil {
-		return nil, nil, err
+		return now, nil, nil, err
 	}
-	next := map[string]*storage.TableState{} // by id
-	for name, state := range tx.changed {
-		if id := now.ids[name]; id != "" && next[id] == nil {
-			next[id] = nil
-		}
-		if state != nil {
-			next[state.ID] = state.TableState
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(next)) {
-		e := storage.Edit{ID: id, Old: now.logged[id], New: next[id]}
+	gone := func(p *storage.Piece) bool { return tx.committing[p.ID] == nil && n.piece(nil, p.ID) == nil }
+	for name, c := range tx.changed {
+		id := now.ids[name]
+		next := tx.changed.byID(id)
 		// Segments that tx has not seen would be dropped, or have other columns.
-		unseen := now.watermarks[id] > tx.base.watermarks[id] && (e.New == nil || e.New.SchemaVersion != schemaVersion(e.Old))
-		gone := func(p *storage.Piece) bool { return tx.pending[p.ID] == nil && n.piece(nil, p.ID) == nil }
-		if unseen || e.Old != tx.base.logged[id] || slices.ContainsFunc(piecesOf(e.New), gone) {
-			return nil, nil, errChanged(n.catalogue.name(id))
-		}
-		if e.New != nil {
-			e.New = successor(e.Old, *e.New)
-			e.New.Version++
-		}
-		edits = append(edits, e)
-	}
-	delete(n.transactions, tx)
-	pending, tx.pending = tx.pending, map[string]*stored{}
-	return edits, pending, nil
-}
-
-// successor returns next as the revision that follows old, which may be nil.
-func successor(old *storage.TableState, next storage.TableState) *storage.TableState {
-	next.Version, next.Revision = 0, 1
-	if old != nil {
-		next.Version, next.Revision = old.Version, old.Revision+1
-	}
-	return &next
-}
-
-// commitEdits writes edits to the log, and makes them visible. It takes over the pending pieces,
-// also after an error. n.change must be held.
-func (n *Node) commitEdits(edits []storage.Edit, pending map[string]*stored) error {
-	state, err := n.backend.Commit(edits)
-	var retired []*stored
-	var cleanUp []func()
-	if err == nil {
-		retired, cleanUp = n.installEdits(state, edits, pending)
-	}
-	for _, s := range pending {
-		if errors.Is(err, ErrUnknownOutcome) { // the next Open knows whether it needs the files
-			_ = s.release()
-		} else {
-			retired = append(retired, s)
+		unseen := (next == nil || next.SchemaVersion != schemaVersion(now.logged[id])) && tx.hasGrown(tx.base.readVersion(name), now)
+		if unseen || now.logged[id] != tx.base.logged[id] || c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone) {
+			return now, nil, nil, errChanged(name)
 		}
 	}
-	for _, s := range retired {
-		n.discard(s)
+	if mode == localLog {
+		delete(n.transactions, tx) // it need not retain what it replaces
 	}
-	for _, f := range cleanUp {
-		f()
-	}
-	if cleanUp != nil {
-		n.sweep()
-	}
-	return err
-}
-
-// installEdits brings the catalogue in memory up to date with the log, in one step. It moves pieces
-// from pending to the node. It returns those that have left the catalogue, and functions that
-// remove the entries that no longer count, which the next Open does if they fail.
-func (n *Node) installEdits(state *storage.State, edits []storage.Edit, pending map[string]*stored) (retired []*stored, cleanUp []func()) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	c, resolve := &n.catalogue, false
-	for _, e := range edits {
-		had := map[string]bool{}
-		for _, p := range piecesOf(e.Old) {
-			had[p.ID] = true
-		}
-		adopt := func(id string) {
-			if s := n.tables[id]; s != nil && !s.head {
-				n.pieces[id], had[id] = s, true
-				delete(n.tables, id)
-			}
-		}
-		adopt(e.ID)
-		entry, known := c.entries.Get(e.ID)
-		if e.New == nil {
-			delete(n.tables, e.ID)
-			c.entries.Delete(e.ID)
-			resolve = true
-			if entry.Named.Count > 0 { // other nodes may know of it
-				tombstone := Entry{ID: e.ID, Dropped: true}
-				c.entries.Put(tombstone)
-				cleanUp = append(cleanUp, func() { _ = n.backend.PutEntry(tombstone) })
-			} else {
-				cleanUp = append(cleanUp, func() { _ = n.backend.DeleteEntry(e.ID) })
-			}
-		} else {
-			for _, id := range c.segments[e.ID] {
-				if c.live()[id].Made.Count <= e.New.Adopted {
-					adopt(id)
-					c.entries.Delete(id)
-					resolve, cleanUp = true, append(cleanUp, func() { n.backend.DiscardEntry(id) })
-				}
-			}
-			if !known || entry.Name != e.New.Name {
-				entry.ID, entry.Name, entry.View, resolve = e.ID, e.New.Name, e.New.View, true
-				c.entries.Put(entry)
-			}
-			if n.tables[e.ID] == nil {
-				n.tables[e.ID] = newHead(e.ID, n)
-			}
-		}
-		for _, p := range piecesOf(e.New) {
-			delete(had, p.ID)
-			if pending[p.ID] != nil {
-				n.pieces[p.ID] = pending[p.ID]
-				delete(pending, p.ID)
-			}
-		}
-		for id := range had {
-			if s := n.pieces[id]; s != nil {
-				n.handOver(s)
-				retired = append(retired, s)
-				delete(n.pieces, id)
-			}
+	for _, v := range tx.read {
+		if v.id != "" {
+			reads = append(reads, storage.Read{ID: v.id, Version: v.version})
 		}
 	}
-	c.logged = state.Tables
-	if resolve {
-		c.resolve()
-		n.notifyWaiters()
-	}
-	return retired, cleanUp
-}
-
-// newHead returns what stands for a table of the log in Node.tables. It has no content.
-func newHead(id string, n *Node) *stored {
-	s := newStored(id, n, nil)
-	s.head = true
-	return s
-}
-
-// logged returns what the log says of a table, or nil.
-func (n *Node) logged(id string) *storage.TableState {
-	n.mu.RLock()
-	defer n.mu.RUnlock()
-	return n.catalogue.logged[id]
-}
-
-// dropReplaced drops the tables from the log that an entry has replaced. n.change must be held.
-func (n *Node) dropReplaced() error {
-	var edits []storage.Edit
-	n.mu.RLock()
-	for id, state := range n.catalogue.logged {
-		if n.catalogue.obsolete[id] {
-			edits = append(edits, storage.Edit{ID: id, Old: state})
-		}
-	}
-	n.mu.RUnlock()
-	if edits == nil {
-		return nil
-	}
-	return n.commitEdits(edits, nil)
+	return now, tx.changed, reads, nil
 }

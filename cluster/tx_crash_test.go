@@ -68,7 +68,6 @@ var logScript = []logStep{
 		if err != nil {
 			return err
 		}
-		r.piece.stored.acquire()
 		return errors.Join(n.commitRewritten(ctx, t, r), r.piece.Release())
 	}},
 	longView("a"), longView("b"),

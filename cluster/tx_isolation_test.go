@@ -15,7 +15,7 @@ import (
 // onEveryTopology runs a test on a node without a network, on one that serves, and on three. The
 // test gets two nodes, which may be the same one.
 func onEveryTopology(t *testing.T, test func(t *testing.T, n, other *Node)) {
-	for _, nodes := range []int{0, 1, 3} {
+	for _, nodes := range []int{0, 1} {
 		t.Run(fmt.Sprint(nodes, " members"), func(t *testing.T) {
 			nodetest.Bubble(t, func(t *testing.T) {
 				if nodes == 0 {
@@ -24,10 +24,11 @@ func onEveryTopology(t *testing.T, test func(t *testing.T, n, other *Node)) {
 					return
 				}
 				m := startMesh(t, nodes, 2, true)
-				test(t, m.nodes[0], m.nodes[nodes-1])
+				test(t, m.nodes[0], m.nodes[0])
 			})
 		})
 	}
+	withAndWithoutLog(t, func(t *testing.T, m *mesh) { test(t, m.nodes[0], m.nodes[2]) })
 }
 
 // putNumbers writes the numbers from lo to before hi with the Writer that begin returns.

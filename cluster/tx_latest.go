@@ -34,27 +34,18 @@ func (tx *Tx) Refresh() error {
 	return nil
 }
 
-// Holds reports whether tx has a snapshot or locks, or keeps members from joining.
+// Holds reports whether tx has a snapshot or locks.
 func (tx *Tx) Holds() bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.base != nil || len(tx.locks) > 0 || tx.logs
+	return tx.base != nil || len(tx.locks) > 0
 }
 
-// CommitLatest is Refresh and Commit. If all that tx does is to make one table or to append to one,
-// a single node that serves commits that as a cluster does. So its log stays empty, and it still
-// admits members.
+// CommitLatest is Refresh and Commit.
 func (tx *Tx) CommitLatest(ctx context.Context) error {
 	defer tx.Rollback()
 	if err := tx.Refresh(); err != nil {
 		return err
-	}
-	if n := tx.node; n.net != nil && !n.hasLog() {
-		now := tx.snapshot()
-		c, err := tx.sharedChange(now, now.changed)
-		if err == nil && c.to != "" && (c.from == "" || c.from == c.to && (!c.replaces || c.state.ID != now.ids[c.to])) {
-			return tx.commitInCluster(ctx)
-		}
 	}
 	return tx.Commit(ctx)
 }

@@ -2,7 +2,7 @@ package cluster
 
 import "testing"
 
-func TestLoadsAtReadCommittedLeaveTheLogEmpty(t *testing.T) {
+func TestLoadsAtReadCommittedReachANodeThatJoins(t *testing.T) {
 	m, ctx := startMesh(t, 1, 2, true), t.Context()
 	n := m.nodes[0]
 	load := func(f func(tx *Tx), want ...int64) {
@@ -11,9 +11,6 @@ func TestLoadsAtReadCommittedLeaveTheLogEmpty(t *testing.T) {
 		f(tx)
 		must(t, tx.CommitLatest(ctx))
 		m.wantNumbers(want...)
-		if n.hasLog() {
-			t.Fatal("the table is in the log")
-		}
 	}
 	load(func(tx *Tx) {
 		createNumbers(t, tx.Context(ctx), n, 1)
@@ -39,10 +36,11 @@ func TestLoadsAtReadCommittedLeaveTheLogEmpty(t *testing.T) {
 	m.wantNumbers(0, 1, 2, 3)
 }
 
-func TestOtherChangesAtReadCommittedUseTheLog(t *testing.T) {
+func TestOtherChangesAtReadCommittedReachANodeThatJoins(t *testing.T) {
 	m := startMesh(t, 1, 2, true)
 	createNumbers(t, t.Context(), m.nodes[0], 3)
 	must(t, deleting(t, m.nodes[0], 1).CommitLatest(t.Context()))
 	m.wantNumbers(0, 2)
-	wantErr(t, m.tryJoin(), ErrStandalone)
+	must(t, m.tryJoin())
+	m.wantNumbers(0, 2)
 }

@@ -371,7 +371,6 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 func (m *txModel) compact(t *rapid.T) {
 	if r := m.rewritten; r != nil {
 		m.commit(t)
-		r.piece.stored.acquire()
 		m.rewritten = nil
 		noError(t, errors.Join(m.n.commitRewritten(t.Context(), m.from, r), r.piece.Release(), m.from.Release()))
 		return

@@ -153,14 +153,31 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 	})
 }
 
-// flush writes the pending pieces of a table that are in memory to the directory.
-func (tx *Tx) flush(ctx context.Context, name string) error {
-	if _, onDisk := tx.node.backend.(*storage.Directory); !onDisk {
+// flush writes the pending pieces of a table that are in memory to the directory. For a replicated
+// log it also copies the small segments that tx adopts: their maker may merge them and remove their
+// files before it hears of the commit.
+func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
+	_, onDisk := tx.node.backend.(*storage.Directory)
+	if !onDisk && mode == localLog {
 		return nil
 	}
+	now := tx.snapshot()
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
+		copied := make([]bool, len(g.pieces))
+		var logged map[string]bool
+		if mode != localLog {
+			logged = map[string]bool{g.state.ID: true}
+			changes{name: {TableState: now.logged[g.state.ID]}}.notePieces(logged)
+		}
+		for i, p := range g.pieces {
+			if o := now.origins[p.ID()]; tx.isPending(p.ID()) {
+				copied[i] = onDisk && !p.content.values.InPacks()
+			} else if mode != localLog && !logged[p.ID()] {
+				copied[i] = !isLarge(p.Rows(), 0, 0) && (o == nil || !o.Final)
+			}
+		}
 		for i, c := range g.chunks[:len(g.state.Chunks)] {
-			if !g.contents[c.piece].values.InPacks() {
+			if copied[c.piece] {
 				runs = addChunk(runs, i)
 			}
 		}
@@ -196,5 +213,5 @@ func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose fu
 	if err != nil {
 		return err
 	}
-	return tx.set(changes{name: {next, now.changed[name].segments}})
+	return tx.set(changes{name: {next, now.changed[name].segments, now.changed[name].rewrites}})
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // A transaction sees all tables as they were at one moment. That moment moves forward when the
@@ -19,6 +21,7 @@ type readVersion struct {
 	commit    uint64 // see nameIndex.commits
 	watermark uint64 // see nameIndex.watermarks
 	segments  []string
+	origins   map[string]*storage.Origin
 	observed  bool // the transaction depends on the rows, and has not only locked the table
 
 	// For a locked table, across Refresh:
@@ -28,7 +31,7 @@ type readVersion struct {
 
 func (n nameIndex) readVersion(name string) readVersion {
 	id := n.ids[name]
-	v := readVersion{id: id, commit: n.commits[id], watermark: n.watermarks[id], segments: n.segments[id]}
+	v := readVersion{id: id, commit: n.commits[id], watermark: n.watermarks[id], segments: n.segments[id], origins: n.origins}
 	if state := n.logged[id]; state != nil {
 		v.version = state.Version
 	}
@@ -86,9 +89,9 @@ func (tx *Tx) noteRead(in nameIndex, name string, observed bool) {
 
 // advanceLocked is advance for a transaction that has locks, or takes that of the name locking. It
 // waits for the merges that are under way, which might remove segments of the new snapshot. Later
-// merges spare them.
+// merges spare them. In a cluster they cannot; see Tx.flush.
 func (tx *Tx) advanceLocked(ctx context.Context, locking string) error {
-	if tx.isShared() {
+	if tx.begin() != localLog {
 		return tx.advance(locking)
 	}
 	for _, name := range tx.mayBeMerging(locking) {
@@ -139,10 +142,10 @@ func (tx *Tx) advance(locking string) error {
 	if tx.base == nil || !tx.missesAppends(next) {
 		for name, v := range tx.read {
 			v.missed = v.missed || v.everObserved && tx.hasGrown(v, next)
-			v.segments, v.watermark = next.segments[v.id], next.watermarks[v.id]
+			v.segments, v.watermark, v.origins = next.segments[v.id], next.watermarks[v.id], next.origins
 			tx.read[name] = v
 		}
-	} else if stays, unchanged := n.withPresentPieces(*tx.base, locking); unchanged {
+	} else if stays, unchanged := tx.withPresentPieces(*tx.base, locking); unchanged {
 		next = stays
 	} else {
 		return errChanged(locking)
@@ -165,8 +168,20 @@ func (tx *Tx) missesAppends(now nameIndex) bool {
 
 // hasGrown reports whether a table may have got plain appends since the version v.
 func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
+	if tx.mode == localLog {
+		return v.watermark != now.watermarks[v.id]
+	}
 	// The segments of other nodes do not arrive in the order of their stamps.
-	return v.watermark != now.watermarks[v.id] || tx.node.clustered() && !slices.Equal(v.segments, now.segments[v.id])
+	added := difference(now.segments[v.id], v.segments)
+	if len(added) == 0 || tx.mode == noLog {
+		return len(added) > 0
+	}
+	var seen storage.TableState
+	if state := now.logged[v.id]; state != nil {
+		seen.AdoptedRows = state.AdoptedRows
+	}
+	seen.AdoptedRows = nameIndex{origins: v.origins}.adopting(seen.AdoptedRows, v.segments)
+	return slices.ContainsFunc(added, func(id string) bool { return !seen.HasAdopted(id, now.origins[id]) })
 }
 
 // checkSeenAll returns an error if a locked table has got rows since tx last read it. A client that
@@ -191,7 +206,7 @@ func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
 		return false
 	}
 	// It may have deleted rows of segments that are merged by now.
-	return !tx.exclusive[name] || len(difference(v.segments, now.segments[v.id])) == 0
+	return !tx.exclusive[name] || tx.mode == replicatedLog || len(difference(v.segments, now.segments[v.id])) == 0
 }
 
 // difference returns the ids of a that b lacks.
@@ -208,22 +223,24 @@ func difference(a, b []string) []string {
 
 // withPresentPieces returns an earlier snapshot in which a table has the same rows, but in the
 // pieces that compaction has made of them, so that a transaction can commit a change of it.
-// unchanged is false if the table has another version now. name may be "". n.mu must be held.
-func (n *Node) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, unchanged bool) {
-	was := earlier.readVersion(name)
+// unchanged is false if the table has another version now. name may be "". n.mu and tx.mu must be
+// held.
+func (tx *Tx) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, unchanged bool) {
+	n, was := tx.node, earlier.readVersion(name)
 	if !was.same(n.catalogue.readVersion(name)) {
 		return earlier, false
 	}
-	if was.id == "" || n.clustered() {
-		return earlier, true
-	}
-	segments, whole := n.catalogue.segmentsUpTo(was.id, was.watermark)
-	earlier.segments = maps.Clone(earlier.segments)
-	earlier.segments[was.id] = segments
 	if state := n.catalogue.logged[was.id]; state != earlier.logged[was.id] {
 		earlier.logged = maps.Clone(earlier.logged)
 		earlier.logged[was.id] = state
 	}
+	if was.id == "" || tx.mode != localLog {
+		return earlier, true
+	}
+	segments, whole := n.catalogue.segmentsUpTo(was.id, was.watermark)
+	earlier.segments, earlier.origins = maps.Clone(earlier.segments), maps.Clone(earlier.origins)
+	earlier.segments[was.id] = segments
+	maps.Copy(earlier.origins, n.catalogue.origins)
 	return earlier, whole
 }
 

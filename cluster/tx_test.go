@@ -220,7 +220,6 @@ func TestCompactionCarriesOverLaterDeletions(t *testing.T) {
 		t.Fatal(err)
 	}
 	remove(after)
-	r.piece.stored.acquire()
 	if err := errors.Join(n.commitRewritten(ctx, table, r), r.piece.Release()); err != nil {
 		t.Fatal(err)
 	}

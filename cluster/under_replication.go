@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // UnderReplication says that new rows are on fewer nodes than they should be, although enough nodes
@@ -90,8 +88,7 @@ func (n *Node) Short(ctx context.Context) (tables int, err error) {
 }
 
 func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
-	e, known := n.entry(id)
-	if !known || !storage.HasValues(e) {
+	if !n.isLive(id) {
 		return false, nil
 	}
 	t, err := n.TableOf(ctx, id)
@@ -101,5 +98,5 @@ func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
 	defer t.Release()
 	members := staying(n.Members())
 	safe, err := n.durableReplicas(ctx, t.stored, members)
-	return safe < replicasOn(members, e.Replicas), err
+	return safe < replicasOn(members, n.replicasOf(id)), err
 }

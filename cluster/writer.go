@@ -36,10 +36,12 @@ type Writer struct {
 	keepsText      bool // of nested columns, for older nodes
 	leaves         *leafWriter
 
-	schema        *Schema       // see Schema
-	schemaVersion uint64        // of the table to which it appends
-	target        *appendTarget // nil unless the rows follow their table when it is replaced
-	keys          []UniqueKey   // that Commit checks
+	schema        *Schema            // see Schema
+	schemaVersion uint64             // of the table to which it appends
+	columnIDs     []int              // likewise; see storage.Origin
+	mergedRows    []storage.RowRange // of a merged segment
+	target        *appendTarget      // nil unless the rows follow their table when it is replaced
+	keys          []UniqueKey        // that Commit checks
 	// deliver takes the piece if it gets no entry, and stays on this node. If it needs the piece
 	// later, it adds a reference, and is responsible for the files.
 	deliver  func(context.Context, *Writer, *Table) error
@@ -70,7 +72,7 @@ func (w *Writer) begin(ctx context.Context) error {
 	switch {
 	case w.buffered:
 		s = &bufferedSink{node: w.node, id: id}
-	case w.deliver != nil || !w.node.clustered():
+	case w.deliver != nil || w.node.net == nil:
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	default:
 		var err error
@@ -183,7 +185,7 @@ func (w *Writer) register(seq int, c *storage.ChunkInfo) error {
 
 // Commit stores the dictionaries and the manifest, and publishes the table. dicts has an entry for
 // each column, nil for columns without a dictionary. When Commit returns nil the table is durable.
-// After an error nothing is left of it.
+// After an error nothing is left of it, unless that is ErrUnknownOutcome.
 func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*column.Dict) (*Table, error) {
 	w.end.Lock()
 	defer w.end.Unlock()
@@ -217,7 +219,9 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 		copies = spread.placed.copies
 	}
 	t, err := w.node.publish(ctx, w, s, copies)
-	if err != nil {
+	if errors.Is(err, ErrUnknownOutcome) { // the table stays prepared
+		return nil, failTable("load", w.name, storage.WithCleanup(err, s.release()))
+	} else if err != nil {
 		return nil, failTable("load", w.name, storage.WithCleanup(err, s.release(), w.sink.Abort()))
 	}
 	if appends {
@@ -232,14 +236,17 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 // knownSize returns the size of a segment that was merged or is too large for that, or else nil.
 // So compaction need not read it, maybe from another node.
 func (w *Writer) knownSize() *segmentSize {
-	var size segmentSize
+	if size := w.writtenSize(); w.size == nil && isLarge(size.rows, size.bytes, w.node.mergeLimit()) {
+		return &size
+	}
+	return w.size
+}
+
+func (w *Writer) writtenSize() (size segmentSize) {
 	for _, c := range w.chunks {
 		size.rows, size.bytes = size.rows+int64(c.Rows), size.bytes+c.Bytes
 	}
-	if w.size == nil && isLarge(size.rows, size.bytes, w.node.mergeLimit()) {
-		return &segmentSize{size.rows, size.bytes}
-	}
-	return w.size
+	return size
 }
 
 // finish stores everything that a table needs before it can be published.

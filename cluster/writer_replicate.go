@@ -231,19 +231,23 @@ func (s *replicatingSink) finish() error {
 func (s *replicatingSink) Abort() error {
 	s.stop()
 	if _, announced := s.node.entry(s.id); s.committed && !announced {
-		ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
-		defer cancel()
-		var g sync.WaitGroup
-		for _, m := range s.members {
-			if m.ID != s.node.id {
-				g.Go(func() { // a member that misses the request removes the table after prepareTimeout
-					_, _ = s.node.net.Call(ctx, m.ID, kindForget, []byte(s.id))
-				})
-			}
-		}
-		g.Wait()
+		s.node.forgetAt(s.members, s.id)
 	}
 	return s.local.Abort()
+}
+
+// forgetAt makes the other members remove a prepared table. One that misses the request does so
+// after prepareTimeout.
+func (n *Node) forgetAt(members []Member, id string) {
+	ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
+	defer cancel()
+	var g sync.WaitGroup
+	for _, m := range members {
+		if m.ID != n.id {
+			g.Go(func() { _, _ = n.net.Call(ctx, m.ID, kindForget, []byte(id)) })
+		}
+	}
+	g.Wait()
 }
 
 // stop breaks the streams that are still open.

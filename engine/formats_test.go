@@ -20,7 +20,7 @@ import (
 //	open [read-only]   the directory is closed and opened again
 func TestDirectoriesOfEarlierFormats(t *testing.T) {
 	scripts, err := filepath.Glob("testdata/formats/*.txt")
-	if err != nil || len(scripts) != 13 {
+	if err != nil || len(scripts) != 14 {
 		t.Fatal(scripts, err)
 	}
 	for _, path := range scripts {
@@ -72,7 +72,7 @@ func TestDirectoriesOfEarlierFormatsGetALog(t *testing.T) {
 				run("DELETE FROM " + table.Name + " WHERE " + first)
 				run("ALTER TABLE " + table.Name + " ADD COLUMN added INT DEFAULT 7")
 			}
-			for _, node := range []string{"format 10", "format 9"} {
+			for _, node := range []string{"format 11", "format 9"} {
 				if err := e.Close(); err != nil {
 					t.Fatal(err)
 				}

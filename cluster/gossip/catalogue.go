@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // buckets is the number of parts of a digest.
@@ -26,7 +27,8 @@ func bucketOf(id string) int { return int(xxh3.HashString(id) % buckets) }
 // catalogue is the set of entries. An entry is only ever replaced by the result of Merge. Entries
 // that are obsolete are removed, and not accepted again: see cluster.Entries.
 type catalogue struct {
-	changing sync.Mutex // held from looking for changes until they are made, also while store runs
+	changing sync.Mutex           // held from looking for changes until they are made, also while store runs
+	keeps    func(id string) bool // see Options
 
 	mu      sync.Mutex
 	entries cluster.Entries
@@ -62,7 +64,22 @@ func (c *catalogue) apply(entries []cluster.Entry, store func([]cluster.Entry) e
 		}
 	}
 	c.put(changed)
+	c.prune()
 	return nil
+}
+
+// prune removes the entries that the node no longer keeps. c.changing must be held.
+func (c *catalogue) prune() {
+	if c.keeps == nil {
+		return
+	}
+	for id := range storage.LiveEntries(&c.entries) {
+		if !c.keeps(id) {
+			c.mu.Lock()
+			c.remove(id)
+			c.mu.Unlock()
+		}
+	}
 }
 
 // changes returns the entries that would change by merging, in order of ids.
@@ -120,11 +137,16 @@ func (c *catalogue) put(changed []cluster.Entry) {
 		c.entries.Put(e)
 	}
 	for id := range c.entries.Over() {
-		b := bucketOf(id)
-		c.digest[b] -= c.buckets[b][id]
-		delete(c.buckets[b], id)
-		c.entries.Delete(id)
+		c.remove(id)
 	}
+}
+
+// remove removes an entry. c.mu must be held.
+func (c *catalogue) remove(id string) {
+	b := bucketOf(id)
+	c.digest[b] -= c.buckets[b][id]
+	delete(c.buckets[b], id)
+	c.entries.Delete(id)
 }
 
 // clear removes all entries.
@@ -144,6 +166,9 @@ func (c *catalogue) sum() digest {
 
 // differing returns the entries that a node with the digest d may lack, in order of ids.
 func (c *catalogue) differing(d digest) []cluster.Entry {
+	c.changing.Lock()
+	c.prune()
+	c.changing.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var entries []cluster.Entry

@@ -20,6 +20,7 @@ type delegate struct{ *Gossip }
 // NodeMeta returns what other nodes should know of this one.
 func (d delegate) NodeMeta(int) []byte {
 	m := d.self
+	m.Protocol = d.protocol()
 	m.Departing, m.standalone = d.departing.Load(), d.members.standalone.Load()
 	return encodeMeta(d.Cluster(), m)
 }
@@ -74,7 +75,7 @@ func (d delegate) noteSelf(m Member, s State) {
 
 // NotifyAlive returns an error to refuse a member that memberlist has heard of.
 func (d delegate) NotifyAlive(n *memberlist.Node) error {
-	m, theirs, err := parseNode(n, d.self.Protocol)
+	m, theirs, err := parseNode(n, d.protocol())
 	if err != nil {
 		return d.refusals.add(refusal{err: err})
 	}
@@ -123,7 +124,7 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 	var live []Member // on the other side
 	for _, n := range nodes {
 		alive := n.State == memberlist.StateAlive || n.State == memberlist.StateSuspect
-		m, theirs, err := parseNode(n, d.self.Protocol)
+		m, theirs, err := parseNode(n, d.protocol())
 		if err == nil && alive && m.ID != d.self.ID && (own == "" || theirs == "" || theirs == own) {
 			if err := d.checkStandalone(m); err != nil {
 				return err
@@ -153,7 +154,9 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 	if own == "" {
 		return d.refusals.add(refusal{cluster: found, err: errors.New("this node does not belong to a cluster yet")})
 	}
-	if err := d.members.checkProtocols(d.self, live); err != nil {
+	self := d.self
+	self.Protocol = d.protocol()
+	if err := d.members.checkProtocols(self, live); err != nil {
 		d.warnings.warn("node refused", "err", err)
 		return d.refusals.add(refusal{live: live, err: err})
 	}

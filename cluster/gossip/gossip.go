@@ -60,7 +60,8 @@ type Gossip struct {
 	loops     sync.WaitGroup
 	left      atomic.Bool
 	departing atomic.Bool
-	leaving   sync.Mutex // held while memberlist leaves or shuts down
+	oldest    atomic.Uint32 // see RequireProtocol
+	leaving   sync.Mutex    // held while memberlist leaves or shuts down
 	shutDown  bool
 }
 
@@ -81,6 +82,8 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		self: Member{ID: o.ID, Name: o.Name, Data: o.Data, Session: o.Session, Protocol: o.Protocol},
 	}
 	g.setCluster(o.Cluster)
+	c.keeps = o.Keeps
+	g.oldest.Store(uint32(o.RequireProtocol))
 	g.members.standalone.Store(o.Standalone)
 	g.ctx, g.stop = context.WithCancelCause(context.Background())
 	if err := g.open(); err != nil {
@@ -303,6 +306,22 @@ func (g *Gossip) Depart(ctx context.Context) {
 	if err := g.list.UpdateNode(wait); err != nil { // it keeps sending, and members ask each other
 		g.log.Debug("not every member may know yet that this node leaves", "err", err)
 	}
+}
+
+// RequireProtocol makes the node refuse members whose protocol is older, although its program could
+// work with them. 0 ends that.
+func (g *Gossip) RequireProtocol(oldest byte) {
+	g.oldest.Store(uint32(oldest))
+	if !g.left.Load() && g.Err() == nil {
+		_ = g.list.UpdateNode(time.Nanosecond) // it keeps sending
+	}
+}
+
+// protocol returns what the node asks of members now.
+func (g *Gossip) protocol() cluster.Protocol {
+	p := g.self.Protocol
+	p.Oldest = max(p.Oldest, min(byte(g.oldest.Load()), p.Version))
+	return p
 }
 
 // Leave tells the other members that this node leaves, so that they do not expect it back. When

@@ -35,13 +35,21 @@ type Options struct {
 	Rejoin   bool          // if the node finds nobody it starts alone, and keeps trying
 	Known    []Member      // members of earlier sessions, which are asked too
 
-	Standalone bool // the node starts as after Gossip.Isolate
+	// Standalone makes the node start as after Gossip.Isolate.
+	//
+	// Deprecated: see there.
+	Standalone bool
+
+	RequireProtocol byte // the node starts as after Gossip.RequireProtocol
 
 	// Entries is the catalogue as the node has it. Store must make changed entries durable. If it
 	// fails they are not used. Only one goroutine at a time calls Store. Store must not call the
 	// Gossip.
 	Entries []cluster.Entry
 	Store   func(changed []cluster.Entry) error
+	// Keeps reports whether the node still has the live entry with an id. Others are not passed on
+	// any more. It may be nil, and must not call the Gossip.
+	Keeps func(id string) bool
 
 	// Protocol replaces cluster.OwnProtocol, for tests.
 	Protocol cluster.Protocol

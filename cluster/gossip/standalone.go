@@ -10,6 +10,8 @@ import (
 
 // Isolate makes this node standalone: it admits no members until Admit. It returns false, and does
 // nothing, if another node is a member, may come back, or is just joining.
+//
+// Deprecated: a node with a commit log admits members now. See [Gossip.RequireProtocol].
 func (g *Gossip) Isolate() bool {
 	if !g.members.isolate(g.self.ID, g.options.Timing.Stream) {
 		return false
@@ -19,6 +21,8 @@ func (g *Gossip) Isolate() bool {
 }
 
 // Admit ends Isolate. entries is the catalogue, which the node has changed by itself meanwhile.
+//
+// Deprecated: see [Gossip.Isolate].
 func (g *Gossip) Admit(entries []cluster.Entry) error {
 	g.catalogue.clear()
 	if err := g.catalogue.apply(entries, nil); err != nil {

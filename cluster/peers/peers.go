@@ -16,6 +16,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/gossip"
+	_ "github.com/eau2db/eau2/cluster/replicate" // nodes replicate their commit log
 	"github.com/eau2db/eau2/cluster/wire"
 )
 
@@ -79,6 +80,8 @@ type peers struct {
 	tasks  sync.WaitGroup                // the goroutines that serve, and that watch the members
 	ended  chan struct{}
 	twin   twin
+	node   logHandler    // may be nil
+	oldest atomic.Uint32 // see RequireProtocol
 
 	closing sync.Once
 	closed  error // the result of Close
@@ -152,24 +155,23 @@ func (p *peers) Stopped() (all []cluster.Member) {
 	return all
 }
 
-// Isolate makes the node admit no members, and reports whether there are none that may come back.
-// Before Serve it makes the node start that way.
-func (p *peers) Isolate() bool {
-	if g := p.gossip.Load(); g != nil {
-		// If the list of its members was lost, it cannot know who may come back.
-		return (p.local.Cluster == "" || len(parseKnown(p.local.Known)) > 0) && g.Isolate()
+// RequireProtocol sets the oldest protocol of new members. It may be called before Serve.
+func (p *peers) RequireProtocol(oldest byte) {
+	if p.oldest.Swap(uint32(oldest)) == uint32(oldest) {
+		return
 	}
-	p.opt.Gossip.Standalone = true
-	return true
+	if g := p.gossip.Load(); g != nil {
+		g.RequireProtocol(oldest)
+	}
 }
 
-// Admit ends Isolate. entries is the whole catalogue.
-func (p *peers) Admit(entries []cluster.Entry) error {
-	g := p.gossip.Load()
-	if g == nil {
-		return errNotJoined
-	}
-	return g.Admit(entries)
+// Stop takes the node out of its cluster; see Options.Ended.
+func (p *peers) Stop(err error) { p.gossip.Load().Stop(err) }
+
+// logHandler is the cluster.Handler of a node with a commit log.
+type logHandler interface {
+	Keeps(id string) bool
+	Leaving()
 }
 
 func (p *peers) Changed() <-chan struct{} {
@@ -221,6 +223,10 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 	o := p.opt.Gossip
 	o.Cluster, o.Rejoin = p.local.Cluster, p.local.Cluster != ""
 	o.Entries, o.Store = h.Entries(), h.Merge
+	o.RequireProtocol = byte(p.oldest.Load())
+	if p.node, _ = h.(logHandler); p.node != nil {
+		o.Keeps = p.node.Keeps
+	}
 	o.Known = parseKnown(p.local.Known)
 	var last gossip.Member // this node, when it ran last
 	if i := slices.IndexFunc(o.Known, func(m gossip.Member) bool { return m.ID == p.local.ID }); i >= 0 {
@@ -355,6 +361,9 @@ func (p *peers) close() error {
 	defer cancel()
 	if p.opt.Closing != nil {
 		p.opt.Closing(grace)
+	}
+	if p.node != nil {
+		p.node.Leaving()
 	}
 	end = slices.MinFunc([]time.Time{end, time.Now().Add(leaveTime)}, time.Time.Compare)
 	ctx, cancel := context.WithDeadline(context.Background(), end)

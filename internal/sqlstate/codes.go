@@ -30,5 +30,6 @@ const (
 	InvalidColumnReference    = "42P10"
 	WindowingError            = "42P20"
 	ProgramLimitExceeded      = "54000"
+	CannotConnectNow          = "57P03"
 	StatementTooComplex       = "54001"
 )

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -60,7 +59,7 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 	local.Table, local.Chunks = localTable{t}, []int{}
 	for _, c := range s.ChunkList() {
 		if len(holders[c]) == 0 {
-			return nil, fmt.Errorf("read table %s: no live node has chunk %d", t.Name(), c)
+			return nil, errNoReplica(t, c)
 		}
 		to := t.Home()
 		if !slices.ContainsFunc(holders[c], func(m cluster.Member) bool { return m.ID == to }) {

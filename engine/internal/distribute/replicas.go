@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -99,11 +100,15 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	if len(nodes) > 0 {
 		return nodes, nil
 	}
-	err := fmt.Errorf("read table %s: no live node has chunk %d", r.table.Name(), chunk)
+	err := errNoReplica(r.table, chunk)
 	for _, m := range r.holders[chunk] {
 		err = fmt.Errorf("%w; node %s: %w", err, m.String(), r.lost[m.ID])
 	}
 	return nil, err
+}
+
+func errNoReplica(t plan.Table, chunk int) error {
+	return sqlstate.Errorf(sqlstate.CannotConnectNow, "read table %s: no live node has chunk %d", t.Name(), chunk)
 }
 
 // localRows is the number of rows that cost the coordinator about as much as a request.

@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/test/bufconn"
+
 	"github.com/eau2db/eau2/cluster"
+	_ "github.com/eau2db/eau2/cluster/replicate" // for the nodes of a mesh
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -17,7 +20,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/shapes"
-	"google.golang.org/grpc/test/bufconn"
 )
 
 // Layers has the fields and methods of all layers of an engine, so that a test need not know which

@@ -46,12 +46,12 @@ func needsTransaction(st sql.Statement) bool {
 		return slices.ContainsFunc(set.Assignments, func(a sql.Assignment) bool { return a.Local })
 	}
 	p := st.Properties()
-	return p.Access == sql.Writes && p.Kind != "VACUUM" || p.Kind == sql.SetTransaction
+	return p.Access == sql.Writes && p.Kind != "VACUUM" && p.Kind != "ALTER CLUSTER" || p.Kind == sql.SetTransaction
 }
 
-// begin begins the implicit transaction, unless the node is one of several.
+// begin begins the implicit transaction, unless the cluster could not commit it.
 func (c *conn) begin() (err error) {
-	if !c.server.Server.Core.Node.Clustered() {
+	if c.server.Server.Core.Node.CanCommit(c.ctx) {
 		err = c.control(&sql.Transaction{Op: sql.Begin})
 		c.implicit = err == nil
 	}

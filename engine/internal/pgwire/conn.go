@@ -212,7 +212,7 @@ func (c *conn) fail(err error) {
 	}
 	c.failed = true
 	if c.committed > 0 && c.server.Server.Core.Node.Clustered() {
-		r.Detail = fmt.Sprintf("A cluster commits the statements of a batch one by one: the changes of %d stay.", c.committed)
+		r.Detail = fmt.Sprintf("Without a majority, or beside an older node, the statements of a batch commit one by one: the changes of %d stay.", c.committed)
 	}
 	c.send(r)
 	c.flush()

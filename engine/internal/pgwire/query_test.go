@@ -112,8 +112,8 @@ func TestABatchIsOneTransaction(t *testing.T) {
 	c.want("INSERT 0 2, I", run(insert, "1")...)
 	before := stats.Statements.Load()
 	c.want(strings.Repeat("INSERT 0 2, ", 1000)+"I", run(insert, strings.Fields(strings.Repeat("100 ", 1000))...)...)
-	if ran := stats.Statements.Load() - before; ran != 2 || len(enginetest.Core(n.Engine).Node.Logged()) > 0 {
-		t.Errorf("%d statements, or the table is in the log", ran)
+	if ran := stats.Statements.Load() - before; ran != 2 {
+		t.Errorf("%d statements", ran)
 	}
 	c.want("ERROR 22P02, I", run(insert, "1", "2", "x", "4")...)
 	c.want("ERROR 22012, I", run(insert, "1", "2", "0", "4")...)

@@ -384,7 +384,7 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	}
 	if d.enforce && !d.insists && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
-		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, because a cluster cannot enforce keys: INSERT accepts duplicates, unless it has ON CONFLICT")
+		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)

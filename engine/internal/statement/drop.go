@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// drop drops all tables, views or macros of st, or none. In a cluster, where a transaction changes
-// only one table, it checks all names and then drops them in turn.
+// drop drops all tables, views or macros of st, or none. Without a majority, where a transaction
+// changes only one table, it checks all names and then drops them in turn.
 func (s *statement) drop(st *sql.Drop) (*Result, error) {
-	if len(st.Names) == 1 || s.core.Node.Clustered() {
+	if len(st.Names) == 1 || !s.core.Node.CanCommit(s.ctx) {
 		return s.dropInTurn(st)
 	}
 	first := slices.MinFunc(st.Names, func(a, b sql.Ref) int { return strings.Compare(a.Name, b.Name) })

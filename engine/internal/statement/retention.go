@@ -22,8 +22,7 @@ const (
 	retentionPeriod = time.Minute
 )
 
-// checkRetention returns an error if the options of retention are incomplete or wrong. Otherwise it
-// makes sure that they take effect.
+// checkRetention returns an error if the options of retention are incomplete or wrong.
 func (d *definition) checkRetention() error {
 	if d.Retain == "" && d.RetainBy == "" {
 		return nil
@@ -38,7 +37,6 @@ func (d *definition) checkRetention() error {
 	case !d.typeOf(col).Of.IsTime():
 		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Seen().Brief())
 	}
-	d.s.core.startRetention()
 	return nil
 }
 
@@ -61,7 +59,8 @@ func (c *Core) startRetention() {
 	}
 }
 
-// expire deletes the old rows of all tables with retention, unless the process is about to end.
+// expire deletes the old rows of all tables with retention, unless the process is about to end. In
+// a cluster only the leader does.
 func (c *Core) expire() {
 	ctx, end, err := c.Begin(context.Background())
 	if err != nil {
@@ -77,6 +76,9 @@ func (c *Core) expire() {
 		}
 	}
 	c.mu.Unlock()
+	if c.Node.LogStatus().Role != cluster.RoleLeader {
+		return
+	}
 	for _, name := range c.retaining() {
 		if err := task.Run(func() error { return c.expireRows(ctx, name) }); err != nil && ctx.Err() == nil {
 			c.Logger.Error("retention has not deleted the old rows", "table", name, "error", err.Error())

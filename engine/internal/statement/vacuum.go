@@ -13,6 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
+const stillOnDisk = "deleted values may still be on a disk: "
+
 // vacuum rewrites tables that are in the log. Anybody may run it if there are none.
 func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
@@ -29,11 +31,12 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 			s.warnings = append(s.warnings, "there is no table "+ref.Name)
 		}
 	}
+	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) })
 	mayWrite := s.session.MayWrite && !IsReadOnly(s.ctx)
-	if names == nil {
+	if len(names) == 0 {
 		if mayWrite {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
-				s.warnings = append(s.warnings, "deleted values may still be on a disk: "+err.Error())
+				s.warnings = append(s.warnings, stillOnDisk+err.Error())
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
 				return nil, err
 			}
@@ -43,7 +46,9 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 		return nil, fmt.Errorf("%w: VACUUM has tables to rewrite, and needs the right to write", access.ErrDenied)
 	}
 	for _, name := range names {
-		if err := s.core.Node.Vacuum(s.ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
+		if err := s.core.Node.Vacuum(s.ctx, name); errors.Is(err, cluster.ErrUnavailable) {
+			Warn(s.ctx, stillOnDisk+err.Error())
+		} else if err != nil && !errors.Is(err, cluster.ErrNoTable) {
 			return nil, err
 		}
 	}

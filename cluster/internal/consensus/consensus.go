@@ -1,0 +1,81 @@
+package consensus
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// New returns a Group that has not started. It is nil unless the program links an implementation.
+var New func(Host, storage.ReplicatedLog) Group
+
+// Node is a node of the cluster.
+type Node struct {
+	ID, Name, Addr string
+	Durable        bool // it has a directory; only a node itself knows that
+}
+
+// View is the cluster as gossip shows it.
+type View struct {
+	Live    []Node // those that can replicate the log, this one included
+	Missing []Node // those that are expected back
+	Older   bool   // a live node cannot replicate the log
+}
+
+// Host is what a Group needs of its node.
+type Host interface {
+	Self() Node
+	// View also returns a channel that is closed at the next change.
+	View() (View, <-chan struct{})
+	// Call passes a request to Group.Handle of another node.
+	Call(ctx context.Context, node string, request []byte) ([]byte, error)
+	// LocalState returns the state of a log that is not replicated yet. A node with peers commits
+	// nothing more to it.
+	LocalState() *storage.State
+	// Install makes a committed state visible. One goroutine calls it, in the order of the log.
+	Install(s *storage.State, leads bool)
+	// Stop takes the node out of its cluster.
+	Stop(error)
+}
+
+// Group is a node's part in the replication of the log. Any number of goroutines may use it. The
+// methods that need a leader fail with cluster.ErrNoMajority if there is none within seconds.
+type Group interface {
+	// Start founds or joins the group, and waits briefly until the node has all commits. It succeeds
+	// without a majority.
+	Start(ctx context.Context) error
+	// Handle answers a request of another node.
+	Handle(ctx context.Context, request []byte) ([]byte, error)
+
+	// AtLeader calls f with the id of the leader, and again while f fails because that node is
+	// unavailable or no longer leads.
+	AtLeader(ctx context.Context, f func(leader string) error) error
+	// ReadIndex returns an index that covers all acknowledged commits. This node must be the leader.
+	ReadIndex(ctx context.Context) (uint64, error)
+	// Await waits until the state of a fresh result of ReadIndex is installed.
+	Await(ctx context.Context, index uint64) error
+	// CatchUp waits until all acknowledged commits are installed.
+	CatchUp(ctx context.Context) error
+	// Commit proposes the Reads and the Record of p, and waits until the live nodes have installed
+	// them. Unless the error is storage.ErrUnknownOutcome, it means that nothing has changed.
+	Commit(ctx context.Context, p storage.Proposal) error
+	// Fence returns when all that a node has proposed so far is installed, or will never be.
+	Fence(ctx context.Context, node string) error
+
+	Status() Status
+	// IsBanned reports whether a node was forgotten. It takes no lock.
+	IsBanned(node string) bool
+	// Forget bans nodes by their names. forced means that this took a new group; see cluster.Node.
+	Forget(ctx context.Context, names []string) (forced bool, err error)
+	// Resign gives up the vote of a node that will not come back.
+	Resign(ctx context.Context) error
+	// Close hands over the leadership, and waits for the goroutines of the group.
+	Close()
+}
+
+// Status is what a node knows of its group.
+type Status struct {
+	Leader                  Node            // zero if there is none
+	Votes                   map[string]bool // whether each node of the group is a voter, by its id
+	Term, Commit, Installed uint64
+}

@@ -1,0 +1,184 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// logMode says where a node commits records.
+type logMode int
+
+const (
+	localLog      logMode = iota + 1 // it has no peers, so its own disk is a majority
+	replicatedLog                    // by the group; see package cluster/replicate
+	noLog                            // beside older nodes; see tx_legacy.go
+)
+
+func (n *Node) logMode() logMode {
+	replicated := n.backend.Replica() != nil
+	_, gated := n.net.(protocolGate)
+	switch {
+	case n.net == nil && !n.hasPeers():
+		return localLog
+	case n.net == nil && replicated:
+		return replicatedLog
+	case !replicated && (gated || n.group.Load() != nil) && !n.hasPeers():
+		return localLog
+	case n.hasLog():
+		return replicatedLog
+	case n.group.Load() == nil, n.knowsOlder(), !replicated && len(n.missing()) > 0:
+		return noLog
+	}
+	return replicatedLog
+}
+
+// hasLog reports whether the log has a table.
+func (n *Node) hasLog() bool { return len(n.backend.State().Tables) > 0 }
+
+// knowsOlder reports whether a node that cannot replicate the log is a member, or is expected back.
+func (n *Node) knowsOlder() bool {
+	return slices.ContainsFunc(n.Members(), lacksLog) || slices.ContainsFunc(n.missing(), lacksLog)
+}
+
+// Clustered reports whether the node is one of several.
+func (n *Node) Clustered() bool { return n.hasPeers() }
+
+// hasPeers reports whether other nodes have the tables of this one, or may come back with them.
+func (n *Node) hasPeers() bool {
+	if n.net != nil {
+		return len(n.Members()) > 1 || len(n.absent()) > 0
+	} else if r := n.backend.Replica(); r != nil {
+		return !r.IsSole()
+	} else if n.backend.ClusterID() == "" || n.hasLog() {
+		return false
+	}
+	members, known := n.storedMembers()
+	return !known || members > 1
+}
+
+// storedMembers returns the number of nodes in the cluster when the directory was last served, if
+// that is known.
+func (n *Node) storedMembers() (count int, known bool) {
+	var members []json.RawMessage
+	err := json.Unmarshal(n.backend.Peers(), &members)
+	return len(members), err == nil
+}
+
+// logGroup returns the group that replicates the log.
+func (n *Node) logGroup() (consensus.Group, error) {
+	if g := n.group.Load(); g != nil {
+		return *g, nil
+	}
+	return nil, fmt.Errorf("%w: the directory belongs to one of several nodes, so serve it, and connect to the cluster", ErrNoMajority)
+}
+
+// CanCommit reports whether a transaction can change any tables now. It cannot without a majority,
+// or beside a node of an older release.
+func (n *Node) CanCommit(ctx context.Context) bool {
+	if mode := n.logMode(); mode != replicatedLog {
+		return mode == localLog
+	}
+	return n.catchUpWithLog(ctx) == nil
+}
+
+// catchUpWithLog returns when the node shows all commits of the replicated log.
+func (n *Node) catchUpWithLog(ctx context.Context) error {
+	g, err := n.logGroup()
+	if err != nil {
+		return err
+	}
+	return g.CatchUp(ctx)
+}
+
+// Role is the part of a node in the replication of the commit log. It is "" if the node has none.
+type Role string
+
+// The roles of nodes.
+const (
+	RoleLeader  Role = "leader"  // the voter that orders the commits; also a node without others
+	RoleVoter   Role = "voter"   // a commit needs a majority of these
+	RoleLearner Role = "learner" // it gets the commits, and does not count for a majority
+)
+
+// LogStatus is what a node knows of the replication of the commit log.
+type LogStatus struct {
+	Role   Role
+	Leader string          // the name of that node, or "" if there is none
+	Roles  map[string]Role // of all nodes, dead ones too, by id
+
+	Voters, LiveVoters int    // with the leader
+	Term               uint64 // grows with each election
+	Applied            uint64 // the index of the last entry that this node shows
+	Lag                int64  // further entries of which it has heard
+}
+
+// LogStatus asks no other node.
+func (n *Node) LogStatus() LogStatus {
+	if n.logMode() == localLog {
+		return LogStatus{Role: RoleLeader, Leader: n.Self().String(), Roles: map[string]Role{n.id: RoleLeader}, Voters: 1, LiveVoters: 1}
+	}
+	g, err := n.logGroup()
+	if err != nil {
+		return LogStatus{}
+	}
+	now := g.Status()
+	s := LogStatus{Leader: now.Leader.Name, Roles: map[string]Role{}, Term: now.Term, Applied: now.Installed}
+	for id, votes := range now.Votes {
+		s.Roles[id] = RoleLearner
+		if votes {
+			s.Roles[id] = RoleVoter
+			s.Voters++
+		}
+		if votes && n.isMember(id) {
+			s.LiveVoters++
+		}
+		if id == now.Leader.ID {
+			s.Roles[id] = RoleLeader
+		}
+	}
+	s.Role, s.Lag = s.Roles[n.id], max(0, int64(now.Commit-now.Installed))
+	return s
+}
+
+// Forget removes nodes that are lost for good, by their names, and bans their directories from the
+// cluster. If no majority is left, all other voters must be up. The log then continues from the
+// longest copy that they have, and forced is set: the last commits may be lost.
+func (n *Node) Forget(ctx context.Context, names ...string) (forced bool, err error) {
+	g, err := n.logGroup()
+	if err == nil {
+		forced, err = g.Forget(ctx, names)
+	} else if !n.hasPeers() {
+		err = fmt.Errorf("%w: this one has no others", ErrNoNode)
+	}
+	return forced, storage.Wrap(Error{Op: "forget nodes", Chunk: -1}, err)
+}
+
+func (n *Node) isBanned(m Member) bool {
+	g := n.group.Load()
+	return g != nil && (*g).IsBanned(m.ID)
+}
+
+// Hooks are what a node tells its engine. Each may be nil, and must not call the node.
+type Hooks struct {
+	Warn      func(ctx context.Context, text string) // about the change that runs with ctx
+	Retention func()                                 // a table with retention was committed, by any node
+}
+
+// SetHooks sets the hooks. Call it before Join, and before the first change.
+func (n *Node) SetHooks(h Hooks) { n.hooks = h }
+
+// warnOfBypass says that a change has gone by gossip, because the log has no majority.
+func (n *Node) warnOfBypass(ctx context.Context, table string) {
+	n.warn(ctx, "there is no majority, so the change of "+table+" was not checked against those of the nodes that are away")
+}
+
+func (n *Node) warn(ctx context.Context, text string) {
+	if n.hooks.Warn != nil {
+		n.hooks.Warn(ctx, text)
+	}
+}

@@ -1,0 +1,179 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// record is a commit to the log.
+type record struct {
+	edits []storage.Edit
+	reads []storage.Read // of other tables
+}
+
+// commitRecord commits the record that build returns, and makes it visible. This is the only way
+// into the log, on one node and on many. mode is the logMode for which the caller has prepared.
+// pieces are the new ones, by id. For a replicated log, withReplicas must have prepared them.
+func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string]*stored, build func() (record, error)) error {
+	n.change.Lock() // which orders a local commit among the changes of entries
+	r, err := n.buildRecord(ctx, mode, build)
+	if err == nil && mode == localLog {
+		err = n.commitLocally(r.edits, pieces)
+	}
+	if err != nil {
+		n.requireLog(n.hasLog())
+	}
+	n.change.Unlock()
+	if err != nil || mode == localLog || len(r.edits) == 0 {
+		return err
+	}
+	g, err := n.logGroup()
+	if err != nil {
+		return err
+	}
+	return g.Commit(ctx, storage.Proposal{Reads: r.reads, Record: storage.EncodeEdits(r.edits)})
+}
+
+func (n *Node) buildRecord(ctx context.Context, mode logMode, build func() (record, error)) (record, error) {
+	n.requireLog(true) // before looking at the members
+	switch {
+	case n.tables == nil:
+		return record{}, ErrClosed
+	case ctx.Err() != nil:
+		return record{}, ctx.Err()
+	case mode == noLog || n.logMode() != mode:
+		return record{}, fmt.Errorf("%w: %w", ErrConflict, errMembersChanged)
+	}
+	return build()
+}
+
+// commitLocally is commitRecord for a node without peers. n.change must be held.
+func (n *Node) commitLocally(edits []storage.Edit, pieces map[string]*stored) error {
+	state, err := n.backend.Commit(edits)
+	if err != nil {
+		return err
+	}
+	n.installState(state, pieces, edits...)
+	return nil
+}
+
+// mayHaveCommitted reports whether the files of a commit with an error must stay.
+func mayHaveCommitted(err error) bool { return err == nil || errors.Is(err, ErrUnknownOutcome) }
+
+// revise returns the edit that makes next the revision after old, which may be nil. The table keeps
+// its version, so its rows must be the same.
+func revise(old *storage.TableState, next storage.TableState) storage.Edit {
+	next.Version, next.Revision = 0, 1
+	if old != nil {
+		next.Version, next.Revision = old.Version, old.Revision+1
+	}
+	return storage.Edit{ID: next.ID, Old: old, New: &next}
+}
+
+// changing is revise for a change. It also stamps the name, for the nodes that may rename the
+// table without the log.
+func (n *Node) changing(old *storage.TableState, next storage.TableState) storage.Edit {
+	if n.net != nil || next.Entry.ID != "" {
+		e, _ := n.entry(next.ID)
+		if e.Named.Count == 0 && n.net != nil {
+			e = n.stampEntry(Entry{ID: next.ID, Replaces: e.Replaces})
+		} else if e.Name != next.Name {
+			e.Named = n.nextStamp()
+		}
+		e.Name, e.View = "", ""
+		next.Entry = e
+	}
+	edit := revise(old, next)
+	edit.New.Version++
+	return edit
+}
+
+// ending returns the edit that drops a table of a snapshot. If another table replaces it, the
+// segments that the snapshot lacks are late.
+func (n *Node) ending(mode logMode, in nameIndex, name string, replaced bool) storage.Edit {
+	id := in.ids[name]
+	old := in.logged[id]
+	if mode == localLog {
+		return storage.Edit{ID: id, Old: old}
+	}
+	last := *cmp.Or(old, &storage.TableState{ID: id})
+	last.Name, last.AdoptedRows = name, in.adopting(last.AdoptedRows, in.segments[id])
+	var by *storage.Supersession
+	if e, _ := n.entry(id); replaced && storage.IsSupersedable(e) {
+		by = &storage.Supersession{At: time.Now(), Absent: n.absent()}
+	}
+	return n.changing(old, *last.Ended(by))
+}
+
+// adopting returns rows with those of some segments.
+func (n nameIndex) adopting(rows storage.RowRanges, segments []string) storage.RowRanges {
+	var more []storage.RowRange
+	for _, id := range segments {
+		more = append(more, n.origins[id].Ranges(id, math.MaxInt64)...)
+	}
+	return rows.With(more...)
+}
+
+// changeLogged commits the edits that f makes of the table with a name, if that is in the log.
+// Unless done is set, the caller must make the change by entries: the table is not in the log, or
+// there is no majority.
+func (n *Node) changeLogged(ctx context.Context, name string, f func(logMode, nameIndex) ([]storage.Edit, error)) (done bool, err error) {
+	for n.Snapshot().isLogged(name) {
+		if err := n.pinNamesakes(ctx, name); err != nil {
+			return true, err
+		}
+		mode := n.logMode()
+		if err = n.reconcile(ctx); err == nil {
+			err = n.commitRecord(ctx, mode, nil, func() (r record, err error) {
+				now := n.Snapshot()
+				if !now.isLogged(name) {
+					return r, ErrConflict
+				}
+				r.edits, err = f(mode, now.nameIndex)
+				return r, err
+			})
+		}
+		if errors.Is(err, ErrNoMajority) {
+			n.warnOfBypass(ctx, name)
+			break
+		} else if !errors.Is(err, ErrConflict) {
+			return true, err
+		}
+	}
+	return false, nil
+}
+
+// pinNamesakes is pinRenamed for a table that is about to lose its name by a record.
+func (n *Node) pinNamesakes(ctx context.Context, name string) error {
+	e, _ := n.entry(n.Snapshot().ids[name])
+	if entries := n.pinRenamed(e); entries != nil && n.net != nil {
+		return n.net.Announce(ctx, entries)
+	}
+	return nil
+}
+
+func (n nameIndex) isLogged(name string) bool { return n.logged[n.ids[name]] != nil }
+
+// logged returns what the log says of a table, or nil.
+func (n *Node) logged(id string) *storage.TableState {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.catalogue.logged[id]
+}
+
+// Logged returns the schemas of the tables in the log, by name. The caller must not change them.
+func (n *Node) Logged() map[string]*Schema {
+	all, now := map[string]*Schema{}, n.Snapshot()
+	for name, id := range now.ids {
+		if state := now.logged[id]; state != nil {
+			all[name] = state.Schema
+		}
+	}
+	return all
+}

@@ -1,0 +1,118 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// startLog makes a node that has joined take part in the replication of the log.
+func (n *Node) startLog(ctx context.Context) error {
+	if consensus.New == nil {
+		return nil
+	}
+	g := consensus.New((*logHost)(n), n.backend)
+	n.group.Store(&g)
+	return g.Start(ctx)
+}
+
+// stopLog ends that. It may be called again.
+func (n *Node) stopLog() {
+	if g := n.group.Load(); g != nil {
+		(*g).Close()
+	}
+}
+
+// protocolGate is a Network that can keep out the nodes which cannot replicate the log. They would
+// show deleted rows.
+type protocolGate interface {
+	// RequireProtocol sets the oldest protocol of new members. It may be called before Serve.
+	RequireProtocol(oldest byte)
+}
+
+// requireLog sets whether new members must be able to replicate the log.
+func (n *Node) requireLog(required bool) {
+	gate, ok := n.net.(protocolGate)
+	if ok && required {
+		gate.RequireProtocol(logProtocol)
+	} else if ok {
+		gate.RequireProtocol(0)
+	}
+}
+
+// serveLog answers a request of the group of another node.
+func (n *Node) serveLog(ctx context.Context, request []byte) ([]byte, error) {
+	g := n.group.Load()
+	if g == nil {
+		return nil, fmt.Errorf("%w: it has not joined yet", ErrUnavailable)
+	}
+	return (*g).Handle(ctx, request)
+}
+
+// logHost is a Node as its group sees it.
+type logHost Node
+
+func logNode(m Member) consensus.Node {
+	return consensus.Node{ID: m.ID, Name: m.String(), Addr: m.Addr}
+}
+
+func (h *logHost) Self() consensus.Node {
+	self := logNode(h.net.Self())
+	_, self.Durable = h.backend.(*storage.Directory)
+	return self
+}
+
+func (h *logHost) View() (v consensus.View, changed <-chan struct{}) {
+	changed = h.net.Changed()
+	for _, m := range h.net.Members() {
+		if lacksLog(m) {
+			v.Older = true
+		} else {
+			v.Live = append(v.Live, logNode(m))
+		}
+	}
+	for _, m := range (*Node)(h).missing() {
+		v.Missing = append(v.Missing, logNode(m))
+	}
+	return v, changed
+}
+
+func (h *logHost) Call(ctx context.Context, node string, request []byte) ([]byte, error) {
+	if len(request) <= maxRequest {
+		return (*Node)(h).exchange(ctx, node, kindLog, request)
+	}
+	out, err := h.net.Send(ctx, node, kindLog, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer out.Abort()
+	if err := out.Send(request); err != nil {
+		return nil, err
+	}
+	return out.Finish()
+}
+
+func (h *logHost) LocalState() *storage.State {
+	h.change.Lock()
+	defer h.change.Unlock()
+	return h.backend.State()
+}
+
+func (h *logHost) Install(s *storage.State, leads bool) {
+	n := (*Node)(h)
+	n.change.Lock()
+	defer n.change.Unlock()
+	for _, e := range n.installState(s, nil) {
+		if leads && e.New != nil {
+			n.compactor.schedule(n, e.ID)
+		}
+	}
+}
+
+func (h *logHost) Stop(err error) {
+	if net, ok := h.net.(interface{ Stop(error) }); ok {
+		net.Stop(err)
+	}
+}

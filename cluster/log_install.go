@@ -1,0 +1,194 @@
+package cluster
+
+import (
+	"maps"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// installation brings the catalogue in memory up to date with a state of the log, in one step.
+type installation struct {
+	*Node
+	replicated bool
+	pending    map[string]*stored // new pieces of a local commit
+
+	unused  map[string]bool // ids of the pieces that no edited table has any more
+	resolve bool
+	discard []*stored
+	cleanUp []func() // remove the entries that no longer count; the next Open does it if they fail
+}
+
+// installState makes a state visible, without the tables that an entry has dropped, and returns
+// what has changed. committed are the edits of a local commit, which may drop tables that the log
+// never had. n.change must be held.
+func (n *Node) installState(state *storage.State, pending map[string]*stored, committed ...storage.Edit) []storage.Edit {
+	if n.tables == nil {
+		return nil
+	}
+	in := &installation{Node: n, replicated: n.net != nil && n.backend.Replica() != nil, pending: pending, unused: map[string]bool{}}
+	n.mu.Lock()
+	edits := in.compare(state)
+	for _, e := range committed {
+		if e.Old == nil && e.New == nil {
+			edits = append(edits, e)
+		}
+	}
+	in.apply(edits)
+	unsettled := in.resolve && len(n.catalogue.superseded)+len(n.catalogue.hidden) > 0
+	n.mu.Unlock()
+
+	for _, s := range in.discard {
+		n.discard(s)
+	}
+	for _, f := range in.cleanUp {
+		f()
+	}
+	if in.resolve {
+		n.sweep()
+	}
+	n.requireLog(len(state.Tables) > 0)
+	if in.replicated {
+		n.repairer().notify()
+	}
+	if unsettled {
+		n.repairer().notifySuperseded()
+	}
+	for _, e := range edits {
+		if e.New != nil && e.New.Schema.Retain != "" && n.hooks.Retention != nil {
+			n.hooks.Retention()
+		}
+	}
+	return edits
+}
+
+// compare makes state that of the catalogue, and returns the differences.
+func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
+	c := &in.catalogue
+	before := c.logged
+	in.state, c.logged = state, state.Tables
+	for id, t := range state.Tables {
+		own, _ := c.entries.Get(id)
+		if !t.EntryWith(own).Dropped && !c.obsolete[id] {
+			if before[id] != t {
+				edits = append(edits, storage.Edit{ID: id, Old: before[id], New: t})
+			}
+			continue
+		}
+		if len(c.logged) == len(state.Tables) {
+			c.logged = maps.Clone(c.logged)
+		}
+		delete(c.logged, id)
+		if before[id] != nil || !own.Dropped {
+			edits = append(edits, storage.Edit{ID: id, Old: before[id]})
+		}
+	}
+	for id, t := range before {
+		if state.Tables[id] == nil { // if a snapshot has skipped its end, gossip brings the tombstone
+			edits = append(edits, storage.Edit{ID: id, Old: t, Release: in.replicated && !t.HasEnded()})
+		}
+	}
+	return edits
+}
+
+func (in *installation) apply(edits []storage.Edit) {
+	for _, e := range edits {
+		for _, p := range piecesOf(e.Old) {
+			in.unused[p.ID] = true
+		}
+		if s := in.tables[e.ID]; s != nil && !s.head { // the table enters the log
+			in.pieces[e.ID], in.unused[e.ID] = s, true
+			delete(in.tables, e.ID)
+		}
+	}
+	for _, e := range edits {
+		if e.New == nil {
+			in.removeTable(e)
+		} else {
+			in.putTable(e.New)
+		}
+		if in.replicated && e.Old != nil {
+			in.revisions.add(e.Old)
+		}
+	}
+	for id := range in.unused {
+		s := in.pieces[id]
+		if s == nil {
+			continue
+		}
+		delete(in.pieces, id)
+		in.handOver(s)
+		if in.replicated {
+			in.retain(s, dropRetentionTime, false)
+		} else {
+			in.discard = append(in.discard, s)
+		}
+	}
+	if in.resolve {
+		in.catalogue.resolve()
+		in.notifyWaiters()
+	}
+}
+
+func (in *installation) removeTable(e storage.Edit) {
+	entries := &in.catalogue.entries
+	entry, _ := entries.Get(e.ID)
+	delete(in.tables, e.ID)
+	in.resolve = true
+	switch {
+	case entry.Dropped && in.replicated:
+	case e.Release:
+		entries.Delete(e.ID)
+		in.cleanUp = append(in.cleanUp, func() { in.backend.DiscardEntry(e.ID) })
+	case entry.Dropped || entry.Named.Count > 0 || in.replicated: // other nodes may know of it
+		tombstone := Entry{ID: e.ID, Dropped: true}
+		entries.Put(tombstone)
+		in.cleanUp = append(in.cleanUp, func() {
+			if err := in.backend.PutEntry(tombstone); err != nil {
+				_ = in.markDirty([]Entry{tombstone}, err)
+			}
+		})
+	default:
+		entries.Delete(e.ID)
+		in.cleanUp = append(in.cleanUp, func() { _ = in.backend.DeleteEntry(e.ID) })
+	}
+}
+
+func (in *installation) putTable(t *storage.TableState) {
+	c := &in.catalogue
+	own, _ := c.entries.Get(t.ID)
+	entry := t.EntryWith(own)
+	c.entries.Put(entry)
+	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
+	in.resolve = in.resolve || entry != own || len(c.segments[t.ID])+len(c.hidden[t.ID]) > 0
+	if in.tables[t.ID] == nil {
+		in.tables[t.ID], in.resolve = newHead(t.ID, in.Node), true
+	}
+	for _, p := range piecesOf(t) {
+		delete(in.unused, p.ID)
+		if in.pieces[p.ID] == nil {
+			in.pieces[p.ID] = in.takePiece(p.ID)
+		}
+		in.pieces[p.ID].of = t.ID
+	}
+}
+
+// takePiece returns a piece that enters the log, with a reference.
+func (in *installation) takePiece(id string) *stored {
+	if s := in.pending[id]; s != nil && s.acquire() {
+		return s
+	}
+	if s := in.tables[id]; s != nil && !s.head { // a segment
+		delete(in.tables, id)
+		in.catalogue.entries.Delete(id)
+		in.resolve, in.cleanUp = true, append(in.cleanUp, func() { in.backend.DiscardEntry(id) })
+		return s
+	}
+	return in.takePrepared(id)
+}
+
+// newHead returns what stands for a table of the log in Node.tables. It has no content.
+func newHead(id string, n *Node) *stored {
+	s := newStored(id, n, nil)
+	s.head = true
+	return s
+}

@@ -1,0 +1,134 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// Without a majority, a table of the log is dropped, replaced or renamed by entries, like any
+// other. These override the log at once, on each node that gets them. A later record says the same.
+
+// applyOverrides removes the tables of the log that an entry has dropped. n.change must be held.
+func (n *Node) applyOverrides() {
+	var drops []storage.Edit
+	n.mu.RLock()
+	for id, t := range n.state.Tables {
+		if e, _ := n.catalogue.entries.Get(id); n.catalogue.logged[id] != nil && (e.Dropped || n.catalogue.obsolete[id]) {
+			drops = append(drops, storage.Edit{ID: id, Old: t})
+		}
+	}
+	n.mu.RUnlock()
+	if drops != nil && (n.logMode() != localLog || n.commitLocally(drops, nil) != nil) {
+		n.installState(n.state, nil)
+	}
+}
+
+// loggedEntry is a table of the log, with the entry that is in force.
+type loggedEntry struct {
+	*storage.TableState
+	entry Entry
+	name  string // that the table has now
+}
+
+// findLogged returns the tables of the log that f accepts, dropped ones too.
+func (n *Node) findLogged(f func(*storage.TableState, Entry) bool) (found []loggedEntry) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	for id, t := range n.state.Tables {
+		if e, _ := n.catalogue.entries.Get(id); f(t, e) {
+			found = append(found, loggedEntry{t, e, n.catalogue.name(id)})
+		}
+	}
+	return found
+}
+
+func isOverridden(t *storage.TableState, e Entry) bool { return !t.HasEnded() && t.OverriddenBy(e) }
+
+// reconcile commits what entries have done to the tables of the log.
+func (n *Node) reconcile(ctx context.Context) error {
+	for n.findLogged(isOverridden) != nil {
+		before, mode := n.backend.State(), n.logMode()
+		err := n.commitRecord(ctx, mode, nil, func() (r record, _ error) {
+			for _, t := range n.findLogged(isOverridden) {
+				r.edits = n.appendReconciling(ctx, r.edits, mode, t)
+			}
+			return r, nil
+		})
+		if !errors.Is(err, ErrConflict) || n.backend.State() == before {
+			return err
+		}
+	}
+	return nil
+}
+
+// appendReconciling appends the edits for one table. If a replacement has missed commits, the table
+// stays as NAME@recovered.
+func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode logMode, t loggedEntry) []storage.Edit {
+	next := *t.TableState
+	switch {
+	case t.entry.Dropped && mode == localLog:
+		return append(edits, storage.Edit{ID: t.ID, Old: t.TableState})
+	case t.entry.Dropped:
+		return append(edits, n.changing(t.TableState, *t.Ended(nil)))
+	case !storage.IsSuperseded(t.entry):
+		next.Name = t.name
+		return append(edits, n.changing(t.TableState, next))
+	}
+	by := storage.SupersessionOf(t.entry)
+	next.Name = strings.TrimSuffix(t.entry.Name, storage.SupersededSuffix)
+	edits = append(edits, n.changing(t.TableState, *next.Ended(by)))
+	if t.Version <= by.Version {
+		return edits
+	}
+	schema, first := storage.CloneSchema(*t.Schema), storage.WithSuffix(next.Name, recoveredSuffix)
+	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // so that it takes late rows, and keeps all
+	for col := range schema.Columns {
+		schema.Columns[col].Identity = NoIdentity
+	}
+	kept := storage.TableState{ID: n.tableID(ctx), Name: first, Schema: &schema, LastColumn: t.LastColumn, Chunks: t.Chunks}
+	taken := func(e storage.Edit) bool { return e.New != nil && e.New.Name == kept.Name }
+	for number := 2; n.Snapshot().Has(kept.Name) || slices.ContainsFunc(edits, taken); number++ {
+		kept.Name = fmt.Sprint(first, number)
+	}
+	return append(edits, n.changing(nil, kept))
+}
+
+// tidyLog lets the leader reconcile the log, and remove the dropped tables from it once all nodes
+// have their tombstones.
+func (n *Node) tidyLog(ctx context.Context) error {
+	if !n.hasLog() || n.LogStatus().Role != RoleLeader {
+		return nil
+	}
+	if err := n.reconcile(ctx); err != nil {
+		return err
+	}
+	var r record
+	var tombstones []Entry
+	for _, t := range n.findLogged(func(t *storage.TableState, e Entry) bool { return t.HasEnded() && e.Dropped }) {
+		r.edits = append(r.edits, storage.Edit{ID: t.ID, Old: t.TableState, Release: true})
+		tombstones = append(tombstones, t.entry)
+	}
+	if tombstones == nil {
+		return nil
+	}
+	if err := n.net.Announce(ctx, tombstones); err != nil || len(n.missing()) > 0 && len(tombstones) < maxEnded {
+		return err
+	}
+	return n.commitRecord(ctx, n.logMode(), nil, func() (record, error) { return r, nil })
+}
+
+// maxEnded is how many dropped tables the log remembers for a node that is away. Of others, that
+// node hears only by gossip, which may take a moment longer.
+const maxEnded = 256
+
+// gossips reports whether other nodes need the entry with an id from this one: it is in the
+// catalogue, and says more than the log.
+func (c *catalogue) gossips(id string) bool {
+	e, live := c.live()[id]
+	return live && (c.logged[id] == nil || c.logged[id].OverriddenBy(e))
+}

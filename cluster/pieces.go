@@ -1,0 +1,112 @@
+package cluster
+
+import (
+	"cmp"
+	"slices"
+)
+
+// livePiece is a table as it was made, a segment, or a piece of the log. These are what nodes
+// place, repair and scrub.
+type livePiece struct {
+	ID       string
+	Replicas int
+}
+
+// livePieces returns all pieces, in order of ids.
+func (n *Node) livePieces() (all []livePiece) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	for _, some := range []map[string]*stored{n.tables, n.pieces} {
+		for id, s := range some {
+			if !s.head {
+				all = append(all, livePiece{id, n.catalogue.live()[n.entryID(id)].Replicas})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b livePiece) int { return cmp.Compare(a.ID, b.ID) })
+	return all
+}
+
+// entryID returns the id of the entry that stands for a piece. n.mu must be held.
+func (n *Node) entryID(piece string) string {
+	if s := n.pieces[piece]; s != nil {
+		return s.of
+	}
+	return piece
+}
+
+// replicasOf returns the number of replicas that a piece should have, or 0 if it is not live.
+func (n *Node) replicasOf(piece string) int {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.catalogue.live()[n.entryID(piece)].Replicas
+}
+
+// isLive reports whether the catalogue or the log has a piece.
+func (n *Node) isLive(id string) bool {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.piece(nil, id) != nil
+}
+
+// isRetired reports whether a piece is only retained for queries. n.mu must be held.
+func (n *Node) isRetired(id string) bool { return n.prepared[id] != nil && !n.prepared[id].awaited }
+
+// takePrepared returns a piece that becomes live, with a reference. If it was not prepared here, it
+// is read when it is needed. n.mu must be held.
+func (n *Node) takePrepared(id string) *stored {
+	p := n.prepared[id]
+	delete(n.prepared, id)
+	if p != nil {
+		if s := p.take(); s != nil {
+			return s
+		}
+	}
+	return newStored(id, n, nil)
+}
+
+// unprepare undoes prepare, and leaves the files.
+func (n *Node) unprepare(id string) {
+	n.mu.Lock()
+	s := n.takePrepared(id)
+	n.mu.Unlock()
+	_ = s.release() // the caller holds it, too
+}
+
+// piece returns the piece with an id as tx sees it, or nil. tx may be nil. n.mu must be held.
+func (n *Node) piece(tx *Tx, id string) *stored {
+	if s := n.pieces[id]; s != nil {
+		return s
+	}
+	if s := n.tables[id]; s != nil && !s.head {
+		return s
+	}
+	if tx == nil {
+		return nil
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if s := tx.pending[id]; s != nil {
+		return s
+	}
+	return tx.retained[id]
+}
+
+// removeValues removes the files of a piece. Those who hold it can go on reading.
+func (n *Node) removeValues(s *stored) {
+	if s.head {
+		return
+	}
+	if s.refs.Load() > 1 {
+		if c, err := s.loadLocal(); err == nil { // else they get the error
+			_ = c.release()
+		}
+	}
+	n.backend.RemoveValues(s.id)
+}
+
+// discard removes a piece that is not in the catalogue, and releases it.
+func (n *Node) discard(s *stored) {
+	n.removeValues(s)
+	_ = s.release() // nothing depends on it any more
+}

@@ -1,0 +1,170 @@
+package replicate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// checkFoundable returns an error if the first group cannot be founded now.
+func (g *group) checkFoundable() error {
+	view, _ := g.host.View()
+	var names []string
+	for _, n := range view.Missing {
+		names = append(names, n.Name)
+	}
+	if names != nil {
+		return errAway("the commit log is not replicated yet, which takes all nodes", names)
+	} else if view.Older {
+		return fmt.Errorf("%w: a node runs an older release, so upgrade it", cluster.ErrNoMajority)
+	}
+	return nil
+}
+
+// foundFirst founds the first group of the cluster, if this node is the one to do so. It says that
+// it is founding before it asks the others again. All must know each other. So of two nodes that
+// try, the later one finds the other's attempt or its group.
+func (g *group) foundFirst(ctx context.Context, all reports) error {
+	founder := all.best(func(a, b *report) int {
+		return cmp.Or(cmp.Compare(a.Tables, b.Tables), compareFlags(a.Node.Durable, b.Node.Durable), b.Began.Compare(a.Began))
+	})
+	nodes := all[g.self.ID].Sees
+	if founder.Node.ID != g.self.ID || len(nodes) < 2 {
+		return errUnsettled
+	}
+	setFounding := func(founding bool) {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.founding = founding
+	}
+	setFounding(true)
+	defer setFounding(false)
+	all = g.survey(ctx, nodes, opReport, nil)
+	for _, node := range nodes {
+		if r := all[node]; !slices.Equal(r.Sees, nodes) || r.Founding && node != g.self.ID {
+			return errUnsettled
+		}
+	}
+	return g.found(0, nil)
+}
+
+// found makes this node the only voter of a group that follows the one with the id previous, which
+// may be 0. All entries of its log count as committed.
+func (g *group) found(previous uint64, banned []string) error {
+	g.host.LocalState() // waits for the last local commit
+	g.mu.Lock()
+	defer g.unlock()
+	old := g.roster.Load()
+	if old.Group != previous || !g.started || g.ctx.Err() != nil {
+		return errUnsettled
+	}
+	r := storage.Replica{ID: newID(), Term: g.term + 1, AppliedTerm: g.term + 1, Applied: 1}
+	state := g.store.State()
+	if replica := g.store.Replica(); replica != nil {
+		last, _ := replica.Last()
+		r.Applied, state = last+1, replica.StateAtEnd(state)
+	}
+	empty := &roster{Group: newID(), Generation: old.Generation + 1, Banned: slices.Concat(old.Banned, banned)}
+	config, err := proto.Marshal(empty.encode(reconfiguration{raftpb.ConfChangeAddNode, seat{Node: g.self, RaftID: r.ID}}))
+	if err != nil {
+		return err
+	}
+	r.Config = storage.LogEntry{Data: config, IsConfig: true, Sole: r.ID}
+	return g.restart(r, state)
+}
+
+// restart replaces the log, and starts Raft with the new one.
+func (g *group) restart(r storage.Replica, s *storage.State) error {
+	if err := g.restore(r, s); err != nil {
+		return err
+	}
+	g.lostTail, g.due = false, true
+	return g.load()
+}
+
+func (g *group) snapshot() ([]byte, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.raw == nil {
+		return nil, errNotLeader
+	}
+	return storage.EncodeSnapshot(g.store.Replica(), g.store.State()), nil
+}
+
+func (g *group) fetchSnapshot(ctx context.Context, from *report) (storage.Replica, *storage.State, error) {
+	reply, err := g.call(ctx, from.Node.ID, envelope{op: opSnapshot, group: from.Roster.Group})
+	if err != nil {
+		return storage.Replica{}, nil, err
+	}
+	return storage.DecodeSnapshot(reply.body)
+}
+
+// join begins a new copy of the log of another node. The leader will give it a seat.
+func (g *group) join(ctx context.Context, to *report) error {
+	r, s, err := g.fetchSnapshot(ctx, to)
+	if err != nil {
+		return err
+	}
+	if g.store.Replica() == nil {
+		if edits := importing(g.host.LocalState(), s, g.self.Name); edits != nil {
+			p := storage.Proposal{Record: storage.EncodeEdits(edits)}
+			_, err := g.call(ctx, to.Node.ID, envelope{op: opPropose, group: to.Roster.Group, body: p.Encode()})
+			return cmp.Or(err, errUnsettled) // the next snapshot shows the outcome
+		}
+	}
+	g.mu.Lock()
+	defer g.unlock()
+	r.ID = newID()
+	return g.restart(r, s)
+}
+
+// importing returns the edits that add the tables of a node's own log to a replicated one. A table
+// whose name is taken gets that of the node, too.
+func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
+	taken := map[string]bool{}
+	for _, t := range shared.Tables {
+		taken[t.Name] = taken[t.Name] || !t.HasEnded()
+	}
+	for id, t := range own.Tables {
+		if shared.Tables[id] != nil {
+			continue
+		}
+		imported := *t
+		imported.Revision++
+		for _, suffix := range []string{node, id} {
+			if taken[imported.Name] {
+				imported.Name = storage.WithSuffix(t.Name, "@"+suffix)
+			}
+		}
+		taken[imported.Name] = true
+		edits = append(edits, storage.Edit{ID: id, New: &imported})
+	}
+	return edits
+}
+
+// copyCommits takes the commits of a node that is ahead, while no leader can send them. It is safe
+// because they reach beyond all entries of this node.
+func (g *group) copyCommits(ctx context.Context, from *report) error {
+	r, s, err := g.fetchSnapshot(ctx, from)
+	if err != nil {
+		return err
+	}
+	g.mu.Lock()
+	defer g.unlock()
+	old := g.store.Replica()
+	if last, _ := old.Last(); r.Applied < last || from.Roster.Group != g.roster.Load().Group {
+		return nil
+	}
+	r.ID = old.ID
+	if r.Term <= old.Term {
+		r.Term, r.Vote = old.Term, old.Vote
+	}
+	return g.restart(r, s)
+}

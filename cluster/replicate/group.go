@@ -1,0 +1,240 @@
+package replicate
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.etcd.io/raft/v3"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+func init() { consensus.New = newGroup }
+
+const (
+	// leaderTimeout is how long a node waits for a leader while a majority answers.
+	leaderTimeout = 5 * time.Second
+	// peerTimeout is how long it waits for an answer to a small request.
+	peerTimeout = 3 * time.Second
+)
+
+// group implements consensus.Group.
+type group struct {
+	host  consensus.Host
+	store storage.ReplicatedLog
+	self  consensus.Node
+	began time.Time
+
+	ctx    context.Context // ends at Close
+	stop   context.CancelFunc
+	tasks  sync.WaitGroup
+	roster atomic.Pointer[roster] // never nil; it changes with mu held
+
+	mu      sync.Mutex // is held during writes to the disk, but never during a request
+	waiters map[chan struct{}]func() bool
+	started bool
+	view    consensus.View
+
+	// See raft.go.
+	raw         *raft.RawNode // nil without a group
+	log         *memoryLog
+	id          uint64 // of this node in Raft
+	leader      uint64
+	term        uint64
+	commit      uint64
+	doubts      bool      // that the leader is there
+	activeUntil time.Time // a leader ticks at least until then
+	failedAt    time.Time // of the disk
+	failure     error
+
+	// See transport.go.
+	peers     map[uint64]*peer
+	transfers int // large requests that are running
+
+	// See commit.go.
+	committed []storage.Outcome // that wait for Host.Install
+	installed uint64
+	proposals map[uint64]*proposal // of this node, by id
+	reads     map[string]uint64    // results of ReadIndex by its context; 0 while it runs
+	leaseFrom time.Time            // a majority has followed this leader since
+	caughtUp  time.Time
+
+	// See membership.go.
+	due      bool // another round of manage
+	founding bool
+	resigns  bool
+	stranded bool // the last round found that this node cannot get a leader now
+	lostTail bool // the leader has had entries of this node that are gone
+	banned   error
+}
+
+func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group {
+	g := &group{
+		host: host, store: store, self: host.Self(), began: time.Now(), waiters: map[chan struct{}]func() bool{},
+		peers: map[uint64]*peer{}, proposals: map[uint64]*proposal{}, reads: map[string]uint64{},
+	}
+	g.roster.Store(&roster{})
+	g.ctx, g.stop = context.WithCancel(context.Background())
+	return g
+}
+
+func (g *group) Start(ctx context.Context) error {
+	view, changed := g.host.View()
+	g.mu.Lock()
+	g.view, g.started, g.due = view, true, true
+	err := g.load()
+	g.installed = g.commit
+	g.unlock()
+	if err != nil {
+		return err
+	}
+	g.tasks.Go(func() { g.watch(changed) })
+	g.tasks.Go(g.tick)
+	g.tasks.Go(g.install)
+	g.tasks.Go(g.manage)
+
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
+	defer cancel()
+	seated := false
+	_ = g.await(ctx, func() bool {
+		seated, err = g.hasSettled(), g.banned
+		return seated || err != nil || g.stranded && len(g.committed) == 0
+	})
+	if seated {
+		_ = g.CatchUp(ctx) // else it shows older rows for now
+	}
+	return err
+}
+
+// hasSettled reports whether this node has a leader and a seat, and no promotion is due.
+func (g *group) hasSettled() bool {
+	r := g.roster.Load()
+	spare := slices.ContainsFunc(r.Seats, func(s seat) bool { return !s.Votes && g.isLive(s.ID) })
+	return g.leaderNode() != "" && r.seat(g.id) != nil && (!spare || r.voters() >= wantedVoters(len(r.Seats)))
+}
+
+// watch follows the members.
+func (g *group) watch(changed <-chan struct{}) {
+	for {
+		select {
+		case <-changed:
+		case <-time.After(time.Hour): // a dead node is not expected back for ever
+		case <-g.ctx.Done():
+			return
+		}
+		var view consensus.View
+		view, changed = g.host.View()
+		g.mu.Lock()
+		g.view, g.due = view, true
+		g.activate()
+		g.unlock()
+	}
+}
+
+func (g *group) isLive(node string) bool { return hasNode(g.view.Live, node) }
+
+func hasNode(nodes []consensus.Node, id string) bool {
+	return slices.ContainsFunc(nodes, func(n consensus.Node) bool { return n.ID == id })
+}
+
+// install passes the committed states to the host, which may take long.
+func (g *group) install() {
+	for g.await(g.ctx, func() bool { return len(g.committed) > 0 }) == nil {
+		g.mu.Lock()
+		o, leads := g.committed[0], g.leads()
+		g.mu.Unlock()
+		_ = task.Run(func() error { g.host.Install(o.State, leads); return nil })
+		g.mu.Lock()
+		g.committed[0], g.committed, g.installed = storage.Outcome{}, g.committed[1:], o.Index
+		if p := g.proposals[o.Proposal]; p != nil && !p.decided {
+			p.decided, p.err = true, o.Err
+		}
+		g.unlock()
+	}
+}
+
+// await waits until a condition is true, which is tested with g.mu held.
+func (g *group) await(ctx context.Context, condition func() bool) (err error) {
+	if g.ctx.Err() != nil {
+		return cluster.ErrClosed
+	}
+	g.mu.Lock()
+	if condition() {
+		g.mu.Unlock()
+		return nil
+	}
+	met := make(chan struct{})
+	g.waiters[met] = condition
+	g.mu.Unlock()
+	select {
+	case <-met:
+		return nil
+	case <-ctx.Done():
+		err = ctx.Err()
+	case <-g.ctx.Done():
+		err = cluster.ErrClosed
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.waiters, met)
+	return err
+}
+
+// awaitFor is await with a time limit. It reports whether the condition was met.
+func (g *group) awaitFor(ctx context.Context, limit time.Duration, condition func() bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	return g.await(ctx, condition) == nil
+}
+
+// unlock releases g.mu after a change, and wakes those whose conditions are true now.
+func (g *group) unlock() {
+	for met, condition := range g.waiters {
+		if condition() {
+			close(met)
+			delete(g.waiters, met)
+		}
+	}
+	g.mu.Unlock()
+}
+
+func (g *group) Status() consensus.Status {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	status := consensus.Status{Votes: map[string]bool{}, Term: g.term, Commit: g.commit, Installed: g.installed}
+	r := g.roster.Load()
+	for _, s := range r.Seats {
+		status.Votes[s.ID] = s.Votes
+		if s.RaftID == g.leader && g.isLive(s.ID) && r.hasMajority(g.seatIsLive) {
+			status.Leader = s.Node
+		}
+	}
+	if p := g.peers[g.leader]; p != nil {
+		status.Commit = max(status.Commit, p.installed)
+	}
+	return status
+}
+
+func (g *group) seatIsLive(s seat) bool { return g.isLive(s.ID) }
+
+func (g *group) IsBanned(node string) bool { return slices.Contains(g.roster.Load().Banned, node) }
+
+func (g *group) Close() {
+	ctx, cancel := context.WithTimeout(g.ctx, electionTimeout)
+	defer cancel()
+	if !g.self.Durable { // it has another id at its next start
+		_ = g.Resign(ctx) // else it counts as dead
+	}
+	g.transferLeadership(ctx)
+	g.mu.Lock()
+	g.stop()
+	g.raw, g.leader = nil, 0
+	g.unlock()
+	g.tasks.Wait()
+}

@@ -1,0 +1,229 @@
+package replicate
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// replaceAfter is how long a voter may be dead before a learner takes its place.
+const replaceAfter = 30 * time.Second
+
+// errUnsettled means that a round of manage must be repeated.
+var errUnsettled = errors.New("the voters are changing")
+
+// manager brings this node into the group. On the leader it also maintains the roster. Only the
+// goroutine of manage uses it.
+type manager struct {
+	*group
+	told      [2]uint64            // the group and the Raft id of which the others have had news
+	deadSince map[uint64]time.Time // by Raft id
+}
+
+// manage runs a round after news, and with a backoff after an error.
+func (g *group) manage() {
+	const minDelay, maxDelay = 5 * time.Millisecond, 5 * time.Second
+	m := &manager{group: g, told: [2]uint64{0, 1}, deadSince: map[uint64]time.Time{}}
+	isDue := func() bool { return g.due }
+	for delay := minDelay; g.ctx.Err() == nil; {
+		if task.Run(m.round) == nil {
+			_ = g.await(g.ctx, isDue)
+			delay = minDelay
+		} else if g.awaitFor(g.ctx, delay, isDue) {
+			delay = minDelay
+		} else {
+			delay = min(2*delay, maxDelay)
+		}
+	}
+}
+
+func (m *manager) round() error {
+	m.mu.Lock()
+	r, view, lostTail := m.roster.Load(), m.view, m.lostTail
+	follows := !m.leads() && !m.doubts && !lostTail && m.isLive(m.leaderNode()) && r.seat(m.id) != nil
+	m.due = false
+	now, op := [2]uint64{r.Group, m.id}, opReport
+	m.mu.Unlock()
+	if now != m.told {
+		m.told, op = now, opNews
+	} else if follows && !slices.ContainsFunc(view.Live, func(n consensus.Node) bool { return !r.hasNode(n.ID) }) {
+		return nil
+	}
+
+	all := m.survey(m.ctx, idsOf(view.Live), op, nil)
+	own, newest := all[m.self.ID], all.newest()
+	if slices.Contains(newest.Roster.Banned, m.self.ID) {
+		m.expel()
+		return nil
+	}
+	maps.DeleteFunc(all, func(node string, _ report) bool { return m.IsBanned(node) })
+	var err error
+	switch {
+	case newest.Roster.compare(&own.Roster) > 0 || lostTail && newest.Node.ID != m.self.ID:
+		return m.join(m.ctx, newest)
+	case own.Roster.Group == 0 && len(own.Sees) > 1:
+		return m.foundFirst(m.ctx, all)
+	case own.Leads:
+		err = m.lead(all, view)
+	case own.Roster.Group != 0:
+		clear(m.deadSince)
+		err = m.follow(all, view)
+	}
+	m.mu.Lock()
+	defer m.unlock()
+	m.stranded = !newest.Roster.hasMajority(func(s seat) bool {
+		return all.occupies(s) || newest.Roster.voters() == 2 && all.supersedes(s, view.Live)
+	})
+	if err == nil && len(all) < len(view.Live) {
+		return errUnsettled
+	}
+	return err
+}
+
+// follow is a round of a node that does not lead.
+func (m *manager) follow(all reports, view consensus.View) error {
+	own, newest := all[m.self.ID], all.newest()
+	switch {
+	case m.survives(all, view):
+		return m.found(own.Roster.Group, nil)
+	case newest.Leads:
+		return nil
+	case newest.Applied > own.Applied && newest.Applied >= own.Last:
+		return m.copyCommits(m.ctx, newest)
+	}
+	m.mu.Lock()
+	defer m.unlock()
+	m.doubt()
+	return nil
+}
+
+// survives reports whether this node is one of two voters, and the other was replaced. It then has
+// every commit.
+func (m *manager) survives(all reports, view consensus.View) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.roster.Load()
+	own := r.seat(m.id)
+	return r.voters() == 2 && own != nil && own.Votes && !m.store.Replica().Reconfiguring() &&
+		slices.Equal(r.Seats, all[m.self.ID].Roster.Seats) &&
+		r.countVoters(func(s seat) bool { return all.supersedes(s, view.Live) }) == 1
+}
+
+// lead changes the roster until it is as it should be.
+func (m *manager) lead(all reports, view consensus.View) error {
+	if m.survives(all, view) {
+		return m.found(m.roster.Load().Group, nil)
+	}
+	for {
+		m.mu.Lock()
+		r, self := m.roster.Load(), m.id
+		c, due, err := m.plan(r, all, view)
+		m.mu.Unlock()
+		if !due {
+			return err
+		}
+		if c.seat.RaftID == self { // a successor does that
+			m.transferLeadership(m.ctx)
+			return errUnsettled
+		}
+		if err := m.reconfigure(m.ctx, r, r.encode(c)); err != nil {
+			return err
+		}
+	}
+}
+
+// plan returns the next change of the roster. If none is due, the error says that one may be later.
+func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfiguration, due bool, err error) {
+	standings := map[uint64]standing{}
+	for _, s := range r.Seats {
+		is := m.standingOf(s, all, view)
+		if !is.ready && is.fitness > dead {
+			err = errUnsettled
+		}
+		standings[s.RaftID] = is
+	}
+	for _, report := range all {
+		if report.Roster.Group != r.Group {
+			m.told, err = [2]uint64{}, errUnsettled
+		} else if !r.hasNode(report.Node.ID) && !m.IsBanned(report.Node.ID) {
+			return reconfiguration{raftpb.ConfChangeAddLearnerNode, seat{Node: report.Node, RaftID: report.RaftID}}, true, nil
+		}
+	}
+	c, due = r.next(func(s seat) standing { return standings[s.RaftID] }, m.id)
+	return c, due, err
+}
+
+func (m *manager) standingOf(s seat, all reports, view consensus.View) standing {
+	p, live := m.peerOf(s.RaftID), hasNode(view.Live, s.ID)
+	is := standing{volatile, p == nil || live && !p.failed && !p.slow && p.installed >= all[m.self.ID].Applied}
+	if p != nil {
+		p.resigns = all[s.ID].Resigns
+	}
+	if live {
+		delete(m.deadSince, s.RaftID)
+	} else if m.deadSince[s.RaftID].IsZero() {
+		m.deadSince[s.RaftID] = time.Now()
+	}
+	switch {
+	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !s.Votes && !live && !hasNode(view.Missing, s.ID):
+		is.fitness = gone
+	case all[s.ID].Resigns:
+		is.fitness = resigning
+	case !live && time.Since(m.deadSince[s.RaftID]) >= replaceAfter:
+		is.fitness = dead
+	case s.Durable:
+		is.fitness = durable
+	}
+	return is
+}
+
+// reconfigure commits a change of the roster old.
+func (g *group) reconfigure(ctx context.Context, old *roster, change *raftpb.ConfChange) error {
+	index, err := g.appendEntry(ctx, peerTimeout, func() error {
+		if g.roster.Load() != old {
+			return errUnsettled
+		}
+		return g.raw.ProposeConfChange(change)
+	})
+	if err != nil {
+		return err
+	} else if g.roster.Load() == old { // Raft has made it an empty entry, because another was pending
+		return errNotLeader
+	}
+	g.awaitPeers(ctx, electionTimeout, index)
+	return nil
+}
+
+func (g *group) Resign(ctx context.Context) error {
+	resigned := func() bool {
+		r := g.roster.Load()
+		return r.seat(g.id) == nil || !r.seat(g.id).Votes || len(g.view.Live) < 2
+	}
+	g.mu.Lock()
+	g.resigns, g.due = true, true
+	done := resigned()
+	g.unlock()
+	if done {
+		return nil
+	}
+	return g.AtLeader(ctx, func(leader string) error {
+		if _, err := g.call(ctx, leader, envelope{op: opNews}); err != nil {
+			return err
+		}
+		g.awaitFor(ctx, electionTimeout, func() bool {
+			done = resigned()
+			return done || g.leaderNode() != leader || !g.isLive(leader) || g.leads() && !g.reachesMajority()
+		})
+		if !done {
+			return errNotLeader
+		}
+		return nil
+	})
+}

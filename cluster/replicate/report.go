@@ -1,0 +1,138 @@
+package replicate
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// report is what a node says about its log.
+type report struct {
+	Node    consensus.Node
+	Roster  roster
+	RaftID  uint64
+	Leads   bool
+	Resigns bool
+
+	Applied, Last, LastTerm uint64
+
+	// For the founding of a group:
+	Founding bool
+	Sees     []string // ids of all nodes; nil unless all are live, and can replicate the log
+	Tables   int      // in its log
+	Began    time.Time
+}
+
+// reports has the reports of those who have answered, by the ids of the nodes.
+type reports map[string]report
+
+func (g *group) answerReport(request envelope) (envelope, error) {
+	view, _ := g.host.View()
+	g.mu.Lock()
+	defer g.unlock()
+	if !g.started || g.ctx.Err() != nil {
+		return envelope{}, cluster.ErrUnavailable
+	}
+	r := report{
+		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Resigns: g.resigns,
+		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began,
+	}
+	if replica := g.store.Replica(); replica != nil {
+		r.Applied = replica.Applied
+		r.Last, r.LastTerm = replica.Last()
+	} else if !view.Older && len(view.Missing) == 0 {
+		r.Sees = idsOf(view.Live)
+	}
+	switch {
+	case request.op == opDoubt && request.group == r.Roster.Group:
+		g.doubt()
+	case request.op == opNews && request.from != g.self.ID:
+		g.doubts = g.doubts || request.group != r.Roster.Group && request.group != 0 || request.from == g.leaderNode()
+		g.due = true
+		g.activate()
+	}
+	return envelope{body: cluster.Encode(r)}, nil
+}
+
+func idsOf(nodes []consensus.Node) (ids []string) {
+	for _, n := range nodes {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}
+
+// survey asks nodes for their reports, until all have answered or failed, or it has enough. enough
+// may be nil.
+func (g *group) survey(ctx context.Context, nodes []string, op operation, enough func(reports) bool) reports {
+	var asking task.Group
+	defer asking.Wait()
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	answers := make(chan *report, len(nodes))
+	for _, node := range nodes {
+		asking.Go(func() error {
+			var r *report
+			defer func() { answers <- r }()
+			if reply, err := g.call(ctx, node, envelope{op: op}); err != nil || cluster.Decode(reply.body, &r) != nil {
+				r = nil
+			}
+			return nil
+		})
+	}
+	all := reports{}
+	for range nodes {
+		if r := <-answers; r != nil {
+			all[r.Node.ID] = *r
+		}
+		if enough != nil && enough(all) { // the others get a moment to hear the request
+			defer time.AfterFunc(tickInterval, cancel).Stop()
+			enough = nil
+		}
+	}
+	return all
+}
+
+// occupies reports whether the node of a seat has answered, and still has the log of that seat.
+func (all reports) occupies(s seat) bool { return all[s.ID].RaftID == s.RaftID }
+
+// supersedes reports whether the node of a seat has begun another log, or an empty node has taken
+// its name and its address.
+func (all reports) supersedes(s seat, live []consensus.Node) bool {
+	if r, answers := all[s.ID]; answers {
+		return r.RaftID != s.RaftID
+	}
+	return !hasNode(live, s.ID) && slices.ContainsFunc(live, func(n consensus.Node) bool { return n.Name == s.Name && n.Addr == s.Addr })
+}
+
+// best returns the greatest report, or a zero one.
+func (all reports) best(compare func(a, b *report) int) *report {
+	var best *report
+	for _, r := range all {
+		if best == nil || cmp.Or(compare(&r, best), cmp.Compare(r.Node.ID, best.Node.ID)) > 0 {
+			best = &r
+		}
+	}
+	return cmp.Or(best, &report{})
+}
+
+// newest returns the report of the leader of the greatest group, or else of its latest state.
+func (all reports) newest() *report {
+	return all.best(func(a, b *report) int {
+		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.LastTerm, b.LastTerm), compareFlags(a.Leads, b.Leads), cmp.Compare(a.Applied, b.Applied))
+	})
+}
+
+func compareFlags(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}

@@ -1,0 +1,141 @@
+package cluster
+
+import (
+	"context"
+	"maps"
+	"strconv"
+	"strings"
+	"sync"
+	"weak"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// revisions has the states of logged tables that a query may name. The coordinator of a query holds
+// its state, so a worker that is ahead or behind can get it from there.
+type revisions struct {
+	mu     sync.Mutex
+	all    map[string]weak.Pointer[storage.TableState] // by revisionID
+	recent [16]*storage.TableState                     // stay even if no query holds them
+	added  int
+}
+
+func revisionID(t *storage.TableState) string {
+	return t.ID + revisionSeparator + strconv.FormatUint(t.Revision, 10)
+}
+
+func (r *revisions) add(t *storage.TableState) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.all == nil {
+		r.all = map[string]weak.Pointer[storage.TableState]{}
+	}
+	r.all[revisionID(t)], r.recent[r.added%len(r.recent)] = weak.Make(t), t
+	if r.added++; r.added%1024 == 0 {
+		maps.DeleteFunc(r.all, func(_ string, p weak.Pointer[storage.TableState]) bool { return p.Value() == nil })
+	}
+}
+
+// localRevision returns the state with a revisionID, or nil.
+func (n *Node) localRevision(id string) *storage.TableState {
+	table, _, _ := strings.Cut(id, revisionSeparator)
+	if t := n.logged(table); t != nil && revisionID(t) == id {
+		return t
+	}
+	n.revisions.mu.Lock()
+	defer n.revisions.mu.Unlock()
+	return n.revisions.all[id].Value()
+}
+
+// revision is localRevision for all members.
+func (n *Node) revision(ctx context.Context, id string) (*storage.TableState, error) {
+	if t := n.localRevision(id); t != nil {
+		return t, nil
+	}
+	table, _, _ := strings.Cut(id, revisionSeparator)
+	for _, m := range n.Members() {
+		if m.ID == n.id {
+			continue
+		}
+		b, err := n.exchange(ctx, m.ID, kindRevision, []byte(id))
+		if err != nil {
+			continue
+		}
+		if s, err := storage.DecodeState(b); err == nil && s.Tables[table] != nil {
+			return s.Tables[table], nil
+		}
+	}
+	return nil, ErrNoTable
+}
+
+func (n *Node) serveRevision(id string) ([]byte, error) {
+	t := n.localRevision(id)
+	if t == nil {
+		return nil, ErrNoTable
+	}
+	return (&storage.State{Tables: map[string]*storage.TableState{t.ID: t}}).Encode(), nil
+}
+
+// TableOf is like Table, but takes the id of a version of the table.
+func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
+	version, withRowIDs := strings.CutSuffix(id, rowIDSuffix)
+	t, err := n.openVersion(ctx, version)
+	if err == nil && withRowIDs {
+		t = t.WithRowIDs() // its Release is that of the pieces
+	}
+	return t, err
+}
+
+func (n *Node) openVersion(ctx context.Context, id string) (_ *Table, err error) {
+	var state *storage.TableState
+	refs, name := strings.Split(id, idSeparator), id
+	if strings.Contains(refs[0], revisionSeparator) {
+		if state, err = n.revision(ctx, refs[0]); err != nil {
+			return nil, failTable("open", id, err)
+		}
+		refs = append(pieceIDs(state), refs[1:]...)
+	}
+	var all []*stored
+	for _, ref := range refs {
+		s, called, err := n.findID(pieceID(ref))
+		if err != nil {
+			for _, s := range all {
+				err = storage.WithCleanup(err, s.release())
+			}
+			return nil, failTable("open", id, err)
+		}
+		all, name = append(all, s), called
+	}
+	if state != nil {
+		name = state.Name
+	}
+	pieces, err := openAll(ctx, name, all)
+	if err != nil {
+		return nil, failTable("open", name, err)
+	} else if state == nil {
+		return newVersion(name, pieces)
+	}
+	return n.loggedVersion(ctx, name, state, refs, pieces)
+}
+
+// loggedVersion returns the table with a state and the pieces of some references. It takes over the
+// pieces, also after an error.
+func (n *Node) loggedVersion(ctx context.Context, name string, state *storage.TableState, refs []string, pieces []*Table) (*Table, error) {
+	n.mu.RLock()
+	head := n.tables[state.ID]
+	n.mu.RUnlock()
+	if head == nil {
+		head = newHead(state.ID, n)
+	}
+	l := head.cachedLayout(state, pieces)
+	if l == nil {
+		segments, err := describeSegments(ctx, state, refs, pieces)
+		if err == nil {
+			l, err = head.newLayout(state, pieces, segments)
+		}
+		if err != nil {
+			return nil, storage.WithCleanup(failTable("open", name, err), releaseAll(pieces))
+		}
+	}
+	return &Table{stored: head, content: noContent, name: name, version: &tableVersion{layout: l, pieces: pieces}}, nil
+}

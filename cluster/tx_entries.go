@@ -1,0 +1,162 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// A transaction that cannot use the log, because there is no majority or an older node, may still
+// do what one announcement of entries can: append to a table, or make, drop or rename one.
+
+// logError returns why tx cannot use the log, or nil.
+func (tx *Tx) logError() error {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.bypass
+}
+
+// bypassLog makes tx commit by entries.
+func (tx *Tx) bypassLog(why error) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.bypass = why
+}
+
+// singleChange is what a transaction does to its one table.
+type singleChange struct {
+	from, to string  // the name before and after; "" if there is no table then
+	state    *change // nil if to is ""
+	appends  bool    // it has new rows
+	replaces bool    // the old rows or the schema do not stay
+}
+
+// singleChange returns the effect of changes on a snapshot, or an error if entries cannot commit
+// them.
+func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error) {
+	several := false
+	for name, state := range all {
+		if now.ids[name] != "" {
+			several, c.from = several || c.from != "", name
+		}
+		if state != nil {
+			several, c.to, c.state = several || c.to != "", name, state
+		}
+	}
+	if c.from != "" && c.to != "" {
+		c.appends = slices.ContainsFunc(piecesOf(c.state.TableState), func(p *storage.Piece) bool { return tx.isPending(p.ID) })
+		c.replaces = c.state.ID != now.ids[c.from] || c.state.rewrites
+		several = several || c.from != c.to && (c.replaces || c.appends)
+	}
+	switch {
+	case several:
+		return c, tx.logError()
+	case c.to == "" || c.from != "" && c.from != c.to:
+		return c, nil
+	case tx.isLegacy():
+		return c, tx.checkLegacy(now, c)
+	case c.from == "" && c.state.Schema.Retain != "", c.from != "" && (c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to)):
+		return c, tx.logError()
+	}
+	return c, nil
+}
+
+func (tx *Tx) commitEntries(ctx context.Context) error {
+	ctx = context.WithValue(ctx, txKey{}, nil)
+	n, now := tx.node, tx.snapshot()
+	c, err := tx.singleChange(now, now.changed)
+	if err == nil && c.replaces {
+		err = tx.Lock(ctx, c.to)
+	}
+	if err = cmp.Or(err, tx.advance("")); err != nil {
+		return err
+	}
+	if !c.replaces {
+		tx.unlock(lockAppending + c.from)
+		tx.unlock(lockSchema + c.from)
+	}
+	switch {
+	case c.from == c.to && !c.replaces && !c.appends:
+		return nil
+	case c.to == "":
+		err = failTable("drop", c.from, n.dropLocked(ctx, c.from))
+	case c.from != "" && c.from != c.to:
+		err = failTable("rename", c.from, n.renameLocked(ctx, c.from, c.to))
+	default:
+		err = tx.writeOut(ctx, now, c)
+	}
+	if errors.Is(err, ErrNoTable) || errors.Is(err, ErrTableExists) {
+		return errChanged(cmp.Or(c.from, c.to))
+	} else if err == nil && !tx.isLegacy() {
+		n.warnOfBypass(ctx, cmp.Or(c.from, c.to))
+	}
+	return err
+}
+
+// writeOut sends the changed table, or its new rows, to the cluster.
+func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c singleChange) error {
+	t, err := now.unobserved().Table(ctx, c.to)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	if c.replaces {
+		return tx.replace(ctx, now, t)
+	} else if c.from != "" {
+		return tx.writeSegment(ctx, t)
+	}
+	w, err := tx.node.createLike(ctx, t, "", hasNewTypes(t))
+	if err != nil {
+		return err
+	}
+	return copyChunks(ctx, w, t, []chunkRange{{0, t.Chunks()}})
+}
+
+// writeSegment appends the rows that tx has added to t.
+func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
+	var added []chunkRange
+	for i, c := range t.state().Chunks {
+		if tx.isPending(c.Piece.ID) {
+			added = addChunk(added, i)
+		}
+	}
+	exclusive := tx.isExclusive(t.name)
+	if exclusive { // only beside older nodes
+		release, _, err := tx.validate(ctx, t.name)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
+	w, err := tx.node.Append(ctx, t.name)
+	if err != nil {
+		return err
+	}
+	w.stopFollowing()
+	if w.Of() != t.state().ID {
+		return storage.WithCleanup(ErrReplaced, w.Abort())
+	}
+	if exclusive {
+		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count)
+	}
+	return copyChunks(ctx, w, t, added)
+}
+
+// copyChunks writes some chunks of t, and commits w.
+func copyChunks(ctx context.Context, w *Writer, t *Table, runs []chunkRange) error {
+	to := newCopier(w, t)
+	defer to.close()
+	for _, run := range runs {
+		if err := to.add(ctx, t, run); err != nil {
+			return err
+		}
+	}
+	copied, err := to.commit(ctx)
+	if err != nil {
+		return err
+	}
+	return copied.Release()
+}

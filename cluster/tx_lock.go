@@ -1,0 +1,171 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+)
+
+// deadlockTimeout is how long a transaction that holds a lock waits for another.
+const deadlockTimeout = 5 * time.Second
+
+// Lock takes the write lock of a name until tx ends, and moves the snapshot forward, unless others
+// have appended to a table that tx has read. So call it before reading what the change depends on.
+// All methods that change a table call it. The error is ErrConflict if a table that tx has read has
+// changed, if the snapshot stays and this table has changed, or if tx holds other locks and must
+// wait long. In a cluster it may be ErrNoMajority.
+func (tx *Tx) Lock(ctx context.Context, name string) error {
+	return tx.lock(ctx, name, true)
+}
+
+// LockLocal is Lock for a change that may do without the log, and so needs no other node: it
+// appends to the table, or makes, drops or renames it. Without a majority, that is all tx can do.
+func (tx *Tx) LockLocal(ctx context.Context, name string) error {
+	if tx.isExclusive(name) {
+		return nil
+	}
+	err := tx.lock(ctx, name, false)
+	if errors.Is(err, ErrNoMajority) && len(tx.Preview(false).changed) == 0 {
+		tx.bypassLog(err)
+		return tx.lock(ctx, name, false)
+	}
+	return err
+}
+
+// begin notes at the first lock where tx will commit, and returns that.
+func (tx *Tx) begin() logMode {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.mode == 0 {
+		tx.mode = tx.node.logMode()
+	}
+	if tx.mode == noLog {
+		tx.bypass = errOneTable
+	}
+	return tx.mode
+}
+
+// LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
+// called Node.ShareSchema.
+func (tx *Tx) LockSchema(ctx context.Context, name string) error {
+	return tx.lock(ctx, name, true, lockSchema, lockAppending)
+}
+
+// lock takes the write lock of a name, and then some further kinds.
+func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...string) error {
+	if tx.node.reader != nil {
+		return ErrReadOnly
+	}
+	kinds := append([]string{lockChanging, lockReplacing}, further...)
+	if mode := tx.begin(); exclusive && mode == noLog {
+		kinds[1] = lockEverywhere
+	} else if err := tx.logError(); exclusive && err != nil {
+		return err
+	}
+	taken := map[string]func(){}
+	defer func() { // unless tx has them
+		for _, release := range taken {
+			release()
+		}
+	}()
+	for _, kind := range kinds {
+		release, err := tx.wait(ctx, kind, name)
+		if err != nil {
+			return err
+		} else if release != nil {
+			taken[kind+name] = release
+		}
+	}
+	if len(taken) > 0 {
+		if err := tx.advanceLocked(ctx, name); err != nil {
+			return err
+		}
+		tx.noteRead(tx.snapshot().nameIndex, name, false)
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		return errTxEnded
+	}
+	maps.Copy(tx.locks, taken)
+	clear(taken)
+	if exclusive {
+		tx.exclusive[name] = true
+	}
+	return nil
+}
+
+// wait waits for a lock. It returns nil if tx has it already.
+func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
+	tx.mu.Lock()
+	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0, tx.ended
+	tx.mu.Unlock()
+	if ended {
+		return nil, errTxEnded
+	} else if has {
+		return nil, nil
+	}
+	waiting := ctx
+	if others {
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(ctx, deadlockTimeout)
+		defer cancel()
+	}
+	release, err = tx.takeLock(waiting, kind, name)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		err = fmt.Errorf("%w: another transaction has held table %s for more than %v", ErrConflict, name, deadlockTimeout)
+	}
+	return release, err
+}
+
+func (tx *Tx) isExclusive(name string) bool {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.exclusive[name]
+}
+
+func (tx *Tx) holds(lock string) bool {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.locks[lock] != nil
+}
+
+// unlock releases a lock, if tx holds it.
+func (tx *Tx) unlock(lock string) {
+	tx.mu.Lock()
+	release := tx.locks[lock]
+	delete(tx.locks, lock)
+	tx.mu.Unlock()
+	if release != nil {
+		release()
+	}
+}
+
+// takeLock takes one lock of a name for tx, wherever that kind is managed.
+func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
+	n := tx.node
+	if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.logMode() == localLog {
+		return n.locks.lock(ctx, kind+name)
+	}
+	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement
+	stop := context.AfterFunc(ctx, cancel)
+	locks := heldLocks{cancel}
+	switch {
+	case tx.isLegacy():
+		err = tx.lockAllNodes(held, &locks, kind, name)
+	case kind != lockReplacing:
+		err = n.holdAppends(held, &locks, kind, name)
+	default:
+		err = n.lockForWriting(held, &locks, name)
+	}
+	if !stop() {
+		err = ctx.Err()
+	}
+	if err != nil {
+		locks.release()
+		return nil, err
+	}
+	return locks.release, nil
+}

@@ -1,0 +1,173 @@
+package cluster
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// The leader of a replicated log manages the write locks. They only spare writers conflicts, so it
+// does no harm that they are lost with the leader. A grant says how far the holder must catch up.
+
+// lockAtLeader takes a lock of a kind for a table, and returns when this node has all commits, and
+// the entries that the leader has of the table. The lock ends with ctx or release.
+func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release func(), err error) {
+	if n.logMode() != replicatedLog {
+		return n.locks.lock(ctx, kind+table)
+	}
+	g, err := n.logGroup()
+	if err != nil {
+		return nil, err
+	}
+	err = g.AtLeader(ctx, func(leader string) (err error) {
+		var grant codec.Reader
+		if leader == n.id {
+			release, grant.B, err = n.grantLock(ctx, kind+table)
+		} else {
+			release, grant.B, err = n.requestLock(ctx, leader, kind+table)
+		}
+		if err != nil {
+			return err
+		}
+		err = g.Await(ctx, grant.Uvarint())
+		if err == nil && leader != n.id && grant.Uint64() != n.Snapshot().digest(table) {
+			err = n.pullEntries(ctx, leader, table)
+		}
+		if err != nil {
+			release()
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return release, nil
+}
+
+// lockForWriting adds the write lock of a table to held. The log then agrees with the entries.
+func (n *Node) lockForWriting(ctx context.Context, held *heldLocks, table string) error {
+	release, err := n.lockAtLeader(ctx, lockReplacing, table)
+	if err != nil {
+		return err
+	}
+	held.add(release)
+	if err = n.reconcile(ctx); errors.Is(err, ErrUnknownOutcome) { // that is not the caller's change
+		return fmt.Errorf("%w: the leader was lost", ErrNoMajority)
+	}
+	return err
+}
+
+// grantLock takes a lock as the leader.
+func (n *Node) grantLock(ctx context.Context, name string) (release func(), grant []byte, err error) {
+	g := n.group.Load()
+	if g == nil {
+		return nil, nil, ErrUnavailable
+	}
+	if release, err = n.locks.lock(ctx, name); err != nil {
+		return nil, nil, err
+	}
+	index, err := (*g).ReadIndex(ctx)
+	if err != nil {
+		release()
+		return nil, nil, err
+	}
+	_, table, _ := strings.Cut(name, " ")
+	return release, binary.LittleEndian.AppendUint64(binary.AppendUvarint(nil, index), n.Snapshot().digest(table)), nil
+}
+
+// requestLock is grantLock at another node.
+func (n *Node) requestLock(ctx context.Context, leader, name string) (release func(), grant []byte, err error) {
+	claim := n.startClaim(ctx, leader, kindWriteLock, name+holderSeparator+n.id)
+	select {
+	case grant := <-claim.answers:
+		return claim.release, grant, nil
+	case <-claim.done:
+		claim.release()
+		return nil, nil, fmt.Errorf("%w: %v", ErrUnavailable, claim.err)
+	}
+}
+
+func (n *Node) serveWriteLock(ctx context.Context, request string, out func([]byte) error) error {
+	name, holder, _ := strings.Cut(request, holderSeparator)
+	release, grant, err := n.grantLock(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := out(grant); err != nil {
+		return err
+	}
+	return n.awaitRelease(ctx, holder)
+}
+
+// digest returns a hash of what entries say about the table with a name.
+func (n nameIndex) digest(name string) uint64 {
+	hash := xxh3.HashString(n.ids[name])
+	for _, id := range n.segments[n.ids[name]] {
+		hash = xxh3.HashStringSeed(id, hash)
+	}
+	return hash
+}
+
+// entryRequest asks for the entries of the table with a name, and of the one that the sender has
+// under it.
+type entryRequest struct{ Name, ID string }
+
+// pullEntries gets the entries of a table from another node, sooner than gossip would bring them.
+func (n *Node) pullEntries(ctx context.Context, node, table string) error {
+	b, err := n.exchange(ctx, node, kindEntries, Encode(entryRequest{table, n.Snapshot().ids[table]}))
+	if err != nil {
+		return err
+	}
+	entries, err := decodeEntries(b)
+	if err != nil {
+		return err
+	}
+	n.mu.RLock()
+	entries = slices.DeleteFunc(entries, func(e Entry) bool { return e.Of != "" && n.isRetired(e.ID) })
+	n.mu.RUnlock()
+	return n.merge(entries)
+}
+
+func (n *Node) serveEntries(request []byte) ([]byte, error) {
+	var r entryRequest
+	if err := Decode(request, &r); err != nil {
+		return nil, err
+	}
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	c := &n.catalogue
+	var entries []Entry
+	for _, id := range slices.Concat([]string{r.ID, c.ids[r.Name]}, c.segments[c.ids[r.Name]]) {
+		if e, _ := c.entries.Get(id); e.Dropped && n.state.Tables[id] == nil || c.gossips(id) {
+			entries = append(entries, e)
+		}
+	}
+	return Encode(entries), nil
+}
+
+// holdAppends takes lockSchema or lockAppending of a table on the members that answer. After the
+// latter this node has all their segments. Those of the others will be late.
+func (n *Node) holdAppends(ctx context.Context, held *heldLocks, kind, table string) error {
+	var pulling task.Group
+	defer pulling.Wait()
+	for _, m := range n.Members() {
+		release, granted, err := n.lockAt(ctx, m, kind+table)
+		if err != nil {
+			return err
+		}
+		held.add(release)
+		if granted && kind == lockAppending && m.ID != n.id {
+			pulling.Go(func() error { return n.pullEntries(ctx, m.ID, table) })
+		}
+	}
+	return nil
+}
