@@ -26,6 +26,7 @@ var (
 	ErrConflict       = cluster.ErrConflict       // with another transaction: roll back, and run it again
 	ErrConstraint     = cluster.ErrConstraint     // a row violates a key or NOT NULL
 	ErrUnknownOutcome = cluster.ErrUnknownOutcome // a commit may have taken effect, or not
+	ErrNoMajority     = cluster.ErrNoMajority     // too few voters of the cluster are up; nothing has changed
 	ErrTxDone         = statement.ErrTxDone       // the transaction was committed or rolled back
 )
 

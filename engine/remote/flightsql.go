@@ -95,6 +95,7 @@ var flightCodes = [...]codes.Code{
 	server.Exhausted: codes.ResourceExhausted, server.Denied: codes.PermissionDenied, server.Unavailable: codes.Unavailable,
 	server.Corrupt: codes.DataLoss, server.NotFound: codes.NotFound, server.Exists: codes.AlreadyExists,
 	server.Conflict: codes.Aborted, server.Constraint: codes.FailedPrecondition, server.Unknown: codes.Unknown,
+	server.NoMajority: codes.FailedPrecondition, // clients take Unavailable for a lost connection, and may retry
 }
 
 // flightStatus returns err as a gRPC status, whose code tells Flight SQL clients its class.

@@ -278,6 +278,15 @@ func TestCausesHaveCodes(t *testing.T) {
 	}
 }
 
+func TestNoMajorityYieldsOnlyToAnUnknownOutcome(t *testing.T) {
+	for other, want := range map[error]string{nil: "57P03", context.DeadlineExceeded: "57P03", cluster.ErrUnknownOutcome: "40003"} {
+		err := cluster.DecodeError(cluster.EncodeError(errors.Join(cluster.ErrNoMajority, other)))
+		if got := SQLState(err); got != want || ClassOf(err) == Unavailable {
+			t.Errorf("%v has %s and class %d, want %s", err, got, ClassOf(err), want)
+		}
+	}
+}
+
 func TestTypedValuesMeanWhatLiteralsMean(t *testing.T) {
 	c, _ := newClients(t)
 	c.must("CREATE TABLE t (i BIGINT, s TEXT)")

@@ -36,6 +36,7 @@ const (
 	Conflict                 // with another transaction; a new attempt may succeed
 	Constraint               // a row violates one
 	Unknown                  // whether a commit has taken effect
+	NoMajority               // too few voters are up; the connection is sound, and nothing has changed
 )
 
 // ClassOf returns the class of an error.
@@ -43,6 +44,8 @@ func ClassOf(err error) Class {
 	switch {
 	case errors.Is(err, cluster.ErrUnknownOutcome): // whatever its cause
 		return Unknown
+	case errors.Is(err, cluster.ErrNoMajority):
+		return NoMajority
 	case errors.Is(err, cluster.ErrConflict):
 		return Conflict
 	case errors.Is(err, cluster.ErrConstraint):

@@ -15,7 +15,7 @@ import (
 )
 
 var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "53200", Denied: "42501", Unavailable: "57P03",
-	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003"}
+	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003", NoMajority: "57P03"}
 
 // SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own: see
 // package sqlstate. Otherwise the code follows from the cause, and for an error of an older node
@@ -33,7 +33,7 @@ func SQLState(err error) string {
 	own := sqlstate.Of(err)
 	older := errors.Is(err, legacy.ErrUncoded)
 	switch {
-	case class == Unknown, class == Conflict:
+	case class == Unknown, class == Conflict, class == NoMajority:
 	case errors.Is(err, cluster.ErrReplaced): // the name may have a table again
 		return classStates[Conflict]
 	case own != "" && class != Corrupt: // damage can look like any other error
