@@ -158,6 +158,8 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	case quote != "":
 		c.addColumns(mentioned(append(files, tables...), "", text+word+after))
 		c.addTables(tables)
+	case previous == "CLUSTER" && clause == "" && strings.Contains(strings.ToUpper(head), "ALTER CLUSTER"): // elsewhere it is a column
+		c.addKeywords("FORGET")
 	case following[previous] != "":
 		c.addKeywords(strings.Fields(following[previous])...)
 	case isOperand(previous) && continuing[clause] != "":

@@ -41,6 +41,9 @@ func TestCompletion(t *testing.T) {
 		{"", "SEL|", "SELECT |", ""},
 		{"", "Sel|", "SELECT |", ""},
 		{"", "|", "|", "ALTER     COPY      DESCRIBE  EXPLAIN   LOAD      SHOW\nBACKUP    CREATE    DROP      KILL      SELECT    WITH\n"},
+		{"", "ALTER CL|", "ALTER CLUSTER |", ""},
+		{"", "ALTER CLUSTER F|", "ALTER CLUSTER FORGET |", ""},
+		{"", "SELECT cluster F|", "SELECT cluster FROM |", ""},
 		{"", "select auth|", "select author|", ""}, // also authors
 		{"", "select author| from commits", "select author| from commits", "author   authors\n"},
 		{"", "select proj| from commits", "select project| from commits", ""},

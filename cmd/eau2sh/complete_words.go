@@ -12,7 +12,7 @@ var beforeTables = []string{"FROM", "JOIN", "INTO", "TABLE", "DESCRIBE", "COPY"}
 // beginning of a statement.
 var following = map[string]string{
 	"":        "ALTER BACKUP COPY CREATE DESCRIBE DROP EXPLAIN KILL LOAD SELECT SHOW WITH",
-	"ALTER":   "TABLE",
+	"ALTER":   "CLUSTER TABLE",
 	"CREATE":  "TABLE",
 	"CROSS":   "JOIN",
 	"DROP":    "TABLE",

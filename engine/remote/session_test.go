@@ -87,7 +87,7 @@ func TestRightsOfEachStatement(t *testing.T) {
 		{false, false, []string{"SHOW QUERIES", "SET times = true", "SET dialect = 'mysql'", "BACKUP TO '" + filepath.Join(t.TempDir(), "b") + "'"}},
 		{true, false, []string{"CREATE TABLE u (x INT)", "INSERT INTO u VALUES (1)", "CREATE TABLE w AS SELECT 1", "CREATE VIEW v AS SELECT 1",
 			"WITH c AS (SELECT 1) INSERT INTO u FROM c RETURNING x", "UPDATE u SET x = 2 RETURNING x", "DELETE FROM u WHERE x = 2", "DELETE FROM u", "TRUNCATE u",
-			"ALTER TABLE u RENAME TO x", "DROP TABLE x", "DROP VIEW v", "LOAD 'none.sor' INTO y", "KILL 99"}},
+			"ALTER TABLE u RENAME TO x", "DROP TABLE x", "DROP VIEW v", "LOAD 'none.sor' INTO y", "KILL 99", "ALTER CLUSTER FORGET nobody"}},
 	} {
 		for _, text := range group.statements {
 			if denied(write, text) || denied(read, text) != group.writes {

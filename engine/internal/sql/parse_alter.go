@@ -28,9 +28,35 @@ type Vacuum struct{ Tables []Ref }
 // Properties implements Statement. It asks for the right to write when it finds something to do.
 func (*Vacuum) Properties() Properties { return Properties{Kind: "VACUUM", Access: ReadsTables} }
 
+// ForgetNodes is ALTER CLUSTER FORGET node, …, which removes nodes that are lost for good.
+type ForgetNodes struct{ Names []string }
+
+// Properties implements Statement.
+func (*ForgetNodes) Properties() Properties { return Properties{Kind: "ALTER CLUSTER"} }
+
+const forgetUsage = "ALTER CLUSTER FORGET a, 'b-2', with the names of nodes that are lost for good"
+
+func (p *parser) alterCluster() (Statement, error) {
+	if !p.accept("forget") {
+		return nil, p.expected("FORGET", forgetUsage)
+	}
+	st := &ForgetNodes{}
+	for more := true; more; more = p.acceptKind(comma) {
+		if p.i >= p.end || !p.isName(p.i) && !p.isString(p.i) {
+			return nil, p.expected("the name of a node", forgetUsage)
+		}
+		st.Names = append(st.Names, p.value(p.i))
+		p.i++
+	}
+	return p.finish(st, forgetUsage)
+}
+
 const alterUsage = "ALTER TABLE t RENAME TO u, or ALTER TABLE t with ADD, DROP, RENAME or ALTER COLUMN, ADD or DROP CONSTRAINT, or SET (option = value)"
 
 func (p *parser) alter() (_ Statement, err error) {
+	if p.accept("cluster") {
+		return p.alterCluster()
+	}
 	if !p.accept("table") {
 		return nil, p.expected("TABLE", alterUsage)
 	}

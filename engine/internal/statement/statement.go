@@ -266,6 +266,8 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.killQuery(st)
 	case *sql.LeaveCluster:
 		return s.leaveCluster()
+	case *sql.ForgetNodes:
+		return s.forgetNodes(st)
 	}
 	if r, err := s.session.Set(st); r != nil || err != nil {
 		return r, err
