@@ -380,7 +380,7 @@ func TestNodeThatLacksChunksIsReadyButNotReplicated(t *testing.T) {
 	if !strings.HasSuffix(chunks, "\t0\t0\n") || strings.Contains(chunks, "t\t0\t") {
 		t.Errorf("SHOW REPLICAS gives %q", chunks)
 	}
-	status("\tidle\tup\n", "table\tchunks\tcopies\tfew\tnone\tsurplus\n")
+	status("\tidle\tup\tleader\t0\n", "table\tchunks\tcopies\tfew\tnone\tsurplus\n")
 	b := p.serve("--dir", "b", "--name", "b", "--join", a.join, "--http", "127.0.0.1:0")
 	status("waits until no node has joined or left for a while")
 	r, err := http.Get(b.web + "/replicatedz")

@@ -24,10 +24,13 @@ func newStatusCommand() *cobra.Command {
 		Short: "Show nodes, tables and replicas",
 		Long: `eau2sh status asks a node for the state of its cluster, and shows three lists:
 
-  nodes      each node with the number of chunks that it has, should have and lacks, and the state of its repair
+  nodes      each node with the number of chunks that it has, should have and lacks, the state of its repair, its role
+             (leader, voter or learner), and the commits that it has not applied yet ("lag")
   tables     as SHOW TABLES
   replicas   each table with its chunks, the number of copies that each chunk should have, the chunks that have fewer
-             ("few"), those of them that no live node has ("none"), and the copies that are too many ("surplus")`,
+             ("few"), those of them that no live node has ("none"), and the copies that are too many ("surplus")
+
+It warns if no majority of the voters is up, or if there is no leader. The exit code is 0 then, too.`,
 		Example: "  eau2sh status --connect " + defaultAddr,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

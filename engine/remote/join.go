@@ -210,6 +210,12 @@ func (m *Member) Leave() error { return m.node.Leave() }
 // LostNodes returns the number of nodes that have died and have not come back.
 func (m *Member) LostNodes() int { return len(m.node.Lost()) }
 
+// LogStatus is what a node knows of the replicated commit log: the leader, the roles and its lag.
+type LogStatus = cluster.LogStatus
+
+// LogStatus returns the node's view of the commit log. It asks no other node.
+func (m *Member) LogStatus() LogStatus { return m.node.LogStatus() }
+
 // MissingChunks returns the number of chunks that the node should hold but does not hold yet.
 func (m *Member) MissingChunks(ctx context.Context) (int, error) { return m.node.Lacks(ctx) }
 

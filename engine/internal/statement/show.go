@@ -209,22 +209,51 @@ func (s *statement) showNodes() (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	log := s.core.Node.LogStatus()
 	var rows [][]any
 	for _, n := range h.Nodes {
 		state := "up"
 		if n.Err != nil {
 			state = "silent"
 		}
-		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.core.Node.ID(), n.Chunks, n.Lacks, repairText(n), state})
+		var lag any
+		if n.Err == nil && n.Role != "" {
+			lag = n.Lag
+		}
+		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.core.Node.ID(), n.Chunks, n.Lacks, repairText(n), state, roleOrNull(n.Role), lag})
 	}
 	for _, n := range s.core.Node.Lost() {
-		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, "dead since " + n.Since.UTC().Format(time.DateTime), "dead"})
+		since := "dead since " + n.Since.UTC().Format(time.DateTime)
+		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, since, "dead", roleOrNull(log.Roles[n.ID]), nil})
 	}
-	return table([]column.Field{
+	r := table([]column.Field{
 		{Name: "node", Type: column.String}, {Name: "address", Type: column.String}, {Name: "here", Type: column.Bool},
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
-		{Name: "state", Type: column.String},
-	}, rows...), nil
+		{Name: "state", Type: column.String}, {Name: "role", Type: column.String}, {Name: "lag", Type: column.Int},
+	}, rows...)
+	r.Warnings = logWarnings(log)
+	return r, nil
+}
+
+func roleOrNull(role cluster.Role) any {
+	if role == "" {
+		return nil
+	}
+	return string(role)
+}
+
+// logWarnings says why the commit log takes no commits, if that is so.
+func logWarnings(log cluster.LogStatus) []string {
+	majority := log.Voters/2 + 1
+	switch {
+	case log.Voters == 0: // the log has not started
+	case log.LiveVoters < majority:
+		return []string{fmt.Sprintf("there is no majority: %d of %s up, and changes need %d; queries, LOAD and plain INSERT go on",
+			log.LiveVoters, plan.Plural(int64(log.Voters), "voter"), majority)}
+	case log.Leader == "" && log.Role != cluster.RoleLeader:
+		return []string{"this node knows no leader: changes resume when the voters have elected one"}
+	}
+	return nil
 }
 
 func (s *statement) leaveCluster() (*Result, error) {

@@ -453,13 +453,16 @@ test('a cluster is shown live, and its queries can be killed', async (t) => {
   const { page, see, begin } = await open(t, ['--connect', address, '-e', makeBig]);
   await begin(endless);
   await page.click('#show-cluster');
-  await see('#health', '2 of 2 nodes upall chunks replicated');
+  await see('#health', '2 of 2 nodes upall chunks replicatedleader: ');
+  await see('#nodes tr', /upleader0/);
+  await see('#nodes tr', /upvoter0/);
   await see('#queries', endless);
   await page.click('#queries button');
   await see('#queries', 'Nothing is running');
   await beta.kill();
   await see('#nodes tr', /^betadown/);
   await see('#health', '1 of 2 nodes up');
+  await see('#health', 'there is no majority');
   await page.click('#show-sql');
   await see('#messages .error', 'killed');
 });

@@ -215,7 +215,7 @@ func TestNodesTellOfReplicas(t *testing.T) {
 	mesh.Kill(Core(nodes[2]).Node.ID())
 	if got := Text(t, nodes[1], "SHOW NODES", false); strings.Count(got, "waits until no node has joined or left for a while") != 2 {
 		t.Errorf("after a loss SHOW NODES gives\n%s", got)
-	} else if !strings.Contains(got, "| NULL | 'dead since 20") || !strings.Contains(got, "| 'dead'\n") {
+	} else if !strings.Contains(got, "| NULL | 'dead since 20") || !strings.Contains(got, "| 'dead' | ") {
 		t.Errorf("SHOW NODES does not list the node that was lost:\n%s", got)
 	}
 }

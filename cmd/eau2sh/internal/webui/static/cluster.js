@@ -30,6 +30,7 @@ const sheets = {
   nodes: { empty: 'No nodes.', fields: [
     ['Node', '', (n) => html('span', {}, html('b', {}, n.node), n.here === 'true' && html('small', {}, ' connected'))],
     ['State', '', (n) => (isDown(n) ? badge('bad', isSilent(n) ? 'no answer' : 'down') : Number(n.lacks) ? badge('warn', 'lacks chunks') : badge('good', 'up'))],
+    ['Role', '', (n) => n.role ?? ''], ['Lag', 'number', count('lag')],
     ['Address', '', (n) => n.address ?? ''],
     ['Chunks', 'number', count('chunks')], ['Lacks', 'number', count('lacks')], ['Repair', 'wide', repair],
   ] },
@@ -70,10 +71,12 @@ function draw(state) {
       html('tbody', {}, ...state[name].map((line) => html('tr', {}, ...fields.map(([, classes, content]) => html('td', { class: classes }, content(line)))))))]);
   }
   const down = state.nodes.filter(isDown).length;
+  const leader = state.nodes.find((n) => n.role === 'leader' && !isDown(n));
   const [few, none] = ['few', 'none'].map((name) => state.replicas.reduce((sum, t) => sum + Number(t[name] ?? 0), 0));
   update(byId('health'), [
     badge(down ? 'warn' : 'good', `${state.nodes.length - down} of ${plural(state.nodes.length, 'node')} up`),
     none ? badge('bad', `${plural(none, 'chunk')} unavailable`) : few ? badge('warn', `${plural(few, 'chunk')} under-replicated`) : badge('good', 'all chunks replicated'),
+    ...(leader ? [badge('good', `leader: ${leader.node}`)] : []),
     ...state.warnings.map((warning) => message('warning', warning)),
     ...(refusal ? [message('error', refusal)] : []),
   ]);

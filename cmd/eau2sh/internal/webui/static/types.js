@@ -38,7 +38,7 @@
 /** @typedef {{rows: number, nulls: number, distinct: number, values: [string, string][]}} Statistics */
 /** @typedef {{from: string, to: string, count: number}} Bar */
 /** @typedef {{kind: 'histogram' | 'all' | 'frequent' | 'sampled', bars: Bar[]}} Distribution */
-/** @typedef {Record<string, string | undefined>} Line a row of SHOW; NULLs are missing */
+/** @typedef {Record<string, string | undefined>} Line a row of SHOW; NULLs are missing, as are the `role` and `lag` of older nodes */
 
 /**
  * The answers to calls, by their names.
