@@ -118,4 +118,17 @@
 // more than 0.5 s at scale 10, or in proportion at another scale. TPC-DS, whose data and queries
 // come from DuckDB, and TPC-H in random order have 0.3 times -scale. The nodes' directories stay in
 // -data, in nodes_1, nodes_2 and so on: remove them after a change of how tables are stored.
+//
+// # Changes on three nodes
+//
+//	go run . -nodes 3 -only ^changes/
+//	go run . -nodes 3 -only '^changes/(insert|load)' -eau2sh OTHER   to compare with another build
+//
+// This suite always has three nodes, in new directories, and divides their processor time together
+// by that of one node. Its cases run once, one after the other, on the table of "Changes" with a
+// primary key. If the cluster refuses to enforce the key, both sides only declare it, and the
+// report says so. Plain INSERT and LOAD (0.2 n rows) have tables without a key. A small change is
+// the mean of 300 at random keys, which go to each node in turn. Work in the background counts
+// until the nodes have been idle for -patience. After each case, every node must give the same sums
+// over all columns as the single one.
 package main

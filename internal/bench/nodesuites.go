@@ -47,6 +47,7 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		{"csv", rows("A CSV file in place"), xFromCSV, csvScans, ceilings, 0},
 		{"load", rows("LOAD of a CSV file by all nodes"), xFromCSV, sharedLoads, ceilings, 0},
 		{"points", scale("Point queries of TPC-H", o.scale), o.tpch(), points, ceilings, 0},
+		{"changes", rows("Changes on three nodes"), source{}, changesOnNodes(), (*nodesReport).changes, 0},
 		{"clock", scale("Two nodes on a core each, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).clock, o.heavy()},
 		{"memory", "A join beyond the memory of one node", beyond, beyondQueries[1:2], (*nodesReport).spilling, 0},
 		{"killed", "A node killed during a query", x, largeGroupings[:1], (*nodesReport).killed, 0},
