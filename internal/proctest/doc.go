@@ -1,4 +1,7 @@
 // Package proctest gives the processes of tests a deadline. A test that hangs then shows what each
 // of its processes has printed, and the goroutines of those that still run. A Server is such a
 // process that a test kills and starts again.
+//
+// After EnterWorld, a test can run its processes on the hosts of a World, whose connections it can
+// cut, and give each a Disk that it can fill.
 package proctest

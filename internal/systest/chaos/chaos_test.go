@@ -59,7 +59,7 @@ func TestMain(m *testing.M) {
 		fmt.Println(err)
 		os.Exit(1)
 	}
-	code, err := enterWorld(folder + "=" + dir)
+	code, err := proctest.EnterWorld(folder + "=" + dir)
 	if err != nil {
 		fmt.Println("The nodes run on loopback, with whole connections and disks, because this system has no namespaces for them:", err)
 		os.Setenv(folder, dir)
@@ -76,8 +76,8 @@ func TestMain(m *testing.M) {
 // chaos is a run of the test.
 type chaos struct {
 	t      *testing.T
-	rand   *rand.Rand // for the order of faults
-	world  *world     // nil on loopback
+	rand   *rand.Rand      // for the order of faults
+	world  *proctest.World // nil on loopback
 	nodes  []*node
 	tables *tables
 	ledger ledger
@@ -108,8 +108,8 @@ func TestChaos(t *testing.T) {
 	}
 	defer journal.Close()
 	c.journal = log.New(journal, "", log.Ltime|log.Lmicroseconds)
-	if os.Getpid() == 1 { // in namespaces
-		c.world = newWorld(t)
+	if proctest.InWorld() {
+		c.world = proctest.NewWorld(t)
 	}
 	c.nodes = newNodes(t, nodeCount, dir, c.world)
 	defer c.end()
@@ -158,7 +158,9 @@ func (c *chaos) end() {
 		n.signal(syscall.SIGKILL)
 	}
 	if c.t.Failed() && c.world != nil {
-		c.world.keep(c.t)
+		for _, n := range c.nodes {
+			n.mount.Keep(c.t)
+		}
 	}
 	c.report.print()
 }

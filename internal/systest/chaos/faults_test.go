@@ -125,12 +125,10 @@ func fullDisk(c *chaos) {
 	n := c.pick(1)
 	c.apart(true) // it cannot store what others have done
 	c.begin("a disk is full", n...)
-	c.world.fill(c.t, n[0])
+	n[0].mount.Fill(c.t)
 	c.hold(c.longest())
 	c.begin("a disk has room again")
-	if err := os.Remove(ballast(n[0])); err != nil {
-		c.t.Error(err)
-	}
+	n[0].mount.Free(c.t)
 }
 
 func cutHalves(c *chaos) {
@@ -156,7 +154,7 @@ func flap(c *chaos) {
 	few := c.cut("connections come and go", 1+c.rand.IntN(2), true)
 	for range 5 {
 		c.hold(3 * time.Second)
-		c.world.heal(c.t)
+		c.world.Heal(c.t)
 		c.hold(2 * time.Second)
 		c.lose(few, true)
 	}
@@ -179,9 +177,9 @@ func (c *chaos) lose(few []*node, both bool) {
 			continue
 		}
 		for _, f := range few {
-			c.world.cut(c.t, f, n)
+			f.host.Cut(c.t, n.host)
 			if both {
-				c.world.cut(c.t, n, f)
+				n.host.Cut(c.t, f.host)
 			}
 		}
 	}
@@ -189,5 +187,5 @@ func (c *chaos) lose(few []*node, both bool) {
 
 func (c *chaos) heal() {
 	c.begin("the network is whole again")
-	c.world.heal(c.t)
+	c.world.Heal(c.t)
 }

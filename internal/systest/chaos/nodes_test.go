@@ -26,12 +26,15 @@ type node struct {
 	addr, gossip, web string // HOST:PORT for clients, other nodes and --http
 	disk              string // folder of its directory; a file system of its own if there is a world
 
+	host  *proctest.Host // nil without a world
+	mount *proctest.Disk // likewise
+
 	mu    sync.Mutex
 	since time.Time // when the process was started or resumed; zero while it does not run
 }
 
 // newNodes returns nodes that will find each other. Their files are below dir.
-func newNodes(t *testing.T, count int, dir string, w *world) []*node {
+func newNodes(t *testing.T, count int, dir string, w *proctest.World) []*node {
 	t.Helper()
 	var nodes []*node
 	var seeds []string
@@ -44,7 +47,8 @@ func newNodes(t *testing.T, count int, dir string, w *world) []*node {
 		}
 		host := "127.0.0.1"
 		if w != nil {
-			host = w.add(t, n)
+			n.host, n.mount = w.AddHost(t), proctest.MountDisk(t, n.disk)
+			host, n.Args = n.host.IP, n.host.Enter
 		}
 		for _, addr := range []*string{&n.addr, &n.gossip, &n.web} {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
