@@ -53,15 +53,13 @@ func transaction(level isolation, statements ...statement) action {
 	}
 }
 
-// tablesToChange returns the table of each change of a transaction. A cluster allows only one. They
-// are in order, because a deadlock stops all writers for five seconds.
+// tablesToChange returns the table of each change of a transaction. They are in order, because
+// a deadlock stops all writers for five seconds.
 func (s *session) tablesToChange() (tables []*table) {
 	at := s.rand.IntN(len(s.defined))
 	for range 1 + s.rand.IntN(3) {
 		tables = append(tables, s.defined[at])
-		if !s.cluster {
-			at += s.rand.IntN(len(s.defined) - at)
-		}
+		at += s.rand.IntN(len(s.defined) - at)
 	}
 	return tables
 }
@@ -84,6 +82,7 @@ func (s *session) maybeUndone(t *table, run statement) bool {
 	if !s.exec(&step{sql: "SAVEPOINT p"}) || !run(s, t) {
 		return false
 	}
+	s.op.last().undone = true
 	for _, w := range s.op.last().writes {
 		w.undone = true
 	}

@@ -66,6 +66,9 @@ type checker struct {
 	effects   map[string][]effect // by table
 	elements  map[int]effect
 	deletions map[tableKey][]effect
+	changes   map[*op]bool             // see op.isChange
+	forks     map[string]time.Duration // by table; see forked
+	sightings map[*op]time.Duration    // see committedBy
 	graph     *graph
 	findings  []*finding
 }
@@ -73,11 +76,7 @@ type checker struct {
 // check returns the first finding of each kind. Its time is proportional to the number of reads
 // times the number of writes.
 func check(h *history) []*finding {
-	c := &checker{history: h, effects: map[string][]effect{}, elements: map[int]effect{}, deletions: map[tableKey][]effect{}}
-	c.graph = newGraph()
-	for _, o := range h.ops {
-		c.index(o)
-	}
+	c := newChecker(h)
 	for _, o := range h.ops {
 		for _, s := range o.steps {
 			c.checkListing(o, s)
@@ -89,11 +88,30 @@ func check(h *history) []*finding {
 		c.checkFailure(o)
 	}
 	c.checkOrders()
+	c.orderByTime()
 	c.checkCycles()
 	return c.findings
 }
 
+func newChecker(h *history) *checker {
+	c := &checker{
+		history: h, effects: map[string][]effect{}, elements: map[int]effect{}, deletions: map[tableKey][]effect{},
+		changes: map[*op]bool{}, forks: map[string]time.Duration{}, sightings: map[*op]time.Duration{}, graph: newGraph(),
+	}
+	for _, o := range h.ops {
+		c.index(o)
+	}
+	c.indexForks()
+	for _, o := range h.ops {
+		for _, s := range o.steps {
+			c.indexSightings(o, s)
+		}
+	}
+	return c
+}
+
 func (c *checker) index(o *op) {
+	c.changes[o] = o.isChange()
 	for i, s := range o.steps {
 		for _, w := range s.writes {
 			e := effect{write: w, op: o, step: i}
@@ -194,11 +212,22 @@ func (c *checker) writers(lists ...[]int) (ops []*op) {
 // awaySuffix ends the name of a table that is renamed for a moment.
 const awaySuffix = "_away"
 
-// parseName returns the table that a listed name stands for, and whether it is that of its
-// recovered rows. A number may follow "@recovered".
-func parseName(name string) (table string, recovered bool) {
-	table, _, recovered = strings.Cut(name, "@recovered")
-	return strings.TrimSuffix(table, awaySuffix), recovered
+// parseName returns the table that a listed name stands for, and what follows its "@": the name of
+// a node, or "recovered" and perhaps a number.
+func parseName(name string) (table, suffix string) {
+	table, suffix, _ = strings.Cut(name, "@")
+	return strings.TrimSuffix(table, awaySuffix), suffix
+}
+
+// mayExist reports whether a replacement explains table@suffix at a time. The workload's ALTERs
+// only add and drop columns, so they explain none.
+func (c *checker) mayExist(table, suffix string, at time.Duration) bool {
+	if !strings.HasPrefix(suffix, "recovered") {
+		return c.forked(table, at)
+	}
+	return c.stale(at) && slices.ContainsFunc(c.ops, func(o *op) bool {
+		return o.outcome != aborted && slices.ContainsFunc(o.lockingSteps(), func(s *step) bool { return s.replaces && s.locks == table })
+	})
 }
 
 // checkListing checks that each table exists under one name, and that there is no other.
@@ -208,8 +237,10 @@ func (c *checker) checkListing(o *op, s *step) {
 	}
 	var found []string
 	for _, name := range s.listing {
-		if table, recovered := parseName(name); !recovered || !c.stale(s.end) {
+		if table, suffix := parseName(name); suffix == "" {
 			found = append(found, table)
+		} else if !c.mayExist(table, suffix, s.end) {
+			found = append(found, name)
 		}
 	}
 	slices.Sort(found)

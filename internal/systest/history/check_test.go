@@ -31,10 +31,12 @@ func appends(table string, key, element int) *step {
 
 func deletes(table string, key int) *step { return appends(table, key, 0) }
 
+func replaces(table string) *step { return &step{locks: table, replaces: true} }
+
 // plainInsert inserts a row whose key is its element.
 func plainInsert(start, end time.Duration, table string, element int) *op {
 	o := once(start, end, appends(table, element, element))
-	o.plain = true
+	o.plain, o.last().plain = true, true
 	return o
 }
 
@@ -99,7 +101,7 @@ func childWithoutParent(level isolation) []*op {
 func inRecovered() []*op {
 	recovered := sees("t", []int{1, 1})
 	recovered.reads[0].recovered = true
-	return []*op{plainInsert(1, 2, "t", 1), final(at(8, 9, autocommit, lists("t", "t@recovered", "u"), sees("t"), recovered))}
+	return []*op{plainInsert(1, 2, "t", 1), once(3, 4, replaces("t")), final(at(8, 9, autocommit, lists("t", "t@recovered", "u"), sees("t"), recovered))}
 }
 
 func insertsInto(columns ...string) *op {
@@ -223,14 +225,112 @@ func TestCheckFindsEachAnomalyAndNothingElse(t *testing.T) {
 			if c.killed > 0 {
 				h.disturbed = c.killed * 100
 			}
-			for i, o := range h.ops {
-				o.id = i + 1
-			}
-			found := check(h)
-			wanted := slices.ContainsFunc(found, func(f *finding) bool { return f.kind == c.want })
-			if wanted != (c.want != "") || c.want == "" && len(found) > 0 {
-				t.Errorf("found %v, want %q", found, c.want)
-			}
+			expect(t, h, c.want)
+		})
+	}
+}
+
+// expect checks that a history has a finding of a kind, or none at all if that is "".
+func expect(t *testing.T, h *history, want anomaly) {
+	t.Helper()
+	for i, o := range h.ops {
+		o.id = i + 1
+	}
+	found := check(h)
+	wanted := slices.ContainsFunc(found, func(f *finding) bool { return f.kind == want })
+	if !wanted && (want != "" || len(found) > 0) {
+		t.Errorf("found %v, want %q", found, want)
+	}
+}
+
+// endsWith is a final read of t, and of a second table that stands for t.
+func endsWith(t *step, name string, second *step) *op {
+	second.reads[0].recovered = true
+	return final(at(20, 21, autocommit, lists("t", name, "u"), t, second))
+}
+
+func noMajority(o *op) *op {
+	return with(fails(o, unavailable), func(o *op) { o.failure.message = "no majority" })
+}
+
+func TestADisturbedClusterKeepsChangesStrictlySerializable(t *testing.T) {
+	row1 := []int{1, 1}
+	change := func() *op { return once(1, 2, appends("t", 1, 1)) }
+	uncertain := func() *op { return fails(change(), unknownOutcome) }
+	replacement := func() *op { return once(3, 4, replaces("t")) }
+	missesT := func(level isolation) *op { return at(5, 6, level, sees("t"), appends("u", 2, 2)) }
+	for _, c := range []struct {
+		name string
+		want anomaly
+		ops  []*op
+	}{
+		{"a change misses a change", staleRead, []*op{change(), missesT(serializable)}},
+		{"a change misses a deletion", staleRead, []*op{
+			change(), once(3, 4, deletes("t", 1)), at(5, 6, serializable, sees("t", row1), appends("u", 2, 2)),
+		}},
+		{"a change misses a plain INSERT", "", []*op{plainInsert(1, 2, "t", 1), missesT(serializable)}},
+		{"a query misses a change", "", []*op{change(), once(3, 4, sees("t"))}},
+		{"a failed change misses a change", "", []*op{change(), fails(missesT(serializable), conflict)}},
+		{"an undone change misses a change", "", []*op{change(), with(missesT(serializable), func(o *op) { o.steps[1].undone = true })}},
+		{"a transaction of plain INSERTs misses a change", "", []*op{
+			change(), with(missesT(serializable), func(o *op) { o.steps[1].plain = true }),
+		}},
+		{"READ COMMITTED misses a change before its lock", "", []*op{change(), missesT(readCommitted)}},
+		{"READ COMMITTED misses a change after its lock", staleRead, []*op{change(), at(5, 6, readCommitted, appends("u", 2, 2), sees("t"))}},
+		{"write skew", dependencyCycle, writeSkew(serializable)},
+		{"changes are ordered against real time", dependencyCycle, []*op{
+			change(), once(3, 4, appends("u", 1, 3)), once(5, 6, appends("t", 1, 2)), once(7, 8, sees("t", []int{1, 2, 1})),
+		}},
+		{"two leaders append", incompatibleOrder, []*op{
+			change(), once(1, 2, appends("t", 1, 2)), once(3, 4, sees("t", row1)), once(3, 4, sees("t", []int{1, 2})),
+		}},
+		{"a query has a part of a change", fracturedRead, []*op{
+			at(1, 2, serializable, appends("t", 1, 1), appends("u", 2, 2)), at(3, 4, serializable, sees("t", row1), sees("u")),
+		}},
+		{"a query skips a change", tornSnapshot, []*op{change(), once(3, 4, appends("t", 2, 2)), once(5, 6, sees("t", []int{2, 2}))}},
+
+		{"an uncertain change never shows", "", []*op{uncertain(), missesT(serializable), final(once(7, 8, sees("t")))}},
+		{"an uncertain change shows late", "", []*op{uncertain(), missesT(serializable), final(once(7, 8, sees("t", row1)))}},
+		{"an uncertain change shows and goes", lostWrite, []*op{uncertain(), once(3, 4, sees("t", row1)), final(once(7, 8, sees("t")))}},
+		{"a refused change shows", abortedRead, []*op{noMajority(change()), once(3, 4, sees("t", row1))}},
+
+		{"a lone replacement misses a change", "", []*op{
+			change(), replacement(), missesT(serializable), endsWith(sees("t"), "t@recovered2", sees("t", row1)),
+		}},
+		{"a lone replacement misses a deletion", "", []*op{
+			change(), once(2, 3, deletes("t", 1)), replacement(), endsWith(sees("t", row1), "t@recovered", sees("t")),
+		}},
+		{"a lone replacement loses a change", lostWrite, []*op{change(), replacement(), endsWith(sees("t"), "t@recovered", sees("t"))}},
+		{"a replacement that missed nothing excuses nothing", staleRead, []*op{
+			change(), replacement(), missesT(serializable), final(once(7, 8, lists("t", "u"))),
+		}},
+		{"a replacement excuses no other table", staleRead, []*op{change(), once(3, 4, replaces("u")), missesT(serializable)}},
+		{"a replacement excuses no earlier read", staleRead, []*op{change(), missesT(serializable), once(7, 8, replaces("t"))}},
+		{"a replacement within a change misses a change", lostWrite, []*op{
+			change(), at(3, 4, serializable, appends("u", 2, 2), replaces("t")), endsWith(sees("t"), "t@recovered", sees("t", row1)),
+		}},
+		{"a refused change is recovered", abortedRead, []*op{
+			noMajority(change()), replacement(), endsWith(sees("t"), "t@recovered", sees("t", row1)),
+		}},
+		{"both sides replace", "", []*op{change(), replacement(), replacement(), endsWith(sees("t"), "t@n2", sees("t", row1))}},
+		{"a second table without a replacement", wrongTables, []*op{endsWith(sees("t"), "t@n2", sees("t"))}},
+		{"rows are recovered after ADD COLUMN", wrongTables, []*op{
+			plainInsert(1, 2, "t", 1), once(3, 4, &step{locks: "t", alters: true}), endsWith(sees("t"), "t@recovered", sees("t", row1)),
+		}},
+
+		{"a change needs a majority", "", []*op{noMajority(change())}},
+		{"a query needs a majority", forbiddenError, []*op{noMajority(once(1, 2, sees("t")))}},
+		{"a plain INSERT needs a majority", forbiddenError, []*op{noMajority(insertsInto())}},
+		{"a lone replacement needs a majority", forbiddenError, []*op{noMajority(replacement())}},
+		{"a disk is full", "", []*op{fails(replacement(), diskFull)}},
+		{"no disk is full yet", forbiddenError, []*op{fails(change(), diskFull)}},
+		{"a node leaves", "", []*op{fails(replacement(), shuttingDown)}},
+		{"no node leaves yet", forbiddenError, []*op{fails(change(), shuttingDown)}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			h := &history{ops: c.ops, tables: []string{"t", "u"}, cluster: true, disturbed: 0}
+			h.fullDisks, h.leaves = []time.Duration{300}, map[int]time.Duration{0: 300}
+			expect(t, h, c.want)
 		})
 	}
 }

@@ -1,6 +1,9 @@
 package history
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // The SQLSTATEs that the manual allows in some situations.
 const (
@@ -9,6 +12,8 @@ const (
 	unknownOutcome = "40003"
 	noTable        = "42P01"
 	noColumn       = "42703"
+	diskFull       = "53100"
+	shuttingDown   = "57P01"
 	unavailable    = "57P03"
 )
 
@@ -24,7 +29,14 @@ func (c *checker) allowed(o *op) bool {
 	switch o.failure.code {
 	case connectionLost:
 		return end >= c.disturbed
-	case unavailable, unknownOutcome:
+	case diskFull:
+		return len(c.fullDisks) > 0 && end >= c.fullDisks[0]
+	case shuttingDown:
+		since, leaves := c.leaves[o.node]
+		return leaves && end >= since
+	case unavailable:
+		return c.stale(end) && (mayNeedMajority(o) || !strings.Contains(o.failure.message, "majority"))
+	case unknownOutcome:
 		return c.stale(end)
 	case conflict: // a plain INSERT waits instead, unless what it writes to is gone
 		plainInsert := o.plain && o.level == autocommit
@@ -37,6 +49,11 @@ func (c *checker) allowed(o *op) bool {
 		return c.tableAway(o)
 	}
 	return false
+}
+
+// mayNeedMajority reports whether o has tried more than a cluster can do by gossip.
+func mayNeedMajority(o *op) bool {
+	return !gossiped(o.lockingSteps()) || slices.ContainsFunc(o.steps, func(s *step) bool { return s.undone })
 }
 
 // columnDropped reports whether a column that o names may have been dropped before its end.

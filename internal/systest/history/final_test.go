@@ -65,7 +65,7 @@ func (s *session) readEverything() bool {
 		return false
 	}
 	for _, name := range s.op.last().listing {
-		base, recovered := parseName(name)
+		base, suffix := parseName(name)
 		if !slices.Contains(s.history.tables, base) {
 			continue
 		}
@@ -73,7 +73,7 @@ func (s *session) readEverything() bool {
 		if r == nil {
 			return false
 		}
-		r.recovered = recovered
+		r.recovered = suffix != ""
 	}
 	return true
 }

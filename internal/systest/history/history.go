@@ -19,9 +19,11 @@ type history struct {
 	ops     []*op
 	tables  []string // those that must exist
 	cluster bool     // there are several nodes
-	// disturbed is when a node was first killed, or was so slow that others gave up on it. It is
-	// never if that did not happen.
+	// disturbed is when the first fault began, or a node was so slow that others gave up on it. It
+	// is never if that did not happen.
 	disturbed time.Duration
+	fullDisks []time.Duration       // when disks were filled, in order
+	leaves    map[int]time.Duration // when nodes began to leave
 }
 
 // stale reports whether a node may answer from the past at a time, because it has missed changes.
@@ -94,6 +96,8 @@ type step struct {
 	alters     bool     // it adds a column to the table that it locks
 	drops      string   // the column that it drops, or ""
 	replaces   bool     // it puts another table in the place of the one that it locks
+	plain      bool     // it inserts new rows into a table without an enforced key
+	undone     bool     // by ROLLBACK TO
 	rename     rename
 	writes     []*write
 	reads      []*read
@@ -132,7 +136,7 @@ type read struct {
 	table     string
 	columns   []string // those of row.values
 	rows      []row
-	recovered bool // the rows are those of table@recovered
+	recovered bool // the rows are those of table@recovered or table@node
 }
 
 // row is a row of a table.

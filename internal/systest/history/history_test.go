@@ -76,7 +76,7 @@ func TestHistory(t *testing.T) {
 func (r *run) playRounds(t *testing.T, duration time.Duration) {
 	random := rand.New(rand.NewPCG(*seed, uint64(len(r.addresses))))
 	for pass, number := 0, 1; ; pass++ {
-		chosen := slices.DeleteFunc(mixes(random, len(r.addresses) > 1), func(m *mix) bool {
+		chosen := slices.DeleteFunc(mixes(random), func(m *mix) bool {
 			return *only != "" && !slices.Contains(strings.Split(*only, ","), m.name)
 		})
 		if len(chosen) == 0 {

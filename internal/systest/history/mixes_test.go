@@ -15,14 +15,14 @@ type mix struct {
 	keys     []keyKind  // of its tables; the first is noKey
 	sessions [][]action // what each session chooses from
 	kills    int        // on a single node; a cluster has one at most
-	retain   bool       // the tables have retention, which only a single node has
+	retain   bool       // the tables have retention
 }
 
 const (
 	shortRound = 1500 * time.Millisecond
 	// longRound is enough for compaction, and for a cluster to declare a killed node dead.
 	longRound = 10 * time.Second
-	// firstRetention is when retention runs, after the start of a node.
+	// firstRetention is when retention runs, after the start of a node or the creation of the table.
 	firstRetention = 10 * time.Second
 )
 
@@ -70,15 +70,13 @@ func bothLevels(statements ...statement) []action {
 }
 
 // mixes returns the mixes of a pass, in the order in which they run.
-func mixes(r *rand.Rand, cluster bool) []*mix {
+func mixes(r *rand.Rand) []*mix {
 	one, two, three := []keyKind{noKey}, []keyKind{noKey, declaredKey}, []keyKind{noKey, declaredKey, enforcedKey}
-	if cluster {
-		three = two
-	}
 	inserts, copies := []action{insert}, []action{copyIn}
 	upserts := append(bothLevels((*session).upsert), transaction(serializable, (*session).upsert), upsert)
 	rows := bothLevels(rowChanges...)
-	all := []*mix{
+	kept := []action{update, deleteRow, upsert, insert, vacuum, alter, rows[0], rows[1]}
+	return []*mix{
 		{name: "replace-in-transactions", keys: one, sessions: [][]action{
 			{transaction(readCommitted, (*session).insert, (*session).replace), dropAndCreate(readCommitted)}, loads, readsAndInserts,
 		}},
@@ -96,12 +94,10 @@ func mixes(r *rand.Rand, cluster bool) []*mix {
 		{name: "backup", keys: three, sessions: [][]action{rows, rows, rows, inserts, {backup}}},
 		{name: "rename", keys: two, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
 		randomMix(r, three),
+		{name: "transactions", keys: three, kills: 2, sessions: [][]action{rows, rows, rows, kept, kept, loads, reads}},
+		{name: "rename-beside-changes", keys: three, sessions: [][]action{{renameAndBack}, kept, kept, loads, reads}},
+		{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}},
 	}
-	if !cluster {
-		kept := []action{update, deleteRow, upsert, insert, vacuum, alter, rows[0], rows[1]}
-		all = append(all, &mix{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}})
-	}
-	return all
 }
 
 // randomMix returns a mix of a few kinds of changes.

@@ -21,7 +21,7 @@ func (c *checker) checkOrders() {
 	for _, o := range c.ops {
 		for _, s := range o.steps {
 			for _, r := range s.reads {
-				if !r.recovered && (o.final || !c.stale(s.end)) {
+				if !r.recovered && !c.forked(r.table, s.end) {
 					c.compareLists(longest, o, s, r)
 				}
 			}
@@ -52,6 +52,25 @@ func (c *checker) compareLists(longest map[tableKey]version, reader *op, s *step
 	}
 }
 
+// orderByTime adds to the graph that a change comes after those that were acknowledged before it
+// began. It leaves out the edges that follow from others.
+func (c *checker) orderByTime() {
+	changes := slices.DeleteFunc(slices.Clone(c.ops), func(o *op) bool { return !c.changes[o] || o.outcome == aborted })
+	slices.SortFunc(changes, func(a, b *op) int { return cmp.Compare(a.start(), b.start()) })
+	for i, earlier := range changes {
+		firstEnd := never // of its successors
+		for _, later := range changes[i+1:] {
+			if later.start() > firstEnd {
+				break
+			}
+			if later.start() > earlier.end() {
+				c.graph.add(earlier, later, realTime)
+				firstEnd = min(firstEnd, later.end())
+			}
+		}
+	}
+}
+
 // dependency says why one operation must come before another.
 type dependency string
 
@@ -59,6 +78,7 @@ const (
 	writeWrite dependency = "appended before"
 	writeRead  dependency = "was seen by"
 	readWrite  dependency = "did not see"
+	realTime   dependency = "ended before"
 )
 
 // graph is the direct serialization graph of a history with mixed levels (Adya, Weak Consistency,

@@ -79,20 +79,17 @@ func (s *session) operation(action string, level isolation, body func() bool) *o
 }
 
 // isPlain reports whether the manual counts the changes of an operation as plain INSERTs. That
-// includes a transaction that only inserts: in a cluster, and as a load at READ COMMITTED.
+// includes a transaction that only inserts: as a load at READ COMMITTED, and in a cluster if it has
+// one table.
 func (s *session) isPlain(o *op) bool {
 	inserts := false
 	for _, st := range o.steps {
-		if st.locks == "" {
-			continue
-		}
-		fresh := len(st.writes) > 0 && st.writes[0].element != 0 && st.writes[0].key >= firstFreshKey
-		if !fresh || s.table(st.locks).key == enforcedKey {
+		if st.locks != "" && !st.plain {
 			return false
 		}
-		inserts = true
+		inserts = inserts || st.plain
 	}
-	return inserts && (o.level != serializable || s.cluster)
+	return inserts && (o.level != serializable || s.cluster && gossiped(o.lockingSteps()))
 }
 
 // exec runs a statement of the operation, and reports whether it has succeeded.

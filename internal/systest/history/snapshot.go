@@ -11,6 +11,7 @@ type snapshot struct {
 	start  time.Duration // it was taken after this time
 	seen   []effect
 	missed []effect // without those that the reader may miss whatever else it sees
+	behind []effect // the changes that it lacks, and may lack because its node lags
 }
 
 // checkSnapshots compares the reads of an operation with all writes.
@@ -22,7 +23,9 @@ func (c *checker) checkSnapshots(o *op) {
 			current = &snapshot{reader: o, start: s.start}
 		}
 		for _, r := range s.reads {
-			if !r.recovered {
+			if r.recovered {
+				c.checkRecovered(o, r)
+			} else {
 				c.observe(current, i, r)
 			}
 		}
@@ -30,11 +33,22 @@ func (c *checker) checkSnapshots(o *op) {
 	c.checkSnapshot(current)
 }
 
+// checkRecovered checks that table@recovered or table@node has nothing that was rolled back.
+func (c *checker) checkRecovered(reader *op, r *read) {
+	_, elements := contents(r)
+	for _, e := range c.effects[r.table] {
+		if elements[e.element] && (e.op.outcome == aborted || e.undone) {
+			c.report(abortedRead, []*op{e.op, reader}, "%s was recovered, but not committed", e.write)
+		}
+	}
+}
+
 // observe sorts the writes to a table into those that a read of a step has seen and missed.
 func (c *checker) observe(s *snapshot, step int, r *read) {
 	reader, end := s.reader, s.reader.steps[step].end
 	keys, elements := contents(r)
-	_, recovered := contents(recoveredRows(reader, r.table)...)
+	others := recoveredRows(reader, r.table)
+	_, recovered := contents(others...)
 	locked := lockedSince(reader, step, r.table)
 	for _, e := range c.effects[r.table] {
 		seen := elements[e.element]
@@ -53,7 +67,10 @@ func (c *checker) observe(s *snapshot, step int, r *read) {
 		case e.op.outcome == aborted || e.undone || !c.counts(reader, end, e):
 		case seen:
 			s.seen = append(s.seen, e)
-		case recovered[e.element]:
+		case recovered[e.element] && !c.logged(e, end):
+		case e.element == 0 && c.forked(e.table, end) && anyLacks(others, e.key):
+		case c.mayLag(reader, step, e):
+			s.behind = append(s.behind, e)
 		case e.op.plain && e.op.end() > locked: // it may miss these in a table that it has locked
 		default:
 			s.missed = append(s.missed, e)
@@ -62,9 +79,13 @@ func (c *checker) observe(s *snapshot, step int, r *read) {
 }
 
 // counts reports whether it means anything that a read which ended at a time has seen or missed a
-// write. A node that was away answers from the past for a while. And a write without an answer may
-// have been seen at its node, and then have given way to what the others did without that node.
+// write. It always does for the commit log. Gossip reaches a node that was away late and in any
+// order. And a gossiped write without an answer may have been seen at its node, and then have given
+// way to what the others did without that node.
 func (c *checker) counts(reader *op, end time.Duration, e effect) bool {
+	if c.logged(e, end) {
+		return true
+	}
 	if e.op.outcome == unknown && c.cluster {
 		return false
 	}
@@ -85,7 +106,14 @@ func contents(reads ...*read) (keys, elements map[int]bool) {
 	return keys, elements
 }
 
-// recoveredRows returns what an operation has read of table@recovered.
+// anyLacks reports whether one of the reads has no row of a key.
+func anyLacks(reads []*read, key int) bool {
+	return slices.ContainsFunc(reads, func(r *read) bool {
+		return !slices.ContainsFunc(r.rows, func(row row) bool { return row.key == key })
+	})
+}
+
+// recoveredRows returns what an operation has read of table@recovered and table@node.
 func recoveredRows(o *op, table string) (reads []*read) {
 	for _, s := range o.steps {
 		for _, r := range s.reads {
@@ -120,23 +148,26 @@ func (c *checker) checkSnapshot(s *snapshot) {
 	reader := s.reader
 	for _, e := range s.missed {
 		switch {
-		case e.op.end() >= s.start:
+		case c.committedBy(e.op) >= s.start:
 		case reader.final:
 			c.report(lostWrite, slices.Concat([]*op{e.op}, c.replacementsBeside(e.op, e.table), []*op{reader}),
-				"%s was acknowledged, and is missing in the end", e.write)
+				"%s was acknowledged or read, and is missing in the end", e.write)
 		default:
-			c.report(staleRead, []*op{e.op, reader}, "%s was acknowledged before a read that lacks it", e.write)
+			c.report(staleRead, []*op{e.op, reader}, "%s was acknowledged or read before a read that lacks it", e.write)
 		}
 	}
 	if reader.outcome != committed { // a conflict may be how it was kept from using what it saw
 		return
 	}
 	c.checkOneMoment(s)
+	// A node that lags has an earlier state of the commit log, but still one state.
+	changes := slices.DeleteFunc(slices.Clone(s.seen), func(e effect) bool { return !c.changes[e.op] })
+	c.checkOneMoment(&snapshot{reader: reader, seen: changes, missed: s.behind})
 	for _, e := range s.seen {
 		c.graph.add(e.op, reader, writeRead)
 	}
-	// In a cluster, only a transaction that rewrites a table is ordered against all other nodes.
-	ordered := !c.cluster || !reader.plain && slices.ContainsFunc(reader.steps, func(s *step) bool { return len(s.writes) > 0 })
+	// In a cluster, only a transaction that changes a table is ordered against all other nodes.
+	ordered := !c.cluster || c.changes[reader] || !reader.plain && slices.ContainsFunc(reader.steps, func(s *step) bool { return len(s.writes) > 0 })
 	for _, e := range s.missed {
 		if reader.level != readCommitted && ordered && !e.op.plain && !reader.final {
 			c.graph.add(reader, e.op, readWrite)

@@ -22,7 +22,7 @@ type keyKind int
 const (
 	noKey       keyKind = iota // the only kind that CREATE OR REPLACE keeps
 	declaredKey                // for ON CONFLICT; INSERTs are still plain
-	enforcedKey                // in a cluster it is only declared
+	enforcedKey                // INSERTs are changes
 )
 
 // table is a table of a round.
@@ -121,7 +121,7 @@ func (s *session) listTables(*table) bool {
 // newRows returns a step that adds up to three rows, the columns that it names, and the values of
 // each row. It names the columns of numbers in any order.
 func (s *session) newRows(t *table) (st *step, columns string, rows [][]string) {
-	st = &step{locks: t.name}
+	st = &step{locks: t.name, plain: t.key != enforcedKey}
 	if s.rand.IntN(3) > 0 {
 		st.names = t.addedColumns()
 	}
