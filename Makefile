@@ -7,6 +7,8 @@ SCALE     ?= 10# of TPC-H in `make bench-cluster`
 FUZZTIME  ?= 20000x# of each fuzz target in `make fuzz`
 MINUTES   ?= 2# of `make chaos` and `make history`
 SEED      ?= 0# of their random choices; 0 takes a new one
+NODES     ?= 0# of `make history`; 0 means one, and then three
+FAULTS    ?=# its kinds of faults, such as kill,cut
 SEEDS     ?= 12# simulations of each kind in `make stress`
 WITHIN    ?= 10s# for each statement in `make chaos`
 SIZES     ?= -short# of the tests in `make processors`; empty for the long ones
@@ -170,8 +172,8 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
 	$(GO) test -v -vet off -timeout 0 ./internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
 
-history: ## mix all kinds of writers and kills for MINUTES (2), on one node and on three, and check what they saw; SEED=n
-	$(GO) test -v -vet off -timeout 0 ./internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED)
+history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
+	$(GO) test -v -vet off -timeout 0 ./internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.

@@ -15,10 +15,15 @@ func (r *round) readInTheEnd() error {
 		return err
 	}
 	r.noteMissedNodes()
+	if r.history.stale(r.now()) {
+		if err := r.awaitChanges(); err != nil {
+			return err
+		}
+	}
 	played := len(r.history.ops)
 	err := eventually(func() (retry bool, err error) {
 		r.history.ops = r.history.ops[:played]
-		for _, n := range r.nodes {
+		for _, n := range r.members() {
 			s := r.newSession(0, n)
 			if !s.connect() {
 				return false, fmt.Errorf("n%d accepts no connection", n.index+1)
@@ -35,6 +40,28 @@ func (r *round) readInTheEnd() error {
 		return nil
 	}
 	return err
+}
+
+// awaitChanges waits until each member can commit a change again.
+func (r *round) awaitChanges() error {
+	for _, n := range r.members() {
+		s := r.newSession(0, n)
+		err := eventually(func() (retry bool, err error) {
+			if !s.connect() {
+				return false, fmt.Errorf("%s accepts no connection", n)
+			}
+			o := s.operation("final UPDATE", autocommit, func() bool { return s.update(pick(s, s.defined)) })
+			if o.failure != nil && o.failure.code != noTable { // the checker knows whether the table was renamed
+				return true, fmt.Errorf("changes do not resume: %s", o)
+			}
+			return false, nil
+		})
+		s.close()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 var errUnsettled = errors.New("the nodes do not agree in the end")
@@ -83,7 +110,8 @@ func (s *session) readEverything() bool {
 func (r *round) restoreBackups() error {
 	for dir, st := range r.backups {
 		n := newNode(r.program, dir, r.restoring)
-		err := n.start(r.t)
+		n.start(r.t, nil)
+		err := n.awaitStart()
 		if err == nil {
 			err = r.readBackup(n, st)
 		}

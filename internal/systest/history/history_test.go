@@ -19,32 +19,80 @@ import (
 )
 
 var (
-	minutes   = flag.Float64("minutes", 1, "after this time no new round begins; it is shared if -nodes is 0")
-	seed      = flag.Uint64("seed", 0, "of the workload; 0 takes a new one")
-	nodeCount = flag.Int("nodes", 0, "the number of nodes; 0 means one, and then three")
-	program   = flag.String("program", "", "the eau2sh to test; the default is to build it")
-	only      = flag.String("mixes", "", "the mixes to run, with commas between them; the default is all")
-	keepGoing = flag.Bool("keep-going", false, "go on after a round with a finding")
-	within    = flag.Duration("within", 2*time.Minute, "the longest time of a statement, or for the nodes to agree")
+	minutes    = flag.Float64("minutes", 1, "after this time no new round begins; it is shared if -nodes is 0")
+	seed       = flag.Uint64("seed", 0, "of the workload and the faults; 0 takes a new one")
+	nodeCount  = flag.Int("nodes", 0, "the number of nodes; 0 means one, and then three")
+	program    = flag.String("program", "", "the eau2sh to test; the default is to build it")
+	only       = flag.String("mixes", "", "the mixes to run, with commas between them; the default is all")
+	faultNames = flag.String("faults", "", fmt.Sprint("all, none, or some of ", allFaults, " with commas between them"))
+	keepGoing  = flag.Bool("keep-going", false, "go on after a round with a finding")
+	within     = flag.Duration("within", 2*time.Minute, "the longest time of a statement, or for the nodes to agree")
 )
 
 // run is a series of rounds with one number of nodes.
 type run struct {
 	program   string
-	addresses []addresses // of the nodes
+	size      int // the number of nodes at the start of a round
+	kinds     []fault
+	addresses []addresses // of the nodes, and of those that may join
 	restoring addresses   // of a node that serves a backup
 	started   time.Time
 	counts    map[string]map[outcome]int // by action
+
+	injected, atLeader  map[fault]int
+	rounds, undisturbed int
 }
+
+// builtProgram is the variable with the path of eau2sh, for the process in namespaces.
+const builtProgram = "EAU2_HISTORY_PROGRAM"
+
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if proctest.InWorld() || testing.Short() && *faultNames == "" {
+		os.Exit(m.Run())
+	}
+	code, err := runInWorld()
+	if err != nil {
+		fmt.Println("The nodes run on loopback, without cuts and full disks:", err)
+		code = m.Run()
+	}
+	os.Exit(code)
+}
+
+// runInWorld runs the tests in namespaces. It builds eau2sh before, since that may need the network.
+func runInWorld() (code int, err error) {
+	dir, err := os.MkdirTemp("", "eau2-history-")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(dir)
+	shell, err := findOrBuild(dir)
+	if err != nil {
+		return 0, err
+	}
+	return proctest.EnterWorld(builtProgram + "=" + shell)
+}
+
+// findOrBuild returns the path of the eau2sh to test.
+func findOrBuild(dir string) (string, error) {
+	if path := cmp.Or(*program, os.Getenv(builtProgram)); path != "" {
+		return filepath.Abs(path)
+	}
+	return proctest.Build(dir, "github.com/eau2db/eau2/cmd/eau2sh")
+}
+
+// world is nil on loopback. It outlives a test, because -count repeats that in one process.
+var world *proctest.World
 
 func TestHistory(t *testing.T) {
 	if *seed == 0 {
 		*seed = uint64(time.Now().UnixNano()) % 1e6
 	}
-	shell, err := filepath.Abs(*program)
-	if *program == "" {
-		shell, err = proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh")
+	kinds := chosenFaults(t)
+	if proctest.InWorld() && world == nil {
+		world = proctest.NewWorld(t)
 	}
+	shell, err := findOrBuild(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,34 +104,51 @@ func TestHistory(t *testing.T) {
 	if testing.Short() {
 		duration, *only = 0, cmp.Or(*only, "random") // one round for each size
 	}
-	t.Logf("make history MINUTES=%g SEED=%d", *minutes, *seed)
+	t.Logf("make history MINUTES=%g SEED=%d NODES=%d FAULTS=%s", *minutes, *seed, *nodeCount, *faultNames)
 	for _, size := range sizes {
 		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
+			r := newRun(t, shell, size, kinds)
 			if testing.Short() {
 				t.Parallel()
 			}
-			r := &run{program: shell, restoring: newAddresses(t), started: time.Now(), counts: map[string]map[outcome]int{}}
-			for range size {
-				r.addresses = append(r.addresses, newAddresses(t))
-			}
 			r.playRounds(t, duration)
 			r.logCounts(t)
+			r.logFaults(t)
 		})
 	}
 }
 
+func newRun(t *testing.T, program string, size int, kinds []fault) *run {
+	r := &run{
+		program: program, size: size, kinds: kinds, restoring: newAddresses(t, nil), started: time.Now(),
+		counts: map[string]map[outcome]int{}, injected: map[fault]int{}, atLeader: map[fault]int{},
+	}
+	for range size + maxJoins {
+		r.addresses = append(r.addresses, newAddresses(t, world))
+	}
+	return r
+}
+
 // playRounds plays one mix after the other, and at least one.
 func (r *run) playRounds(t *testing.T, duration time.Duration) {
-	random := rand.New(rand.NewPCG(*seed, uint64(len(r.addresses))))
+	random := rand.New(rand.NewPCG(*seed, uint64(r.size)))
 	for pass, number := 0, 1; ; pass++ {
 		chosen := slices.DeleteFunc(mixes(random), func(m *mix) bool {
 			return *only != "" && !slices.Contains(strings.Split(*only, ","), m.name)
 		})
 		if len(chosen) == 0 {
-			t.Skipf("there is no mix %q for this number of nodes", *only)
+			t.Skipf("there is no mix %q", *only)
+		}
+		brief := pass == 0 && *faultNames == ""
+		if !brief { // the time may not suffice for all
+			random.Shuffle(len(chosen), func(i, j int) { chosen[i], chosen[j] = chosen[j], chosen[i] })
 		}
 		for _, m := range chosen {
 			next := r.newRound(m, random.Uint64(), m.duration(random, pass))
+			next.plan = r.planFaults(random, m, brief)
+			if next.paced() { // changes need time to resume between the faults
+				next.duration = max(next.duration, longRound)
+			}
 			passed := t.Run(fmt.Sprint(number, "-", m.name), next.test)
 			if !passed && !*keepGoing || time.Since(r.started) >= duration {
 				return
@@ -94,10 +159,10 @@ func (r *run) playRounds(t *testing.T, duration time.Duration) {
 }
 
 func (r *run) newRound(m *mix, seed uint64, duration time.Duration) *round {
-	cluster := len(r.addresses) > 1
+	cluster := r.size > 1
 	return &round{
 		run: r, mix: m, seed: seed, duration: duration, cluster: cluster,
-		history: history{cluster: cluster, disturbed: never}, backups: map[string]*step{},
+		history: history{cluster: cluster, disturbed: never, leaves: map[int]time.Duration{}}, backups: map[string]*step{},
 	}
 }
 
@@ -123,19 +188,32 @@ func (r *round) test(t *testing.T) {
 	for _, f := range check(&r.history) {
 		found = append(found, f.String())
 	}
-	r.count(r.history.ops)
+	r.count(&r.history)
+	r.unmountDisks(len(found) > 0)
 	if len(found) == 0 {
 		os.RemoveAll(dir)
 		return
 	}
 	for _, text := range found {
 		t.Errorf("FINDING after %.0f s with -seed %d -nodes %d, in the mix %s: %s",
-			time.Since(r.started).Seconds(), *seed, len(r.addresses), r.mix.name, text)
+			time.Since(r.started).Seconds(), *seed, r.size, r.mix.name, text)
 	}
 	if err := r.save(found); err != nil {
 		t.Error(err)
 	}
 	t.Logf("the history, and the directories and logs of the nodes, are in %s", dir)
+}
+
+func (r *round) unmountDisks(keep bool) {
+	for _, n := range r.nodes {
+		if n.disk == nil {
+			continue
+		}
+		if keep {
+			n.disk.Keep(r.t)
+		}
+		n.disk.Unmount(r.t)
+	}
 }
 
 // save writes the findings and the history to the folder of the round.
@@ -150,8 +228,12 @@ func (r *round) save(found []string) error {
 	)
 }
 
-func (r *run) count(ops []*op) {
-	for _, o := range ops {
+func (r *run) count(h *history) {
+	r.rounds++
+	if h.disturbed == never {
+		r.undisturbed++
+	}
+	for _, o := range h.ops {
 		name := o.action
 		if o.level != autocommit {
 			name += ", " + string(o.level)

@@ -14,8 +14,11 @@ type mix struct {
 	name     string
 	keys     []keyKind  // of its tables; the first is noKey
 	sessions [][]action // what each session chooses from
-	kills    int        // on a single node; a cluster has one at most
+	kills    int        // on a single node; a cluster then always has faults
 	retain   bool       // the tables have retention
+	// undisturbed rules out faults. A table that one side of a cut renames and the other replaces
+	// becomes two, which the model cannot express.
+	undisturbed bool
 }
 
 const (
@@ -92,7 +95,7 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "replace", keys: one, sessions: [][]action{inserts, inserts, inserts, {replace, replaceWithColumn}, loads, reads}},
 		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
 		{name: "backup", keys: three, sessions: [][]action{rows, rows, rows, inserts, {backup}}},
-		{name: "rename", keys: two, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
+		{name: "rename", keys: two, undisturbed: true, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
 		randomMix(r, three),
 		{name: "transactions", keys: three, kills: 2, sessions: [][]action{rows, rows, rows, kept, kept, loads, reads}},
 		{name: "rename-beside-changes", keys: three, sessions: [][]action{{renameAndBack}, kept, kept, loads, reads}},

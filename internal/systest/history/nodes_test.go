@@ -3,46 +3,86 @@
 package history
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // addresses are the ports of a node. All rounds of a run use the same.
-type addresses struct{ listen, gossip, postgres string }
+type addresses struct {
+	listen, gossip, postgres string
+	host                     *proctest.Host // nil on loopback
+}
 
-func newAddresses(t *testing.T) addresses {
-	return addresses{nodetest.FreeAddress(t), nodetest.FreeAddress(t), nodetest.FreeAddress(t)}
+// newAddresses returns ports on a new host of a world, or on loopback if that is nil.
+func newAddresses(t *testing.T, world *proctest.World) addresses {
+	if world == nil {
+		return addresses{nodetest.FreeAddress(t), nodetest.FreeAddress(t), nodetest.FreeAddress(t), nil}
+	}
+	host := world.AddHost(t)
+	return addresses{host.IP + ":3282", host.IP + ":3283", host.IP + ":5432", host}
 }
 
 // node is a process that runs eau2sh serve, again and again.
 type node struct {
 	proctest.Server
 	addresses
-	index int
+	program, name, dir string
+
+	index  int
+	disk   *proctest.Disk // nil unless the round fills disks
+	starts int
+	left   atomic.Bool // by LEAVE CLUSTER
 }
 
 // newNode returns a node with a directory, and with its log beside that.
-func newNode(program, dir string, at addresses, flags ...string) *node {
-	n := &node{addresses: at}
+func newNode(program, dir string, at addresses) *node {
+	n := &node{addresses: at, program: program, name: filepath.Base(dir), dir: dir}
 	n.Log = dir + ".log"
-	n.Args = append([]string{program, "serve", "--name", filepath.Base(dir), "--dir", dir, "--memory", "1GB",
-		"--listen", at.listen, "--bind", at.gossip, "--postgres=" + at.postgres}, flags...)
 	return n
 }
 
-// start starts the process, and waits until it accepts the clients of PostgreSQL.
-func (n *node) start(t *testing.T) error {
-	const ready = "PostgreSQL's protocol on"
-	before := len(n.Logged(ready))
+func (n *node) String() string {
+	if n == nil {
+		return "unknown"
+	}
+	return n.name
+}
+
+func (n *node) connect(ctx context.Context) (*pgconn.PgConn, error) {
+	return pgconn.Connect(ctx, "postgres://history@"+n.postgres+"/?sslmode=disable")
+}
+
+// start starts the process, which joins the other members.
+func (n *node) start(t *testing.T, members []*node) {
+	n.Args = []string{n.program, "serve", "--name", n.name, "--dir", n.dir, "--memory", "1GB",
+		"--listen", n.listen, "--bind", n.gossip, "--postgres=" + n.postgres}
+	if n.host != nil {
+		n.Args = slices.Concat(n.host.Enter, n.Args, []string{"--insecure"})
+	}
+	for _, other := range members {
+		if other != n {
+			n.Args = append(n.Args, "--join", other.gossip)
+		}
+	}
+	n.starts++
 	n.Start(t)
+}
+
+// awaitStart waits until the process accepts the clients of PostgreSQL.
+func (n *node) awaitStart() error {
 	return eventually(func() (retry bool, err error) {
-		if len(n.Logged(ready)) > before {
+		if len(n.Logged("PostgreSQL's protocol on")) >= n.starts {
 			return false, nil
 		}
 		return !n.HasEnded(), fmt.Errorf("the node does not start: see %s", n.Log)
@@ -65,7 +105,7 @@ func (n *node) stop(dump bool) {
 }
 
 // missesOthers reports whether the node has ever given up waiting for another. On a busy machine
-// that happens without a kill, and the cluster then promises as little as after one.
+// that happens without a fault, and the cluster then promises as little as after one.
 func (n *node) missesOthers() bool {
 	return len(n.Logged("member is dead", "member is suspect", "not answer", "fewer copies")) > 0
 }

@@ -6,12 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 )
@@ -19,16 +16,20 @@ import (
 // maxOps ends a round early on a fast machine. The reads of a round, and its check, are quadratic.
 const maxOps = 2000
 
+// opInterval paces a cluster with several faults instead, whose sessions must outlast the last one.
+const opInterval = 10 * time.Millisecond
+
 // round runs one mix on new nodes with empty directories.
 type round struct {
 	*run
 	t        *testing.T
 	mix      *mix
 	seed     uint64
-	duration time.Duration // of the sessions, without the time for which nodes are down
+	duration time.Duration // of the sessions, without the time of the faults
+	plan     []episode
 	dir      string
 	cluster  bool
-	nodes    []*node
+	nodes    []*node // also those that have left; sessions use members
 	defined  []*table
 	begun    time.Time
 
@@ -38,7 +39,7 @@ type round struct {
 	mu      sync.Mutex
 	history history
 	backups map[string]*step // by directory
-	events  []string         // the kills
+	events  []string         // the faults
 }
 
 func (r *round) now() time.Duration { return time.Since(r.begun) }
@@ -66,19 +67,33 @@ func (r *round) record(o *op) {
 	defer r.mu.Unlock()
 	r.history.ops = append(r.history.ops, o)
 	o.id = len(r.history.ops)
-	if o.id >= maxOps {
+	if o.id >= maxOps && !r.paced() {
 		r.over.Store(true)
 	}
 }
 
-// disturb notes that a node was killed or missed at a time.
+func (r *round) paced() bool { return r.cluster && len(r.plan) > 1 }
+
+// aheadOfPace reports whether the sessions should slow down.
+func (r *round) aheadOfPace() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.paced() && len(r.history.ops) > int(r.now()/opInterval)
+}
+
+// event adds a line about a fault to history.txt.
+func (r *round) event(format string, args ...any) {
+	r.events = append(r.events, fmt.Sprintf("%.4f  ", r.now().Seconds())+fmt.Sprintf(format, args...))
+}
+
+// disturb notes that a fault began, or a node was missed, at a time.
 func (r *round) disturb(at time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.history.disturbed = min(r.history.disturbed, at)
 }
 
-// noteMissedNodes looks whether nodes have missed each other before any was killed.
+// noteMissedNodes looks whether nodes have missed each other before the first fault.
 func (r *round) noteMissedNodes() {
 	if len(r.events) == 0 && slices.ContainsFunc(r.nodes, (*node).missesOthers) {
 		r.disturb(0)
@@ -92,10 +107,10 @@ func (r *round) play() error {
 	}
 	var working sync.WaitGroup
 	for i, actions := range r.mix.sessions {
-		s := r.newSession(i+1, r.nodes[(i+int(r.seed%3))%len(r.nodes)])
+		s := r.newSession(i+1, nil)
 		working.Go(func() { s.work(actions) })
 	}
-	err := r.killNodes()
+	err := r.injectFaults()
 	r.over.Store(true)
 	working.Wait()
 	if err != nil {
@@ -110,15 +125,10 @@ func (r *round) play() error {
 
 // setUp starts the nodes and creates the tables.
 func (r *round) setUp() error {
-	for i, at := range r.addresses {
-		var join []string
-		if i > 0 {
-			join = []string{"--join", r.addresses[0].gossip}
-		}
-		n := newNode(r.program, filepath.Join(r.dir, fmt.Sprint("n", i+1)), at, join...)
-		n.index = i
-		r.nodes = append(r.nodes, n)
-		if err := n.start(r.t); err != nil {
+	for range r.size {
+		n := r.addNode()
+		n.start(r.t, r.nodes[:1])
+		if err := n.awaitStart(); err != nil {
 			return err
 		}
 	}
@@ -145,31 +155,6 @@ func (r *round) setUp() error {
 	return nil
 }
 
-// awaitMembers waits until each node sees all others alive.
-func (r *round) awaitMembers() error {
-	for _, n := range r.nodes {
-		s := r.newSession(0, n)
-		defer s.close()
-		err := eventually(func() (retry bool, err error) {
-			if !s.connect() {
-				return !n.HasEnded(), fmt.Errorf("n%d accepts no connection", n.index+1)
-			}
-			result, failed := s.send("SHOW NODES")
-			if failed != nil {
-				return true, fmt.Errorf("SHOW NODES at n%d: %s", n.index+1, failed.message)
-			}
-			if list := fmt.Sprintf("%s", result.Rows); len(result.Rows) != len(r.nodes) || strings.Contains(list, "dead since") {
-				return true, fmt.Errorf("n%d does not see all nodes: %s", n.index+1, list)
-			}
-			return false, nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // work runs random actions until the round is over.
 func (s *session) work(actions []action) {
 	defer s.close()
@@ -179,46 +164,28 @@ func (s *session) work(actions []action) {
 		think /= 10
 	}
 	for !s.over.Load() {
+		s.chooseNode()
 		if s.connect() {
 			pick(s, actions)(s)
 		} else {
 			time.Sleep(5 * time.Millisecond)
 		}
 		s.pause(think)
+		if s.aheadOfPace() {
+			s.pause(2 * opInterval * time.Duration(len(s.mix.sessions)))
+		}
 		if s.mix.retain && s.now() < firstRetention-shortRound/2 { // save maxOps for then
 			s.pause(300 * time.Millisecond)
 		}
 	}
 }
 
-// killNodes kills and starts nodes while the sessions run, and returns when their time is over.
-func (r *round) killNodes() error {
-	random := rand.New(rand.NewPCG(r.seed, 1<<32))
-	kills := r.mix.kills
-	if r.cluster {
-		kills = min(kills, 1)
+// chooseNode spreads the sessions over the members. They move when a node joins or has left.
+func (s *session) chooseNode() {
+	members := s.members()
+	n := members[(s.seed+uint64(s.id))%uint64(len(members))]
+	if n != s.node {
+		s.close()
+		s.node = n
 	}
-	between := r.duration / time.Duration(kills+1)
-	for range kills {
-		time.Sleep(between/2 + time.Duration(random.Int64N(int64(between))))
-		n := r.nodes[random.IntN(len(r.nodes))]
-		if n.HasEnded() {
-			return fmt.Errorf("n%d has ended by itself", n.index+1)
-		}
-		r.noteMissedNodes()
-		r.disturb(r.now())
-		r.events = append(r.events, fmt.Sprintf("%.4f  kill -9 n%d", r.now().Seconds(), n.index+1))
-		n.Signal(syscall.SIGKILL)
-		if r.cluster { // the others go on without it
-			time.Sleep(time.Duration(random.Int64N(int64(r.duration * 2 / 3))))
-		}
-		if err := n.start(r.t); err != nil {
-			return err
-		}
-		r.events = append(r.events, fmt.Sprintf("%.4f  n%d accepts clients", r.now().Seconds(), n.index+1))
-	}
-	for end := r.now() + between; r.now() < end && !r.over.Load(); {
-		time.Sleep(20 * time.Millisecond)
-	}
-	return nil
 }

@@ -33,7 +33,7 @@ func (s *session) connect() bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), *within)
 	defer cancel()
-	conn, err := pgconn.Connect(ctx, "postgres://history@"+s.node.postgres+"/?sslmode=disable")
+	conn, err := s.node.connect(ctx)
 	s.conn = conn
 	return err == nil
 }
