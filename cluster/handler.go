@@ -46,6 +46,7 @@ const (
 	kindPiece     = "piece"      // Fetch: the id of a piece and the blocks of its load; nothing
 	kindEntries   = "entries"    // Fetch: an entryRequest; entries
 	kindRevision  = "revision"   // Fetch: a revisionID; a state with that table
+	kindNulls     = "nulls"      // Fetch: a piece, a chunk, and the gaps between rows; see Table.countNulls
 )
 
 // handler is a Node as other nodes see it.
@@ -156,6 +157,8 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 		return n.evictIfFull(n.receivePiece(ctx, request))
 	case kindEntries:
 		return reply(n.serveEntries(request))
+	case kindNulls:
+		return reply(n.serveNulls(ctx, request))
 	case kindRevision:
 		return reply(n.serveRevision(string(request)))
 	case kindValues:

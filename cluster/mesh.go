@@ -145,6 +145,8 @@ func (n *meshNode) Serve(_ context.Context, h Handler) error {
 		others = append(others, o)
 	}
 	n.mesh.nodes[n.self.ID] = n
+	n.mesh.killed = slices.DeleteFunc(n.mesh.killed, func(l Lost) bool { return l.ID == n.self.ID })
+	n.mesh.stopped = slices.DeleteFunc(n.mesh.stopped, func(m Member) bool { return m.ID == n.self.ID })
 	n.mesh.notify()
 	n.mesh.mu.Unlock()
 	for _, o := range others {

@@ -4,14 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // remote reads values that other nodes have.
@@ -168,82 +165,3 @@ func (v *remoteValues) Has(int) bool                        { return false }
 func (v *remoteValues) Size() int64                         { return 0 }
 func (v *remoteValues) Close() error                        { return nil }
 func (v *remoteValues) Raw(storage.ValueID) ([]byte, error) { return nil, ErrNoValue }
-
-// Holders returns the live nodes that have each chunk: first this node, then the homes of the
-// chunk, then others. Nodes that cannot be reached are left out.
-func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
-	n := t.stored.node
-	var ids []string
-	for _, p := range t.pieces() {
-		ids = append(ids, p.ID())
-	}
-	members := n.Members()
-	have := make([][]byte, len(members))
-	var g task.Group
-	for i, m := range members {
-		g.Go(func() (err error) {
-			if m.ID != n.id {
-				have[i], err = n.net.Call(ctx, m.ID, kindHave, []byte(strings.Join(ids, idSeparator)))
-			}
-			if errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) || errors.Is(err, ErrCorrupt) {
-				return nil
-			}
-			return atNode(m.ID, err)
-		})
-	}
-	if err := g.Wait(); err != nil {
-		return nil, failTable("find", t.name, err)
-	}
-	answers := make([]codec.Reader, len(members))
-	for i := range answers {
-		answers[i].B = have[i]
-	}
-	var byPiece [][][]Member
-	for _, p := range t.pieces() {
-		bits := map[string]chunkBits{}
-		for i, m := range members {
-			bits[m.ID] = answers[i].Bytes()
-			if m.ID == n.id {
-				bits[m.ID] = bitsOf(p.content)
-			}
-		}
-		byPiece = append(byPiece, p.holders(members, bits))
-	}
-	if t.version == nil {
-		return byPiece[0], nil
-	}
-	holders := make([][]Member, t.Chunks())
-	for i, c := range t.version.chunks {
-		holders[i] = byPiece[c.piece][c.index]
-	}
-	return holders, nil
-}
-
-// holders returns the members that have each chunk of a piece, by their answers.
-func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member {
-	n := t.stored.node
-	holders := make([][]Member, t.Chunks())
-	for c := range holders {
-		for _, m := range n.preferenceList(t.ID(), t.content.manifest.Chunks[c], members) {
-			switch {
-			case !have[m.ID].has(c):
-			case m.ID == n.id:
-				holders[c] = append([]Member{m}, holders[c]...)
-			default:
-				holders[c] = append(holders[c], m)
-			}
-		}
-	}
-	return holders
-}
-
-// preferenceList returns the members, with the homes of a chunk first.
-func (n *Node) preferenceList(id string, chunk int, members []Member) []Member {
-	homes := n.placements.of(id, members, n.replicasOf(id)).homes(chunk)
-	for _, m := range rank(members, chunkHash(id, chunk)) {
-		if !slices.ContainsFunc(homes, func(h Member) bool { return h.ID == m.ID }) {
-			homes = append(homes, m)
-		}
-	}
-	return homes
-}

@@ -284,20 +284,3 @@ func (r *rewrittenRun) deletedSince(left map[chunkKey]*storage.Deletions) (rows 
 	}
 	return rows
 }
-
-// chunksWithout returns whole chunks of a piece without some rows, which count through all of them.
-func chunksWithout(ctx context.Context, piece *Table, whole []storage.Chunk, rows []int) (chunks []storage.Chunk, err error) {
-	first := 0
-	for _, c := range whole {
-		var own []int32
-		end := first + piece.ChunkRows(c.Index)
-		for ; len(rows) > 0 && rows[0] < end; rows = rows[1:] {
-			own = append(own, int32(rows[0]-first))
-		}
-		if c, err = withoutRows(ctx, piece, c, own); err != nil {
-			return nil, err
-		}
-		chunks, first = append(chunks, c), end
-	}
-	return slices.DeleteFunc(chunks, isGone), nil
-}

@@ -61,7 +61,8 @@ func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
 		countCollections(counts, "Node", reflect.ValueOf(n), map[uintptr]bool{})
 		n.locks.mu.Unlock()
 	}
-	delete(counts, "Node.placements.all") // it is emptied at maxPlacements
+	delete(counts, "Node.backend.log.logContent.replica.Config.Data") // bytes of the list of voters
+	delete(counts, "Node.placements.all")                             // it is emptied at maxPlacements
 	return counts
 }
 

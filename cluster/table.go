@@ -300,7 +300,8 @@ type stored struct {
 	of    string // the id of the table of a piece in Node.pieces, which Node.mu guards
 	birth uint64 // counts those of the node; see Node.handOver
 
-	layout atomic.Pointer[layout] // of the version of the table that was opened last
+	layout  atomic.Pointer[layout] // of the version of the table that was opened last
+	holders atomic.Pointer[knownHolders]
 
 	backlog atomic.Int64                // of a table: its new segments that wait for compaction
 	size    atomic.Pointer[segmentSize] // of a segment; nil if it is not known yet

@@ -182,43 +182,6 @@ func sameChunk(g, h *tableVersion, chunk int) bool {
 	return g.pieces[c.piece].stored == h.pieces[d.piece].stored && c.index == d.index && c.deleted == d.deleted
 }
 
-// isGone reports whether withoutRows has left nothing of a chunk.
-func isGone(c storage.Chunk) bool { return c.Piece == nil }
-
-// withoutRows returns a chunk of the piece p without some of its live rows, which ascend. It counts
-// their NULLs, so that the statistics of the others stay exact.
-func withoutRows(ctx context.Context, p *Table, c storage.Chunk, rows []int32) (storage.Chunk, error) {
-	m := p.content.manifest
-	switch len(rows) {
-	case 0:
-		return c, nil
-	case m.Rows[c.Index] - c.Deleted.Len():
-		return storage.Chunk{}, nil
-	}
-	if c.Deleted != nil {
-		rows = c.Deleted.Rows(rows)
-	}
-	d, from := c.Deleted.With(rows), p.newCursor()
-	from.Expect(int64(m.Rows[c.Index]))
-	for col := range m.Fields {
-		if s := m.Stats[col][c.Index]; s.Nulls == 0 || s.Nulls == s.Rows {
-			continue
-		}
-		a, err := from.Read(ctx, c.Index, col, rows)
-		if err != nil {
-			return c, err
-		}
-		d.Nulls = append(d.Nulls, make([]int, max(0, col+1-len(d.Nulls)))...)
-		for row := range a.N {
-			if a.IsNull(row) {
-				d.Nulls[col]++
-			}
-		}
-	}
-	c.Deleted = d
-	return c, nil
-}
-
 // Truncate deletes all rows of a table, and returns their number.
 func (tx *Tx) Truncate(ctx context.Context, name string) (rows int64, err error) {
 	err = tx.editRows(ctx, name, func(t *Table, next *storage.TableState) error {

@@ -1,7 +1,6 @@
 package distribute
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"time"
@@ -17,45 +16,29 @@ const (
 	maxReplicaTTL = time.Minute
 )
 
-// maxCachedChunks limits the size of the cache. The largest table may exceed it.
-const maxCachedChunks = 1 << 17
-
-// replicaCache caches which nodes have replicas of the chunks of tables.
+// replicaCache says for how long the answers of the nodes about their replicas are used. The pieces
+// of tables have these, so they outlast a change.
 type replicaCache struct {
 	mu      sync.Mutex
 	calm    time.Time // since when the members are the same, and no request has failed
-	expires time.Time
 	members []cluster.Member
-	tables  map[string][][]cluster.Member // by id
-	size    int
 }
 
 // of returns the holders of the chunks of a table, or nil if the nodes must be asked.
 func (h *replicaCache) of(t *cluster.Table, members []cluster.Member) [][]cluster.Member {
 	h.mu.Lock()
-	defer h.mu.Unlock()
+	now := time.Now()
 	if !slices.Equal(members, h.members) {
-		h.members, h.calm, h.expires = members, time.Now(), time.Time{}
+		h.members, h.calm = members, now
 	}
-	if now := time.Now(); now.After(h.expires) || h.size > maxCachedChunks && h.tables[t.ID()] == nil {
-		h.expires = now.Add(min(max(now.Sub(h.calm)/2, minReplicaTTL), maxReplicaTTL))
-		h.tables, h.size = map[string][][]cluster.Member{}, 0
-	}
-	return h.tables[t.ID()]
+	calm := now.Sub(h.calm)
+	h.mu.Unlock()
+	return t.RecentHolders(now.Add(-min(max(calm/2, minReplicaTTL), maxReplicaTTL, calm)))
 }
 
-// ask asks the nodes for the holders of the chunks of a table, and caches them if each chunk has
-// one.
-func (h *replicaCache) ask(ctx context.Context, t *cluster.Table) ([][]cluster.Member, error) {
-	holders, err := t.Holders(ctx)
+// noteStale notes that a request has failed.
+func (h *replicaCache) noteStale() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.tables[t.ID()] != nil { // a request has failed
-		h.calm, h.expires = time.Now(), time.Now().Add(minReplicaTTL)
-	}
-	delete(h.tables, t.ID())
-	if err == nil && !slices.ContainsFunc(holders, func(m []cluster.Member) bool { return m == nil }) {
-		h.tables[t.ID()], h.size = holders, h.size+len(holders)+len(t.ID())/8
-	}
-	return holders, err
+	h.calm = time.Now()
 }

@@ -54,7 +54,7 @@ func (r *replicas) ask(ctx context.Context) error {
 	if !stored {
 		return nil
 	}
-	holders, err := r.recent.ask(ctx, t)
+	holders, err := t.Holders(ctx)
 	if err != nil {
 		return err
 	}
@@ -74,6 +74,7 @@ func (r *replicas) confirm(ctx context.Context) error {
 	if !cached {
 		return nil
 	}
+	r.recent.noteStale()
 	return r.ask(ctx)
 }
 
