@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -109,6 +110,12 @@ func (h *logHost) Install(s *storage.State, leads bool) {
 			n.compactor.schedule(n, e.ID)
 		}
 	}
+}
+
+func (h *logHost) Suspect(node string) {
+	h.suspects.mu.Lock()
+	defer h.suspects.mu.Unlock()
+	h.suspects.note(Member{ID: node}, time.Now(), ErrUnavailable)
 }
 
 func (h *logHost) Stop(err error) {

@@ -27,19 +27,19 @@ func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release fu
 	if err != nil {
 		return nil, err
 	}
-	err = g.AtLeader(ctx, func(leader string) (err error) {
+	err = g.AtLeader(ctx, func(attempt context.Context, leader string) (err error) {
 		var grant codec.Reader
 		if leader == n.id {
-			release, grant.B, err = n.grantLock(ctx, kind+table)
+			release, grant.B, err = n.grantLock(attempt, kind+table)
 		} else {
-			release, grant.B, err = n.requestLock(ctx, leader, kind+table)
+			release, grant.B, err = n.startClaim(ctx, leader, kindWriteLock, kind+table+holderSeparator+n.id).awaitGrant(attempt)
 		}
 		if err != nil {
 			return err
 		}
-		err = g.Await(ctx, grant.Uvarint())
+		err = g.Await(attempt, grant.Uvarint())
 		if err == nil && leader != n.id && grant.Uint64() != n.Snapshot().digest(table) {
-			err = n.pullEntries(ctx, leader, table)
+			err = n.pullEntries(attempt, leader, table)
 		}
 		if err != nil {
 			release()
@@ -83,16 +83,16 @@ func (n *Node) grantLock(ctx context.Context, name string) (release func(), gran
 	return release, binary.LittleEndian.AppendUint64(binary.AppendUvarint(nil, index), n.Snapshot().digest(table)), nil
 }
 
-// requestLock is grantLock at another node.
-func (n *Node) requestLock(ctx context.Context, leader, name string) (release func(), grant []byte, err error) {
-	claim := n.startClaim(ctx, leader, kindWriteLock, name+holderSeparator+n.id)
+// awaitGrant returns the result of grantLock at another node.
+func (c *claim) awaitGrant(ctx context.Context) (release func(), grant []byte, err error) {
 	select {
-	case grant := <-claim.answers:
-		return claim.release, grant, nil
-	case <-claim.done:
-		claim.release()
-		return nil, nil, fmt.Errorf("%w: %v", ErrUnavailable, claim.err)
+	case grant := <-c.answers:
+		return c.release, grant, nil
+	case <-c.done:
+	case <-ctx.Done():
 	}
+	c.release()
+	return nil, nil, fmt.Errorf("%w: %v", ErrUnavailable, c.err)
 }
 
 func (n *Node) serveWriteLock(ctx context.Context, request string, out func([]byte) error) error {

@@ -1,12 +1,10 @@
 package replicate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -17,73 +15,6 @@ import (
 // can be elected within an electionTimeout. Commits do not rely on it: the log checks what they
 // have read.
 const leaseTime = 50 * time.Millisecond
-
-func (g *group) AtLeader(ctx context.Context, f func(leader string) error) error {
-	for failed := (time.Time{}); ; {
-		g.mu.Lock()
-		leader, err := g.leaderNode(), errNoLeader
-		if time.Since(g.failedAt) < diskBackoff {
-			err = g.failure
-		}
-		g.mu.Unlock()
-		if leader != "" {
-			if err = f(leader); !isTransient(err) {
-				return err
-			}
-		}
-		if g.ctx.Err() != nil {
-			return cluster.ErrClosed
-		} else if err := ctx.Err(); err != nil {
-			return err
-		}
-		failed = cmp.Or(failed, time.Now())
-		if err := g.probe(ctx); err != nil {
-			return err
-		}
-		if time.Since(failed) > leaderTimeout { // without %w, so that nobody retries
-			return fmt.Errorf("%w: %v", cluster.ErrNoMajority, err)
-		}
-		g.awaitFor(ctx, 2*tickInterval, func() bool { return g.leader != 0 && g.leaderNode() != leader })
-	}
-}
-
-var errNoLeader = errors.New("they have not elected a leader that this node can reach")
-
-// isTransient reports whether another leader may succeed.
-func isTransient(err error) bool {
-	return errors.Is(err, cluster.ErrUnavailable) || errors.Is(err, cluster.ErrClosed) ||
-		errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-}
-
-// probe tells the voters that the leader is missed. The error says if too few of them answer.
-func (g *group) probe(ctx context.Context) error {
-	r := g.roster.Load()
-	if r.Group == 0 {
-		return g.checkFoundable()
-	}
-	var voters, silent []string
-	for _, s := range r.Seats {
-		if s.Votes {
-			voters = append(voters, s.ID)
-		}
-	}
-	enough := func(all reports) bool { return all.newest().Roster.compare(r) > 0 || r.hasMajority(all.occupies) }
-	all := g.survey(ctx, voters, opDoubt, enough)
-	if enough(all) || ctx.Err() != nil {
-		return ctx.Err()
-	}
-	for _, s := range r.Seats {
-		if s.Votes && !all.occupies(s) {
-			silent = append(silent, s.Name)
-		}
-	}
-	return errAway(fmt.Sprintf("changes need %d of the %d voters", len(voters)/2+1, len(voters)), silent)
-}
-
-func errAway(need string, names []string) error {
-	return fmt.Errorf("%w: %s, and there is no answer from %s; start what is missing, or use ALTER CLUSTER FORGET for a node that is lost for good",
-		cluster.ErrNoMajority, need, strings.Join(names, ", "))
-}
 
 // reachesMajority reports whether this node leads, and no request has shown that to be in vain.
 func (g *group) reachesMajority() bool {
@@ -131,7 +62,7 @@ func (g *group) Await(ctx context.Context, index uint64) error {
 }
 
 func (g *group) CatchUp(ctx context.Context) error {
-	return g.AtLeader(ctx, func(leader string) error {
+	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 		reply, err := g.call(ctx, leader, envelope{op: opReadIndex})
 		if err != nil {
 			return err
@@ -178,9 +109,11 @@ func (g *group) propose(ctx context.Context, p storage.Proposal) error {
 	}()
 
 	var unanswered error
-	sent := context.WithoutCancel(ctx) // the caller must learn what became of it
-	err := g.AtLeader(ctx, func(leader string) error {
-		if unanswered = g.sendProposal(sent, leader, p); errors.Is(unanswered, errNotLeader) {
+	err := g.AtLeader(ctx, func(ctx context.Context, leader string) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if unanswered = g.sendProposal(ctx, leader, p); errors.Is(unanswered, errNotLeader) {
 			return unanswered
 		}
 		return nil
@@ -189,7 +122,7 @@ func (g *group) propose(ctx context.Context, p storage.Proposal) error {
 		return err
 	}
 	if unanswered != nil {
-		unanswered = g.Fence(sent, g.self.ID)
+		unanswered = g.Fence(context.WithoutCancel(ctx), g.self.ID) // the caller must learn what became of it
 	}
 
 	g.mu.Lock()
@@ -215,7 +148,7 @@ func (g *group) sendProposal(ctx context.Context, leader string, p storage.Propo
 }
 
 func (g *group) Fence(ctx context.Context, node string) error {
-	return g.AtLeader(ctx, func(leader string) error {
+	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 		return g.sendProposal(ctx, leader, storage.Proposal{Node: node, Fence: true})
 	})
 }

@@ -30,7 +30,7 @@ func (g *group) Forget(ctx context.Context, names []string) (forced bool, err er
 	}
 	request := envelope{op: opBan, group: r.Group, body: cluster.Encode(lost)}
 	if r.hasMajority(all.occupies) {
-		err = g.AtLeader(ctx, func(leader string) error {
+		err = g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 			_, err := g.call(ctx, leader, request)
 			return err
 		})

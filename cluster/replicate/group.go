@@ -48,6 +48,8 @@ type group struct {
 	leader      uint64
 	term        uint64
 	commit      uint64
+	heard       time.Time // from a leader
+	heardFrom   uint64    // that leader, unless it has handed over
 	doubts      bool      // that the leader is there
 	activeUntil time.Time // a leader ticks at least until then
 	failedAt    time.Time // of the disk

@@ -162,8 +162,8 @@ func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfigu
 
 func (m *manager) standingOf(s seat, all reports, view consensus.View) standing {
 	p, live := m.peerOf(s.RaftID), hasNode(view.Live, s.ID)
-	is := standing{volatile, p == nil || live && !p.failed && !p.slow && p.installed >= all[m.self.ID].Applied}
-	if p != nil {
+	is := standing{volatile, p == nil || all.occupies(s) && !p.failed && !p.slow && p.installed >= all[m.self.ID].Applied}
+	if p != nil && all.occupies(s) {
 		p.resigns = all[s.ID].Resigns
 	}
 	if live {
@@ -174,7 +174,7 @@ func (m *manager) standingOf(s seat, all reports, view consensus.View) standing 
 	switch {
 	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !s.Votes && !live && !hasNode(view.Missing, s.ID):
 		is.fitness = gone
-	case all[s.ID].Resigns:
+	case all[s.ID].Resigns, live && p != nil && p.resigns:
 		is.fitness = resigning
 	case !live && time.Since(m.deadSince[s.RaftID]) >= replaceAfter:
 		is.fitness = dead
@@ -213,7 +213,7 @@ func (g *group) Resign(ctx context.Context) error {
 	if done {
 		return nil
 	}
-	return g.AtLeader(ctx, func(leader string) error {
+	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 		if _, err := g.call(ctx, leader, envelope{op: opNews}); err != nil {
 			return err
 		}

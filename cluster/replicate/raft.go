@@ -159,6 +159,9 @@ func (g *group) learn(ready raft.Ready) error {
 	if ready.SoftState != nil {
 		g.leader, g.leaseFrom = ready.Lead, time.Time{}
 		g.due = g.due || g.leads()
+		for id, p := range g.peers { // commits do not wait for a lost leader until it answers
+			p.failed, p.slow = false, id == g.heardFrom
+		}
 	}
 	for _, e := range ready.CommittedEntries {
 		if e.GetType() == raftpb.EntryConfChange {
@@ -183,6 +186,8 @@ func (g *group) step(m *raftpb.Message) {
 	switch m.GetType() {
 	case raftpb.MsgProp, raftpb.MsgReadIndex, raftpb.MsgTransferLeader: // these are never sent
 		return
+	case raftpb.MsgTimeoutNow:
+		g.heardFrom = 0
 	case raftpb.MsgPreVote:
 		g.doubt()
 	case raftpb.MsgHeartbeat:
@@ -195,7 +200,7 @@ func (g *group) step(m *raftpb.Message) {
 	}
 	_ = g.raw.Step(m) // it refuses those of nodes that were removed
 	if m.GetTerm() >= g.term && (m.GetType() == raftpb.MsgApp || m.GetType() == raftpb.MsgHeartbeat) {
-		g.doubts = false
+		g.doubts, g.heard, g.heardFrom = false, time.Now(), m.GetFrom()
 	}
 }
 

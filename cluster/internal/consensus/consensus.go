@@ -34,6 +34,8 @@ type Host interface {
 	LocalState() *storage.State
 	// Install makes a committed state visible. One goroutine calls it, in the order of the log.
 	Install(s *storage.State, leads bool)
+	// Suspect says that a node has stopped answering, before gossip knows.
+	Suspect(node string)
 	// Stop takes the node out of its cluster.
 	Stop(error)
 }
@@ -48,8 +50,8 @@ type Group interface {
 	Handle(ctx context.Context, request []byte) ([]byte, error)
 
 	// AtLeader calls f with the id of the leader, and again while f fails because that node is
-	// unavailable or no longer leads.
-	AtLeader(ctx context.Context, f func(leader string) error) error
+	// unavailable or no longer leads. The context of f ends when another node takes over.
+	AtLeader(ctx context.Context, f func(ctx context.Context, leader string) error) error
 	// ReadIndex returns an index that covers all acknowledged commits. This node must be the leader.
 	ReadIndex(ctx context.Context) (uint64, error)
 	// Await waits until the state of a fresh result of ReadIndex is installed.
