@@ -222,11 +222,10 @@ const fewRuns = 8
 func (w *bitset) sparse() *roaring64.Bitmap {
 	end := w.base + 64*int64(len(w.words))
 	if w.base >= 0 && w.base < 1<<32 && end <= 1<<32 && end >= w.base && w.base&0xffff == 0 {
-		words := w.words
-		if pad := w.base / 64; pad > 0 {
-			words = append(make([]uint64, pad), words...)
+		low := roaring.FromDense(w.words, true)
+		if w.base > 0 {
+			low = roaring.AddOffset64(low, w.base)
 		}
-		low := roaring.FromDense(words, true)
 		if low.IsEmpty() {
 			return roaring64.New()
 		}

@@ -1,9 +1,11 @@
 package set
 
 import (
+	"errors"
 	"maps"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"testing"
 
@@ -169,5 +171,21 @@ func TestOnlyLongRunsAreWrittenAsRuns(t *testing.T) {
 		if got := Union(c).asSparse().HasRunCompression(); got != want {
 			t.Errorf("with a gap in %d numbers: %v", gap, got)
 		}
+	}
+}
+
+// The runtime filter of an upsert is such a set, and goes to other nodes.
+func TestWritingASetTakesNoMemoryForTheNumbersBeforeIt(t *testing.T) {
+	s := &Set{dense: bitset{base: 1 << 31, words: []uint64{6}}}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	b, err := s.MarshalBinary()
+	runtime.ReadMemStats(&after)
+	var read Set
+	if err := errors.Join(err, read.UnmarshalBinary(b)); err != nil || !read.Equal(Of(1<<31+1, 1<<31+2)) {
+		t.Errorf("it is another set: %v", err)
+	}
+	if bytes := after.TotalAlloc - before.TotalAlloc; bytes > 1<<24 {
+		t.Errorf("%d bytes were allocated", bytes)
 	}
 }
