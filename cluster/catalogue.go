@@ -122,10 +122,12 @@ func (c *catalogue) resolve() {
 	c.resolveTargets()
 }
 
-// keepsName reports whether e keeps a name that f has, too: a table of the log does, or the older.
+// keepsName reports whether e keeps a name that f has, too: the one to which the log has given it
+// does, or else the older.
 func (c *catalogue) keepsName(e, f Entry) bool {
-	if logged := c.logged[e.ID] != nil; logged != (c.logged[f.ID] != nil) {
-		return logged
+	byLog := func(e Entry) bool { return c.logged[e.ID] != nil && !c.logged[e.ID].OverriddenBy(e) }
+	if byLog(e) != byLog(f) {
+		return byLog(e)
 	}
 	return compareAge(e, f) < 0
 }

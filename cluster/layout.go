@@ -24,6 +24,7 @@ type layout struct {
 	contents []*content          // of the pieces
 	chunks   []chunkRef
 	rows     int64
+	shared   bool // other nodes may read the pieces, so codes must be the same there
 
 	irregular map[int]irregularSegment // by the position of the piece
 
@@ -105,16 +106,21 @@ func (s *stored) layoutOf(pieces []*Table) (*layout, error) {
 // cachedLayout returns the last result of newLayout if it is that of this version, or else nil.
 func (s *stored) cachedLayout(state *storage.TableState, pieces []*Table) *layout {
 	same := func(c *content, p *Table) bool { return c == p.content }
-	if l := s.layout.Load(); l != nil && l.state == state && slices.EqualFunc(l.contents, pieces, same) {
+	if l := s.layout.Load(); l != nil && l.state == state && l.shared == s.node.shares(state) && slices.EqualFunc(l.contents, pieces, same) {
 		return l
 	}
 	return nil
 }
 
+// shares reports whether other nodes may read a table with a state, which may be nil.
+func (n *Node) shares(state *storage.TableState) bool {
+	return n.net != nil && (state == nil || n.backend.Replica() != nil)
+}
+
 // newLayout returns the layout of a version of the table s. Its pieces are those of the state, if
 // there is one, and then segments.
 func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular map[int]irregularSegment) (*layout, error) {
-	l := &layout{state: state, contents: make([]*content, len(pieces)), irregular: irregular}
+	l := &layout{state: state, contents: make([]*content, len(pieces)), irregular: irregular, shared: s.node.shares(state)}
 	for i, p := range pieces {
 		l.contents[i] = p.content
 	}

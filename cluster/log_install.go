@@ -159,7 +159,7 @@ func (in *installation) putTable(t *storage.TableState) {
 	entry := t.EntryWith(own)
 	c.entries.Put(entry)
 	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
-	in.resolve = in.resolve || entry != own || len(c.segments[t.ID])+len(c.hidden[t.ID]) > 0
+	in.resolve = in.resolve || entry != own || len(c.renamed) > 0 || len(c.segments[t.ID])+len(c.hidden[t.ID]) > 0
 	if in.tables[t.ID] == nil {
 		in.tables[t.ID], in.resolve = newHead(t.ID, in.Node), true
 	}

@@ -144,6 +144,7 @@ func TestWhatNeedsNoMajorityGoesOn(t *testing.T) {
 				up, ctx, warnings := m[1-down], t.Context(), 0
 				begun, refused := up.node.Begin(), up.node.Begin()
 				defer refused.Rollback()
+				wantRows(t, begun.Context(ctx), up.node, 0, 1, 2, 3)
 				appendNumbers(t, begun.Context(ctx), up.node, 4, 5)
 				m[down].crash()
 				up.awaitMembers(1)
@@ -156,7 +157,7 @@ func TestWhatNeedsNoMajorityGoesOn(t *testing.T) {
 				up.append(6, 7)
 				must(t, up.node.Rename(ctx, "t", "u"))
 				createNumbers(t, ctx, up.node, 2)
-				if warnings != 3 {
+				if warnings != 2 {
 					t.Errorf("%d warnings", warnings)
 				}
 				up.crash()
@@ -206,6 +207,47 @@ func TestEntriesOverrideTheLog(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTheLogKeepsANameThatAnEntryHasGivenToo(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		w.cutOff(m[2])
+		must(t, m[2].node.Rename(t.Context(), "t", "u"))
+		tx := m[0].node.Begin()
+		putNumbers(t, tx.Context(t.Context()), m[0].node.Create, "u", 7, 8)
+		must(t, tx.Commit(t.Context()))
+		w.heal()
+		w.wantTables("u[7] u@n0[0 1 2 3]")
+		must(t, m[1].tryLock())
+	})
+}
+
+func TestTransactionsThatOnlyAppendDoNotWait(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		ctx, plain, mixed := t.Context(), m[0].node.Begin(), m[1].node.Begin()
+		appendNumbers(t, plain.Context(ctx), m[0].node, 4, 5)
+		appendNumbers(t, mixed.Context(ctx), m[1].node, 5, 6)
+		before := mixed.Savepoint()
+		appendNumbers(t, mixed.Context(ctx), m[1].node, 6, 7)
+		m[2].append(7, 8)
+		m[2].delete(0)
+		index := m[0].node.LogStatus().Applied
+		must(t, plain.Commit(ctx))
+		if m[0].node.LogStatus().Applied != index {
+			t.Error("the append has used the log")
+		}
+		must(t, mixed.Lock(ctx, "t"))
+		wantRows(t, mixed.Context(ctx), m[1].node, 1, 2, 3, 4, 5, 6, 7)
+		mixed.RollbackTo(before)
+		must(t, errors.Join(deleteNumbers(t, mixed, func(n int64) bool { return n == 1 }), mixed.Commit(ctx)))
+		w.wantTables("t[2 3 4 5 7]")
+
+		reader := m[0].node.Begin()
+		appendNumbers(t, reader.Context(ctx), m[0].node, 8, 9)
+		wantRows(t, reader.Context(ctx), m[0].node, 2, 3, 4, 5, 7, 8)
+		m[2].delete(2)
+		wantErr(t, reader.Commit(ctx), ErrConflict)
+	})
 }
 
 // A node that is cut off merges a row that the others delete with rows that they have not seen.

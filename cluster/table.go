@@ -61,11 +61,11 @@ func (t *Table) View() string {
 
 // Shared reports whether other nodes know of this version of the table.
 func (t *Table) Shared() bool {
-	n, state := t.stored.node, t.state()
-	if state == nil && !t.hasRowIDs() {
-		return n.net != nil
+	n := t.stored.node
+	if state := t.state(); state != nil {
+		return t.version.shared && state.Revision > 0
 	}
-	return n.net != nil && n.backend.Replica() != nil && (state == nil && !n.knowsOlder() || state != nil && state.Revision > 0)
+	return n.net != nil && (!t.hasRowIDs() || n.logMode() == replicatedLog)
 }
 
 // Rows returns the number of rows.

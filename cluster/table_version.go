@@ -184,7 +184,7 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 		key.added = g.state.Schema.Columns[col]
 	}
 	var err error
-	m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, key, func(piece int) (*column.Dict, error) {
+	m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, g.shared, key, func(piece int) (*column.Dict, error) {
 		p, at := g.pieces[piece], g.positions[piece][col]
 		if at < 0 {
 			return g.fill(col).Dict, nil

@@ -18,6 +18,7 @@ type Tx struct {
 	ended      bool
 	mode       logMode                // of the node at the first lock
 	bypass     error                  // why it cannot use the log; see tx_entries.go
+	deferred   string                 // the name whose write lock it has deferred; see tx_deferred.go
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // of the node when the snapshot was taken
 	read       map[string]readVersion // by name: the tables that were read or locked

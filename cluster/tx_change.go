@@ -246,7 +246,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	if replaces {
 		return tx.LockSchema(ctx, name)
 	}
-	err := tx.LockLocal(ctx, name)
+	err := tx.lockOrBypass(ctx, name)
 	if err == nil && tx.snapshot().Has(name) {
 		err = ErrTableExists
 	}
@@ -255,7 +255,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 
 // lockName locks a table that is about to lose its name. In a cluster that needs no other node.
 func (tx *Tx) lockName(ctx context.Context, name string) error {
-	if err := tx.LockLocal(ctx, name); err != nil || tx.logError() != nil {
+	if err := tx.lockOrBypass(ctx, name); err != nil || tx.logError() != nil {
 		return err
 	}
 	return tx.LockSchema(ctx, name)

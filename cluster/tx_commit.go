@@ -22,7 +22,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	} else if len(changed) == 0 {
 		return nil
 	}
-	if tx.logError() == nil {
+	if tx.logError() == nil && !tx.isPlain() {
 		before := tx.Savepoint()
 		err := tx.commitRecord(ctx, changed)
 		if !errors.Is(err, ErrNoMajority) {
@@ -35,6 +35,9 @@ func (tx *Tx) Commit(ctx context.Context) error {
 }
 
 func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
+	if err := tx.takeDeferredLock(ctx); err != nil {
+		return err
+	}
 	n, mode := tx.node, tx.node.logMode()
 	for name, state := range changed {
 		if state == nil {

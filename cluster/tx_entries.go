@@ -10,7 +10,8 @@ import (
 )
 
 // A transaction that cannot use the log, because there is no majority or an older node, may still
-// do what one announcement of entries can: append to a table, or make, drop or rename one.
+// do what one announcement of entries can: append to a table, or make, drop or rename one. One
+// that only appends goes this way in any case (tx_deferred.go).
 
 // logError returns why tx cannot use the log, or nil.
 func (tx *Tx) logError() error {
@@ -90,7 +91,7 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 	}
 	if errors.Is(err, ErrNoTable) || errors.Is(err, ErrTableExists) {
 		return errChanged(cmp.Or(c.from, c.to))
-	} else if err == nil && !tx.isLegacy() {
+	} else if err == nil && errors.Is(tx.logError(), ErrNoMajority) {
 		n.warnOfBypass(ctx, cmp.Or(c.from, c.to))
 	}
 	return err
@@ -136,7 +137,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 		return err
 	}
 	w.stopFollowing()
-	if w.Of() != t.state().ID {
+	if w.Of() != t.state().ID || w.schemaVersion != t.state().SchemaVersion {
 		return storage.WithCleanup(ErrReplaced, w.Abort())
 	}
 	if exclusive {

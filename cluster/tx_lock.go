@@ -23,6 +23,14 @@ func (tx *Tx) Lock(ctx context.Context, name string) error {
 // LockLocal is Lock for a change that may do without the log, and so needs no other node: it
 // appends to the table, or makes, drops or renames it. Without a majority, that is all tx can do.
 func (tx *Tx) LockLocal(ctx context.Context, name string) error {
+	if deferred, err := tx.deferLock(ctx, name); deferred || err != nil {
+		return err
+	}
+	return tx.lockOrBypass(ctx, name)
+}
+
+// lockOrBypass takes the write lock. Without a majority it makes tx bypass the log.
+func (tx *Tx) lockOrBypass(ctx context.Context, name string) error {
 	if tx.isExclusive(name) {
 		return nil
 	}
@@ -64,6 +72,20 @@ func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...
 	} else if err := tx.logError(); exclusive && err != nil {
 		return err
 	}
+	if err := tx.takeDeferredLock(ctx); err != nil {
+		return err
+	}
+	if err := tx.acquire(ctx, name, kinds...); err != nil || !exclusive {
+		return err
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.exclusive[name] = true
+	return nil
+}
+
+// acquire takes all or none of some kinds of locks of a name, and moves the snapshot forward.
+func (tx *Tx) acquire(ctx context.Context, name string, kinds ...string) error {
 	taken := map[string]func(){}
 	defer func() { // unless tx has them
 		for _, release := range taken {
@@ -91,16 +113,13 @@ func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...
 	}
 	maps.Copy(tx.locks, taken)
 	clear(taken)
-	if exclusive {
-		tx.exclusive[name] = true
-	}
 	return nil
 }
 
 // wait waits for a lock. It returns nil if tx has it already.
 func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
 	tx.mu.Lock()
-	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0, tx.ended
+	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0 && tx.deferred == "", tx.ended
 	tx.mu.Unlock()
 	if ended {
 		return nil, errTxEnded
@@ -146,7 +165,9 @@ func (tx *Tx) unlock(lock string) {
 // takeLock takes one lock of a name for tx, wherever that kind is managed.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
-	if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.logMode() == localLog {
+	if kind == lockDeferred {
+		return n.locks.share(ctx, lockSchema+name)
+	} else if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.logMode() == localLog {
 		return n.locks.lock(ctx, kind+name)
 	}
 	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement

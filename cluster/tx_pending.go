@@ -170,7 +170,8 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 			changes{name: {TableState: now.logged[g.state.ID]}}.notePieces(logged)
 		}
 		for i, p := range g.pieces {
-			if o := now.origins[p.ID()]; tx.isPending(p.ID()) {
+			o := now.origins[p.ID()]
+			if tx.isPending(p.ID()) {
 				copied[i] = onDisk && !p.content.values.InPacks()
 			} else if mode != localLog && !logged[p.ID()] {
 				copied[i] = !isLarge(p.Rows(), 0, 0) && (o == nil || !o.Final)

@@ -150,6 +150,7 @@ func (tx *Tx) advance(locking string) error {
 	} else {
 		return errChanged(locking)
 	}
+	tx.rebase(next)
 	tx.base, tx.births = &next, n.births.Load()
 	n.transactions[tx] = true
 	return nil
@@ -248,7 +249,7 @@ func (tx *Tx) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, un
 // tx.mu must be held.
 func (tx *Tx) checkReads(now nameIndex) error {
 	for name, v := range tx.read {
-		if !v.same(now.readVersion(name)) {
+		if !v.same(now.readVersion(name)) && !tx.canRebase(name, now) {
 			return errChanged(name)
 		}
 	}

@@ -39,14 +39,16 @@ func TestReplaceAndDropInTransactions(t *testing.T) {
 	}
 }
 
-func TestATransactionOfAClusterDropsNoneOfSeveralTables(t *testing.T) {
-	c := NewConn(OpenNodes(t, 2, 2, Options{})[0])
+func TestWithoutAMajorityATransactionDropsNoneOfSeveralTables(t *testing.T) {
+	nodes, mesh := OpenMesh(t, 2, 2, Options{})
+	c := NewConn(nodes[0])
 	defer c.Close()
-	runAll(t, c, "CREATE TABLE a (x INT)", "CREATE TABLE b (x INT)", "BEGIN")
-	if got := Text(t, c, "DROP TABLE a, b", false); !strings.HasPrefix(got, "error") {
+	runAll(t, c, "CREATE TABLE a (x INT)", "CREATE TABLE b (x INT)", "BEGIN", "DROP TABLE a, b", "ROLLBACK", "BEGIN")
+	mesh.Kill(Core(nodes[1]).Node.ID())
+	if got := Text(t, c, "DROP TABLE a, b", false); !strings.Contains(got, "no majority") {
 		t.Errorf("DROP TABLE of two tables: %s", got)
 	}
-	runAll(t, c, "COMMIT", "FROM a, b")
+	runAll(t, c, "COMMIT", "FROM a, b", "DROP TABLE a, b")
 }
 
 func TestColumnsOfAParameterFollowItsValue(t *testing.T) {

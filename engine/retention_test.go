@@ -5,11 +5,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
@@ -63,12 +64,21 @@ func TestRetentionDeletesOldRows(t *testing.T) {
 	})
 }
 
-func TestRetentionIsRefusedInACluster(t *testing.T) {
-	e := OpenNodes(t, 2, 1, Options{})[0]
-	runAll(t, e, "CREATE TABLE t (ts DATE)")
-	if _, err := e.Query(t.Context(), "ALTER TABLE t SET (retain = '1 day', retain_by = ts)"); err == nil || !strings.Contains(err.Error(), "cluster") {
-		t.Error(err)
-	}
+func TestRetentionGoesOnUnderAnotherLeader(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		nodes, mesh := OpenMesh(t, 3, 2, Options{})
+		leader := slices.IndexFunc(nodes, func(e *Engine) bool { return Core(e).Node.LogStatus().Role == cluster.RoleLeader })
+		e := nodes[(leader+1)%3]
+		runAll(t, e, "CREATE TABLE t (ts TIMESTAMP)", "ALTER TABLE t SET (retain = '1 day', retain_by = ts)")
+		for want := int64(1); want <= 2; want++ {
+			runAll(t, e, "INSERT INTO t VALUES ('1999-01-01'), (NOW())")
+			time.Sleep(time.Minute)
+			if got := RowsOf(t, e, "SELECT COUNT(*) FROM t")[0][0].Int; got != want {
+				t.Errorf("%d rows, want %d", got, want)
+			}
+			mesh.Kill(Core(nodes[leader]).Node.ID())
+		}
+	})
 }
 
 // secrets are strings that no encoding hides, each as the least or greatest of its column.

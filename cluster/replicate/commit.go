@@ -16,6 +16,16 @@ import (
 // have read.
 const leaseTime = 50 * time.Millisecond
 
+// isRecent reports whether a contact with a majority still counts.
+func (g *group) isRecent(contact time.Time) bool {
+	select {
+	case <-g.changed:
+		return false
+	default:
+		return time.Since(contact) < leaseTime
+	}
+}
+
 // reachesMajority reports whether this node leads, and no request has shown that to be in vain.
 func (g *group) reachesMajority() bool {
 	return g.leads() && g.roster.Load().hasMajority(func(s seat) bool {
@@ -30,7 +40,7 @@ func (g *group) ReadIndex(ctx context.Context) (index uint64, err error) {
 	switch {
 	case !g.reachesMajority() || g.raw.BasicStatus().LeadTransferee != 0:
 		return 0, errNotLeader
-	case began.Sub(g.leaseFrom) < leaseTime:
+	case g.isRecent(g.leaseFrom):
 		return g.commit, nil
 	}
 	key, term := strconv.FormatUint(newID(), 36), g.term
@@ -80,13 +90,15 @@ type proposal struct {
 
 func (g *group) Commit(ctx context.Context, p storage.Proposal) error {
 	g.mu.Lock()
-	recent := time.Since(g.caughtUp) < leaseTime
+	recent := g.isRecent(g.caughtUp) && g.isLive(g.leaderNode())
 	g.mu.Unlock()
 	if !recent { // a proposal to a leader that is gone might end with an unknown outcome
 		if err := g.CatchUp(ctx); err != nil {
 			return err
 		}
 	}
+	// A founder is a majority by itself, while the others already answer queries.
+	g.awaitFor(ctx, peerTimeout, func() bool { return time.Since(g.founded) > peerTimeout || g.hasSettled() })
 	for range 4 {
 		p.ID, p.Node, p.Epoch = newID(), g.self.ID, g.store.State().Epochs[g.self.ID]
 		if err := g.propose(ctx, p); !errors.Is(err, storage.ErrFenced) {
@@ -172,7 +184,8 @@ func (g *group) appendEntry(ctx context.Context, patience time.Duration, propose
 	g.mu.Lock()
 	defer g.unlock()
 	var dropped error
-	if _, err := g.drive(0, func() { dropped = propose() }); dropped != nil {
+	_, err = g.drive(0, func() { dropped = propose() })
+	if dropped != nil {
 		return 0, errNotLeader
 	} else if err != nil {
 		return 0, fmt.Errorf("%w: %w", cluster.ErrUnavailable, err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -77,6 +78,7 @@ func (g *group) found(previous uint64, banned []string) error {
 		return err
 	}
 	r.Config = storage.LogEntry{Data: config, IsConfig: true, Sole: r.ID}
+	g.founded = time.Now()
 	return g.restart(r, state)
 }
 
@@ -121,7 +123,7 @@ func (g *group) join(ctx context.Context, to *report) error {
 	}
 	g.mu.Lock()
 	defer g.unlock()
-	r.ID = newID()
+	r.ID, g.founded = newID(), time.Now()
 	return g.restart(r, s)
 }
 

@@ -40,6 +40,7 @@ type group struct {
 	waiters map[chan struct{}]func() bool
 	started bool
 	view    consensus.View
+	changed <-chan struct{} // closed when view is stale
 
 	// See raft.go.
 	raw         *raft.RawNode // nil without a group
@@ -70,6 +71,7 @@ type group struct {
 	// See membership.go.
 	due      bool // another round of manage
 	founding bool
+	founded  time.Time // or joined
 	resigns  bool
 	stranded bool // the last round found that this node cannot get a leader now
 	lostTail bool // the leader has had entries of this node that are gone
@@ -89,7 +91,7 @@ func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group 
 func (g *group) Start(ctx context.Context) error {
 	view, changed := g.host.View()
 	g.mu.Lock()
-	g.view, g.started, g.due = view, true, true
+	g.view, g.changed, g.started, g.due = view, changed, true, true
 	err := g.load()
 	g.installed = g.commit
 	g.unlock()
@@ -114,11 +116,11 @@ func (g *group) Start(ctx context.Context) error {
 	return err
 }
 
-// hasSettled reports whether this node has a leader and a seat, and no promotion is due.
+// hasSettled reports whether this node has a leader, all have seats, and no promotion is due.
 func (g *group) hasSettled() bool {
 	r := g.roster.Load()
 	spare := slices.ContainsFunc(r.Seats, func(s seat) bool { return !s.Votes && g.isLive(s.ID) })
-	return g.leaderNode() != "" && r.seat(g.id) != nil && (!spare || r.voters() >= wantedVoters(len(r.Seats)))
+	return g.leaderNode() != "" && r.seat(g.id) != nil && r.hasAll(g.view.Live) && (!spare || r.voters() >= wantedVoters(len(r.Seats)))
 }
 
 // watch follows the members.
@@ -133,7 +135,7 @@ func (g *group) watch(changed <-chan struct{}) {
 		var view consensus.View
 		view, changed = g.host.View()
 		g.mu.Lock()
-		g.view, g.due = view, true
+		g.view, g.changed, g.due = view, changed, true
 		g.activate()
 		g.unlock()
 	}

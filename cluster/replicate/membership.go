@@ -53,7 +53,7 @@ func (m *manager) round() error {
 	m.mu.Unlock()
 	if now != m.told {
 		m.told, op = now, opNews
-	} else if follows && !slices.ContainsFunc(view.Live, func(n consensus.Node) bool { return !r.hasNode(n.ID) }) {
+	} else if follows && r.hasAll(view.Live) {
 		return nil
 	}
 

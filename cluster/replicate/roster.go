@@ -161,3 +161,8 @@ func (r *roster) next(of func(seat) standing, leader uint64) (c reconfiguration,
 func (r *roster) hasNode(id string) bool {
 	return slices.ContainsFunc(r.Seats, func(s seat) bool { return s.ID == id })
 }
+
+// hasAll reports whether each of some nodes has a seat.
+func (r *roster) hasAll(nodes []consensus.Node) bool {
+	return !slices.ContainsFunc(nodes, func(n consensus.Node) bool { return !r.hasNode(n.ID) })
+}

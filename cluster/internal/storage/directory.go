@@ -348,7 +348,7 @@ func (d *Directory) awaited(id string) bool {
 		return !errors.Is(err, ErrCorrupt) && !errors.Is(err, fs.ErrNotExist)
 	}
 	defer v.Close()
-	return m.Distributed || d.log.replica != nil // a transaction writes its pieces here first
+	return m.Distributed || d.log.replica != nil && !d.log.replica.IsSole() // a transaction writes its pieces here first
 }
 
 // Classify returns the kind of a file, which is its suffix, and the id in its name. For files that

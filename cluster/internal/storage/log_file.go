@@ -302,5 +302,6 @@ func (d *Directory) readLog() (changed bool, err error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = InFile(d.file(logFile), fmt.Errorf("%w: the file is missing", ErrCorrupt))
 	}
-	return false, fmt.Errorf("%w; without this log deleted rows would come back, so restore the directory from a backup", err)
+	return false, fmt.Errorf("%w; without this log deleted rows would come back, so restore the directory from a backup, "+
+		"or start one of several nodes with an empty directory", err)
 }

@@ -124,7 +124,11 @@ func TestABatchIsOneTransaction(t *testing.T) {
 }
 
 func TestBatchesInACluster(t *testing.T) {
-	c := serve(t, enginetest.OpenNodes(t, 2, 2, engine.Options{})[0], remote.ServeOptions{}).login(t)
+	nodes, mesh := enginetest.OpenMesh(t, 2, 2, engine.Options{})
+	c := serve(t, nodes[0], remote.ServeOptions{}).login(t)
+	c.query("CREATE TABLE t (a INT); CREATE TABLE u (a INT); SELECT b", "CREATE TABLE, CREATE TABLE, ERROR 42703, I")
+	c.query("TABLE t", "ERROR 42P01, I")
+	mesh.Kill(enginetest.Core(nodes[1]).Node.ID()) // without a majority the statements commit one by one
 	c.query("CREATE TABLE t (a INT); CREATE TABLE u (a INT); INSERT INTO t VALUES (1); INSERT INTO u VALUES (2); SELECT b",
 		"CREATE TABLE, CREATE TABLE, INSERT 0 1, INSERT 0 1, ERROR 42703, I")
 	if !strings.Contains(c.last.Detail, "4") {

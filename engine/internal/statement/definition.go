@@ -382,7 +382,8 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	for _, col := range cols {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
-	if d.enforce && !d.insists && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
+	_, asked := d.s.session.changed("constraints")
+	if d.enforce && !d.insists && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
 		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}

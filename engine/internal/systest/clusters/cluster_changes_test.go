@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-func TestOnlyInsertsWorkWhileANodeIsStopped(t *testing.T) {
+func TestOnlyInsertsWorkWithoutAMajority(t *testing.T) {
 	mesh := cluster.NewMesh()
-	a, b := enginetest.OpenEngine(t, engine.Options{}), enginetest.OpenEngine(t, engine.Options{})
+	a, b := enginetest.OpenEngine(t, engine.Options{}), enginetest.OpenEngine(t, engine.Options{Dir: t.TempDir()})
 	enginetest.JoinMesh(t, a, 2, mesh.Join("a"))
 	enginetest.JoinMesh(t, b, 2, mesh.Join("b"))
 	enginetest.RowsOf(t, b, "SET constraints = true")
@@ -28,7 +28,7 @@ func TestOnlyInsertsWorkWhileANodeIsStopped(t *testing.T) {
 	for statement, want := range map[string]string{
 		"INSERT INTO t (x) VALUES (2)": "",
 		"INSERT INTO t (y) VALUES (3)": "NOT NULL",
-		"DELETE FROM t WHERE x = 1":    "needs every node: node b",
+		"DELETE FROM t WHERE x = 1":    "no majority: changes need 2 of the 2 voters, and there is no answer from b",
 	} {
 		if _, err := tx.Exec(t.Context(), statement); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", statement, err)

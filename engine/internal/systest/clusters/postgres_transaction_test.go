@@ -15,7 +15,7 @@ func TestPostgresLoadsATableWithAKeyInACluster(t *testing.T) {
 	for line := range strings.Lines(`CREATE TABLE t (old INT) => 0 rows
 		BEGIN ISOLATION LEVEL READ COMMITTED => begun
 		DROP TABLE t => dropped
-		CREATE TABLE t (id INT PRIMARY KEY, s TEXT NOT NULL) => warning: PRIMARY KEY (id) is not checked, because a cluster cannot enforce keys
+		CREATE TABLE t (id INT PRIMARY KEY, s TEXT NOT NULL) => warning: PRIMARY KEY (id) is not checked, so that INSERT needs no majority
 		CREATE INDEX i ON t (s) => nothing to do
 		INSERT INTO t VALUES (1, 'a') => 1 row
 		SAVEPOINT s => set
@@ -27,8 +27,12 @@ func TestPostgresLoadsATableWithAKeyInACluster(t *testing.T) {
 		INSERT INTO t VALUES (NULL, 'd') => is NOT NULL
 		INSERT INTO t VALUES (1, 'e') ON CONFLICT (id) DO UPDATE SET s = excluded.s => 1 row
 		INSERT INTO t VALUES (3, 'f') => 1 row
-		ALTER TABLE t SET (constraints = true) => a cluster cannot write a table with an enforced key
-		CREATE TABLE u (id INT PRIMARY KEY) WITH (constraints = true) => a cluster cannot write a table with an enforced key
+		ALTER TABLE t SET (constraints = true) => would have (3) twice
+		CREATE TABLE u (id INT PRIMARY KEY) WITH (constraints = true) => 0 rows
+		INSERT INTO u VALUES (1), (1) => would have (1) twice
+		SET constraints = true => true
+		CREATE TABLE v (id INT PRIMARY KEY) => 0 rows
+		INSERT INTO v VALUES (1), (1) => would have (1) twice
 		BEGIN => begun
 		DELETE FROM t => 3 rows
 		SELECT 1 + => error
