@@ -41,16 +41,16 @@
 //	w, err := n.Append(ctx, "commits") // within tx, too
 //	err = tx.Commit(ctx)
 //
-// On a node without other members, Commit appends one record to the commit log. From then on the
-// log has the state of the table: its name, its [Schema], and a list of chunks of pieces, each with
-// a deletion vector. Columns have ids, so a piece may lack a column or have a dropped one. A Table
-// hides all this: it has only live rows and present columns (see the type layout).
+// Commit appends one record to the commit log. From then on the log has the state of the table: its
+// name, its [Schema], and a list of chunks of pieces, each with a deletion vector. Columns have
+// ids, so a piece may lack a column or have a dropped one. A Table hides all this: it has only live
+// rows and present columns (see the type layout).
 //
 // Appends outside a transaction are plain: they stay segments, and come after the list. A commit
-// adopts those of its snapshot, which a watermark names. So rows that it has not seen stay.
-// Segments are not merged across the watermark of an open transaction. A running append follows its
-// table to one that replaces it with the same definition, and else fails with ErrReplaced. To make
-// changes of the definition wait for it, call [Node.ShareSchema].
+// adopts the rows of those in its snapshot, so rows that it has not seen stay (segment_origin.go).
+// A node does not merge segments across the snapshot of its open transactions. A running append
+// follows its table to one that replaces it with the same definition, and else fails with
+// ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema].
 //
 // A transaction locks each name that it changes, and then moves its snapshot forward, unless it has
 // read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.
@@ -59,13 +59,20 @@
 // and stay mapped for the snapshots that have them.
 //
 // Compaction rewrites chunks of the list in their places, without the lock. Its commit carries over
-// the deletions since then, and leaves the version as it is. [Node.Vacuum] replaces a table by a
-// plain copy, which leaves the log.
+// the deletions since then, and leaves the version as it is. [Node.Vacuum] rewrites them all.
 //
-// The log is not replicated. A node that uses it is standalone, and admits no members (see
-// [ErrStandalone]). In a cluster a transaction can change one table, and Commit writes it out: as a
-// segment, or as a [Replacement], which needs all nodes (tx_cluster.go). A segment that depends on
-// the rows of its table, as that of an upsert does, needs all nodes too, and counts as a version.
+// # The log in a cluster
+//
+// One node and many commit the same records (log_commit.go). With peers, package cluster/replicate
+// orders them, and each node installs the resulting states (log_install.go). A transaction takes
+// its locks at the leader (write_lock.go), and prepares its pieces on their homes before it
+// proposes its record (piece_replicate.go). Pieces that leave the log are retained for the queries
+// of other nodes, which name a revision of the table (revisions.go).
+//
+// What only adds rows or tables goes by entries instead (see The catalogue), and needs no majority.
+// So does a lone DROP, RENAME or replacement of a table outside the log. Without a majority these
+// go by entries for all tables, and override the log (log_override.go); other changes fail with
+// [ErrNoMajority]. Beside nodes of older releases a change rewrites its table (tx_legacy.go).
 //
 // # Values and keys
 //
@@ -188,10 +195,11 @@
 // earlier releases a superseded table is a view called NAME@replaced, whose segments they retain.
 //
 // Two nodes that do not see each other can give two tables the same name. The names of tables
-// follow from the set of entries alone. Among live entries with the same name, the one with the
-// smallest (Made, ID) keeps it. The others are called NAME@MAKER, or NAME@ID if that is taken. If
-// the table with the name goes, the others get theirs permanently (see Node.pinRenamed). Nodes that
-// see each other lock a name before they assign it (see Node.lock).
+// follow from the set of entries alone. Among live entries with the same name, the one that has it
+// from the log keeps it, or else that with the smallest (Made, ID). The others are called
+// NAME@MAKER, or NAME@ID if that is taken. If the table with the name goes, the others get theirs
+// permanently (see Node.pinRenamed). Nodes that see each other lock a name before they assign it
+// (see Node.lock).
 //
 // # Repair
 //

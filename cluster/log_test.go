@@ -425,7 +425,8 @@ func TestANodeFarBehindGetsASnapshot(t *testing.T) {
 	})
 }
 
-// The disk of the leader or the coordinator fails at each write of a commit, and then all lose power.
+// The disk of the leader or the coordinator fails at each write of a commit, and then all lose
+// power.
 func TestACommitSurvivesACrashAtEveryWrite(t *testing.T) {
 	for victim := range 2 {
 		for step, done := int64(0), false; !done; step++ {

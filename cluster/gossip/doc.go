@@ -92,7 +92,8 @@
 //
 // # Standalone nodes
 //
-// A node without others may refuse all members for a while ([Gossip.Isolate]). Its metadata says
+// A single node of an older release refuses all members while it has a commit log, as one does
+// after the deprecated [Gossip.Isolate]. Its metadata says
 // so, because a node that joins gets the state of its seed before the seed can refuse it. Isolate
 // fails from the first exchange with a new node until that is a member, or has had time enough.
 //
@@ -107,7 +108,8 @@
 //
 // The catalogue is a grow-only set of entries, which are merged. Package cluster has the rules. A
 // merge that changes entries calls [Options.Store] first, which must make them durable. Only then
-// are the entries used and acknowledged.
+// are the entries used and acknowledged. Those whose place the commit log has taken are removed
+// ([Options.Keeps]).
 //
 //   - [Gossip.Announce] sends entries to every live member, until the member acknowledges them,
 //     dies or leaves. It gives up on a member that seems alive but is silent for 3 s, and on the

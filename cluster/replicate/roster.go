@@ -162,7 +162,7 @@ func (r *roster) hasNode(id string) bool {
 	return slices.ContainsFunc(r.Seats, func(s seat) bool { return s.ID == id })
 }
 
-// hasAll reports whether each of some nodes has a seat.
+// hasAll reports whether each of some nodes has a seat, or is banned.
 func (r *roster) hasAll(nodes []consensus.Node) bool {
-	return !slices.ContainsFunc(nodes, func(n consensus.Node) bool { return !r.hasNode(n.ID) })
+	return !slices.ContainsFunc(nodes, func(n consensus.Node) bool { return !r.hasNode(n.ID) && !slices.Contains(r.Banned, n.ID) })
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 )
 
-// logCollector returns the metrics of the commit log. Those of a scrape come from one call of status.
+// logCollector returns the metrics of the commit log. Those of a scrape come from one call of
+// status.
 func logCollector(status func() cluster.LogStatus) prometheus.CollectorFunc {
 	return func(out chan<- prometheus.Metric) {
 		gauge := func(name, help string, labels prometheus.Labels, value float64) {

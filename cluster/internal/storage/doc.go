@@ -29,7 +29,7 @@
 //	eau2.node.copy  a copy, for when eau2.node is damaged
 //	eau2.members    the other nodes that this one has seen, to find them again
 //	eau2.dropped    tombstones: ids of dropped tables, once there are many
-//	eau2.log        the commit log, while tables are in it
+//	eau2.log        the commit log, while tables are in it or it is replicated
 //	eau2.reserve    space for dropping tables and deleting rows on a full disk
 //	eau2.lock       locked while a process uses the directory; contains the id of the process
 //	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
@@ -73,7 +73,11 @@
 // one with a new snapshot replaces it. Its last bytes are kept for commits that only drop tables,
 // so that these work on a full disk.
 //
-// A directory has [LogFormat] while it has a log. The log goes when its last table does.
+// A [ReplicatedLog] is the same file. Its records are batches of Raft's entries, of which the
+// committed ones make the State. The commit index is synced only before a file goes because of it.
+//
+// A directory has [LogFormat] while it has a log. Unless that is replicated, it goes when its last
+// table does.
 //
 // # Order of writing
 //

@@ -59,7 +59,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// runInWorld runs the tests in namespaces. It builds eau2sh before, since that may need the network.
+// runInWorld runs the tests in namespaces. It builds eau2sh before, since that may need the
+// network.
 func runInWorld() (code int, err error) {
 	dir, err := os.MkdirTemp("", "eau2-history-")
 	if err != nil {
