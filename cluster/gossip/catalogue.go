@@ -29,6 +29,7 @@ func bucketOf(id string) int { return int(xxh3.HashString(id) % buckets) }
 type catalogue struct {
 	changing sync.Mutex           // held from looking for changes until they are made, also while store runs
 	keeps    func(id string) bool // see Options
+	pruned   int                  // live entries after the last prune
 
 	mu      sync.Mutex
 	entries cluster.Entries
@@ -64,9 +65,14 @@ func (c *catalogue) apply(entries []cluster.Entry, store func([]cluster.Entry) e
 		}
 	}
 	c.put(changed)
-	c.prune()
+	if len(storage.LiveEntries(&c.entries)) > c.pruned+pruneEvery {
+		c.prune()
+	}
 	return nil
 }
+
+// pruneEvery is the number of new entries after which the catalogue is pruned.
+const pruneEvery = 16
 
 // prune removes the entries that the node no longer keeps. c.changing must be held.
 func (c *catalogue) prune() {
@@ -80,6 +86,7 @@ func (c *catalogue) prune() {
 			c.mu.Unlock()
 		}
 	}
+	c.pruned = len(storage.LiveEntries(&c.entries))
 }
 
 // changes returns the entries that would change by merging, in order of ids.
@@ -135,6 +142,9 @@ func (c *catalogue) put(changed []cluster.Entry) {
 		c.digest[b] += hash - c.buckets[b][e.ID]
 		c.buckets[b][e.ID] = hash
 		c.entries.Put(e)
+	}
+	if e := changed[0]; len(changed) == 1 && e.Of != "" && e.From == 0 && e.Replaces == "" {
+		return // an append makes nothing obsolete
 	}
 	for id := range c.entries.Over() {
 		c.remove(id)

@@ -55,7 +55,8 @@ func (p *peers) unpack(request []byte) (kind string, body []byte, err error) {
 func (p *peers) conn(node string) (*wire.Conn, error) {
 	for _, m := range p.Members() {
 		if m.ID == node {
-			return p.pool.Get(m.Addr)
+			c, err := p.pool.Get(m.Addr)
+			return c, translateError(err)
 		}
 	}
 	return nil, fmt.Errorf("%w: node %s is not among the members", cluster.ErrUnavailable, node)
