@@ -141,8 +141,7 @@ func (n *Node) liveReplicas(ctx context.Context, s *stored) int {
 
 // mayStillCommit reports whether the entry or the record of a prepared table may still come. Only
 // the coordinator of its load can say that it will not. While that node does not answer, and is not
-// permanently lost, the table is retained. A coordinator that has restarted or given up cannot
-// speak for what it has proposed, so a fence decides that.
+// permanently lost, the table is retained. Otherwise a fence decides what it has proposed.
 func (n *Node) mayStillCommit(s *stored) bool {
 	m := s.manifest()
 	if n.net == nil || m == nil {
@@ -153,7 +152,7 @@ func (n *Node) mayStillCommit(s *stored) bool {
 	answer, err := n.call(ctx, Member{ID: m.Home}, kindAwait, []byte(s.id))
 	if len(answer) > 0 || err != nil && !n.permanentlyLost(m.Home) {
 		return true
-	} else if n.backend.Replica() == nil {
+	} else if err == nil || n.backend.Replica() == nil {
 		return false
 	}
 	g, err := n.logGroup()
@@ -168,12 +167,17 @@ func (n *Node) permanentlyLost(id string) bool {
 	return !slices.ContainsFunc(n.Lost(), func(l Lost) bool { return l.ID == id })
 }
 
-// commitStatus returns a byte if this node loads the table, or has it in its catalogue. Otherwise
-// it returns nothing.
-func (n *Node) commitStatus(id string) []byte {
+// commitStatus returns a byte if this node loads a piece, has it, or cannot know yet whether its
+// record has been committed. Otherwise it returns nothing.
+func (n *Node) commitStatus(ctx context.Context, id string) []byte {
 	n.mu.RLock()
-	defer n.mu.RUnlock()
-	if n.piece(nil, id) != nil || n.coordinating[id] {
+	needed := n.piece(nil, id) != nil || n.coordinating[id]
+	n.mu.RUnlock()
+	if !needed && id != "" && n.backend.Replica() != nil {
+		g, err := n.logGroup()
+		needed = err != nil || g.Settle(ctx) != nil || n.isLive(id)
+	}
+	if needed {
 		return []byte{1}
 	}
 	return nil

@@ -104,7 +104,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 	case kindForget:
 		return nil, n.forgetPrepared(string(request))
 	case kindAwait:
-		return n.commitStatus(string(request)), nil
+		return n.commitStatus(ctx, string(request)), nil
 	case kindKeep:
 		return n.durableChunks(string(request))
 	case kindInUse:

@@ -51,7 +51,7 @@ func (n *Node) Clustered() bool { return n.hasPeers() }
 // hasPeers reports whether other nodes have the tables of this one, or may come back with them.
 func (n *Node) hasPeers() bool {
 	if n.net != nil {
-		return len(n.Members()) > 1 || len(n.absent()) > 0
+		return !n.servesAlone()
 	} else if r := n.backend.Replica(); r != nil {
 		return !r.IsSole()
 	} else if n.backend.ClusterID() == "" || n.hasLog() {
@@ -59,6 +59,24 @@ func (n *Node) hasPeers() bool {
 	}
 	members, known := n.storedMembers()
 	return !known || members > 1
+}
+
+// servesAlone reports whether the Network knows no other node. Each change asks that several times,
+// so a yes is cached until the members change.
+func (n *Node) servesAlone() bool {
+	if changed := n.aloneUntil.Load(); changed != nil {
+		select {
+		case <-*changed:
+		default:
+			return true
+		}
+	}
+	changed := n.net.Changed()
+	alone := len(n.Members()) <= 1 && len(n.absent()) == 0
+	if alone && changed != nil {
+		n.aloneUntil.Store(&changed)
+	}
+	return alone
 }
 
 // storedMembers returns the number of nodes in the cluster when the directory was last served, if

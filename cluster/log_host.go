@@ -118,6 +118,14 @@ func (h *logHost) Suspect(node string) {
 	h.suspects.note(Member{ID: node}, time.Now(), ErrUnavailable)
 }
 
+func (h *logHost) Stall(err error) {
+	if err == nil {
+		h.stalled.Store(nil)
+	} else {
+		h.stalled.Store(&err)
+	}
+}
+
 func (h *logHost) Stop(err error) {
 	if net, ok := h.net.(interface{ Stop(error) }); ok {
 		net.Stop(err)

@@ -404,6 +404,67 @@ func TestForgetContinuesFromTheLongestLog(t *testing.T) {
 	})
 }
 
+// One of two voters cannot store its own commit. The commit is in the log of the
+// leader, and takes effect long after the homes have asked whether they may remove its rows.
+func TestThePiecesOfAnUnknownOutcomeStay(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		m, ctx := startMesh(t, 1, 1, true), t.Context()
+		createNumbers(t, ctx, m.nodes[0], 3)
+		must(t, deleting(t, m.nodes[0], 2).Commit(ctx))
+		m.nodes, m.disks = append(m.nodes, nil), append(m.disks, vfstest.NewDisk())
+		tx := deleting(t, m.start(1), 0)
+		appendNumbers(t, tx.Context(ctx), m.nodes[1], 5, 6)
+		m.disks[1].Fail(failLog)
+		wantErr(t, tx.Commit(ctx), ErrUnknownOutcome)
+		time.Sleep(2 * prepareTimeout)
+		m.kill(1)
+		m.disks[1].Fail(nil)
+		m.start(1)
+		time.Sleep(3 * prepareTimeout)
+		m.wantNumbers(1, 5)
+	})
+}
+
+func failLog(op vfstest.Op) error {
+	if op.Changes() && strings.Contains(op.String(), "eau2.log") {
+		return syscall.ENOSPC
+	}
+	return nil
+}
+
+func TestANodeThatCannotStoreTheLogSaysSo(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		var warnings atomic.Int64
+		m[0].node.SetHooks(Hooks{Warn: func(context.Context, string) { warnings.Add(1) }})
+		m[0].disk.Fail(failLog)
+		m[1].delete(0)
+		wantRows(t, t.Context(), m[0].node, 0, 1, 2, 3)
+		wantText(t, m[0].tryLock(), "no space")
+		m[0].disk.Fail(nil)
+		time.Sleep(time.Second)
+		w.wantTables("t[1 2 3]")
+		if warnings.Load() != 1 {
+			t.Errorf("%d warnings", warnings.Load())
+		}
+	})
+}
+
+func TestLeftoversDoNotFenceARunningNodeAgain(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		for row := 10; row < 20; row++ {
+			m[1].append(row, row+1)
+		}
+		m[1].delete(10)
+		m[2].crash() // it retains the adopted segments
+		must(t, m[2].start())
+		time.Sleep(2 * prepareTimeout)
+		synctest.Wait()
+		if fences, left := m[2].node.backend.State().Epochs[m[1].id], len(m[2].node.prepared); fences > 1 || left > 0 {
+			t.Errorf("%d fences, and %d pieces are left", fences, left)
+		}
+	})
+}
+
 func TestANodeFarBehindGetsASnapshot(t *testing.T) {
 	nodetest.Bubble(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 2, true), t.Context()

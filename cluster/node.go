@@ -72,6 +72,8 @@ type Node struct {
 	births        atomic.Uint64 // counts the stored pieces
 	hooks         Hooks
 	group         atomic.Pointer[consensus.Group] // nil unless it has joined, and can replicate the log
+	aloneUntil    atomic.Pointer[<-chan struct{}] // see servesAlone
+	stalled       atomic.Pointer[error]           // why it cannot store the commits of the others, or nil
 	revisions     revisions
 	compactor     compactor
 	retention     retention

@@ -115,7 +115,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	}
 	err := send(ctx, n.commitEntries(ctx, e, w.replacement))
 	confirmed := copies
-	if _, spread := w.sink.(*replicatingSink); err == nil && (spread || len(n.Members()) > 1) {
+	if _, spread := w.sink.(*replicatingSink); err == nil && (spread || n.hasPeers()) {
 		confirmed, err = n.confirm(ctx, s, copies)
 	}
 	_, here := n.entry(e.ID)

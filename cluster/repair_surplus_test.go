@@ -360,10 +360,11 @@ func (v *viewed) see(members ...Member) {
 	v.members = members
 }
 
-// view makes node i see the given members, and stops its repair.
+// view makes node i see the given members, and stops its repair and its log.
 func (m *mesh) view(i int) *viewed {
 	n := m.nodes[i]
 	n.repair.close()
+	n.stopLog()
 	v := &viewed{Network: n.net, members: n.net.Members()}
 	n.net = v
 	return v

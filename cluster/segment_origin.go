@@ -80,7 +80,7 @@ func isIrregular(state *storage.TableState, o *storage.Origin) bool {
 // segmentRefs returns references to segments of a table. That to an irregular one has its origin
 // after its id, because a worker may not have its entry.
 func (n nameIndex) segmentRefs(state *storage.TableState, ids []string) []string {
-	if len(n.origins) == 0 {
+	if state == nil || len(n.origins) == 0 {
 		return ids
 	}
 	refs := slices.Clone(ids)

@@ -48,6 +48,9 @@ func (n *Node) OnUnderReplication(f func(context.Context, UnderReplication)) {
 // checkReplication notes if a new table has fewer replicas than the live nodes could store. err is
 // why the last one is missing, if the caller knows.
 func (n *Node) checkReplication(ctx context.Context, table, id string, copies int, err error) {
+	if copies >= n.replicas || copies > 0 && !n.hasPeers() {
+		return
+	}
 	wanted := replicasOn(staying(n.Members()), n.replicas)
 	if copies >= wanted {
 		return

@@ -32,7 +32,12 @@ func (n *Node) Vacuum(ctx context.Context, name string) error {
 func (n *Node) NeedsVacuum(name string) bool {
 	now := n.Snapshot()
 	state := now.logged[now.ids[name]]
-	return state != nil && state.Vacuumed != state.Version
+	if state == nil {
+		return false
+	}
+	return state.Vacuumed != state.Version ||
+		slices.ContainsFunc(state.Chunks, func(c storage.Chunk) bool { return c.Deleted != nil }) ||
+		slices.ContainsFunc(now.segments[state.ID], func(id string) bool { return isIrregular(state, now.origins[id]) })
 }
 
 func (n *Node) rewriteTable(ctx context.Context, name string) error {

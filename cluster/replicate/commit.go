@@ -143,6 +143,7 @@ func (g *group) propose(ctx context.Context, p storage.Proposal) error {
 	case waiting.decided:
 		return waiting.err
 	case unanswered != nil: // without %w, so that nobody retries
+		g.abandoned++
 		return fmt.Errorf("%w: %v", storage.ErrUnknownOutcome, unanswered)
 	case waiting.skipped:
 		return fmt.Errorf("%w: this node fell behind the others meanwhile", storage.ErrUnknownOutcome)
@@ -163,6 +164,27 @@ func (g *group) Fence(ctx context.Context, node string) error {
 	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 		return g.sendProposal(ctx, leader, storage.Proposal{Node: node, Fence: true})
 	})
+}
+
+func (g *group) Settle(ctx context.Context) error {
+	select {
+	case g.settling <- struct{}{}:
+		defer func() { <-g.settling }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	g.mu.Lock()
+	abandoned := g.abandoned
+	g.mu.Unlock()
+	if abandoned == 0 {
+		return nil
+	} else if err := g.Fence(ctx, g.self.ID); err != nil {
+		return err
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.abandoned -= abandoned
+	return nil
 }
 
 // replicate commits an entry as the leader, and waits until the live nodes have installed it.

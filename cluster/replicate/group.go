@@ -66,6 +66,8 @@ type group struct {
 	proposals map[uint64]*proposal // of this node, by id
 	reads     map[string]uint64    // results of ReadIndex by its context; 0 while it runs
 	leaseFrom time.Time            // a majority has followed this leader since
+	abandoned int                  // proposals with an unknown outcome; those of earlier processes count as one
+	settling  chan struct{}        // has a value while Settle runs
 	caughtUp  time.Time
 
 	// See membership.go.
@@ -82,6 +84,7 @@ func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group 
 	g := &group{
 		host: host, store: store, self: host.Self(), began: time.Now(), waiters: map[chan struct{}]func() bool{},
 		peers: map[uint64]*peer{}, proposals: map[uint64]*proposal{}, reads: map[string]uint64{},
+		abandoned: 1, settling: make(chan struct{}, 1),
 	}
 	g.roster.Store(&roster{})
 	g.ctx, g.stop = context.WithCancel(context.Background())

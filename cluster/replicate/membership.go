@@ -172,7 +172,7 @@ func (m *manager) standingOf(s seat, all reports, view consensus.View) standing 
 		m.deadSince[s.RaftID] = time.Now()
 	}
 	switch {
-	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !s.Votes && !live && !hasNode(view.Missing, s.ID):
+	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !s.Votes && !live && (p != nil && p.resigns || !hasNode(view.Missing, s.ID)):
 		is.fitness = gone
 	case all[s.ID].Resigns, live && p != nil && p.resigns:
 		is.fitness = resigning

@@ -69,6 +69,7 @@ func (g *group) restore(r storage.Replica, s *storage.State) error {
 		return err
 	}
 	g.setRoster(next)
+	g.host.Stall(nil)
 	g.installed = min(g.installed, r.Applied-1) // the log of another group may be shorter
 	g.committed = append(g.committed, storage.Outcome{Index: r.Applied, State: g.store.State()})
 	for _, p := range g.proposals {
@@ -115,6 +116,9 @@ func (g *group) drive(replyTo uint64, f func()) (replies []*raftpb.Message, err 
 	})
 	if err != nil {
 		g.failedAt, g.failure = time.Now(), err
+		if !g.store.Replica().IsSole() {
+			g.host.Stall(err)
+		}
 		return nil, storage.WithCleanup(err, g.load())
 	}
 	return replies, nil
@@ -149,6 +153,9 @@ func (g *group) persist(ready raft.Ready) error {
 	outcomes, err := g.store.Save(b)
 	if err != nil {
 		return fmt.Errorf("write the commit log: %w", err)
+	}
+	if len(b.Entries) > 0 {
+		g.host.Stall(nil)
 	}
 	g.committed, g.term, g.commit = append(g.committed, outcomes...), b.Term, b.Commit
 	return g.log.add(ready.Entries)

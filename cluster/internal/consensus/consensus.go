@@ -36,6 +36,8 @@ type Host interface {
 	Install(s *storage.State, leads bool)
 	// Suspect says that a node has stopped answering, before gossip knows.
 	Suspect(node string)
+	// Stall says why the log cannot be stored, so that the node misses commits, or nil once it can.
+	Stall(error)
 	// Stop takes the node out of its cluster.
 	Stop(error)
 }
@@ -63,6 +65,9 @@ type Group interface {
 	Commit(ctx context.Context, p storage.Proposal) error
 	// Fence returns when all that a node has proposed so far is installed, or will never be.
 	Fence(ctx context.Context, node string) error
+	// Settle is Fence for the proposals of this node that no Commit waits for any more, those of an
+	// earlier process too. If there can be none, it does nothing.
+	Settle(ctx context.Context) error
 
 	Status() Status
 	// IsBanned reports whether a node was forgotten. It takes no lock.
