@@ -321,6 +321,7 @@ func TestADisturbedClusterKeepsChangesStrictlySerializable(t *testing.T) {
 		{"a change needs a majority", "", []*op{noMajority(change())}},
 		{"a query needs a majority", forbiddenError, []*op{noMajority(once(1, 2, sees("t")))}},
 		{"a plain INSERT needs a majority", forbiddenError, []*op{noMajority(insertsInto())}},
+		{"a replacement in a transaction needs one", "", []*op{noMajority(with(replacement(), func(o *op) { o.level = serializable }))}},
 		{"a lone replacement needs a majority", forbiddenError, []*op{noMajority(replacement())}},
 		{"a disk is full", "", []*op{fails(replacement(), diskFull)}},
 		{"no disk is full yet", forbiddenError, []*op{fails(change(), diskFull)}},

@@ -53,7 +53,7 @@ func (c *checker) allowed(o *op) bool {
 
 // mayNeedMajority reports whether o has tried more than a cluster can do by gossip.
 func mayNeedMajority(o *op) bool {
-	return !gossiped(o.lockingSteps()) || slices.ContainsFunc(o.steps, func(s *step) bool { return s.undone })
+	return !o.gossiped() || slices.ContainsFunc(o.steps, func(s *step) bool { return s.undone })
 }
 
 // columnDropped reports whether a column that o names may have been dropped before its end.

@@ -17,20 +17,21 @@ func allOnOneTable(steps []*step, kind func(*step) bool) bool {
 
 // onlyReplaces reports whether o is a lone CREATE OR REPLACE.
 func (o *op) onlyReplaces() bool {
-	return allOnOneTable(o.lockingSteps(), func(s *step) bool { return s.replaces })
+	return o.level == autocommit && allOnOneTable(o.lockingSteps(), func(s *step) bool { return s.replaces })
 }
 
-// gossiped reports whether a cluster can commit these locking steps without a majority.
-func gossiped(steps []*step) bool {
+// gossiped reports whether a cluster can commit o without a majority.
+func (o *op) gossiped() bool {
+	steps := o.lockingSteps()
 	return len(steps) == 0 || allOnOneTable(steps, func(s *step) bool { return s.plain }) ||
-		len(steps) == 1 && (steps[0].replaces || steps[0].rename != keepsName)
+		len(steps) == 1 && (o.onlyReplaces() || steps[0].rename != keepsName)
 }
 
 // isChange reports whether o must go through the commit log, whatever fails.
 func (o *op) isChange() bool {
 	steps := o.lockingSteps()
 	writes := slices.ContainsFunc(steps, func(s *step) bool { return len(s.writes) > 0 || s.alters || s.replaces })
-	return writes && !o.plain && !gossiped(steps) && !o.onlyReplaces()
+	return writes && !o.plain && !o.gossiped() && !o.onlyReplaces()
 }
 
 // indexForks finds the tables of which a lone CREATE OR REPLACE may have missed commits. That

@@ -89,7 +89,7 @@ func (s *session) isPlain(o *op) bool {
 		}
 		inserts = inserts || st.plain
 	}
-	return inserts && (o.level != serializable || s.cluster && gossiped(o.lockingSteps()))
+	return inserts && (o.level != serializable || s.cluster && o.gossiped())
 }
 
 // exec runs a statement of the operation, and reports whether it has succeeded.
