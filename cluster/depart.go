@@ -42,7 +42,7 @@ func (n *Node) resign(ctx context.Context) error {
 		if err := (*g).Resign(ctx); !errors.Is(err, ErrNoMajority) {
 			return err
 		}
-		n.warn(ctx, "there is no majority, so this node still counts as a voter: run ALTER CLUSTER FORGET for it at another")
+		n.warn(ctx, "there is no majority, so this node counts as a missing voter until there is one again")
 	}
 	return nil
 }

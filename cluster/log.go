@@ -176,9 +176,10 @@ func (n *Node) Forget(ctx context.Context, names ...string) (forced bool, err er
 	return forced, storage.Wrap(Error{Op: "forget nodes", Chunk: -1}, err)
 }
 
-func (n *Node) isBanned(m Member) bool {
+// isGone reports whether the log says that a node will not come back. Gossip may have missed that.
+func (n *Node) isGone(m Member) bool {
 	g := n.group.Load()
-	return g != nil && (*g).IsBanned(m.ID)
+	return g != nil && (*g).IsGone(m.ID)
 }
 
 // Hooks are what a node tells its engine. Each may be nil, and must not call the node.

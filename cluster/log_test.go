@@ -334,6 +334,34 @@ func TestVotersFollowTheNodes(t *testing.T) {
 	})
 }
 
+func TestANodeThatWasAwayLearnsWhoHasLeft(t *testing.T) {
+	for away := 1; away <= 3; away += 2 { // with a majority, and without
+		t.Run(fmt.Sprint(away, " away"), func(t *testing.T) {
+			inWorld(t, 5, func(t *testing.T, w *world, m []*machine) {
+				for _, m := range m[:away] {
+					m.leave()
+				}
+				must(t, m[4].node.Depart(t.Context()))
+				m[4].leave()
+				for _, m := range m[:away] {
+					must(t, m.start())
+				}
+				w.wantVoters(3, 3)
+				if lost := m[0].node.Lost(); len(lost) > 0 {
+					t.Errorf("it expects %v back", lost)
+				}
+				must(t, m[4].start())
+				w.wantVoters(5, 5)
+				m[4].crash()
+				m[0].awaitMembers(4)
+				if lost := m[0].node.Lost(); len(lost) != 1 {
+					t.Errorf("after its return and a crash, it expects %v back", lost)
+				}
+			})
+		})
+	}
+}
+
 func TestTheDirectoryOfAMemberRefusesRecords(t *testing.T) {
 	inWorld(t, 2, func(t *testing.T, w *world, m []*machine) {
 		reader := open(t, Options{Dir: dataDir, FS: m[1].disk, ReadOnly: true})

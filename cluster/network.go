@@ -127,7 +127,7 @@ func (n *Node) Lost() []Lost {
 	if n.net == nil {
 		return nil
 	}
-	return slices.DeleteFunc(n.net.Lost(), func(l Lost) bool { return time.Since(l.Since) > lostTime || n.isBanned(l.Member) })
+	return slices.DeleteFunc(n.net.Lost(), func(l Lost) bool { return time.Since(l.Since) > lostTime || n.isGone(l.Member) })
 }
 
 // absent returns the ids of the nodes that may come back: those that have died, however long ago,
@@ -137,7 +137,7 @@ func (n *Node) absent() (ids []string) {
 		return nil
 	}
 	for _, l := range n.net.Lost() {
-		if !n.isBanned(l.Member) {
+		if !n.isGone(l.Member) {
 			ids = append(ids, l.ID)
 		}
 	}
@@ -162,7 +162,7 @@ func (n *Node) missing() []Member {
 // stopped returns the nodes that were stopped, if the Network has a method Stopped that lists them.
 func (n *Node) stopped() []Member {
 	if net, ok := n.net.(interface{ Stopped() []Member }); ok {
-		return slices.DeleteFunc(net.Stopped(), n.isBanned)
+		return slices.DeleteFunc(net.Stopped(), n.isGone)
 	}
 	return nil
 }

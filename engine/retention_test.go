@@ -138,6 +138,27 @@ func TestVacuumRemovesDeletedValuesFromTheDisk(t *testing.T) {
 	}
 }
 
+func TestVacuumRemovesDeletedValuesFromAllNodes(t *testing.T) {
+	mesh, dirs := cluster.NewMesh(), []string{t.TempDir(), t.TempDir(), t.TempDir()}
+	var e *Engine
+	for _, dir := range dirs {
+		e = OpenEngine(t, Options{Dir: dir})
+		JoinMesh(t, e, 2, mesh.Join(filepath.Base(dir)))
+	}
+	withSecrets(t, e)
+	for _, want := range []int{len(secrets), 0} {
+		for _, dir := range dirs {
+			if found := secretsIn(t, dir); len(found) != want {
+				t.Errorf("%s has %q, want %d of them", dir, found, want)
+			}
+		}
+		runAll(t, e, "VACUUM")
+	}
+	if _, err := e.Query(ReadOnly(t.Context()), "VACUUM t"); err != nil {
+		t.Errorf("with nothing to do: %v", err)
+	}
+}
+
 func TestBackupHasTheSchemaAndNoDeletedValues(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	withSecrets(t, e)

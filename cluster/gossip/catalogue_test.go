@@ -149,3 +149,16 @@ func BenchmarkCompare(b *testing.B) {
 		b.ReportMetric(float64(n), "bytes")
 	}
 }
+
+func TestEntriesThatTheNodeNoLongerKeepsAreNotPassedOn(t *testing.T) {
+	kept, tombstone := cluster.Entry{ID: "a", Name: "a"}, cluster.Entry{ID: "b", Dropped: true}
+	c, err := newCatalogue([]cluster.Entry{kept, tombstone, {ID: "logged", Name: "c"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.keeps = func(id string) bool { return id == kept.ID }
+	without, _ := newCatalogue([]cluster.Entry{kept, tombstone})
+	if got := c.differing(digest{}); !slices.Equal(got, []cluster.Entry{kept, tombstone}) || c.sum() != without.sum() {
+		t.Errorf("it passes on %v", got)
+	}
+}

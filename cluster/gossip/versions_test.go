@@ -42,6 +42,21 @@ func TestNeighbouringVersionsWorkTogether(t *testing.T) {
 	})
 }
 
+func TestARequiredProtocolKeepsOlderNodesOut(t *testing.T) {
+	simulated(t, func(t *testing.T, w *world) {
+		first := w.node(0)
+		if err := first.startAs(3, 2, first.seed()); err != nil {
+			t.Fatal(err)
+		}
+		for i, want := range []error{cluster.ErrProtocol, nil} {
+			first.g.RequireProtocol([]byte{3, 0}[i])
+			if err := w.node(1).startAs(2, 2, first.seed()); !errors.Is(err, want) {
+				t.Fatalf("got %v, want %v", err, want)
+			}
+		}
+	})
+}
+
 func TestOtherVersionsAreRefused(t *testing.T) {
 	for _, test := range []struct {
 		name            string

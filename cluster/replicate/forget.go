@@ -43,7 +43,7 @@ func (g *group) Forget(ctx context.Context, names []string) (forced bool, err er
 	}
 	g.awaitFor(ctx, leaderTimeout, func() bool {
 		now := g.roster.Load()
-		return g.IsBanned(lost[0]) && !slices.ContainsFunc(lost, now.hasNode) && g.hasSettled()
+		return g.isBanned(lost[0]) && !slices.ContainsFunc(lost, now.hasNode) && g.hasSettled()
 	})
 	return forced, nil
 }

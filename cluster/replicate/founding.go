@@ -72,7 +72,7 @@ func (g *group) found(previous uint64, banned []string) error {
 		last, _ := replica.Last()
 		r.Applied, state = last+1, replica.StateAtEnd(state)
 	}
-	empty := &roster{Group: newID(), Generation: old.Generation + 1, Banned: slices.Concat(old.Banned, banned)}
+	empty := &roster{Group: newID(), Generation: old.Generation + 1, Banned: slices.Concat(old.Banned, banned), Resigned: old.Resigned}
 	config, err := proto.Marshal(empty.encode(reconfiguration{raftpb.ConfChangeAddNode, seat{Node: g.self, RaftID: r.ID}}))
 	if err != nil {
 		return err

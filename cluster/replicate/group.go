@@ -75,8 +75,9 @@ type group struct {
 	founding bool
 	founded  time.Time // or joined
 	resigns  bool
-	stranded bool // the last round found that this node cannot get a leader now
-	lostTail bool // the leader has had entries of this node that are gone
+	resigned map[string]bool // ids of the nodes that have told this one, until the roster has them
+	stranded bool            // the last round found that this node cannot get a leader now
+	lostTail bool            // the leader has had entries of this node that are gone
 	banned   error
 }
 
@@ -84,7 +85,7 @@ func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group 
 	g := &group{
 		host: host, store: store, self: host.Self(), began: time.Now(), waiters: map[chan struct{}]func() bool{},
 		peers: map[uint64]*peer{}, proposals: map[uint64]*proposal{}, reads: map[string]uint64{},
-		abandoned: 1, settling: make(chan struct{}, 1),
+		resigned: map[string]bool{}, abandoned: 1, settling: make(chan struct{}, 1),
 	}
 	g.roster.Store(&roster{})
 	g.ctx, g.stop = context.WithCancel(context.Background())
@@ -230,7 +231,7 @@ func (g *group) Status() consensus.Status {
 
 func (g *group) seatIsLive(s seat) bool { return g.isLive(s.ID) }
 
-func (g *group) IsBanned(node string) bool { return slices.Contains(g.roster.Load().Banned, node) }
+func (g *group) isBanned(node string) bool { return slices.Contains(g.roster.Load().Banned, node) }
 
 func (g *group) Close() {
 	ctx, cancel := context.WithTimeout(g.ctx, electionTimeout)

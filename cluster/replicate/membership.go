@@ -63,7 +63,7 @@ func (m *manager) round() error {
 		m.expel()
 		return nil
 	}
-	maps.DeleteFunc(all, func(node string, _ report) bool { return m.IsBanned(node) })
+	maps.DeleteFunc(all, func(node string, _ report) bool { return m.isBanned(node) })
 	var err error
 	switch {
 	case newest.Roster.compare(&own.Roster) > 0 || lostTail && newest.Node.ID != m.self.ID:
@@ -121,6 +121,9 @@ func (m *manager) lead(all reports, view consensus.View) error {
 	if m.survives(all, view) {
 		return m.found(m.roster.Load().Group, nil)
 	}
+	if err := m.recordResignations(all); err != nil {
+		return err
+	}
 	for {
 		m.mu.Lock()
 		r, self := m.roster.Load(), m.id
@@ -152,7 +155,7 @@ func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfigu
 	for _, report := range all {
 		if report.Roster.Group != r.Group {
 			m.told, err = [2]uint64{}, errUnsettled
-		} else if !r.hasNode(report.Node.ID) && !m.IsBanned(report.Node.ID) {
+		} else if !r.hasNode(report.Node.ID) && !m.isBanned(report.Node.ID) {
 			return reconfiguration{raftpb.ConfChangeAddLearnerNode, seat{Node: report.Node, RaftID: report.RaftID}}, true, nil
 		}
 	}
@@ -163,18 +166,15 @@ func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfigu
 func (m *manager) standingOf(s seat, all reports, view consensus.View) standing {
 	p, live := m.peerOf(s.RaftID), hasNode(view.Live, s.ID)
 	is := standing{volatile, p == nil || all.occupies(s) && !p.failed && !p.slow && p.installed >= all[m.self.ID].Applied}
-	if p != nil && all.occupies(s) {
-		p.resigns = all[s.ID].Resigns
-	}
 	if live {
 		delete(m.deadSince, s.RaftID)
 	} else if m.deadSince[s.RaftID].IsZero() {
 		m.deadSince[s.RaftID] = time.Now()
 	}
 	switch {
-	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !s.Votes && !live && (p != nil && p.resigns || !hasNode(view.Missing, s.ID)):
+	case m.isBanned(s.ID), all.supersedes(s, view.Live), !live && (m.IsGone(s.ID) || !s.Votes && !hasNode(view.Missing, s.ID)):
 		is.fitness = gone
-	case all[s.ID].Resigns, live && p != nil && p.resigns:
+	case m.IsGone(s.ID):
 		is.fitness = resigning
 	case !live && time.Since(m.deadSince[s.RaftID]) >= replaceAfter:
 		is.fitness = dead
@@ -199,31 +199,4 @@ func (g *group) reconfigure(ctx context.Context, old *roster, change *raftpb.Con
 	}
 	g.awaitPeers(ctx, electionTimeout, index)
 	return nil
-}
-
-func (g *group) Resign(ctx context.Context) error {
-	resigned := func() bool {
-		r := g.roster.Load()
-		return r.seat(g.id) == nil || !r.seat(g.id).Votes || len(g.view.Live) < 2
-	}
-	g.mu.Lock()
-	g.resigns, g.due = true, true
-	done := resigned()
-	g.unlock()
-	if done {
-		return nil
-	}
-	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
-		if _, err := g.call(ctx, leader, envelope{op: opNews}); err != nil {
-			return err
-		}
-		g.awaitFor(ctx, electionTimeout, func() bool {
-			done = resigned()
-			return done || g.leaderNode() != leader || !g.isLive(leader) || g.leads() && !g.reachesMajority()
-		})
-		if !done {
-			return errNotLeader
-		}
-		return nil
-	})
 }

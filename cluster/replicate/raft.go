@@ -80,6 +80,9 @@ func (g *group) restore(r storage.Replica, s *storage.State) error {
 
 func (g *group) setRoster(r *roster) {
 	old := g.roster.Swap(r)
+	for _, node := range r.Resigned {
+		delete(g.resigned, node)
+	}
 	for id, p := range g.peers {
 		if old.Group != r.Group || r.seat(id) == nil && id != g.leader {
 			p.stop()
@@ -275,7 +278,7 @@ func (g *group) transferLeadership(ctx context.Context) bool {
 	r, best := g.roster.Load(), (*peer)(nil)
 	answers := func(s seat) bool { return g.peers[s.RaftID] != nil && !g.peers[s.RaftID].failed && g.isLive(s.ID) }
 	for _, s := range r.Seats {
-		if p := g.peers[s.RaftID]; s.Votes && answers(s) && !p.resigns && (best == nil || p.installed > best.installed) {
+		if p := g.peers[s.RaftID]; s.Votes && answers(s) && !g.resigned[s.ID] && !g.IsGone(s.ID) && (best == nil || p.installed > best.installed) {
 			best = p
 		}
 	}

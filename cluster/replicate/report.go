@@ -3,6 +3,7 @@ package replicate
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,11 +14,12 @@ import (
 
 // report is what a node says about its log.
 type report struct {
-	Node    consensus.Node
-	Roster  roster
-	RaftID  uint64
-	Leads   bool
-	Resigns bool
+	Node     consensus.Node
+	Roster   roster
+	RaftID   uint64
+	Leads    bool
+	Resigns  bool
+	Resigned []string // ids of other nodes that it has heard resign
 
 	Applied, Last, LastTerm uint64
 
@@ -40,7 +42,7 @@ func (g *group) answerReport(request envelope) (envelope, error) {
 	}
 	r := report{
 		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Resigns: g.resigns,
-		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began,
+		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began, Resigned: slices.Sorted(maps.Keys(g.resigned)),
 	}
 	if replica := g.store.Replica(); replica != nil {
 		r.Applied = replica.Applied
@@ -51,7 +53,10 @@ func (g *group) answerReport(request envelope) (envelope, error) {
 	switch {
 	case request.op == opDoubt && request.group == r.Roster.Group:
 		g.doubt()
+	case request.op == opResign:
+		g.resigned[request.from], g.due = true, true
 	case request.op == opNews && request.from != g.self.ID:
+		delete(g.resigned, request.from)
 		g.doubts = g.doubts || request.group != r.Roster.Group && request.group != 0 || request.from == g.leaderNode()
 		g.due = true
 		g.activate()

@@ -20,6 +20,7 @@ type roster struct {
 	Generation uint64 // counts the groups of the cluster, from 1
 	Seats      []seat
 	Banned     []string // ids of nodes
+	Resigned   []string // ids of the last maxResigned nodes that have left for good
 }
 
 // seat is a node in a roster.

@@ -30,8 +30,9 @@ const (
 
 	// These need no common group. Each reply is a report.
 	opReport
-	opDoubt // the sender misses the leader
-	opNews  // the sender has started, joined a group or resigned
+	opDoubt  // the sender misses the leader
+	opNews   // the sender has started, or joined a group
+	opResign // the sender will not come back
 )
 
 // envelope is a request or a reply.
@@ -90,12 +91,12 @@ func (g *group) Handle(ctx context.Context, b []byte) ([]byte, error) {
 
 func (g *group) answer(ctx context.Context, request envelope) (reply envelope, err error) {
 	switch request.op {
-	case opReport, opDoubt, opNews:
+	case opReport, opDoubt, opNews, opResign:
 		return g.answerReport(request)
 	case opStep:
 		return g.answerStep(ctx, request)
 	}
-	if request.group != g.roster.Load().Group || g.IsBanned(request.from) {
+	if request.group != g.roster.Load().Group || g.isBanned(request.from) {
 		return reply, errNotLeader
 	}
 	var nodes []string
@@ -130,7 +131,6 @@ type peer struct {
 	installed uint64
 	failed    bool // the last request has
 	slow      bool // it was too late for a commit, and has not caught up since
-	resigns   bool
 }
 
 // peerOf returns the peer with a Raft id, or nil if its node is unknown.

@@ -70,8 +70,8 @@ type Group interface {
 	Settle(ctx context.Context) error
 
 	Status() Status
-	// IsBanned reports whether a node was forgotten. It takes no lock.
-	IsBanned(node string) bool
+	// IsGone reports whether a node was forgotten or has resigned. It takes no lock.
+	IsGone(node string) bool
 	// Forget bans nodes by their names. forced means that this took a new group; see cluster.Node.
 	Forget(ctx context.Context, names []string) (forced bool, err error)
 	// Resign gives up the vote of a node that will not come back.
