@@ -395,11 +395,10 @@ func (c *chaos) disagreement() error {
 	if err := c.strangers(); err != nil {
 		return err
 	}
-	settled, err := c.checkLedger()
-	if err != nil {
+	if err := c.checkLedger(); err != nil {
 		return err
 	}
-	settled = append(settled, "numbers")
+	settled := []string{"ledger", "numbers"}
 	for _, t := range c.tables.all() {
 		may, sure := t.contents()
 		if sure {

@@ -26,9 +26,6 @@ type ledgerRow struct {
 
 const absent = -1
 
-// recoveredLedger gets the rows that a node has accepted while another one rewrote the ledger.
-const recoveredLedger = "ledger@recovered"
-
 // changeLedger runs a random statement on a client's rows, and returns those that it may change
 // next.
 func (c *chaos) changeLedger(n *node, r *rand.Rand, own []*ledgerRow) []*ledgerRow {
@@ -50,9 +47,18 @@ func (c *chaos) changeLedger(n *node, r *rand.Rand, own []*ledgerRow) []*ledgerR
 		}
 	}
 	begun := time.Now()
-	_, err := c.ask(n, text)
+	changes := row.v != absent
+	if changes {
+		text += " RETURNING id"
+	}
+	answer, err := c.ask(n, text)
 	c.ended(n, text, true, begun, err)
-	if err == nil {
+	if err == nil && changes && answer == "" { // the row is late, and counts as inserted afterwards
+		row.maybe = row.v
+		if !c.parted.Load() {
+			c.wrong("%s at %s finds no row", text, n.name)
+		}
+	} else if err == nil {
 		row.v = row.maybe
 	} else if refused(err) {
 		row.maybe = row.v
@@ -66,41 +72,35 @@ func (c *chaos) changeLedger(n *node, r *rand.Rand, own []*ledgerRow) []*ledgerR
 // refused reports whether an error promises that the statement has changed nothing.
 func refused(err error) bool {
 	text := err.Error()
-	return !strings.Contains(text, "unknown") && (strings.Contains(text, "conflict") || strings.Contains(text, "needs every node"))
+	return !strings.Contains(text, "unknown") && (strings.Contains(text, "conflict") || strings.Contains(text, "no majority"))
 }
 
-// checkLedger returns the names of the ledger's tables, or an error if a row is lost, there twice,
-// or not as its last statement has left it. No client may run.
-func (c *chaos) checkLedger() (tables []string, err error) {
-	found, late := map[int]int{}, map[int]bool{}
-	for _, table := range []string{"ledger", recoveredLedger} {
-		answer, err := c.askAll(fmt.Sprintf("SELECT id, v FROM %q ORDER BY id", table))
-		if err != nil {
-			return nil, err
+// checkLedger returns an error if a row is lost, there twice, or not as its last statement has left
+// it. No client may run.
+func (c *chaos) checkLedger() error {
+	answer, err := c.askAll("SELECT id, v FROM ledger ORDER BY id")
+	if err != nil {
+		return err
+	}
+	found := map[int]int{}
+	for line := range strings.Lines(answer) {
+		var id, v int
+		if _, err := fmt.Sscan(line, &id, &v); err != nil {
+			return err
 		}
-		if answer == noTable {
-			continue
+		if _, twice := found[id]; twice {
+			return fmt.Errorf("row %d of the ledger is there twice", id)
 		}
-		tables = append(tables, table)
-		for line := range strings.Lines(answer) {
-			var id, v int
-			if _, err := fmt.Sscan(line, &id, &v); err != nil {
-				return nil, err
-			}
-			if _, twice := found[id]; twice {
-				return nil, fmt.Errorf("row %d of the ledger is there twice, also in %s", id, table)
-			}
-			found[id], late[id] = v, table == recoveredLedger
-		}
+		found[id] = v
 	}
 	for _, row := range c.ledger.rows {
 		v, there := found[row.id]
 		if !there {
 			v = absent
 		}
-		if v != row.v && v != row.maybe && !late[row.id] { // later statements did not find a late row
-			return nil, fmt.Errorf("row %d of the ledger has the value %d in place of %d or %d (%d: there is none)", row.id, v, row.v, row.maybe, absent)
+		if v != row.v && v != row.maybe {
+			return fmt.Errorf("row %d of the ledger has the value %d in place of %d or %d (%d: there is none)", row.id, v, row.v, row.maybe, absent)
 		}
 	}
-	return tables, nil
+	return nil
 }
