@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -131,4 +132,38 @@ const maxEnded = 256
 func (c *catalogue) gossips(id string) bool {
 	e, live := c.live()[id]
 	return live && (c.logged[id] == nil || c.logged[id].OverriddenBy(e))
+}
+
+// awaitSuccessors lets a node catch up with the log before entries free a name. Gossip may bring
+// the end of a table first, whose successor only the log has. The wait is shorter than the patience
+// of an announcement, and there is none without a live majority.
+func (n *Node) awaitSuccessors(entries []Entry) {
+	if n.backend.Replica() == nil || !n.freesName(entries) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
+	defer cancel()
+	for s := n.LogStatus(); 2*s.LiveVoters > s.Voters && errors.Is(n.catchUpWithLog(ctx), ErrNoMajority); {
+		select { // after a pause, connections take a moment to come back
+		case <-time.After(lockTimeout / 20):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// freesName reports whether entries end a table, and have no other one with its name.
+func (n *Node) freesName(entries []Entry) bool {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	freed := map[string]bool{}
+	for _, e := range entries {
+		if !storage.HasValues(e) && n.catalogue.isNamed(e.ID) {
+			freed[n.catalogue.name(e.ID)] = true
+		}
+	}
+	for _, e := range entries {
+		delete(freed, e.Name)
+	}
+	return len(freed) > 0
 }

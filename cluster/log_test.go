@@ -477,6 +477,18 @@ func TestANodeThatCannotStoreTheLogSaysSo(t *testing.T) {
 	})
 }
 
+func TestGossipDoesNotEndATableBeforeTheLogBringsItsSuccessor(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		behind := m[2].node
+		old := behind.Snapshot().ids["t"]
+		m[2].disk.Fail(failLog)
+		must(t, copyInPlace(t.Context(), m[0].node))
+		time.AfterFunc(lockTimeout/2, func() { m[2].disk.Fail(nil) })
+		must(t, (*handler)(behind).Merge([]Entry{{ID: old, Dropped: true}}))
+		w.wantTables("t[0 1 2 3]")
+	})
+}
+
 func TestLeftoversDoNotFenceARunningNodeAgain(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
 		for row := 10; row < 20; row++ {
