@@ -52,6 +52,7 @@ type Gossip struct {
 	cluster   atomic.Pointer[string]
 
 	keys       *memberlist.Keyring // nil if the cluster has no secret
+	address    netip.AddrPort      // by which others reach the gossip of this node
 	everywhere uint16              // port where the node listens at all addresses of the machine; 0 if it does not
 
 	ctx       context.Context // ends when g stops; its cause is the reason
@@ -142,7 +143,8 @@ func (g *Gossip) open() error {
 		return errors.Join(fmt.Errorf("listen on %s: %w", o.Bind, err), c.Transport.Shutdown())
 	}
 	g.list, g.outbox = list, newOutbox(g.ctx, list, g.log, g.asked.refused)
-	if a := g.address(); a.Addr().IsUnspecified() { // memberlist finds an address for 0.0.0.0 only
+	g.address, _ = netip.ParseAddrPort(list.LocalNode().Address()) // only now, because UpdateNode writes to that node
+	if g.address.Addr().IsUnspecified() {                          // memberlist finds an address for 0.0.0.0 only
 		return errors.Join(fmt.Errorf("listen on %s: set the address by which others reach it (advertise)", o.Bind), list.Shutdown())
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -123,7 +122,7 @@ func (g *Gossip) askSeeds(ctx context.Context) []reply {
 // recognize finds this node among the seeds where its machine has other addresses for its name than
 // other machines have. Debian gives it 127.0.1.1, where the node need not listen.
 func (g *Gossip) recognize(replies []reply) []reply {
-	own, self := g.address(), map[string]bool{}
+	own, self := g.address, map[string]bool{}
 	for i, r := range replies {
 		host, _, err := net.SplitHostPort(r.seed)
 		if err != nil {
@@ -159,7 +158,7 @@ func (g *Gossip) isHere(a netip.Addr) bool {
 
 // isSelf reports whether this node listens at an address.
 func (g *Gossip) isSelf(a netip.AddrPort) bool {
-	return a == g.address() || g.everywhere != 0 && a.Port() == g.everywhere && g.isHere(a.Addr())
+	return a == g.address || g.everywhere != 0 && a.Port() == g.everywhere && g.isHere(a.Addr())
 }
 
 // maxKnown is the number of members of earlier sessions that are asked before the node starts
@@ -207,7 +206,7 @@ func (g *Gossip) contactAll(replies []reply) {
 // resolve returns the addresses of a seed, host:port or host. Without a port it uses that of this
 // node.
 func (g *Gossip) resolve(ctx context.Context, seed string) ([]netip.AddrPort, error) {
-	own := g.address()
+	own := g.address
 	host, port := seed, int(own.Port())
 	if h, p, err := splitAddress(seed); err == nil {
 		host, port = h, p
@@ -234,18 +233,11 @@ func (g *Gossip) resolve(ctx context.Context, seed string) ([]netip.AddrPort, er
 	return addresses, nil
 }
 
-// address returns the address by which others reach the gossip of this node.
-func (g *Gossip) address() netip.AddrPort {
-	n := g.list.LocalNode()
-	a, _ := netip.ParseAddrPort(net.JoinHostPort(n.Addr.String(), strconv.Itoa(int(n.Port))))
-	return a
-}
-
 // contact joins the node at an address. It takes up to Timing.Stream.
 func (g *Gossip) contact(address netip.AddrPort) reply {
 	r := reply{address: address}
 	if g.isSelf(address) {
-		r.is, r.address = replySelf, g.address()
+		r.is, r.address = replySelf, g.address
 		return r
 	}
 	_, err := g.list.Join([]string{address.String()})
@@ -266,7 +258,7 @@ func (g *Gossip) contact(address netip.AddrPort) reply {
 		case refused.cluster != "":
 			r.is = replyOther
 		case r.node == g.self.ID:
-			r.is, r.address = replySelf, g.address()
+			r.is, r.address = replySelf, g.address
 		case r.node != "":
 			r.is = replyNone
 			if a, err := netip.ParseAddrPort(refused.from.Gossip); err == nil {

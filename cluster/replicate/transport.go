@@ -85,8 +85,23 @@ func (g *group) Handle(ctx context.Context, b []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !g.beginRequest() {
+		return nil, errNotLeader
+	}
+	defer g.tasks.Done()
 	reply, err := g.answer(ctx, request)
 	return reply.encode(), err
+}
+
+// beginRequest adds a task for which Close waits, unless the group is closed.
+func (g *group) beginRequest() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.ctx.Err() != nil {
+		return false
+	}
+	g.tasks.Add(1)
+	return true
 }
 
 func (g *group) answer(ctx context.Context, request envelope) (reply envelope, err error) {

@@ -45,8 +45,8 @@ type Host interface {
 // Group is a node's part in the replication of the log. Any number of goroutines may use it. The
 // methods that need a leader fail with cluster.ErrNoMajority if there is none within seconds.
 type Group interface {
-	// Start founds or joins the group, and waits briefly until the node has all commits. It succeeds
-	// without a majority.
+	// Start founds or joins the group, and waits briefly until the node has all commits. It
+	// succeeds without a majority.
 	Start(ctx context.Context) error
 	// Handle answers a request of another node.
 	Handle(ctx context.Context, request []byte) ([]byte, error)
@@ -54,7 +54,7 @@ type Group interface {
 	// AtLeader calls f with the id of the leader, and again while f fails because that node is
 	// unavailable or no longer leads. The context of f ends when another node takes over.
 	AtLeader(ctx context.Context, f func(ctx context.Context, leader string) error) error
-	// ReadIndex returns an index that covers all acknowledged commits. This node must be the leader.
+	// ReadIndex returns an index that covers all acknowledged commits. This node must lead.
 	ReadIndex(ctx context.Context) (uint64, error)
 	// Await waits until the state of a fresh result of ReadIndex is installed.
 	Await(ctx context.Context, index uint64) error
@@ -76,7 +76,7 @@ type Group interface {
 	Forget(ctx context.Context, names []string) (forced bool, err error)
 	// Resign gives up the vote of a node that will not come back.
 	Resign(ctx context.Context) error
-	// Close hands over the leadership, and waits for the goroutines of the group.
+	// Close hands over the leadership, and waits for the goroutines of the group and for Handle.
 	Close()
 }
 
