@@ -38,6 +38,8 @@ func TestNodeWithALogAdmitsMembers(t *testing.T) {
 		}
 		if h, err := m.nodes[0].Health(ctx); err != nil || len(h.Tables) != 1 || h.Tables[0].Chunks == 0 || h.Tables[0].None > 0 {
 			t.Errorf("the health is %+v: %v", h, err)
+		} else if table := h.Tables[0]; table.Copies != 2 || table.Few != table.Chunks {
+			t.Errorf("each chunk should lack its second replica: %+v", table)
 		}
 		appendNumbers(t, ctx, m.nodes[0], 5, 6)
 		tx := deleting(t, m.nodes[0], 1)

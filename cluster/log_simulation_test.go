@@ -59,7 +59,7 @@ func (s *changeSimulation) step() {
 	s.log(s.pick(running), "from")
 	for range 3 {
 		choice, pause := s.random.Int64N(7), time.Duration(s.random.IntN(50))*time.Millisecond
-		s.call("move", s.pick(running), func(ctx context.Context, n *Node) error {
+		s.change("move", s.pick(running), func(ctx context.Context, n *Node) error {
 			time.Sleep(pause)
 			return s.move(ctx, n, choice)
 		})
@@ -68,6 +68,17 @@ func (s *changeSimulation) step() {
 	s.fault(s.pick(running), s.pick(running))
 	time.Sleep(time.Duration(s.random.ExpFloat64() * float64(8*time.Second)))
 	s.compareStates()
+}
+
+// change is call for what commits a record, and so has further ways to fail.
+func (s *changeSimulation) change(what string, m *machine, f func(context.Context, *Node) error) {
+	s.call(what, m, func(ctx context.Context, n *Node) error {
+		err := f(ctx, n)
+		if errors.Is(err, ErrNoMajority) || errors.Is(err, ErrConflict) || errors.Is(err, ErrUnknownOutcome) {
+			return nil
+		}
+		return err
+	})
 }
 
 func (s *changeSimulation) fault(m, other *machine) {
@@ -90,7 +101,7 @@ func (s *changeSimulation) fault(m, other *machine) {
 		s.network.Heal()
 		must(s.t, s.add().start())
 	case k < 18:
-		s.call("vacuum", m, func(ctx context.Context, n *Node) error { return n.Vacuum(ctx, "from") })
+		s.change("vacuum", m, func(ctx context.Context, n *Node) error { return n.Vacuum(ctx, "from") })
 	}
 }
 

@@ -333,7 +333,7 @@ func (w *world) even() {
 func expected(err error) bool {
 	for _, e := range []error{
 		ErrUnavailable, ErrNoTable, ErrNoValue, ErrNoNode, ErrTableExists, ErrValueExists, ErrClosed, ErrReplaced, vfstest.ErrCrashed,
-		context.DeadlineExceeded, context.Canceled, ErrNoMajority, ErrConflict, ErrUnknownOutcome,
+		context.DeadlineExceeded, context.Canceled,
 	} {
 		if errors.Is(err, e) {
 			return true
