@@ -132,13 +132,6 @@ func (n *Node) nameOf(id string) string {
 	return n.catalogue.name(n.entryID(id))
 }
 
-// entries returns the catalogue in order of ids.
-func (n *Node) entries() []Entry {
-	n.mu.RLock()
-	defer n.mu.RUnlock()
-	return n.catalogue.list()
-}
-
 // Lacks returns the number of chunks that this node should hold but does not hold yet, by the
 // members that it sees now. At 0 the node is ready.
 func (n *Node) Lacks(ctx context.Context) (int, error) {

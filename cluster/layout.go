@@ -71,11 +71,11 @@ var uncommitted atomic.Uint64 // counts the versions that only a Tx sees
 // the table.
 func versionID(state *storage.TableState, ids []string) string {
 	if state != nil {
-		revision := strconv.FormatUint(state.Revision, 10)
+		id := revisionID(state)
 		if state.Revision == 0 {
-			revision = "tx" + strconv.FormatUint(uncommitted.Add(1), 10)
+			id = state.ID + revisionSeparator + "tx" + strconv.FormatUint(uncommitted.Add(1), 10)
 		}
-		ids = append([]string{state.ID + revisionSeparator + revision}, ids...)
+		ids = append([]string{id}, ids...)
 	}
 	return strings.Join(ids, idSeparator)
 }

@@ -135,6 +135,12 @@ type LogStatus struct {
 	Lag                int64  // further entries of which it has heard
 }
 
+// HasMajority reports whether more than half of the voters are up.
+func (s LogStatus) HasMajority() bool { return 2*s.LiveVoters > s.Voters }
+
+// HasLeader reports whether the node leads, or knows which one does.
+func (s LogStatus) HasLeader() bool { return s.Leader != "" || s.Role == RoleLeader }
+
 // LogStatus asks no other node.
 func (n *Node) LogStatus() LogStatus {
 	if n.logMode() == localLog {

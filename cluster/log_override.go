@@ -143,7 +143,7 @@ func (n *Node) awaitSuccessors(entries []Entry) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
-	for s := n.LogStatus(); 2*s.LiveVoters > s.Voters && errors.Is(n.catchUpWithLog(ctx), ErrNoMajority); {
+	for s := n.LogStatus(); s.HasMajority() && errors.Is(n.catchUpWithLog(ctx), ErrNoMajority); {
 		select { // after a pause, connections take a moment to come back
 		case <-time.After(lockTimeout / 20):
 		case <-ctx.Done():

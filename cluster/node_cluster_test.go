@@ -564,3 +564,10 @@ func TestTableStaysWhileItIsTakenOver(t *testing.T) {
 		}
 	}
 }
+
+// entries returns the catalogue in order of ids.
+func (n *Node) entries() []Entry {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.catalogue.list()
+}

@@ -57,7 +57,7 @@ func (n *Node) numberRows(table string, rows int64) storage.RowRange {
 	return n.streams[table]
 }
 
-// columnIDs returns the ids of the columns of a table, or nil if they are 1, 2, … state may be nil.
+// columnIDs returns the ids of a table's columns, or nil if they are 1, 2, … state may be nil.
 func columnIDs(state *storage.TableState) (ids []int) {
 	if state == nil {
 		return nil

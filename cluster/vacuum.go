@@ -29,15 +29,16 @@ func (n *Node) Vacuum(ctx context.Context, name string) error {
 }
 
 // NeedsVacuum reports whether Vacuum would rewrite a table.
-func (n *Node) NeedsVacuum(name string) bool {
-	now := n.Snapshot()
-	state := now.logged[now.ids[name]]
+func (n *Node) NeedsVacuum(name string) bool { return n.Snapshot().needsVacuum(name) }
+
+func (n nameIndex) needsVacuum(name string) bool {
+	state := n.logged[n.ids[name]]
 	if state == nil {
 		return false
 	}
 	return state.Vacuumed != state.Version ||
 		slices.ContainsFunc(state.Chunks, func(c storage.Chunk) bool { return c.Deleted != nil }) ||
-		slices.ContainsFunc(now.segments[state.ID], func(id string) bool { return isIrregular(state, now.origins[id]) })
+		slices.ContainsFunc(n.segments[state.ID], func(id string) bool { return isIrregular(state, n.origins[id]) })
 }
 
 func (n *Node) rewriteTable(ctx context.Context, name string) error {
@@ -45,7 +46,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	id := now.ids[name]
 	if id == "" {
 		return ErrNoTable
-	} else if now.logged[id] == nil || !n.NeedsVacuum(name) {
+	} else if !now.needsVacuum(name) {
 		return nil
 	}
 	release, err := n.lockAtLeader(ctx, lockRewriting, id) // a compaction may have copied deleted rows

@@ -23,8 +23,8 @@ func logCollector(status func() cluster.LogStatus) prometheus.CollectorFunc {
 		gauge("term", "Raft's term, which rises with each election.", nil, float64(s.Term))
 		gauge("applied_index", "Index of the last entry that this node has applied.", nil, float64(s.Applied))
 		if s.Voters > 0 { // a log that has not started must raise no alert
-			gauge("has_majority", "1 if a majority of the voters is up.", nil, oneIf(s.LiveVoters > s.Voters/2))
-			gauge("has_leader", "1 if this node knows a leader.", nil, oneIf(s.Leader != "" || s.Role == cluster.RoleLeader))
+			gauge("has_majority", "1 if a majority of the voters is up.", nil, oneIf(s.HasMajority()))
+			gauge("has_leader", "1 if this node knows a leader.", nil, oneIf(s.HasLeader()))
 		}
 	}
 }

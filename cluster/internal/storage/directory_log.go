@@ -241,7 +241,8 @@ func (d *Directory) recoverLog() (err error) {
 func (d *Directory) checkLogEnd() {
 	l := &d.log
 	bad := l.half > 0 && (l.replica == nil || l.replica.IsSole()) // else others have the commit
-	for look := 0; bad && look < 2; look++ {                      // a node that only reads may see another process append
+	// A node that only reads may see another process append.
+	for look := 0; bad && look < 2; look++ {
 		err := d.mapLog(func(file []byte) error {
 			bad = len(file) == 2*l.half && usedBytes(file) > l.end && recordAt(file, l.end) == nil
 			return nil

@@ -28,10 +28,10 @@ type TableState struct {
 	LastColumn    int     // the greatest id that a column has had
 	NextIdentity  int64
 
-	// AdoptedRows has the appended rows that Chunks accounts for. They no longer count in a segment.
+	// AdoptedRows has the appended rows that Chunks accounts for. Segments no longer show them.
 	AdoptedRows RowRanges
-	// Adopted stands for all segments without an Origin up to this Made.Count. Only a node without a
-	// network raises it, because no segment can reach that late.
+	// Adopted stands for all segments without an Origin up to this Made.Count. Only a node without
+	// a network raises it, because no segment can reach that late.
 	Adopted uint64
 	Chunks  []Chunk
 

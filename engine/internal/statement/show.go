@@ -244,13 +244,12 @@ func roleOrNull(role cluster.Role) any {
 
 // logWarnings says why the commit log takes no commits, if that is so.
 func logWarnings(log cluster.LogStatus) []string {
-	majority := log.Voters/2 + 1
 	switch {
 	case log.Voters == 0: // the log has not started
-	case log.LiveVoters < majority:
+	case !log.HasMajority():
 		return []string{fmt.Sprintf("there is no majority: %d of %s up, and changes need %d; queries, LOAD and plain INSERT go on",
-			log.LiveVoters, plan.Plural(int64(log.Voters), "voter"), majority)}
-	case log.Leader == "" && log.Role != cluster.RoleLeader:
+			log.LiveVoters, plan.Plural(int64(log.Voters), "voter"), log.Voters/2+1)}
+	case !log.HasLeader():
 		return []string{"this node knows no leader: changes resume when the voters have elected one"}
 	}
 	return nil

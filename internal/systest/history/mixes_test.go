@@ -25,7 +25,7 @@ const (
 	shortRound = 1500 * time.Millisecond
 	// longRound is enough for compaction, and for a cluster to declare a killed node dead.
 	longRound = 10 * time.Second
-	// firstRetention is when retention runs, after the start of a node or the creation of the table.
+	// firstRetention is when retention runs, after a node's start or the table's creation.
 	firstRetention = 10 * time.Second
 )
 
