@@ -61,7 +61,9 @@ func (d delegate) note(n *memberlist.Node, s State) {
 		return
 	}
 	m.State = s
-	if d.members.set(m) {
+	if s == Dead {
+		d.reportDeath(m)
+	} else if d.members.set(m) {
 		d.enqueue(event{greet: m})
 	}
 }

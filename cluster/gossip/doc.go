@@ -35,6 +35,9 @@
 // is still [Alive], and calls to it may fail. A member that leaves tells the live members. To all
 // others it is dead. Members stay in the list for as long as the node runs.
 //
+// A node pings a member that memberlist declares dead. One that answers stays [Alive] while it
+// refutes the report.
+//
 // # Cluster identity
 //
 // The node that founds (bootstraps) a cluster gives it an id. Nodes accept members with the same

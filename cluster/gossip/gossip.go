@@ -58,6 +58,8 @@ type Gossip struct {
 	ctx       context.Context // ends when g stops; its cause is the reason
 	stop      context.CancelCauseFunc
 	events    chan event
+	deaths    chan *Member // see reportDeath
+	updating  sync.Mutex   // see publishMetadata
 	loops     sync.WaitGroup
 	left      atomic.Bool
 	departing atomic.Bool
@@ -80,7 +82,8 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 	}
 	g := &Gossip{
 		options: o, log: o.Log, warnings: newWarnings(o.Log), catalogue: c, members: newMembers(o.Known, o.Log), events: make(chan event, maxEvents),
-		self: Member{ID: o.ID, Name: o.Name, Data: o.Data, Session: o.Session, Protocol: o.Protocol},
+		self:   Member{ID: o.ID, Name: o.Name, Data: o.Data, Session: o.Session, Protocol: o.Protocol},
+		deaths: make(chan *Member, maxEvents),
 	}
 	g.setCluster(o.Cluster)
 	c.keeps = o.Keeps
@@ -92,6 +95,7 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	g.loops.Go(g.receive)
+	g.loops.Go(g.checkDeaths)
 	uninterrupted := context.AfterFunc(ctx, g.transport.interrupt)
 	err = g.enter(ctx)
 	if !uninterrupted() && err == nil {
@@ -305,7 +309,7 @@ func (g *Gossip) Depart(ctx context.Context) {
 	if end, ok := ctx.Deadline(); ok {
 		wait = min(wait, time.Until(end))
 	}
-	if err := g.list.UpdateNode(wait); err != nil { // it keeps sending, and members ask each other
+	if err := g.publishMetadata(wait); err != nil { // it keeps sending, and members ask each other
 		g.log.Debug("not every member may know yet that this node leaves", "err", err)
 	}
 }
@@ -315,8 +319,16 @@ func (g *Gossip) Depart(ctx context.Context) {
 func (g *Gossip) RequireProtocol(oldest byte) {
 	g.oldest.Store(uint32(oldest))
 	if !g.left.Load() && g.Err() == nil {
-		_ = g.list.UpdateNode(time.Nanosecond) // it keeps sending
+		_ = g.publishMetadata(time.Nanosecond) // it keeps sending
 	}
+}
+
+// publishMetadata sends the metadata of this node to the others. Calls take turns, because
+// memberlist reads the metadata before it numbers the update, so an older one could win.
+func (g *Gossip) publishMetadata(wait time.Duration) error {
+	g.updating.Lock()
+	defer g.updating.Unlock()
+	return g.list.UpdateNode(max(wait, time.Nanosecond)) // 0 would mean no limit
 }
 
 // protocol returns what the node asks of members now.

@@ -127,7 +127,7 @@ func gaveUp(err, waiting error) error {
 // adopt makes this node a member of a cluster. It is not connected with the others yet.
 func (g *Gossip) adopt(cluster string) error {
 	g.setCluster(cluster)
-	if err := g.list.UpdateNode(g.options.Timing.Stream); err != nil {
+	if err := g.publishMetadata(g.options.Timing.Stream); err != nil {
 		return fmt.Errorf("join: %w", err)
 	}
 	g.log.Info("member of cluster", "cluster", cluster)

@@ -119,14 +119,18 @@ type members struct {
 
 	mu      sync.Mutex
 	byID    map[string]Member
-	changed chan struct{} // closed at the next change
+	changed chan struct{}      // closed at the next change
+	doubted map[string]*Member // reports of deaths that are being checked, by id
 
 	joining    map[string]time.Time // when nodes were admitted that are not in byID yet, by id
 	standalone atomic.Bool          // set with mu held
 }
 
 func newMembers(known []Member, log *slog.Logger) *members {
-	t := &members{log: log, byID: map[string]Member{}, changed: make(chan struct{}), joining: map[string]time.Time{}}
+	t := &members{
+		log: log, byID: map[string]Member{}, changed: make(chan struct{}),
+		doubted: map[string]*Member{}, joining: map[string]time.Time{},
+	}
 	for _, m := range known {
 		if m.State != Left {
 			m.State = Dead
@@ -142,6 +146,10 @@ func newMembers(known []Member, log *slog.Logger) *members {
 func (t *members) set(m Member) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	return t.setLocked(m)
+}
+
+func (t *members) setLocked(m Member) bool {
 	old, known := t.byID[m.ID]
 	switch {
 	case known && m.Session < old.Session:
@@ -149,6 +157,7 @@ func (t *members) set(m Member) bool {
 	case known && m.Session == old.Session && m.State == Dead && old.State == Left:
 		return false // the node has left, so nothing has changed
 	}
+	delete(t.doubted, m.ID)
 	m.Since = time.Now()
 	if m.State == old.State && m.Session == old.Session {
 		m.Since = old.Since

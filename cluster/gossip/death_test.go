@@ -1,0 +1,35 @@
+package gossip_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/gossip"
+)
+
+// A node that is cut off suspects the others, and its timers may expire after the partition.
+func TestANodeThatWasCutOffKillsNoHealthyMember(t *testing.T) {
+	for cut := 4 * time.Second; cut < 30*time.Second; cut += time.Second / 2 {
+		simulated(t, func(t *testing.T, w *world) {
+			w.cluster(5)
+			away, healthy := w.node(0), w.running()[1:]
+			var addresses []string
+			for _, n := range healthy {
+				addresses = append(addresses, n.ip)
+			}
+			begun := time.Now()
+			w.network.Partition([]string{away.ip}, addresses)
+			time.Sleep(cut)
+			w.network.Heal()
+			time.Sleep(30 * time.Second)
+			for _, n := range healthy {
+				for _, m := range n.g.Members() {
+					if m.ID != away.id && (m.State != gossip.Alive || m.Since.After(begun)) {
+						t.Fatalf("after a cut of %v, %s has taken %s for dead", cut, n.id, m.ID)
+					}
+				}
+			}
+			w.converge(time.Minute)
+		})
+	}
+}
