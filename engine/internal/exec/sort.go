@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -29,7 +30,7 @@ type sorter struct {
 	workers []*sortWorker
 	cutoff  atomic.Pointer[threshold] // the first of their thresholds, for the scan
 
-	order   []sortEntry
+	order   []key.Entry
 	columns []sortedColumn
 }
 
@@ -141,11 +142,11 @@ func (w *sortWorker) trim(stop func() error) error {
 	if err != nil {
 		return err
 	}
-	if err := c.sort(order, make([]sortEntry, len(order)), wordPlace{}, stop); err != nil {
+	if err := c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop); err != nil {
 		return err
 	}
 	order = order[:w.s.keep]
-	last := order[len(order)-1].row
+	last := order[len(order)-1].Row
 	at, i := int(last/sortStride), int(last%sortStride)
 	keys := make([]column.Value, len(w.s.node.Keys))
 	for k := range keys {

@@ -12,12 +12,12 @@ type sortedColumn struct {
 	typ  column.Type
 	dict *column.Dict // dictionary of all parts, nil if they do not share one
 	// fill sets v to the values of the rows in order.
-	fill func(v *vector.Vec, order []sortEntry)
+	fill func(v *vector.Vec, order []key.Entry)
 	null func(row uint32) bool // nil if there are no NULLs
 }
 
 // gather returns the values of the rows in order.
-func (s *sortedColumn) gather(order []sortEntry) *vector.Vec {
+func (s *sortedColumn) gather(order []key.Entry) *vector.Vec {
 	v := &vector.Vec{}
 	if s.dict != nil {
 		v.SetDict(s.dict, len(order))
@@ -28,7 +28,7 @@ func (s *sortedColumn) gather(order []sortEntry) *vector.Vec {
 	if s.null != nil {
 		v.Null = make([]bool, len(order))
 		for i, e := range order {
-			v.Null[i] = s.null(e.row)
+			v.Null[i] = s.null(e.Row)
 		}
 	}
 	return v
@@ -71,17 +71,17 @@ func (c *comparer) decoder(col int) sortedColumn {
 		flip = ^uint64(0)
 	}
 	s := sortedColumn{typ: by.Expr.Type()}
-	s.fill = func(v *vector.Vec, order []sortEntry) {
+	s.fill = func(v *vector.Vec, order []key.Entry) {
 		for i, e := range order {
-			v.Int[i] = int64(e.word ^ flip ^ 1<<63)
+			v.Int[i] = int64(e.Word ^ flip ^ 1<<63)
 		}
 	}
 	if s.typ == column.Float {
-		s.fill = func(v *vector.Vec, order []sortEntry) {
+		s.fill = func(v *vector.Vec, order []key.Entry) {
 			for i, e := range order {
-				f := key.WordFloat(e.word ^ flip)
+				f := key.WordFloat(e.Word ^ flip)
 				if f == 0 { // 0 and -0 have the same word
-					f = c.rows.parts[e.row/sortStride].float(col, int(e.row%sortStride))
+					f = c.rows.parts[e.Row/sortStride].float(col, int(e.Row%sortStride))
 				}
 				v.Float[i] = f
 			}
@@ -177,15 +177,15 @@ func (r *sortedRows) loaded(i int) sortedColumn {
 		s.fill = floatFill(slicesOf(parts, func(v *vector.Vec) []float64 { return v.Float }))
 	case s.typ == column.Bool:
 		bools := slicesOf(parts, func(v *vector.Vec) []bool { return v.Bool })
-		s.fill = func(v *vector.Vec, order []sortEntry) {
+		s.fill = func(v *vector.Vec, order []key.Entry) {
 			for i, e := range order {
-				v.Bool[i] = bools[e.row/sortStride][e.row%sortStride]
+				v.Bool[i] = bools[e.Row/sortStride][e.Row%sortStride]
 			}
 		}
 	default:
-		s.fill = func(v *vector.Vec, order []sortEntry) {
+		s.fill = func(v *vector.Vec, order []key.Entry) {
 			for i, e := range order {
-				v.Str[i] = stringAt(parts[e.row/sortStride], int(e.row%sortStride))
+				v.Str[i] = stringAt(parts[e.Row/sortStride], int(e.Row%sortStride))
 			}
 		}
 	}
@@ -203,26 +203,26 @@ func slicesOf[T any](parts []*vector.Vec, values func(*vector.Vec) []T) [][]T {
 	return w
 }
 
-func intFill[T int8 | int16 | int32 | int64](parts [][]T) func(*vector.Vec, []sortEntry) {
-	return func(v *vector.Vec, order []sortEntry) {
+func intFill[T int8 | int16 | int32 | int64](parts [][]T) func(*vector.Vec, []key.Entry) {
+	return func(v *vector.Vec, order []key.Entry) {
 		for i, e := range order {
-			v.Int[i] = int64(parts[e.row/sortStride][e.row%sortStride])
+			v.Int[i] = int64(parts[e.Row/sortStride][e.Row%sortStride])
 		}
 	}
 }
 
-func floatFill(parts [][]float64) func(*vector.Vec, []sortEntry) {
-	return func(v *vector.Vec, order []sortEntry) {
+func floatFill(parts [][]float64) func(*vector.Vec, []key.Entry) {
+	return func(v *vector.Vec, order []key.Entry) {
 		for i, e := range order {
-			v.Float[i] = parts[e.row/sortStride][e.row%sortStride]
+			v.Float[i] = parts[e.Row/sortStride][e.Row%sortStride]
 		}
 	}
 }
 
-func codeFill[T uint8 | uint16 | uint32](parts [][]T) func(*vector.Vec, []sortEntry) {
-	return func(v *vector.Vec, order []sortEntry) {
+func codeFill[T uint8 | uint16 | uint32](parts [][]T) func(*vector.Vec, []key.Entry) {
+	return func(v *vector.Vec, order []key.Entry) {
 		for i, e := range order {
-			v.Code[i] = uint32(parts[e.row/sortStride][e.row%sortStride])
+			v.Code[i] = uint32(parts[e.Row/sortStride][e.Row%sortStride])
 		}
 	}
 }

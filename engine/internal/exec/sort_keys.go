@@ -11,12 +11,6 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// sortEntry is a row with the normalized word of its first key.
-type sortEntry struct {
-	word uint64
-	row  uint32
-}
-
 // comparer compares rows by their keys. Each key of each part is turned into a slice of words. If
 // the words of two rows differ, they give the order. If they are equal and the key is exact, the
 // rows are equal in this key. Otherwise the vectors of the key decide. This is necessary for NULLs,
@@ -125,32 +119,32 @@ func inParallel(threads, n int, stop func() error, f func(i int)) error {
 }
 
 // entries returns all rows in the order of their numbers.
-func (c *comparer) entries(threads int, stop func() error) ([]sortEntry, error) {
+func (c *comparer) entries(threads int, stop func() error) ([]key.Entry, error) {
 	starts := make([]int, len(c.rows.parts))
 	for p := 1; p < len(starts); p++ {
 		starts[p] = starts[p-1] + c.rows.parts[p-1].n
 	}
-	out := make([]sortEntry, c.rows.n)
+	out := make([]key.Entry, c.rows.n)
 	return out, inParallel(threads, len(starts), stop, func(p int) {
 		out := out[starts[p]:][:c.rows.parts[p].n]
 		for i := range out {
-			out[i].row = uint32(p*sortStride + i)
+			out[i].Row = uint32(p*sortStride + i)
 		}
 		if len(c.words) > 0 {
 			for i, w := range c.words[0][p] {
-				out[i].word = w
+				out[i].Word = w
 			}
 		}
 	})
 }
 
 // compare compares two rows by all keys, and then by their numbers.
-func (c *comparer) compare(a, b sortEntry) int {
-	if d := cmp.Compare(a.word, b.word); d != 0 {
+func (c *comparer) compare(a, b key.Entry) int {
+	if d := cmp.Compare(a.Word, b.Word); d != 0 {
 		return d
 	}
-	ab, ai := a.row/sortStride, int(a.row%sortStride)
-	bb, bi := b.row/sortStride, int(b.row%sortStride)
+	ab, ai := a.Row/sortStride, int(a.Row%sortStride)
+	bb, bi := b.Row/sortStride, int(b.Row%sortStride)
 	for k, words := range c.words {
 		if d := cmp.Compare(words[ab][ai], words[bb][bi]); d != 0 {
 			return d
@@ -165,7 +159,7 @@ func (c *comparer) compare(a, b sortEntry) int {
 			return d
 		}
 	}
-	return cmp.Compare(a.row, b.row)
+	return cmp.Compare(a.Row, b.Row)
 }
 
 // compareRows compares two values that have the same word.

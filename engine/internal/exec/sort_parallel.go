@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -23,7 +24,7 @@ type sorting struct {
 
 // sameWord has rows with the same first word. They get this word back at the end.
 type sameWord struct {
-	rows []sortEntry
+	rows []key.Entry
 	word uint64
 }
 
@@ -34,12 +35,12 @@ const (
 )
 
 // sortParallel returns all rows of c, sorted.
-func sortParallel(ctx context.Context, threads int, c *comparer) ([]sortEntry, error) {
+func sortParallel(ctx context.Context, threads int, c *comparer) ([]key.Entry, error) {
 	all, err := c.entries(threads, ctx.Err)
 	if err != nil || len(c.keys) == 0 {
 		return all, err
 	}
-	out := make([]sortEntry, len(all))
+	out := make([]key.Entry, len(all))
 	s := &sorting{comparer: c, threads: threads, alone: max(minSerialRows, min(len(all)/(8*threads), maxSerialRows))}
 	s.sorts, s.ctx = task.WithContext(ctx)
 	s.sorts.SetLimit(threads)
@@ -49,7 +50,7 @@ func sortParallel(ctx context.Context, threads int, c *comparer) ([]sortEntry, e
 	}
 	for _, e := range s.equal {
 		for i := range e.rows {
-			e.rows[i].word = e.word
+			e.rows[i].Word = e.word
 		}
 	}
 	return out, err
@@ -57,7 +58,7 @@ func sortParallel(ctx context.Context, threads int, c *comparer) ([]sortEntry, e
 
 // split sorts rows, which have the words of place at. The result is in rows if home is true, else
 // in tmp.
-func (s *sorting) split(rows, tmp []sortEntry, at wordPlace, home bool) error {
+func (s *sorting) split(rows, tmp []key.Entry, at wordPlace, home bool) error {
 	result := tmp
 	if home {
 		result = rows
@@ -98,12 +99,12 @@ func (s *sorting) split(rows, tmp []sortEntry, at wordPlace, home bool) error {
 // spread is an MSD radix pass. It puts rows into buckets by the first bits in which their words
 // differ, and sorts the buckets. The rows of a bucket keep their order. The buckets are one after
 // the other in tmp.
-func (s *sorting) spread(rows, tmp []sortEntry, lo, hi uint64, at wordPlace, home bool) error {
+func (s *sorting) spread(rows, tmp []key.Entry, lo, hi uint64, at wordPlace, home bool) error {
 	shift := max(bits.Len64(hi-lo)-10, 0)
 	counts := make([][1025]int, s.threads)
 	err := s.each(len(rows), func(t, from, to int) {
 		for _, e := range rows[from:to] {
-			counts[t][(e.word-lo)>>shift]++
+			counts[t][(e.Word-lo)>>shift]++
 		}
 	})
 	if err != nil {
@@ -125,7 +126,7 @@ func (s *sorting) spread(rows, tmp []sortEntry, lo, hi uint64, at wordPlace, hom
 	err = s.each(len(rows), func(t, from, to int) {
 		at := &counts[t]
 		for _, e := range rows[from:to] {
-			b := (e.word - lo) >> shift
+			b := (e.Word - lo) >> shift
 			tmp[at[b]] = e
 			at[b]++
 		}
@@ -142,7 +143,7 @@ func (s *sorting) spread(rows, tmp []sortEntry, lo, hi uint64, at wordPlace, hom
 }
 
 // bounds returns the smallest and the largest word of rows.
-func (s *sorting) bounds(rows []sortEntry) (lo, hi uint64, err error) {
+func (s *sorting) bounds(rows []key.Entry) (lo, hi uint64, err error) {
 	los, his := make([]uint64, s.threads), make([]uint64, s.threads)
 	for t := range los {
 		los[t] = math.MaxUint64
@@ -150,7 +151,7 @@ func (s *sorting) bounds(rows []sortEntry) (lo, hi uint64, err error) {
 	err = s.each(len(rows), func(t, from, to int) {
 		lo, hi := los[t], his[t]
 		for _, e := range rows[from:to] {
-			lo, hi = min(lo, e.word), max(hi, e.word)
+			lo, hi = min(lo, e.Word), max(hi, e.Word)
 		}
 		los[t], his[t] = lo, hi
 	})
@@ -162,7 +163,7 @@ func (s *sorting) bounds(rows []sortEntry) (lo, hi uint64, err error) {
 }
 
 // commonOf is common with several goroutines.
-func (s *sorting) commonOf(at wordPlace, rows []sortEntry) (int, error) {
+func (s *sorting) commonOf(at wordPlace, rows []key.Entry) (int, error) {
 	common := make([]int, s.threads)
 	for t := range common {
 		common[t] = math.MaxInt

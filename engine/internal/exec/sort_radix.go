@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"cmp"
-	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -15,7 +13,7 @@ type wordPlace struct{ key, from int }
 
 // sort sorts rows by their words, which are those of place at, and then by all places after it. tmp
 // must be as long as rows. The sort ends when stop returns an error.
-func (c *comparer) sort(rows, tmp []sortEntry, at wordPlace, stop func() error) error {
+func (c *comparer) sort(rows, tmp []key.Entry, at wordPlace, stop func() error) error {
 	if len(rows) < 64 {
 		slices.SortFunc(rows, c.compare)
 		return nil
@@ -23,13 +21,13 @@ func (c *comparer) sort(rows, tmp []sortEntry, at wordPlace, stop func() error) 
 	if err := stop(); err != nil {
 		return err
 	}
-	radixSort(rows, tmp)
+	key.RadixSort(rows, tmp)
 	if at.key == len(c.keys)-1 && c.exact[at.key] {
 		return nil
 	}
 	for i := 0; i < len(rows); {
 		j := i + 1
-		for j < len(rows) && rows[j].word == rows[i].word {
+		for j < len(rows) && rows[j].Word == rows[i].Word {
 			j++
 		}
 		if j-i > 1 {
@@ -44,8 +42,8 @@ func (c *comparer) sort(rows, tmp []sortEntry, at wordPlace, stop func() error) 
 
 // sortEqual sorts rows that have the same word at a place. Afterwards the rows have this word
 // again.
-func (c *comparer) sortEqual(rows, tmp []sortEntry, at wordPlace, stop func() error) error {
-	word := rows[0].word
+func (c *comparer) sortEqual(rows, tmp []key.Entry, at wordPlace, stop func() error) error {
+	word := rows[0].Word
 	next, more := c.after(at, word)
 	if !more {
 		return nil
@@ -54,7 +52,7 @@ func (c *comparer) sortEqual(rows, tmp []sortEntry, at wordPlace, stop func() er
 	c.fill(rows, next)
 	err := c.sort(rows, tmp, next, stop)
 	for i := range rows {
-		rows[i].word = word
+		rows[i].Word = word
 	}
 	return err
 }
@@ -69,16 +67,16 @@ func (c *comparer) after(at wordPlace, word uint64) (next wordPlace, more bool) 
 }
 
 // fill gives the rows their words of a place.
-func (c *comparer) fill(rows []sortEntry, at wordPlace) {
+func (c *comparer) fill(rows []key.Entry, at wordPlace) {
 	words := c.words[at.key]
 	if at.from == 0 {
 		for i, e := range rows {
-			rows[i].word = words[e.row/sortStride][e.row%sortStride]
+			rows[i].Word = words[e.Row/sortStride][e.Row%sortStride]
 		}
 		return
 	}
 	for i, e := range rows {
-		rows[i].word = c.tailWord(at, e.row)
+		rows[i].Word = c.tailWord(at, e.Row)
 	}
 }
 
@@ -111,12 +109,12 @@ func (c *comparer) continues(key int, word uint64) bool {
 
 // common returns the number of bytes at the start of a key that all rows share with first, but at
 // least at.from.
-func (c *comparer) common(at wordPlace, first sortEntry, rows []sortEntry) int {
+func (c *comparer) common(at wordPlace, first key.Entry, rows []key.Entry) int {
 	if at.from == 0 || !c.text[at.key] {
 		return at.from
 	}
-	text := func(e sortEntry) string {
-		v, i := c.vecs[at.key][e.row/sortStride], int(e.row%sortStride)
+	text := func(e key.Entry) string {
+		v, i := c.vecs[at.key][e.Row/sortStride], int(e.Row%sortStride)
 		if v.IsNull(i) {
 			return ""
 		}
@@ -136,69 +134,4 @@ func (c *comparer) common(at wordPlace, first sortEntry, rows []sortEntry) int {
 		all = all[:n]
 	}
 	return max(len(all), at.from)
-}
-
-// radixBits is the number of bits by which radixSort sorts at a time. With this many, only few of
-// ten thousand rows have all of them equal.
-const radixBits = 24
-
-// radixSort sorts by word, and equal rows keep their order. It begins with the first bits in which
-// the words differ, from the lowest byte up. Then it sorts the runs of rows that are equal in these
-// bits.
-func radixSort(a, tmp []sortEntry) {
-	var diff uint64
-	if slices.IsSortedFunc(a, func(x, y sortEntry) int { return cmp.Compare(x.word, y.word) }) {
-		return
-	}
-	for _, e := range a {
-		diff |= e.word ^ a[0].word
-	}
-	low := max(bits.Len64(diff)-radixBits, 0)
-	from, to := a, tmp
-	for shift := low; shift < bits.Len64(diff); shift += 8 {
-		if diff>>shift&0xff == 0 {
-			continue
-		}
-		var at [256]uint32
-		for _, e := range from {
-			at[e.word>>shift&0xff]++
-		}
-		sum := uint32(0)
-		for i, n := range at {
-			at[i] = sum
-			sum += n
-		}
-		for _, e := range from {
-			d := e.word >> shift & 0xff
-			to[at[d]] = e
-			at[d]++
-		}
-		from, to = to, from
-	}
-	if &from[0] != &a[0] {
-		copy(a, from)
-	}
-	if low > 0 && diff&(1<<low-1) != 0 {
-		sortRuns(a, tmp, low)
-	}
-}
-
-// sortRuns sorts each run of rows whose words are equal above bit low. Equal rows keep their order.
-func sortRuns(a, tmp []sortEntry, low int) {
-	for i := 0; i < len(a); {
-		j := i + 1
-		for j < len(a) && a[j].word>>low == a[i].word>>low {
-			j++
-		}
-		if run := a[i:j]; len(run) > 32 {
-			radixSort(run, tmp[:len(run)])
-		} else {
-			for k := 1; k < len(run); k++ {
-				for m := k; m > 0 && run[m].word < run[m-1].word; m-- {
-					run[m], run[m-1] = run[m-1], run[m]
-				}
-			}
-		}
-		i = j
-	}
 }

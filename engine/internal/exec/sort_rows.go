@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -114,10 +115,10 @@ func (r *sortedRows) number() error {
 }
 
 // pick returns only the rows in order. They stay in their parts, and in their old order.
-func (r *sortedRows) pick(order []sortEntry) sortedRows {
+func (r *sortedRows) pick(order []key.Entry) sortedRows {
 	rows := make([]uint32, len(order))
 	for i, e := range order {
-		rows[i] = e.row
+		rows[i] = e.Row
 	}
 	slices.Sort(rows)
 	out := sortedRows{by: r.by, n: len(rows)}

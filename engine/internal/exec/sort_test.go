@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/testsize"
@@ -105,7 +106,7 @@ func TestASortIsLeftSoon(t *testing.T) {
 				return err
 			}
 			looks = 0
-			return c.sort(order, make([]sortEntry, len(order)), wordPlace{}, stop)
+			return c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop)
 		}
 		if err := run(func() error { looks++; return nil }); err != nil || looks < 2 {
 			t.Errorf("by %v: %v after %d looks", by, err, looks)
