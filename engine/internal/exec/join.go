@@ -52,7 +52,11 @@ func (q *query) join(n *plan.Join, s sink) error {
 		}
 		u.base = c.morsels.Load()
 	}
-	if err := q.run(n, unmatchedSource{j, j.Morsels()}, u); err != nil {
+	morsels, err := j.Morsels()
+	if err != nil {
+		return err
+	}
+	if err := q.run(n, unmatchedSource{j, morsels}, u); err != nil {
 		return err
 	}
 	return s.finish(q.ctx)

@@ -89,6 +89,9 @@ func spills(n plan.Node) bool {
 	if w, ok := n.(*plan.Window); ok && window.Streams(w) {
 		return true
 	}
+	if j, ok := n.(*plan.Join); ok && spillsByBlocks(j) {
+		return true
+	}
 	a, groups := n.(*plan.Aggregate)
 	_, sorts := n.(*plan.Sort)
 	return (sorts || groups && a.Splits() || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0

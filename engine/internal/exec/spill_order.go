@@ -18,14 +18,14 @@ import (
 // side, and the matches of a row that of the build side. Build rows without a probe row come last.
 func (p *spiller) join(n *plan.Join) (plan.Node, error) {
 	if p.prefix == 0 {
-		return p.byHash(n, false)
+		return p.partitionJoin(n, false)
 	}
 	pairs := n.Kind == plan.Inner || n.Kind == plan.Single
 	left, right, width := number(n.Left), n.Right, len(n.Left.Fields())
 	if pairs {
 		right = number(right)
 	}
-	all, err := p.byHash(n.Widened(left, right), true)
+	all, err := p.partitionJoin(n.Widened(left, right).(*plan.Join), true)
 	if err != nil {
 		return nil, err
 	}

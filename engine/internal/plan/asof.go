@@ -17,26 +17,19 @@ func AsOf(n *Join) (Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !n.KeepRight && c.across == nil {
-		return c.merge(n), nil
+	width, own := widthOf(n.Left), widthOf(n)
+	if !slices.ContainsFunc(c.across, func(e Expr) bool { return !c.limitsDistance(e, width) }) {
+		return c.byIntervals(n), nil
 	}
 	// The right rows get numbers, nearer ones greater. Each left row finds the number of its match,
 	// and an ordinary join does the rest.
 	numbered := Numbered(n.Right)
 	numbered.Order = []SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}
-	width, own := widthOf(n.Left), widthOf(n)
-	pairs := &Join{KeepLeft: n.KeepLeft, Left: n.Left, Right: numbered, On: n.On}
-	var nearest Node
-	var limits []Expr
-	if slices.ContainsFunc(c.across, func(e Expr) bool { return !c.limitsDistance(e, width) }) {
-		nearest = searchAll(pairs)
-	} else {
-		nearest, limits = c.merge(pairs), c.across
-	}
+	nearest := searchAll(&Join{KeepLeft: n.KeepLeft, Left: n.Left, Right: numbered, On: n.On})
 	cols := ColumnsOf(nearest)
 	j := &Join{KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: selectColumns(nearest, cols[:width], cols[len(cols)-1:]), Right: numbered}
 	cols = ColumnsOf(j)
-	j.On = And(operator("=", cols[width], cols[own+1]), makeRoom(And(append(limits, boolean(true))...), width, 1))
+	j.On = operator("=", cols[width], cols[own+1])
 	return &Project{Input: j, Exprs: slices.Concat(cols[:width], cols[width+1:own+1]), Names: NamesOf(n)}, nil
 }
 
@@ -105,42 +98,33 @@ func searchAll(n *Join) Node {
 	return &Join{KeepLeft: n.KeepLeft, Left: left, Right: best, On: operator("=", cols[width], shift(ColumnsOf(best)[0], width+1))}
 }
 
-// merge returns the rows of n, an inner or left join, without regard to c.across. The rows of both
-// sides are sorted together, and a left row takes the last right row before it.
-func (c asOf) merge(n *Join) Node {
-	width, onRight := widthOf(n.Left), c.onRight
-
-	// Both sides get the columns of the join, the keys, and whether they are the right side.
-	left, right := slices.Concat(ColumnsOf(n.Left), nulls(n.Right)), slices.Concat(nulls(n.Left), ColumnsOf(n.Right))
-	all := len(left)
-	for _, k := range append(c.equal, c.by) {
-		left, right = append(left, k.Left), append(right, k.Right)
-		if !k.NullSafe {
-			onRight = append(onRight, &IsNull{X: k.Right, Negate: true})
-		}
+// byIntervals returns the rows of n, without regard to other rows if c.across rejects the nearest.
+// A right row is the nearest from its own value up to the next one, so this is a range join.
+func (c asOf) byIntervals(n *Join) Node {
+	width := widthOf(n.Left)
+	eligible := append(c.onRight, &IsNull{X: c.by.Right, Negate: true})
+	w := &Window{Input: filter(n.Right, eligible), Order: []SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}}
+	j := &Join{Kind: Single, KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: n.Left, Right: w, AsOf: !n.KeepRight} // a Single keeps the order of its left side
+	on := []Expr{operator(c.sign, c.by.Left, shift(c.by.Right, width))}
+	for _, k := range c.equal {
+		w.Partition = append(w.Partition, k.Right)
+		on = append(on, k.over(width))
 	}
-	both := &Union{Ins: []Node{
-		selectColumns(n.Left, left, []Expr{&Const{Value: column.Null(column.Bool)}}),
-		selectColumns(filter(n.Right, onRight), right, []Expr{boolean(true)}),
-	}}
-	cols := ColumnsOf(both)
-	time, isRight := cols[len(cols)-2], cols[len(cols)-1]
-	w := &Window{Input: both, Partition: cols[all : len(cols)-2], Order: []SortKey{{Expr: time, Desc: c.sign[0] == '<'}, {Expr: isRight, Desc: len(c.sign) == 2}}}
-	last := func(x Expr) Expr {
-		return w.Add(WindowCall{Agg{Func: function.LastValue, Args: []Expr{x}, T: x.Type()}, Frame{Unit: ByRows, From: DefaultFrame.From}, isRight}, w.Result)
+	if n.KeepRight {
+		j.Kind, w.Input = Inner, n.Right
+		w.Partition = append(w.Partition, And(eligible...))
+		on = append(on, shift(And(eligible...), width))
 	}
-	matches := And(append(c.onLeft, &IsNull{X: time, Negate: true})...)
-	out := &Project{Exprs: slices.Clone(cols[:all]), Names: NamesOf(n)}
-	for i, x := range cols[width:all] {
-		out.Exprs[width+i] = last(x)
-		if n.KeepLeft {
-			out.Exprs[width+i] = &Case{Whens: []When{{matches, last(x)}}, Else: left[width+i], T: x.Type()}
-		}
+	// The key of a string is taken after LEAD, so that times stay numbers.
+	value, keyOf := c.by.Right, func(e Expr) Expr { return e }
+	if args := callOf(function.Key, value); args != nil {
+		value = args[0]
+		keyOf = func(e Expr) Expr { return withChildren(c.by.Right, append([]Expr{e}, args[1:]...)) }
 	}
-	wanted := Expr(&IsNull{X: isRight})
-	if !n.KeepLeft {
-		wanted = And(wanted, matches, last(isRight))
-	}
-	out.Input = &Filter{Input: w, Cond: wanted}
-	return out
+	w.Calls = []WindowCall{{Agg: Agg{Func: function.Lead, Args: []Expr{value, integer(1)}, T: value.Type()}, Frame: DefaultFrame}}
+	next := shift(w.Result(0), width)
+	before := map[string]string{"<": ">=", "<=": ">", ">": "<=", ">=": "<"}[c.sign]
+	on = append(on, Or(operator(before, c.by.Left, keyOf(next)), &IsNull{X: next}))
+	j.On = And(slices.Concat(on, c.onLeft, c.across)...)
+	return firstColumns(j, widthOf(n))
 }

@@ -34,20 +34,31 @@ type Join struct {
 	Left, Right Node
 	On          Expr   // over Left's columns, then Right's; nil is true
 	Test        Expr   // of a Mark, over the same columns; nil is true
-	Name        string // of a Mark's BOOL
+	Name        string // of a Mark's BOOL; see also KeepsNearest
 
 	// BuildLeft says that Left is the build side, whose rows are kept in memory, and Right the
-	// probe side. Otherwise it is the other way round.
+	// probe side. Otherwise it is the other way round. A Mark cannot have it, and a Single only
+	// with KeepLeft.
 	BuildLeft bool
 	// OnlyFilters says that a Semi only gives runtime filters to the scans of Left, and passes on all
 	// rows that these leave. It saves moving rows that a join in a later stage would drop.
 	OnlyFilters bool
+	// AsOf says that Right is the result of [AsOf]: rows with the intervals in which they are nearest.
+	AsOf bool
 }
 
 // JoinKey is a condition Left = Right between the two sides of a Join. NullSafe is Left <=> Right.
 type JoinKey struct {
 	Left, Right Expr // each over the columns of its own side
 	NullSafe    bool
+}
+
+// over returns k as a condition of a join whose left side has width columns.
+func (k JoinKey) over(width int) Expr {
+	if k.NullSafe {
+		return operator("<=>", k.Left, shift(k.Right, width))
+	}
+	return operator("=", k.Left, shift(k.Right, width))
 }
 
 // Keys splits On into the equalities between the two sides and the rest, which is nil if there is
@@ -154,6 +165,8 @@ func (n *Join) String() string {
 	switch {
 	case n.OnlyFilters:
 		name = "Runtime filter"
+	case n.KeepsNearest():
+		name = "Nearest rows"
 	case n.KeepLeft && n.KeepRight:
 		name = "Full join"
 	case n.KeepLeft:

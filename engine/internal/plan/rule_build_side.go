@@ -11,7 +11,7 @@ func (s *estimator) chooseBuildSides(n Node) Node {
 	bytes := func(n Node) float64 { return s.rows(n) * float64(1+widthOf(n)) }
 	return Transform(n, func(n Node) Node {
 		j, ok := n.(*Join)
-		if !ok || j.Kind == Mark || j.Kind == Single { // these need the rows of Right at hand
+		if !ok || j.Kind == Mark || j.Kind == Single || j.KeepsNearest() { // these need the rows of Right at hand
 			return n
 		}
 		c := *j

@@ -21,6 +21,9 @@ func PushLimits(n Node) Node {
 				return &a
 			}
 		case *Join: // its rows have no order
+			if n.AsOf || n.KeepsNearest() { // but the last of the nearest rows is the match
+				break
+			}
 			return mapInputs(n, func(in Node) Node {
 				if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
 					return s.Input

@@ -47,6 +47,8 @@ func init() {
 		{"push filters", plain(PushFilters)},
 		{"window to join", func(e *estimator, n Node) Node { return Transform(n, e.windowToJoin) }},
 		{"order joins", (*estimator).order},
+		{"prune ASOF rows", func(e *estimator, n Node) Node { return Transform(n, e.pruneAsOf) }},
+		{"split disjunctions", func(e *estimator, n Node) Node { return Transform(n, e.splitDisjunction) }},
 		{"merge projects", plain(MergeProjects)},
 		{"round once", plain(RoundOnce)},
 		{"aggregate eagerly", (*estimator).aggregateEagerly},

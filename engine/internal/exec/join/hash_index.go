@@ -138,13 +138,13 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 		}
 		slots = uint64(x.ranks.used())
 	}
-	if x.direct = ascend && slots == uint64(n); x.direct {
+	if x.direct = ascend && slots == uint64(n) && !j.node.KeepsNearest(); x.direct {
 		return x, nil
 	}
 	if err := memory.Use(5 * int64(slots)); err != nil {
 		return nil, err
 	}
-	if x.layout.Dense {
+	if x.layout.Dense && !j.node.KeepsNearest() {
 		if x.unique, err = newUnique(ctx, at, int(slots), j.threads); x.unique != nil || err != nil {
 			return x, err
 		}
@@ -214,10 +214,7 @@ type keySearch struct {
 	*hashIndex
 	enc    key.Encoder
 	hashes []uint64
-	rows   []int32  // those that may have a match
-	from   []uint32 // for each of them: the range of positions in the table
-	to     []uint32
-	row    int // the index of the next one to look at
+	spans
 }
 
 func (s *keySearch) begin(b *vector.Batch) error {
@@ -297,20 +294,9 @@ func (s *keySearch) equal(at uint32, row int32) bool {
 
 // next works in passes that each read one array, so that their cache misses overlap.
 func (s *keySearch) next(p, k []int32) (n int) {
-	for n < len(p) && s.row < len(s.from) {
-		p, k := p[n:], k[n:]
-		found := s.positions(p, k)
-		for w, words := range s.keys {
-			keys, same := s.enc.Keys[w], 0
-			for i, at := range k[:found] {
-				row := p[i]
-				p[same], k[same] = row, at
-				differ := words[at] ^ keys[row]
-				same += int(^(differ | -differ) >> 63) // a branch would often be mispredicted
-			}
-			found = same
-		}
-		n += found
+	for n < len(p) && !s.done() {
+		found := s.positions(p[n:], k[n:])
+		n += s.dropCollisions(p[n:n+found], k[n:n+found])
 	}
 	if s.table.rows != nil {
 		kernel.Gather(k[:n], s.table.rows, k[:n])
@@ -318,28 +304,18 @@ func (s *keySearch) next(p, k []int32) (n int) {
 	return n
 }
 
-// slack is the capacity that the arguments of next have beyond their length.
-const slack = 4
-
-// positions is next for all rows of the slots, with their positions in the table in k.
-func (s *keySearch) positions(p, k []int32) (n int) {
-	i := s.row
-	for ; i < len(s.from) && n < len(p); i++ {
-		row, from, count := s.rows[i], int32(s.from[i]), int(s.to[i]-s.from[i])
-		// Most slots have few rows, and the end of a loop over them would be mispredicted.
-		rows, at := (*[slack]int32)(p[n:n+slack]), (*[slack]int32)(k[n:n+slack])
-		rows[0], rows[1], rows[2], rows[3] = row, row, row, row
-		at[0], at[1], at[2], at[3] = from, from+1, from+2, from+3
-		fit := min(count, len(p)-n)
-		for c := slack; c < fit; c++ {
-			p[n+c], k[n+c] = row, from+int32(c)
+// dropCollisions keeps the probe rows p that have the keys at the positions k, and returns their
+// number.
+func (s *keySearch) dropCollisions(p, k []int32) int {
+	for w, words := range s.keys {
+		keys, same := s.enc.Keys[w], 0
+		for i, at := range k {
+			row := p[i]
+			p[same], k[same] = row, at
+			differ := words[at] ^ keys[row]
+			same += int(^(differ | -differ) >> 63) // a branch would often be mispredicted
 		}
-		n += fit
-		if fit < count {
-			s.from[i] += uint32(fit)
-			break
-		}
+		k = k[:same]
 	}
-	s.row = i
-	return n
+	return len(k)
 }

@@ -27,29 +27,22 @@ type crossIndex int
 func (n crossIndex) search(*key.Account) search { return &crossSearch{build: int(n)} }
 
 // crossSearch lists all pairs of rows.
-type crossSearch struct{ rows, build, row, at int }
+type crossSearch struct {
+	spans
+	build int
+}
 
 func (s *crossSearch) begin(b *vector.Batch) error {
-	s.rows, s.row, s.at = b.Len(), 0, 0
+	s.reset(b.Len(), s.build)
 	return nil
 }
 
 func (s *crossSearch) next(p, k []int32) int {
-	n := 0
-	if s.build == 1 {
-		n = copy(p, each[s.row:s.rows])
-		clear(k[:n])
-		s.row += n
+	if s.build != 1 {
+		return s.positions(p, k)
 	}
-	for s.row < s.rows && s.build > 0 && n < len(p) {
-		m := min(s.build-s.at, len(p)-n)
-		for i := range m {
-			p[n+i], k[n+i] = int32(s.row), int32(s.at+i)
-		}
-		n += m
-		if s.at += m; s.at == s.build {
-			s.row, s.at = s.row+1, 0
-		}
-	}
+	n := copy(p, s.rows[s.row:len(s.from)])
+	clear(k[:n])
+	s.row += n
 	return n
 }

@@ -18,22 +18,23 @@ const operator = "a join"
 
 // Join is a running join.
 type Join struct {
-	// Interleave lets unmatched probe rows keep their positions among the others. It must not change
-	// while Probers run.
+	// Interleave lets unmatched probe rows keep their positions among the others, and gives the matches
+	// of a row the order of the build side. It must not change while Probers run.
 	Interleave bool
 	// Reserved says that the build batches refer to rows whose memory the caller has reserved.
 	Reserved bool
 
-	node     *plan.Join
-	threads  int
-	memory   column.Budget
-	taken    atomic.Int64 // bytes of memory
-	builders []builder    // by worker
-	build    *vector.Batch
-	index    index
-	on, test *eval.Program // residual conditions for candidates; nil if there are none
-	missing  [2]*vector.Batch
-	matched  []bitmap // by worker: build rows that had a match; nil if nobody needs them
+	node        *plan.Join
+	threads     int
+	memory      column.Budget
+	taken       atomic.Int64 // bytes of memory
+	builders    []builder    // by worker
+	build       *vector.Batch
+	index       index
+	on, test    *eval.Program // residual conditions for candidates; nil if there are none
+	beyondRange *eval.Program // the part of on that a rangeIndex does not decide; may be nil
+	missing     [2]*vector.Batch
+	matched     []bitmap // by worker: build rows that had a match; nil if nobody needs them
 
 	survey               *key.Survey // of the keys; nil if there are none
 	buildKeys, probeKeys *operands
@@ -135,6 +136,9 @@ func (j *Join) Finish(ctx context.Context) error {
 			return err
 		}
 		j.index = x
+	}
+	if err := j.sortIndex(ctx, all, n); err != nil {
+		return err
 	}
 	if j.node.EmitsBuild() {
 		if err := j.builders[0].memory.Use(int64(j.threads+1) * int64(n) / 8); err != nil {

@@ -13,13 +13,14 @@ import (
 
 // Prober finds the matches of probe rows, for one worker.
 type Prober struct {
-	j        *Join
-	push     func(*vector.Batch) error
-	search   search
-	on, test *eval.Evaluator
-	matched  bitmap       // build rows that had a match; nil if nobody needs them
-	room     *vector.Room // for strings in the keys
-	pairRoom *vector.Room // for strings in the conditions
+	j                     *Join
+	push                  func(*vector.Batch) error
+	search                search
+	on, test              *eval.Evaluator // for the candidates of this batch
+	residual, beyondRange *eval.Evaluator // what on may be
+	matched               bitmap          // build rows that had a match; nil if nobody needs them
+	room                  *vector.Room    // for strings in the keys
+	pairRoom              *vector.Room    // for strings in the conditions
 
 	p, k  []int32      // candidates, and then matches: numbers of probe and of build rows
 	at    int          // the next candidate to look at
@@ -42,7 +43,10 @@ func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
 	p := &Prober{j: j, push: push, search: j.index.search(&j.builders[w].memory), zeros: make([]int32, vector.Size)}
 	p.room, p.pairRoom = vector.NewRoom(j.memory, p.probe), vector.NewRoom(j.memory, p.match)
 	if j.on != nil {
-		p.on = j.on.New()
+		p.residual = j.on.New()
+	}
+	if j.beyondRange != nil {
+		p.beyondRange = j.beyondRange.New()
 	}
 	if j.test != nil {
 		p.test = j.test.New()
@@ -50,6 +54,12 @@ func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
 	if j.matched != nil {
 		p.matched = newBitmap(j.build.Len())
 		j.matched[w] = p.matched
+	}
+	if s, ok := p.search.(*rangeSearch); ok {
+		s.inOrder = j.Interleave && j.node.Kind == plan.Inner
+		if !p.inner() {
+			s.matched = p.matched
+		}
 	}
 	return p
 }
@@ -61,25 +71,55 @@ func (p *Prober) probe(b *vector.Batch) error {
 	if err := p.search.begin(b); err != nil {
 		return err
 	}
-	if s, ok := p.search.(*keySearch); ok && !p.inner() && p.on == nil && p.test == nil {
-		s.skipRepeats(p.matched)
-	}
 	p.found, p.null = key.Resize(p.found, b.Len()), key.Resize(p.null, b.Len())
 	clear(p.found)
 	clear(p.null)
 	p.between.probe, p.between.next = b, 0
+	p.on = p.residual
+	oneIsEnough := !p.inner() && p.matched == nil
+	switch s := p.search.(type) {
+	case *keySearch:
+		if !p.inner() && p.on == nil && p.test == nil {
+			s.skipRepeats(p.matched)
+			oneIsEnough = false
+		}
+	case *rangeSearch:
+		if s.narrowed {
+			p.on = p.beyondRange
+		}
+		if s.narrowed && s.nearest != nil {
+			s.markNearest(p.found)
+			return p.emitByMatch(b)
+		}
+	}
+	var err error
+	if s, ok := p.search.(spanSearch); ok && oneIsEnough {
+		err = s.untilFound(p.found, func() error { return p.drain(b) })
+	} else {
+		err = p.drain(b)
+	}
+	if err != nil {
+		return err
+	}
+	return p.emitByMatch(b)
+}
+
+// drain looks at all candidates that the search has left.
+func (p *Prober) drain(b *vector.Batch) error {
 	for {
 		p.p, p.k = key.Resize(p.p, vector.Size+slack)[:vector.Size], key.Resize(p.k, vector.Size+slack)[:vector.Size]
 		n := p.search.next(p.p, p.k)
+		if n == 0 && b.Stop != nil {
+			return b.Stop() // a rangeSearch gives up if that fails
+		}
 		if n == 0 {
-			break
+			return nil
 		}
 		p.p, p.k = p.p[:n], p.k[:n]
 		if err := p.candidates(b); err != nil {
 			return err
 		}
 	}
-	return p.emitByMatch(b)
 }
 
 // candidates finds out which candidates match, and passes on the rows of an Inner or a Single.
@@ -153,7 +193,7 @@ func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	_, unique := p.search.(*uniqueSearch)
 	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.node.PreservesProbe() {
 		for _, r := range rows {
-			if kind == plan.Single && p.found[r] {
+			if kind == plan.Single && p.found[r] && !p.j.node.BuildLeft {
 				return errSecondRow
 			}
 			p.found[r] = true
@@ -161,6 +201,9 @@ func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	}
 	if p.matched != nil {
 		for _, k := range build {
+			if kind == plan.Single && p.matched.has(int(k)) {
+				return errSecondRow
+			}
 			p.matched.set(int(k))
 		}
 	}

@@ -17,18 +17,21 @@ func (m bitmap) has(i int) bool { return m[i/64]&(1<<(i%64)) != 0 }
 const unmatchedRows = 16 * vector.Size
 
 // Morsels returns the number of morsels that Read has. All Probers must be done.
-func (j *Join) Morsels() int {
+func (j *Join) Morsels() (int, error) {
 	if !j.node.EmitsBuild() {
-		return 0
+		return 0, nil
 	}
 	all := newBitmap(j.build.Len())
 	for _, m := range j.matched {
 		for i, w := range m {
+			if all[i]&w != 0 && j.node.Kind == plan.Single {
+				return 0, errSecondRow
+			}
 			all[i] |= w
 		}
 	}
 	j.matched = []bitmap{all}
-	return (j.build.Len() + unmatchedRows - 1) / unmatchedRows
+	return (j.build.Len() + unmatchedRows - 1) / unmatchedRows, nil
 }
 
 // Read passes on those build rows of morsel m that are part of the result because they were matched
@@ -41,7 +44,7 @@ func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 			return nil
 		}
 		b := &vector.Batch{}
-		if j.node.Kind == plan.Inner {
+		if j.node.Kind == plan.Inner || j.node.Kind == plan.Single {
 			missing, _ := j.missingSides()
 			j.combine(b, missing, make([]int32, len(rows)), j.build, rows)
 		} else {

@@ -1,0 +1,176 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// An Inequality is a condition Left <= Right between the two sides of a Join, or a variant of it.
+// Sorted rows can be searched by it.
+type Inequality struct {
+	Left, Right Expr // of one type, each over the columns of its own side
+	Greater     bool // >= in place of <=
+	Strict      bool // equal values do not match
+	// OpenLeft and OpenRight say that a NULL on that side matches every row.
+	OpenLeft, OpenRight bool
+}
+
+// Flipped returns the same condition with its sides exchanged.
+func (q Inequality) Flipped() Inequality {
+	return Inequality{q.Right, q.Left, !q.Greater, q.Strict, q.OpenRight, q.OpenLeft}
+}
+
+// Inequalities returns what follows from the conditions of On beside its Keys. The rest, which may
+// be nil, has the conditions that these do not replace.
+func (n *Join) Inequalities() (all []Inequality, rest Expr) {
+	_, residual := n.Keys()
+	width := widthOf(n.Left)
+	for _, c := range Conjuncts(residual) {
+		found, exact := inequalitiesOf(c, width)
+		all = append(all, found...)
+		if !exact {
+			rest = And(rest, c)
+		}
+	}
+	return all, rest
+}
+
+// inequalitiesOf returns the inequalities that cond implies, and whether they imply it in turn.
+func inequalitiesOf(cond Expr, width int) (all []Inequality, exact bool) {
+	switch s := sideOf(cond, width); {
+	case volatile(cond):
+		return nil, false
+	case s == leftSide: // an outer join keeps such conditions
+		return []Inequality{{Left: cond, Right: boolean(true), Greater: true}}, true
+	case s == rightSide:
+		return []Inequality{{Left: boolean(true), Right: shift(cond, -width)}}, true
+	}
+	if q, ok := plainInequality(cond, width); ok {
+		return []Inequality{q}, true
+	}
+	if q, ok := openInequality(cond, width); ok {
+		return []Inequality{q}, false
+	}
+	c := inequality(cond)
+	if c == nil {
+		return nil, false
+	}
+	if sideOf(c.Args[1], width) == bothSides {
+		return solve(c.Args[1], c.Args[0], c.Func.Name[0] == '<', width), false
+	}
+	return solve(c.Args[0], c.Args[1], c.Func.Name[0] == '>', width), false
+}
+
+// plainInequality recognizes a comparison with an argument from each side.
+func plainInequality(cond Expr, width int) (Inequality, bool) {
+	c := inequality(cond)
+	if c == nil || c.Args[0].Type() != c.Args[1].Type() {
+		return Inequality{}, false
+	}
+	q := Inequality{Left: c.Args[0], Right: c.Args[1], Greater: c.Func.Name[0] == '>', Strict: len(c.Func.Name) == 1}
+	return q.bySides(width)
+}
+
+// bySides takes an inequality over the columns of a join, and returns it over those of the sides.
+func (q Inequality) bySides(width int) (Inequality, bool) {
+	if sideOf(q.Left, width) == rightSide {
+		q = q.Flipped()
+	}
+	ok := sideOf(q.Left, width) == leftSide && sideOf(q.Right, width) == rightSide
+	q.Right = shift(q.Right, -width)
+	return q, ok
+}
+
+// openInequality recognizes x < until OR until IS NULL.
+func openInequality(cond Expr, width int) (Inequality, bool) {
+	or, ok := cond.(*Logic)
+	if !ok || !or.Or || len(or.Args) != 2 {
+		return Inequality{}, false
+	}
+	for i, x := range or.Args {
+		q, compares := plainInequality(x, width)
+		if null, ok := or.Args[1-i].(*IsNull); ok && compares && !null.Negate {
+			q.OpenLeft, q.OpenRight = nullWith(q.Left, null.X), nullWith(shift(q.Right, width), null.X)
+			return q, q.OpenLeft != q.OpenRight
+		}
+	}
+	return Inequality{}, false
+}
+
+// nullWith reports whether e is NULL wherever x is.
+func nullWith(e, x Expr) bool {
+	if Equal(e, x) {
+		return true
+	}
+	switch e := e.(type) {
+	case *Cast:
+		return nullWith(e.X, x)
+	case *Call:
+		onlyChecks := e.Func.Name == "COALESCE" && len(e.Args) == 1
+		return (onlyChecks || !e.Overload.NullSafe) && slices.ContainsFunc(e.Args, func(a Expr) bool { return nullWith(a, x) })
+	}
+	return false
+}
+
+// solve returns inequalities that follow from e <= limit, or from e >= limit, where e uses both
+// sides: it moves terms to the limit until e uses only one. They may overflow where e does not.
+func solve(e, limit Expr, greater bool, width int) []Inequality {
+	if sideOf(limit, width) == bothSides || e.Type() != limit.Type() || e.Type() != column.Int && e.Type() != column.Float {
+		return nil
+	}
+	if q, ok := (Inequality{Left: e, Right: limit, Greater: greater}).bySides(width); ok {
+		return []Inequality{q}
+	}
+	if c, ok := e.(*Cast); ok && c.X.Type() == column.Int && c.To == column.Float {
+		return solve(c.X, &Cast{X: withMargin(limit, greater, limit), To: column.Int}, greater, width)
+	}
+	c, ok := e.(*Call)
+	if !ok || c.Func.IsUser() || slices.ContainsFunc(c.Args, func(x Expr) bool { return x.Type() != e.Type() }) || size(limit, nil, maxSolvedSize) >= maxSolvedSize {
+		return nil
+	}
+	moved := func(x Expr, sign string, a, b Expr, greater bool) []Inequality {
+		return solve(x, withMargin(operator(sign, a, b), greater, a, b), greater, width)
+	}
+	var all []Inequality
+	switch name := c.Func.Name; {
+	case name == "ABS" && !greater:
+		negated := operator("-", Convert(integer(0), limit.Type()), limit)
+		all = append(solve(c.Args[0], limit, false, width), solve(c.Args[0], negated, true, width)...)
+	case len(c.Args) != 2:
+	case name == "+":
+		if all = moved(c.Args[0], "-", limit, c.Args[1], greater); all == nil {
+			all = moved(c.Args[1], "-", limit, c.Args[0], greater)
+		}
+	case name == "-":
+		if all = moved(c.Args[0], "+", limit, c.Args[1], greater); all == nil {
+			all = moved(c.Args[1], "-", c.Args[0], limit, !greater)
+		}
+	case name == "/" && constAt(c, 1).Float > 0:
+		product := operator("*", limit, c.Args[1])
+		all = solve(c.Args[0], withMargin(product, greater, product, c.Args[1]), greater, width)
+	case name == "*" && constAt(c, 1).Int > 0: // the quotient lies between its floor and its ceiling
+		all = solve(c.Args[0], operator("DIV", limit, c.Args[1]), greater, width)
+	}
+	return all
+}
+
+// maxSolvedSize limits the expressions that solve makes, which double with each FLOAT that it moves.
+const maxSolvedSize = 200
+
+// withMargin widens a limit by more than the rounding errors of a calculation with some FLOATs.
+func withMargin(limit Expr, lower bool, operands ...Expr) Expr {
+	if limit.Type() != column.Float {
+		return limit
+	}
+	abs, _ := function.Lookup("ABS")
+	margin := 1e-14
+	if lower {
+		margin = -margin
+	}
+	for _, x := range operands {
+		limit = operator("+", limit, operator("*", mustCall(abs, x), &Const{Value: column.FloatValue(margin)}))
+	}
+	return limit
+}
