@@ -125,7 +125,7 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 	defer cancel()
 	var draining sync.WaitGroup
 	if sv.postgres != nil {
-		draining.Go(func() { sv.Drain(grace) })
+		draining.Go(func() { sv.drain(grace) })
 	}
 	s.Shutdown(grace)
 	draining.Wait()
@@ -192,6 +192,12 @@ func (s *service) conn(ctx context.Context) *server.Conn {
 // close refuses further statements, and waits for those that run until ctx ends.
 func (s *service) close(ctx context.Context) {
 	s.transport.Refuse(ErrEnding)
-	s.Drain(ctx)
+	s.drain(ctx)
 	s.postgres.Close()
+}
+
+// drain waits for the running statements and their answers, until ctx ends.
+func (s *service) drain(ctx context.Context) {
+	s.Drain(ctx)
+	s.postgres.AwaitAnswers(ctx)
 }

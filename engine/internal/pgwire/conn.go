@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -25,11 +26,12 @@ import (
 type conn struct {
 	stream
 	*server.Conn
-	server *Server
-	raw    net.Conn // without TLS
-	token  string
-	key    pgproto3.BackendKeyData
-	cancel atomic.Pointer[context.CancelCauseFunc] // of the running statement
+	server     *Server
+	raw        net.Conn // without TLS
+	token      string
+	key        pgproto3.BackendKeyData
+	cancel     atomic.Pointer[context.CancelCauseFunc] // of the running statement
+	unanswered atomic.Pointer[chan struct{}]           // from a statement until ReadyForQuery, which closes it
 
 	reported   map[string]string // the settings that the client knows
 	statements map[string]*prepared
@@ -174,6 +176,9 @@ func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
 		return err
 	}
 	defer func() { end(err) }()
+	if c.unanswered.Load() == nil {
+		c.unanswered.Store(new(make(chan struct{})))
+	}
 	return f(ctx)
 }
 
@@ -198,11 +203,19 @@ func (c *conn) ready() {
 	}
 	c.send(&pgproto3.ReadyForQuery{TxStatus: status})
 	c.flush()
+	c.answered()
 }
 
-// fail sends an error, unless the connection has ended.
+// answered ends the wait of Server.AwaitAnswers.
+func (c *conn) answered() {
+	if done := c.unanswered.Swap(nil); done != nil {
+		close(*done)
+	}
+}
+
+// fail sends an error. If the connection has ended, only an unknown outcome is worth that.
 func (c *conn) fail(err error) {
-	if c.ctx.Err() != nil {
+	if c.ctx.Err() != nil && !errors.Is(err, cluster.ErrUnknownOutcome) {
 		return
 	}
 	c.abort()
@@ -266,6 +279,7 @@ func errorf(code, format string, args ...any) error {
 
 // close frees what the connection holds, and rolls its transaction back.
 func (c *conn) close() {
+	c.answered()
 	c.pause()
 	c.dropInserts()
 	c.closePortals()

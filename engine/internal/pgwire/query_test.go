@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -170,6 +171,29 @@ func TestAClientThatDoesNotReadCannotHoldTheNode(t *testing.T) {
 	deaf.Receive()
 	n.stop()
 	idle.want("FATAL 57P01, end")
+}
+
+// Drivers take an error before ReadyForQuery for that of their statement.
+func TestAnEndingNodeFinishesTheAnswerToACommit(t *testing.T) {
+	n := serve(t, enginetest.OpenEngine(t, engine.Options{}), remote.ServeOptions{Grace: time.Minute})
+	n.connect(t, "", "CREATE TABLE t (x INT)")
+	writer, other := n.login(t), n.connect(t, "")
+	writer.query("BEGIN; INSERT INTO t VALUES (1)", "BEGIN, INSERT 0 1, T")
+	for _, m := range []pgproto3.FrontendMessage{&pgproto3.Parse{Query: "COMMIT"}, &pgproto3.Bind{}, &pgproto3.Execute{}, &pgproto3.Flush{}} {
+		writer.Send(m)
+	}
+	must(t, writer.Flush())
+	for range 3 {
+		_, err := writer.Receive()
+		must(t, err)
+	}
+	go n.stop()
+	enginetest.WaitFor(t, func() bool {
+		_, err := other.Exec(t.Context(), "SELECT 1")
+		return err != nil
+	})
+	writer.want("I", &pgproto3.Sync{})
+	writer.want("FATAL 57P01, end")
 }
 
 func TestDrivers(t *testing.T) {

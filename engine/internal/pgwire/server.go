@@ -6,6 +6,7 @@ import (
 	"crypto/subtle"
 	"crypto/tls"
 	"errors"
+	"maps"
 	"math"
 	"net"
 	"slices"
@@ -61,6 +62,30 @@ func Start(o Options) *Server {
 		}
 	})
 	return s
+}
+
+// answerTime is how long a node that ends waits for a client to take its last answer.
+const answerTime = 3 * time.Second
+
+// AwaitAnswers waits until the clients know the outcome of the statements that have ended. They
+// would take the error of Close for it. s may be nil.
+func (s *Server) AwaitAnswers(ctx context.Context) {
+	if s == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	s.mu.Lock()
+	conns := slices.Collect(maps.Values(s.conns))
+	s.mu.Unlock()
+	for _, c := range conns {
+		if done := c.unanswered.Load(); done != nil {
+			select {
+			case <-*done:
+			case <-ctx.Done():
+			}
+		}
+	}
 }
 
 // Close ends the statements and connections, and waits for them. s may be nil.

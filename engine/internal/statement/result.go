@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/format"
 
 	"github.com/eau2db/eau2/column"
@@ -165,8 +166,8 @@ func (c *Core) refine(ctx context.Context, err error) error {
 
 // Refine returns the error that ended a statement as an Error, in the user's words.
 func Refine(ctx context.Context, err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.Is(err, cluster.ErrUnknownOutcome) { // other errors say that nothing has changed
+		return asError(err)
 	}
 	if cause := context.Cause(ctx); cause != nil && errors.Is(err, context.Canceled) || cause == ErrKilled {
 		err = cause
