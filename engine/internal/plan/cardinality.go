@@ -123,6 +123,7 @@ type estimator struct {
 	sample  Sampler // may be nil
 	cache   map[Node]float64
 	sampled map[sampledFilter]float64
+	grouped map[Node]bool // the sides of joins that eager aggregation has made
 }
 
 type sampledFilter struct {
@@ -131,7 +132,7 @@ type sampledFilter struct {
 }
 
 func newEstimator(s Sampler) *estimator {
-	return &estimator{sample: s, cache: map[Node]float64{}, sampled: map[sampledFilter]float64{}}
+	return &estimator{sample: s, cache: map[Node]float64{}, sampled: map[sampledFilter]float64{}, grouped: map[Node]bool{}}
 }
 
 // Rows estimates how many rows n returns.

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -28,165 +27,206 @@ func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 	return nil
 }
 
-// An aggregate goes below a join if its groups there have eagerMinRows rows each, and if there are
-// at most eagerMaxGroups of them, which then fit in a cache.
-const eagerMinRows, eagerMaxGroups = 12, 1 << 17
+const (
+	// An aggregate goes below a join if its groups there have eagerMinRows rows each, and if there are
+	// at most eagerMaxGroups of them, which then fit in a cache.
+	eagerMinRows, eagerMaxGroups = 12, 1 << 17
+	// If a join has multiplyingFactor times the rows of its larger side, two rows in a group suffice.
+	multiplyingFactor = 6
+)
 
-// aggregateEagerly is eager aggregation: it groups the larger side of a join by the columns that
-// the join and the aggregate above it need, if the arguments of the aggregates come from that side.
-// The join then gets groups instead of rows.
+// aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups a side of a join by the
+// columns that the join and the aggregate above it need. The join then gets groups instead of rows,
+// and their counts weigh the values of the other side, which may be grouped in turn.
 func (s *estimator) aggregateEagerly(n Node) Node {
-	if a, ok := n.(*Aggregate); ok && len(a.Aggs) > 0 {
-		if j, ok := a.Input.(*Join); ok && j.Kind == Inner && !slices.ContainsFunc(append(Exprs(a), Exprs(j)...), VariesPerRow) {
-			if early := s.aggregateBelowJoin(a, j); early != nil {
-				return early
-			}
+	a, ok := n.(*Aggregate)
+	if !ok {
+		return mapInputs(n, s.aggregateEagerly)
+	}
+	if j, ok := a.Input.(*Join); ok && j.Kind == Inner && !slices.ContainsFunc(append(Exprs(a), Exprs(j)...), VariesPerRow) {
+		large := 0
+		if s.rows(j.Right) > s.rows(j.Left) {
+			large = 1
+		}
+		multiplies := s.rows(j) > max(multiplyingFactor*s.rows(j.Inputs()[large]), minMultipliedRows)
+		early := s.aggregateBelowJoin(a, j, large, multiplies)
+		if early == nil && multiplies {
+			early = s.aggregateBelowJoin(a, j, 1-large, multiplies)
+		}
+		if early != nil {
+			return mapInputs(early, s.aggregateEagerly)
 		}
 	}
 	return mapInputs(n, s.aggregateEagerly)
 }
 
-// aggregateBelowJoin is aggregateEagerly for one aggregate. It returns nil if that does not pay.
-func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
-	ins, large, from := j.Inputs(), 0, 0
-	if s.rows(j.Right) > s.rows(j.Left) {
-		large, from = 1, widthOf(j.Left)
-	}
-	first, width := &Aggregate{Input: ins[large]}, widthOf(ins[large])
-	if large == 0 && j.KeepRight || large == 1 && j.KeepLeft {
+// minMultipliedRows is the size of a join below which it costs less than a further aggregate.
+const minMultipliedRows = 1 << 10
+
+// aggregateBelowJoin groups one input of j. It returns nil if that is impossible, or does not pay.
+func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join, side int, multiplies bool) Node {
+	e := &eager{join: j, first: &Aggregate{Input: j.Inputs()[side]}, from: side * widthOf(j.Left), multiplies: multiplies}
+	e.padded = side == 0 && j.KeepRight || side == 1 && j.KeepLeft
+	e.second = &Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}
+	if s.grouped[e.first.Input] || !multiplies && (e.padded || len(a.Aggs) == 0) {
 		return nil
 	}
-	other := func(i int) bool { return i < from || i >= from+width }
-
-	// The results of the first phase are columns after those of j, until all keys are known.
-	second, out, possible := &Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}, ColumnsOf(a), true
-	add := func(g Agg, merge *function.Aggregate) Expr {
-		name, cond, factor := g.String(), Expr(nil), Expr(nil)
-		if len(g.Args) == 1 {
-			x := g.Args[0]
-			if c, ok := x.(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) {
-				cond, x = c.Whens[0].Cond, c.Whens[0].Then
-			}
-			c, ok := x.(*Column)
-			if units := callOf(function.Units, unwhole(x)); units != nil {
-				c, ok = units[0].(*Column)
-			}
-			if ok && other(c.Index) && (g.Func == function.Sum || g.Func == function.WideSum) && neverFails(j, Agg{Func: g.Func, Args: []Expr{x}}) {
-				g, factor = Agg{Func: function.Count, T: column.Int}, x // it counts once for each row
-			} else {
-				g.Args = []Expr{shift(x, -from)}
-				possible = possible && !refersTo(x, other) && neverFails(first.Input, g)
-			}
-		}
-		i := slices.IndexFunc(first.Aggs, func(o Agg) bool { return EqualAgg(g, o) })
-		if i < 0 {
-			i, first.Aggs = len(first.Aggs), append(first.Aggs, g)
-		}
-		x := Expr(&Column{Index: widthOf(j) + i, Name: g.String(), T: g.T})
-		if factor != nil && merge == function.WideSum {
-			x = mustCall(function.WideMul, factor, x, integer(0))
-		} else if factor != nil {
-			x = operator("*", factor, x)
-		}
-		if cond != nil {
-			x = &Case{Whens: []When{{cond, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
-		}
-		second.Aggs, second.Names = append(second.Aggs, Agg{Func: merge, Args: []Expr{x}, T: x.Type()}), append(second.Names, name)
-		return ColumnFor(x, len(second.Names)-1, name)
-	}
+	out := ColumnsOf(a)
 	for i, g := range a.Aggs {
-		if out[len(a.Keys)+i] = TwoPhase(g, add); out[len(a.Keys)+i] == nil || !possible {
-			return nil
-		}
+		out[len(a.Keys)+i] = e.split(g)
 	}
-	at, both := identity(widthOf(j)+len(first.Aggs)), append(Exprs(second), Exprs(j)...)
-	used := make([]bool, len(at))
-	for _, e := range both {
-		eachColumn(e, func(c *Column) { used[c.Index] = true })
-	}
-	for i, c := range ColumnsOf(first.Input) {
-		if used[from+i] {
-			at[from+i], first.Keys, first.Names = from+len(first.Keys), append(first.Keys, c), append(first.Names, c.String())
-		}
-	}
-	for i, g := range first.Aggs {
-		at[widthOf(j)+i], first.Names = from+len(first.Names), append(first.Names, g.String())
-	}
-	for i := from + width; i < widthOf(j); i++ {
-		at[i] += len(first.Names) - width
-	}
-	groups := s.rows(first)
-	if first.Keys == nil || groups > eagerMaxGroups || groups*eagerMinRows > min(s.rows(j), s.rows(first.Input)) {
+	if e.impossible {
 		return nil
 	}
-	ins[large], ins[1-large] = s.aggregateEagerly(first), s.aggregateEagerly(ins[1-large])
-	moved := func(e Expr) Expr { return remap(e, at) }
-	second.Input = MapExprs(j, moved).WithInputs(ins)
-	return &Project{Input: MapExprs(second, moved), Exprs: out, Names: a.Names}
+	moved := e.chooseKeys()
+	rows, groups := s.rows(e.first.Input), s.rows(e.first)
+	few := e.first.Keys != nil && groups <= eagerMaxGroups && groups*eagerMinRows <= min(s.rows(j), rows)
+	if !few && !(multiplies && 2*groups <= rows) {
+		return nil
+	}
+	ins := j.Inputs()
+	ins[side] = e.first
+	if e.first.Keys == nil { // no rows must give no group
+		ins[side] = &Filter{Input: e.first, Cond: operator(">", shift(moved(e.count()), -e.from), integer(0))}
+	}
+	s.grouped[ins[side]] = true
+	e.second.Input = MapExprs(j, moved).WithInputs(ins)
+	return &Project{Input: MapExprs(e.second, moved), Exprs: out, Names: a.Names}
 }
 
-// neverFails reports whether g can be computed for any rows of in, also those without a match.
-func neverFails(in Node, g Agg) bool {
-	if _, plain := g.Args[0].(*Column); plain && g.Func != function.Sum {
-		return true
-	}
-	if x := unwhole(g.Args[0]); x.Type() == column.Float {
-		return magnitude(in, x) < 1e200
-	}
-	return magnitude(in, g.Args[0]) < 1<<24 // no node adds 2^39 rows
+// eager is an aggregate on its way to two phases, below and above a join. The results of the first
+// are columns after those of the join, until its keys are known.
+type eager struct {
+	join          *Join
+	from          int  // the first column of the side that is grouped
+	padded        bool // an outer join adds NULLs to that side
+	multiplies    bool
+	first, second *Aggregate
+	impossible    bool
 }
 
-// unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
-func unwhole(e Expr) Expr {
-	if args := callOf(function.WholeInt, e); args != nil {
-		return args[0]
+func (e *eager) isGrouped(col int) bool { return col >= e.from && col < e.from+widthOf(e.first.Input) }
+
+// split returns the result of g over the columns of the second phase.
+func (e *eager) split(g Agg) Expr {
+	if x := TwoPhase(g, e.twoPhase); x != nil {
+		return x
 	}
-	return e
+	ignoresRepeats := g.Distinct || g.Func.Idempotent
+	e.impossible = e.impossible || !e.multiplies || !ignoresRepeats || g.Func.Ordered || g.Func.User || severalRows(g)
+	return e.addSecond(g, g.String())
 }
 
-// magnitude returns a bound for the absolute values of a sum or product of columns and of its
-// parts, or infinity.
-func magnitude(n Node, e Expr) float64 { return magnitudeWithin(n, e, new(int)) }
-
-func magnitudeWithin(n Node, e Expr, visits *int) float64 {
-	if *visits++; *visits > maxVisits {
-		return math.Inf(1)
+// twoPhase is for TwoPhase.
+func (e *eager) twoPhase(g Agg, merge *function.Aggregate) Expr {
+	x := e.partial(g)
+	if x == nil {
+		e.impossible = true
+		return e.addSecond(g, "")
 	}
-	magnitude := func(n Node, e Expr) float64 { return magnitudeWithin(n, e, visits) }
-	size := func(v column.Value) float64 { return max(1, math.Abs(v.Float), math.Abs(float64(v.Int))) }
-	switch x := e.(type) {
-	case *Const:
-		return size(x.Value)
-	case *Cast:
-		if x.X.Type() < x.To {
-			return magnitude(n, x.X)
-		}
-	case *Call:
-		switch name := x.Func.Name; {
-		case e.Type() != column.Float:
-		case name == "+", name == "-":
-			return magnitude(n, x.Args[0]) + magnitude(n, x.Args[1])
-		case name == "*":
-			return magnitude(n, x.Args[0]) * magnitude(n, x.Args[1])
-		case x.Func == function.Units:
-			return magnitude(n, x.Args[0]) * math.Pow10(int(constAt(x, 1).Int))
-		case x.Func == function.OfUnits:
-			return max(1, magnitude(n, x.Args[0])/constAt(x, 1).Float)
-		}
-	case *Column:
-		if u, ok := n.(*Union); ok {
-			most := 1.0
-			for _, in := range u.Ins {
-				most = max(most, magnitude(in, e))
+	return e.addSecond(Agg{Func: merge, Args: []Expr{x}, T: x.Type()}, g.String())
+}
+
+// partial returns the result of g for the pairs for which a row of the new join stands, or nil.
+func (e *eager) partial(g Agg) Expr {
+	if len(g.Args) == 0 {
+		return e.weight()
+	}
+	of := func(x Expr) Agg { return Agg{Func: g.Func, Args: []Expr{x}, T: g.T} }
+	x := g.Args[0]
+	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) && len(g.Args) == 1 {
+		return onlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
+	}
+	adds := g.Func == function.Sum || g.Func == function.WideSum
+	switch {
+	case len(g.Args) > 1:
+		return nil
+	case e.goesBelow(g):
+		return e.addFirst(of(shift(x, -e.from)))
+	case !e.multiplies && (!adds || refersTo(x, e.isGrouped)), volatile(x):
+		return nil
+	case g.Func.Idempotent:
+		return x
+	case g.Func == function.Count:
+		return onlyWhere(&IsNull{X: x, Negate: true}, e.weight())
+	case g.Func == function.WideSum && neverFails(e.join, g):
+		return mustCall(function.WideMul, x, e.weight(), integer(0))
+	case g.Func != function.Sum || !sumFits(e.join, x, MaxRows(e.first.Input)):
+		return nil
+	}
+	if c, ok := x.(*Call); ok && c.Func.Name == "*" {
+		for i, factor := range c.Args {
+			if other := c.Args[1-i]; e.goesBelow(of(factor)) && !refersTo(other, e.isGrouped) {
+				return operator("*", e.addFirst(of(shift(factor, -e.from))), other)
 			}
-			return most
-		}
-		if from := Origin(n, x); from.Input != nil {
-			return magnitude(from.Input, from.Expr)
-		}
-		if b := BoundsOf(n, e); b.Min.Valid {
-			return max(size(b.Min), size(b.Max))
 		}
 	}
-	return math.Inf(1)
+	return operator("*", x, e.weight())
+}
+
+// onlyWhere returns x where cond is true, and else NULL. It returns nil for nil.
+func onlyWhere(cond, x Expr) Expr {
+	if x == nil {
+		return nil
+	}
+	return &Case{Whens: []When{{cond, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
+}
+
+// goesBelow reports whether the first phase can compute g, an aggregate over the join.
+func (e *eager) goesBelow(g Agg) bool {
+	x := g.Args[0]
+	if refersTo(x, func(col int) bool { return !e.isGrouped(col) }) || e.padded && !rejectsNulls(&IsNull{X: x, Negate: true}, e.isGrouped) {
+		return false
+	}
+	return neverFails(e.first.Input, Agg{Func: g.Func, Args: []Expr{shift(x, -e.from)}})
+}
+
+func (e *eager) count() Expr { return e.addFirst(Agg{Func: function.Count, T: column.Int}) }
+
+// weight returns for how many pairs a row of the new join stands.
+func (e *eager) weight() Expr {
+	if e.padded {
+		return operator("COALESCE", e.count(), integer(1))
+	}
+	return e.count()
+}
+
+func (e *eager) addFirst(g Agg) Expr {
+	i := slices.IndexFunc(e.first.Aggs, func(o Agg) bool { return EqualAgg(g, o) })
+	if i < 0 {
+		i, e.first.Aggs = len(e.first.Aggs), append(e.first.Aggs, g)
+	}
+	return &Column{Index: widthOf(e.join) + i, Name: g.String(), T: g.T}
+}
+
+func (e *eager) addSecond(g Agg, name string) Expr {
+	e.second.Aggs, e.second.Names = append(e.second.Aggs, g), append(e.second.Names, name)
+	return &Column{Index: len(e.second.Names) - 1, Name: name, T: g.T}
+}
+
+// chooseKeys groups the first phase by the columns that are used above it. It returns the function
+// that moves expressions to the columns of the new join.
+func (e *eager) chooseKeys() (moved func(Expr) Expr) {
+	first, used := e.first, map[int]bool{}
+	for _, x := range append(Exprs(e.second), Exprs(e.join)...) {
+		eachColumn(x, func(c *Column) { used[c.Index] = true })
+	}
+	at := identity(widthOf(e.join))
+	for i, c := range ColumnsOf(first.Input) {
+		if used[e.from+i] {
+			at[e.from+i] = e.from + len(first.Keys)
+			first.Keys, first.Names = append(first.Keys, c), append(first.Names, c.String())
+		}
+	}
+	if first.Keys == nil {
+		e.count()
+	}
+	for _, g := range first.Aggs {
+		at = append(at, e.from+len(first.Names))
+		first.Names = append(first.Names, g.String())
+	}
+	for i := e.from + widthOf(first.Input); i < widthOf(e.join); i++ {
+		at[i] += len(first.Names) - widthOf(first.Input)
+	}
+	return func(x Expr) Expr { return remap(x, at) }
 }

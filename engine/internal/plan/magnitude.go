@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// neverFails reports whether g can be computed for any rows of in, also those without a match.
+func neverFails(in Node, g Agg) bool {
+	if _, plain := g.Args[0].(*Column); plain && g.Func != function.Sum {
+		return true
+	}
+	return sumFits(in, g.Args[0], MaxRows(in))
+}
+
+// sumFits reports whether neither x, an expression over n, nor a sum of some of its values can
+// overflow.
+func sumFits(n Node, x Expr, values int64) bool {
+	if x := unwhole(x); x.Type() == column.Float {
+		return magnitude(n, x) < 1e200
+	}
+	return x.Type() != column.String && magnitude(n, x)*float64(min(max(values, 1), maxSummands)) < 1<<63-1<<20
+}
+
+// maxSummands is more rows than any node adds.
+const maxSummands = 1 << 39
+
+// unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
+func unwhole(e Expr) Expr {
+	if args := callOf(function.WholeInt, e); args != nil {
+		return args[0]
+	}
+	return e
+}
+
+// magnitude returns a bound for the absolute values of a sum or product of columns and of its
+// parts, or infinity.
+func magnitude(n Node, e Expr) float64 { return magnitudeWithin(n, e, new(int)) }
+
+func magnitudeWithin(n Node, e Expr, visits *int) float64 {
+	if *visits++; *visits > maxVisits {
+		return math.Inf(1)
+	}
+	magnitude := func(n Node, e Expr) float64 { return magnitudeWithin(n, e, visits) }
+	size := func(v column.Value) float64 { return max(1, math.Abs(v.Float), math.Abs(float64(v.Int))) }
+	switch x := e.(type) {
+	case *Const:
+		return size(x.Value)
+	case *Cast:
+		if x.X.Type() < x.To && x.To != column.String {
+			if m := magnitude(n, x.X); m < 1<<62 { // else the INT may overflow
+				return m
+			}
+			if isColumn(x.X) {
+				return 1 << 63
+			}
+		}
+	case *Call:
+		switch name := x.Func.Name; {
+		case e.Type() == column.String, len(x.Args) < 2, x.Args[0].Type() != e.Type():
+		case name == "+", name == "-", name == "COALESCE" && len(x.Args) == 2:
+			return magnitude(n, x.Args[0]) + magnitude(n, x.Args[1])
+		case name == "*":
+			return magnitude(n, x.Args[0]) * magnitude(n, x.Args[1])
+		case x.Func == function.Units:
+			return magnitude(n, x.Args[0]) * math.Pow10(int(constAt(x, 1).Int))
+		case x.Func == function.OfUnits:
+			return max(1, magnitude(n, x.Args[0])/constAt(x, 1).Float)
+		}
+	case *Column:
+		if u, ok := n.(*Union); ok {
+			most := 1.0
+			for _, in := range u.Ins {
+				most = max(most, magnitude(in, e))
+			}
+			return most
+		}
+		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
+			rows := float64(max(1, MaxRows(a.Input)))
+			switch g := a.Aggs[x.Index-len(a.Keys)]; g.Func {
+			case function.Count:
+				return rows
+			case function.Sum:
+				return rows * magnitude(a.Input, unwhole(g.Args[0]))
+			}
+		}
+		if from := Origin(n, x); from.Input != nil {
+			return magnitude(from.Input, from.Expr)
+		}
+		if b := BoundsOf(n, e); b.Min.Valid {
+			return max(size(b.Min), size(b.Max))
+		}
+	}
+	return math.Inf(1)
+}
