@@ -77,17 +77,25 @@ func (f *Func) OnText(native *Overload) (*Func, *Overload) {
 }
 
 // Probe returns the result of o for one row without NULLs. It is NULL after an error.
-func (o *Overload) Probe(row []column.Value) column.Value {
-	args := make([]*vector.Vec, len(row))
-	for i, v := range row {
-		args[i] = new(vector.Vec)
-		args[i].Fill(v, 1)
+func (o *Overload) Probe(row []column.Value) column.Value { return o.Prober()(row) }
+
+// Prober returns Probe for rows that have the same constants.
+func (o *Overload) Prober() func(row []column.Value) column.Value {
+	kernel, out := o.Kernel(), new(vector.Vec)
+	var args []*vector.Vec
+	return func(row []column.Value) column.Value {
+		for i, v := range row {
+			if i == len(args) {
+				args = append(args, new(vector.Vec))
+			}
+			args[i].Fill(v, 1)
+		}
+		out.Reset(o.Result, 1)
+		if err := kernel(args, out); err != nil {
+			return column.Null(o.Result)
+		}
+		return out.Value(0)
 	}
-	out := vector.Make(o.Result, 1)
-	if err := o.Kernel()(args, out); err != nil {
-		return column.Null(o.Result)
-	}
-	return out.Value(0)
 }
 
 // Resolution returns a unit within which the result of a native overload does not depend on its

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// This file has the values of Func.Slopes.
+// This file says which functions are monotonic.
 
 // always returns the Slopes of a function whose slopes are the same in all calls.
 func always(slopes ...int) func(*Overload, []Known) []int {
@@ -51,4 +51,21 @@ func slopesOfEpoch(o *Overload, args []Known) []int {
 func isSteady(unit string) bool {
 	steady := []string{"MICROSECOND", "MILLISECOND", "SECOND", "MINUTE", "HOUR", "DAY", "WEEK"}
 	return slices.Contains(steady, strings.TrimSuffix(strings.ToUpper(unit), "S"))
+}
+
+// monotonic has the functions of numbers, and of the numbers of times, whose result only rises or
+// only falls with some leading arguments while the others stay the same. Where they have a result
+// for two values, they have one for all between.
+var monotonic = map[string]int{
+	"+": 2, "-": 2, "*": 2, "/": 1, "DIV": 1, "NEG": 1, "SIGN": 1, "FLOOR": 1, "CEIL": 1, "ROUND": 1, "TRUNCATE": 1, "SQRT": 1, "DEGREES": 1, "RADIANS": 1,
+	"NATIVE YEAR": 1, "NATIVE UNIX_TIMESTAMP": 1, "NATIVE EPOCH_MS": 1, "NATIVE EPOCH_US": 1, "NATIVE FROM_UNIXTIME": 1,
+	Rescale.Name: 1, TimeStart.Name: 1, Units.Name: 1, OfUnits.Name: 1,
+}
+
+// MonotonicArgs returns in how many of its first arguments f is monotonic, if they are numbers.
+func (f *Func) MonotonicArgs() int {
+	if f.IsUser() {
+		return 0
+	}
+	return monotonic[strings.TrimPrefix(f.Name, "STRICT ")]
 }

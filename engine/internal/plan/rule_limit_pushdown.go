@@ -46,6 +46,7 @@ func pushLimit(n *Limit) Node {
 	if n.Limit < 0 && n.Offset == 0 {
 		return n.Input
 	}
+	n = skipOffset(n)
 	switch in := n.Input.(type) {
 	case *Project:
 		p := *in

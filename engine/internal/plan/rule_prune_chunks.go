@@ -84,8 +84,9 @@ var anything = outcomes{true, true, true}
 
 // pruner finds the possible outcomes of conditions from the statistics of a chunk.
 type pruner struct {
-	stats func(col int) column.Stats
-	lists map[*In][]column.Value // sorted values of each list
+	stats  func(col int) column.Stats
+	lists  map[*In][]column.Value                      // sorted values of each list
+	probes map[*Call]func([]column.Value) column.Value // see probe
 }
 
 func newPruner(filter Expr) *pruner {
@@ -137,6 +138,9 @@ func (p *pruner) outcomes(e Expr) outcomes {
 		}
 		if p.isNull(e) {
 			return outcomes{n: true}
+		}
+		if e.Func.IsComparison() && !e.Overload.NullSafe && !isConst(e.Args[1]) {
+			return p.disjoint(e)
 		}
 	}
 	return anything
@@ -201,27 +205,23 @@ type valueRange struct {
 	all     bool // all values are NULL
 }
 
-// rangeOf returns the range of a column, or of a column cast to a wider number type, which keeps
-// the order. Of other expressions it only knows whether they are always NULL.
+// rangeOf returns the range of a column, or of monotonic functions of columns. Of other
+// expressions it only knows whether they are always NULL.
 func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	if r, ok := p.onlyValue(e); ok {
 		return r, true
 	}
-	var to *column.Type
-	if c, ok := e.(*Cast); ok && c.To <= column.Float && c.X.Type() < c.To {
-		to, e = &c.To, c.X
-	}
 	c, ok := e.(*Column)
 	if !ok {
+		if r, ok := p.mappedRange(e); ok {
+			return r, true
+		}
 		return valueRange{nulls: true, all: true}, p.isNull(e)
 	}
 	s := p.stats(c.Index)
 	r := valueRange{lo: s.Min, hi: s.Max, bounded: s.Min.Valid && s.Max.Valid, nulls: true}
 	if s.Rows > 0 {
 		r.nulls, r.all = s.Nulls > 0, s.Nulls == s.Rows
-	}
-	if to != nil && r.bounded {
-		r.lo, r.hi = widen(r.lo, *to), widen(r.hi, *to)
 	}
 	return r, true
 }
@@ -246,10 +246,6 @@ func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 		r.hi = r.lo
 	}
 	return r, ok
-}
-
-func widen(v column.Value, to column.Type) column.Value {
-	return Convert(&Const{Value: v}, to).(*Const).Value
 }
 
 // inOutcomes returns the possible outcomes of in if its X is in range r. list has the sorted values

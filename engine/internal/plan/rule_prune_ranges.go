@@ -1,0 +1,136 @@
+package plan
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// mappedRange returns the range of a monotonic function of numbers in a chunk, from its values at
+// the ends of the ranges of its arguments. It returns false if one of these is NULL or an error.
+func (p *pruner) mappedRange(e Expr) (valueRange, bool) {
+	if e.Type() == column.String {
+		return valueRange{}, false
+	}
+	switch e := e.(type) {
+	case *Const:
+		return valueRange{lo: e.Value, hi: e.Value, bounded: true}, e.Value.Valid
+	case *Cast:
+		return p.castRange(e)
+	case *Call:
+		if e.Func.Name == "COALESCE" && e.Check == function.NoCheck {
+			return p.coalescedRange(e.Args)
+		}
+		if e.Func.MonotonicArgs() > 0 {
+			return p.callRange(e)
+		}
+	}
+	return valueRange{}, false
+}
+
+func (p *pruner) castRange(c *Cast) (valueRange, bool) {
+	r, ok := p.rangeOf(c.X)
+	switch {
+	case !ok || c.X.Type() == column.String || c.To == column.Bool:
+		return r, false
+	case c.X.Type() <= c.To:
+		if r.bounded {
+			r.lo, r.hi = widen(r.lo, c.To), widen(r.hi, c.To)
+		}
+		return r, true
+	case !r.bounded || max(-r.lo.Float, r.hi.Float) > 1<<62:
+		return r, false
+	}
+	r.lo, r.hi = column.IntValue(int64(math.Floor(r.lo.Float))), column.IntValue(int64(math.Ceil(r.hi.Float)))
+	return r, true
+}
+
+func widen(v column.Value, to column.Type) column.Value {
+	return Convert(&Const{Value: v}, to).(*Const).Value
+}
+
+func (p *pruner) coalescedRange(args []Expr) (all valueRange, ok bool) {
+	for _, x := range args {
+		r, ok := p.rangeOf(x)
+		if !ok || !r.all && !r.bounded {
+			return all, false
+		}
+		if !r.all {
+			all.include(r.lo)
+			all.include(r.hi)
+		}
+		all.nulls = r.nulls
+		if !r.nulls {
+			break
+		}
+	}
+	return all, all.bounded
+}
+
+// include widens r to v.
+func (r *valueRange) include(v column.Value) {
+	if !r.bounded || v.Compare(r.lo) < 0 {
+		r.lo = v
+	}
+	if !r.bounded || v.Compare(r.hi) > 0 {
+		r.hi = v
+	}
+	r.bounded = true
+}
+
+func (p *pruner) callRange(c *Call) (result valueRange, ok bool) {
+	corners := [][]column.Value{make([]column.Value, len(c.Args))}
+	for i, x := range c.Args {
+		r := valueRange{lo: constAt(c, i), hi: constAt(c, i)}
+		if !r.lo.Valid {
+			r, ok = p.rangeOf(x)
+			if !ok || !r.bounded || r.all || x.Type() == column.String || i >= c.Func.MonotonicArgs() {
+				return result, false
+			}
+		}
+		result.nulls = result.nulls || r.nulls
+		for _, row := range corners {
+			row[i] = r.hi
+			if r.lo != r.hi {
+				corners = append(corners, slices.Clone(row))
+			}
+			row[i] = r.lo
+		}
+	}
+	for _, row := range corners {
+		v := p.probe(c, row)
+		if !v.Valid {
+			return result, false
+		}
+		result.include(v)
+	}
+	return result, true
+}
+
+// probe returns the value of c for some arguments, or NULL. Its kernel serves all chunks.
+func (p *pruner) probe(c *Call, row []column.Value) column.Value {
+	if p.probes[c] == nil {
+		if p.probes == nil {
+			p.probes = map[*Call]func([]column.Value) column.Value{}
+		}
+		p.probes[c] = c.Overload.Prober()
+		if c.Func == function.Rescale && (scaleIn(c.Args[1]) == nil || scaleIn(c.Args[1]).HasOdd()) { // some values become NULL
+			p.probes[c] = func([]column.Value) column.Value { return column.Value{} }
+		}
+	}
+	return p.probes[c](row)
+}
+
+// disjoint returns the outcomes of a comparison of two expressions, which are known if their ranges
+// do not overlap.
+func (p *pruner) disjoint(c *Call) outcomes {
+	x, xOK := p.rangeOf(c.Args[0])
+	y, yOK := p.rangeOf(c.Args[1])
+	if !xOK || !yOK || !x.bounded || !y.bounded || x.hi.Compare(y.lo) >= 0 && y.hi.Compare(x.lo) >= 0 || Reporters(c) > 0 {
+		return anything
+	}
+	x.nulls = x.nulls || y.nulls
+	return callOutcomes(c.Func.Name, x, y.lo, len(c.Args))
+}
