@@ -77,6 +77,7 @@ func (w *sortWorker) run(b *vector.Batch) error {
 	if w.s.keep == 0 {
 		return errStop
 	}
+	trimAt := w.s.trimAt
 	if w.limit != nil {
 		w.text.narrow(b, leadingKeys(w.s.node.Keys), w.limit)
 		if b.Len() == 0 {
@@ -89,6 +90,9 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		sel, err := filter.Filter(b)
 		if err != nil || len(sel) == 0 {
 			return err
+		}
+		if len(sel) > vector.Size/2 { // the rows come in reverse order, so a new threshold will not help
+			trimAt = max(trimAt, 4*vector.Size)
 		}
 		b.Select(sel)
 	}
@@ -113,7 +117,7 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return err
 	}
 	more := int64(w.rows.n) - w.s.keep
-	if w.s.keep > 0 && (more >= w.s.trimAt || more >= w.s.keep && w.memory > w.s.trimBytes()) {
+	if w.s.keep > 0 && (more >= trimAt || more >= w.s.keep && w.memory > w.s.trimBytes()) {
 		return w.trim(b.Stop)
 	}
 	return nil
@@ -142,6 +146,7 @@ func (w *sortWorker) trim(stop func() error) error {
 	if err != nil {
 		return err
 	}
+	order = leadingEntries(order, int(w.s.keep))
 	if err := c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop); err != nil {
 		return err
 	}
@@ -161,6 +166,19 @@ func (w *sortWorker) trim(stop func() error) error {
 	w.s.mem.Shrink(w.memory - kept)
 	w.memory = kept
 	return nil
+}
+
+// leadingEntries drops most entries whose words are not among the n smallest. Each of n interleaved
+// parts has an entry with at most the greatest of their minima.
+func leadingEntries(all []key.Entry, n int) []key.Entry {
+	least := slices.Repeat([]uint64{math.MaxUint64}, n)
+	for part := range slices.Chunk(all, n) {
+		for i, e := range part {
+			least[i] = min(least[i], e.Word)
+		}
+	}
+	limit := slices.Max(least)
+	return slices.DeleteFunc(all, func(e key.Entry) bool { return e.Word > limit })
 }
 
 // collect returns the rows of all workers in the order of the input.

@@ -56,7 +56,7 @@ func (r *sortedRows) columns(c *comparer) []sortedColumn {
 // decodes reports whether column i is the first sort key, and the words of this key can be turned
 // back into values.
 func (c *comparer) decodes(i int) bool {
-	if len(c.keys) == 0 || !c.exact[0] {
+	if len(c.keys) == 0 || !c.exact[0] || c.packed {
 		return false
 	}
 	k, plain := c.keys[0].Expr.(*plan.Column)

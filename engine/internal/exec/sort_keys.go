@@ -16,12 +16,13 @@ import (
 // rows are equal in this key. Otherwise the vectors of the key decide. This is necessary for NULLs,
 // and for strings without a common dictionary.
 type comparer struct {
-	rows  *sortedRows
-	keys  []plan.SortKey
-	exact []bool
-	words [][][]uint64    // by key and part
-	vecs  [][]*vector.Vec // by key and part, for keys that are not exact
-	text  []bool          // the words are the first bytes of strings
+	rows   *sortedRows
+	keys   []plan.SortKey
+	exact  []bool
+	words  [][][]uint64    // by key and part
+	vecs   [][]*vector.Vec // by key and part, for keys that are not exact
+	text   []bool          // the words are the first bytes of strings
+	packed bool            // the first key stands for several: see pack
 }
 
 // comparer returns a comparer for the rows, with the words of all keys. It uses several goroutines,
@@ -34,7 +35,7 @@ func (r *sortedRows) comparer(threads int, stop func() error) (*comparer, error)
 			return nil, err
 		}
 	}
-	return c, nil
+	return c, c.pack(threads, stop)
 }
 
 // makeWords computes the words of key k.

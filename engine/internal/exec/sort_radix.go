@@ -14,12 +14,14 @@ type wordPlace struct{ key, from int }
 // sort sorts rows by their words, which are those of place at, and then by all places after it. tmp
 // must be as long as rows. The sort ends when stop returns an error.
 func (c *comparer) sort(rows, tmp []key.Entry, at wordPlace, stop func() error) error {
-	if len(rows) < 64 {
+	if len(rows) < 4 {
 		slices.SortFunc(rows, c.compare)
 		return nil
 	}
-	if err := stop(); err != nil {
-		return err
+	if len(rows) >= 64 {
+		if err := stop(); err != nil {
+			return err
+		}
 	}
 	key.RadixSort(rows, tmp)
 	if at.key == len(c.keys)-1 && c.exact[at.key] {
