@@ -36,7 +36,7 @@ type query struct {
 	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
 
 	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
-	rounds map[*plan.Working]*round
+	rounds map[*plan.Working]source
 	builds map[*plan.Join]*join.Join
 }
 
@@ -107,7 +107,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.FlatMap:
 		return q.flatMap(n, s)
 	case *plan.Limit:
-		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
+		return q.limit(n, s)
 	case *plan.Sort:
 		if q.opt.GlobalSeq { // each node sorts a range
 			q.opt.GlobalSeq, q.globalSeq = false, func(m uint64) uint64 { return uint64(q.opt.Node)<<24 + m }

@@ -14,11 +14,11 @@ import (
 
 const recursive = "WITH RECURSIVE" // in out-of-memory errors
 
-// recursion runs the rounds (iterations) of a recursive CTE. It passes on the rows of each before
-// the next, so a LIMIT ends it.
+// recursion runs the rounds (iterations) of a recursive CTE. It passes on their rows as it goes, so
+// a LIMIT ends it.
 func (q *query) recursion(n *plan.Recursion, s sink) error {
 	if q.rounds == nil {
-		q.rounds, q.builds = map[*plan.Working]*round{}, map[*plan.Join]*join.Join{}
+		q.rounds, q.builds = map[*plan.Working]source{}, map[*plan.Join]*join.Join{}
 		defer func() {
 			for _, j := range q.builds {
 				j.Release()
@@ -31,46 +31,81 @@ func (q *query) recursion(n *plan.Recursion, s sink) error {
 	return g.Wait()
 }
 
+// iteration is a running recursion.
+type iteration struct {
+	node    *plan.Recursion
+	memory  *Memory
+	seen    *key.Set                       // nil for UNION ALL
+	filters map[*plan.Scan][]runtimeFilter // from outside; those of a round are of no use in the next
+
+	last, next *round
+	rounds     int
+}
+
 func (q *query) repeat(n *plan.Recursion, s sink) error {
-	memory := q.memory(n).child()
-	defer memory.close()
-	defer func(outer *round) { q.rounds[n.Working] = outer }(q.rounds[n.Working])
-	seen, runtimeFilters := key.NewSet(n.Distinct, memory, recursive), q.runtimeFilters
-	u, last := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, &round{}
-	for i, in := 0, n.First; ; i, in = i+1, n.Next {
-		if i > plan.MaxRounds {
-			return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", n.Working.Name, plan.MaxRounds)
-		}
-		next := &round{memory: memory, seen: seen}
-		q.runtimeFilters = maps.Clone(runtimeFilters) // the runtime filters of a round are of no use in the next
-		if err := q.feed(in, q.observe(in, n, newOrdered(q, -1, 0, eachSink(next.add)))); err != nil {
-			return err
-		}
-		memory.Shrink(last.bytes)
-		last, q.rounds[n.Working] = next, next
+	it := &iteration{node: n, memory: q.memory(n).child(), filters: q.runtimeFilters, last: &round{}, next: &round{}}
+	defer it.memory.close()
+	defer func(outer source) { q.rounds[n.Working] = outer }(q.rounds[n.Working])
+	it.seen = key.NewSet(n.Distinct, it.memory, recursive)
+	if err := it.step(q, n.First); err != nil {
+		return err
+	}
+	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
+	for {
+		rows, failed := it.runAhead(q)
 		c := &countSink{sink: u}
-		if err := q.run(n, next, c); err != nil {
+		if err := q.run(n, rows, c); err != nil {
 			return err
 		}
 		u.base += c.morsels.Load()
-		if c.stopped.Load() || next.batches == nil {
+		switch {
+		case c.stopped.Load() || len(it.last.batches) == 0:
 			return s.finish(q.ctx)
+		case failed != nil:
+			return failed
+		}
+		if err := it.step(q, n.Next); err != nil {
+			return err
 		}
 	}
 }
 
+// step runs one round.
+func (it *iteration) step(q *query, in plan.Node) error {
+	if it.rounds > plan.MaxRounds {
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", it.node.Working.Name, plan.MaxRounds)
+	}
+	q.runtimeFilters = maps.Clone(it.filters)
+	if it.rounds > 0 {
+		q.rounds[it.node.Working] = it.last
+	}
+	if err := q.feed(in, q.observe(in, it.node, newOrdered(q, -1, 0, eachSink(it.add)))); err != nil {
+		return err
+	}
+	it.advance()
+	return nil
+}
+
+// advance ends a round.
+func (it *iteration) advance() {
+	it.memory.Shrink(it.last.bytes)
+	clear(it.last.batches)
+	*it.last = round{batches: it.last.batches[:0]}
+	it.last, it.next = it.next, it.last
+	it.rounds++
+}
+
 // round has the rows of one round of a recursion.
 type round struct {
-	memory  *Memory
-	seen    *key.Set // nil for UNION ALL
 	batches []*vector.Batch
 	bytes   int64
 }
 
 // add retains the new rows of b. The batches come one at a time, in their order.
-func (r *round) add(_ int, b *vector.Batch) error {
-	if r.seen != nil {
-		rows, err := r.seen.Add(b)
+func (it *iteration) add(_ int, b *vector.Batch) error {
+	r := it.next
+	if it.seen != nil {
+		rows, err := it.seen.Add(b)
 		if err != nil {
 			return err
 		}
@@ -84,8 +119,9 @@ func (r *round) add(_ int, b *vector.Batch) error {
 	} else {
 		r.batches = append(r.batches, b.Detach())
 	}
-	r.bytes += b.Bytes()
-	return r.memory.Grow(b.Bytes(), recursive)
+	bytes := b.Bytes()
+	r.bytes += bytes
+	return it.memory.Grow(bytes, recursive)
 }
 
 func (r *round) morsels() int { return len(r.batches) }

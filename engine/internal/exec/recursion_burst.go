@@ -1,0 +1,115 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/exec/join"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// A round with a few rows costs less than its pipelines. So a recursion runs a burst of such rounds
+// ahead, in one pipeline if it can, and passes on their rows as one batch.
+
+const (
+	firstBurst    = 8 // the round after which bursts begin
+	maxSmallRound = 256
+	maxBurstBytes = 256 << 10
+)
+
+// burst collects the rows of small rounds.
+type burst struct {
+	*iteration
+	cols       []*vector.Vec
+	rows, room int
+	bytes      int64
+	until      int  // the last round: a LIMIT wastes at most half of them
+	hasLast    bool // cols have the rows of the last round
+}
+
+// runAhead returns the rows of the last round, and of some more if it is small. failed is the error
+// of a later round, which counts only if more rows are wanted.
+func (it *iteration) runAhead(q *query) (rows *round, failed error) {
+	b := &burst{iteration: it, until: min(2*it.rounds, plan.MaxRounds), room: min(vector.Size, q.rows)}
+	if it.rounds < firstBurst || !b.takesLast() {
+		return it.last, nil
+	}
+	for i := range it.last.batches[0].Width() {
+		b.cols = append(b.cols, vector.Make(it.last.batches[0].Col(i).Type, b.room))
+	}
+	ahead := *q
+	ahead.ctx, ahead.cancel = context.WithCancelCause(q.ctx)
+	defer ahead.cancel(nil)
+	if next := it.node.Next; q.streamsRound(next, it.node.Working) {
+		ahead.rounds[it.node.Working] = b
+		failed = ahead.feed(next, ahead.observe(next, it.node, eachSink(it.add)))
+	} else {
+		for failed == nil && b.take() {
+			failed = it.step(&ahead, next)
+			b.hasLast = failed != nil
+		}
+	}
+	rows = &round{}
+	if b.rows > 0 {
+		rows.batches = append(rows.batches, vector.NewBatch(b.room, b.cols).Part(0, b.rows).Detach())
+	}
+	if !b.hasLast {
+		rows.batches = append(rows.batches, it.last.batches...)
+	}
+	return rows, failed
+}
+
+// streamsRound reports whether n passes each batch of w on at once, in its order.
+func (q *query) streamsRound(n plan.Node, w *plan.Working) bool {
+	switch n := n.(type) {
+	case *plan.Filter, *plan.Project:
+		return q.streamsRound(n.Inputs()[0], w)
+	case *plan.Join:
+		_, probe := join.Sides(n)
+		return q.builds[n] != nil && q.streamsRound(probe, w)
+	}
+	return n == plan.Node(w)
+}
+
+func (b *burst) takesLast() bool {
+	return len(b.last.batches) == 1 && b.last.batches[0].Len() <= min(maxSmallRound, b.room-b.rows) &&
+		b.bytes+b.last.bytes <= maxBurstBytes && b.rounds < b.until
+}
+
+// take copies the rows of the last round, and reports false if the burst should end instead.
+func (b *burst) take() bool {
+	b.hasLast = b.takesLast()
+	if !b.hasLast {
+		return false
+	}
+	last := b.last.batches[0]
+	for c, to := range b.cols {
+		from := last.Col(c).Owned()
+		for i := range last.Len() {
+			to.Set(b.rows+i, from.Value(i))
+		}
+	}
+	b.rows += last.Len()
+	b.bytes += b.last.bytes
+	return true
+}
+
+func (b *burst) morsels() int { return 1 }
+
+// read pushes one round after the other. Each is complete when the push of the one before returns.
+func (b *burst) read(_ context.Context, _, _ int, push func(*vector.Batch) error) error {
+	var in vector.Batch
+	cols := make([]*vector.Vec, len(b.cols))
+	for b.take() {
+		last := b.last.batches[0]
+		for i := range cols {
+			cols[i] = last.Col(i)
+		}
+		in.SetCols(last.Len(), cols)
+		if err := push(&in); err != nil {
+			return err
+		}
+		b.advance()
+	}
+	return nil
+}
