@@ -2,6 +2,7 @@ package function
 
 import (
 	"errors"
+	"math"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
@@ -83,31 +84,57 @@ func intSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) erro
 }
 
 func dateSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
-	return forRows(b, push, func(row int) (func(n int64) (string, bool), error) {
-		from, ok := parseDateTime(b.Col(0).Text(row))
-		to, ok2 := parseDateTime(b.Col(1).Text(row))
-		step, open := b.Col(2).Int[row], b.Col(3).Bool[row]
-		u, err := findUnit(b.Col(4).Text(row))
-		switch {
-		case err != nil:
-			return nil, err
-		case step == 0:
-			return nil, errNoStep
-		case times.Infinity(b.Col(0).Text(row))+times.Infinity(b.Col(1).Text(row)) != "":
-			return nil, errors.New("a series cannot begin or end with infinity")
-		case !ok || !ok2:
-			return nil, nil
+	return forRows(b, push, func(row int) (func(n int64) (string, bool), error) { return datesOf(b, row) })
+}
+
+// CountDates returns the number of values that Dates has for a row, or 0 after an error.
+func CountDates(row []column.Value) int64 {
+	cols := make([]*vector.Vec, len(row))
+	for i, v := range row {
+		cols[i] = new(vector.Vec)
+		cols[i].Fill(v, 1)
+	}
+	nth, _ := datesOf(vector.NewBatch(1, cols), 0)
+	if nth == nil {
+		return 0
+	}
+	count := int64(0)
+	for step := int64(1) << 59; step > 0; step /= 2 {
+		if math.Abs(float64(count+step-1)*float64(row[2].Int)) >= 1<<62 {
+			continue
 		}
-		return func(n int64) (string, bool) {
-			iv, ok := u.times(n * step) // from the start, so that months keep the day
-			m, ok2 := from.add(iv)
-			left := to.sinceEpoch() - m.sinceEpoch()
-			if step < 0 {
-				left = -left
-			}
-			return string(m.append(nil)), ok && ok2 && left >= 0 && !(open && left == 0)
-		}, nil
-	})
+		if _, ok := nth(count + step - 1); ok {
+			count += step
+		}
+	}
+	return count
+}
+
+// datesOf returns the function that gives the values of Dates for a row: see forRows.
+func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
+	from, ok := parseDateTime(b.Col(0).Text(row))
+	to, ok2 := parseDateTime(b.Col(1).Text(row))
+	step, open := b.Col(2).Int[row], b.Col(3).Bool[row]
+	u, err := findUnit(b.Col(4).Text(row))
+	switch {
+	case err != nil:
+		return nil, err
+	case step == 0:
+		return nil, errNoStep
+	case times.Infinity(b.Col(0).Text(row))+times.Infinity(b.Col(1).Text(row)) != "":
+		return nil, errors.New("a series cannot begin or end with infinity")
+	case !ok || !ok2:
+		return nil, nil
+	}
+	return func(n int64) (string, bool) {
+		iv, ok := u.times(n * step) // from the start, so that months keep the day
+		m, ok2 := from.add(iv)
+		left := to.sinceEpoch() - m.sinceEpoch()
+		if step < 0 {
+			left = -left
+		}
+		return string(m.append(nil)), ok && ok2 && left >= 0 && !(open && left == 0)
+	}, nil
 }
 
 // forRows pushes the values that start's function returns for 0, 1, 2 and so on, for each row

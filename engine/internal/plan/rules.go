@@ -41,6 +41,7 @@ func init() {
 	rules = []rule{
 		{"optimize subqueries", plain(optimizeSubqueries)},
 		{"drop skips", everywhere(dropSkips)},
+		{"count dates", everywhere(countDates)},
 		{"use leaves", plain(UseLeaves)},
 		{"use scales", plain(UseScales)},
 		{"simplify", plain(SimplifyAll)},
