@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -84,4 +85,41 @@ func TakesAnyOrder(n Node, above bool) bool {
 		return above
 	}
 	return false
+}
+
+// RowsAmong returns a bound plan without the rows that few lacks, if that is much smaller and cheap
+// to read again. Otherwise it returns n.
+func RowsAmong(n, few Node) Node {
+	const factor = 8
+	if !repeatable(few) || Size(few) > maxSplitSize || MaxRows(n) < inJoinValues || !slices.Equal(Kinds(n), Kinds(few)) ||
+		HasParams(n) || HasParams(few) || hasSubqueries(n) || hasSubqueries(few) || ReadsWorking(few) || factor*Rows(few) > Rows(n) {
+		return n
+	}
+	j := &Join{Kind: Semi, Left: n, Right: few}
+	cols, width := ColumnsOf(&Join{Left: n, Right: few}), widthOf(n)
+	for i, c := range cols[:width] {
+		keys, err := Keys(false, c, cols[width+i])
+		if err != nil || KindOf(c).Of == column.Decimal {
+			return n
+		}
+		j.On = And(j.On, operator("<=>", keys[0], keys[1]))
+	}
+	return j
+}
+
+// CountsValues reports whether statistics know the distinct values in the first column of n.
+func CountsValues(n Node) bool {
+	scan, _ := ScanOf(n, ColumnsOf(n)[0])
+	return scan != nil
+}
+
+// IsSparse reports whether the INTs in the first column of n seem too far apart for a bitmap.
+func IsSparse(n Node) bool {
+	const bitsPerRow = 256
+	col := ColumnsOf(n)[0]
+	span := magnitude(n, col)
+	if b := BoundsOf(n, col); b.Min.Valid {
+		span = float64(b.Max.Int) - float64(b.Min.Int)
+	}
+	return !math.IsInf(span, 0) && span > bitsPerRow*float64(MaxRows(n))
 }

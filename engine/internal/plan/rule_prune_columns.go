@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
@@ -167,8 +169,9 @@ func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 // pruneJoin prunes both sides to what the operators above and the conditions of n use.
 func pruneJoin(n *Join, need []bool) (Node, []int) {
 	left, right := widthOf(n.Left), widthOf(n.Right)
-	if n.Kind == Mark && !need[left] {
-		return pruneColumns(n.Left, need[:left])
+	if n.keepsLeftRows() && !slices.Contains(need[left:], true) {
+		in, at := pruneColumns(n.Left, need[:left])
+		return in, append(at, make([]int, len(need)-left)...)
 	}
 	all := make([]bool, left+right)
 	switch n.Kind {
@@ -204,4 +207,34 @@ func pruneUnion(n *Union, need []bool) (Node, []int) {
 		u.Ins[i] = pruneExactly(in, need)
 	}
 	return u, prunedIndexes(need)
+}
+
+// keepsLeftRows reports whether n is known to have exactly one row for each left row.
+func (n *Join) keepsLeftRows() bool {
+	if !n.KeepLeft || n.KeepRight {
+		return n.Kind == Mark
+	}
+	var right []Expr
+	keys, _ := n.Keys()
+	for _, k := range keys {
+		right = append(right, k.Right)
+	}
+	return n.AsOf || isUnique(n.Right, right)
+}
+
+// isUnique reports whether the rows of n are groups whose keys are all among es.
+func isUnique(n Node, es []Expr) bool {
+	switch n := n.(type) {
+	case *Filter:
+		return isUnique(n.Input, es)
+	case *Project:
+		below := slices.DeleteFunc(slices.Clone(es), func(e Expr) bool { return !isColumn(e) })
+		for i, e := range below {
+			below[i] = substitute(e, n.Exprs)
+		}
+		return isUnique(n.Input, below)
+	case *Aggregate:
+		return !n.Unnests() && !slices.ContainsFunc(ColumnsOf(n)[:len(n.Keys)], func(k Expr) bool { return !contains(es, k) })
+	}
+	return false
 }

@@ -1,6 +1,7 @@
 package set
 
 import (
+	"math/bits"
 	"slices"
 	"sync"
 
@@ -77,9 +78,8 @@ func (c *Collector) flush() {
 	if len(c.pending) == 0 {
 		return
 	}
-	slices.Sort(c.pending)
 	more := roaring64.New()
-	more.AddMany(c.pending)
+	more.AddMany(sortedDistinct(c.pending))
 	if c.rest == nil {
 		c.rest = more
 	} else {
@@ -87,6 +87,27 @@ func (c *Collector) flush() {
 	}
 	c.pending, c.flushAt = c.pending[:0], int(c.rest.GetCardinality())
 	c.bytes = int64(c.rest.GetSizeInBytes() + containerBytes*c.rest.Stats().Containers)
+}
+
+// sortedDistinct sorts xs in place, and removes repeats. Dense numbers need no comparisons.
+func sortedDistinct(xs []uint64) []uint64 {
+	lo := slices.Min(xs)
+	span := slices.Max(xs) - lo
+	if span/64 > 2*uint64(len(xs)) {
+		slices.Sort(xs)
+		return slices.Compact(xs)
+	}
+	words := make([]uint64, span/64+1)
+	for _, x := range xs {
+		words[(x-lo)/64] |= 1 << ((x - lo) % 64)
+	}
+	xs = xs[:0]
+	for i, w := range words {
+		for ; w != 0; w &= w - 1 {
+			xs = append(xs, lo+uint64(64*i+bits.TrailingZeros64(w)))
+		}
+	}
+	return xs
 }
 
 // containerBytes is about the memory of a container of a bitmap, without its numbers.

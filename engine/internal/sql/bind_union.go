@@ -159,6 +159,11 @@ func unite(left, right plan.Node, all bool) plan.Node {
 // compareRows returns the rows of an INTERSECT or EXCEPT. It groups equal rows of both sides, and
 // counts how many of a group come from the right.
 func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
+	if fewer := plan.RowsAmong(right, left); fewer != right {
+		right = fewer
+	} else if o.Op == "INTERSECT" {
+		left = plan.RowsAmong(left, right)
+	}
 	side := func(n plan.Node, right bool) plan.Node {
 		return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), &plan.Const{Value: column.BoolValue(right)}), Names: append(plan.NamesOf(n), "right")}
 	}

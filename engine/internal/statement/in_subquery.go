@@ -39,17 +39,21 @@ func (c *Core) runWithin(ctx context.Context, n plan.Node, tables *Tables) (plan
 // An IN is large from this estimate of its values on. INTs may fit in a bitmap.
 const minJoinedValues, minJoinedInts = 1 << 15, 1 << 18
 
-// spreadIn is runSubquery, but brings fewer rows to the coordinator for a large IN in a cluster: it
-// becomes a join if the outer rows may come in anyOrder, or else its step returns distinct values.
+// planSubquery is runSubquery, but makes no long list for a large IN. That becomes a join, in a
+// cluster only if the outer rows may come in anyOrder, or else its step returns distinct values.
 // filters says that only the rows for which it is true are needed.
-func (c *Core) spreadIn(ctx context.Context, q *plan.Subquery, anyOrder, filters bool, tables *Tables) (plan.Expr, error) {
+func (c *Core) planSubquery(ctx context.Context, q *plan.Subquery, anyOrder, filters bool, tables *Tables) (plan.Expr, error) {
 	forced := c.Runner.Force%4 == 3
-	if q.Kind != plan.InRows || !c.Runner.Spreads(q.Plan) || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
+	spreads := q.Kind == plan.InRows && c.Runner.Spreads(q.Plan)
+	if q.Kind != plan.InRows || !(forced && spreads) && plan.MaxRows(q.Plan) < minJoinedValues || !spreads && q.X.Type() == column.Int && !plan.IsSparse(q.Plan) {
 		return c.runSubquery(ctx, q, tables)
 	}
 	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) })
 	_, plain := q.X.(*plan.Column)
 	large := anyOrder && plain && rows > 0 && (forced || values >= minJoinedInts || values >= minJoinedValues && q.X.Type() != column.Int)
+	if !spreads { // on one node, a semi join keeps the order
+		large = rows >= minJoinedValues && !plan.VariesPerRow(q.X) && (values >= minJoinedValues || !plan.CountsValues(q.Plan))
+	}
 	spread := *q
 	switch {
 	case large && filters:

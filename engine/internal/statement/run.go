@@ -217,7 +217,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 			}
 			if !q.Nested() {
 				f, _ := n.(*plan.Filter)
-				return c.spreadIn(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
+				return c.planSubquery(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
 			}
 			within, err := c.runWithin(ctx, q.Plan, tables)
 			if err != nil || within == q.Plan {
