@@ -309,10 +309,13 @@ func (s *keySearch) next(p, k []int32) (n int) {
 func (s *keySearch) dropCollisions(p, k []int32) int {
 	for w, words := range s.keys {
 		keys, same := s.enc.Keys[w], 0
+		s.hashes = key.Resize(s.hashes, len(k))
+		built := s.hashes // read first, so that the cache misses overlap
+		kernel.Gather(built, words, k)
 		for i, at := range k {
 			row := p[i]
 			p[same], k[same] = row, at
-			differ := words[at] ^ keys[row]
+			differ := built[i] ^ keys[row]
 			same += int(^(differ | -differ) >> 63) // a branch would often be mispredicted
 		}
 		k = k[:same]

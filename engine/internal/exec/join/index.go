@@ -3,6 +3,7 @@ package join
 import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // index finds the build rows that may match a row. Any number of Probers may use it.
@@ -30,19 +31,28 @@ func (n crossIndex) search(*key.Account) search { return &crossSearch{build: int
 type crossSearch struct {
 	spans
 	build int
+
+	// byBuildRow pairs a whole batch with one build row after the other, so p does not ascend, and
+	// the probe rows need no selection.
+	byBuildRow bool
+	at         int // the next build row
 }
 
 func (s *crossSearch) begin(b *vector.Batch) error {
 	s.reset(b.Len(), s.build)
+	s.at = 0
 	return nil
 }
 
 func (s *crossSearch) next(p, k []int32) int {
-	if s.build != 1 {
+	if !s.byBuildRow || s.build > 1 && len(s.rows) < len(p)/4 {
 		return s.positions(p, k)
 	}
-	n := copy(p, s.rows[s.row:len(s.from)])
-	clear(k[:n])
-	s.row += n
+	if s.at == s.build {
+		return 0
+	}
+	n := copy(p, s.rows)
+	kernel.Affine32(unsigned(k[:n]), s.rows, 0, uint32(s.at))
+	s.at++
 	return n
 }

@@ -55,10 +55,15 @@ func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
 		p.matched = newBitmap(j.build.Len())
 		j.matched[w] = p.matched
 	}
-	if s, ok := p.search.(*rangeSearch); ok {
+	switch s := p.search.(type) {
+	case *crossSearch:
+		s.byBuildRow = s.build == 1 || p.inner() && !j.Interleave
+	case *rangeSearch:
 		s.inOrder = j.Interleave && j.node.Kind == plan.Inner
 		if !p.inner() {
 			s.matched = p.matched
+			collides := s.keys != nil && len(s.keys.keys) > 0
+			s.onlyFirst = len(s.index.bounds) == 1 && !collides && s.nearest == nil && p.matched == nil && p.beyondRange == nil && p.test == nil
 		}
 	}
 	return p

@@ -19,8 +19,9 @@ type rangeSearch struct {
 	index *rangeIndex
 	keys  *keySearch // nil if the join has none
 
-	inOrder bool   // the candidates of a row must ascend
-	matched bitmap // build rows that need no further match; may be nil
+	inOrder   bool   // the candidates of a row must ascend
+	matched   bitmap // build rows that need no further match; may be nil
+	onlyFirst bool   // the first position of a span decides whether a row has a match
 	// narrowed says that the candidates of this batch satisfy the bounds. It is false if the limits
 	// could not be computed.
 	narrowed bool
@@ -91,9 +92,14 @@ func (s *rangeSearch) narrow() {
 		s.dropEmpty()
 		s.wanted = key.Resize(s.wanted, len(s.from))
 		kernel.Gather(s.wanted, s.limits[i], s.rows[:len(s.from)])
-		if i == 0 {
+		switch {
+		case s.onlyFirst:
+			for k, from := range s.from {
+				s.to[k] = from + 1 - above(c.words[from], s.wanted[k])
+			}
+		case i == 0:
 			copy(s.to, s.bisect(c.words, 1))
-		} else {
+		default:
 			s.gallop(c.least)
 			copy(s.from, s.bisect(c.least, 0))
 		}

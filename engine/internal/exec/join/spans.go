@@ -32,11 +32,13 @@ func (s *spans) done() bool { return s.row == len(s.from) }
 
 // dropEmpty removes the rows without a position.
 func (s *spans) dropEmpty() {
-	n := 0
-	for i, from := range s.from {
-		to := s.to[i]
-		s.rows[n], s.from[n], s.to[n] = s.rows[i], from, to
-		n += int((from - to) >> 31)
+	rows, from, to, n := s.rows[:len(s.from)], s.from, s.to[:len(s.from)], 0
+	for n < len(from) && from[n] < to[n] {
+		n++
+	}
+	for i := n; i < len(from); i++ {
+		rows[n], from[n], to[n] = rows[i], from[i], to[i]
+		n += int((from[i] - to[i]) >> 31)
 	}
 	s.from = s.from[:n]
 }

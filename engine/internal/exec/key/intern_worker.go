@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // internWorker gives one worker access to a stringIDs.
@@ -14,6 +15,7 @@ type internWorker struct {
 	ids       *stringIDs
 	memory    *Account
 	seeded    bool
+	sieve     sieve
 	next, end uint32 // the unused ids of its page
 	arena     []byte // free memory for copies of strings
 	copied    int    // bytes of all copies
@@ -43,6 +45,11 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 		}
 		return w.buf, nil
 	}
+	if v.N > 1 && null == nil && isRepeated(v.Str) {
+		err := w.intern(w.buf, v.Str, []int32{0}, copyStrings)
+		kernel.Affine32(w.buf, w.buf, 0, w.buf[0])
+		return w.buf, err
+	}
 	// Many columns are empty in most rows, so the empty string is looked up only once.
 	n, least := 0, 1
 	for i, str := range v.Str {
@@ -60,7 +67,7 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 			w.buf[i] = id[0]
 		}
 	}
-	return w.buf, w.intern(w.buf, v.Str, w.some[:n], copyStrings)
+	return w.buf, w.intern(w.buf, v.Str, w.sift(v.Str, w.some[:n]), copyStrings)
 }
 
 // translate is numbers for codes. It interns only the strings that rows have.
@@ -270,4 +277,15 @@ func (w *internWorker) keep(str string, copyString bool) error {
 	id := w.next - w.ids.codes
 	w.ids.pages[id/pageIDs][id%pageIDs] = str
 	return nil
+}
+
+// isRepeated reports whether all strings are the very same one, as those of a constant are.
+func isRepeated(strs []string) bool {
+	first := strs[0]
+	for _, s := range strs {
+		if unsafe.StringData(s) != unsafe.StringData(first) || len(s) != len(first) {
+			return false
+		}
+	}
+	return true
 }
