@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -86,24 +85,11 @@ var levels = []level{
 	{"FROM @ QUALIFY ROW_NUMBER() OVER (PARTITION BY {a|b|s} ORDER BY {b|id % 2}) <= {1|#}", noOrder, hiddenOrder, false},
 }
 
-var choice = regexp.MustCompile(`\{[^{}]*\}|#`)
-
-// choose makes the choices of a level.
-func choose(r *rand.Rand, sql string) string {
-	return choice.ReplaceAllStringFunc(sql, func(s string) string {
-		if s == "#" {
-			return fmt.Sprint(2 + r.IntN(8))
-		}
-		parts := strings.Split(s[1:len(s)-1], "|")
-		return choose(r, parts[r.IntN(len(parts))])
-	})
-}
-
 // randomRelation returns a random table or subquery, which has not too many rows on one.
 func randomRelation(t *testing.T, r *rand.Rand, one *Engine, depth int) (string, rowOrder) {
 	for depth > 0 {
 		l := levels[r.IntN(len(levels))]
-		sql, order := choose(r, l.sql), exactOrder
+		sql, order := Choose(r, l.sql), exactOrder
 		for i, name := range []string{"@", "&"} {
 			if strings.Contains(sql, name) {
 				in, has := randomRelation(t, r, one, depth-1-i*r.IntN(depth))
@@ -121,7 +107,7 @@ func randomRelation(t *testing.T, r *rand.Rand, one *Engine, depth int) (string,
 			return "(" + sql + ")", order
 		}
 	}
-	return choose(r, "{sorted|sorted|sorted|sorted|mixed|mixed|wide|wide|small|small|nothing}"), exactOrder
+	return Choose(r, "{sorted|sorted|sorted|sorted|mixed|mixed|wide|wide|small|small|nothing}"), exactOrder
 }
 
 // randomQuery returns a random query, and whether the order of its rows is promised.
@@ -129,9 +115,9 @@ func randomQuery(t *testing.T, r *rand.Rand, one *Engine) (q string, ordered boo
 	from, order := randomRelation(t, r, one, 1+r.IntN(3))
 	switch r.IntN(6) {
 	case 0, 1:
-		return choose(r, "FROM "+from+" ORDER BY {b % 3|s IS NULL|b DESC} {|LIMIT #0}"), true
+		return Choose(r, "FROM "+from+" ORDER BY {b % 3|s IS NULL|b DESC} {|LIMIT #0}"), true
 	case 2: // with a warning
-		return choose(r, "SELECT COUNT(*), SUM(id), SUM(b), MIN(s), MAX(s::INT) FROM "+from+" {|GROUP BY b}"), false
+		return Choose(r, "SELECT COUNT(*), SUM(id), SUM(b), MIN(s), MAX(s::INT) FROM "+from+" {|GROUP BY b}"), false
 	case 3:
 		if order < noOrder {
 			return "SELECT STRING_AGG(id), STRING_AGG(b) FROM " + from, true
