@@ -1,6 +1,7 @@
 // Command bench compares eau2 with DuckDB on one machine: on a wide table of page views, TPC-H,
 // one-shots on files, nested events, the group-by and join queries of the h2o.ai database
-// benchmark, scans, windows, times, decimals, loads, small statements and changes.
+// benchmark, scans, windows, times, decimals, loads, small statements and changes, and on a sweep of
+// small queries over all operators and functions.
 //
 // A query has the name suite/mode/query, and -only takes a regular expression for these names.
 // suites.go lists the suites and their modes.
@@ -72,6 +73,10 @@
 // and the events and baskets (0.1 n). DuckDB's databases and the sums of its large answers are
 // kept, too, so remove the folder after a change of DuckDB or of a generator. eau2's directories
 // are written anew by each run of the program.
+//
+// The sweep looks for cliffs. Each system computes its tables, of 0.1 n rows at most, with
+// sql/sweep/tables.sql. Its queries were written before they were measured, and none is dropped
+// for being slow. Joins that take DuckDB quadratic time use only some thousand rows.
 //
 // The times of TPC-H are no results in the sense of the TPC.
 //

@@ -40,6 +40,16 @@ func queriesIn(name string, size int) (queries []query) {
 	return queries
 }
 
+// sweep returns the tables and the queries of all scripts in sql/sweep.
+func sweep(rows int) (tables source, queries []query) {
+	files, _ := scripts.ReadDir("sql/sweep")
+	for _, f := range files {
+		queries = append(queries, queriesIn("sweep/"+strings.TrimSuffix(f.Name(), ".sql"), rows)...)
+	}
+	statements := strings.Split(strings.TrimSuffix(script("sweep/tables", rows), ";\n"), ";\n")
+	return computed("sweep", rows, 0, statements...), queries
+}
+
 // generated returns the files that DuckDB writes with a script of sql/make, unless their folder
 // exists. tables are "name=file", or "name=file,other" if DuckDB loads another file.
 func generated(name string, size any, tables ...string) source {

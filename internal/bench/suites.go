@@ -80,6 +80,7 @@ func (o options) suites() []suite {
 		beyond    = computed("beyond", many, max(10*many, 400e6), beyondTables...)
 
 		views, nested = queriesIn("pageviews", o.rows*3/10), queriesIn("events", 0)
+		swept, small  = sweep(max(o.rows/10, 10_000))
 		decisions     = tpchQueries(o.scale, parametersOf(o.parameters))
 	)
 	return []suite{
@@ -115,6 +116,7 @@ func (o options) suites() []suite {
 		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
+		{"sweep", "Sweep of small queries", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
 }

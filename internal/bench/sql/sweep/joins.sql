@@ -19,21 +19,21 @@ SELECT count(*) FROM t JOIN mid ON ts BETWEEN t0 - INTERVAL 1 MINUTE AND t0 + IN
 -- name: range_floats
 SELECT count(*) FROM t JOIN mid ON f BETWEEN v / 1024 AND (v + 3) / 1024;
 -- name: range_strings
-SELECT count(*) FROM t JOIN mid ON t.name >= mid.name AND t.name < mid.name || '0' WHERE t.id % 4 = 0;
+SELECT count(*) FROM t JOIN mid ON t.name >= mid.name AND t.name < mid.name || '0' WHERE t.id < 20000 AND mid.id < 5000;
 -- name: range_with_key
 SELECT count(*), sum(f) FROM t JOIN mid ON t.k1k = mid.k1k AND rnd BETWEEN lo AND hi + 1000000;
 -- name: range_with_few_keys
 SELECT count(*) FROM t JOIN mid ON t.kind = mid.kind AND ts BETWEEN t0 AND t1 WHERE mid.id < 1000;
 -- name: range_one_long
-SELECT count(*) FROM t JOIN mid ON rnd BETWEEN lo AND CASE WHEN mid.id = 0 THEN 3000000000 ELSE hi END;
+SELECT count(*) FROM t JOIN mid ON rnd BETWEEN lo AND CASE WHEN mid.id = 0 THEN 3000000000 ELSE hi END WHERE mid.id < 2000;
 -- name: range_nulls
 SELECT count(*) FROM t JOIN mid ON void BETWEEN lo AND hi;
 -- name: range_semi
-SELECT count(*) FROM t WHERE id % 10 = 0 AND EXISTS (SELECT 1 FROM mid WHERE rnd BETWEEN lo AND hi);
+SELECT count(*) FROM t WHERE id < 10000 AND EXISTS (SELECT 1 FROM mid WHERE id < 5000 AND rnd BETWEEN lo AND hi);
 -- name: range_anti
-SELECT count(*) FROM mid a WHERE NOT EXISTS (SELECT 1 FROM mid b WHERE b.t0 < a.t0 AND b.t1 > a.t1);
+SELECT count(*) FROM mid a WHERE id < 8000 AND NOT EXISTS (SELECT 1 FROM mid b WHERE b.id < 8000 AND b.t0 < a.t0 AND b.t1 > a.t1);
 -- name: overlap
-SELECT count(*) FROM mid a JOIN mid b ON a.t0 < b.t1 AND b.t0 < a.t1 AND a.id < b.id;
+SELECT count(*) FROM mid a JOIN mid b ON a.t0 < b.t1 AND b.t0 < a.t1 AND a.id < b.id WHERE b.id < 10000;
 -- name: overlap_with_key
 SELECT count(*) FROM mid a JOIN mid b ON a.k1k = b.k1k AND a.t0 < b.t1 AND b.t0 < a.t1;
 -- name: band
@@ -41,7 +41,8 @@ SELECT count(*) FROM mid a JOIN mid b ON b.v BETWEEN a.v - 20 AND a.v + 20;
 -- name: band_abs
 SELECT count(*) FROM mid a JOIN mid b ON abs(a.v - b.v) <= 20 WHERE a.id < 5000 AND b.id < 5000;
 -- name: box
-SELECT count(*) FROM mid a JOIN mid b ON b.v BETWEEN a.v - 500 AND a.v + 500 AND b.k100k BETWEEN a.k100k - 50 AND a.k100k + 50;
+SELECT count(*) FROM mid a JOIN mid b ON b.v BETWEEN a.v - 500 AND a.v + 500 AND b.k100k BETWEEN a.k100k - 50 AND a.k100k + 50
+  WHERE a.id < 10000 AND b.id < 10000;
 -- name: inversions
 SELECT count(*) FROM mid a JOIN mid b ON a.id < b.id AND a.lo + a.v > b.lo + b.v;
 -- name: less_few
@@ -51,7 +52,7 @@ SELECT count(*) FROM mid a JOIN mid b ON a.v < b.v WHERE a.id < 10000 AND b.id <
 -- name: less_running_sum
 SELECT max(s) FROM (SELECT sum(b.v) AS s FROM mid a JOIN mid b ON b.id <= a.id WHERE a.id < 5000 GROUP BY a.id);
 -- name: less_semi
-SELECT count(*) FROM t WHERE EXISTS (SELECT 1 FROM mid WHERE mid.v > t.id * 2);
+SELECT count(*) FROM t WHERE EXISTS (SELECT 1 FROM mid WHERE mid.id < 100 AND mid.v > t.id * 2);
 -- name: less_anti_with_key
 SELECT count(*) FROM mid a WHERE NOT EXISTS (SELECT 1 FROM mid b WHERE a.k1k = b.k1k AND b.v > a.v);
 -- name: unequal
