@@ -40,6 +40,7 @@ type iteration struct {
 
 	last, next *round
 	rounds     int
+	burst      *burst // takes the new rows while it is the source of a pipeline
 }
 
 func (q *query) repeat(n *plan.Recursion, s sink) error {
@@ -103,7 +104,6 @@ type round struct {
 
 // add retains the new rows of b. The batches come one at a time, in their order.
 func (it *iteration) add(_ int, b *vector.Batch) error {
-	r := it.next
 	if it.seen != nil {
 		rows, err := it.seen.Add(b)
 		if err != nil {
@@ -114,6 +114,15 @@ func (it *iteration) add(_ int, b *vector.Batch) error {
 	if b.Len() == 0 {
 		return nil
 	}
+	if it.burst != nil {
+		return it.burst.add(b)
+	}
+	return it.retain(b)
+}
+
+// retain adds the rows of b to the next round.
+func (it *iteration) retain(b *vector.Batch) error {
+	r := it.next
 	if n := len(r.batches) - 1; n >= 0 && r.batches[n].Len()+b.Len() <= vector.Size/2 { // else they get smaller in each round
 		r.batches[n] = vector.Concat(r.batches[n], b)
 	} else {
@@ -129,7 +138,11 @@ func (r *round) morsels() int { return len(r.batches) }
 func (r *round) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
 	cols := make([]*vector.Vec, r.batches[m].Width())
 	for i := range cols {
-		cols[i] = r.batches[m].Col(i)
+		if r.batches[m].IsNested(i) {
+			cols[i] = r.batches[m].Nested(i)
+		} else {
+			cols[i] = r.batches[m].Col(i)
+		}
 	}
 	var b vector.Batch // which the sink may change
 	b.SetCols(r.batches[m].Len(), cols)

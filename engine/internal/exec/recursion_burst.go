@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/eau2db/eau2/engine/internal/exec/join"
@@ -22,6 +23,7 @@ type burst struct {
 	*iteration
 	cols       []*vector.Vec
 	rows, room int
+	complete   int // rows of cols that belong to complete rounds
 	bytes      int64
 	until      int  // the last round: a LIMIT wastes at most half of them
 	hasLast    bool // cols have the rows of the last round
@@ -79,19 +81,21 @@ func (b *burst) takesLast() bool {
 // take copies the rows of the last round, and reports false if the burst should end instead.
 func (b *burst) take() bool {
 	b.hasLast = b.takesLast()
-	if !b.hasLast {
-		return false
+	if b.hasLast {
+		b.append(b.last.batches[0])
 	}
-	last := b.last.batches[0]
+	return b.hasLast
+}
+
+func (b *burst) append(rows *vector.Batch) {
 	for c, to := range b.cols {
-		from := last.Col(c).Owned()
-		for i := range last.Len() {
+		from := rows.Col(c).Owned()
+		for i := range rows.Len() {
 			to.Set(b.rows+i, from.Value(i))
 		}
+		b.bytes += from.TextLen()
 	}
-	b.rows += last.Len()
-	b.bytes += b.last.bytes
-	return true
+	b.rows += rows.Len()
 }
 
 func (b *burst) morsels() int { return 1 }
@@ -100,16 +104,48 @@ func (b *burst) morsels() int { return 1 }
 func (b *burst) read(_ context.Context, _, _ int, push func(*vector.Batch) error) error {
 	var in vector.Batch
 	cols := make([]*vector.Vec, len(b.cols))
-	for b.take() {
-		last := b.last.batches[0]
-		for i := range cols {
-			cols[i] = last.Col(i)
+	for i := range cols {
+		cols[i] = new(vector.Vec)
+	}
+	b.take()
+	b.iteration.burst = b
+	defer func() { b.iteration.burst, b.rows = nil, b.complete }()
+	for ; ; b.rounds++ {
+		for i, all := range b.cols {
+			cols[i].Slice(all, b.complete, b.rows)
 		}
-		in.SetCols(last.Len(), cols)
+		in.SetCols(b.rows-b.complete, cols)
+		b.complete = b.rows
 		if err := push(&in); err != nil {
 			return err
 		}
-		b.advance()
+		if b.rows == b.complete || b.rounds+1 >= b.until {
+			break
+		}
 	}
+	if err := b.giveBack(); err != nil {
+		return err
+	}
+	b.advance()
+	b.hasLast = false
 	return nil
+}
+
+// add takes rows of the round that read makes. If they do not fit, that round is the last.
+func (b *burst) add(rows *vector.Batch) error {
+	if b.rows+rows.Len() <= min(b.room, b.complete+maxSmallRound) && b.bytes+rows.Bytes() <= maxBurstBytes {
+		b.append(rows)
+		return nil
+	}
+	return cmp.Or(b.giveBack(), b.retain(rows))
+}
+
+// giveBack moves the rows of the running round to the iteration, which also gets all further ones.
+func (b *burst) giveBack() error {
+	end := b.rows
+	b.iteration.burst, b.rows = nil, b.complete
+	if end == b.complete {
+		return nil
+	}
+	return b.retain(vector.NewBatch(b.room, b.cols).Part(b.complete, end))
 }
