@@ -50,7 +50,11 @@ func seriesList(f *Flat, args ...column.Type) Overload {
 			err := out.TakeElements(8*int64(len(rows)) + values.TextLen())
 			if err == nil {
 				values.AppendTo(all, 0, len(rows))
-				m.EndAt(int(rows[0]), all.Len())
+				for i, row := range rows {
+					if i == len(rows)-1 || rows[i+1] != row {
+						m.EndAt(int(row), all.Len()-len(rows)+i+1)
+					}
+				}
 			}
 			return err
 		})
@@ -133,7 +137,8 @@ func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 		if step < 0 {
 			left = -left
 		}
-		return string(m.append(nil)), ok && ok2 && left >= 0 && !(open && left == 0)
+		var text [32]byte
+		return string(m.append(text[:0])), ok && ok2 && left >= 0 && !(open && left == 0)
 	}, nil
 }
 
@@ -141,43 +146,41 @@ func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 // without NULLs, until it returns false. There are none if the function is nil.
 func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Vec) error, start func(row int) (func(n int64) (T, bool), error)) error {
 	var out vector.Vec
-	rows, values := make([]int32, 0, vector.Size), make([]T, 0, vector.Size)
-	for row := range b.Len() {
-		known := true
-		for c := range 3 { // from, to and step
-			known = known && !b.Col(c).IsNull(row)
+	rows, values := make([]int32, vector.Size), make([]T, vector.Size)
+	flush := func(count int) error {
+		out.Reset(typeOf[T](), count)
+		copy(of[T](&out), values)
+		if err := push(rows[:count], &out); err != nil || b.Stop == nil {
+			return err
 		}
-		if !known {
+		return b.Stop()
+	}
+	from, to, step, count := b.Col(0), b.Col(1), b.Col(2), 0
+	for row := range b.Len() {
+		if from.IsNull(row) || to.IsNull(row) || step.IsNull(row) {
 			continue
 		}
 		next, err := start(row)
 		if err != nil {
 			return err
 		}
-		for n, more := int64(0), next != nil; more; {
-			rows, values = rows[:0], values[:0]
-			for len(rows) < vector.Size {
-				var v T
-				if v, more = next(n); !more {
-					break
-				}
-				rows, values = append(rows, int32(row)), append(values, v)
-				n++
-			}
-			if len(rows) == 0 {
+		for n := int64(0); next != nil; n++ {
+			v, more := next(n)
+			if !more {
 				break
 			}
-			out.Reset(typeOf[T](), len(rows))
-			copy(of[T](&out), values)
-			if err := push(rows, &out); err != nil {
-				return err
-			}
-			if b.Stop != nil {
-				if err := b.Stop(); err != nil {
+			rows[count], values[count] = int32(row), v
+			count++
+			if count == vector.Size {
+				if err := flush(count); err != nil {
 					return err
 				}
+				count = 0
 			}
 		}
 	}
-	return nil
+	if count == 0 {
+		return nil
+	}
+	return flush(count)
 }
