@@ -42,6 +42,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 			filters := memory.child()
 			defer filters.close()
 			q.addRuntimeFilters(j, build, probe, filters)
+			q.addRangeFilters(n, j)
 		}
 		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
 		if err := q.feed(probe, c); err != nil {

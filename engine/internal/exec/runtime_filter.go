@@ -85,16 +85,20 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 			}
 			cond := *in
 			cond.X = c
-			if q.runtimeFilters == nil {
-				q.runtimeFilters = map[*plan.Scan][]runtimeFilter{}
-			}
-			q.runtimeFilters[s] = append(slices.Clip(q.runtimeFilters[s]), runtimeFilter{&cond, values / all})
-			slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
-			if q.opt.Stats != nil {
-				f := q.opt.Stats.Node(s)
-				f.RuntimeFilters = append(f.RuntimeFilters, &cond)
-			}
+			q.addRuntimeFilter(s, &cond, values/all)
 		})
+	}
+}
+
+func (q *query) addRuntimeFilter(s *plan.Scan, cond plan.Expr, selectivity float64) {
+	if q.runtimeFilters == nil {
+		q.runtimeFilters = map[*plan.Scan][]runtimeFilter{}
+	}
+	q.runtimeFilters[s] = append(slices.Clip(q.runtimeFilters[s]), runtimeFilter{cond, selectivity})
+	slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
+	if q.opt.Stats != nil {
+		f := q.opt.Stats.Node(s)
+		f.RuntimeFilters = append(f.RuntimeFilters, cond)
 	}
 }
 

@@ -18,13 +18,17 @@ func (c *comparer) sort(rows, tmp []key.Entry, at wordPlace, stop func() error) 
 		slices.SortFunc(rows, c.compare)
 		return nil
 	}
-	if len(rows) >= 64 {
+	many := len(rows) >= 64
+	if many {
 		if err := stop(); err != nil {
 			return err
 		}
 	}
 	key.RadixSort(rows, tmp)
 	if at.key == len(c.keys)-1 && c.exact[at.key] {
+		if many {
+			return stop()
+		}
 		return nil
 	}
 	for i := 0; i < len(rows); {

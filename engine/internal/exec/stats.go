@@ -27,7 +27,7 @@ type NodeStats struct {
 	Spilled atomic.Int64 // bytes that it spilled
 	// RuntimeFilters are the runtime filters that joins pushed down to a scan. They do not change after
 	// the query.
-	RuntimeFilters []*plan.In
+	RuntimeFilters []plan.Expr
 
 	owner plan.Node // the operator that has made this one to spill, or nil
 }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -32,32 +33,22 @@ func newThreshold(keys []plan.SortKey, last []column.Value, seq uint64) *thresho
 }
 
 // thresholdKeys is the number of keys that a threshold compares. Rows with the same first keys pass
-// it, and are discarded later. The condition grows with the square of this number.
+// it, and are discarded later.
 const thresholdKeys = 8
 
 // sortsBefore returns the condition that a row comes before the row with the keys last. With
 // orTies, it is also true for equal keys.
 func sortsBefore(keys []plan.SortKey, last []column.Value, orTies bool) plan.Expr {
-	var before []plan.Expr
-	for i := range keys {
-		all := make([]plan.Expr, 0, i+1)
-		for k := range i {
-			all = append(all, ties(keys[k].Expr, last[k]))
-		}
-		if c := keyBefore(keys[i], last[i]); c != nil {
-			before = append(before, plan.And(append(all, c)...))
-		}
-		if orTies && i == len(keys)-1 {
-			before = append(before, plan.And(append(all, ties(keys[i].Expr, last[i]))...))
-		}
+	never := &plan.Const{Value: column.BoolValue(false)}
+	if len(keys) == 1 && !orTies {
+		return cmp.Or[plan.Expr](keyBefore(keys[0], last[0]), never)
 	}
-	if len(before) == 0 {
-		return &plan.Const{Value: column.BoolValue(false)}
+	before := keyBefore(keys[0], last[0])
+	notAfter := plan.Or(before, ties(keys[0].Expr, last[0])) // first, because most rows fail it
+	if len(keys) == 1 {
+		return notAfter
 	}
-	if own := slices.IndexFunc(keys, func(k plan.SortKey) bool { return k.Tie }); own > 0 { // most rows fail early
-		return plan.And(sortsBefore(keys[:own], last, true), plan.Or(before...))
-	}
-	return plan.Or(before...)
+	return plan.And(notAfter, plan.Or(before, sortsBefore(keys[1:], last[1:], orTies)))
 }
 
 // keyBefore returns the condition that a key comes before v, or nil if no key does. NULLs come

@@ -86,7 +86,12 @@ var analyzed = []column.Field{
 func (s *step) analyzeRow(n plan.Node, text string) []any {
 	text += s.trace.Ran(n)
 	f := s.stats.Node(n)
-	for _, in := range f.RuntimeFilters {
+	for _, cond := range f.RuntimeFilters {
+		in, ok := cond.(*plan.In)
+		if !ok {
+			text += ", narrowed to " + cond.String()
+			continue
+		}
 		values := int64(len(in.List))
 		if in.Set != nil {
 			values = in.Set.Len()

@@ -79,8 +79,8 @@ func (j *Join) prepareKeys(keys []plan.JoinKey) {
 		types, nullSafe = append(types, l.Type()), append(nullSafe, k.NullSafe)
 		from, fromPlain := r.(*plan.Column)
 		to, toPlain := l.(*plan.Column)
-		if fromPlain && toPlain && !k.NullSafe {
-			j.equal = append(j.equal, KeyColumns{Build: from.Index, Probe: to.Index, key: i})
+		if fromPlain && toPlain {
+			j.equal = append(j.equal, KeyColumns{Build: from.Index, Probe: to.Index, key: i, nullSafe: k.NullSafe})
 		}
 	}
 	j.buildKeys, j.probeKeys = newOperands(build), newOperands(probe)
@@ -166,6 +166,7 @@ type KeyColumns struct {
 	Build, Probe int
 	Lo, Hi       int64 // the smallest and the largest build value of an INT
 	key          int
+	nullSafe     bool
 }
 
 // Needed returns the build rows, and the columns that a probe row must share with one of them to
@@ -174,11 +175,13 @@ func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
 	if j.node.PreservesProbe() {
 		return j.build, nil
 	}
-	for i := range j.equal {
-		k := &j.equal[i]
-		k.Lo, k.Hi = j.survey.Range(k.key)
+	for _, k := range j.equal {
+		if !k.nullSafe || !j.survey.HasNull(k.key) {
+			k.Lo, k.Hi = j.survey.Range(k.key)
+			by = append(by, k)
+		}
 	}
-	return j.build, j.equal
+	return j.build, by
 }
 
 // Reusable reports whether new Probers may follow those that are done.

@@ -3,7 +3,6 @@ package join
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -11,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // rangeIndex finds build rows by inequalities. The rows of each slot of a hash table, or all rows,
@@ -152,25 +150,4 @@ func (x *rangeIndex) sort(ctx context.Context, excluded bitmap, threads int) (er
 		c.summarize(start)
 	}
 	return ctx.Err()
-}
-
-// sortSlots sorts the entries of each slot.
-func sortSlots(ctx context.Context, entries []key.Entry, start []uint32, threads int) error {
-	workers := min(threads, 1+len(entries)>>15)
-	g, ctx := task.WithContext(ctx)
-	for w := range workers {
-		g.Go(func() error {
-			var tmp []key.Entry
-			slot, _ := slices.BinarySearch(start, uint32(len(entries)*w/workers))
-			for end := uint32(len(entries) * (w + 1) / workers); start[slot] < end; slot++ {
-				rows := entries[start[slot]:start[slot+1]]
-				if len(rows) > 1 && ctx.Err() == nil {
-					tmp = key.Resize(tmp, len(rows))
-					key.RadixSort(rows, tmp)
-				}
-			}
-			return ctx.Err()
-		})
-	}
-	return g.Wait()
 }

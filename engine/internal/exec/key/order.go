@@ -1,7 +1,9 @@
 package key
 
 import (
+	"encoding/binary"
 	"math"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -55,6 +57,9 @@ func WordFloat(w uint64) float64 {
 
 // PrefixWord returns the first 8 bytes of s as a number with the same order.
 func PrefixWord(s string) uint64 {
+	if len(s) >= 8 {
+		return binary.BigEndian.Uint64(unsafe.Slice(unsafe.StringData(s), 8))
+	}
 	var w uint64
 	for i := range 8 {
 		w <<= 8

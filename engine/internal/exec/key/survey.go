@@ -88,6 +88,9 @@ func (s *surveyed) add(now surveyed) {
 // was.
 func (s *Survey) Range(i int) (lo, hi int64) { return s.seen[i].lo, s.seen[i].hi }
 
+// HasNull reports whether a NULL was added for key i.
+func (s *Survey) HasNull(i int) bool { return s.seen[i].null }
+
 // Components returns the components of the keys. All keys that were added have a code in their
 // layouts. Others may have none, and their strings are not interned. Add must not be called any
 // more.
