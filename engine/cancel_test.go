@@ -233,7 +233,7 @@ func TestLongJoinsAreInterrupted(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			var cancelled time.Time
 			time.AfterFunc(time.Duration(20+40*(try%10))*time.Millisecond, func() { cancelled = time.Now(); cancel() })
-			_, err := e.Exec(ctx, "SELECT COUNT(*) FROM "+join)
+			_, err := e.Exec(ctx, "SELECT COUNT(RAND()) FROM "+join) // RAND keeps the aggregate above the join
 			took = time.Since(cancelled)
 			if !errors.Is(err, context.Canceled) {
 				t.Fatalf("%s: %v", join, err)

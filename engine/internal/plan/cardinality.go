@@ -31,6 +31,7 @@ func Distinct(n Node, e Expr) float64 {
 		if b := boundsOfScaled(n, x); b.Min.Valid {
 			return min(Distinct(n, x.Args[0]), float64(b.Max.Int-b.Min.Int+1))
 		}
+		return distinctOfCall(n, x)
 	}
 	c, ok := e.(*Column)
 	if !ok {
@@ -41,6 +42,10 @@ func Distinct(n Node, e Expr) float64 {
 		return n.distinct(c.Index)
 	case *Read:
 		return max(1, min(population(n.Sample.distinct(c.Index), float64(n.Sample.Rows())), float64(n.Estimate)))
+	case *FlatMap:
+		if n.Func == function.Series && c.Index == widthOf(n.Input) && MaxRows(n.Input) == 1 {
+			return Rows(n)
+		}
 	case *Union:
 		most := 1.0
 		for _, in := range n.Ins {
@@ -50,6 +55,23 @@ func Distinct(n Node, e Expr) float64 {
 	}
 	if s := Origin(n, c); s.Input != nil {
 		return Distinct(s.Input, s.Expr)
+	}
+	return unknownDistinct
+}
+
+// distinctOfCall is Distinct for a function. It knows some of one argument and constants.
+func distinctOfCall(n Node, c *Call) float64 {
+	at := slices.IndexFunc(c.Args, isVariable)
+	if at < 0 || slices.ContainsFunc(c.Args[at+1:], isVariable) {
+		return unknownDistinct
+	}
+	switch c.Func.Name {
+	case "+", "-", "*", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":
+		return Distinct(n, c.Args[at])
+	case "%", "DIV":
+		if at == 0 && c.Type() == column.Int {
+			return max(1, min(Distinct(n, c.Args[0]), spanOf(n, c)))
+		}
 	}
 	return unknownDistinct
 }
@@ -149,7 +171,7 @@ func (s *estimator) crossRows(n Node) float64 {
 		return 0
 	case *Join:
 		if n.Kind == Inner && n.On == nil {
-			rows = s.rows(n.Left) * s.rows(n.Right)
+			rows = max(s.rows(n.Left)*s.rows(n.Right), n.Ungrouped)
 		}
 	}
 	for _, in := range n.Inputs() {

@@ -45,6 +45,8 @@ type Join struct {
 	OnlyFilters bool
 	// AsOf says that Right is the result of [AsOf]: rows with the intervals in which they are nearest.
 	AsOf bool
+	// Ungrouped is the estimate of the rows before eager aggregation has grouped a side, or 0.
+	Ungrouped float64
 }
 
 // JoinKey is a condition Left = Right between the two sides of a Join. NullSafe is Left <=> Right.

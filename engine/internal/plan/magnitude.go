@@ -48,6 +48,10 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 	switch x := e.(type) {
 	case *Const:
 		return size(x.Value)
+	case *IsNull:
+		if isColumn(x.X) || magnitude(n, x.X) < 1<<62 {
+			return 1
+		}
 	case *Cast:
 		if x.X.Type() < x.To && x.To != column.String {
 			if m := magnitude(n, x.X); m < 1<<62 { // else the INT may overflow

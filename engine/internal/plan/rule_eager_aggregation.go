@@ -49,6 +49,9 @@ func (s *estimator) aggregateEagerly(n Node) Node {
 			large = 1
 		}
 		multiplies := s.rows(j) > max(multiplyingFactor*s.rows(j.Inputs()[large]), minMultipliedRows)
+		if multiplies {
+			a, j = withKeyColumns(a, j)
+		}
 		early := s.aggregateBelowJoin(a, j, large, multiplies)
 		if early == nil && multiplies {
 			early = s.aggregateBelowJoin(a, j, 1-large, multiplies)
@@ -60,6 +63,33 @@ func (s *estimator) aggregateEagerly(n Node) Node {
 	return mapInputs(n, s.aggregateEagerly)
 }
 
+// withKeyColumns returns a over j with computed keys as further columns of the sides, so that these
+// can be grouped by them. It leaves the keys of whose values nothing is known.
+func withKeyColumns(a *Aggregate, j *Join) (*Aggregate, *Join) {
+	keys, rest := j.Keys()
+	c := *j
+	asColumn := func(side *Node, x Expr) Expr {
+		if isColumn(x) || Distinct(*side, x) == unknownDistinct {
+			return x
+		}
+		*side = selectColumns(*side, ColumnsOf(*side), []Expr{x})
+		return ColumnsOf(*side)[widthOf(*side)-1]
+	}
+	for i, k := range keys {
+		keys[i].Left, keys[i].Right = asColumn(&c.Left, k.Left), asColumn(&c.Right, k.Right)
+	}
+	if c.Left == j.Left && c.Right == j.Right {
+		return a, j
+	}
+	moved := func(e Expr) Expr { return makeRoom(e, widthOf(j.Left), widthOf(c.Left)-widthOf(j.Left)) }
+	c.On = nil
+	for _, k := range keys {
+		c.On = And(c.On, k.over(widthOf(c.Left)))
+	}
+	c.On = And(c.On, moved(rest))
+	return MapExprs(a, moved).WithInputs([]Node{&c}).(*Aggregate), &c
+}
+
 // minMultipliedRows is the size of a join below which it costs less than a further aggregate.
 const minMultipliedRows = 1 << 10
 
@@ -68,7 +98,7 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join, side int, multipli
 	e := &eager{join: j, first: &Aggregate{Input: j.Inputs()[side]}, from: side * widthOf(j.Left), multiplies: multiplies}
 	e.padded = side == 0 && j.KeepRight || side == 1 && j.KeepLeft
 	e.second = &Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}
-	if s.grouped[e.first.Input] || !multiplies && (e.padded || len(a.Aggs) == 0) {
+	if s.isGrouped(e.first.Input) || !multiplies && (e.padded || len(a.Aggs) == 0) {
 		return nil
 	}
 	out := ColumnsOf(a)
@@ -90,8 +120,16 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join, side int, multipli
 		ins[side] = &Filter{Input: e.first, Cond: operator(">", shift(moved(e.count()), -e.from), integer(0))}
 	}
 	s.grouped[ins[side]] = true
-	e.second.Input = MapExprs(j, moved).WithInputs(ins)
+	grouped := MapExprs(j, moved).WithInputs(ins).(*Join)
+	grouped.Ungrouped = max(j.Ungrouped, s.rows(j))
+	e.second.Input = grouped
 	return &Project{Input: MapExprs(e.second, moved), Exprs: out, Names: a.Names}
+}
+
+// isGrouped reports whether eager aggregation has made n.
+func (s *estimator) isGrouped(n Node) bool {
+	p, ok := n.(*Project)
+	return s.grouped[n] || ok && s.isGrouped(p.Input)
 }
 
 // eager is an aggregate on its way to two phases, below and above a join. The results of the first
@@ -148,7 +186,7 @@ func (e *eager) partial(g Agg) Expr {
 	case g.Func.Idempotent:
 		return x
 	case g.Func == function.Count:
-		return onlyWhere(&IsNull{X: x, Negate: true}, e.weight())
+		return operator("*", Convert(&IsNull{X: x, Negate: true}, column.Int), e.weight())
 	case g.Func == function.WideSum && neverFails(e.join, g):
 		return mustCall(function.WideMul, x, e.weight(), integer(0))
 	case g.Func != function.Sum || !sumFits(e.join, x, MaxRows(e.first.Input)):

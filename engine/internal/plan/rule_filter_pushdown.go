@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"github.com/eau2db/eau2/column"
 )
 
 // PushFilters is predicate pushdown. It moves conditions down as far as possible: into scans,
@@ -183,7 +185,8 @@ func (n *Scan) Narrow(conds ...Expr) *Scan {
 }
 
 // cost returns 0 for conditions that compare a column with constants, 1 for those that look it up
-// in a set, and 2 for those that compare two columns. They are cheap, cannot fail, and come first.
+// in a set, 2 for those that compare two columns, and 3 for safe arithmetic. They are cheap,
+// cannot fail, and come first.
 func cost(e Expr) int {
 	plain := func(e Expr) bool {
 		switch e.(type) {
@@ -215,5 +218,23 @@ func cost(e Expr) int {
 		}
 		return 0
 	}
-	return 3
+	if isSafeArithmetic(e) {
+		return 3
+	}
+	return 4
+}
+
+// isSafeArithmetic reports whether e uses no strings and fails for no row, so that no earlier
+// condition can be its guard.
+func isSafeArithmetic(e Expr) bool {
+	return !anySubexpr(e, func(e Expr) bool {
+		switch e := e.(type) {
+		case *Call:
+			divides := (e.Func.Name == "%" || e.Func.Name == "DIV") && constAt(e, 1).Int > 0
+			return !e.Func.IsComparison() && !divides
+		case *Cast:
+			return e.To != column.Float
+		}
+		return e.Type() == column.String
+	})
 }

@@ -1,9 +1,16 @@
 package plan
 
+import "slices"
+
 // pushJoin is push for a join.
 func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	j := simplifyOuterJoin(n, conds)
 	width := widthOf(j.Left)
+	if i := slices.IndexFunc(conds, j.meansUnmatched); i >= 0 {
+		anti := &Join{Kind: Anti, Left: j.Left, Right: j.Right, On: j.On}
+		padded := &Project{Input: anti, Exprs: append(ColumnsOf(anti), nulls(j.Right)...), Names: NamesOf(j)}
+		return p.push(padded, slices.Concat(conds[:i], conds[i+1:]))
+	}
 	var left, right, on, stay []Expr
 	for _, c := range conds {
 		switch s := sideOf(c, width); {
@@ -71,4 +78,14 @@ func (p *pusher) derive(n *Join, left, right, on []Expr) []Expr {
 	}
 	derived, _ := split(all, func(e Expr) bool { return e != nil && p.charge(e, nil, 1) })
 	return derived
+}
+
+// meansUnmatched reports whether n is a left join, and cond is true exactly for its unmatched rows.
+func (n *Join) meansUnmatched(cond Expr) bool {
+	null, ok := cond.(*IsNull)
+	if !ok || null.Negate || !isColumn(null.X) || n.Kind != Inner || !n.KeepLeft || n.KeepRight || n.On == nil {
+		return false
+	}
+	col, width := null.X.(*Column).Index, widthOf(n.Left)
+	return col >= width && (rejectsNulls(n.On, func(i int) bool { return i == col }) || BoundsOf(n.Right, shift(null.X, -width)).NonNull)
 }

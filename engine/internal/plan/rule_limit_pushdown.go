@@ -64,7 +64,7 @@ func pushLimit(n *Limit) Node {
 		if s.Limit == 0 {
 			return empty(n)
 		}
-		return &s
+		return sortEachInput(&s)
 	case *Values:
 		from := min(n.Offset, int64(len(in.Rows)))
 		to := int64(len(in.Rows))
@@ -111,4 +111,20 @@ func combineLimits(n *Limit, limit, offset int64) (int64, int64) {
 		o = math.MaxInt64
 	}
 	return l, o
+}
+
+// sortEachInput gives the large scans in a union below a top-k one of their own, which skips chunks.
+func sortEachInput(s *Sort) Node {
+	const factor = 1 << 10
+	u, ok := s.Input.(*Union)
+	if !ok || s.Limit > math.MaxInt64-s.Offset || slices.ContainsFunc(Exprs(s), volatile) || Reporters(Exprs(s)...) > 0 {
+		return s
+	}
+	keep := s.Limit + s.Offset
+	return s.WithInputs([]Node{mapInputs(u, func(in Node) Node {
+		if !Rescannable(in) || MaxRows(in)/factor <= keep {
+			return in
+		}
+		return &Sort{Input: in, Keys: s.Keys, Limit: keep}
+	})})
 }

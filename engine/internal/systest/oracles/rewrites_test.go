@@ -19,7 +19,7 @@ func TestAggregatesBelowJoinsThatMultiplyRows(t *testing.T) {
 		"BOOL_OR(y.k IS NULL)|SUM(x.big // 4000000)|MEDIAN(x.k)}"
 	for range testsize.Of(8, 60, 1500) {
 		q := Choose(r, "SELECT {|x.b,|y.k,|x.k, y.b,} "+agg+" a, "+agg+" c FROM many x {||LEFT|RIGHT|FULL} JOIN {many|many|(FROM many WHERE id * id = 2)} y ON "+
-			"{x.k = y.k|x.far = y.far|x.k = y.k + 1|x.k < y.k|true} GROUP BY ALL")
+			"{x.k = y.k|x.far = y.far|x.k = y.k + 1|x.id % 3 = y.lo % 4|x.k < y.k|true} GROUP BY ALL")
 		g.check(t, q, q)
 		below[strings.Count(g.explain(t, q), "Aggregate")-1]++
 	}
@@ -98,6 +98,11 @@ func TestLargeSetsAndSorts(t *testing.T) {
 		{"SELECT COUNT(*) FROM (SELECT DISTINCT i // 9000, i // 9001 * 0 FROM t LIMIT 15)", "SELECT 15"},
 		{"SELECT SUM(i) FROM t LEFT JOIN (SELECT a, b FROM t GROUP BY ALL) USING (a)", "SELECT SUM(i * IF(a IS NULL, 1, 3)) FROM t"},
 		{"SELECT i, a FROM t ORDER BY a DESC, b, c DESC OFFSET 110000", "SELECT i, a FROM t ORDER BY COALESCE(b::INT, -1) * 2000 - COALESCE(a, -1) * 9000 - c LIMIT 30000 OFFSET 110000"},
+		{"SELECT i FROM t WHERE s NOT IN (SELECT s FROM t GROUP BY s HAVING MIN(i) > 6)", "FROM range(6)"},
+		{"SELECT x.i FROM t x LEFT JOIN t y ON x.i = y.i + 4 WHERE y.far IS NULL ORDER BY 1", "FROM range(4)"},
+		{"SELECT x.i FROM t x LEFT JOIN t y ON x.i = y.i + 1 WHERE y.s IS NULL ORDER BY 1", "VALUES (0), (7)"},
+		{"SELECT i FROM (SELECT i, a FROM t WHERE i > 139990 UNION ALL SELECT i, a FROM t) ORDER BY a DESC LIMIT 3 OFFSET 1", "VALUES (139999), (4), (9)"},
+		{"SELECT i FROM t JOIN (VALUES (5, 6), (NULL, 99), (9, 9)) v(lo, hi) ON i BETWEEN lo AND hi", "VALUES (5), (6), (9)"},
 		{"SELECT i FROM t ORDER BY i // 3 DESC, -i LIMIT 4", "FROM range(139999, 139995, -1)"},
 	} {
 		if InShare(i, 6, 1) {
@@ -134,6 +139,14 @@ func TestRecursionsOfManySmallRounds(t *testing.T) {
 		sameRows(t, e, "WITH RECURSIVE n"+q, reference)
 	}
 	if got := Text(t, e, "WITH RECURSIVE n(x) AS (SELECT 1 UNION ALL SELECT x * 2 FROM n) SELECT COUNT(*) FROM n", false); !strings.Contains(got, "overflow") {
+		t.Error(got)
+	}
+}
+
+func TestAGroupedCrossJoinStillAsksForItsCondition(t *testing.T) {
+	t.Parallel()
+	got := Text(t, OpenEngine(t, Options{}), "SELECT COUNT(*) FROM range(200000) a, range(300000) b", false)
+	if !strings.Contains(got, "60000000000") || !strings.Contains(got, "is an ON missing?") {
 		t.Error(got)
 	}
 }
