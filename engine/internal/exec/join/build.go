@@ -35,6 +35,18 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 	return k.room.Run(d)
 }
 
+// surveyKeys adds b, the last batch of k or a part of it, to the survey.
+func (j *Join) surveyKeys(k *builder, b *vector.Batch) error {
+	if err := j.survey.Add(&k.enc, b); err != nil || b != k.batches[len(k.batches)-1] {
+		return err
+	}
+	ids, err := k.enc.IDs()
+	if ids != nil {
+		j.stringIDs.Store(b, ids)
+	}
+	return err
+}
+
 // batches returns the build batches in the order of the input.
 func (j *Join) batches() (all []*vector.Batch) {
 	for w := range j.builders {

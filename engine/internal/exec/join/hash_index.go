@@ -104,6 +104,8 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 			enc := &j.builders[w].enc
 			row := 0 // the next
 			room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
+				ids, _ := j.stringIDs.Load(b)
+				enc.Surveyed, _ = ids.([][]uint32)
 				if err := enc.Encode(x.layout, b); err != nil {
 					return err
 				}

@@ -3,6 +3,7 @@ package join
 import (
 	"context"
 	"math"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -37,6 +38,7 @@ type Join struct {
 	matched     []bitmap // by worker: build rows that had a match; nil if nobody needs them
 
 	survey               *key.Survey // of the keys; nil if there are none
+	stringIDs            sync.Map    // by build batch: see key.Encoder.IDs
 	buildKeys, probeKeys *operands
 	equal                []KeyColumns
 }
@@ -60,7 +62,7 @@ func New(n *plan.Join, threads int, budget column.Budget) *Join {
 		k.memory = key.NewAccount(budget, operator, &j.taken)
 		if j.survey != nil {
 			k.enc = j.buildKeys.encoder(&k.memory)
-			k.room = vector.NewRoom(budget, func(b *vector.Batch) error { return j.survey.Add(&k.enc, b) })
+			k.room = vector.NewRoom(budget, func(b *vector.Batch) error { return j.surveyKeys(k, b) })
 		}
 	}
 	return j
@@ -108,6 +110,7 @@ func Sides(n *plan.Join) (build, probe plan.Node) {
 
 // Finish makes the build rows ready for Probers.
 func (j *Join) Finish(ctx context.Context) error {
+	defer j.stringIDs.Clear()
 	all := j.batches()
 	n := 0
 	for _, b := range all {
@@ -201,6 +204,7 @@ func (j *Join) Release() {
 	if j.memory != nil {
 		j.memory.Shrink(j.taken.Swap(0))
 	}
+	j.stringIDs.Clear()
 	j.build, j.builders, j.index, j.matched = nil, nil, nil, nil
 }
 

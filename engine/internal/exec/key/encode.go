@@ -14,6 +14,7 @@ type Encoder struct {
 	Operands    []*Operand // that the components of layouts read
 	Memory      *Account   // for the interned strings
 	CopyStrings bool       // the strings of the batch must be copied when they are interned
+	Surveyed    [][]uint32 // if not nil, what IDs has returned for the next batch
 
 	Off        []uint32   // dense: the index of each row, times stride
 	Keys       [][]uint64 // packed: the words of the keys, by word and row
@@ -89,7 +90,9 @@ func (e *Encoder) Check(l *Layout, n int) error {
 		}
 		switch c.typ {
 		case column.String:
-			if err := e.number(c, i); err != nil {
+			if e.Surveyed != nil {
+				e.numbers[i] = e.Surveyed[i]
+			} else if err := e.number(c, i); err != nil {
 				return err
 			}
 			checkRange(e, e.numbers[i], 0, c.span, o.Null)

@@ -1,6 +1,7 @@
 package key
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -112,4 +113,22 @@ func (s *Survey) Components() []Component {
 		}
 	}
 	return s.keys
+}
+
+// IDs returns a copy of the ids that the strings of the last batch have got, or nil if there are
+// none. As Encoder.Surveyed, they save a second lookup.
+func (e *Encoder) IDs() (all [][]uint32, err error) {
+	for i, ids := range e.numbers {
+		if ids == nil {
+			continue
+		}
+		if err := e.Memory.Use(4 * int64(len(ids))); err != nil {
+			return nil, err
+		}
+		if all == nil {
+			all = make([][]uint32, len(e.numbers))
+		}
+		all[i] = slices.Clone(ids)
+	}
+	return all, nil
 }
