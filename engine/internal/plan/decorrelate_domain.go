@@ -215,3 +215,28 @@ func (d *domain) join(n *Join) Node {
 	out := ColumnsOf(&j)
 	return selectColumns(&j, out[:lw], out[lw+added:width+added], cols)
 }
+
+// narrowDomains lets a LATERAL compute only for the left rows that pass the WHERE above it.
+func narrowDomains(n Node) Node {
+	return Transform(n, func(n Node) Node {
+		f, ok := n.(*Filter)
+		if !ok {
+			return n
+		}
+		p, ok := f.Input.(*Project)
+		if !ok {
+			return n
+		}
+		j, ok := p.Input.(*Join)
+		if !ok || j.Domain == nil || j.Domain.Inputs()[0] != j.Left {
+			return n
+		}
+		conds, _ := split(Conjuncts(substitute(f.Cond, p.Exprs)), func(e Expr) bool {
+			return sideOf(e, widthOf(j.Left)) == leftSide && !volatile(e) && !hasSubquery(e) && Reporters(e) == 0
+		})
+		if conds == nil {
+			return n
+		}
+		return Replace(n, j.Domain, j.Domain.WithInputs([]Node{filter(j.Left, conds)}))
+	})
+}

@@ -15,6 +15,7 @@ type outer struct {
 	rows   Node
 	known  []*Subquery
 	values []Expr
+	used   Node // the rows of the last domain that decorrelate has made of first
 }
 
 func (u *unnester) outer(rows Node) *outer { return &outer{unnester: u, first: rows, rows: rows} }
@@ -104,7 +105,9 @@ func (o *outer) decorrelate(n Node, s *Subquery) (Node, []Expr) {
 	}
 	out, conds, ok := pullUp(n)
 	if !ok {
-		out, conds = o.domain(s).decorrelate(n)
+		d := o.domain(s)
+		o.used = d.rows
+		out, conds = d.decorrelate(n)
 	}
 	return out, bindAll(conds, s.Args, len(o.rows.Fields()))
 }

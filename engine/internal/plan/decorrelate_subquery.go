@@ -12,7 +12,7 @@ import (
 // replace.
 func Unnest(n Node) (Node, error) {
 	u := &unnester{}
-	return u.plan(n), u.err
+	return u.plan(narrowDomains(n)), u.err
 }
 
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
@@ -35,7 +35,7 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 	width := widthOf(n.Left)
 	added := widthOf(o.rows) - width // see rowDomain
 	j := *n.Widened(o.rows, right).(*Join)
-	j.On = And(append(conds, j.On)...)
+	j.On, j.Domain = And(append(conds, j.On)...), o.used
 	cols := ColumnsOf(n)
 	for i, c := range cols {
 		cols[i] = makeRoom(c, width, added)

@@ -47,6 +47,8 @@ type Join struct {
 	AsOf bool
 	// Ungrouped is the estimate of the rows before eager aggregation has grouped a side, or 0.
 	Ungrouped float64
+	// Domain is the part of Right that has the values of Left which a LATERAL uses; only for Unnest.
+	Domain Node
 }
 
 // JoinKey is a condition Left = Right between the two sides of a Join. NullSafe is Left <=> Right.

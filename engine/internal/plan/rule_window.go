@@ -105,19 +105,28 @@ func (n *Window) within(in Node, more []Expr) Node {
 // then the keys.
 func limitPerKey(l *Limit, in Node, keys []Expr) Node {
 	width := widthOf(l)
-	if l.Limit == 1 && l.Offset == 0 {
-		return FirstRows(in, width, keys)
+	w, cols := &Window{Input: in, Partition: keys}, slices.Concat(ColumnsOf(in)[:width], keys)
+	if p, ok := in.(*Project); ok && !slices.ContainsFunc(p.Exprs, volatile) {
+		for i, c := range cols {
+			cols[i] = substitute(c, p.Exprs)
+		}
+		w.Input, w.Partition = p.Input, cols[width:]
 	}
-	w := &Window{Input: in, Partition: keys}
-	if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
+	if s, ok := w.Input.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
 		w.Input, w.Order = s.Input, s.Keys
+	} else if l.Limit == 1 && l.Offset == 0 {
+		return FirstRows(in, width, keys)
 	}
 	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
 	conds := []Expr{operator(">", number, integer(l.Offset))}
 	if l.Limit >= 0 && l.Limit <= math.MaxInt64-l.Offset {
 		conds = append(conds, operator("<=", number, integer(l.Offset+l.Limit)))
 	}
-	return selectColumns(&Sort{Input: filter(w, conds), Keys: []SortKey{{Expr: number}}, Limit: -1}, ColumnsOf(in)[:width], keys)
+	rows := filter(w, conds)
+	if l.Limit != 1 {
+		rows = &Sort{Input: rows, Keys: []SortKey{{Expr: number}}, Limit: -1}
+	}
+	return &Project{Input: rows, Exprs: cols, Names: NamesOf(in)}
 }
 
 // maxJoinedPartitions is the number of partitions up to which windowToJoin pays.

@@ -49,6 +49,7 @@ func init() {
 		{"window to join", func(e *estimator, n Node) Node { return Transform(n, e.windowToJoin) }},
 		{"order joins", (*estimator).order},
 		{"prune ASOF rows", func(e *estimator, n Node) Node { return Transform(n, e.pruneAsOf) }},
+		{"reduce groups", func(e *estimator, n Node) Node { return Transform(n, e.reduceGroups) }},
 		{"split disjunctions", func(e *estimator, n Node) Node { return Transform(n, e.splitDisjunction) }},
 		{"merge projects", plain(MergeProjects)},
 		{"round once", plain(RoundOnce)},

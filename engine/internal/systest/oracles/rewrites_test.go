@@ -86,6 +86,7 @@ func TestLargeSetsAndSorts(t *testing.T) {
 	e := OpenEngine(t, Options{Threads: 2})
 	QueryAll(t, e, `CREATE TABLE t AS SELECT i, NULLIF(MD5(i::TEXT), MD5('6')) s, i * 1000003 far, NULLIF(i % 5, 2) a, NULLIF(i % 3, 0) = 1 b, i * 7919 % 1000 - 500 c
 		FROM range(140000) r(i)`)
+	QueryAll(t, e, "CREATE TABLE few AS FROM range(5, 8) r(x)")
 	for i, c := range [][2]string{
 		{"SELECT SUM(i) FROM t WHERE s IN (SELECT s FROM t WHERE i % 3 = 0)", "SELECT SUM(i) FROM t WHERE i % 3 = 0 AND i <> 6"},
 		{"SELECT i FROM t WHERE s NOT IN (SELECT s FROM t WHERE i > 99)", "SELECT i FROM t WHERE i < 100 AND i <> 6"},
@@ -103,6 +104,8 @@ func TestLargeSetsAndSorts(t *testing.T) {
 		{"SELECT x.i FROM t x LEFT JOIN t y ON x.i = y.i + 1 WHERE y.s IS NULL ORDER BY 1", "VALUES (0), (7)"},
 		{"SELECT i FROM (SELECT i, a FROM t WHERE i > 139990 UNION ALL SELECT i, a FROM t) ORDER BY a DESC LIMIT 3 OFFSET 1", "VALUES (139999), (4), (9)"},
 		{"SELECT i FROM t JOIN (VALUES (5, 6), (NULL, 99), (9, 9)) v(lo, hi) ON i BETWEEN lo AND hi", "VALUES (5), (6), (9)"},
+		{"SELECT (SELECT SUM(i) FROM t WHERE s = MD5(x::TEXT)) FROM few ORDER BY x", "VALUES (5), (NULL), (7)"},
+		{"SELECT p.i FROM t x LEFT JOIN LATERAL (FROM t y WHERE y.i < x.i ORDER BY far DESC LIMIT 1) p ON true WHERE x.far < 2000000 ORDER BY 1", "VALUES (NULL), (0)"},
 		{"SELECT i FROM t ORDER BY i // 3 DESC, -i LIMIT 4", "FROM range(139999, 139995, -1)"},
 	} {
 		if InShare(i, 6, 1) {
