@@ -246,7 +246,7 @@ func (s *estimator) estimate(n Node) float64 {
 		if n.Func == nil {
 			return s.rows(n.Input) * n.elements()
 		}
-		if v, ok := n.Input.(*Values); ok && n.Func == function.Series {
+		if v := constantRows(n.Input); v != nil && n.Func == function.Series {
 			return seriesRows(v)
 		}
 		if n.Func == function.Dates {

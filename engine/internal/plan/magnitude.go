@@ -90,6 +90,10 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 				return rows * magnitude(a.Input, unwhole(g.Args[0]))
 			}
 		}
+		if f, ok := n.(*FlatMap); ok && f.Func == function.Series && x.Index == widthOf(f.Input) {
+			ends := ColumnsOf(f.Input)
+			return max(magnitude(f.Input, ends[0]), magnitude(f.Input, ends[1]))
+		}
 		if from := Origin(n, x); from.Input != nil {
 			return magnitude(from.Input, from.Expr)
 		}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -17,22 +18,17 @@ func countDates(n Node) Node {
 	if !ok || f.Func != function.Dates {
 		return n
 	}
-	v, args := overValues(f.Input)
-	if v == nil || len(v.Rows) != 1 || len(args) != 5 {
+	v := constantRows(f.Input)
+	if v == nil || len(v.Rows) != 1 || len(v.Columns) != 5 {
 		return n
 	}
-	row := make([]column.Value, len(args))
-	for i, x := range args {
-		switch x := x.(type) {
-		case *Const:
-			row[i] = x.Value
-		case *Column:
-			row[i] = v.Rows[0][x.Index]
-		}
-		if !row[i].Valid {
+	row := v.Rows[0]
+	var args []Expr
+	for _, x := range row {
+		if !x.Valid {
 			return n
 		}
-		args[i] = &Const{Value: row[i]}
+		args = append(args, &Const{Value: x})
 	}
 	count, step := function.CountDates(row), row[2].Int
 	if count < minCountedDates {
@@ -46,4 +42,20 @@ func countDates(n Node) Node {
 	date := mustCall(function.BuiltIn("DATE_ADD"), args[0], ColumnsOf(offsets)[widthOf(steps)], args[4]).(*Call)
 	date.Try = true
 	return &Project{Input: offsets, Exprs: append(args, cmp.Or(toNative(date), Expr(date))), Names: NamesOf(n)}
+}
+
+// constantRows returns the rows of n if it is a Values or a row of constants, and else nil.
+func constantRows(n Node) *Values {
+	v, exprs := overValues(n)
+	if v == nil || Node(v) == n {
+		return v
+	}
+	if len(v.Rows) != 1 || slices.ContainsFunc(exprs, isVariable) {
+		return nil
+	}
+	row := make([]column.Value, len(exprs))
+	for i, x := range exprs {
+		row[i] = x.(*Const).Value
+	}
+	return NewValues(n.Fields(), row)
 }
