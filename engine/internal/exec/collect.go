@@ -10,10 +10,13 @@ import (
 // bitsPerRow is the number of bits that a Collector may have for each row.
 const bitsPerRow = 64
 
-// IntBounds returns the smallest and the largest number that the only column of n can have. It
-// returns lo > hi if they are not known, or too sparse for the number of rows.
+// IntBounds returns the smallest and the largest number that the only column of n is likely to
+// have. It returns lo > hi if they are not known, or too sparse for the number of rows.
 func IntBounds(n plan.Node) (lo, hi int64) {
 	b := plan.BoundsOf(n, &plan.Column{})
+	if from, to := plan.LikelyBounds(n, plan.ColumnsOf(n)[0]); !b.Min.Valid && max(-from, to) < 1<<53 && to-from <= bitsPerRow*plan.Rows(n) {
+		return int64(from), int64(to)
+	}
 	if lo, hi = b.Min.Int, b.Max.Int; !b.Min.Valid || (uint64(hi)-uint64(lo))/bitsPerRow > uint64(plan.MaxRows(n)) {
 		return 1, 0
 	}

@@ -103,3 +103,49 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 	}
 	return math.Inf(1)
 }
+
+// spanOf estimates how far the INTs of e lie apart at most.
+func spanOf(n Node, e Expr) float64 {
+	lo, hi := LikelyBounds(n, e)
+	return hi - lo
+}
+
+// LikelyBounds estimates the bounds of an INT also where BoundsOf knows none. They may be infinite.
+func LikelyBounds(n Node, e Expr) (lo, hi float64) {
+	if b := BoundsOf(n, e); b.Min.Valid {
+		return float64(b.Min.Int), float64(b.Max.Int)
+	}
+	switch x := e.(type) {
+	case *Call:
+		if len(x.Args) != 2 || x.Args[0].Type() != column.Int || constAt(x, 1).Int <= 0 {
+			break
+		}
+		lo, hi = LikelyBounds(n, x.Args[0])
+		switch by := float64(constAt(x, 1).Int); x.Func.Name {
+		case "%":
+			return max(min(lo, 0), -by), by
+		case "DIV":
+			return lo / by, hi / by
+		case "*":
+			return lo * by, hi * by
+		case "+":
+			return lo + by, hi + by
+		case "-":
+			return lo - by, hi - by
+		}
+	case *Column:
+		if u, ok := n.(*Union); ok {
+			lo, hi = math.Inf(1), math.Inf(-1)
+			for _, in := range u.Ins {
+				from, to := LikelyBounds(in, e)
+				lo, hi = min(lo, from), max(hi, to)
+			}
+			return lo, hi
+		}
+		if from := Origin(n, x); from.Input != nil {
+			return LikelyBounds(from.Input, from.Expr)
+		}
+	}
+	hi = magnitude(n, e)
+	return -hi, hi
+}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -118,36 +117,4 @@ func FitsBitmap(n Node) bool {
 	const bitsPerRow, cachedBits = 256, 1 << 23
 	col := ColumnsOf(n)[0]
 	return col.Type() == column.Int && spanOf(n, col) <= max(cachedBits, bitsPerRow*float64(MaxRows(n)))
-}
-
-// spanOf estimates how far the INTs of e lie apart at most. It is infinite if nothing is known.
-func spanOf(n Node, e Expr) (span float64) {
-	if b := BoundsOf(n, e); b.Min.Valid {
-		return float64(b.Max.Int) - float64(b.Min.Int)
-	}
-	switch x := e.(type) {
-	case *Call:
-		if len(x.Args) != 2 || x.Args[0].Type() != column.Int || !constAt(x, 1).Valid {
-			break
-		}
-		switch by := math.Abs(float64(constAt(x, 1).Int)); x.Func.Name {
-		case "%":
-			return by
-		case "DIV":
-			return spanOf(n, x.Args[0]) / max(by, 1)
-		case "+", "-":
-			return spanOf(n, x.Args[0])
-		}
-	case *Column:
-		if u, ok := n.(*Union); ok {
-			for _, in := range u.Ins {
-				span += spanOf(in, e)
-			}
-			return span
-		}
-		if from := Origin(n, x); from.Input != nil {
-			return spanOf(from.Input, from.Expr)
-		}
-	}
-	return magnitude(n, e)
 }

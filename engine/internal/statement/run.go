@@ -274,7 +274,7 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 		if lo <= hi && hold(int64(uint64(hi-lo)/8)) != nil {
 			lo, hi = 1, 0
 		}
-		numbers = set.NewCollector(lo, hi)
+		numbers, s.transient = set.NewCollector(lo, hi), true
 	}
 	hasNull, hasRows, window := false, false, held
 	err = c.runStep(ctx, s, func(b *vector.Batch) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
@@ -16,11 +17,12 @@ import (
 // step is a plan that runs before that of its statement, which uses its rows: as a table, as a
 // constant, or to know its columns. EXPLAIN shows the steps.
 type step struct {
-	name  string
-	plan  plan.Node
-	exact bool        // see exec.Options.ExactOrder
-	stats *exec.Stats // for EXPLAIN ANALYZE, or nil
-	trace *distribute.Trace
+	name      string
+	plan      plan.Node
+	exact     bool        // see exec.Options.ExactOrder
+	transient bool        // its batches may come in any order, and are not kept
+	stats     *exec.Stats // for EXPLAIN ANALYZE, or nil
+	trace     *distribute.Trace
 }
 
 // newStep prepares n as the next step of a statement.
@@ -42,7 +44,7 @@ func (s *Tables) addStep(n plan.Node) *step {
 	return st
 }
 
-// runStep passes the rows of a step to push, in their order.
+// runStep passes the rows of a step to push, one batch at a time.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
 	o := c.Runner.Options(ctx)
 	o.ExactOrder = s.exact
@@ -51,7 +53,16 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 	}
 	running, stop := c.report(ctx, s.plan, &o)
 	defer stop()
-	return exec.InOrder(running, s.plan, o, push)
+	if !s.transient {
+		return exec.InOrder(running, s.plan, o, push)
+	}
+	var turn sync.Mutex
+	o.AnyOrder = true
+	return exec.Each(running, s.plan, o, func(_ int, b *vector.Batch) error {
+		turn.Lock()
+		defer turn.Unlock()
+		return push(b)
+	})
 }
 
 // Values runs a plan for the binder, and returns its first column.
