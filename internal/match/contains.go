@@ -3,6 +3,7 @@ package match
 import (
 	"math/bits"
 	"strings"
+	"unicode/utf8"
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/kernel"
@@ -66,6 +67,43 @@ func AdjacentASCII(strs []string) bool {
 	for at, text := 0, unsafe.Pointer(unsafe.StringData(strs[0])); at < size; at += 64 {
 		w := (*[8]uint64)(unsafe.Add(text, min(at, size-64)))
 		if (w[0]|w[1]|w[2]|w[3]|w[4]|w[5]|w[6]|w[7])&0x8080808080808080 != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// Joined returns strs as one string if they follow each other in memory without gaps, and otherwise
+// "". It is valid only as long as strs are kept.
+//
+//go:nocheckptr // the text may span several allocations
+func Joined(strs []string) string {
+	for len(strs) > 0 && strs[0] == "" {
+		strs = strs[1:]
+	}
+	if len(strs) == 0 {
+		return ""
+	}
+	start, size := address(strs[0]), 0
+	for _, s := range strs {
+		if address(s) != start+uintptr(size) && s != "" {
+			return ""
+		}
+		size += len(s)
+	}
+	return unsafe.String(unsafe.StringData(strs[0]), size)
+}
+
+// AdjacentUTF8 reports whether strs can be Joined, and each is valid UTF-8.
+//
+//go:nocheckptr // as for Joined
+func AdjacentUTF8(strs []string) bool {
+	text := Joined(strs)
+	if text == "" || !kernel.ValidUTF8(unsafe.Slice(unsafe.StringData(text), len(text))) {
+		return false
+	}
+	for _, s := range strs {
+		if s != "" && !utf8.RuneStart(s[0]) {
 			return false
 		}
 	}

@@ -14,15 +14,29 @@ type Expression struct {
 	quick    *backtracker // may be nil
 	required string       // a literal that every match contains; may be empty
 	matches  []int
+
+	automaton *dfa // nil until enough text has been searched, and if it grows too large
+	searched  int  // bytes of text, up to worthDFA
+	misses    int  // strings without a match since the last with one
 }
 
-// CompileExpression is regexp.Compile. If the expression is for few strings, it prepares no more.
+// worthDFA is the length of all searched strings from which a dfa saves more time than it takes.
+const worthDFA = 1 << 13
+
+// CompileExpression is regexp.Compile. If the expression may be for few strings, it prepares no
+// more until it has seen many.
 func CompileExpression(pattern string, few bool) (*Expression, error) {
 	full, err := regexp.Compile(pattern)
-	if err != nil || few {
-		return &Expression{full: full}, err
+	e := &Expression{full: full}
+	if err == nil && !few {
+		_, err = e.prepare()
 	}
-	tree, err := syntax.Parse(pattern, syntax.Perl)
+	return e, err
+}
+
+// prepare sets quick and required, and returns the program.
+func (e *Expression) prepare() (*syntax.Prog, error) {
+	tree, err := syntax.Parse(e.full.String(), syntax.Perl)
 	if err != nil {
 		return nil, err
 	}
@@ -30,11 +44,48 @@ func CompileExpression(pattern string, few bool) (*Expression, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Expression{full: full, quick: newBacktracker(prog, full.NumSubexp())}
+	e.quick = newBacktracker(prog, e.Groups())
 	if prog.StartCond()&syntax.EmptyBeginText == 0 { // else most strings fail sooner without it
 		e.required = requiredLiteral(tree)
 	}
-	return e, nil
+	return prog, nil
+}
+
+// count notes that s is searched, and makes the automaton when that is worth it.
+func (e *Expression) count(s string) {
+	if e.searched >= worthDFA {
+		return
+	}
+	e.searched += len(s) + 1
+	if e.searched >= worthDFA {
+		if prog, err := e.prepare(); err == nil {
+			e.automaton = newDFA(prog)
+		}
+	}
+}
+
+// decide returns matched or failed, or something else if there is no automaton.
+func (e *Expression) decide(s string) int32 {
+	if e.automaton == nil {
+		return unknown
+	}
+	result := e.automaton.run(s)
+	if result == tooLarge {
+		e.automaton = nil
+	}
+	return result
+}
+
+// Match reports whether s has a match.
+func (e *Expression) Match(s string) bool {
+	e.count(s)
+	if result := e.decide(s); result == matched || result == failed {
+		return result == matched
+	}
+	if e.backtrack(s, 1) {
+		return len(e.matches) > 0
+	}
+	return e.full.MatchString(s)
 }
 
 // requiredLiteral returns the longest literal that it finds in every match of re, or "".
@@ -67,30 +118,46 @@ func (e *Expression) Prefilter(candidates []bool, strs []string) {
 // Find returns the first n matches in s, or all if n is negative, until its next call. Each is the
 // start and the end of the match, and then those of each group, or -1 if a group has no part in it.
 func (e *Expression) Find(s string, n int) []int {
-	e.matches = e.matches[:0]
-	if b := e.quick; b != nil {
-		b.begin(s)
-		for at, previous, left := 0, -1, n; left != 0 && b.find(at); {
-			start, end := b.groups[0], b.groups[1]
-			if end > at || start != previous { // an empty match does not count directly after another
-				e.matches, left = append(e.matches, b.groups...), left-1
-			}
-			previous = end
-			if end > at {
-				at = end
-			} else {
-				_, w := utf8.DecodeRuneInString(s[at:])
-				at += max(w, 1)
-			}
-		}
-		b.s = ""
-		if b.steps >= 0 {
-			return e.matches
-		}
-		e.matches = e.matches[:0]
+	e.count(s)
+	if e.misses > 1 && e.decide(s) == failed { // the automaton is quicker to find nothing
+		return nil
 	}
-	for _, m := range e.full.FindAllStringSubmatchIndex(s, n) {
-		e.matches = append(e.matches, m...)
+	if !e.backtrack(s, n) {
+		e.matches = e.matches[:0]
+		if e.decide(s) != failed {
+			for _, m := range e.full.FindAllStringSubmatchIndex(s, n) {
+				e.matches = append(e.matches, m...)
+			}
+		}
+	}
+	e.misses++
+	if len(e.matches) > 0 {
+		e.misses = 0
 	}
 	return e.matches
+}
+
+// backtrack sets e.matches to the result of Find, or returns false.
+func (e *Expression) backtrack(s string, n int) bool {
+	b := e.quick
+	if b == nil {
+		return false
+	}
+	e.matches = e.matches[:0]
+	b.begin(s)
+	for at, previous, left := 0, -1, n; left != 0 && b.find(at); {
+		start, end := b.groups[0], b.groups[1]
+		if end > at || start != previous { // an empty match does not count directly after another
+			e.matches, left = append(e.matches, b.groups...), left-1
+		}
+		previous = end
+		if end > at {
+			at = end
+		} else {
+			_, w := utf8.DecodeRuneInString(s[at:])
+			at += max(w, 1)
+		}
+	}
+	b.s = ""
+	return b.steps >= 0
 }

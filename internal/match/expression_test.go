@@ -11,6 +11,9 @@ import (
 // checkExpression compares all matches with those of package regexp. It returns false if that has
 // found them for e, too.
 func checkExpression(t *testing.T, e *Expression, model *regexp.Regexp, s string) (quick bool) {
+	if got := e.Match(s); got != model.MatchString(s) {
+		t.Fatalf("%q matches %q: %v", model, s, got)
+	}
 	for _, n := range []int{1, -1} {
 		want := slices.Concat(model.FindAllStringSubmatchIndex(s, n)...)
 		if got := e.Find(s, n); !slices.Equal(got, want) {
@@ -88,6 +91,8 @@ func FuzzExpression(f *testing.F) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			checkExpression(t, e, model, s)
+			e.searched = worthDFA - 1
 			checkExpression(t, e, model, s)
 		}
 	})

@@ -2,8 +2,10 @@ package match
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // Pattern is a compiled LIKE pattern. It consists of the segments between the % signs. Any text may
@@ -13,6 +15,11 @@ type Pattern struct {
 	shape    shape
 	lit      string // for shapes other than general
 	segments []segment
+
+	source       []byte // the escape character and the pattern
+	escapeLength int
+	pieces       []piece // memory of the segments
+	text         []byte  // memory of the literals
 }
 
 // shape is a kind of pattern. All but general have a quick test.
@@ -42,22 +49,34 @@ var errEscape = errors.New("LIKE: ESCAPE must be one character")
 // or empty if there is none. A backslash does so only before %, _ and another backslash, because it
 // is also a character of paths.
 func Compile(pat, escape string) (*Pattern, error) {
-	if utf8.RuneCountInString(escape) > 1 {
-		return nil, errEscape
-	}
 	p := &Pattern{}
-	var seg segment
-	var lit []byte
-	skip := 0
+	if err := p.Set(pat, escape); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// Set makes p what Compile returns, in the memory that p has.
+func (p *Pattern) Set(pat, escape string) error {
+	if p.segments != nil && pat == string(p.source[p.escapeLength:]) && escape == string(p.source[:p.escapeLength]) {
+		return nil
+	}
+	if len(escape) > 1 && utf8.RuneCountInString(escape) > 1 {
+		return errEscape
+	}
+	p.source, p.escapeLength = append(append(p.source[:0], escape...), pat...), len(escape)
+	p.segments, p.pieces = p.segments[:0], p.pieces[:0]
+	p.text = slices.Grow(p.text[:0], len(pat))
+	lit, skip, first := p.text, 0, 0 // first is the piece that begins the segment
 	flush := func() {
 		if skip > 0 || len(lit) > 0 {
-			seg = append(seg, piece{skip, string(lit)})
+			p.pieces = append(p.pieces, piece{skip, unsafe.String(unsafe.SliceData(lit), len(lit))})
 		}
-		skip, lit = 0, lit[:0]
+		skip, lit = 0, lit[len(lit):]
 	}
 	for i := 0; i < len(pat); {
 		switch {
-		case escape != "" && strings.HasPrefix(pat[i:], escape) && i+len(escape) < len(pat) &&
+		case escape != "" && HasPrefix(pat[i:], escape) && i+len(escape) < len(pat) &&
 			(escape != `\` || strings.IndexByte(`%_\`, pat[i+1]) >= 0):
 			i += len(escape)
 			_, w := utf8.DecodeRuneInString(pat[i:])
@@ -65,8 +84,8 @@ func Compile(pat, escape string) (*Pattern, error) {
 			i += w
 		case pat[i] == '%':
 			flush()
-			p.segments = append(p.segments, seg)
-			seg = nil
+			p.segments = append(p.segments, p.pieces[first:])
+			first = len(p.pieces)
 			for i++; i < len(pat) && pat[i] == '%' && escape != "%"; i++ {
 			}
 		case pat[i] == '_':
@@ -81,14 +100,18 @@ func Compile(pat, escape string) (*Pattern, error) {
 		}
 	}
 	flush()
-	p.segments = append(p.segments, seg)
+	p.segments = append(p.segments, p.pieces[first:])
 	p.classify()
-	return p, nil
+	return nil
 }
 
 // classify sets the shape of the pattern.
 func (p *Pattern) classify() {
-	lits := make([]string, len(p.segments))
+	p.shape = general
+	if len(p.segments) > 3 {
+		return
+	}
+	lits := make([]string, len(p.segments), 3)
 	for i, s := range p.segments {
 		if len(s) > 1 || len(s) == 1 && s[0].skip > 0 {
 			return
@@ -118,8 +141,28 @@ func Name(pattern, name string) bool {
 	return pattern == "" || err == nil && p.Match(strings.ToLower(name))
 }
 
+// Prefix returns the literal of a pattern such as abc%, and "" for other patterns.
+func (p *Pattern) Prefix() string {
+	if p.shape != prefix {
+		return ""
+	}
+	return p.lit
+}
+
 // MatchAll sets matches[i] to Match(strs[i]).
 func (p *Pattern) MatchAll(matches []bool, strs []string) {
+	switch lit := p.lit; p.shape {
+	case prefix:
+		for i, s := range strs {
+			matches[i] = HasPrefix(s, lit)
+		}
+		return
+	case suffix:
+		for i, s := range strs {
+			matches[i] = HasSuffix(s, lit)
+		}
+		return
+	}
 	required := "" // the longest literal between two %
 	for i := 1; i < len(p.segments)-1; i++ {
 		for _, piece := range p.segments[i] {
@@ -143,11 +186,11 @@ func (p *Pattern) Match(s string) bool {
 	case equal:
 		return s == p.lit
 	case prefix:
-		return strings.HasPrefix(s, p.lit)
+		return HasPrefix(s, p.lit)
 	case suffix:
-		return strings.HasSuffix(s, p.lit)
+		return HasSuffix(s, p.lit)
 	case contains:
-		return strings.Contains(s, p.lit)
+		return Index(s, p.lit) >= 0
 	case anything:
 		return true
 	}
@@ -178,7 +221,7 @@ func (g segment) after(s string) (string, bool) {
 			_, w := utf8.DecodeRuneInString(s)
 			s = s[w:]
 		}
-		if !strings.HasPrefix(s, p.lit) {
+		if !HasPrefix(s, p.lit) {
 			return "", false
 		}
 		s = s[len(p.lit):]
@@ -189,7 +232,7 @@ func (g segment) after(s string) (string, bool) {
 // before matches g at the end of s, and returns the text before the match.
 func (g segment) before(s string) (string, bool) {
 	for i := len(g) - 1; i >= 0; i-- {
-		if !strings.HasSuffix(s, g[i].lit) {
+		if !HasSuffix(s, g[i].lit) {
 			return "", false
 		}
 		s = s[:len(s)-len(g[i].lit)]
@@ -208,7 +251,7 @@ func (g segment) before(s string) (string, bool) {
 func (g segment) find(s string) (string, bool) {
 	for {
 		if g[0].skip == 0 {
-			i := strings.Index(s, g[0].lit)
+			i := Index(s, g[0].lit)
 			if i < 0 {
 				return "", false
 			}
