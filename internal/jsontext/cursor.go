@@ -5,6 +5,7 @@ type Cursor struct {
 	rest   string // from the bracket or comma before the next member, or what follows the last
 	object bool
 	more   bool
+	plain  bool // the last key has no escapes
 }
 
 // NewCursor returns a Cursor before the first member of s.
@@ -20,29 +21,59 @@ func NewCursor(s string) Cursor {
 
 // Next returns the next member. Its value is "" if there is none.
 func (c *Cursor) Next() (key, value string) {
-	if !c.more {
-		return "", ""
-	}
-	s := trimLeft(c.rest[1:])
-	c.more = false
-	if c.object {
-		n := end(s)
-		if n < 0 {
-			return "", ""
-		}
-		if key, s = s[:n], trimLeft(s[n:]); key[0] != '"' || s == "" || s[0] != ':' {
-			return "", ""
-		}
-		s = trimLeft(s[1:])
-	}
-	n := end(s)
+	key, rest := c.nextKey()
+	n := end(rest)
 	if n < 0 {
 		return "", ""
 	}
-	c.rest = trimLeft(s[n:])
-	c.more = c.rest != "" && c.rest[0] == ','
-	return key, s[:n]
+	c.pass(rest, n)
+	return key, rest[:n]
 }
+
+// nextKey returns the key of the next member, and the text from its value on, or "" if there is none.
+func (c *Cursor) nextKey() (key, rest string) {
+	if !c.more {
+		return "", ""
+	}
+	c.more = false
+	s := c.rest
+	at := skipBlanks(s, 1)
+	if c.object {
+		if at == len(s) || s[at] != '"' {
+			return "", ""
+		}
+		after := PlainEnd(s, at+1) + 1
+		c.plain = after <= len(s) && s[after-1] == '"'
+		if !c.plain {
+			if after = stringEnd(s, after-1); after < 0 {
+				return "", ""
+			}
+		}
+		key, at = s[at:after], skipBlanks(s, after)
+		if at == len(s) || s[at] != ':' {
+			return "", ""
+		}
+		at = skipBlanks(s, at+1)
+	}
+	return key, s[at:]
+}
+
+// pass moves on after a value that is the first n bytes of rest.
+func (c *Cursor) pass(rest string, n int) {
+	c.rest = rest[skipBlanks(rest, n):]
+	c.more = c.rest != "" && c.rest[0] == ','
+}
+
+// name returns the Text of the key that Next has returned last.
+func (c *Cursor) name(key string) string {
+	if c.plain {
+		return key[1 : len(key)-1]
+	}
+	return Text(key)
+}
+
+// broken reports whether s, of which Next has returned all members, has a syntax error.
+func (c *Cursor) broken(s string) bool { return !c.Complete() && !Valid(s) }
 
 // Complete reports whether the members that Next has returned were all of a whole object or array.
 func (c *Cursor) Complete() bool {

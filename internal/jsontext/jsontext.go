@@ -146,11 +146,29 @@ func IsValue(s string) bool {
 }
 
 // trimLeft returns s without the blanks at its start.
-func trimLeft(s string) string {
-	for s != "" && s[0] <= ' ' && (s[0] == ' ' || s[0] == '\n' || s[0] == '\t' || s[0] == '\r') {
-		s = s[1:]
+func trimLeft(s string) string { return s[skipBlanks(s, 0):] }
+
+// skipBlanks returns the index of the first byte from i on that is no blank, or len(s).
+func skipBlanks(s string, i int) int {
+	for i < len(s) && kinds[s[i]] == blank {
+		i++
 	}
-	return s
+	return i
+}
+
+// The kinds of bytes outside strings.
+const (
+	letter = iota // of a word, such as a number
+	blank
+	separator
+	quote
+	opening
+	closing
+)
+
+var kinds = [256]uint8{
+	' ': blank, '\t': blank, '\r': blank, '\n': blank, ',': separator, ':': separator,
+	'"': quote, '{': opening, '[': opening, '}': closing, ']': closing,
 }
 
 // end returns the index after the value at the start of s, or -1 if there is none.
@@ -169,19 +187,32 @@ func end(s string) int {
 	case s[0] != '{' && s[0] != '[':
 		return -1
 	}
-	for i, depth := 1, 1; i < len(s); {
-		c := s[i]
+	return bracketEnd(s, 1)
+}
+
+// bracketEnd returns the index after the bracket that closes the one that is open at i, or -1.
+func bracketEnd(s string, i int) int {
+	for depth := 1; i < len(s); {
+		kind := kinds[s[i]]
 		i++
-		switch c {
-		case '{', '[':
-			depth++
-		case '}', ']':
-			if depth--; depth == 0 {
-				return i
+		switch {
+		case kind < quote:
+		case kind == quote:
+			if i+8 <= len(s) { // most strings are short, and need no call
+				i += min(beforeQuote(s[i:i+8]), 7)
+				if s[i] == '"' {
+					i++
+					continue
+				}
 			}
-		case '"':
 			if i = stringEnd(s, i); i < 0 {
 				return -1
+			}
+		case kind == opening:
+			depth++
+		default:
+			if depth--; depth == 0 {
+				return i
 			}
 		}
 	}
@@ -192,9 +223,8 @@ func end(s string) int {
 func stringEnd(s string, i int) int {
 	for ; i < len(s); i++ {
 		for ; i+8 <= len(s); i += 8 { // skips to the next quote or backslash
-			w := binary.LittleEndian.Uint64([]byte(s[i : i+8]))
-			if found := (((w ^ '"'*ones) - ones) | ((w ^ '\\'*ones) - ones)) &^ w & highs; found != 0 {
-				i += bits.TrailingZeros64(found) / 8
+			if n := beforeQuote(s[i : i+8]); n < 8 {
+				i += n
 				break
 			}
 		}
@@ -207,4 +237,10 @@ func stringEnd(s string, i int) int {
 		}
 	}
 	return -1
+}
+
+// beforeQuote returns how many of eight bytes come before the first quote or backslash.
+func beforeQuote(s string) int {
+	w := binary.LittleEndian.Uint64([]byte(s))
+	return bits.TrailingZeros64((((w^'"'*ones)-ones)|((w^'\\'*ones)-ones))&^w&highs) >> 3
 }

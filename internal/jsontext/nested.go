@@ -1,14 +1,13 @@
 package jsontext
 
 import (
-	"encoding/json"
 	"strings"
 	"unicode/utf8"
 )
 
 // BeginsNested reports whether s begins like an object or an array.
 func BeginsNested(s string) bool {
-	s = strings.TrimLeft(s, blanks)
+	s = trimLeft(s)
 	return s != "" && (s[0] == '{' || s[0] == '[')
 }
 
@@ -41,12 +40,7 @@ func AppendNested(b []byte, s string) []byte {
 func isToken(s string) bool {
 	switch {
 	case s[0] == '"':
-		for i := range len(s) {
-			if s[i] < ' ' || s[i] == '\\' {
-				return json.Valid([]byte(s))
-			}
-		}
-		return true
+		return Valid(s)
 	case endsWord(s[0]), s == "true", s == "false", s == "null":
 		return true
 	}
@@ -54,32 +48,4 @@ func isToken(s string) bool {
 }
 
 // isNumber reports whether s is a number in JSON.
-func isNumber(s string) bool {
-	s = strings.TrimPrefix(s, "-")
-	whole := digits(s)
-	if whole == 0 || whole > 1 && s[0] == '0' {
-		return false
-	}
-	if s = s[whole:]; s != "" && s[0] == '.' {
-		n := digits(s[1:])
-		if n == 0 {
-			return false
-		}
-		s = s[n+1:]
-	}
-	if s != "" && (s[0] == 'e' || s[0] == 'E') {
-		if s = s[1:]; s != "" && (s[0] == '-' || s[0] == '+') {
-			s = s[1:]
-		}
-		return s != "" && digits(s) == len(s)
-	}
-	return s == ""
-}
-
-// digits returns the number of digits at the start of s.
-func digits(s string) (n int) {
-	for n < len(s) && s[n] >= '0' && s[n] <= '9' {
-		n++
-	}
-	return n
-}
+func isNumber(s string) bool { return numberEnd(s, 0) == len(s) }

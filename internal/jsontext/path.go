@@ -1,7 +1,6 @@
 package jsontext
 
 import (
-	"encoding/json"
 	"fmt"
 	"iter"
 	"strconv"
@@ -16,7 +15,8 @@ func Members(s string) iter.Seq2[string, string] {
 
 // members passes the Members of s to yield. It returns the rest of s after them.
 func members(s string, yield func(key, value string) bool) (rest string) {
-	for c := NewCursor(s); ; {
+	c := NewCursor(s)
+	for {
 		if key, value := c.Next(); value == "" || !yield(key, value) {
 			return c.rest
 		}
@@ -110,9 +110,7 @@ func (p Path) Find(s string) (part string, ok bool) {
 
 // Search is Find. broken says that the search ended at a syntax error.
 func (p Path) Search(s string) (part string, ok, broken bool) {
-	if s == "" || s[0] <= ' ' || s[len(s)-1] <= ' ' {
-		s = strings.Trim(s, blanks)
-	}
+	s = trim(s)
 	if len(p) == 0 {
 		ok = end(s) == len(s) && s != ""
 		return s, ok, !ok
@@ -122,19 +120,24 @@ func (p Path) Search(s string) (part string, ok, broken bool) {
 		if left < 0 {
 			left += Len(s)
 		}
-		ok = false
-		rest := members(s, func(key, value string) bool {
-			if next.Array && key == "" && left == 0 || !next.Array && key != "" && Text(key) == next.Key {
-				part, ok = value, true
+		c := NewCursor(s)
+		for ; ; left-- {
+			key, value := c.Next()
+			if value == "" {
+				return "", false, c.broken(s)
 			}
-			left--
-			return !ok
-		})
-		if !ok {
-			closed := len(rest) == 1 && len(s) > 1 && (s[0] == '{' && rest == "}" || s[0] == '[' && rest == "]")
-			return "", false, !closed && s != "null" && !json.Valid([]byte(s))
+			if next.Array && key == "" && left == 0 || !next.Array && key != "" && c.name(key) == next.Key {
+				s = value
+				break
+			}
 		}
-		s = part
 	}
-	return part, true, false
+	return s, true, false
+}
+
+func trim(s string) string {
+	if s != "" && min(s[0], s[len(s)-1]) <= ' ' {
+		return strings.Trim(s, blanks)
+	}
+	return s
 }

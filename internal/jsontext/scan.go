@@ -99,10 +99,4 @@ func Scan[T string | []byte](s T, token func(lo, hi int) bool) (end int, state S
 }
 
 // endsWord reports whether c does not belong to a word before it.
-func endsWord(c byte) bool {
-	switch c {
-	case ',', ':', '"', '{', '}', '[', ']', ' ', '\t', '\r', '\n':
-		return true
-	}
-	return false
-}
+func endsWord(c byte) bool { return kinds[c] != letter }
