@@ -80,6 +80,9 @@ func masksBlocks(variant int, n int, m *byte, src *byte, open uint64, closing ui
 func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, last *byte, a uint64, b uint64, c uint64)
 
 //go:noescape
+func hexBlocks(variant int, n int, dst *byte, src *byte, digits *byte)
+
+//go:noescape
 func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 
 //go:noescape

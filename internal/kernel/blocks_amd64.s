@@ -5527,6 +5527,66 @@ variant32_word:
 	VZEROUPPER
 	RET
 
+// func hexBlocks(variant int, n int, dst *byte, src *byte, digits *byte)
+// Requires: AVX, AVX2, AVX512BW, AVX512F
+TEXT ·hexBlocks(SB), NOSPLIT, $0-40
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         digits+32(FP), BX
+	VMOVUPS      (BX), Y0
+	MOVQ         $0x000000000000000f, BX
+	VMOVQ        BX, X1
+	VPBROADCASTB X1, Y1
+	MOVQ         n+8(FP), BX
+
+variant0_loop:
+	VPMOVZXBW (DX)(AX*1), Y2
+	VPSRLW    $0x04, Y2, Y3
+	VPSLLW    $0x08, Y2, Y2
+	VPOR      Y3, Y2, Y2
+	VPAND     Y1, Y2, Y2
+	VPSHUFB   Y2, Y0, Y2
+	VMOVUPS   Y2, (CX)(AX*2)
+	ADDQ      $0x00000010, AX
+	CMPQ      AX, BX
+	JLT       variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         digits+32(FP), BX
+	VMOVUPS      (BX), Z0
+	MOVQ         $0x000000000000000f, BX
+	VMOVQ        BX, X1
+	VPBROADCASTB X1, Z1
+	MOVQ         n+8(FP), BX
+
+variant32_loop:
+	VPMOVZXBW (DX)(AX*1), Z2
+	VPSRLW    $0x04, Z2, Z3
+	VPSLLW    $0x08, Z2, Z2
+	VPORQ     Z3, Z2, Z2
+	VPANDQ    Z1, Z2, Z2
+	VPSHUFB   Z2, Z0, Z2
+	VMOVUPS   Z2, (CX)(AX*2)
+	ADDQ      $0x00000020, AX
+	CMPQ      AX, BX
+	JLT       variant32_loop
+	VZEROUPPER
+	RET
+
 // func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·utf8Blocks(SB), NOSPLIT, $0-40

@@ -82,6 +82,8 @@ func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64
 	panic(noAssembly)
 }
 
+func hexBlocks(variant int, n int, dst *byte, src *byte, digits *byte) { panic(noAssembly) }
+
 func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64) { panic(noAssembly) }
 
 func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, last *byte, a uint64, b uint64, c uint64) {

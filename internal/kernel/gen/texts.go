@@ -11,6 +11,7 @@ import (
 func texts() {
 	function("masks", "m, src *byte, open, closing uint64)", only, 1, masks)
 	function("candidates", "m, first, middle, last *byte, a, b, c uint64)", only, 1, candidates)
+	function("hex", "dst, src, digits *byte)", only, 1, hex)
 	function("utf8", "src, tables *byte) (failed uint64)", only, 1, utf8)
 	function("digits", "dst, m, low, high, length *byte)", only, 1, digits)
 	function("decimals", "dst, m, whole, fraction, wholeDigits, fractDigits, scale *byte)", only, 1, decimals)
@@ -38,6 +39,16 @@ func candidates(v *variant) {
 		differ := v.do(v.or, v.do(v.xor, first, a), v.do(v.xor, middle, b))
 		return v.equal(1, v.do(v.or, differ, v.do(v.xor, last, c)), zero)
 	}, MOVQ)
+}
+
+func hex(v *variant) {
+	dst, src := v.values("dst", 2), v.values("src", 1)
+	digits, nibble := v.load(Mem{Base: argument("digits")}), v.constant(1, 0x0f)
+	v.loop(v.bytes/2, func() {
+		x := v.do(VPMOVZXBW, src)
+		halves := v.do(v.or, v.do(VPSRLW, U8(4), x), v.do(VPSLLW, U8(8), x))
+		VMOVUPS(v.do(VPSHUFB, v.do(v.and, nibble, halves), digits), dst)
+	})
 }
 
 // utf8 checks the bytes from the fourth on, each with the three before it: see ValidUTF8.
