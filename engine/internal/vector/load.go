@@ -89,6 +89,17 @@ func loadStrings(dst []string, a *column.Array, lo int, sel []int32) {
 	}
 	base := unsafe.SliceData(a.Data)
 	off := a.Off[lo:]
+	if sel == nil {
+		text, start := unsafe.String(base, len(a.Data)), off[0]
+		for i, end := range off[1:][:len(dst)] {
+			s := text[start:end]
+			if start == end {
+				s = "" // it would keep the text from being freed
+			}
+			dst[i], start = s, end
+		}
+		return
+	}
 	for i := range dst {
 		k := i
 		if sel != nil {

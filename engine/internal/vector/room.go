@@ -3,7 +3,7 @@ package vector
 import (
 	"errors"
 	"runtime"
-	"strings"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -29,6 +29,7 @@ type Room struct {
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
 	undo    []func() // undoes the losses of the batch, if it must be split and retried
+	shared  []Shared
 }
 
 const (
@@ -87,7 +88,36 @@ func (r *Room) Free() {
 	if r.budget != nil && r.taken > 0 {
 		r.budget.Shrink(int64(r.taken))
 	}
-	r.taken, r.vecs = 0, r.vecs[:0]
+	for _, s := range r.shared {
+		s.Release()
+	}
+	r.taken, r.vecs, r.shared = 0, r.vecs[:0], r.shared[:0]
+}
+
+// Shared is work that one function has done on a batch, and that others can use.
+type Shared interface {
+	// Release is called when the worker is done with the batch.
+	Release()
+}
+
+// Share offers s to the functions that the worker computes for the batch of v. It returns false if
+// the batch has no worker.
+func (v *Vec) Share(s Shared) bool {
+	if v.room == nil || v.room.run == nil {
+		return false
+	}
+	if !slices.Contains(v.room.shared, s) {
+		v.room.shared = append(v.room.shared, s)
+	}
+	return true
+}
+
+// Shared returns what has been offered with Share for the batch of v.
+func (v *Vec) Shared() []Shared {
+	if v.room == nil {
+		return nil
+	}
+	return v.room.shared
 }
 
 // Keep reserves memory for a string of n bytes that was made for b and that the query keeps to its
@@ -144,7 +174,10 @@ func (r *Room) Run(b *Batch) error {
 }
 
 // Own says that the strings of v will not be substrings of its arguments.
-func (v *Vec) Own() { v.made, v.Borrowed = 0, false }
+func (v *Vec) Own() { v.made, v.Borrowed, v.owned = 0, false, true }
+
+// IsOwn reports whether v has no substrings of its arguments.
+func (v *Vec) IsOwn() bool { return v.owned || v.Type != column.String }
 
 // Within makes r the room for the strings that functions make from b. nil means no limit.
 func (b *Batch) Within(r *Room) { b.room = r }
@@ -187,9 +220,7 @@ func (v *Vec) Trim() {
 		held += len(s)
 	}
 	if held < v.made/2 {
-		for i, s := range v.Str {
-			v.Str[i] = strings.Clone(s)
-		}
+		ownStrings(v.Str)
 		v.made = held
 	}
 }

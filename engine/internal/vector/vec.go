@@ -1,8 +1,6 @@
 package vector
 
 import (
-	"unsafe"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -48,6 +46,11 @@ type Vec struct {
 
 	nulls []bool // memory for Null between uses
 	text  []byte // block for the strings made with Tail and SetTail
+	extra int    // space beyond minTail that a block needs, because a string has outgrown one
+
+	recycles bool         // blocks come from the pool
+	pooled   []*textBlock // those taken since the last Reset
+	owned    bool         // see Own
 }
 
 // Make returns a vector of n zero values.
@@ -62,7 +65,10 @@ func Make(t column.Type, n int) *Vec {
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
 	v.Code, v.Lost, v.Times, v.Digits = v.Code[:0], v.Lost[:0], nil, nil
-	v.Nested.Array, v.Nested.Formatted = nil, nil
+	v.Nested.Array, v.Nested.Formatted, v.owned = nil, nil, false
+	if len(v.pooled) > 0 { // their strings may be in use
+		v.recycles, v.pooled = false, nil
+	}
 	switch t {
 	case column.Bool:
 		v.Bool = resize(v.Bool, n)
@@ -332,33 +338,6 @@ func (v *Vec) Clone() *Vec {
 		w.Str = append([]string{}, v.Str...)
 	}
 	return w
-}
-
-const (
-	minBlock = 1 << 10
-	maxBlock = 1 << 15
-	minTail  = 32 // a block with less space than this is full
-)
-
-// Tail returns an empty slice with some capacity. Append a value to it and store it with SetTail:
-// the strings of many rows then share a block of memory. Blocks are never reused, so strings can be
-// kept as long as needed.
-func (v *Vec) Tail() []byte {
-	if cap(v.text)-len(v.text) < minTail {
-		v.text = make([]byte, 0, min(max(2*cap(v.text), minBlock), maxBlock))
-	}
-	return v.text[len(v.text):]
-}
-
-// SetTail sets row i of a STRING vector to the bytes of b, which must have begun as the result of
-// Tail. b must not change afterwards.
-func (v *Vec) SetTail(i int, b []byte) {
-	v.Str[i] = unsafe.String(unsafe.SliceData(b), len(b))
-	if cap(b) == cap(v.text)-len(v.text) && unsafe.SliceData(b) == unsafe.SliceData(v.text[len(v.text):]) {
-		v.text = v.text[:len(v.text)+len(b)]
-	} else if cap(b)-len(b) > cap(v.text)-len(v.text) { // it has outgrown the block: continue after it
-		v.text = b
-	}
 }
 
 // FirstText returns how many of some strings, from the first on, have at most the given number of
