@@ -39,6 +39,9 @@ func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < range
 // of its functions read fewer spellings, too, and it runs no stages of queries.
 func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
 
+// LacksNativeParsers reports whether the node runs a release whose STRPTIME returns only strings.
+func (m Member) LacksNativeParsers() bool { return lacksLog(m) }
+
 // LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
 func (m Member) LacksNativeTimes() bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }
 

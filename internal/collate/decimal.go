@@ -50,7 +50,7 @@ func CutDigits(x float64, digits int64, round bool) float64 {
 	if err != nil {
 		return x
 	}
-	digs := append([]byte{b[0]}, b[min(2, at):at]...)
+	digs := append(b[:1], b[min(2, at):at]...)
 	keep := exp + 1 + int(digits) // number of digits that remain
 	if keep >= len(digs) {
 		return x

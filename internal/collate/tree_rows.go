@@ -93,8 +93,25 @@ func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
 		}
 		return dst
 	}
+	if a := k.a; k.direct && a.Type == column.Int && a.Valid == nil && a.Spelling == nil {
+		switch a.Layout {
+		case column.Int8:
+			return appendIntKeys(dst, a.I8[lo:hi])
+		case column.Int16:
+			return appendIntKeys(dst, a.I16[lo:hi])
+		case column.Int32:
+			return appendIntKeys(dst, a.I32[lo:hi])
+		}
+	}
 	for row := lo; row < hi; row++ {
 		dst = k.Append(dst, int(row))
+	}
+	return dst
+}
+
+func appendIntKeys[T int8 | int16 | int32](dst []byte, values []T) []byte {
+	for _, n := range values {
+		dst = appendNumberBits(dst, float64(n))
 	}
 	return dst
 }

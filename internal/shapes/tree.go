@@ -1,6 +1,7 @@
 package shapes
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -84,6 +85,17 @@ func Widen(a, b collate.Type) collate.Type {
 // Type returns the type of all texts so far. Values of types that do not mix are collate.AnyJSON,
 // and those that were only null are collate.Unknown.
 func (t *Tree) Type() collate.Type { return t.root.typ() }
+
+// Equal reports whether both trees have found the same, so that they have one Type.
+func (t *Tree) Equal(o *Tree) bool { return t.root.equal(&o.root) }
+
+func (n *node) equal(o *node) bool {
+	if n == nil || o == nil {
+		return n == o
+	}
+	return n.seen == o.seen && n.name == o.name && n.given == o.given && n.skipped == o.skipped &&
+		n.elem.equal(o.elem) && n.values.equal(o.values) && slices.EqualFunc(n.members, o.members, (*node).equal)
+}
 
 // Widen makes t as wide as values of a type would.
 func (t *Tree) Widen(by collate.Type) { t.widen(&t.root, by) }

@@ -330,6 +330,9 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 // types or a function of the plan, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
 	o := r.places()
+	if o.ParseToText && plan.WithoutNativeParsers(n) != n {
+		return false
+	}
 	return len(r.Node.Members()) > 1 && !o.Basic && (!o.OnText || plan.WithoutNative(n) == n && !plan.NeedsProtocol6(n)) && fragment.Streams(n, shared)
 }
 

@@ -90,7 +90,11 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 // that have some.
 func (r *Runner) places() fragment.Options {
 	if !slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksTypes) {
-		return fragment.Options{Remote: sharedOrFile, OnText: slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksNativeTimes)}
+		return fragment.Options{
+			Remote:      sharedOrFile,
+			OnText:      slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksNativeTimes),
+			ParseToText: slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksNativeParsers),
+		}
 	}
 	return fragment.Options{Basic: true, Remote: sharedWithOlder}
 }

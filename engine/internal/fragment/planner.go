@@ -17,6 +17,7 @@ type Options struct {
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
 	Basic       bool                  // a node runs an older release, so fragments may have only what isBasic accepts
 	OnText      bool                  // a node lacks native date functions, so fragments call those on text
+	ParseToText bool                  // the same for only the functions that parse times
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -52,6 +53,9 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 func (p *planner) forAllNodes(n plan.Node) plan.Node {
 	if p.opt.OnText {
 		return plan.WithoutNative(n)
+	}
+	if p.opt.ParseToText {
+		return plan.WithoutNativeParsers(n)
 	}
 	return n
 }

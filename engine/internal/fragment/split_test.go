@@ -136,6 +136,21 @@ func TestOlderNodesGetNoNativeFunctions(t *testing.T) {
 	}
 }
 
+func TestOlderNodesParseTimesToText(t *testing.T) {
+	n := optimised(t, "SELECT LAST_DAY(STRPTIME(s, '%d.%m.%Y')) AS d, COUNT(*) FROM t GROUP BY d")
+	for _, toText := range []bool{false, true} {
+		o, nodes := everywhere, &threeNodes{t: t}
+		o.Cluster, o.ParseToText = nodes, toText
+		if _, err := Split(n, o); err != nil {
+			t.Fatal(err)
+		}
+		sent := string(bytes.Join(nodes.encoded, nil))
+		if !strings.Contains(sent, "NATIVE LAST_DAY") || strings.Contains(sent, "NATIVE STRPTIME") == toText {
+			t.Errorf("with ParseToText %v, the nodes get %q", toText, sent)
+		}
+	}
+}
+
 func TestScansThatAreHereStayWhole(t *testing.T) {
 	n := optimised(t, "SELECT s, COUNT(*) FROM t GROUP BY s")
 	cut, err := Split(n, Options{Remote: func(*plan.Scan) bool { return false }})

@@ -147,6 +147,12 @@ func modFloat(a, b float64) (float64, error) {
 	if b == 0 {
 		return 0, errAbsent
 	}
+	x, y := math.Abs(a), math.Abs(b)
+	if quotient := math.Floor(x / y); quotient < 1<<53 {
+		if rest := math.FMA(-quotient, y, x); rest >= 0 { // exact, unless the quotient was rounded up
+			return math.Copysign(rest, a), nil
+		}
+	}
 	return math.Mod(a, b), nil
 }
 
@@ -155,18 +161,4 @@ func negInt(a int64) (int64, error) {
 		return 0, intOverflow("-(%d)", a)
 	}
 	return -a, nil
-}
-
-func shiftLeft(a, n int64) int64 {
-	if uint64(n) > 63 {
-		return 0
-	}
-	return a << n
-}
-
-func shiftRight(a, n int64) int64 {
-	if uint64(n) > 63 {
-		return a >> 63
-	}
-	return a >> n
 }

@@ -74,7 +74,7 @@ func appendArrayElement(dst []byte, s string, to *collate.Tree) (_ []byte, rest 
 	case !quoted && !escaped && strings.EqualFold(text, "null"):
 		return append(dst, "null"...), s, ok
 	case to.Type == collate.AnyJSON:
-		return append(dst, text...), s, ok && isJSON(text)
+		return append(dst, text...), s, ok && jsontext.Valid(text)
 	}
 	return jsontext.AppendString(dst, text), s, ok
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 func FuzzArrayJSON(f *testing.F) {
@@ -13,7 +14,7 @@ func FuzzArrayJSON(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, elem := range []collate.Type{{Storage: column.String}, collate.AnyJSON} {
-			if list := arrayJSON("{"+s, collate.NewTree(collate.ListOf(collate.ListOf(elem)))); list != "" && !isJSON(list) {
+			if list := arrayJSON("{"+s, collate.NewTree(collate.ListOf(collate.ListOf(elem)))); list != "" && !jsontext.Valid(list) {
 				t.Errorf("{%s becomes %s", s, list)
 			}
 		}

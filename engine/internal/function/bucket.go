@@ -2,7 +2,6 @@ package function
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -30,24 +29,20 @@ func FixedWidth(s string) times.Unit {
 	return 0
 }
 
-// buckets finds the starts of buckets that mostly have the same width.
-type buckets struct {
-	text  string
-	width interval
-}
+// buckets finds the starts of buckets.
+type buckets struct{ widths formatCache[interval] }
+
+func newBuckets() *buckets { return &buckets{formatCache[interval]{compile: parseWidth}} }
 
 // append appends the start of the bucket in which s lies.
 func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
-	if width != b.text || width == "" {
-		w, err := parseWidth(width)
-		if err != nil {
-			return nil, err
-		}
-		b.text, b.width = strings.Clone(width), w
+	w, err := b.widths.get(width)
+	if err != nil {
+		return nil, err
 	}
 	m, ok := parseDateTime(s)
 	from, ok2 := parseDateTime(origin)
-	m = b.width.start(m, from)
+	m = w.start(m, from)
 	if !ok || !ok2 || !m.inRange() {
 		return nil, errNull
 	}
@@ -90,8 +85,8 @@ func nativeBucket(args ...column.Type) Overload {
 // bucket has the overloads of TIME_BUCKET.
 var bucket = overloads(
 	withNative(prepared(func() Overload {
-		var b buckets
+		b := newBuckets()
 		return text2(func(dst []byte, width, s string) ([]byte, error) { return b.append(dst, width, s, defaultOrigin) })
 	}), nativeBucket(column.String, column.Int)),
-	withNative(prepared(func() Overload { return text3(new(buckets).append) }), nativeBucket(column.String, column.Int, column.Int)),
+	withNative(prepared(func() Overload { return text3(newBuckets().append) }), nativeBucket(column.String, column.Int, column.Int)),
 )

@@ -134,7 +134,11 @@ func formatsOf(s string) (formats []string) {
 				if date == "" && !strings.HasSuffix(clock, "%p") || date == "%Y%m%d" && len(s) < 8 {
 					continue
 				}
-				if _, err := strptime(nil, s, format); err == nil {
+				r, err := cReader(format)
+				if err != nil {
+					continue
+				}
+				if _, ok := r.read(s); ok {
 					formats = append(formats, format)
 				}
 			}

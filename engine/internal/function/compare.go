@@ -2,6 +2,7 @@ package function
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -59,10 +60,10 @@ func compareBools(a, b bool) int {
 var (
 	equals    = comparison{eq[int64], eq[float64], eq[string], eq[uint32], [3]bool{false, true, false}}
 	differs   = comparison{ne[int64], ne[float64], ne[string], ne[uint32], [3]bool{true, false, true}}
-	less      = comparison{lt[int64], lt[float64], lt[string], nil, [3]bool{true, false, false}}
-	lessEq    = comparison{le[int64], le[float64], le[string], nil, [3]bool{true, true, false}}
-	greater   = comparison{gt[int64], gt[float64], gt[string], nil, [3]bool{false, false, true}}
-	greaterEq = comparison{ge[int64], ge[float64], ge[string], nil, [3]bool{false, true, true}}
+	less      = comparison{lt[int64], lt[float64], ltStrings, nil, [3]bool{true, false, false}}
+	lessEq    = comparison{le[int64], le[float64], leStrings, nil, [3]bool{true, true, false}}
+	greater   = comparison{gt[int64], gt[float64], gtStrings, nil, [3]bool{false, false, true}}
+	greaterEq = comparison{ge[int64], ge[float64], geStrings, nil, [3]bool{false, true, true}}
 )
 
 func eq[T cmp.Ordered](r []bool, a, b []T) {
@@ -96,6 +97,23 @@ func le[T cmp.Ordered](r []bool, a, b []T) {
 func gt[T cmp.Ordered](r []bool, a, b []T) { lt(r, b, a) }
 
 func ge[T cmp.Ordered](r []bool, a, b []T) { le(r, b, a) }
+
+func ltStrings(r []bool, a, b []string) { compareBelow(r, a, b, 0) }
+func leStrings(r []bool, a, b []string) { compareBelow(r, a, b, 1) }
+func gtStrings(r []bool, a, b []string) { compareBelow(r, b, a, 0) }
+func geStrings(r []bool, a, b []string) { compareBelow(r, b, a, 1) }
+
+// compareBelow sets r to whether strings.Compare is below a limit. The first bytes often decide.
+func compareBelow(r []bool, a, b []string, limit int) {
+	a, b = a[:len(r)], b[:len(r)]
+	for i, x := range a {
+		if y := b[i]; x != "" && y != "" && x[0] != y[0] {
+			r[i] = x[0] < y[0]
+		} else {
+			r[i] = strings.Compare(x, y) < limit
+		}
+	}
+}
 
 // nullEqual returns an overload of <=>, the comparison that never returns NULL.
 func nullEqual[T value]() Overload {

@@ -70,10 +70,13 @@ func nullIf[T value]() Overload {
 		r, a, b := of[T](out), of[T](args[0]), of[T](args[1])
 		out.AddNulls(args[0].Null)
 		copy(r, a)
-		for i := range r {
-			if a[i] == b[i] && !args[1].IsNull(i) {
-				out.SetNull(i)
-			}
+		null, found := vector.BoolBytes(out.Nulls())[:len(r)], uint8(0)
+		for i := range null {
+			null[i] |= boolByte(a[i] == b[i]) &^ boolByte(args[1].IsNull(i))
+			found |= null[i]
+		}
+		if found == 0 {
+			out.Null = nil
 		}
 		return nil
 	}}
@@ -117,9 +120,7 @@ func extreme[T value](better func(r []bool, a, b []T)) Overload {
 			x := of[T](a)
 			better(win, x, r)
 			for i, w := range win {
-				if w {
-					r[i] = x[i]
-				}
+				r[i] = [2]T{r[i], x[i]}[boolByte(w)&1] // a branch would often be mispredicted
 			}
 		}
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -30,9 +31,9 @@ var dateFunctions = []*Func{
 	{Name: "WEEKOFYEAR", Class: classDate, Usage: "WEEKOFYEAR(date)", Doc: "the number of the ISO week, 1 to 53", Overloads: ofDate(func(m dateTime) int64 { return week(m, isoWeeks) })},
 	{Name: "YEARWEEK", Class: classDate, WeekMode: true, Usage: "YEARWEEK(date[, mode])", Doc: "the year and the number of WEEK: 202453",
 		Overloads: ofDateInMode(yearWeek)},
-	{Name: "HOUR", Class: classDate, readsClock: true, Usage: "HOUR(time)", Doc: "the hour", Overloads: partOfClock(func(t int64) int64 { return t / hour })},
-	{Name: "MINUTE", Class: classDate, readsClock: true, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: partOfClock(func(t int64) int64 { return t / minute % 60 })},
-	{Name: "SECOND", Class: classDate, readsClock: true, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: partOfClock(func(t int64) int64 { return t / second % 60 })},
+	{Name: "HOUR", Class: classDate, readsClock: true, Usage: "HOUR(time)", Doc: "the hour", Overloads: withLoop(hoursOf, partOfClock(func(t int64) int64 { return t / hour }))},
+	{Name: "MINUTE", Class: classDate, readsClock: true, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: withLoop(minutesOf, partOfClock(func(t int64) int64 { return t / minute % 60 }))},
+	{Name: "SECOND", Class: classDate, readsClock: true, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: withLoop(secondsOf, partOfClock(func(t int64) int64 { return t / second % 60 }))},
 	{Name: "MICROSECOND", Class: classDate, Usage: "MICROSECOND(time)", Doc: "the millionths of the second", Overloads: partOfClock(func(t int64) int64 { return t % second })},
 	{Name: "DAYNAME", Class: classDate, Usage: "DAYNAME(date)", Doc: "the name of the weekday", Overloads: nameOfDate(func(m dateTime) string { return dayNames[weekday(m.days)] })},
 	{Name: "MONTHNAME", Class: classDate, Usage: "MONTHNAME(date)", Doc: "the name of the month",
@@ -67,22 +68,22 @@ var dateFunctions = []*Func{
 	{Name: "TIMEDIFF", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
 
 	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
-		Overloads: formatting(dateFormat, mysqlWriter)},
-	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(text2(timeFormat))},
-	{Name: "STR_TO_DATE", Class: classDate, format: &formatLanguage{strToDate, dateFormat}, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
+		Overloads: mysqlFormats.writing()},
+	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(prepared(timeFormat))},
+	{Name: "STR_TO_DATE", Class: classDate, format: mysqlFormats, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(mysqlFormats.reading())},
 	{Name: "STRFTIME", Class: classDate, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
-		Overloads: formatting(strftime, cWriter)},
-	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: &formatLanguage{strptime, strftime}, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
-	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: formatting(toChar, patternWriter)},
-	{Name: "TO_DATE", Class: classDate, format: &formatLanguage{fromPattern, toChar}, strictError: notATime, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
-	{Name: "TO_TIMESTAMP", Class: classDate, format: &formatLanguage{fromPattern, toChar}, Returns: column.Timestamp, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
-		Overloads: overloads(fromUnits(second), fromSeconds, text2(fromPattern))},
+		Overloads: cFormats.writing()},
+	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: cFormats, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(cFormats.reading())},
+	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: patternFormats.writing()},
+	{Name: "TO_DATE", Class: classDate, format: patternFormats, strictError: notATime, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(patternFormats.reading())},
+	{Name: "TO_TIMESTAMP", Class: classDate, format: patternFormats, Returns: column.Timestamp, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
+		Overloads: overloads(fromUnits(second), fromSeconds, patternFormats.reading())},
 	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Slopes: slopesOfEpoch, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
-		Overloads: overloads(withNative(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
+		Overloads: overloads(withNative(try1(epoch), loop1(epochsOf)))},
 	{Name: "EPOCH_MS", Class: classDate, Returns: column.Timestamp, LengthUnit: 1e3, Slopes: slopesOfEpoch, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
 		Overloads: append(ofInstant(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), fromUnits(1000))},
 	{Name: "FROM_UNIXTIME", Class: classDate, kindOf: kindUnlessFormatted, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
-		Overloads: overloads(fromUnits(second), fromSeconds, text2(fromUnixFormat))},
+		Overloads: overloads(fromUnits(second), fromSeconds, prepared(fromUnixFormat))},
 	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(dateOfNumbers(twoInts, makeDate))},
 	{Name: "MAKE_DATE", Class: classDate, Returns: column.Date, strictError: noSuchDate, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int}, dateFromParts))},
 	{Name: "MAKETIME", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
@@ -176,9 +177,9 @@ func boundariesCrossed(u unit, a, b dateTime) int64 { return u.number(b) - u.num
 // inUnits returns the overload of a function that counts units from one time to another.
 func inUnits(count func(u unit, a, b dateTime) int64) Overload {
 	texts := prepared(func() Overload {
-		find := lastUnit()
+		known := formatCache[unit]{compile: singleUnit}
 		return try3(func(name, a, b string) (int64, error) {
-			u, err := find(name)
+			u, err := known.get(name)
 			if err != nil {
 				return 0, err
 			}
@@ -188,24 +189,14 @@ func inUnits(count func(u unit, a, b dateTime) int64) Overload {
 	})
 	native := withConstants(column.Int, []column.Type{column.String, column.Int, column.Int}, func(texts []string) (Kernel, error) {
 		u, err := singleUnit(texts[0])
-		between := fn2(func(a, b int64) int64 { return count(u, ofEpoch(a), ofEpoch(b)) }).Eval
+		between := loop2(func(r, a, b []int64) {
+			for i := range r {
+				r[i] = count(u, ofEpoch(a[i]), ofEpoch(b[i]))
+			}
+		}).Eval
 		return func(args []*vector.Vec, out *vector.Vec) error { return between(args[1:], out) }, err
 	})
 	return withNative(texts, native)
-}
-
-// lastUnit returns a singleUnit that caches its last result.
-func lastUnit() func(name string) (unit, error) {
-	var last string
-	var u unit
-	var err error
-	return func(name string) (unit, error) {
-		if name != last || name == "" {
-			last = strings.Clone(name)
-			u, err = singleUnit(name)
-		}
-		return u, err
-	}
 }
 
 // epoch returns the seconds of a date since 1970-01-01, or those of a time of day since midnight.
@@ -254,9 +245,18 @@ func afterUnits(n, unit int64) (m dateTime, ok bool) {
 // fromUnits returns the overload of a function that counts units of some microseconds from
 // 1970-01-01.
 func fromUnits(unit int64) Overload {
-	return dateOfNumbers([]column.Type{column.Int}, func(args []*vector.Vec, i int) (dateTime, bool) {
+	o := dateOfNumbers([]column.Type{column.Int}, func(args []*vector.Vec, i int) (dateTime, bool) {
 		return afterUnits(args[0].Int[i], unit)
 	})
+	return withNative(o, withFastPath(*o.native, func(args []*vector.Vec, out *vector.Vec) bool {
+		r := out.Int
+		counts := args[0].Int[:len(r)]
+		for i, n := range counts {
+			r[i] = n * unit
+		}
+		lo, hi := kernel.MinMax(counts)
+		return lo >= firstMicro/unit && hi <= lastMicro/unit
+	}))
 }
 
 // fromSeconds is fromUnits for seconds with a fraction.
@@ -265,12 +265,19 @@ var fromSeconds = dateOfNumbers([]column.Type{column.Float}, func(args []*vector
 	return ofEpoch(int64(math.Round(x * second))), math.Abs(x) <= maxMicros/second
 })
 
-func fromUnixFormat(dst []byte, n int64, format string) ([]byte, error) {
-	m, ok := afterUnits(n, second)
-	if !ok {
-		return nil, errNull
-	}
-	return m.format(dst, format), nil
+func fromUnixFormat() Overload {
+	writers := formatCache[*dateWriter]{compile: mysqlWriter}
+	return text2(func(dst []byte, n int64, format string) ([]byte, error) {
+		m, ok := afterUnits(n, second)
+		if !ok {
+			return nil, errNull
+		}
+		w, err := writers.get(format)
+		if err != nil {
+			return nil, err
+		}
+		return w.append(dst, m), nil
+	})
 }
 
 // makeDate takes a year and the number of a day.

@@ -1,27 +1,12 @@
 package function
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
 )
-
-// dateFormat appends a date in a format with MySQL's % codes.
-func dateFormat(dst []byte, s, format string) ([]byte, error) {
-	m, ok := parseDateTime(s)
-	if !ok {
-		return nil, errNull
-	}
-	return m.format(dst, format), nil
-}
-
-// mysqlWriter returns the writer of a format with MySQL's codes.
-func mysqlWriter(format string) (dateWriter, error) {
-	return dateWriter{func(dst []byte, m dateTime) []byte { return m.format(dst, format) }, format}, nil
-}
 
 // resolutionOf returns a unit within which a format writes all times alike.
 func resolutionOf(format string) times.Unit {
@@ -65,39 +50,27 @@ func hasCode(format, codes string) bool {
 	return false
 }
 
-// timeFormat appends a time in such a format. The time may have more than 24 hours. Codes for dates
-// make the result NULL.
-func timeFormat(dst []byte, s, format string) ([]byte, error) {
-	t, ok := parseClock(s)
-	if !ok || hasCode(format, dateCodes) {
-		return nil, errNull
-	}
-	if t < 0 {
-		dst, t = append(dst, '-'), -t
-	}
-	return dateTime{micros: t}.format(dst, format), nil
-}
-
-func (m dateTime) format(dst []byte, format string) []byte {
-	for i := 0; i < len(format); i++ {
-		c := format[i]
-		if c != '%' || i+1 == len(format) {
-			dst = append(dst, c)
-			continue
+// timeFormat is TIME_FORMAT. The time may have more than 24 hours. Codes for dates make the result
+// NULL.
+func timeFormat() Overload {
+	writers := formatCache[*dateWriter]{compile: func(format string) (*dateWriter, error) {
+		w := &dateWriter{longHours: true}
+		return w, w.addFormat(format)
+	}}
+	return text2(func(dst []byte, s, format string) ([]byte, error) {
+		w, err := writers.get(format)
+		if err != nil {
+			return nil, err
 		}
-		i++
-		if format[i] != cNoZeros || i+1 == len(format) {
-			dst = m.appendCode(dst, format[i])
-			continue
+		t, ok := parseClock(s)
+		if !ok || w.hasDate {
+			return nil, errNull
 		}
-		i++
-		start := len(dst)
-		dst = m.appendCode(dst, format[i])
-		for start+1 < len(dst) && dst[start] == '0' {
-			dst = slices.Delete(dst, start, start+1)
+		if t < 0 {
+			dst, t = append(dst, '-'), -t
 		}
-	}
-	return dst
+		return w.append(dst, dateTime{micros: t}), nil
+	})
 }
 
 // appendCode appends the part of m for which a code stands.
@@ -133,7 +106,8 @@ func (m dateTime) appendCode(dst []byte, code byte) []byte {
 	case 'T':
 		return appendClock(dst, m.micros-m.micros%second)
 	case 'r':
-		return append(append(m.format(dst, "%h:%i:%s"), ' '), halfDay(h)...)
+		dst = appendClock(dst, int64(h12)*hour+m.micros%hour-m.micros%second)
+		return append(append(dst, ' '), halfDay(h)...)
 	}
 	return m.appendDateCode(dst, code)
 }

@@ -8,62 +8,6 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// strToDate reads a date in a format with MySQL's % codes. The result is NULL if s does not begin
-// in this format, or if the date does not exist. It has a date and a time if the format has codes
-// for both, else only one of them. If s ends early, the missing parts of the time are 0.
-func strToDate(dst []byte, s, format string) ([]byte, error) {
-	var p dateParts
-	if _, ok := p.parse(s, format); !ok {
-		return nil, errNull
-	}
-	return p.append(dst, format)
-}
-
-// wholeDate is strToDate for functions that do not come from MySQL. The month and the day may be
-// missing in the format, and without early the year. s may end before the format only if early is
-// set, and go on after it only if more says so.
-func wholeDate(dst []byte, s, format string, early bool, more func(rest string) bool) ([]byte, error) {
-	p := dateParts{year: 1900, hasYear: !early, month: 1, day: 1}
-	rest, ok := p.parse(s, format)
-	if !ok || p.early && !early || strings.TrimSpace(rest) != "" && !more(rest) {
-		return nil, errNull
-	}
-	return p.append(dst, format)
-}
-
-// append appends the date, with what the format has codes for. It is in UTC if the string has the
-// offset of a time zone.
-func (p *dateParts) append(dst []byte, format string) ([]byte, error) {
-	t, ok := p.clock()
-	if !ok {
-		return nil, errNull
-	}
-	hasTime := hasCode(format, timeCodes)
-	if p.zone != "" {
-		days, _ := p.date()
-		shown := int64(days)*(day/second) + t/second
-		sec, known := times.InZone(shown, p.zone)
-		p.ahead = (shown - sec) * second
-		if !known {
-			return nil, errNull
-		}
-	}
-	if !hasCode(format, dateCodes) {
-		if !hasTime {
-			return nil, errNull
-		}
-		return appendClock(dst, dateTime{micros: t}.addMicros(-p.ahead).micros), nil
-	}
-	m := dateTime{micros: t, hasTime: hasTime}
-	if m.days, ok = p.date(); !ok {
-		return nil, errNull
-	}
-	if m = m.addMicros(-p.ahead); !m.inRange() {
-		return nil, errNull
-	}
-	return m.append(dst), nil
-}
-
 // date returns the day, or false if it does not exist or parts of it are missing.
 func (p *dateParts) date() (days int, ok bool) {
 	switch {
@@ -91,7 +35,6 @@ type dateParts struct {
 	zone                      string // its name, if it has that in place of an offset
 	hour12, pm                bool
 	hasYear, hasOffset        bool
-	early                     bool // the input has ended before the format
 }
 
 // weekDate returns the date of a weekday in a week. The codes %V and %v need the year of %X and %x.
@@ -133,44 +76,8 @@ func (p *dateParts) clock() (int64, bool) {
 	return int64(h)*hour + int64(p.minute)*minute + int64(p.second)*second + p.micros, true
 }
 
-// parse reads s in a format. It returns the rest of s.
-func (p *dateParts) parse(s, format string) (rest string, ok bool) {
-	for i := 0; i < len(format); i++ {
-		c := format[i]
-		if s != "" && (s[0] <= ' ' || s[0] > 0x7f) {
-			s = strings.TrimLeft(s, " \t\u00a0\u202f")
-		}
-		if c == ' ' || c == '\t' {
-			continue
-		}
-		if s == "" {
-			p.early = true
-			break
-		}
-		if c == '%' && i+1 < len(format) {
-			if i++; format[i] == cNoZeros && i+1 < len(format) {
-				i++
-			}
-			if format[i] != '%' {
-				if s, ok = p.parseCode(s, format[i]); !ok {
-					return "", false
-				}
-				continue
-			}
-		}
-		if s[0] != c {
-			return "", false
-		}
-		s = s[1:]
-	}
-	return s, true
-}
-
-// parseCode reads the part for which a code stands.
+// parseCode reads the part for which a code stands, unless that is one of numberCodes.
 func (p *dateParts) parseCode(s string, code byte) (rest string, ok bool) {
-	if strings.IndexByte(dateCodes, code) >= 0 {
-		return p.parseDateCode(s, code)
-	}
 	switch code {
 	case '.':
 		return strings.TrimLeftFunc(s, func(r rune) bool { return unicode.IsPunct(r) || unicode.IsSymbol(r) }), true
@@ -178,16 +85,6 @@ func (p *dateParts) parseCode(s string, code byte) (rest string, ok bool) {
 		return strings.TrimLeftFunc(s, unicode.IsLetter), true
 	case '#':
 		return strings.TrimLeftFunc(s, unicode.IsDigit), true
-	case 'H', 'k':
-		p.hour12 = false
-		return digits(s, 2, &p.hour)
-	case 'h', 'I', 'l':
-		p.hour12 = true
-		return digits(s, 2, &p.hour)
-	case 'i':
-		return digits(s, 2, &p.minute)
-	case 's', 'S':
-		return digits(s, 2, &p.second)
 	case 'f', cMillis:
 		if s[0]-'0' > 9 {
 			return "", false
@@ -215,12 +112,8 @@ func (p *dateParts) parseCode(s string, code byte) (rest string, ok bool) {
 		p.ahead, rest, ok = offset(s)
 		p.hasOffset, p.zone = true, ""
 		return rest, ok
-	case 'T':
-		return p.parse(s, "%H:%i:%s")
-	case 'r':
-		return p.parse(s, "%h:%i:%s %p")
 	}
-	return "", false
+	return p.parseDateCode(s, code)
 }
 
 // parseDateCode reads the part of a date for which a code stands.
@@ -241,12 +134,8 @@ func (p *dateParts) parseDateCode(s string, code byte) (rest string, ok bool) {
 			p.year += 1900
 		}
 		return rest, ok
-	case 'm', 'c':
-		return digits(s, 2, &p.month)
 	case 'M', 'b':
 		return name(s, monthNames[:], code == 'b', &p.month)
-	case 'd', 'e':
-		return digits(s, 2, &p.day)
 	case 'D':
 		if rest, ok = digits(s, 2, &p.day); !ok || len(rest) < 2 {
 			return "", false
@@ -279,13 +168,9 @@ func (p *dateParts) parseDateCode(s string, code byte) (rest string, ok bool) {
 
 // digits reads a number that has 1 to most digits.
 func digits(s string, most int, n *int) (rest string, ok bool) {
-	i := 0
-	*n = 0
-	for i < len(s) && i < most && s[i]-'0' <= 9 {
-		*n = *n*10 + int(s[i]-'0')
-		i++
-	}
-	return s[i:], i > 0
+	number, end := readDigits(s[:min(most, len(s))], 0, 0)
+	*n = int(number)
+	return s[end:], end > 0
 }
 
 // name reads one of the names, in upper or lower case, and sets n to its number, counted from 1.
@@ -301,7 +186,7 @@ func name(s string, names []string, short bool, n *int) (rest string, ok bool) {
 		if short {
 			name = name[:3]
 		}
-		if end == 0 || end > len(name) || !strings.EqualFold(s[:end], name[:end]) {
+		if end == 0 || end > len(name) || s[0]&^0x20 != name[0] || !strings.EqualFold(s[:end], name[:end]) {
 			continue
 		}
 		found++

@@ -1,14 +1,51 @@
 package function
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
 )
+
+// formatLanguage is a language of formats for times, such as that of STRFTIME.
+type formatLanguage struct {
+	reader   func(format string) (*dateReader, error)
+	writer   func(format string) (*dateWriter, error)
+	anyOrder bool // the format may come before the date to write, because DuckDB and SQLite differ
+}
+
+var (
+	mysqlFormats   = &formatLanguage{reader: mysqlReader, writer: mysqlWriter}
+	cFormats       = &formatLanguage{reader: cReader, writer: cWriter, anyOrder: true}
+	patternFormats = &formatLanguage{reader: patternReader, writer: patternWriter}
+)
+
+// sample returns some time in a format, and the kind of what is read from that. The kind is NoKind
+// if it cannot be read.
+func (l *formatLanguage) sample(format string) (string, column.TextKind) {
+	w, err := l.writer(format)
+	if err != nil {
+		return "", column.NoKind
+	}
+	r, err := l.reader(format)
+	if err != nil {
+		return "", column.NoKind
+	}
+	text := string(w.append(nil, dateTime{days: calendar.Day(2001, 2, 3), micros: 4*hour + 5*minute + 6*second}))
+	switch _, ok := r.read(text); {
+	case !ok:
+		return "", column.NoKind
+	case !r.hasDate:
+		return text, column.Time
+	case !r.hasTime:
+		return text, column.Date
+	}
+	return text, column.Timestamp
+}
 
 // cCodes has MySQL's codes for those of strftime in C and DuckDB, where they differ.
 var cCodes = map[byte]string{
@@ -48,29 +85,17 @@ func fromC(format string) (string, error) {
 	}
 }
 
-// strftime takes the date and the format in any order, because DuckDB and SQLite differ.
-func strftime(dst []byte, date, format string) ([]byte, error) {
-	if strings.IndexByte(date, '%') >= 0 {
-		date, format = format, date
-	}
-	m, ok := parseDateTime(date)
-	if !ok {
-		return nil, errNull
-	}
-	format, err := fromC(format)
-	return m.format(dst, format), err
-}
-
 // cWriter returns the writer of a format with the codes of strftime.
-func cWriter(format string) (dateWriter, error) {
+func cWriter(format string) (*dateWriter, error) {
 	format, err := fromC(format)
 	if err != nil {
-		return dateWriter{}, err
+		return nil, err
 	}
 	return mysqlWriter(format)
 }
 
-func strptime(dst []byte, s, format string) ([]byte, error) {
+// cReader returns the reader of a format with the codes of strftime.
+func cReader(format string) (*dateReader, error) {
 	format, err := fromC(format)
 	switch {
 	case err != nil:
@@ -78,7 +103,10 @@ func strptime(dst []byte, s, format string) ([]byte, error) {
 	case strings.IndexByte(format, cEpoch) >= 0:
 		return nil, errors.New("%s stands in formats of STRFTIME only; FROM_UNIXTIME takes such a number")
 	}
-	return wholeDate(dst, s, format, false, func(string) bool { return false })
+	r := newDateReader(format)
+	r.missing = dateParts{year: 1900, hasYear: true, month: 1, day: 1}
+	r.ignores = func(rest string) bool { return strings.TrimSpace(rest) == "" }
+	return r, nil
 }
 
 // patterns are those of TO_CHAR and TO_DATE in PostgreSQL and Oracle, with MySQL's codes. If a
@@ -104,73 +132,67 @@ func nextPattern(format string) (pattern, code, rest string) {
 	return "", format[:1], format[1:]
 }
 
-func toChar(dst []byte, date, format string) ([]byte, error) {
-	m, ok := parseDateTime(date)
-	if !ok {
-		return nil, errNull
-	}
-	for format != "" {
-		var p datePattern
-		p.written, p.code, format = nextPattern(format)
-		dst = p.append(dst, m)
-	}
-	return dst, nil
-}
-
 // patternWriter returns the writer of a format of TO_CHAR.
-func patternWriter(format string) (dateWriter, error) {
-	var all []datePattern
-	var codes strings.Builder
+func patternWriter(format string) (*dateWriter, error) {
+	w := &dateWriter{resolution: times.Day}
 	for format != "" {
-		var p datePattern
-		p.written, p.code, format = nextPattern(format)
-		all = append(all, p)
-		codes.WriteString(p.code + " ") // a code of one pattern does not go on in the next
-	}
-	write := func(dst []byte, m dateTime) []byte {
-		for _, p := range all {
-			dst = p.append(dst, m)
+		var written, code string
+		written, code, format = nextPattern(format)
+		if written == "MS" || written == "ms" {
+			code = "%" + string(cMillis)
+		} else if part := partWithoutCode(written, code); part != nil {
+			w.open().then = part
+			code = ""
 		}
-		return dst
+		if err := w.addFormat(code); err != nil {
+			return nil, err
+		}
 	}
-	return dateWriter{write, codes.String()}, nil
+	return w, nil
 }
 
-// datePattern is a pattern of TO_CHAR, with its code of MySQL.
-type datePattern struct{ written, code string }
-
-func (p datePattern) append(dst []byte, m dateTime) []byte {
-	start := len(dst)
-	dst = m.format(dst, p.code)
-	switch p.written { // as the pattern is written, so is the name
-	case "MONTH", "MON", "DAY", "DY":
-		copy(dst[start:], bytes.ToUpper(dst[start:]))
-	case "month", "mon", "day", "dy":
-		copy(dst[start:], bytes.ToLower(dst[start:]))
-	case "MS", "ms":
-		dst = dst[:start+3]
+// partWithoutCode returns a function that appends a pattern of TO_CHAR, or nil if its code does.
+func partWithoutCode(written, code string) func(dst []byte, m dateTime) []byte {
+	switch written {
+	case "MONTH", "MON", "DAY", "DY", "month", "mon", "day", "dy": // as the pattern is written, so is the name
+		return func(dst []byte, m dateTime) []byte {
+			const lower = 'a' - 'A'
+			start := len(dst)
+			dst = m.appendDateCode(dst, code[1])
+			for i := start; i < len(dst); i++ {
+				dst[i] = dst[i]&^lower | written[0]&lower
+			}
+			return dst
+		}
 	case "Q", "q":
-		_, month, _ := calendar.Date(m.days)
-		dst = append(dst, byte('0'+(month+2)/3))
+		return func(dst []byte, m dateTime) []byte {
+			_, month, _ := calendar.Date(m.days)
+			return append(dst, byte('0'+(month+2)/3))
+		}
 	case "WW", "ww": // weeks from the first day of the year
-		year, _, _ := calendar.Date(m.days)
-		dst = fmt.Appendf(dst, "%02d", (m.days-calendar.Day(year, 1, 1))/7+1)
+		return func(dst []byte, m dateTime) []byte { return append2(dst, int(dayOfYear(m)-1)/7+1) }
 	case "W", "w": // weeks from the first day of the month
-		_, _, day := calendar.Date(m.days)
-		dst = append(dst, byte('0'+(day-1)/7+1))
+		return func(dst []byte, m dateTime) []byte {
+			_, _, day := calendar.Date(m.days)
+			return append(dst, byte('0'+(day-1)/7+1))
+		}
 	case "D", "d": // 1 for Sunday
-		dst = append(dst, byte('1'+(weekday(m.days)+1)%7))
+		return func(dst []byte, m dateTime) []byte { return append(dst, byte('1'+(weekday(m.days)+1)%7)) }
 	}
-	return dst
+	return nil
 }
 
-// fromPattern reads a date in a format of TO_CHAR.
-func fromPattern(dst []byte, s, format string) ([]byte, error) {
+// patternReader returns the reader of a format of TO_CHAR.
+func patternReader(format string) (*dateReader, error) {
 	var b strings.Builder
 	for format != "" {
 		var code string
 		_, code, format = nextPattern(format)
 		b.WriteString(code)
 	}
-	return wholeDate(dst, s, b.String(), true, func(rest string) bool { return rest[0]-'0' > 9 }) // as in PostgreSQL
+	r := newDateReader(b.String())
+	r.missing = dateParts{year: 1900, month: 1, day: 1}
+	r.mayEndEarly = true
+	r.ignores = func(rest string) bool { return rest[0]-'0' > 9 } // as in PostgreSQL
+	return r, nil
 }

@@ -2,6 +2,7 @@ package function
 
 import (
 	"strings"
+	"time"
 
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
@@ -23,8 +24,45 @@ type dateTime struct {
 
 // parseDateTime reads a time as times.Parse does, to the microsecond.
 func parseDateTime(s string) (dateTime, bool) {
+	if m, ok := parseUsual(s); ok {
+		return m, true
+	}
 	t, ok := times.Parse(s, 0)
 	return dateTimeOf(t), ok
+}
+
+// parseUsual reads YYYY-MM-DD[ HH:MM:SS].
+func parseUsual(s string) (m dateTime, ok bool) {
+	if len(s) == len(time.DateTime) && s[10] == ' ' {
+		m.micros, m.hasTime = parseUsualClock(s[11:])
+	}
+	if !m.hasTime && len(s) != len(time.DateOnly) || s[0]-'0' > 9 || s[1]-'0' > 9 {
+		return m, false
+	}
+	y, mon, d, ok := threePairs(word(s, 2), '-')
+	y += 1000*int(s[0]-'0') + 100*int(s[1]-'0')
+	if !ok || mon < 1 || mon > 12 || d < 1 || d > calendar.DaysInMonth(y, mon) {
+		return m, false
+	}
+	m.days = calendar.Day(y, mon, d)
+	return m, true
+}
+
+// parseUsualClock reads HH:MM:SS before 24:00.
+func parseUsualClock(s string) (micros int64, ok bool) {
+	if len(s) != len(time.TimeOnly) {
+		return 0, false
+	}
+	h, m, sec, ok := threePairs(word(s, 0), ':')
+	return int64(3600*h+60*m+sec) * second, ok && h < 24 && m < 60 && sec < 60
+}
+
+// threePairs reads eight bytes such as 12:34:56.
+func threePairs(w, separator uint64) (a, b, c int, ok bool) {
+	const between = 1<<16 | 1<<40
+	w ^= '0'*(lowBits-between) + separator*between
+	pairs := 10*w + w>>8
+	return int(uint8(pairs)), int(uint8(pairs >> 24)), int(uint8(pairs >> 48)), (w|(w+0x76*lowBits+9*between))&highBits == 0
 }
 
 func dateTimeOf(t times.Time) dateTime {
@@ -133,6 +171,9 @@ func fraction(s string) (micros int64, rest string) {
 
 // parseClock reads a time, or a date with a time. A date without a time has the time 0.
 func parseClock(s string) (micros int64, ok bool) {
+	if micros, ok := parseUsualClock(s); ok {
+		return micros, true
+	}
 	if m, ok := parseDateTime(s); ok {
 		return m.micros, true
 	}

@@ -162,3 +162,17 @@ func TestWeekDates(t *testing.T) {
 		}
 	}
 }
+
+func dateFormat(dst []byte, s, format string) ([]byte, error) {
+	m, ok := parseDateTime(s)
+	w, err := mysqlWriter(format)
+	if !ok || err != nil {
+		return nil, errNull
+	}
+	return w.append(dst, m), nil
+}
+
+func strToDate(dst []byte, s, format string) ([]byte, error) {
+	r, _ := mysqlReader(format)
+	return r.append(dst, s)
+}

@@ -14,14 +14,28 @@ import (
 // ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not
 // numbers.
 func ParseFloat(s string) (float64, bool) {
+	start := signLength(s)
+	units, end := readDigits(s, start, 0)
+	count, scale := end-start, 0
+	if end < len(s) && s[end] == '.' {
+		point := end
+		units, end = readDigits(s, point+1, units)
+		scale = end - point - 1
+		count += scale
+	}
+	switch {
+	case count == 0, end < len(s) && !isExponent(s[end:]):
+		return 0, false
+	case end == len(s) && count <= 18 && units <= 1<<53: // both operands are exact
+		x := float64(units) / float64(powersOf10[scale])
+		if s[0] == '-' {
+			x = -x
+		}
+		return x, true
+	}
 	if 15 < len(s) && len(s) <= 28 { // Nearest rounds so few digits correctly, and is faster
 		if n, _, ok := decimal.Parse(s); ok && n.Sign() != 0 && n.ExponentWithin(19) {
 			return n.Nearest(), true
-		}
-	}
-	for i := range len(s) {
-		if c := s[i]; c-'0' > 9 && c != '.' && c != '-' && c != '+' && c|0x20 != 'e' {
-			return 0, false
 		}
 	}
 	f, err := strconv.ParseFloat(s, 64)
@@ -34,7 +48,7 @@ func ParseFloat(s string) (float64, bool) {
 // ParseInt reads an INT. It rounds a number with a fraction or an exponent half away from zero. It
 // rounds the digits of the string, because a FLOAT cannot hold all digits of an INT.
 func ParseInt(s string) (int64, bool) {
-	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+	if n, ok := parseWhole(s); ok {
 		return n, true
 	}
 	f, ok := ParseFloat(s)
@@ -95,16 +109,23 @@ func roundAll(out, xs []float64, digits *vector.Vec) bool {
 }
 
 // roundFloats returns the overload of ROUND for a FLOAT and digits.
-func roundFloats() Overload {
-	o := try2(roundFloat)
-	byRow := o.Eval
-	o.Eval = func(args []*vector.Vec, out *vector.Vec) error {
-		if roundAll(out.Float, args[0].Float, args[1]) {
-			return nil
-		}
-		return byRow(args, out)
+func roundFloats(args []*vector.Vec, out *vector.Vec) bool {
+	return roundAll(out.Float, args[0].Float, args[1])
+}
+
+// truncateFloats is truncateFloat for the vectors that roundAll takes. It takes a unit from the
+// values that were rounded away from zero.
+func truncateFloats(args []*vector.Vec, out *vector.Vec) bool {
+	if !roundFloats(args, out) {
+		return false
 	}
-	return o
+	r, p := out.Float, float64(powersOf10[args[1].Int[0]])
+	for i, x := range args[0].Float[:len(r)] {
+		rounded := math.Abs(r[i])
+		units := int64(rounded*p+0.5) - int64(boolByte(rounded > math.Abs(x)))
+		r[i] = math.Copysign(float64(units)/p, x) + 0
+	}
+	return true
 }
 
 // truncateFloat cuts the shortest decimal representation of x to a number of digits after the

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -154,13 +155,41 @@ func intervalPart(args []*vector.Vec, out *vector.Vec) error {
 	texts := args[0].Strings()
 	return eachRow(out, func(i int) error {
 		iv, ok := times.ParseInterval(texts[i])
-		const most = 1 << 61 / day // of each part, so that all fit an INT
 		out.Int[i] = part(iv)
-		if !ok || math.Abs(float64(iv.Months)*31)+math.Abs(float64(iv.Days)) > most || iv.Micros/3/day > most || iv.Micros/3/day < -most {
+		if !ok || !partsFit(iv) {
 			return errNull
 		}
 		return nil
 	})
+}
+
+// partsFit reports whether all intervalParts of iv fit an INT.
+func partsFit(iv times.Interval) bool {
+	const most = 1 << 61 / day
+	return math.Abs(float64(iv.Months)*31)+math.Abs(float64(iv.Days)) <= most && iv.Micros/3/day <= most && iv.Micros/3/day >= -most
+}
+
+// PartOfMultiples sets dst to the IntervalPart with a name of some multiples of an interval. It
+// returns false if one of them has none.
+func PartOfMultiples(dst []int64, unit times.Interval, factors []float64, name string) bool {
+	part := intervalParts[name]
+	if part == nil || len(factors) == 0 {
+		return false
+	}
+	lo, hi := kernel.MinMax(factors)
+	largest, ok := unit.Times(2 * math.Ceil(max(-lo, hi)))
+	if !ok || !partsFit(largest) {
+		return false
+	}
+	for i, x := range factors {
+		n := int64(x)
+		iv := times.Interval{Months: unit.Months * int32(n), Days: unit.Days * int32(n), Micros: unit.Micros * n}
+		if float64(n) != x {
+			iv, _ = unit.Times(x)
+		}
+		dst[i] = part(iv)
+	}
+	return true
 }
 
 // partOfDurations is intervalPart for the numbers of times.Durations. The parts that the binder adds

@@ -150,6 +150,10 @@ type Overload struct {
 	NullSafe bool
 	// A Nested overload gets nested vectors as they are, and not their texts. It may return one.
 	Nested bool
+	// WritesNumbers says that the kernel also takes an INT or a FLOAT in place of its text, for all
+	// arguments but the first.
+	WritesNumbers bool
+
 	// Eval computes one vector. out has the type and length of the result and, unless NullSafe, its
 	// NULLs. All args have the same length. A constant argument has Const set, and its value in
 	// every row. Eval may add NULLs with out.SetNull. Any number of goroutines may call Eval at the

@@ -60,7 +60,8 @@ func findUnit(name string) (unit, error) {
 	if u, ok := units[name]; ok {
 		return u, nil
 	}
-	n := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(name)), "SQL_TSI_")
+	upper, _ := toUpper.append(make([]byte, 0, 32), strings.TrimSpace(name))
+	n := strings.TrimPrefix(stringOf(upper), "SQL_TSI_")
 	if u, ok := units[n]; ok {
 		return u, nil
 	}
@@ -206,6 +207,9 @@ func (u unit) number(m dateTime) int64 {
 		n, size = int64(y*12+month-1), u.months
 	case size == 7*day:
 		n += 3 * day // 1970-01-01 was a Thursday
+	}
+	if size == 1 {
+		return n
 	}
 	if n < 0 {
 		n -= size - 1

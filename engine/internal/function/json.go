@@ -1,9 +1,7 @@
 package function
 
 import (
-	"encoding/json"
 	"strings"
-	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -25,11 +23,11 @@ var jsonFunctions = []*Func{
 		Overloads: overloads(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
 	{Name: "JSON_EXISTS", Class: classJSON, Overridable: true, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
 		Overloads: overloads(ofJSON(column.Bool, 0, func(out *vector.Vec, i int, _ string) error { out.Bool[i] = true; return nil }))},
-	{Name: "JSON_STRUCTURE", Class: classJSON, Overridable: true, Shape: collate.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(text1(jsonStructure))},
+	{Name: "JSON_STRUCTURE", Class: classJSON, Overridable: true, Shape: collate.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(prepared(jsonStructure))},
 	{Name: "JSON_KEYS", Class: classJSON, Shape: listOfStrings, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as a list", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
 	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is valid JSON",
-		Overloads: overloads(fn1(func(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }))},
+		Overloads: overloads(fn1(jsontext.Valid))},
 	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
 }
@@ -37,34 +35,44 @@ var jsonFunctions = []*Func{
 // ofJSON returns an overload with the arguments (json, path). f computes a row from the JSON value
 // at the path. Rows without that value are NULL, or false.
 func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, part string) error) Overload {
+	set := func(out *vector.Vec, i int, part string, broken bool) error {
+		switch {
+		case broken:
+			return errNull
+		case part != "":
+			return f(out, i, part)
+		case result == column.Bool:
+			out.Bool[i] = false
+			return nil
+		}
+		return errAbsent
+	}
 	return Overload{Args: []column.Type{column.String, column.String}, Optional: optional, Result: result, Prepare: func() Kernel {
-		var path jsontext.Path
-		text := "$" // of path
+		paths := formatCache[jsontext.Path]{compile: jsontext.ParsePath}
+		var shared sharedSearch
 		return func(args []*vector.Vec, out *vector.Vec) error {
-			docs, paths := args[0].Strings(), []string(nil)
-			if len(args) > 1 {
-				paths = args[1].Strings()
-			}
-			return eachRow(out, func(i int) (err error) {
-				if paths != nil && paths[i] != text {
-					own := strings.Clone(paths[i]) // the path has substrings of it
-					next, err := jsontext.ParsePath(own)
-					if err != nil {
+			docs := args[0].Strings()
+			var found []jsontext.Found
+			var stride int
+			if len(args) > 1 && args[1].Const && len(docs) > 0 {
+				if path, err := paths.get(args[1].Text(0)); err == nil { // else only a row that is not NULL fails
+					if found, stride, err = shared.find(path, docs, out); err != nil {
 						return err
 					}
-					path, text = next, own
 				}
-				part, ok, broken := path.Search(docs[i])
-				switch {
-				case broken:
-					return errNull
-				case !ok && result == column.Bool:
-					out.Bool[i] = false
-					return nil
-				case !ok:
-					return errAbsent
+			}
+			return eachRow(out, func(i int) (err error) {
+				if found != nil {
+					return set(out, i, found[i*stride].Part, found[i*stride].Broken)
 				}
-				return f(out, i, part)
+				var path jsontext.Path
+				if len(args) > 1 {
+					if path, err = paths.get(args[1].Text(i)); err != nil {
+						return err
+					}
+				}
+				part, _, broken := path.Search(docs[i])
+				return set(out, i, part, broken)
 			})
 		}
 	}}
@@ -74,7 +82,15 @@ func jsonString(out *vector.Vec, i int, part string) error {
 	if part == "null" {
 		return errAbsent
 	}
-	out.Str[i] = jsontext.Text(part)
+	out.Str[i] = part
+	if part[0] != '"' {
+		return nil
+	}
+	if strings.IndexByte(part, '\\') < 0 {
+		out.Str[i] = part[1 : len(part)-1]
+	} else if text, ok := jsontext.AppendText(out.Tail(), part); ok {
+		out.SetTail(i, text)
+	}
 	return nil
 }
 

@@ -28,7 +28,7 @@ func init() {
 
 // checkedJSON returns s without blanks around it, or an error if it is not JSON.
 func checkedJSON(s string) (string, error) {
-	if !isJSON(s) {
+	if !jsontext.Valid(s) {
 		return "", refuse("22P02", "%s is not JSON", times.Quote(s))
 	}
 	return strings.TrimSpace(s), nil

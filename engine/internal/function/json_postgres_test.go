@@ -3,6 +3,8 @@ package function
 import (
 	"math/big"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // Whatever two values are, each contains itself, and their concatenation contains the second.
@@ -23,7 +25,7 @@ func FuzzJSONBOperators(f *testing.F) {
 		if joined[0] == '[' && b[0] == '{' {
 			part = "[" + b + "]"
 		}
-		if !isJSON(string(joined)) || !contains(a, a) || !contains(string(joined), part) {
+		if !jsontext.Valid(string(joined)) || !contains(a, a) || !contains(string(joined), part) {
 			t.Errorf("%s || %s is %s", a, b, joined)
 		}
 		x, isNumber := new(big.Rat).SetString(a)

@@ -2,7 +2,6 @@ package function
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"strconv"
 	"strings"
@@ -110,19 +109,26 @@ func followPointer(s, pointer string) (string, error) {
 }
 
 func compactJSON(dst []byte, s string) ([]byte, error) {
-	b := bytes.NewBuffer(dst)
-	if json.Compact(b, []byte(s)) != nil {
+	if !jsontext.Valid(s) {
 		return nil, errNull
 	}
-	return b.Bytes(), nil
+	return jsontext.AppendCompact(dst, s), nil
 }
 
-func jsonStructure(dst []byte, s string) ([]byte, error) {
-	var tree shapes.Tree
-	if !tree.Add(s) {
-		return nil, errNull
-	}
-	return appendStructure(dst, tree.Type()), nil
+// jsonStructure is JSON_STRUCTURE. Most rows have the structure of the row before.
+func jsonStructure() Overload {
+	var last *shapes.Tree
+	var text []byte // of last
+	return text1(func(dst []byte, s string) ([]byte, error) {
+		tree := new(shapes.Tree)
+		if !tree.Add(s) {
+			return nil, errNull
+		}
+		if last == nil || !tree.Equal(last) {
+			last, text = tree, appendStructure(text[:0], tree.Type())
+		}
+		return append(dst, text...), nil
+	})
 }
 
 // appendStructure appends t as FROM_JSON takes it.
@@ -141,13 +147,15 @@ func appendStructure(dst []byte, t collate.Type) []byte {
 }
 
 func jsonContains(args []*vector.Vec, out *vector.Vec) error {
+	c := containment{stop: out.Stop}
+	valid := "null" // the last part that was
 	return eachRow(out, func(i int) error {
 		s, part := strings.TrimSpace(args[0].Text(i)), strings.TrimSpace(args[1].Text(i))
-		if !isJSON(s) || !isJSON(part) {
+		if !jsontext.Valid(s) || part != valid && !jsontext.Valid(part) {
 			return errNull
 		}
-		c := containment{stop: out.Stop}
-		out.Bool[i] = c.anywhere(s, part, collate.MaxDepth)
+		valid = part
+		out.Bool[i] = c.mayContain(s, part) && c.anywhere(s, part, collate.MaxDepth)
 		return c.err
 	})
 }
@@ -156,6 +164,45 @@ func jsonContains(args []*vector.Vec, out *vector.Vec) error {
 type containment struct {
 	stop func() error // may be nil
 	err  error
+	a, b []byte // memory for keys
+}
+
+// equalScalars reports whether two values, which are no arrays or objects, are equal.
+func (c *containment) equalScalars(a, b string) bool {
+	if a == b || (a[0] == '"') != (b[0] == '"') {
+		return a == b
+	}
+	if x, ok := parseWhole(a); ok && len(a) < 16 {
+		if y, ok := parseWhole(b); ok {
+			return x == y
+		}
+	}
+	c.a = collate.AnyTree.AppendKey(c.a[:0], a)
+	c.b = collate.AnyTree.AppendKey(c.b[:0], b)
+	return bytes.Equal(c.a, c.b)
+}
+
+// mayContain returns false if part is an object whose first member is plainly nowhere in s.
+func (c *containment) mayContain(s, part string) bool {
+	members := jsontext.NewCursor(part)
+	key, wanted := members.Next()
+	if key == "" || jsontext.BeginsNested(wanted) || strings.Contains(key, `\`) || strings.Contains(s, `\`) {
+		return true
+	}
+	name := key[1:] // quotes are too common to look for
+	for i := strings.Index(s, name); i >= 0; i = strings.Index(s, name) {
+		if rest, ok := strings.CutPrefix(strings.TrimSpace(s[i+len(name):]), ":"); ok {
+			rest = strings.TrimSpace(rest)
+			if jsontext.BeginsNested(rest) {
+				return true
+			}
+			if end := jsontext.End(rest, 0); end > 0 && c.equalScalars(rest[:end], wanted) {
+				return true
+			}
+		}
+		s = s[i+1:]
+	}
+	return false
 }
 
 // anywhere reports whether s or a value within it covers part.
@@ -164,7 +211,7 @@ func (c *containment) anywhere(s, part string, depth int) bool {
 		return true
 	}
 	for _, value := range jsontext.Members(s) {
-		if depth > 0 && c.anywhere(value, part, depth-1) {
+		if depth > 0 && (jsontext.BeginsNested(value) || !jsontext.BeginsNested(part)) && c.anywhere(value, part, depth-1) {
 			return true
 		}
 	}
@@ -174,7 +221,7 @@ func (c *containment) anywhere(s, part string, depth int) bool {
 // covers reports whether s equals part, or has members or elements that cover each of its own.
 func (c *containment) covers(s, part string, depth int) bool {
 	if !jsontext.BeginsNested(part) || s[0] != part[0] || depth == 0 {
-		return s == part || !jsontext.BeginsNested(s) && bytes.Equal(collate.AnyTree.AppendKey(nil, s), collate.AnyTree.AppendKey(nil, part))
+		return s == part || !jsontext.BeginsNested(s) && !jsontext.BeginsNested(part) && c.equalScalars(s, part)
 	}
 next:
 	for key, wanted := range jsontext.Members(part) {

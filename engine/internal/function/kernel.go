@@ -2,6 +2,8 @@ package function
 
 import (
 	"errors"
+	"slices"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -166,7 +168,9 @@ func eachRow(out *vector.Vec, f func(i int) error) error {
 
 // eachString calls f for the rows that are not NULL, and stores the string that f appends.
 func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) error {
+	const takenAtOnce = 1 << 12
 	out.Own()
+	made := 0 // bytes that have no room yet
 	for i := range out.Str {
 		if i%stopRows == 0 && out.Stop != nil {
 			if err := out.Stop(); err != nil {
@@ -177,22 +181,70 @@ func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) erro
 			continue
 		}
 		b, err := f(out.Tail(), i)
-		switch {
-		case err == errNull:
+		if err != nil {
+			if err != errNull {
+				return err
+			}
 			out.Str[i] = ""
 			out.Lose(i)
 			continue
-		case err != nil:
-			return err
-		case len(b) > maxString:
-			return errTooLong
 		}
-		if err := out.Take(len(b)); err != nil {
-			return err
+		made += len(b)
+		if made >= takenAtOnce {
+			if len(b) > maxString {
+				return errTooLong
+			}
+			if err := out.Take(made); err != nil {
+				return err
+			}
+			made = 0
 		}
 		out.SetTail(i, b)
 	}
-	return nil
+	return out.Take(made)
 }
 
 func overloads(os ...Overload) []Overload { return os }
+
+// loop1 and loop2 are fn1 and fn2 for operations that take less time than a call. f computes a whole
+// vector. Its slices have one length.
+func loop1[A, R value](f func(r []R, a []A)) Overload {
+	return Overload{Args: []column.Type{typeOf[A]()}, Result: typeOf[R](), Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		r := of[R](out)
+		f(r, of[A](args[0])[:len(r)])
+		return nil
+	}}
+}
+
+func loop2[A, B, R value](f func(r []R, a []A, b []B)) Overload {
+	return Overload{Args: []column.Type{typeOf[A](), typeOf[B]()}, Result: typeOf[R](), Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		r := of[R](out)
+		f(r, of[A](args[0])[:len(r)], of[B](args[1])[:len(r)])
+		return nil
+	}}
+}
+
+// withFastPath returns o, which first tries to compute a vector with fast. That gets at least one
+// row, sees those that are NULL, too, and returns false if some row needs the kernel of o.
+func withFastPath(o Overload, fast func(args []*vector.Vec, out *vector.Vec) bool) Overload {
+	byRow := o.Eval
+	o.Eval = func(args []*vector.Vec, out *vector.Vec) error {
+		if out.Len() == 0 || fast(args, out) {
+			return nil
+		}
+		return byRow(args, out)
+	}
+	return o
+}
+
+// bytesOf returns the memory of s, which must not be changed.
+func bytesOf(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
+
+// stringOf returns b as a string, which is valid until b changes.
+func stringOf(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+// extend returns dst with n more bytes, and those, which the caller must set.
+func extend(dst []byte, n int) (all, added []byte) {
+	all = slices.Grow(dst, n)[:len(dst)+n]
+	return all, all[len(dst):]
+}

@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"strings"
 	"unsafe"
 
@@ -165,11 +166,6 @@ func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []b
 	return key
 }
 
-// formatLanguage is a language of formats for times, such as that of STRFTIME.
-type formatLanguage struct {
-	read, write func(dst []byte, s, format string) ([]byte, error)
-}
-
 // TakesTimes reports whether f sees the instants of its arguments, and not their strings.
 func (f *Func) TakesTimes() bool {
 	return f.Class == classDate && f.format == nil || f.Name == "+" || f.Name == "-"
@@ -191,17 +187,8 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 		return column.NoKind, false
 	}
 	if f.format != nil && len(args) == 2 { // the format decides: try it
-		text, err := f.format.write(nil, "2001-02-03 04:05:06", args[1].Text)
-		if err == nil {
-			text, err = f.format.read(nil, string(text), args[1].Text)
-		}
-		if err != nil || args[1].Text == "" {
-			return column.Timestamp, false
-		}
-		if _, ok := times.ParseTimeOfDay(string(text)); ok {
-			return column.Time, false
-		}
-		return kindOfText(string(text)), false
+		_, kind := f.format.sample(args[1].Text)
+		return cmp.Or(kind, column.Timestamp), false
 	}
 	if f.Returns != column.NoKind {
 		return f.Returns, f.Returns != column.Interval

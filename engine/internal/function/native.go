@@ -14,7 +14,8 @@ import (
 // the planner calls wherever a time is a number: see plan/time_native.go. A native form
 //
 //   - has an INT wherever its overload has a time, and otherwise the same types,
-//   - needs constants for its other strings, such as a unit, a zone or a format,
+//   - needs constants for its other strings, such as a unit, a zone or a format, except for one
+//     that it parses,
 //   - returns a time that rises with its first time, or falls by at most NativeSlack.
 
 // NativeSlack is how many days a native function may go back when its argument goes on. Clocks are
@@ -181,7 +182,11 @@ func ofInstant(f func(m dateTime) int64) []Overload {
 		}
 		return f(m), nil
 	})
-	return overloads(withNative(text, fn1(func(micros int64) int64 { return f(ofEpoch(micros)) })))
+	return overloads(withNative(text, loop1(func(r, micros []int64) {
+		for i, x := range micros {
+			r[i] = f(ofEpoch(x))
+		}
+	})))
 }
 
 // ofDateInMode returns the overloads of a function of weeks, whose mode is that of ISO 8601 unless
@@ -262,24 +267,31 @@ func dateOfNumbers(types []column.Type, f func(args []*vector.Vec, i int) (m dat
 	return withNative(Overload{Args: types, Result: column.String, Eval: text}, Overload{Args: types, Result: column.Int, Eval: native})
 }
 
-// formatting returns the overload of a function that writes a date in a format. text is the
-// function on strings. compile returns the writer for a format.
-func formatting(text func(dst []byte, s, format string) ([]byte, error), compile func(format string) (dateWriter, error)) []Overload {
-	native := withConstants(column.String, []column.Type{column.Int, column.String}, func(texts []string) (Kernel, error) {
-		w, err := compile(texts[1])
-		return func(args []*vector.Vec, out *vector.Vec) error {
-			return eachString(out, func(dst []byte, i int) ([]byte, error) { return w.write(dst, ofEpoch(args[0].Int[i])), nil })
-		}, err
-	})
-	native.resolution = func(row []column.Value) times.Unit {
-		w, _ := compile(row[1].Str)
-		return resolutionOf(w.codes)
-	}
-	return overloads(withNative(text2(text), native))
+// withLoop returns one overload with another native form, which computes a whole vector.
+func withLoop(loop func(r, micros []int64), os []Overload) []Overload {
+	return overloads(withNative(os[0], loop1(loop)))
 }
 
-// dateWriter appends a date in some format.
-type dateWriter struct {
-	write func(dst []byte, m dateTime) []byte
-	codes string // a format with MySQL's codes for the parts of the time of day that it writes
+func hoursOf(r, a []int64) {
+	for i, x := range a {
+		r[i] = int64(uint64(x-firstMicro) / hour % 24)
+	}
+}
+
+func minutesOf(r, a []int64) {
+	for i, x := range a {
+		r[i] = int64(uint64(x-firstMicro) / minute % 60)
+	}
+}
+
+func secondsOf(r, a []int64) {
+	for i, x := range a {
+		r[i] = int64(uint64(x-firstMicro) / second % 60)
+	}
+}
+
+func epochsOf(r, a []int64) {
+	for i, x := range a {
+		r[i] = int64(uint64(x-firstMicro)/second) + firstMicro/second
+	}
 }

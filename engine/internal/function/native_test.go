@@ -14,7 +14,7 @@ import (
 var constants = []string{
 	"MICROSECOND", "second", "HOUR", "DAY", "week", "MONTH", "YEAR", "CENTURY", "DAY_HOUR", "months", "epoch",
 	"15 minutes", "3 days", "5 months", "UTC", "Europe/Berlin", "Pacific/Apia", "-09:30", "3", "-1 12", "1.5",
-	"%Y-%m-%d %H", "%j %p", "%-M", "%s", "%%H %f", "YYYY Mon DD Q", "HH24", "HH12:MI", "MS",
+	"%Y-%m-%d %H", "%j %p", "%-M", "%s", "%%H %f", "YYYY Mon DD Q", "HH24", "HH12:MI", "MS", "DD.MM.YYYY",
 }
 
 func randomMicros(r *rand.Rand) int64 {
@@ -49,6 +49,16 @@ func randomRow(r *rand.Rand, text, native *Overload) (row []column.Value) {
 		}
 	}
 	return row
+}
+
+// writeRandomDate mostly gives the row of a parser a string in its format. It returns false if the
+// native form does not take that format.
+func writeRandomDate(r *rand.Rand, f *Func, row []column.Value) bool {
+	_, ok := f.SampleDate(row[1].Str)
+	if w, _ := f.format.writer(row[1].Str); ok && r.IntN(4) > 0 {
+		row[0].Str = string(w.append(nil, ofEpoch(randomMicros(r))))
+	}
+	return ok
 }
 
 // resultOnText returns the result of text for the arguments of native, as native would return it.
@@ -87,6 +97,9 @@ func TestNativeFormsComputeWhatTextsDo(t *testing.T) {
 			results := 0
 			for range testsize.Of(1500, 1500, 20_000) {
 				row := randomRow(r, text, native)
+				if f.ParsesTimes(text) && !writeRandomDate(r, f, row) {
+					continue
+				}
 				got, want := native.Probe(row), resultOnText(text, native, row)
 				if got.Valid != want.Valid || got.Valid && got != want {
 					t.Fatalf("%s of %v is %v, want %v", nativeFunc.Name, row, got, want)

@@ -2,11 +2,9 @@ package function
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
-	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -60,12 +58,10 @@ func (c *caster) lose(dst []byte) []byte {
 	return append(dst, "null"...)
 }
 
-func isJSON(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }
-
 // text appends what a string spells, as a value of the nested type to.
 func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 	if to.Type == collate.AnyJSON {
-		if !isJSON(s) {
+		if !jsontext.Valid(s) {
 			return c.lose(dst)
 		}
 		return append(dst, s...)
@@ -73,7 +69,7 @@ func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 	s = strings.TrimSpace(s)
 	if to.IsList() && strings.HasPrefix(s, "{") {
 		s = arrayJSON(s, to)
-	} else if !isJSON(s) {
+	} else if !jsontext.Valid(s) {
 		s = looseJSON(s)
 	}
 	if s != "null" && !jsontext.BeginsNested(s) {
@@ -88,6 +84,8 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
 	case from.Type == to.Type || to.Type == collate.AnyJSON || to.Type == collate.Unknown:
+		return append(dst, s...)
+	case from == collate.AnyTree && isUsualNumber(s, &to.Type):
 		return append(dst, s...)
 	case !to.IsNested():
 		return c.leaf(dst, jsontext.Text(s), from.Type, to.Type)
@@ -128,6 +126,19 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 		dst = c.value(dst, part, of, to.Inner)
 	}
 	return append(dst, s[0]+2) // ] or }
+}
+
+// isUsualNumber reports whether s is a number of at least 1, written as leaf writes it for a type.
+func isUsualNumber(s string, t *collate.Type) bool {
+	if len(s) > 15 || s[0]-'1' > 8 {
+		return false
+	}
+	_, point := readDigits(s, 0, 0)
+	if point == len(s) {
+		return t.Storage == column.Int
+	}
+	_, end := readDigits(s, point+1, 0)
+	return t.Storage == column.Float && t.Of == column.NoKind && s[point] == '.' && end == len(s) && s[end-1] > '0'
 }
 
 // members appends an object as a struct.
@@ -291,7 +302,8 @@ func unquoteLoose(s string) string {
 
 // ParseBool reads a BOOL as CAST does.
 func ParseBool(s string) (b, ok bool) {
-	switch strings.ToLower(s) {
+	lower, _ := toLower.append(make([]byte, 0, 16), s[:min(len(s), len("false")+1)])
+	switch string(lower) {
 	case "true", "t", "yes", "y":
 		return true, true
 	case "false", "f", "no", "n":

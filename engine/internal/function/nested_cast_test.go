@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // Whatever a text has, its cast is JSON that a second cast leaves as it is.
@@ -28,7 +29,7 @@ func FuzzNestedCast(f *testing.F) {
 			tree := collate.NewTree(to)
 			tree.AppendKey(nil, s)
 			once := string(c.text(nil, s, tree))
-			if twice := string(c.text(nil, once, tree)); !isJSON(once) || twice != once && strings.ToValidUTF8(s, "") == s {
+			if twice := string(c.text(nil, once, tree)); !jsontext.Valid(once) || twice != once && strings.ToValidUTF8(s, "") == s {
 				t.Errorf("%q as %s is %s, and then %s", s, to, once, twice)
 			}
 		}

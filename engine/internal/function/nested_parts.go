@@ -110,6 +110,17 @@ func StepTo(v column.Value) (_ jsontext.Step, ok bool) {
 }
 
 var textSlice = Overload{Args: []column.Type{column.String, column.Int, column.Int, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	if steps := args[3]; steps.Const && out.Len() > 0 && steps.Int[0] == 1 {
+		for i, s := range args[0].Strings() {
+			from, to, n := args[1].Int[i], args[2].Int[i], int64(len(s))
+			if min(from, to) < 0 {
+				n = length(s)
+			}
+			first, last := sliceBounds(from, to, 1, n)
+			out.Str[i] = take(skip(s, first-1), max(last, 0)-first+1)
+		}
+		return nil
+	}
 	var characters []string
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		characters = slices.AppendSeq(characters[:0], strings.SplitSeq(args[0].Text(i), ""))

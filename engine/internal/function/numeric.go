@@ -1,6 +1,7 @@
 package function
 
 import (
+	"encoding/binary"
 	"fmt"
 	"hash/crc32"
 	"math"
@@ -10,63 +11,75 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 const classNumeric = "numeric"
 
-// real returns r as a FLOAT result. It returns errNull if r is not a number, and another error if r
-// is infinite.
-func real(r float64) (float64, error) {
-	if r != r {
-		return 0, errNull
+var zeroFloats [vector.Size]float64
+
+// realResults returns o with NULL for the results that are not numbers, and an error for those that
+// are infinite.
+func realResults(o Overload) Overload {
+	compute := o.Eval
+	o.Eval = func(args []*vector.Vec, out *vector.Vec) error {
+		if err := compute(args, out); err != nil {
+			return err
+		}
+		if r := out.Float; len(r) <= len(zeroFloats) && kernel.SubFloats(r, r, zeroFloats[:]) { // all are finite
+			return nil
+		}
+		for i, x := range out.Float {
+			if finite(x) {
+				continue
+			}
+			out.Float[i] = 0
+			switch {
+			case out.IsNull(i):
+			case math.IsNaN(x):
+				out.Lose(i)
+			default:
+				return errFloatOverflow
+			}
+		}
+		return nil
 	}
-	return float(r)
+	return o
 }
 
 // real1 returns the overload of a function of one FLOAT.
-func real1(f func(float64) float64) []Overload {
-	return overloads(try1(func(x float64) (float64, error) { return real(f(x)) }))
-}
+func real1(f func(float64) float64) []Overload { return overloads(realResults(fn1(f))) }
 
-func real2(f func(x, y float64) float64) Overload {
-	return try2(func(x, y float64) (float64, error) { return real(f(x, y)) })
-}
+// realLoop is real1 for a function of a whole vector.
+func realLoop(f func(r, a []float64)) []Overload { return overloads(realResults(loop1(f))) }
 
-// positive returns f with the result NULL for arguments that are not positive.
-func positive(f func(float64) float64) func(float64) float64 {
-	return func(x float64) float64 {
-		if x <= 0 {
-			return math.NaN()
-		}
-		return f(x)
-	}
-}
+func real2(f func(x, y float64) float64) Overload { return realResults(fn2(f)) }
 
 var numericFunctions = []*Func{
 	{Name: "ABS", Class: classNumeric, Usage: "ABS(x)", Doc: "x without its sign",
-		Overloads: overloads(try1(absInt), fn1(math.Abs))},
+		Overloads: overloads(withFastPath(try1(absInt), absInts), loop1(absFloats))},
 	{Name: "SIGN", Class: classNumeric, Usage: "SIGN(x)", Doc: "-1, 0 or 1, as x is negative, zero or positive",
-		Overloads: overloads(fn1(func(x int64) int64 { return signOf(x < 0, x > 0) }), fn1(func(x float64) int64 { return signOf(x < 0, x > 0) }))},
+		Overloads: overloads(loop1(signs[int64]), loop1(signs[float64]))},
 	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
-		Overloads: overloads(fn1(same), fn1(whole(math.Round)), try2(roundInt), roundFloats())},
+		Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt), withFastPath(try2(roundFloat), roundFloats))},
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
-		Overloads: overloads(fn1(same), fn1(whole(math.Trunc)), fn2(truncateInt), try2(truncateFloat))},
+		Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
 	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
-		Overloads: overloads(fn1(same), fn1(whole(math.Floor)))},
+		Overloads: overloads(loop1(sameInts), loop1(floors))},
 	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: classNumeric, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
-		Overloads: overloads(fn1(same), fn1(whole(math.Ceil)))},
+		Overloads: overloads(loop1(sameInts), loop1(ceilings))},
 
 	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: classNumeric, Partial: true, Overridable: true, Usage: "PARSE_NUMBER(s, decimal_mark)",
 		Doc: "the number in an amount such as $1,250.00, (20.25) or 12%, with the mark '.' or ','; NULL if s is none", Overloads: overloads(try2(parseNumber))},
-	{Name: "SQRT", Class: classNumeric, Partial: true, strictError: notReal, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: real1(math.Sqrt)},
+	{Name: "SQRT", Class: classNumeric, Partial: true, strictError: notReal, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: realLoop(squareRoots)},
 	{Name: "CBRT", Class: classNumeric, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
-	{Name: "POW", Aliases: []string{"POWER"}, Class: classNumeric, Partial: true, strictError: notReal, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(real2(math.Pow))},
-	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: real1(math.Exp)},
-	{Name: "LN", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LN(x)", Doc: "natural logarithm; NULL unless x is positive", Overloads: real1(positive(math.Log))},
+	{Name: "POW", Aliases: []string{"POWER"}, Class: classNumeric, Partial: true, strictError: notReal, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(realResults(loop2(powers)))},
+	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: realLoop(exponentials)},
+	{Name: "LN", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LN(x)", Doc: "natural logarithm; NULL unless x is positive", Overloads: realLoop(logarithms)},
 	{Name: "LOG", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG([base, ]x)", Doc: "logarithm to a base, or to 10; NULL if there is none",
-		Overloads: append(real1(positive(math.Log10)), real2(logBase))},
-	{Name: "LOG2", Class: classNumeric, Partial: true, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: real1(positive(math.Log2))},
-	{Name: "LOG10", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG10(x)", Doc: "logarithm to base 10", Overloads: real1(positive(math.Log10))},
+		Overloads: append(realLoop(decimalLogarithms), realResults(loop2(logarithmsToBase)))},
+	{Name: "LOG2", Class: classNumeric, Partial: true, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: realLoop(binaryLogarithms)},
+	{Name: "LOG10", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG10(x)", Doc: "logarithm to base 10", Overloads: realLoop(decimalLogarithms)},
 	{Name: "SIN", Class: classNumeric, Usage: "SIN(x)", Doc: "sine of x radians", Overloads: real1(math.Sin)},
 	{Name: "COS", Class: classNumeric, Usage: "COS(x)", Doc: "cosine of x radians", Overloads: real1(math.Cos)},
 	{Name: "TAN", Class: classNumeric, Usage: "TAN(x)", Doc: "tangent of x radians", Overloads: real1(math.Tan)},
@@ -75,23 +88,23 @@ var numericFunctions = []*Func{
 	{Name: "ACOS", Class: classNumeric, Partial: true, strictError: beyondOne, Usage: "ACOS(x)", Doc: "arc cosine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Acos)},
 	{Name: "ATAN", Class: classNumeric, Usage: "ATAN(x) or ATAN(y, x)", Doc: "arc tangent in radians", Overloads: append(real1(math.Atan), real2(math.Atan2))},
 	{Name: "ATAN2", Class: classNumeric, Usage: "ATAN2(y, x)", Doc: "the angle of the point x, y in radians", Overloads: overloads(real2(math.Atan2))},
-	{Name: "DEGREES", Class: classNumeric, Usage: "DEGREES(x)", Doc: "radians as degrees", Overloads: real1(func(x float64) float64 { return x * (180 / math.Pi) })},
-	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: real1(func(x float64) float64 { return x * (math.Pi / 180) })},
+	{Name: "DEGREES", Class: classNumeric, Usage: "DEGREES(x)", Doc: "radians as degrees", Overloads: realLoop(degrees)},
+	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: realLoop(radians)},
 	{Name: "PI", Class: classNumeric, Usage: "PI()", Doc: "3.141592653589793", Overloads: overloads(nullary(func() float64 { return math.Pi }))},
 	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: classNumeric, Usage: "RAND()", Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
 		Overloads: overloads(nullary(rand.Float64))},
 
 	{Name: "UNSIGNED", Class: classNumeric, Usage: "CAST(x AS UNSIGNED)", Doc: "the INT x; an error if it is negative", Overloads: overloads(try1(unsigned))},
 	{Name: "BIT_COUNT", Class: classNumeric, Usage: "BIT_COUNT(n)", Doc: "the number of bits set in an INT",
-		Overloads: overloads(fn1(func(n int64) int64 { return int64(bits.OnesCount64(uint64(n))) }))},
+		Overloads: overloads(loop1(bitCounts))},
 	{Name: "CRC32", Aliases: []string{"HASH"}, Class: classNumeric, Usage: "CRC32(s)", Doc: "checksum of a string",
-		Overloads: overloads(fn1(func(s string) int64 { return int64(crc32.ChecksumIEEE([]byte(s))) }))},
+		Overloads: overloads(fn1(func(s string) int64 { return int64(crc32.ChecksumIEEE(bytesOf(s))) }))},
 	{Name: "CONV", Class: classNumeric, Partial: true, Usage: "CONV(n, from, to)", Doc: "the number n, written in base from, in base to (2 to 36); signed if to is negative",
 		Overloads: overloads(text3(convText), text3(func(dst []byte, n, from, to int64) ([]byte, error) {
-			return convText(dst, strconv.FormatInt(n, 10), from, to)
+			return convText(dst, stringOf(AppendInt(make([]byte, 0, 32), n)), from, to)
 		}))},
-	{Name: "BIN", Class: classNumeric, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: overloads(text1(inBase(2)))},
-	{Name: "OCT", Class: classNumeric, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: overloads(text1(inBase(8)))},
+	{Name: "BIN", Class: classNumeric, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: overloads(text1(binaryDigits))},
+	{Name: "OCT", Class: classNumeric, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: overloads(text1(octalDigits))},
 }
 
 // nullary returns the overload of a function without arguments.
@@ -103,13 +116,6 @@ func nullary[R value](f func() R) Overload {
 		}
 		return nil
 	}}
-}
-
-func same(x int64) int64 { return x }
-
-// whole returns f with 0 instead of negative zero.
-func whole(f func(float64) float64) func(float64) float64 {
-	return func(x float64) float64 { return f(x) + 0 }
 }
 
 func absInt(x int64) (int64, error) {
@@ -127,29 +133,6 @@ func unsigned(x int64) (int64, error) {
 		return 0, fmt.Errorf("%d is negative", x)
 	}
 	return x, nil
-}
-
-func signOf(negative, positive bool) int64 {
-	switch {
-	case negative:
-		return -1
-	case positive:
-		return 1
-	}
-	return 0
-}
-
-func logBase(base, x float64) float64 {
-	if base <= 0 || base == 1 || x <= 0 {
-		return math.NaN()
-	}
-	switch base {
-	case 2:
-		return math.Log2(x)
-	case 10:
-		return math.Log10(x)
-	}
-	return math.Log(x) / math.Log(base)
 }
 
 // powersOf10 has the powers of 10 that fit in an INT.
@@ -202,8 +185,18 @@ func roundInt(x, digits int64) (int64, error) {
 	return r, nil
 }
 
-func inBase(base int) func(dst []byte, n int64) ([]byte, error) {
-	return func(dst []byte, n int64) ([]byte, error) { return strconv.AppendUint(dst, uint64(n), base), nil }
+func binaryDigits(dst []byte, n int64) ([]byte, error) {
+	count := bits.Len64(uint64(n) | 1)
+	end := len(dst) + count
+	for rest := uint64(n) << (64 - count); len(dst) < end; rest <<= 8 {
+		spread := rest >> 56 * 0x8040201008040201 >> 7 & lowBits // a bit in each byte
+		dst = binary.LittleEndian.AppendUint64(dst, spread|'0'*lowBits)
+	}
+	return dst[:end], nil
+}
+
+func octalDigits(dst []byte, n int64) ([]byte, error) {
+	return strconv.AppendUint(dst, uint64(n), 8), nil
 }
 
 func convText(dst []byte, s string, from, to int64) ([]byte, error) {
@@ -281,7 +274,7 @@ func upperASCII(b []byte) {
 
 // formatInt and formatFloat append a number for FORMAT, with commas between thousands.
 func formatInt(dst []byte, x, digits int64) ([]byte, error) {
-	return group(dst, strconv.FormatInt(x, 10), min(max(digits, 0), 30)), nil
+	return group(dst, stringOf(AppendInt(make([]byte, 0, 32), x)), min(max(digits, 0), 30)), nil
 }
 
 func formatFloat(dst []byte, x float64, digits int64) ([]byte, error) {
@@ -290,7 +283,7 @@ func formatFloat(dst []byte, x float64, digits int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return group(dst, strconv.FormatFloat(x, 'f', -1, 64), digits), nil
+	return group(dst, stringOf(strconv.AppendFloat(make([]byte, 0, 32), x, 'f', -1, 64)), digits), nil
 }
 
 // group appends the number s with commas, and with zeros up to a number of digits after the decimal

@@ -63,7 +63,8 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 type regexpRow func(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error
 
 // regexpOverload returns an overload with the arguments (s, pattern, more...). flags is the index
-// of the argument with flags, or -1. f needs the first n matches, or all if n is -1.
+// of the argument with flags, or -1. f needs the first n matches, or all if n is -1. If n is 0,
+// the result is whether there is a match, and f is nil.
 func regexpOverload(result column.Type, more []column.Type, optional, flags, n int, f regexpRow) Overload {
 	types := append([]column.Type{column.String, column.String}, more...)
 	return Overload{Args: types, Optional: optional, Result: result, Prepare: func() Kernel {
@@ -86,6 +87,10 @@ func regexpOverload(result column.Type, more []column.Type, optional, flags, n i
 						e.Prefilter(candidates, strs)
 					}
 				}
+				if n == 0 {
+					out.Bool[i] = (!steady || candidates[i]) && e.Match(strs[i])
+					return nil
+				}
 				if steady && !candidates[i] {
 					return f(out, i, e, strs[i], nil, args)
 				}
@@ -93,11 +98,6 @@ func regexpOverload(result column.Type, more []column.Type, optional, flags, n i
 			})
 		}
 	}}
-}
-
-func regexpMatch(out *vector.Vec, i int, _ *match.Expression, _ string, at []int, _ []*vector.Vec) error {
-	out.Bool[i] = len(at) > 0
-	return nil
 }
 
 func regexpExtract(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error {
@@ -162,53 +162,3 @@ func expand(dst []byte, to, s string, at []int) []byte {
 	}
 	return dst
 }
-
-// likeKernel returns a kernel for LIKE. It compiles a pattern only if it differs from the one
-// before.
-func likeKernel() Kernel {
-	var p *match.Pattern
-	var pat, escape string
-	return func(args []*vector.Vec, out *vector.Vec) error {
-		strs, pats := args[0].Strings(), args[1].Strings()
-		steady := args[1].Const && (len(args) < 3 || args[2].Const)
-		for i, s := range strs {
-			if !steady && out.IsNull(i) {
-				continue
-			}
-			esc := `\`
-			if len(args) == 3 {
-				esc = args[2].Strings()[i]
-			}
-			if p == nil || pats[i] != pat || esc != escape {
-				var err error
-				pat, escape = strings.Clone(pats[i]), strings.Clone(esc)
-				if p, err = match.Compile(pat, escape); err != nil {
-					return err
-				}
-			}
-			if steady {
-				p.MatchAll(out.Bool, strs)
-				break
-			}
-			out.Bool[i] = p.Match(s)
-		}
-		return nil
-	}
-}
-
-var like = Overload{
-	Args: []column.Type{column.String, column.String, column.String}, Optional: 1, Result: column.Bool, Prepare: likeKernel,
-}
-
-// contains is CONTAINS.
-var contains = Overload{Args: []column.Type{column.String, column.String}, Result: column.Bool, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-	strs, parts := args[0].Strings(), args[1].Strings()
-	if args[1].Const && len(parts) > 0 {
-		match.Contains(out.Bool, strs, parts[0])
-		return nil
-	}
-	for i, s := range strs {
-		out.Bool[i] = strings.Contains(s, parts[i])
-	}
-	return nil
-}}

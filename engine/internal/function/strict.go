@@ -76,7 +76,7 @@ func init() {
 		}
 	}
 	addFailing(ToInterval, notATime)
-	addStrict("ROUND", fn1(whole(math.RoundToEven)))
+	addStrict("ROUND", loop1(nearestEvens))
 	addStrict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
 	addStrict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
 	addStrict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
@@ -178,6 +178,9 @@ func floatToText(dst []byte, x float64, scale int64) ([]byte, error) {
 		return strconv.AppendFloat(dst, x, 'e', -1, 64), nil
 	} else if scale < 0 {
 		return strconv.AppendFloat(dst, x, 'f', -1, 64), nil
+	}
+	if y, p, ok := scaled(x, scale); ok && Round(y)/p == x { // no digit is rounded away
+		return appendFloat(dst, x+0, 'f', int(scale)), nil
 	}
 	return append(dst, roundText(x, "", int(min(scale, 100)))...), nil
 }

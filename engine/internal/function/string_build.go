@@ -1,6 +1,7 @@
 package function
 
 import (
+	"encoding/binary"
 	"slices"
 	"strings"
 	"unicode"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // strs returns the strings of each argument.
@@ -24,6 +26,9 @@ var concat = Overload{Args: str1, Variadic: true, AsText: true, Result: column.S
 	cols := strs(args)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		for _, c := range cols {
+			if len(dst)+len(c[i]) > maxString {
+				return nil, errTooLong
+			}
 			dst = append(dst, c[i]...)
 		}
 		return dst, nil
@@ -42,7 +47,7 @@ var concatWS = Overload{
 				if args[k+1].IsNull(i) {
 					continue
 				}
-				if !first {
+				if !first && cols[0][i] != "" {
 					dst = append(dst, cols[0][i]...)
 				}
 				dst, first = append(dst, c[i]...), false
@@ -125,11 +130,11 @@ func replace(dst []byte, s, from, to string) ([]byte, error) {
 	if from == "" {
 		return append(dst, s...), nil
 	}
-	if n := strings.Count(s, from); len(s)+n*(len(to)-len(from)) > maxString {
+	if len(s)*max(len(to), 1) > maxString && len(s)+strings.Count(s, from)*(len(to)-len(from)) > maxString {
 		return nil, errTooLong
 	}
 	for {
-		i := strings.Index(s, from)
+		i := match.Index(s, from)
 		if i < 0 {
 			return append(dst, s...), nil
 		}
@@ -160,10 +165,27 @@ var insert = Overload{
 }
 
 func reverse(dst []byte, s string) ([]byte, error) {
+	dst, to := extend(dst, len(s))
+	if beginsWithASCII(s, len(s)) {
+		for at := 0; at < len(s)-8; at += 8 {
+			binary.BigEndian.PutUint64(to[len(s)-at-8:len(s)-at], word(s, at))
+		}
+		binary.BigEndian.PutUint64(to, word(s, len(s)-8))
+		return dst, nil
+	}
 	for s != "" {
-		w := lastWidth(s)
-		dst = append(dst, s[len(s)-w:]...)
-		s = s[:len(s)-w]
+		w := 1
+		switch {
+		case len(s) >= 8 && word(s, 0)&highBits == 0:
+			w = 8
+			binary.BigEndian.PutUint64(to[len(s)-w:], word(s, 0))
+		case s[0] < utf8.RuneSelf:
+			to[len(s)-1] = s[0]
+		default:
+			w = width(s)
+			copy(to[len(s)-w:], s[:w])
+		}
+		s = s[w:]
 	}
 	return dst, nil
 }
@@ -185,8 +207,15 @@ func repeat(dst []byte, s string, n int64) ([]byte, error) {
 	if n <= 0 || s == "" {
 		return dst, nil
 	}
-	if n > maxString/int64(len(s)) {
+	if n > maxString || n*int64(len(s)) > maxString {
 		return nil, errTooLong
+	}
+	if len(s) == 1 && n <= 64 {
+		end := len(dst) + int(n)
+		for len(dst) < end {
+			dst = binary.LittleEndian.AppendUint64(dst, uint64(s[0])*lowBits)
+		}
+		return dst[:end], nil
 	}
 	start, total := len(dst), len(s)*int(n)
 	dst = append(slices.Grow(dst, total), s...)
@@ -216,12 +245,16 @@ func pad(left bool, optional int) Overload {
 		if !left {
 			dst = append(dst, s...)
 		}
-		each := length(with)
-		dst, err := repeat(dst, with, missing/each)
+		rest := ""
+		if len(with) > 1 {
+			each := length(with)
+			missing, rest = missing/each, take(with, missing%each)
+		}
+		dst, err := repeat(dst, with, missing)
 		if err != nil {
 			return nil, err
 		}
-		dst = append(dst, take(with, missing%each)...)
+		dst = append(dst, rest...)
 		if left {
 			dst = append(dst, s...)
 		}

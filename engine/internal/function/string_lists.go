@@ -20,14 +20,19 @@ var stringSplit = Overload{Args: []column.Type{column.String, column.String}, Re
 	var m nested.Maker
 	m.Begin(out)
 	texts, separators := args[0].Strings(), args[1].Strings()
+	count, size := 0, 0
 	err := eachRow(out, func(row int) error {
-		s, separator := texts[row], separators[row]
-		if err := out.TakeElements(int64(len(s) + 8*(strings.Count(s, separator)+1))); err != nil {
-			return err
-		}
-		for part := range strings.SplitSeq(s, separator) {
-			parts.Add(part)
-		}
+		n := strings.Count(texts[row], separators[row]) + 1
+		count += n
+		size += len(texts[row])
+		return out.TakeElements(int64(len(texts[row]) + 8*n))
+	})
+	if err != nil {
+		return err
+	}
+	parts.Grow(count, size)
+	err = eachRow(out, func(row int) error {
+		parts.AddParts(texts[row], separators[row])
 		m.EndAt(row, parts.Len())
 		return nil
 	})
@@ -100,6 +105,9 @@ func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, mat
 	return setText(out, i, closeList(b))
 }
 
+// noMatch is a match in which all groups are empty.
+var noMatch [64]int
+
 // regexpGroups returns an overload that makes a struct of the groups of the first match, or a list
 // of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
 func regexpGroups(all bool) Overload {
@@ -111,7 +119,7 @@ func regexpGroups(all bool) Overload {
 		if all {
 			b = append(b, '[')
 		} else if len(matches) == 0 {
-			matches = make([]int, 2+2*e.Groups()) // all groups are empty
+			matches = slices.Grow(noMatch[:0], 2+2*e.Groups())[:2+2*e.Groups()]
 		}
 		for at := range slices.Chunk(matches, 2+2*e.Groups()) {
 			b = append(b, '{')

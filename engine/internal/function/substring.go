@@ -1,8 +1,11 @@
 package function
 
 import (
+	"bytes"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // substring returns the characters of s from position from on. Positions count from 1, and negative
@@ -11,10 +14,14 @@ func substring(s string, from int64) string {
 	switch {
 	case from > 0:
 		return skip(s, from-1)
-	case from == 0 || -from > length(s) || -from < 0:
+	case from == 0 || -from < 0:
 		return ""
 	}
-	return takeLast(s, -from)
+	tail := takeLast(s, -from)
+	if len(tail) == len(s) && -from > length(s) {
+		return ""
+	}
+	return tail
 }
 
 // trimPart returns an overload of TRIM(part FROM s). It removes part from the start or end of s as
@@ -42,7 +49,7 @@ func substringIndex(s, sep string, n int64) string {
 	if n > 0 {
 		end := 0
 		for ; n > 0; n-- {
-			i := strings.Index(s[end:], sep)
+			i := match.Index(s[end:], sep)
 			if i < 0 {
 				return s
 			}
@@ -72,7 +79,7 @@ func splitPart(s, sep string, n int64) string {
 		return ""
 	}
 	for ; n > 1; n-- {
-		i := strings.Index(s, sep)
+		i := match.Index(s, sep)
 		if i < 0 {
 			return ""
 		}
@@ -102,7 +109,7 @@ func locate(part, s string, from int64) int64 {
 		return 0
 	}
 	rest := skip(s, from-1)
-	i := strings.Index(rest, part)
+	i := match.Index(rest, part)
 	if i < 0 {
 		return 0
 	}
@@ -145,4 +152,72 @@ func codePoint(s string) int64 {
 	}
 	r, _ := utf8.DecodeRuneInString(s)
 	return int64(r)
+}
+
+func byteCounts(r []int64, a []string) {
+	for i, x := range a {
+		r[i] = int64(len(x))
+	}
+}
+
+func startsWith(r []bool, a, parts []string) {
+	for i, x := range a {
+		r[i] = match.HasPrefix(x, parts[i])
+	}
+}
+
+func endsWith(r []bool, a, parts []string) {
+	for i, x := range a {
+		r[i] = match.HasSuffix(x, parts[i])
+	}
+}
+
+// trimCharacters returns an overload of TRIM(s, characters), for the start or the end of s.
+func trimCharacters(start, end bool) Overload {
+	return prepared(func() Overload {
+		var set characterSet
+		return fn2(func(s, characters string) string {
+			set.choose(characters)
+			for start && s != "" && set.bytes[s[0]] {
+				r, w := utf8.DecodeRuneInString(s)
+				if !set.confirms(r) {
+					break
+				}
+				s = s[w:]
+			}
+			for end && s != "" && set.bytes[s[len(s)-1]] {
+				r, w := utf8.DecodeLastRuneInString(s)
+				if !set.confirms(r) {
+					break
+				}
+				s = s[:len(s)-w]
+			}
+			return s
+		})
+	})
+}
+
+// characterSet has the characters of a string. The zero value has none.
+type characterSet struct {
+	text  []byte
+	bytes [256]bool // those of ASCII that are members, and all others if a member is not ASCII
+}
+
+func (c *characterSet) choose(characters string) {
+	if characters == string(c.text) {
+		return
+	}
+	c.text = append(c.text[:0], characters...)
+	clear(c.bytes[:])
+	for _, b := range c.text {
+		c.bytes[min(b, utf8.RuneSelf)] = true
+	}
+	for b := utf8.RuneSelf; b < len(c.bytes) && c.bytes[utf8.RuneSelf]; b++ {
+		c.bytes[b] = true
+	}
+}
+
+// confirms reports whether a character is a member, given that one of its bytes is in c.bytes.
+func (c *characterSet) confirms(r rune) bool {
+	return r < utf8.RuneSelf || bytes.ContainsRune(c.text, r)
 }

@@ -2,9 +2,8 @@ package function
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"slices"
-	"sync"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
@@ -15,11 +14,67 @@ import (
 // width returns the number of bytes of the first character of s. s must not be empty. An invalid
 // byte counts as a character.
 func width(s string) int {
-	if s[0] < utf8.RuneSelf {
-		return 1
-	}
 	_, w := utf8.DecodeRuneInString(s)
 	return w
+}
+
+// wordAt returns the bytes of s from at on, up to eight. Missing ones are 0. s must have at least
+// eight bytes.
+func wordAt(s string, at int) uint64 {
+	from := min(at, len(s)-8)
+	return word(s, from) >> (8 * uint(at-from) & 63)
+}
+
+// advance passes up to n characters of s. It returns the number of their bytes, and how many of the
+// n are missing.
+func advance(s string, n int) (at, missing int) {
+	for n >= 8 && at+8 <= len(s) && word(s, at)&highBits == 0 {
+		at += 8
+		n -= 8
+	}
+	for n > 0 && at < len(s) {
+		switch c := s[at]; {
+		case c < utf8.RuneSelf && len(s) >= 8:
+			ascii := min(bits.TrailingZeros64(wordAt(s, at)&highBits)/8, n, len(s)-at)
+			at += ascii
+			n -= ascii
+			continue
+		case c-0xc2 < 0xe0-0xc2 && at+1 < len(s) && !utf8.RuneStart(s[at+1]):
+			at += 2
+		default:
+			_, w := utf8.DecodeRuneInString(s[at:])
+			at += w
+		}
+		n--
+	}
+	return at, n
+}
+
+// beginsWithASCII reports whether s has at least eight bytes, and its first n, or eight if that is
+// more, are ASCII. n must be at most its length.
+func beginsWithASCII(s string, n int) bool {
+	if len(s) < 8 {
+		return false
+	}
+	all := word(s, max(n-8, 0))
+	for at := 0; at < n-8; at += 8 {
+		all |= word(s, at)
+	}
+	return all&highBits == 0
+}
+
+// offsetOf returns the number of bytes of the first n characters of s.
+func offsetOf(s string, n int64) int {
+	switch {
+	case n <= 0:
+		return 0
+	case n >= int64(len(s)):
+		return len(s)
+	case beginsWithASCII(s, int(n)):
+		return int(n)
+	}
+	at, _ := advance(s, int(n))
+	return at
 }
 
 // lastWidth returns the number of bytes of the last character of s. s must not be empty.
@@ -32,23 +87,18 @@ func lastWidth(s string) int {
 }
 
 // skip returns s without its first n characters.
-func skip(s string, n int64) string {
-	if n >= int64(len(s)) {
-		return ""
-	}
-	for ; n > 0 && s != ""; n-- {
-		s = s[width(s):]
-	}
-	return s
-}
+func skip(s string, n int64) string { return s[offsetOf(s, n):] }
 
 // take returns the first n characters of s.
-func take(s string, n int64) string { return s[:len(s)-len(skip(s, n))] }
+func take(s string, n int64) string { return s[:offsetOf(s, n)] }
 
 // takeLast returns the last n characters of s.
 func takeLast(s string, n int64) string {
 	if n >= int64(len(s)) {
 		return s
+	}
+	if tail := s[max(len(s)-int(max(n, 8)), 0):]; n > 0 && beginsWithASCII(tail, len(tail)) {
+		return s[len(s)-int(n):]
 	}
 	rest := s
 	for ; n > 0 && rest != ""; n-- {
@@ -59,24 +109,39 @@ func takeLast(s string, n int64) string {
 
 // length returns the number of characters of s.
 func length(s string) int64 {
-	ascii := 0
-	for ascii+16 <= len(s) && (word(s, ascii)|word(s, ascii+8))&highBits == 0 {
-		ascii += 16
+	if beginsWithASCII(s, len(s)) {
+		return int64(len(s))
 	}
-	if end := len(s); end >= 16 && end-ascii < 16 && (word(s, end-16)|word(s, end-8))&highBits == 0 {
-		return int64(end)
+	_, missing := advance(s, len(s))
+	return int64(len(s) - missing)
+}
+
+// validLength is length for valid UTF-8. It counts the bytes that continue no character.
+func validLength(s string) int64 {
+	if len(s) < 8 {
+		return int64(utf8.RuneCountInString(s))
 	}
-	return int64(ascii + utf8.RuneCountInString(s[ascii:]))
+	n := len(s)
+	for at := 0; at < len(s); at += 8 {
+		w := wordAt(s, at)
+		n -= int(w &^ (w << 1) >> 7 & lowBits * lowBits >> 56)
+	}
+	return int64(n)
 }
 
 // lengths is LENGTH. It looks at the text of several strings at once, as most have only ASCII.
 var lengths = Overload{Args: []column.Type{column.String}, Result: column.Int, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 	to := out.Int
-	for strs := range slices.Chunk(args[0].Strings()[:len(to)], 16) {
-		ascii := match.AdjacentASCII(strs)
-		for i, s := range strs {
-			to[i] = int64(len(s))
-			if !ascii {
+	for strs := range slices.Chunk(args[0].Strings()[:len(to)], 64) {
+		switch {
+		case match.AdjacentASCII(strs):
+			byteCounts(to, strs)
+		case match.AdjacentUTF8(strs):
+			for i, s := range strs {
+				to[i] = validLength(s)
+			}
+		default:
+			for i, s := range strs {
 				to[i] = length(s)
 			}
 		}
@@ -89,71 +154,3 @@ const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // of the bytes
 
 // word returns eight bytes of s.
 func word(s string, at int) uint64 { return binary.LittleEndian.Uint64([]byte(s[at : at+8])) }
-
-// letterCase is a conversion to upper or lower case.
-type letterCase struct {
-	first byte // of the ASCII letters that it changes
-	to    func(rune) rune
-	// pairs has, for each character of two bytes, those of its result, or 0 if these are not two.
-	pairs func() *[1 << 11]uint16
-}
-
-var toUpper, toLower = newLetterCase('a', unicode.ToUpper), newLetterCase('A', unicode.ToLower)
-
-func newLetterCase(first byte, to func(rune) rune) *letterCase {
-	return &letterCase{first, to, sync.OnceValue(func() *[1 << 11]uint16 {
-		pairs := new([1 << 11]uint16)
-		for r := rune(utf8.RuneSelf); int(r) < len(pairs); r++ {
-			if s := string(to(r)); len(s) == 2 {
-				pairs[r] = uint16(s[0]) | uint16(s[1])<<8
-			}
-		}
-		return pairs
-	})}
-}
-
-// append appends s in this case. Invalid bytes do not change.
-func (l *letterCase) append(dst []byte, s string) ([]byte, error) {
-	var pairs *[1 << 11]uint16
-	for i, a := 0, l.first; i < len(s); {
-		c := s[i]
-		switch {
-		case c >= utf8.RuneSelf:
-			if pairs == nil {
-				pairs = l.pairs()
-			}
-			if c&0xe0 == 0xc0 && i+1 < len(s) && s[i+1]&0xc0 == 0x80 {
-				if p := pairs[int(c&0x1f)<<6|int(s[i+1]&0x3f)]; p != 0 {
-					dst, i = append(dst, byte(p), byte(p>>8)), i+2
-					continue
-				}
-			}
-			_, n := utf8.DecodeRuneInString(s[i:])
-			dst, i = appendMapped(dst, s[i:i+n], l.to), i+n
-		case i+8 <= len(s) && word(s, i)&highBits == 0:
-			w := word(s, i)
-			letters := (w + uint64(0x80-a)*lowBits) &^ (w + uint64(0x80-a-26)*lowBits) & highBits
-			dst, i = binary.LittleEndian.AppendUint64(dst, w^letters>>2), i+8
-		default:
-			if c-a < 26 {
-				c ^= 'a' - 'A'
-			}
-			dst, i = append(dst, c), i+1
-		}
-	}
-	return dst, nil
-}
-
-// appendMapped appends s with f applied to every character. Invalid bytes do not change.
-func appendMapped(dst []byte, s string, f func(rune) rune) []byte {
-	for i := 0; i < len(s); {
-		r, w := utf8.DecodeRuneInString(s[i:])
-		if r == utf8.RuneError && w == 1 {
-			dst = append(dst, s[i])
-		} else {
-			dst = utf8.AppendRune(dst, f(r))
-		}
-		i += w
-	}
-	return dst
-}

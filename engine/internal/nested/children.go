@@ -2,6 +2,7 @@ package nested
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -215,6 +216,38 @@ func (t *Texts) Add(s string) {
 	t.AddNull()
 	row := t.Len() - 1
 	t.valid[row>>3] |= 1 << (row & 7)
+}
+
+// AddParts adds the parts of s between separators.
+func (t *Texts) AddParts(s, separator string) {
+	if len(separator) != 1 {
+		for part := range strings.SplitSeq(s, separator) {
+			t.Add(part)
+		}
+		return
+	}
+	t.Grow(1, 0)
+	row, text, ends := t.Len(), t.text, t.ends
+	for i := strings.IndexByte(s, separator[0]); i >= 0; i = strings.IndexByte(s, separator[0]) {
+		text, s = append(text, s[:i]...), s[i+1:]
+		ends = append(ends, int32(len(text)))
+	}
+	t.text = append(text, s...)
+	t.ends = append(ends, int32(len(t.text)))
+	for end := t.Len(); row < end; row = row&^7 + 8 {
+		if row&7 == 0 {
+			t.valid = append(t.valid, 0)
+		}
+		t.valid[row>>3] |= byte((1<<min(end-row, 8) - 1) << (row & 7))
+	}
+}
+
+// Grow makes room for n more strings, which have some bytes in all.
+func (t *Texts) Grow(n, bytes int) {
+	if t.ends == nil {
+		t.ends = []int32{0}
+	}
+	t.ends, t.text = slices.Grow(t.ends, n), slices.Grow(t.text, bytes)
 }
 
 // AddNull adds a NULL.

@@ -73,6 +73,11 @@ func (n *nativeCall) convertArg(i int) bool {
 		}
 		return ok
 	}
+	if i == 0 && n.text.Func.ParsesTimes(n.text.Overload) {
+		sample, ok := n.text.Func.SampleDate(n.row[1].Str)
+		n.row[0] = column.StringValue(sample)
+		return ok
+	}
 	if !isTime {
 		n.row[i], _ = column.IntValue(1).As(x.Type())
 		return x.Type() != column.String
@@ -169,7 +174,7 @@ func (n *nativeCall) firstTime() int {
 	return -1
 }
 
-// makesTimes reports whether e has a call that makes times of numbers, or formats them.
+// makesTimes reports whether e has a call that makes times of numbers, or parses or formats them.
 func makesTimes(e Expr) bool {
 	return anySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
@@ -177,7 +182,7 @@ func makesTimes(e Expr) bool {
 			return false
 		}
 		_, o := c.Func.Native(c.Overload)
-		return c.Func == function.TimeText || o != nil && !slices.Contains(c.Overload.Args, column.String)
+		return c.Func == function.TimeText || c.Func.ParsesTimes(c.Overload) || o != nil && !slices.Contains(c.Overload.Args, column.String)
 	})
 }
 
@@ -207,6 +212,21 @@ func OnText(c *Call) *Call {
 func WithoutNative(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		return MapExprs(n, func(e Expr) Expr { return rewrite(e, withoutNative) })
+	})
+}
+
+// WithoutNativeParsers is WithoutNative for only the functions that parse times.
+func WithoutNativeParsers(n Node) Node {
+	onText := func(e Expr) Expr {
+		if c, ok := e.(*Call); ok {
+			if f, o := c.Func.OnText(c.Overload); f != nil && f.ParsesTimes(o) {
+				return withoutNative(e)
+			}
+		}
+		return e
+	}
+	return Transform(n, func(n Node) Node {
+		return MapExprs(n, func(e Expr) Expr { return rewrite(e, onText) })
 	})
 }
 
