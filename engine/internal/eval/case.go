@@ -19,7 +19,14 @@ type caseOf struct {
 	undecided, taken []int32
 	places           []int32
 	nested           nestedBranches
+
+	makeMasks func() []mask // nil once it was called
+	masks     []mask        // of the first conditions
+	left, met bitmap
 }
+
+// minMasked is the number of rows from which masks are faster than vectors.
+const minMasked = 64
 
 // code is a string constant of a CASE.
 type code struct {
@@ -37,6 +44,9 @@ func (c compiler) caseOf(e *plan.Case) node {
 	}
 	results = append(results, e.Else)
 	n.conds = c.compileAll(conds)
+	if !c.plain {
+		n.makeMasks = func() []mask { return c.p.leadingMasks(conds) }
+	}
 	for _, x := range results {
 		if mayBeNested(x) {
 			n.results = append(n.results, c.compileNested(x))
@@ -86,13 +96,13 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 	} else {
 		n.out.Reset(n.typ, b.Len())
 	}
-	n.undecided = allRows(n.undecided, b.Len())
 	n.nested.reset()
-	for i, cond := range n.conds {
-		if len(n.undecided) == 0 {
-			break
-		}
-		v, whole, err := n.evaluate(cond, n.safeConds[i], b, n.undecided)
+	done, err := n.takeMasked(b)
+	if err != nil {
+		return nil, err
+	}
+	for i := done; i < len(n.conds) && len(n.undecided) > 0; i++ {
+		v, whole, err := n.evaluate(n.conds[i], n.safeConds[i], b, n.undecided)
 		if err != nil {
 			return nil, err
 		}
@@ -108,10 +118,45 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 	return &n.out, nil
 }
 
+// leadingMasks returns the masks of the first conditions, up to one that has none.
+func (p *Program) leadingMasks(conds []plan.Expr) (masks []mask) {
+	for _, e := range conds {
+		m := p.conjunction(e, false)
+		if m == nil {
+			break
+		}
+		masks = append(masks, m)
+	}
+	return masks
+}
+
+// takeMasked computes the first branches, whose conditions can work on encoded data as those of a
+// filter do. It returns their number, and sets n.undecided.
+func (n *caseOf) takeMasked(b *vector.Batch) (done int, err error) {
+	if n.makeMasks != nil && b.Len() >= minMasked {
+		n.masks, n.makeMasks = n.makeMasks(), nil
+	}
+	n.left = n.left.ones(b.Len())
+	for ; done < len(n.masks) && !n.left.none() && n.masks[done].ready(b); done++ {
+		n.met = append(n.met[:0], n.left...)
+		n.masks[done].narrow(b, n.met)
+		for i, word := range n.met {
+			n.left[i] &^= word
+		}
+		n.taken = n.met.rows(n.taken)
+		if err := n.take(b, done, n.taken); err != nil {
+			return 0, err
+		}
+	}
+	n.undecided = n.left.rows(n.undecided)
+	return done, nil
+}
+
 // evaluate evaluates x for some rows of b, or for all rows if that is safe and not much more work.
 // whole says which: if true, row r of b is row r of the result; if false, row rows[k] is row k.
 func (n *caseOf) evaluate(x node, safe bool, b *vector.Batch, rows []int32) (v *vector.Vec, whole bool, err error) {
-	if whole = len(rows) == b.Len() || safe && 4*len(rows) >= b.Len(); !whole {
+	_, same := x.(*constant)
+	if whole = same || len(rows) == b.Len() || safe && 4*len(rows) >= b.Len(); !whole {
 		n.sub.Sub(b, rows)
 		b = &n.sub
 	}
@@ -129,11 +174,9 @@ func (n *caseOf) split(v *vector.Vec, whole bool) {
 			at = int(row)
 		}
 		n.taken[taken], n.undecided[left] = row, row
-		if v.Bool[at] && (v.Null == nil || !v.Null[at]) {
-			taken++
-		} else {
-			left++
-		}
+		met := int(bit(v.Bool[at]) &^ bit(v.IsNull(at))) // a branch would often be mispredicted
+		taken += met
+		left += 1 - met
 	}
 	n.taken, n.undecided = n.taken[:taken], n.undecided[:left]
 }

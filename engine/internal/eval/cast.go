@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"math"
 	"strconv"
 	"strings"
 
@@ -85,7 +84,7 @@ func bit(b bool) int64 {
 
 // roundInt rounds half away from zero. ok is false if the result does not fit an INT.
 func roundInt(f float64) (i int64, ok bool) {
-	f = math.Round(f)
+	f = function.Round(f)
 	if !(f >= -1<<63 && f < 1<<63) {
 		return 0, false
 	}
@@ -112,7 +111,7 @@ func castString(out, v *vector.Vec) {
 		case column.Bool:
 			out.Str[i] = strconv.FormatBool(v.Bool[i])
 		case column.Int:
-			out.SetTail(i, strconv.AppendInt(out.Tail(), v.Int[i], 10))
+			out.SetTail(i, function.AppendInt(out.Tail(), v.Int[i]))
 		case column.Float:
 			out.SetTail(i, column.AppendFloat(out.Tail(), v.Float[i]))
 		}
@@ -124,7 +123,9 @@ func castFromString(out, v *vector.Vec) {
 	commas := false
 	for i, s := range v.Strings() {
 		ok := true
-		s = strings.Trim(s, " \t\r\n")
+		if s != "" && min(s[0], s[len(s)-1]) <= ' ' {
+			s = strings.Trim(s, " \t\r\n")
+		}
 		switch out.Type {
 		case column.Bool:
 			out.Bool[i], ok = function.ParseBool(s)

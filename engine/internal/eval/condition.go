@@ -331,7 +331,11 @@ func (p *Program) conjunction(e plan.Expr, negate bool) mask {
 	if !ok || l.Or != negate {
 		return nil
 	}
-	c, ok := p.andCondition(l.Args, negate).(*andCondition)
+	and := p.andCondition(l.Args, negate)
+	if one, ok := and.(*masked); ok { // as for BETWEEN
+		return one.mask
+	}
+	c, ok := and.(*andCondition)
 	if !ok || len(c.rest) > 0 {
 		return nil
 	}

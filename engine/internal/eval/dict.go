@@ -3,6 +3,7 @@ package eval
 import (
 	"bytes"
 	"encoding/binary"
+	"maps"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -188,10 +189,17 @@ func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
 		}
 		c, ok := d.codes[s]
 		if !ok {
-			c, s, added = uint32(len(d.strs)), strings.Clone(s), added+len(s)
+			own := d.vals.Allocate(len(s))
+			copy(own, s)
+			c, s, added = uint32(len(d.strs)), unsafe.String(unsafe.SliceData(own), len(own)), added+len(s)
 			d.codes[s], d.strs = c, append(d.strs, s)
 		}
 		codes[i] = c
+	}
+	if d.stored == 0 && len(d.strs) == vector.Size { // all differ, so most of the others will
+		codes := make(map[string]uint32, min(d.dict.Len(), 1<<17))
+		maps.Copy(codes, d.codes)
+		d.codes = codes
 	}
 	return d.room.Take(added)
 }
@@ -204,6 +212,7 @@ type dictNode struct {
 	rowCost int // strings of a dictionary that are computed in the time of one row
 	values  *dictValues
 	last    *dictValue
+	byRows  bool       // the last result is that of inner
 	strs    vector.Vec // strings to compute values for
 	entries []string   // their memory
 	null    [1]bool
@@ -274,6 +283,7 @@ func dictOf(b *vector.Batch, col int) *column.Dict {
 }
 
 func (n *dictNode) eval(b *vector.Batch) (*vector.Vec, error) {
+	n.byRows = true
 	d := dictOf(b, n.col)
 	if d == nil {
 		return n.inner.eval(b)
@@ -282,6 +292,7 @@ func (n *dictNode) eval(b *vector.Batch) (*vector.Vec, error) {
 	if vals == nil {
 		return n.inner.eval(b)
 	}
+	n.byRows = false
 	in := b.Col(n.col)
 	n.out.Reset(vals.Type, len(in.Code))
 	switch vals.Type {

@@ -36,10 +36,11 @@ func (p *Program) New() *Evaluator { return &Evaluator{program: p} }
 
 // Evaluator evaluates one expression for one worker.
 type Evaluator struct {
-	program *Program
-	root    node         // made by the first Eval
-	cond    condition    // made by the first Filter or Count
-	and     *conjunction // counts the losses of cond; may be nil
+	program   *Program
+	root      node         // made by the first Eval
+	borrowing node         // made by the first EvalBorrowed
+	cond      condition    // made by the first Filter or Count
+	and       *conjunction // counts the losses of cond; may be nil
 }
 
 // New returns an Evaluator of e for one worker. Workers that evaluate the same expression should

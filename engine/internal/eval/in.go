@@ -13,6 +13,15 @@ type constants struct {
 	bools [2]bool
 	nums  set.Numbers // INT, or the bits of FLOAT
 	strs  map[string]struct{}
+	hints [256]bool // whether one of strs has this hint
+}
+
+// hint is a hash that needs no call.
+func hint(s string) uint8 {
+	if s == "" {
+		return 0
+	}
+	return uint8(len(s)) + 31*s[0] + 7*s[len(s)/2] + 73*s[len(s)-1]
 }
 
 // newSet returns the values of list, which must have type t.
@@ -36,6 +45,7 @@ func newSet(t column.Type, list []column.Value) *constants {
 		s.strs = make(map[string]struct{}, len(list))
 		for _, v := range list {
 			s.strs[v.Str] = struct{}{}
+			s.hints[hint(v.Str)] = true
 		}
 	}
 	return s
@@ -62,7 +72,10 @@ func (s *constants) find(r []bool, v *vector.Vec) {
 		}
 	case column.String:
 		for i, x := range v.Strings() {
-			_, r[i] = s.strs[x]
+			r[i] = false
+			if s.hints[hint(x)] {
+				_, r[i] = s.strs[x]
+			}
 		}
 	}
 }

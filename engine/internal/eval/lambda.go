@@ -18,7 +18,7 @@ func (c compiler) lambda(e *plan.Call) node {
 		n.elements.SetCols(rows, cols)
 		return body.eval(&n.elements)
 	}})
-	n.call = c.call(e, kernel)
+	n.call = c.call(e, e.Args, kernel)
 	return n
 }
 

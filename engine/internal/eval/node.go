@@ -73,7 +73,7 @@ func (c compiler) op(e plan.Expr) node {
 		if e.Body != nil {
 			return c.lambda(e)
 		}
-		return c.call(e, e.Overload.Kernel())
+		return c.fused(e)
 	case *plan.Cast:
 		if e.X.Type() == e.To {
 			return c.compileNested(e.X)
@@ -286,40 +286,50 @@ func (n *constant) fill(rows int) {
 
 // call applies a function.
 type call struct {
-	f      *function.Func
-	o      *function.Overload
-	kernel function.Kernel
-	nodes  []node
-	args   []*vector.Vec
-	out    vector.Vec
-	lost   *reporter // may be nil
+	f       *function.Func
+	o       *function.Overload
+	kernel  function.Kernel
+	nodes   []node
+	args    []*vector.Vec
+	out     vector.Vec
+	lost    *reporter // may be nil
+	forgets bool
 }
 
-func (c compiler) call(e *plan.Call, kernel function.Kernel) *call {
-	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), args: make([]*vector.Vec, len(e.Args))}
+// call returns the node that computes e with a kernel, which takes args.
+func (c compiler) call(e *plan.Call, args []plan.Expr, kernel function.Kernel) *call {
+	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), forgets: forgets(e), args: make([]*vector.Vec, len(args))}
 	if !e.Overload.Nested {
-		n.nodes = c.compileAll(e.Args)
+		n.nodes = c.compileAll(args)
 		return n
 	}
-	for _, x := range e.Args {
+	for _, x := range args {
 		n.nodes = append(n.nodes, c.compileNested(x))
 	}
 	return n
 }
 
 func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {
-	same := n.f.Varies != function.PerRow
-	if b.Stop != nil {
-		if err := b.Stop(); err != nil {
-			return nil, err
-		}
+	if err := n.evalArgs(b); err != nil {
+		return nil, err
 	}
-	for i, a := range n.nodes {
-		v, err := a.eval(b)
-		if err != nil {
-			return nil, err
-		}
-		n.args[i] = v
+	return n.apply(b)
+}
+
+func (n *call) evalArgs(b *vector.Batch) (err error) {
+	if b.Stop != nil {
+		err = b.Stop()
+	}
+	for i := 0; i < len(n.nodes) && err == nil; i++ {
+		n.args[i], err = n.nodes[i].eval(b)
+	}
+	return err
+}
+
+// apply computes the function of n.args.
+func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
+	same := n.f.Varies != function.PerRow
+	for _, v := range n.args {
 		same = same && v.Const
 	}
 	n.out.Reset(n.o.Result, b.Len())
@@ -343,5 +353,8 @@ func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {
 		n.lost.report(b, &n.out, n.args...)
 	}
 	n.out.Const = same && b.Len() > 0
+	if n.forgets && n.out.IsOwn() {
+		n.recycleArgs()
+	}
 	return &n.out, nil
 }

@@ -2,6 +2,7 @@ package group
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -150,6 +151,11 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 		return f.updateRanks(v, w, p, off)
 	}
 	text := v.Texts(&w.strBuf)
+	oneGroup := len(off) >= 64 && slices.Equal(off[1:], off[:len(off)-1])
+	w.operands[f.args[0]].KeepsFew = oneGroup
+	if oneGroup {
+		text, off = text[f.best(text[:len(off)]):], off[:1]
+	}
 	strs.prefetch(p, off)
 	for i, o := range off {
 		if p[o] == 0 || f.better(text[i], strs.value(p[o])) {
@@ -185,6 +191,20 @@ func (f *extremeString) updateRanks(v *key.Values, w *Worker, p []uint64, off []
 		}
 	}
 	return nil
+}
+
+// best returns the index of the best of some strings. Most lose by their first byte.
+func (f *extremeString) best(text []string) (at int) {
+	best, flip := text[0], byte(0)
+	if f.reverse {
+		flip = 0xff
+	}
+	for i, s := range text {
+		if (s == "" || best == "" || s[0]^flip >= best[0]^flip) && f.better(s, best) {
+			best, at = s, i
+		}
+	}
+	return at
 }
 
 func (f *extremeString) better(a, b string) bool {

@@ -24,6 +24,8 @@ type Operand struct {
 	Rows []int32
 	// Borrowed is as in a vector.Vec.
 	Borrowed bool
+	// KeepsFew lets computed strings be Borrowed, too, so that their memory is reused.
+	KeepsFew bool
 
 	col             int // column of the input, or -1
 	eval            *eval.Evaluator
@@ -70,11 +72,16 @@ func (o *Operand) Load(b *vector.Batch) error {
 	}
 	o.loaded, o.array = true, nil
 	if o.col < 0 {
-		v, err := o.eval.Eval(b)
+		evaluate := o.eval.Eval
+		if o.KeepsFew {
+			evaluate = o.eval.EvalBorrowed
+		}
+		v, err := evaluate(b)
 		if err != nil {
 			return err
 		}
 		o.fromVec(v)
+		o.Borrowed = o.Borrowed || o.KeepsFew && v.Dict == nil
 		return nil
 	}
 	a, lo, sel, ok := b.Array(o.col)
