@@ -90,7 +90,8 @@ func rangeStarts(sets []*syntax.Inst) (starts []rune) {
 		for i, r := range in.Rune {
 			starts = append(starts, r+rune(i%2))
 		}
-		if r := in.Rune[0]; len(in.Rune) == 1 {
+		if len(in.Rune) == 1 {
+			r := in.Rune[0]
 			starts = append(starts, r+1)
 			for other := unicode.SimpleFold(r); other != r; other = unicode.SimpleFold(other) {
 				starts = append(starts, other, other+1)
