@@ -17,6 +17,7 @@ type content struct {
 	cached    atomic.Uint64                 // part of the keys of cached arrays, which refer to these dictionaries
 	fetched   atomic.Pointer[storage.Cache] // has its arrays from other nodes; nil before the first
 	live      atomic.Pointer[storage.Cache] // has the live rows of its chunks with deletions; likewise
+	filters   atomic.Pointer[keyFilters]    // has its Bloom filters; likewise
 	dictsOnce sync.Once                     // sets dicts when rows were appended to the table
 	dicts     *sharedDicts
 }
@@ -51,6 +52,9 @@ func (c *content) release() error {
 		if cache != nil {
 			cache.Invalidate(map[uint64]bool{c.cached.Load(): true})
 		}
+	}
+	if filters := c.filters.Load(); filters != nil {
+		filters.forget(c)
 	}
 	return c.values.Close()
 }

@@ -6,6 +6,7 @@ var (
 	_ contract.LeafTable    = (*Table)(nil)
 	_ contract.CursorTable  = (*Table)(nil)
 	_ contract.RangeTable   = (*Table)(nil)
+	_ contract.KeyTable     = (*Table)(nil)
 	_ contract.HintedCursor = (*cursor)(nil)
 )
 

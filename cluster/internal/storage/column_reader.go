@@ -47,7 +47,7 @@ func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, 
 	if !lookUp && !l.isPacked() {
 		return nil, nil
 	}
-	if l.reads.Add(cost) >= smallReads && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
+	if !task.IsOnce(ctx) && l.reads.Add(cost) >= smallReads && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
 		return nil, nil
 	}
 	r.unpacker.Reuse = true

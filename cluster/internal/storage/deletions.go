@@ -35,6 +35,28 @@ func (d *Deletions) Rows(live []int32) []int32 {
 	return rows
 }
 
+// LiveNumbers is the inverse of Rows, and leaves out deleted rows. It overwrites rows. d may be nil.
+func (d *Deletions) LiveNumbers(rows []int32) []int32 {
+	if d == nil {
+		return rows
+	}
+	live := rows[:0]
+	word, before := 0, 0 // the deleted rows in the earlier words
+	for _, r := range rows {
+		for ; word < min(int(r>>6), len(d.Bits)); word++ {
+			before += bits.OnesCount64(d.Bits[word])
+		}
+		deleted := before
+		if word < len(d.Bits) {
+			deleted += bits.OnesCount64(d.Bits[word] & (1<<(r&63) - 1))
+		}
+		if !d.Has(int(r)) {
+			live = append(live, r-int32(deleted))
+		}
+	}
+	return live
+}
+
 // Live returns the live rows among the n rows from lo on, counted from lo.
 func (d *Deletions) Live(lo, n int) []int32 {
 	rows := make([]int32, 0, n)

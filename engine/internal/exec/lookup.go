@@ -116,6 +116,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	}
 	scan := *l.scan
 	scan.Table = t
+	search := searchKeys(&scan, values)
 	left, searched, found := l.limit, 0, 0
 	for chunk, chunks := 0, t.Chunks(); chunk < chunks && left > 0 && key.Valid; chunk++ {
 		if _, listed := slices.BinarySearch(scan.Chunks, chunk); !listed && scan.Chunks != nil {
@@ -124,22 +125,28 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if s := scan.Stats(chunk, l.key); s.Min.Valid && key.Compare(s.Min) < 0 || s.Max.Valid && key.Compare(s.Max) > 0 {
 			continue
 		}
-		if searched += t.ChunkRows(chunk); searched > lookupSearched || !fitsStatement(ctx, &scan, chunk, scan.Cols[l.key]) {
-			return nil, ErrNoLookup
+		probe := probeKeys(ctx, search, chunk)
+		if probe == contract.NoFilter || probe == contract.FilterDue {
+			searched += t.ChunkRows(chunk)
 		}
-		keys, err := scan.Column(ctx, chunk, l.key)
+		switch {
+		case searched > lookupSearched:
+			return nil, ErrNoLookup
+		case probe == contract.KeysAbsent:
+			continue
+		case probe == contract.NoFilter:
+			err = w.scanChunk(ctx, &scan, chunk, l.key, key)
+		default:
+			err = w.searchChunk(ctx, &scan, search, chunk, l.key, key)
+		}
 		if err != nil {
 			return nil, err
 		}
-		w.rows = rowsWithKey(w.rows[:0], keys.Texts(), key)
 		if found += len(w.rows); found > lookupFound {
 			return nil, ErrNoLookup
 		}
 		if len(w.rows) == 0 {
 			continue
-		}
-		if err := w.open(ctx, &scan, chunk); err != nil {
-			return nil, err
 		}
 		b, err := l.result(w, values, left)
 		if err != nil {
@@ -154,6 +161,41 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	}
 	l.workers.Put(w)
 	return result, nil
+}
+
+// scanChunk finds and opens the rows of a chunk in which column i of the scan equals key.
+func (w *lookupWorker) scanChunk(ctx context.Context, scan *plan.Scan, chunk, i int, key column.Value) error {
+	if !fitsStatement(ctx, scan, chunk, scan.Cols[i]) {
+		return ErrNoLookup
+	}
+	keys, err := scan.Column(ctx, chunk, i)
+	if err != nil {
+		return err
+	}
+	w.rows = rowsWithKey(w.rows[:0], keys.Texts(), key)
+	if len(w.rows) == 0 || len(w.rows) > lookupFound {
+		return nil
+	}
+	return w.open(ctx, scan, chunk)
+}
+
+// searchChunk is scanChunk with the Bloom filter of the chunk.
+func (w *lookupWorker) searchChunk(ctx context.Context, scan *plan.Scan, search contract.KeySearch, chunk, i int, key column.Value) error {
+	rows, ok := search.Rows(ctx, chunk)
+	w.rows = w.rows[:0]
+	switch {
+	case !ok:
+		return w.scanChunk(ctx, scan, chunk, i, key)
+	case len(rows) == 0:
+		return nil
+	case len(rows) > lookupFound || !FitsUnpacked(ctx, sizeOfRows(scan, chunk, len(rows))):
+		return ErrNoLookup
+	}
+	if err := readFound(ctx, scan, search, chunk, rows, w.arrays); err != nil {
+		return err
+	}
+	w.rows = rowsWithKey(w.rows, w.arrays[i].Texts(), key)
+	return nil
 }
 
 // open reads the arrays of a chunk, if the budget has room for them. Unless all are cached, it

@@ -31,6 +31,9 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 	if ok {
 		return 0, false
 	}
+	if search := searchKeys(s, nil); search != nil && search.UniqueKeys() > 0 {
+		return min(1, float64(search.UniqueKeys())/float64(s.Rows())), true
+	}
 	all, some := s.ChunkList(), *s
 	some.Chunks = make([]int, min(len(all), sampleWindows))
 	if s.Table.Traits().ReadsFile {

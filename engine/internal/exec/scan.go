@@ -33,7 +33,8 @@ type scan struct {
 
 	// For chunks that are not cached; see scan_stages.go.
 	table    contract.CursorTable
-	all      []int // the indexes of the columns
+	keys     contract.KeySearch // may be nil
+	all      []int              // the indexes of the columns
 	stages   []*stage
 	complete bool  // the stages are all of the filter
 	sharers  int   // workers that read a chunk together
@@ -51,6 +52,7 @@ type scanMorsel struct {
 	chunk, lo, n int
 	seq          uint64
 	staged       *stagedChunk // nil if the chunk is cached
+	searched     bool         // it is a whole chunk, whose Bloom filter chooses the rows
 }
 
 type scanWorker struct {
@@ -72,7 +74,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if chunks := q.opt.Chunks[node]; chunks != nil {
 		own = own.Within(chunks)
 	}
-	src := newScan(own.WithRuntimeFilter(), q.opt, n != node)
+	src := newScan(q.ctx, own.WithRuntimeFilter(), q.opt, n != node)
 	defer func() {
 		for _, c := range src.cursors {
 			c.Close()
@@ -97,7 +99,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	return q.run(n, src, s)
 }
 
-func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
+func newScan(ctx context.Context, n *plan.Scan, o Options, rowIDs bool) *scan {
 	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
 	s.table, _ = n.Table.(contract.CursorTable)
 	if n.Filter != nil {
@@ -106,21 +108,27 @@ func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 	for i := range n.Cols {
 		s.all = append(s.all, i)
 	}
+	s.keys = searchKeys(n, nil)
 	for _, c := range n.ChunkList() {
+		probe := probeKeys(ctx, s.keys, c)
+		if probe == contract.KeysAbsent {
+			continue
+		}
+		searched := probe != contract.NoFilter
 		rows, most := n.Table.ChunkRows(c), morselRows
 		s.total += int64(rows)
 		var staged *stagedChunk
-		if rowIDs || !s.cached(c, s.all) {
+		if rowIDs || searched || !s.cached(c, s.all) {
 			if s.sharers == 0 {
 				s.planStages(c, len(n.ChunkList()))
 			}
-			if s.sharers == 1 {
+			if s.sharers == 1 || searched {
 				most = max(rows, 1)
 			}
 			staged = &stagedChunk{morsels: (rows + most - 1) / most}
 		}
 		for lo := 0; lo < rows; lo += most {
-			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts)), staged: staged})
+			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts)), staged: staged, searched: searched})
 		}
 	}
 	return s
@@ -177,6 +185,11 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		return nil
 	}
 	s.prepare(sw, push)
+	if p.searched {
+		if done, err := s.readSearched(ctx, sw, p); done {
+			return err
+		}
+	}
 	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, p.chunk, s.node.Cols...), len(s.workers), sharers)
 	if !whole {
 		return s.readRanges(ctx, sw, p)

@@ -1,0 +1,120 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/bloom"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// A keySearch reads from the pieces themselves. It neither merges their dictionaries nor copies the
+// live rows of a chunk, since each change of the table would make it do so again.
+
+// rowHasher has the buffers for hashing the keys in a piece.
+type rowHasher struct {
+	cursor *cursor
+	hashes []uint64
+}
+
+// build returns the filter of a chunk, or nil if the budget has no room for its keys or they cannot
+// be read. The scan then reports the damage.
+func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
+	at, memory := s.table.locate(chunk, 0), s.table.stored.node.memory
+	size := 8 * int64(at.piece.ChunkRows(at.chunk))
+	for _, c := range s.conditions {
+		size += at.piece.UnpackedSize(at.chunk, s.table.locate(chunk, c.Col).col)
+	}
+	if size > unpackedBytes(memory)/4 || memory.Grow(size, "the keys of a chunk") != nil {
+		return nil
+	}
+	defer memory.Shrink(size)
+	h, _ := s.hashers.Get().(*rowHasher)
+	if h == nil || h.cursor.table != at.piece {
+		h = &rowHasher{cursor: at.piece.newCursor()}
+	}
+	defer s.hashers.Put(h)
+	h.hashes = append(h.hashes[:0], make([]uint64, at.piece.ChunkRows(at.chunk))...)
+	if !s.hashRows(ctx, h, chunk, nil) {
+		return nil
+	}
+	return bloom.New(h.hashes)
+}
+
+// withoutFalseMatches returns those of some stored rows whose whole hash is that of a key.
+func (s *keySearch) withoutFalseMatches(ctx context.Context, chunk int, rows []int32) []int32 {
+	at := s.table.locate(chunk, 0)
+	h := rowHasher{cursor: at.piece.newCursor(), hashes: make([]uint64, len(rows))}
+	h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))
+	if !s.hashRows(ctx, &h, chunk, rows) {
+		return rows
+	}
+	kept := rows[:0]
+	for i, row := range rows {
+		if _, found := slices.BinarySearch(s.hashes, h.hashes[i]); found {
+			kept = append(kept, row)
+		}
+	}
+	return kept
+}
+
+// hashRows adds the keys in some stored rows of a chunk to the hashes of h, or those in all if rows
+// is nil. It caches no array, and reports whether it could read them.
+func (s *keySearch) hashRows(ctx context.Context, h *rowHasher, chunk int, rows []int32) bool {
+	for _, c := range s.conditions {
+		at := s.table.locate(chunk, c.Col)
+		a, err := h.cursor.Read(task.Once(ctx), at.chunk, at.col, rows)
+		switch {
+		case err != nil:
+			return false
+		case c.TimeUnit == 0:
+			bloom.AddArray(h.hashes, a.Texts(), 1)
+		case a.HasNumbers() && timeUnit(a.Stats) != 0:
+			bloom.AddArray(h.hashes, a, timeUnit(a.Stats))
+		default:
+			return false
+		}
+	}
+	return true
+}
+
+func (s *keySearch) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
+	c := s.table.newCursor()
+	defer c.Close()
+	c.ownCodes = true
+	c.Expect(int64(s.table.ChunkRows(chunk)))
+	a, err := c.Read(ctx, chunk, col, rows)
+	if err != nil {
+		return nil, err
+	}
+	if a = a.Owned(); storage.IsCoded(a.Layout) && a.Dict.Len() > a.N {
+		return withOwnDict(a), nil
+	}
+	return a, nil
+}
+
+// withOwnDict returns a with a dictionary of only its strings, so that no operator sorts a large
+// one for a few rows.
+func withOwnDict(a *column.Array) *column.Array {
+	var strings []string
+	known, codes := map[string]uint32{}, make([]uint32, a.N)
+	for row := range codes {
+		if a.IsNull(row) {
+			continue
+		}
+		s := a.Value(row).Str
+		if _, ok := known[s]; !ok {
+			known[s] = uint32(len(strings))
+			strings = append(strings, s)
+		}
+		codes[row] = known[s]
+	}
+	if strings == nil {
+		strings = []string{""}
+	}
+	own := column.NarrowCodes(codes, a.Valid, column.NewDict(strings))
+	own.Stats, own.Transient = a.Stats, true
+	return own
+}

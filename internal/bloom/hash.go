@@ -1,0 +1,69 @@
+package bloom
+
+import (
+	"hash/maphash"
+	"math"
+	"math/bits"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+const golden = 0x9e3779b97f4a7c15 // 2⁶⁴ divided by the golden ratio
+
+var seed = maphash.MakeSeed()
+
+// Add returns the hash h with a further value. An INT is multiplied by unit first, so that times in
+// different units agree.
+func Add(h uint64, v column.Value, unit int64) uint64 {
+	switch v.Type {
+	case column.String:
+		return mix(h, maphash.String(seed, v.Str))
+	case column.Float:
+		return mix(h, floatBits(v.Float))
+	}
+	return mix(h, uint64(v.Int*unit))
+}
+
+// AddArray is Add for each row of a. If a has numbers in place of its strings, they count as INTs.
+// A NULL counts as an arbitrary value.
+func AddArray(hashes []uint64, a *column.Array, unit int64) {
+	switch a.Layout {
+	case column.Int8:
+		addInts(hashes, a.I8, unit)
+	case column.Int16:
+		addInts(hashes, a.I16, unit)
+	case column.Int32:
+		addInts(hashes, a.I32, unit)
+	case column.Int64:
+		addInts(hashes, a.I64, unit)
+	case column.Plain:
+		for row, h := range hashes {
+			hashes[row] = mix(h, maphash.Bytes(seed, a.Data[a.Off[row]:a.Off[row+1]]))
+		}
+	default:
+		for row, h := range hashes {
+			hashes[row] = Add(h, a.Value(row), unit)
+		}
+	}
+}
+
+func addInts[T kernel.Integer](hashes []uint64, numbers []T, unit int64) {
+	for row, h := range hashes {
+		hashes[row] = mix(h, uint64(int64(numbers[row])*unit))
+	}
+}
+
+// floatBits returns the same bits for 0 and -0, and for all NaNs.
+func floatBits(x float64) uint64 {
+	if x == 0 || math.IsNaN(x) {
+		return 0
+	}
+	return math.Float64bits(x)
+}
+
+func mix(h, x uint64) uint64 {
+	hi, lo := bits.Mul64(h^x^golden, golden)
+	hi, lo = bits.Mul64(hi^lo, golden)
+	return hi ^ lo
+}
