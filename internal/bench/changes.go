@@ -11,12 +11,13 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 )
 
 const (
 	changesName   = "changes/disk"
-	changedTable  = "CREATE TABLE t (id BIGINT%s, day DATE, kind VARCHAR, name VARCHAR, amount INTEGER, price DECIMAL(10, 2))"
+	changedTable  = "CREATE TABLE t (id BIGINT, day DATE, kind VARCHAR, name VARCHAR, amount INTEGER, price DECIMAL(10, 2)%s)"
 	changedGroups = "SELECT kind, COUNT(*), SUM(amount), SUM(price) FROM t GROUP BY kind"
 	// changedSums reads all columns, and notices a value that is in the wrong row.
 	changedSums = `SELECT kind, COUNT(*), SUM(id), SUM(amount * (1 + id % 7)), SUM(price), SUM(LENGTH(name) * (1 + id % 5)),
@@ -40,7 +41,8 @@ type change struct {
 	name, title string
 	sql         []string // is timed
 	each        bool     // the figures are those of one statement
-	keyed       bool     // the table has a primary key
+	key         tableKey // of the table
+	warmUp      []string // runs first, and is not timed
 	before      []string // if set, it makes the change, and sql is a query
 	check       string   // the query whose answers are compared, if not changedSums
 }
@@ -61,15 +63,15 @@ func (o options) changeCases() []change {
 	}
 	inserts := many(1000, func(i int) string { return insertRow(o.rows + i) })
 	few, groups := []string{"DELETE FROM t WHERE amount < 10"}, []string{changedGroups}
-	return []change{
+	cases := []change{
 		{name: "delete_row", title: "delete 1 row", sql: byID("DELETE FROM t"), each: true},
 		{name: "update_row", title: "update 1 row", sql: byID("UPDATE t SET amount = amount + 1"), each: true},
 		{name: "delete_few", title: "delete 1 %", sql: few},
 		{name: "delete_half", title: "delete 50 %", sql: []string{"DELETE FROM t WHERE amount < 500"}},
 		{name: "delete_oldest", title: "delete the oldest 10 % by date", sql: []string{"DELETE FROM t WHERE day < DATE '2024-04-10'"}},
 		{name: "update_tenth", title: "update one column in 10 %", sql: []string{"UPDATE t SET price = price + 1 WHERE amount < 100"}},
-		{name: "upsert_few", title: "upsert 1000 rows", sql: upsert(1000), keyed: true},
-		{name: "upsert_many", title: fmt.Sprintf("upsert %d rows", o.rows/10), sql: upsert(max(o.rows/10, 1)), keyed: true},
+		{name: "upsert_few", title: "upsert 1000 rows", sql: upsert(1000), key: idKey},
+		{name: "upsert_many", title: fmt.Sprintf("upsert %d rows", o.rows/10), sql: upsert(max(o.rows/10, 1)), key: idKey},
 		{name: "transaction", title: fmt.Sprintf("%d INSERTs in a transaction", len(inserts)),
 			sql: slices.Concat([]string{"BEGIN"}, inserts, []string{"COMMIT"})},
 		{name: "add_column", title: "ADD COLUMN", sql: []string{"ALTER TABLE t ADD COLUMN stock INTEGER DEFAULT 7"},
@@ -77,6 +79,10 @@ func (o options) changeCases() []change {
 		{name: "group_first", title: "GROUP BY after deleting 1 %", before: few, sql: groups, check: changedGroups},
 		{name: "group_again", title: "the same again", before: slices.Concat(few, groups, groups), sql: groups, check: changedGroups},
 	}
+	for _, key := range randomKeys {
+		cases = append(cases, o.randomKeyCases(key)...)
+	}
+	return cases
 }
 
 // changes measures the statements that change a table, and a simulated day.
@@ -128,7 +134,12 @@ func (o options) changeRow(ctx context.Context, sides []side, c change) ([]strin
 	for i, side := range sides {
 		for round := range o.runs {
 			var s sample
-			err := o.onFreshTable(ctx, side, c.keyed, func(w *worker) (err error) {
+			err := o.onFreshTable(ctx, side, c.key, func(w *worker) (err error) {
+				if c.warmUp != nil {
+					if _, err := w.run(ctx, job{SQL: c.warmUp}); err != nil {
+						return err
+					}
+				}
 				if c.before == nil {
 					s, err = w.run(ctx, o.completely(side, c.sql))
 				} else if _, err = w.run(ctx, o.completely(side, c.before)); err == nil {
@@ -180,9 +191,9 @@ func (o options) inFolder(side side, folder string) *worker {
 }
 
 // makeTable makes a folder with the table t, unless it exists.
-func (o options) makeTable(ctx context.Context, side side, folder string, keyed bool, insert string) error {
-	statements := []string{fmt.Sprintf(changedTable, map[bool]string{true: " PRIMARY KEY"}[keyed]), insert}
-	if keyed && !side.Duck {
+func (o options) makeTable(ctx context.Context, side side, folder string, key tableKey, insert string) error {
+	statements := []string{fmt.Sprintf(changedTable, key.definition), insert}
+	if key.definition != "" && !side.Duck {
 		statements = slices.Insert(statements, 0, "SET constraints = true")
 	}
 	return makeOnce(folder, func(folder string) error {
@@ -195,9 +206,9 @@ func (o options) makeTable(ctx context.Context, side side, folder string, keyed 
 }
 
 // onFreshTable calls f with a worker that has a copy of the fresh table, and has read it once.
-func (o options) onFreshTable(ctx context.Context, side side, keyed bool, f func(*worker) error) (err error) {
-	fresh, folder := filepath.Join(o.data, fmt.Sprint("fresh ", side.Name, map[bool]string{true: " with a key"}[keyed])), filepath.Join(o.data, "copy")
-	if err := o.makeTable(ctx, side, fresh, keyed, o.insertRange(0, o.rows, 1, 0)); err != nil {
+func (o options) onFreshTable(ctx context.Context, side side, key tableKey, f func(*worker) error) (err error) {
+	fresh, folder := filepath.Join(o.data, strings.TrimSpace("fresh "+side.Name+" "+key.name)), filepath.Join(o.data, "copy")
+	if err := o.makeTable(ctx, side, fresh, key, key.added(o.insertRange(0, o.rows, 1, 0))); err != nil {
 		return err
 	}
 	w := o.inFolder(side, folder)

@@ -86,7 +86,7 @@ func (o options) runDay(ctx context.Context, side side, statements []string) (d 
 	file, folder := filepath.Join(o.data, "rows.parquet"), filepath.Join(o.data, "rewritten")
 	w := o.inFolder(side, folder)
 	defer func() { err = errors.Join(err, w.Close(), os.RemoveAll(folder), os.RemoveAll(file)) }()
-	err = o.onFreshTable(ctx, side, false, func(w *worker) (err error) {
+	err = o.onFreshTable(ctx, side, tableKey{}, func(w *worker) (err error) {
 		if d.sample, err = w.run(ctx, o.completely(side, statements)); err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func (o options) runDay(ctx context.Context, side side, statements []string) (d 
 		return err
 	})
 	if err == nil {
-		err = o.makeTable(ctx, side, folder, false, "INSERT INTO t SELECT * FROM '"+file+"'")
+		err = o.makeTable(ctx, side, folder, tableKey{}, "INSERT INTO t SELECT * FROM '"+file+"'")
 	}
 	if err == nil {
 		_, err = answerOn(ctx, w, changedSums)

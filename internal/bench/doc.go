@@ -83,14 +83,15 @@
 // # Changes
 //
 // The table has -n rows: an id, a date in order, strings of 8 and of 100,000 values, an integer and
-// a DECIMAL. It has a primary key only for the upserts, which both systems then enforce. Each run
+// a DECIMAL. It has a primary key for the upserts, which both systems then enforce. Each run
 // gets a new copy of it on disk and a new process, which reads all columns once before the timing
 // begins. Both systems run through database/sql. Then they must agree on sums over all columns.
 //
 // The figures are processor time. DuckDB's includes a CHECKPOINT. eau2 compacts in the background,
 // so its time runs until the process has been idle for -patience. A change of one row is the mean
 // of 100 statements, each with its own commit, and with one checkpoint for all. Half of the rows of
-// an upsert exist, spread over the whole table.
+// an upsert exist, spread over the whole table. The lines that name a key have further columns with
+// a random primary key. One search runs before them, and has a line of its own.
 //
 // A simulated day runs once. It has a statement for every 500 rows: half update a row, a quarter
 // delete one, and a quarter insert one. After every 64 comes a larger one, of a range of ids or of
