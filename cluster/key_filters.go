@@ -30,6 +30,7 @@ type filterSlot struct {
 	filter   *bloom.Filter
 	size     int64
 	wait     int // searches that scan the chunk before the filter is due, or never
+	failures int // to build it; each lengthens the wait
 }
 
 const (
@@ -87,7 +88,8 @@ func (k *keyFilters) get(s *filterSlot, build func() *bloom.Filter) *bloom.Filte
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if f == nil {
-		s.wait = retryWait
+		s.failures++
+		s.wait = retryWait * s.failures
 		return nil
 	}
 	s.filter, s.wait = f, 0

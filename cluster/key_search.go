@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/bloom"
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
@@ -144,11 +145,13 @@ type keySearch struct {
 	hashers    sync.Pool               // of *rowHasher, to build one filter after the other
 }
 
-func (s *keySearch) UniqueKeys() int {
-	if !s.unique {
-		return 0
+func (s *keySearch) Selectivity() (fraction float64, ok bool) {
+	keys := float64(len(s.hashes))
+	if s.unique {
+		return keys / float64(s.table.Rows()), true
 	}
-	return len(s.hashes)
+	distinct := s.table.distinct(s.conditions...)
+	return keys / distinct, s.declared && distinct >= column.ChunkRows/2
 }
 
 func (s *keySearch) Probe(ctx context.Context, chunk int) contract.KeyProbe {
@@ -199,7 +202,7 @@ func (s *keySearch) slot(chunk int) *filterSlot {
 }
 
 // appendColumns appends what the hashes of a filter depend on: the position of each column in the
-// piece of the chunk, and whether it is read as times. It returns nil if the piece lacks a column.
+// piece of the chunk, and how it is compared. It returns nil if the piece lacks a column.
 func (s *keySearch) appendColumns(b []byte, chunk int) []byte {
 	for _, c := range s.conditions {
 		position := s.table.locate(chunk, c.Col).col
@@ -210,6 +213,11 @@ func (s *keySearch) appendColumns(b []byte, chunk int) []byte {
 			position = -1 - position
 		}
 		b = binary.AppendVarint(b, int64(position))
+		collation := ""
+		if c.Collation.Of != column.NoKind {
+			collation = c.Collation.Arg().String()
+		}
+		b = codec.AppendText(b, collation)
 	}
 	return b
 }
@@ -231,6 +239,8 @@ func (s *keySearch) firstWait(chunk int) int {
 	case span <= 2*rows: // the chunk has most keys that its bounds allow, as with ascending ones
 		return never
 	case !s.unique && distinct*maxRowsPerValue < rows:
+		return never
+	case !s.declared && 4*distinct < 3*rows: // the column is no key
 		return never
 	case !s.declared:
 		return undeclaredWait

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/bloom"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -20,7 +21,7 @@ type rowHasher struct {
 }
 
 // build returns the filter of a chunk, or nil if the budget has no room for its keys or they cannot
-// be read. The scan then reports the damage.
+// be hashed. The scan then reports damage, or warns of invalid values.
 func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
 	at, memory := s.table.locate(chunk, 0), s.table.stored.node.memory
 	size := 8 * int64(at.piece.ChunkRows(at.chunk))
@@ -69,6 +70,10 @@ func (s *keySearch) hashRows(ctx context.Context, h *rowHasher, chunk int, rows 
 		switch {
 		case err != nil:
 			return false
+		case c.Collation.Of != column.NoKind:
+			if !addCollated(h.hashes, a.Texts(), c) {
+				return false
+			}
 		case c.TimeUnit == 0:
 			bloom.AddArray(h.hashes, a.Texts(), 1)
 		case a.HasNumbers() && timeUnit(a.Stats) != 0:
@@ -78,6 +83,19 @@ func (s *keySearch) hashRows(ctx context.Context, h *rowHasher, chunk int, rows 
 		}
 	}
 	return true
+}
+
+// addCollated adds the collation key of each row to its hash. It reports whether all have one.
+func addCollated(hashes []uint64, a *column.Array, c contract.KeyCondition) bool {
+	var key []byte
+	ok := true
+	for row := 0; row < a.N && ok; row++ {
+		if !a.IsNull(row) {
+			key, ok = c.AppendKey(key[:0], a.Value(row).Str, c.Collation)
+			hashes[row] = bloom.AddBytes(hashes[row], key)
+		}
+	}
+	return ok
 }
 
 func (s *keySearch) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {

@@ -39,7 +39,7 @@ func AddArray(hashes []uint64, a *column.Array, unit int64) {
 		addInts(hashes, a.I64, unit)
 	case column.Plain:
 		for row, h := range hashes {
-			hashes[row] = mix(h, maphash.Bytes(seed, a.Data[a.Off[row]:a.Off[row+1]]))
+			hashes[row] = AddBytes(h, a.Data[a.Off[row]:a.Off[row+1]])
 		}
 	default:
 		for row, h := range hashes {
@@ -47,6 +47,9 @@ func AddArray(hashes []uint64, a *column.Array, unit int64) {
 		}
 	}
 }
+
+// AddBytes is Add for the bytes of a string.
+func AddBytes(h uint64, s []byte) uint64 { return mix(h, maphash.Bytes(seed, s)) }
 
 func addInts[T kernel.Integer](hashes []uint64, numbers []T, unit int64) {
 	for row, h := range hashes {

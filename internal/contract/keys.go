@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // KeyTable is a Table whose chunks can have Bloom filters.
@@ -23,12 +24,17 @@ type KeyCondition struct {
 	Values []column.Value // of the type of the column, unless there is a TimeUnit
 	// TimeUnit is not 0 if the values are the numbers of times, as INTs in this times.Unit.
 	TimeUnit int64
+	// Collation is not zero if the values are the collation keys of strings of this kind.
+	Collation collate.Kind
+	// AppendKey appends such a key. If ok is false, the string must not be skipped.
+	AppendKey func(dst []byte, s string, k collate.Kind) (key []byte, ok bool)
 }
 
 // KeySearch finds the rows that may have some keys. Any number of goroutines may use it.
 type KeySearch interface {
-	// UniqueKeys returns the number of keys if they are those of a declared key, and otherwise 0.
-	UniqueKeys() int
+	// Selectivity estimates the fraction of the table's rows that have a key. ok is false if a sample
+	// would know better.
+	Selectivity() (fraction float64, ok bool)
 	// Probe says how to read a chunk. It reads nothing itself.
 	Probe(ctx context.Context, chunk int) KeyProbe
 	// Rows returns the rows of a chunk that may have a key, in ascending order. If ok is false, the

@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -25,11 +27,12 @@ func searchKeys(n *plan.Scan, params []column.Value) contract.KeySearch {
 	var conditions []contract.KeyCondition
 	for _, cond := range plan.Conjuncts(n.Filter) {
 		x, values := listedValues(cond, params, t.MaxSearchedKeys())
+		x, collation := withoutCollation(x)
 		col, ok := x.(*plan.Column)
 		if !ok || len(values) == 0 || slices.ContainsFunc(values, func(v column.Value) bool { return v.Type != col.T }) {
 			continue
 		}
-		c := contract.KeyCondition{Col: n.Cols[col.Index], Values: values}
+		c := contract.KeyCondition{Col: n.Cols[col.Index], Values: values, Collation: collation, AppendKey: function.AppendValidKey}
 		if n.Views != nil && n.Views[col.Index].Scale != nil {
 			view := n.Views[col.Index]
 			if view.Codes || view.Scale.Unit == 0 {
@@ -72,6 +75,18 @@ func listedValues(cond plan.Expr, params []column.Value, limit int) (x plan.Expr
 		}
 	}
 	return nil, nil
+}
+
+// withoutCollation returns the string and the kind of a collation key, and any other x as it is.
+func withoutCollation(x plan.Expr) (plan.Expr, collate.Kind) {
+	if call, ok := x.(*plan.Call); ok && call.Func == function.Key {
+		if arg, ok := call.Args[1].(*plan.Const); ok {
+			if kind := collate.OfArg(arg.Value); kind.Of != column.NoKind && !kind.IsNested() {
+				return call.Args[0], kind
+			}
+		}
+	}
+	return x, collate.Kind{}
 }
 
 // readSearched is scan.read for the rows of a chunk that have one of the keys. Unless it is done,

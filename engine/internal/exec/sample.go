@@ -31,8 +31,10 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 	if ok {
 		return 0, false
 	}
-	if search := searchKeys(s, nil); search != nil && search.UniqueKeys() > 0 {
-		return min(1, float64(search.UniqueKeys())/float64(s.Rows())), true
+	if search := searchKeys(s, nil); search != nil {
+		if fraction, known := search.Selectivity(); known {
+			return min(1, fraction*float64(s.Table.Rows())/float64(max(s.Rows(), 1))), true
+		}
 	}
 	all, some := s.ChunkList(), *s
 	some.Chunks = make([]int, min(len(all), sampleWindows))

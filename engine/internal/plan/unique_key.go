@@ -102,7 +102,7 @@ func (k UniqueKey) Overlapping(old, added *Scan) *Scan {
 const maxListedKeys = 1 << 12
 
 // Narrowed returns a bound join of a large side with a small one, in which the keys of the small
-// side filter the other. It does for strings and times what a runtime filter does for INTs.
+// side filter the other. It does for strings, times and FLOATs what a runtime filter does for INTs.
 func (n *Join) Narrowed() *Join {
 	j := *n
 	keys, _ := n.Keys()
@@ -111,15 +111,22 @@ func (n *Join) Narrowed() *Join {
 		if MaxRows(small) > maxListedKeys {
 			large, small, kept, k.Left, k.Right = &j.Right, n.Left, n.KeepRight, k.Right, k.Left
 		}
-		if !kept && !k.NullSafe && k.Left.Type() == column.String && MaxRows(small) <= maxListedKeys && MaxRows(*large) > maxListedKeys {
+		if !kept && !k.NullSafe && needsList(k.Left, k.Right) && MaxRows(small) <= maxListedKeys && MaxRows(*large) > maxListedKeys {
 			list := &Project{Input: small, Exprs: []Expr{k.Right}, Names: []string{"key"}}
 			values := &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool, At: func(err error) error { return err }}
 			cond := Expr(values)
 			if MaxRows(small) == 1 { // = is faster
-				cond = operator("=", k.Left, &Subquery{Plan: list, T: column.String, At: values.At})
+				cond = operator("=", k.Left, &Subquery{Plan: list, T: k.Left.Type(), At: values.At})
 			}
 			*large = &Filter{Input: *large, Cond: cond}
 		}
 	}
 	return &j
+}
+
+// needsList reports whether Narrowed lists the values for the two sides of a key.
+func needsList(left, right Expr) bool {
+	_, leftIsColumn := left.(*Column)
+	_, rightIsColumn := right.(*Column)
+	return left.Type() == column.String || left.Type() == column.Float && leftIsColumn && rightIsColumn
 }

@@ -18,8 +18,8 @@ import (
 )
 
 // checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk
-// on has the same key as another row. There is no index: it joins the new rows with those older
-// chunks whose statistics allow a match.
+// on has the same key as another row. It joins the new rows with those older chunks whose
+// statistics and Bloom filters allow a match.
 func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, keys []cluster.UniqueKey) error {
 	added, old := plan.NewScan(t), plan.NewScan(t)
 	chunks := added.ChunkList()
