@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"context"
 	"math"
 
 	"github.com/eau2db/eau2/column"
@@ -68,44 +67,7 @@ type anyOrder struct{ sink }
 
 func (anyOrder) Ordered() bool { return false }
 
-// numbering is a plan.Numbered that streams.
-type numbering struct{ *plan.Window }
-
-func number(n plan.Node) plan.Node { return numbering{plan.Numbered(n)} }
-
-func (n numbering) feed(q *query, s sink) error {
-	return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, -1, 0, &numberSink{down: s})))
-}
-
-// numberSink adds the numbers of the rows as a column. It follows an ordered sink, so it has one
-// worker.
-type numberSink struct {
-	sinkWorker // downstream
-	down       sink
-	last       int64
-	out        vector.Batch
-}
-
-func (s *numberSink) worker(w int) (_ sinkWorker, err error) {
-	s.sinkWorker, err = s.down.worker(w)
-	return s, err
-}
-
-func (s *numberSink) finish(ctx context.Context) error { return s.down.finish(ctx) }
-
-func (s *numberSink) push(b *vector.Batch) error {
-	numbers := vector.Make(column.Int, b.Len())
-	for i := range numbers.Int {
-		s.last++
-		numbers.Int[i] = s.last
-	}
-	from := make([]int, b.Width())
-	for i := range from {
-		from[i] = i
-	}
-	s.out.Project(b, append(make([]*vector.Vec, b.Width()), numbers), from)
-	return s.sinkWorker.push(&s.out)
-}
+func number(n plan.Node) plan.Node { return plan.Numbered(n) }
 
 // positionSink runs a plan.Window with Positions. The number of a row begins with its global Seq.
 type positionSink struct {
@@ -120,8 +82,10 @@ func (s positionSink) worker(w int) (_ sinkWorker, err error) {
 }
 
 type positionWorker struct {
-	numberSink
-	q *query
+	sinkWorker // downstream
+	q          *query
+	last       int64
+	out        vector.Batch
 }
 
 func (k *positionWorker) push(b *vector.Batch) error {
@@ -133,5 +97,15 @@ func (k *positionWorker) push(b *vector.Batch) error {
 	if k.last>>rowBits != int64(seq) {
 		k.last = int64(seq) << rowBits
 	}
-	return k.numberSink.push(b)
+	numbers := vector.Make(column.Int, b.Len())
+	for i := range numbers.Int {
+		k.last++
+		numbers.Int[i] = k.last
+	}
+	from := make([]int, b.Width())
+	for i := range from {
+		from[i] = i
+	}
+	k.out.Project(b, append(make([]*vector.Vec, b.Width()), numbers), from)
+	return k.sinkWorker.push(&k.out)
 }

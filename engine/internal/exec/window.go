@@ -8,11 +8,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// window materializes all rows of the input of n, and then passes them on with the results of its
-// calls.
+// window passes on the rows of the input of n with the results of its calls. It materializes them
+// first, unless the calls can be computed while they pass.
 func (q *query) window(n *plan.Window, s sink) error {
 	if n.Positions {
 		return q.feed(n.Input, q.observe(n.Input, n, positionSink{s, q}))
+	}
+	if window.Pipelines(n) {
+		return q.pipelinedWindow(n, s)
 	}
 	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)

@@ -24,8 +24,6 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 		return &minMax{argExtreme{greatest: f == Max || f == BoolOr}}
 	case AnyValue:
 		return &argExtreme{}
-	case StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr:
-		return &variance{of: f}
 	case ApproxCountDistinct:
 		return newFrequencies(func(s *frequencies) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
 	case Quantile:
@@ -34,6 +32,9 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 		return &discrete{p: p}
 	case GroupConcat:
 		return &groupConcat{separator: separator}
+	}
+	if f.OfMoments() {
+		return &variance{of: f}
 	}
 	return f.New()
 }
@@ -101,38 +102,58 @@ func (s *minMax) Add(args []*vector.Vec, i int) error {
 
 func (s *minMax) Merge(other State) { s.argExtreme.Merge(&other.(*minMax).argExtreme) }
 
-// variance is the state of variances, covariances and CORR: the means of x and y, and the sums of
-// the products of the deviations from them (Chan, Golub and LeVeque, 1979). The means are relative
-// to the first row, so that large numbers lose no digits.
+// OfMoments reports whether f is a variance, a standard deviation, a covariance or CORR.
+func (f *Aggregate) OfMoments() bool {
+	return slices.Contains([]*Aggregate{StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr}, f)
+}
+
+// variance is the state of these functions.
 type variance struct {
-	of                          *Aggregate
-	n, x0, y0, x, y, xx, yy, xy float64
+	of *Aggregate
+	Moments
 }
 
 func (s *variance) Add(args []*vector.Vec, i int) error {
-	s.add(&variance{of: s.of, n: 1, x0: floatAt(args[0], i), y0: floatAt(args[len(args)-1], i)})
+	s.Moments = s.Plus(MomentsOf(args, i))
 	return nil
 }
 
-func (s *variance) Merge(other State) { s.add(other.(*variance)) }
+func (s *variance) Merge(other State) { s.Moments = s.Plus(other.(*variance).Moments) }
 
-func (s *variance) add(o *variance) {
+func (s *variance) Result(out *vector.Vec, i int) error { return s.Statistic(s.of, out, i) }
+
+// Moments has the means of x and y, and the sums of the products of the deviations from them (Chan,
+// Golub and LeVeque, 1979). The means are relative to the first row, so that large numbers lose no
+// digits. The zero value stands for no rows.
+type Moments struct{ n, x0, y0, x, y, xx, yy, xy float64 }
+
+// MomentsOf returns the moments of row i of one or two arguments.
+func MomentsOf(args []*vector.Vec, i int) Moments {
+	return Moments{n: 1, x0: floatAt(args[0], i), y0: floatAt(args[len(args)-1], i)}
+}
+
+// Plus returns the moments of the rows of both.
+func (s Moments) Plus(o Moments) Moments {
 	if s.n == 0 {
-		*s = *o
-		return
+		return o
+	}
+	if o.n == 0 {
+		return s
 	}
 	dx, dy, part := o.x0-s.x0+(o.x-s.x), o.y0-s.y0+(o.y-s.y), o.n/(s.n+o.n)
 	s.xx += o.xx + dx*dx*s.n*part
 	s.yy += o.yy + dy*dy*s.n*part
 	s.xy += o.xy + dx*dy*s.n*part
 	s.n, s.x, s.y = s.n+o.n, s.x+dx*part, s.y+dy*part
+	return s
 }
 
-func (s *variance) Result(out *vector.Vec, i int) error {
-	x, ok := Deviation(s.of, s.xx, s.n)
-	switch s.of {
+// Statistic sets value i of out to the result of f.
+func (s *Moments) Statistic(f *Aggregate, out *vector.Vec, i int) error {
+	x, ok := Deviation(f, s.xx, s.n)
+	switch f {
 	case CovarPop, CovarSamp:
-		x, ok = Covariance(s.of, s.xy, s.n)
+		x, ok = Covariance(f, s.xy, s.n)
 	case Corr:
 		x, ok = max(-1, min(1, s.xy/math.Sqrt(s.xx)/math.Sqrt(s.yy))), s.xx > 0 && s.yy > 0
 	}
@@ -166,8 +187,14 @@ func (s *quantile) Result(out *vector.Vec, i int) error {
 // order.
 func QuantileOf(p float64, n int, nth func(k int) float64) float64 {
 	k, part := math.Modf(p * float64(n-1))
+	if part == 0 {
+		return nth(int(k))
+	}
 	return Interpolate(nth(int(k)), nth(min(int(k)+1, n-1)), part)
 }
+
+// DiscreteIndex returns the index of QUANTILE_DISC(x, p) among n sorted values.
+func DiscreteIndex(p float64, n int) int { return max(n-int(float64(n)-float64(p*float64(n))), 1) - 1 }
 
 // groupConcat is the state of GROUP_CONCAT. Its buffer has a separator before each value.
 type groupConcat struct {

@@ -2,6 +2,7 @@ package window
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -13,16 +14,17 @@ import (
 // aggregate computes an aggregate for the frame of each row.
 func (r *run) aggregate() {
 	c, f := r.call, r.call.Func
-	args := make([]*vector.Vec, len(c.Args))
-	for i, e := range c.Args {
-		args[i] = r.values(e)
-	}
+	args := r.arguments()
 	counts := r.counterOf(args...)
 	switch sum := f == function.Sum || f == function.Avg; {
 	case f == function.Count && c.Distinct, f == function.ApproxCountDistinct:
 		r.countDistinct(args, counts)
-	case c.Distinct || len(c.OrderBy) > 0:
-		r.recompute(args, counts)
+	case f == function.Mode:
+		r.modes(args, counts)
+	case f == function.Quantile || f == function.QuantileDisc:
+		r.quantiles(args, counts)
+	case r.picking:
+		r.best(args, counts)
 	case f == function.Count:
 		for i, frame := range r.pieces {
 			r.out.Int[i] = int64(counts.in(frame))
@@ -33,19 +35,26 @@ func (r *run) aggregate() {
 		r.sumInts(zeroed(args[0].Int, args[0].Null), counts)
 	case sum:
 		r.sumFloats(zeroed(args[0].Float, args[0].Null), counts)
-	case (f == function.Min || f == function.Max) && c.T == column.Int:
-		extremes(r, r.out.Int, args[0].Int, counts)
-	case (f == function.Min || f == function.Max) && c.T == column.Float:
-		extremes(r, r.out.Float, args[0].Float, counts)
-	case (f == function.Min || f == function.Max) && c.T == column.String:
-		extremes(r, r.out.Str, args[0].Strings(), counts)
-	case f == function.Quantile:
-		r.quantiles(args[0], counts)
-	case f.Grows || f.User || f == function.GroupConcat:
+	case f == function.BoolAnd || f == function.BoolOr:
+		r.logical(args[0].Bool, counts)
+	case f.OfMoments():
+		r.moments(args, counts)
+	case f == function.GroupConcat && !c.Distinct && len(c.OrderBy) == 0 && c.Frame.Exclude == plan.NoOthers:
+		r.concatenate(args[0].Strings(), counts)
+	case f.Grows || f.User || f == function.GroupConcat || c.Distinct || len(c.OrderBy) > 0:
 		r.recompute(args, counts)
 	default:
 		r.merge(args, counts)
 	}
+}
+
+// arguments returns the arguments of the call for all rows.
+func (r *run) arguments() []*vector.Vec {
+	args := make([]*vector.Vec, len(r.call.Args))
+	for i, e := range r.call.Args {
+		args[i] = r.values(e)
+	}
+	return args
 }
 
 func zeroed[T int64 | float64](v []T, null []bool) []T {
@@ -93,11 +102,99 @@ func (r *run) sumFloats(v []float64, counts counter) {
 	})
 }
 
-// extremes computes MIN and MAX. It combines the indexes after those of the best rows.
-func extremes[T cmp.Ordered](r *run, out, v []T, counts counter) {
-	least := r.call.Func == function.Min
+func (r *run) moments(args []*vector.Vec, counts counter) {
+	add := func(s function.Moments, i int32) function.Moments {
+		if !counts.has(i) {
+			return s
+		}
+		return s.Plus(function.MomentsOf(args, int(i)))
+	}
+	slide(r, counts, monoid[function.Moments]{add, function.Moments.Plus}, func(i int, s function.Moments, _ int32) {
+		r.fail(s.Statistic(r.call.Func, &r.out, i))
+	})
+}
+
+// logical computes BOOL_AND and BOOL_OR by counting the rows that are true.
+func (r *run) logical(v []bool, counts counter) {
+	trues := make(counter, len(v)+1)
+	for i, x := range vector.BoolBytes(v) {
+		trues[i+1] = trues[i]
+		if counts.has(int32(i)) {
+			trues[i+1] += int32(x)
+		}
+	}
+	for i, frame := range r.pieces {
+		needed := counts.in(frame)
+		if needed == 0 {
+			r.setNull(i)
+		}
+		if needed == 0 || r.call.Func == function.BoolOr {
+			needed = 1
+		}
+		r.out.Bool[i] = trues.in(frame) >= needed
+	}
+}
+
+// concatenate computes GROUP_CONCAT. It joins all rows once, and each result is a substring.
+func (r *run) concatenate(v []string, counts counter) {
+	separator, starts := r.call.Separator, make([]int, len(v)+1)
+	for i, s := range v {
+		starts[i+1] = starts[i]
+		if counts.has(int32(i)) {
+			starts[i+1] += len(separator) + len(s)
+		}
+	}
+	if r.fail(r.grow(starts[len(v)])) {
+		return
+	}
+	var all strings.Builder
+	all.Grow(starts[len(v)])
+	for i, s := range v {
+		if counts.has(int32(i)) {
+			all.WriteString(separator)
+			all.WriteString(s)
+		}
+	}
+	last, bytes := span{}, 0
+	for i, frame := range r.pieces {
+		if counts.in(frame) == 0 {
+			r.out.Set(int(i), column.Null(column.String))
+			continue
+		}
+		text := all.String()[starts[frame[0].lo]:starts[frame[0].hi]]
+		r.out.Str[i] = text[len(separator):]
+		if frame[0] != last {
+			last, bytes = frame[0], bytes+len(r.out.Str[i])
+			r.fail(column.CheckString(len(text)))
+		}
+	}
+	r.fail(r.grow(max(bytes-all.Len(), 0))) // the operators above may copy each result
+}
+
+// best computes the aggregates that return the value of the row with the best key: MIN, ARG_MAX,
+// LAST and the like.
+func (r *run) best(args []*vector.Vec, counts counter) {
+	f, keys := r.call.Func, args[len(args)-1]
+	least := f == function.Min || f == function.ArgMin || f == function.AnyValue
+	switch {
+	case f.ByPosition:
+		extremes(r, vector.Range(0, len(r.entries)), least, counts)
+	case keys.Type == column.Bool:
+		extremes(r, vector.BoolBytes(keys.Bool), least, counts)
+	case keys.Type == column.Int:
+		extremes(r, keys.Int, least, counts)
+	case keys.Type == column.Float:
+		extremes(r, keys.Float, least, counts)
+	default:
+		extremes(r, keys.Strings(), least, counts)
+	}
+}
+
+// extremes picks the first row with the least or the greatest key. It combines the indexes after
+// those of the best rows.
+func extremes[T cmp.Ordered](r *run, keys []T, least bool, counts counter) {
 	plus := func(a, b int32) int32 {
-		if a == 0 || b != 0 && v[b-1] < v[a-1] == least {
+		if a == 0 || b != 0 && (least && keys[b-1] < keys[a-1] || !least && keys[b-1] > keys[a-1]) {
 			return b
 		}
 		return a
@@ -108,5 +205,5 @@ func extremes[T cmp.Ordered](r *run, out, v []T, counts counter) {
 		}
 		return plus(a, i+1)
 	}
-	slide(r, counts, monoid[int32]{add, plus}, func(i int, best, _ int32) { out[i] = v[best-1] })
+	slide(r, counts, monoid[int32]{add, plus}, func(i int, best, _ int32) { r.from[i] = r.numbers[best-1] })
 }

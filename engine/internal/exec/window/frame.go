@@ -18,6 +18,9 @@ func (r *run) frames() {
 	for i, lo := range r.lo {
 		r.hi[i] = max(lo, r.hi[i])
 	}
+	// The rows of the margins need no results, and their incomplete frames must not cause errors.
+	copy(r.hi[:r.own.lo], r.lo)
+	copy(r.hi[r.own.hi:], r.lo[r.own.hi:])
 }
 
 // bounds sets dst to the first index at a bound, or if after is 1, to the first one after it.
@@ -107,7 +110,7 @@ func (r *run) pieces(yield func(i int32, frame []span) bool) {
 		if exclude != plan.NoOthers {
 			if i == peers.hi {
 				peers = span{i, i + 1}
-				for exclude != plan.ExcludeRow && int(peers.hi) < len(r.entries) && !r.entries[i].before(r.entries[peers.hi]) {
+				for exclude != plan.ExcludeRow && int(peers.hi) < len(r.entries) && !r.entries[i].Before(r.entries[peers.hi]) {
 					peers.hi++
 				}
 			}

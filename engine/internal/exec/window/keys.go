@@ -1,12 +1,10 @@
 package window
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"math/bits"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -83,11 +81,12 @@ func (w *Window) eachCoded(ctx context.Context, partition, order code, f func(wo
 	})
 }
 
-// codeOf returns a code of at most width bits with the order of keys.
-func (w *Window) codeOf(ctx context.Context, keys []plan.SortKey, width int) (code, error) {
+// codeOf returns a code of at most width bits with the order of keys. With anyOrder, it only
+// tells different keys apart.
+func (w *Window) codeOf(ctx context.Context, keys []plan.SortKey, width int, anyOrder bool) (code, error) {
 	var high, low code // of up to 32 and 64 bits
 	for _, k := range keys {
-		fields, err := w.fieldsOf(ctx, k)
+		fields, err := w.fieldsOf(ctx, k, anyOrder)
 		for _, f := range fields {
 			if low.bits()+f.bits > 64 && err == nil {
 				high, err = w.fit(ctx, high, low, 32)
@@ -112,14 +111,19 @@ func (w *Window) fit(ctx context.Context, high, low code, width int) (code, erro
 		return nil, err
 	}
 	defer w.shrink((entryBytes - 4) * len(sorted))
+	return code{w.ranked(denseRanks(sorted))}, nil
+}
+
+// denseRanks returns the rank of each row without gaps, from 0, and the greatest.
+func denseRanks(sorted []entry) ([]uint32, uint32) {
 	ranks, rank := column.MakeHuge[uint32](len(sorted)), uint32(0)
 	for i := 1; i < len(sorted); i++ {
-		if sorted[i-1].before(sorted[i]) {
+		if sorted[i-1].Before(sorted[i]) {
 			rank++
 		}
-		ranks[sorted[i].row] = rank
+		ranks[sorted[i].Row] = rank
 	}
-	return code{w.ranked(ranks, rank)}, nil
+	return ranks, rank
 }
 
 // ranked returns the field with a number for each row, of which most is the greatest.
@@ -130,12 +134,12 @@ func (w *Window) ranked(ranks []uint32, most uint32) field {
 }
 
 // fieldsOf returns the fields of a key: none if all rows have the same.
-func (w *Window) fieldsOf(ctx context.Context, k plan.SortKey) (fields []field, err error) {
+func (w *Window) fieldsOf(ctx context.Context, k plan.SortKey, anyOrder bool) (fields []field, err error) {
 	c, ok := k.Expr.(*plan.Column)
 	switch {
 	case !ok:
 	case c.T == column.String && !w.oneDict(c.Index):
-		fields, err = w.stringFields(ctx, c.Index)
+		fields, err = w.stringFields(ctx, c.Index, anyOrder)
 	default:
 		fields, err = w.valueFields(ctx, c.Index)
 	}
@@ -199,47 +203,4 @@ func (w *Window) valueFields(ctx context.Context, col int) ([]field, error) {
 			}
 		}
 	}}), nil
-}
-
-// stringBytes is about what stringFields takes for each distinct string.
-const stringBytes = 80
-
-// stringFields is fieldsOf for any strings. It sorts the distinct ones.
-func (w *Window) stringFields(ctx context.Context, col int) ([]field, error) {
-	type text struct {
-		value string
-		id    uint32 // from 1; NULL has 0
-	}
-	if err := w.grow(4 * w.rows()); err != nil {
-		return nil, err
-	}
-	ids, known, c := make([]uint32, w.rows()), map[string]uint32{}, &coder{}
-	var texts []text
-	for batch, b := range w.batches {
-		v, before := c.column(b, col), len(texts)
-		for i := range b.Len() {
-			if v.IsNull(i) {
-				continue
-			}
-			id := known[v.Text(i)]
-			if id == 0 {
-				id = uint32(len(texts) + 1)
-				known[v.Text(i)], texts = id, append(texts, text{v.Text(i), id})
-			}
-			ids[w.first[batch]+i] = id
-		}
-		if err := cmp.Or(ctx.Err(), w.grow(stringBytes*(len(texts)-before))); err != nil {
-			return nil, err
-		}
-	}
-	defer w.shrink(stringBytes * len(texts))
-	err := kernel.SortFunc(texts, ctx.Err, func(a, b text) int { return strings.Compare(a.value, b.value) })
-	ranks := make([]uint32, len(texts)+1)
-	for i, t := range texts {
-		ranks[t.id] = uint32(i + 1)
-	}
-	for i, id := range ids {
-		ids[i] = ranks[id]
-	}
-	return []field{w.ranked(ids, uint32(len(texts)))}, err
 }

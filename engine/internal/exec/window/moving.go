@@ -2,10 +2,10 @@ package window
 
 import (
 	"iter"
-	"math/bits"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -38,109 +38,127 @@ func (r *run) moving(counts counter, change func(row, by int32)) iter.Seq2[int32
 	}
 }
 
-// identify returns a number for each row that counts. It is the same for rows with equal arguments.
-func (r *run) identify(args []*vector.Vec, counts counter) []int32 {
-	ids := make([]int32, len(r.entries))
-	for _, v := range args {
-		if v.Type == column.String && v.Dict == nil {
-			refine(r, ids, v.Str, counts)
-		} else if v.Dict != nil {
-			refine(r, ids, v.Code, counts)
-		} else {
-			refine(r, ids, key.OrderedWords(make([]uint64, len(ids)), v, nil), counts)
-		}
+// keyOf returns the values of all rows as a sort key.
+func (r *run) keyOf(v *vector.Vec, desc bool) radix.Key {
+	if v.Type == column.String && (v.Dict == nil || v.Dict.Len()/8 > r.rows()) {
+		return radix.Key{Texts: v.Strings(), Null: v.Null, Desc: desc}
 	}
-	return ids
+	return radix.Key{Words: key.OrderedWords(make([]uint64, v.Len()), v, v.Dict), Null: v.Null, Desc: desc}
 }
 
-// refine changes ids so that rows with different values have different ids, too.
-func refine[T comparable](r *run, ids []int32, values []T, counts counter) {
-	type pair struct {
-		before int32
-		value  T
-	}
-	known := map[pair]int32{}
-	for i := int32(0); int(i) < len(ids) && !r.stopped(i); i++ {
-		p := pair{ids[i], values[i]}
-		id, ok := known[p]
-		if !ok && counts.has(i) {
-			id, known[p] = int32(len(known)), int32(len(known))
-		}
-		ids[i] = id
-	}
+// sortedBy returns all indexes in the order of keys. The result is valid until the next call.
+func (r *run) sortedBy(keys []radix.Key) []entry {
+	r.byValue = radix.Numbered(r.byValue, len(r.entries))
+	r.fail(r.sorter.Sort(r.byValue, keys, r.ctx.Err))
+	return r.byValue
 }
 
-func (r *run) countDistinct(args []*vector.Vec, counts counter) {
-	ids, rows, n := r.identify(args, counts), make([]int32, len(r.entries)), int64(0)
-	for i := range r.moving(counts, func(row, by int32) {
+// identify numbers the distinct arguments in ascending order, from 0. It returns the id at each
+// index, and an index for each id.
+func (r *run) identify(args []*vector.Vec) (ids, examples []int32) {
+	keys := make([]radix.Key, len(args))
+	for i, v := range args {
+		keys[i] = r.keyOf(v, false)
+	}
+	ids = make([]int32, len(r.entries))
+	for i, e := range r.sortedBy(keys) {
+		if i == 0 || e.Order == uint64(i) {
+			examples = append(examples, e.Row)
+		}
+		ids[e.Row] = int32(len(examples) - 1)
+	}
+	return ids, examples
+}
+
+// movingIDs is moving for the n ids of identify. With distinct, it calls change only for the first
+// row with an id that enters, and for the last that leaves.
+func (r *run) movingIDs(counts counter, ids []int32, n int, distinct bool, change func(id, by int32)) iter.Seq2[int32, []span] {
+	if !distinct {
+		return r.moving(counts, func(row, by int32) { change(ids[row], by) })
+	}
+	rows := make([]int32, n)
+	return r.moving(counts, func(row, by int32) {
 		before := rows[ids[row]]
 		rows[ids[row]] += by
 		if before == 0 || before+by == 0 {
-			n += int64(by)
+			change(ids[row], by)
 		}
-	}) {
+	})
+}
+
+func (r *run) countDistinct(args []*vector.Vec, counts counter) {
+	ids, examples := r.identify(args)
+	n := int64(0)
+	for i := range r.movingIDs(counts, ids, len(examples), true, func(_, by int32) { n += int64(by) }) {
 		r.out.Int[i] = n
 	}
 }
 
-// rankSet is a set of the numbers from 0 up to some n, as a Fenwick tree of length n+1.
-type rankSet []int32
-
-// change adds (1) or removes (-1) a number.
-func (t rankSet) change(rank, by int32) {
-	for at := int(rank) + 1; at < len(t); at += at & -at {
-		t[at] += by
-	}
-}
-
-// below returns how many numbers of the set are less than rank.
-func (t rankSet) below(rank int32) (n int64) {
-	for at := rank; at > 0; at -= at & -at {
-		n += int64(t[at])
-	}
-	return n
-}
-
-// nth returns the number that has k others of the set below it.
-func (t rankSet) nth(k int) (rank int) {
-	for step := 1 << bits.Len(uint(len(t))); step > 0; step /= 2 {
-		if rank+step < len(t) && int(t[rank+step]) <= k {
-			rank += step
-			k -= int(t[rank])
+// slideDistinct is slide for the distinct values of each frame.
+func slideDistinct[T comparable](r *run, counts counter, m monoid[T], result func(i int, x T, n int32)) {
+	ids, examples := r.identify(r.arguments())
+	values, n := newTree(len(examples), m.plus), int32(0)
+	for i := range r.movingIDs(counts, ids, len(examples), true, func(id, by int32) {
+		var x T
+		if by > 0 {
+			x = m.add(x, examples[id])
+		}
+		values.set(id, x)
+		n += by
+	}) {
+		if n == 0 {
+			r.out.SetNull(int(i))
+		} else {
+			result(int(i), values.root(), n)
 		}
 	}
-	return rank
 }
 
-// quantiles computes QUANTILE from the ranks of the rows of the frame.
-func (r *run) quantiles(v *vector.Vec, counts counter) {
-	n := len(r.entries)
-	sorted, ranks, inFrame := make([]entry, n), make([]int32, n), make(rankSet, n+1)
-	for i, word := range key.OrderedWords(make([]uint64, n), v, nil) {
-		sorted[i] = entry{order: word, row: int32(i)}
+// modes computes MODE with a tournament. The score of a value has its count, and below that its
+// inverted id, so that the smallest wins a tie.
+func (r *run) modes(args []*vector.Vec, counts counter) {
+	ids, examples := r.identify(args)
+	rows := make([]int32, len(examples))
+	scores := newTree(len(examples), func(a, b uint64) uint64 { return max(a, b) })
+	for i := range r.movingIDs(counts, ids, len(examples), r.call.Distinct, func(id, by int32) {
+		rows[id] += by
+		scores.set(id, uint64(rows[id])<<32|uint64(^uint32(id)))
+	}) {
+		if best := scores.root(); best>>32 > 0 {
+			r.from[i] = r.numbers[examples[^uint32(best)]]
+		}
 	}
-	r.fail(r.sortParts(r.ctx, [][]entry{sorted}))
-	for i, e := range sorted {
-		ranks[e.row] = int32(i)
-	}
+}
+
+// quantiles computes QUANTILE and QUANTILE_DISC from the ranks of the values of the frame.
+func (r *run) quantiles(args []*vector.Vec, counts counter) {
+	ids, examples := r.identify(args)
+	v, inFrame := args[0], make(rankSet, len(examples)+1)
 	nth := func(k int) float64 {
-		row := sorted[inFrame.nth(k)].row
+		row := examples[inFrame.nth(k)]
 		if v.Type == column.Int {
 			return float64(v.Int[row])
 		}
 		return v.Float[row]
 	}
-	changed := false
-	for i, frame := range r.moving(counts, func(row, by int32) {
+	n, changed, discrete := 0, false, r.call.Func == function.QuantileDisc
+	for i := range r.movingIDs(counts, ids, len(examples), r.call.Distinct, func(id, by int32) {
 		changed = true
-		inFrame.change(ranks[row], by)
+		n += int(by)
+		inFrame.change(id, by)
 	}) {
-		if rows := counts.in(frame); rows == 0 {
-			r.out.SetNull(int(i))
-		} else if changed {
-			r.out.Float[i], changed = function.QuantileOf(r.call.Param, int(rows), nth), false
-		} else {
+		switch {
+		case n == 0:
+			r.setNull(i)
+		case discrete && changed:
+			r.from[i] = r.numbers[examples[inFrame.nth(function.DiscreteIndex(r.call.Param, n))]]
+		case discrete:
+			r.from[i] = r.from[i-1]
+		case changed:
+			r.out.Float[i] = function.QuantileOf(r.call.Param, n, nth)
+		default:
 			r.out.Float[i] = r.out.Float[i-1]
 		}
+		changed = false
 	}
 }

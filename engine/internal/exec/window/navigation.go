@@ -4,7 +4,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // picks reports whether pick computes c.
@@ -22,8 +21,6 @@ func (r *run) pick() {
 			}
 		}
 	}
-	r.from = r.sized(r.from)
-	fill(r.from, -1)
 	var n *vector.Vec
 	if len(c.Args) == 2 {
 		n = r.values(c.Args[1])
@@ -83,19 +80,8 @@ func (r *run) neighbours(n *vector.Vec, counts counter, rows []int32) {
 // pickSorted is pick for a call with an ORDER BY of its own, which sorts each frame. LAG and LEAD
 // count from the place that the current row has, or would have, in that order.
 func (r *run) pickSorted(n *vector.Vec, counts counter) {
-	size, order := len(r.entries), r.innerOrder()
-	sorted, ranks, inFrame := make([]int32, size), make([]int32, size), make(rankSet, size+1)
-	for i := range sorted {
-		sorted[i] = int32(i)
-	}
-	for lo, hi := range r.partitions {
-		if r.fail(kernel.SortFunc(sorted[lo:hi], r.ctx.Err, order)) {
-			return
-		}
-	}
-	for rank, i := range sorted {
-		ranks[i] = int32(rank)
-	}
+	ranks, sorted := r.innerOrder()
+	inFrame := make(rankSet, len(ranks)+1)
 	for i, frame := range r.moving(counts, func(row, by int32) { inFrame.change(ranks[row], by) }) {
 		rows, by := int64(counts.in(frame)), int64(1)
 		if n != nil && n.IsNull(int(i)) {
@@ -121,7 +107,7 @@ func (r *run) pickSorted(n *vector.Vec, counts counter) {
 			}
 		}
 		if 0 <= k && k < rows {
-			r.from[i] = r.numbers[sorted[inFrame.nth(int(k))]]
+			r.from[i] = r.numbers[sorted[inFrame.nth(int(k))].Row]
 		}
 	}
 }

@@ -14,7 +14,7 @@ func (r *run) rank() {
 	case function.RowNumber:
 		for lo, hi := range r.partitions {
 			for i := lo; i < hi; i++ {
-				out.Int[i] = int64(i - lo + 1)
+				out.Int[i] = int64(r.skipped) + int64(i-lo+1)
 			}
 		}
 		return

@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sort"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -16,47 +16,41 @@ import (
 // needs for each.
 const runRows, rowBytes = 1 << 13, 64
 
-// runsOf cuts sorted rows between partitions.
-func runsOf(sorted []entry) (runs [][]entry) {
-	for len(sorted) > 0 {
-		last := sorted[min(runRows, len(sorted))-1].partition
-		n := sort.Search(len(sorted), func(i int) bool { return sorted[i].partition > last })
-		runs, sorted = append(runs, sorted[:n]), sorted[n:]
-	}
-	return runs
-}
-
-// run is a worker with some whole partitions. An index is the position of a row among their rows.
+// run is a worker with a section. An index is the position of a row among its entries.
 type run struct {
 	*Window
+	section
 	ctx     context.Context
-	entries []entry
 	numbers []int32 // of the rows in the input
 	ends    []int32 // of the partitions
 	peers   []int32 // where each group of peers begins, and then the end; empty until needed
 
-	call   *plan.WindowCall
-	lo, hi []int32 // the frames, before any exclusion
-	out    vector.Vec
-	from   []int32
-	vecs   []*vector.Vec // memory for values
-	used   int
-	counts []int32
-	err    error
+	call    *plan.WindowCall
+	lo, hi  []int32 // the frames, before any exclusion
+	out     vector.Vec
+	from    []int32
+	picking bool          // the results go to from, and not to out
+	vecs    []*vector.Vec // memory for values
+	used    int
+	counts  []int32
+	sorter  radix.Sorter
+	byValue []entry // memory for sortedBy
+	err     error
 }
 
 // compute computes all calls for some rows.
-func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
+func (r *run) compute(ctx context.Context, w *Window, s section) error {
+	entries := s.entries
 	if err := w.grow(rowBytes * len(entries)); err != nil {
 		return err
 	}
 	defer w.shrink(rowBytes * len(entries))
-	r.Window, r.ctx, r.entries, r.ends, r.peers = w, ctx, entries, r.ends[:0], r.peers[:0]
+	r.Window, r.ctx, r.section, r.ends, r.peers = w, ctx, s, r.ends[:0], r.peers[:0]
 	r.breakTies(entries)
 	r.numbers = r.sized(r.numbers)
 	for i, e := range entries {
-		r.numbers[i] = e.row
-		if i+1 == len(entries) || entries[i+1].partition != e.partition {
+		r.numbers[i] = e.Row
+		if i+1 == len(entries) || entries[i+1].Partition != e.Partition {
 			r.ends = append(r.ends, int32(i+1))
 		}
 	}
@@ -65,23 +59,43 @@ func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
 		if r.call.Framed() {
 			r.frames()
 		}
-		if to.from != nil {
-			r.pick()
-			scatter(to.from, r.from, r.numbers)
-		} else {
-			r.out.Reset(r.call.T, len(entries))
-			if r.call.Func.WindowOnly() {
-				r.rank()
-			} else {
-				r.aggregate()
-			}
-			r.store(to.values)
-		}
+		r.computeCall(to)
 		if r.err != nil || ctx.Err() != nil {
 			return cmp.Or(ctx.Err(), fmt.Errorf("%s: %w", r.call.Agg, r.err))
 		}
 	}
 	return nil
+}
+
+// computeCall computes the current call, and writes its results to the positions of their rows.
+func (r *run) computeCall(to result) {
+	r.picking = to.from != nil
+	if r.picking {
+		r.from = r.sized(r.from)
+		fill(r.from, -1)
+	} else {
+		r.out.Reset(r.call.T, len(r.entries))
+	}
+	switch {
+	case !r.call.Func.WindowOnly():
+		r.aggregate()
+	case r.picking:
+		r.pick()
+	default:
+		r.rank()
+	}
+	if r.picking {
+		scatter(r, to.from, r.from)
+	} else {
+		r.store(to.values)
+	}
+}
+
+// setNull makes the result at an index NULL, which those in from are at first.
+func (r *run) setNull(i int32) {
+	if !r.picking {
+		r.out.SetNull(int(i))
+	}
 }
 
 // sized returns a number for each row and room for one more, in the memory of s if possible.
@@ -124,7 +138,7 @@ func (r *run) groups(yield func(starts []int32) bool) {
 	if len(r.peers) == 0 {
 		r.peers = append(r.sized(r.peers)[:0], 0)
 		for i, e := range r.entries {
-			if i+1 == len(r.entries) || e.before(r.entries[i+1]) {
+			if i+1 == len(r.entries) || e.Before(r.entries[i+1]) {
 				r.peers = append(r.peers, int32(i+1))
 			}
 		}
@@ -143,23 +157,24 @@ func (r *run) groups(yield func(starts []int32) bool) {
 func (r *run) store(to *vector.Vec) {
 	switch to.Type {
 	case column.Bool:
-		scatter(to.Bool, r.out.Bool, r.numbers)
+		scatter(r, to.Bool, r.out.Bool)
 	case column.Int:
-		scatter(to.Int, r.out.Int, r.numbers)
+		scatter(r, to.Int, r.out.Int)
 	case column.Float:
-		scatter(to.Float, r.out.Float, r.numbers)
+		scatter(r, to.Float, r.out.Float)
 	default:
-		scatter(to.Str, r.out.Str, r.numbers)
+		scatter(r, to.Str, r.out.Str)
 	}
 	for i, null := range r.out.Null {
-		if null {
+		if null && int(r.own.lo) <= i && i < int(r.own.hi) {
 			to.Null[r.numbers[i]] = true
 		}
 	}
 }
 
-func scatter[T any](dst, src []T, rows []int32) {
-	for i, row := range rows {
+func scatter[T any](r *run, dst, src []T) {
+	src = src[r.own.lo:r.own.hi]
+	for i, row := range r.numbers[r.own.lo:r.own.hi] {
 		dst[row] = src[i]
 	}
 }

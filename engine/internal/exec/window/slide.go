@@ -40,12 +40,16 @@ func (s *slider[T]) slide(m *monoid[T], to span) T {
 
 // slide calls result for each row with the aggregate of its frame, and the number of rows in it
 // that count. Without such rows, the result is NULL.
-func slide[T any](r *run, counts counter, m monoid[T], result func(i int, x T, n int32)) {
+func slide[T comparable](r *run, counts counter, m monoid[T], result func(i int, x T, n int32)) {
+	if r.call.Distinct && !r.call.Func.Idempotent {
+		slideDistinct(r, counts, m, result)
+		return
+	}
 	var sliders [3]slider[T]
 	for i, frame := range r.pieces {
 		n := counts.in(frame)
 		if n == 0 {
-			r.out.SetNull(int(i))
+			r.setNull(i)
 			continue
 		}
 		x := sliders[0].slide(&m, frame[0])

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -66,9 +67,11 @@ func merger(fresh func() function.State) func(a, b function.State) function.Stat
 func (r *run) recompute(args []*vector.Vec, counts counter) {
 	var ids, seen []int32 // for DISTINCT: the last state that got each value
 	if r.call.Distinct {
-		ids, seen = r.identify(args, counts), make([]int32, len(r.entries))
+		ids, _ = r.identify(args)
+		seen = make([]int32, len(r.entries))
 	}
-	args, order := r.forStates(args), r.innerOrder()
+	args = r.forStates(args)
+	order, _ := r.innerOrder()
 	var state function.State
 	var last [3]span
 	var rows []int32
@@ -99,7 +102,7 @@ func (r *run) recompute(args []*vector.Vec, counts counter) {
 			last[k] = s
 		}
 		if order != nil {
-			r.fail(kernel.SortFunc(rows, r.ctx.Err, order))
+			r.fail(kernel.SortFunc(rows, r.ctx.Err, func(a, b int32) int { return int(order[a] - order[b]) }))
 		}
 		for _, row := range rows {
 			if ids != nil && seen[ids[row]] == states {
@@ -129,23 +132,19 @@ func (r *run) charge(state function.State, held *int) error {
 	return nil
 }
 
-// innerOrder returns the comparison of two rows by the ORDER BY in the call, or nil if it has none.
-func (r *run) innerOrder() func(a, b int32) int {
-	var keys []*vector.Vec
+// innerOrder sorts all indexes by the ORDER BY in the call, and also returns the place of each. It
+// returns nil if the call has none.
+func (r *run) innerOrder() (ranks []int32, sorted []entry) {
+	var keys []radix.Key
 	for _, k := range r.call.OrderBy {
-		keys = append(keys, r.values(k.Expr))
+		keys = append(keys, r.keyOf(r.values(k.Expr), k.Desc))
 	}
 	if keys == nil {
-		return nil
+		return nil, nil
 	}
-	return func(a, b int32) int {
-		for k, v := range keys {
-			if c := v.Value(int(a)).Compare(v.Value(int(b))); c != 0 && r.call.OrderBy[k].Desc {
-				return -c
-			} else if c != 0 {
-				return c
-			}
-		}
-		return cmp.Compare(a, b)
+	ranks, sorted = make([]int32, len(r.entries)), r.sortedBy(keys)
+	for rank, e := range sorted {
+		ranks[e.Row] = int32(rank)
 	}
+	return ranks, sorted
 }

@@ -73,6 +73,11 @@ func (w *Window) Release() { w.memory.Shrink(w.taken.Swap(0)) }
 func (w *Window) Keep(worker int, b *vector.Batch) error {
 	b = b.Retain()
 	w.kept[worker] = append(w.kept[worker], b)
+	return w.grow(keptBytes(b))
+}
+
+// keptBytes returns the memory of a retained batch.
+func keptBytes(b *vector.Batch) int {
 	bytes := 0
 	for i := range b.Width() {
 		if a, _, _, stored := b.Array(i); stored {
@@ -81,7 +86,7 @@ func (w *Window) Keep(worker int, b *vector.Batch) error {
 			bytes += 12*b.Len() + int(b.Col(i).TextLen())
 		}
 	}
-	return w.grow(bytes + 256*b.Width())
+	return bytes + 256*b.Width()
 }
 
 func (w *Window) rows() int { return w.first[len(w.batches)] }
@@ -109,7 +114,7 @@ func (w *Window) Finish(ctx context.Context) error {
 	}
 	defer w.shrink(entryBytes * len(sorted))
 	w.partial = len(sorted) < w.rows()
-	runs, workers := runsOf(sorted), make([]run, w.threads)
+	runs, workers := w.sections(sorted), make([]run, w.threads)
 	return w.each(ctx, len(runs), func(ctx context.Context, worker, i int) error {
 		return workers[worker].compute(ctx, w, runs[i])
 	})
@@ -126,7 +131,7 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 			return err
 		}
 		var r result
-		if picks(&c) {
+		if c.Func.Picks() {
 			r.from = column.MakeHuge[int32](w.rows())
 		} else {
 			r.values = vector.Make(c.T, w.rows())
@@ -190,13 +195,7 @@ func (w *Window) Morsels() int { return (len(w.batches) + morselBatches - 1) / m
 
 // Read passes on the rows of morsel m.
 func (w *Window) Read(m int, push func(*vector.Batch) error) error {
-	cols, from := make([]*vector.Vec, w.width+len(w.results)), make([]int, w.width+len(w.results))
-	for i := range cols {
-		from[i] = i
-		if i >= w.width {
-			cols[i] = &vector.Vec{}
-		}
-	}
+	cols, from := resultColumns(w.width, len(w.results))
 	var out vector.Batch
 	rows := make([]int32, vector.Size)
 	for i := m * morselBatches; i < min((m+1)*morselBatches, len(w.batches)); i++ {
@@ -226,6 +225,19 @@ func (w *Window) Read(m int, push func(*vector.Batch) error) error {
 		}
 	}
 	return nil
+}
+
+// resultColumns returns the arguments of Batch.Project that add a vector for each call to the first
+// width columns.
+func resultColumns(width, calls int) (cols []*vector.Vec, from []int) {
+	cols, from = make([]*vector.Vec, width+calls), make([]int, width+calls)
+	for i := range cols {
+		from[i] = i
+		if i >= width {
+			cols[i] = &vector.Vec{}
+		}
+	}
+	return cols, from
 }
 
 // picked sets v to the values of e in the rows from. rows is as long, and is overwritten.
