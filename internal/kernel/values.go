@@ -1,7 +1,9 @@
 package kernel
 
 import (
+	"cmp"
 	"math"
+	"math/bits"
 	"slices"
 )
 
@@ -75,4 +77,49 @@ func InsertTop(q []uint64, x uint64) {
 		last--
 	}
 	q[last] = x
+}
+
+// SelectNth returns the value that would be at k if v were sorted. It moves smaller values before k
+// and larger ones after it (Hoare's quickselect, with the median of three as the pivot).
+func SelectNth[T cmp.Ordered](v []T, k int) T {
+	lo, hi := 0, len(v)-1
+	for rounds := 4 * bits.Len(uint(len(v))); hi > lo; rounds-- {
+		if rounds == 0 { // the pivots are bad
+			slices.Sort(v[lo : hi+1])
+			break
+		}
+		a, b, c := v[lo], v[lo+(hi-lo)/2], v[hi]
+		pivot := max(min(a, b), min(max(a, b), c))
+		i, j := lo, hi
+		for i <= j {
+			for v[i] < pivot {
+				i++
+			}
+			for v[j] > pivot {
+				j--
+			}
+			if i <= j {
+				v[i], v[j] = v[j], v[i]
+				i, j = i+1, j-1
+			}
+		}
+		switch {
+		case k <= j:
+			hi = j
+		case k >= i:
+			lo = i
+		default:
+			return v[k]
+		}
+	}
+	return v[k]
+}
+
+// Doubled returns s with room for one more value. Unlike append, it also doubles the capacity of a
+// long slice, and so copies less.
+func Doubled[T any](s []T) []T {
+	if len(s) < cap(s) {
+		return s
+	}
+	return append(make([]T, 0, max(8, 2*len(s))), s...)
 }

@@ -91,6 +91,13 @@ type GrowingState interface {
 	Grown() int64
 }
 
+// BatchState is a GrowingState that takes many rows faster at once.
+type BatchState interface {
+	// AddToEach adds row i of args, which have no NULLs, to states[i]. These have its own type. It
+	// returns the sum of what Grown returns for them.
+	AddToEach(states []PortableState, args []*vector.Vec) (grown int64)
+}
+
 // Types maps the type of the first argument to the type of the result.
 type Types map[column.Type]column.Type
 
@@ -140,6 +147,8 @@ var (
 		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, Overridable: true, New: func() PortableState { return &discrete{} }}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true, New: newArgExtreme(true)}
+	Product = &Aggregate{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
+		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct}
 	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
 		Args: 1, Types: likeArgument, Grows: true, New: newFrequencies((*frequencies).mode)}
 )
@@ -196,9 +205,7 @@ var aggregates = []*Aggregate{
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
 		Args: 1, Types: floatResult, Is: Quantile, At: 0.5, TakesLengths: true},
 	Min, Mode,
-	{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
-		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct},
-	Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
+	Product, Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
 }
 
 var aggregateByName = func() map[string]*Aggregate {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -21,12 +20,6 @@ type argExtreme struct {
 	reported   int64 // bytes of strings that Grown has reported
 }
 
-// BatchState is a State that takes many rows faster at once.
-type BatchState interface {
-	// AddToEach adds row i of args, which have no NULLs, to states[i]. These have its own type.
-	AddToEach(states []PortableState, args []*vector.Vec)
-}
-
 func newArgExtreme(greatest bool) func() PortableState {
 	return func() PortableState { return &argExtreme{greatest: greatest} }
 }
@@ -40,24 +33,6 @@ func (s *argExtreme) Add(args []*vector.Vec, i int) error {
 		s.value.Str = strings.Clone(s.value.Str)
 	}
 	return nil
-}
-
-// AddToEach implements BatchState.
-func (*argExtreme) AddToEach(states []PortableState, args []*vector.Vec) {
-	for _, state := range states { // in a loop so short, many cache misses overlap
-		s := state.(*argExtreme)
-		atomic.LoadInt64(&s.position)
-		atomic.LoadInt64(&s.value.Int)
-	}
-	keys, positions := args[1], args[len(args)-1].Int
-	for i, state := range states {
-		s := state.(*argExtreme)
-		if keys.Type != column.Int || args[0].Type == column.String || !s.key.Valid || keys.Int[i] == s.key.Int {
-			_ = s.Add(args, i) // it has no errors
-		} else if keys.Int[i] > s.key.Int == s.greatest {
-			s.value, s.key.Int, s.position = args[0].Value(i), keys.Int[i], positions[i]
-		}
-	}
 }
 
 // loses reports whether a row with this key and position is better than that of s.

@@ -2,44 +2,129 @@ package function
 
 import (
 	"encoding/binary"
-	"fmt"
+	"hash/maphash"
 	"math"
+	"math/bits"
 	"slices"
-	"strings"
+	"strconv"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // frequencies is the state of MODE and HISTOGRAM: the count of each value.
 type frequencies struct {
-	rows   map[column.Value]*int64 // an assignment would replace the key by a string of the batch
-	grown  int64                   // bytes, since the last call of Grown
+	counts []frequency
+	texts  []string // of counts, if the values are strings
+	index  []uint32 // a hash table of the indexes in counts, plus 1; nil while there are few
+	typ    column.Type
+	grown  int64 // bytes, since the last call of Grown
 	result func(s *frequencies) (column.Value, error)
 }
 
+// frequency has the word of a value, or the hash of a string.
+type frequency struct{ word, rows int64 }
+
 func newFrequencies(result func(s *frequencies) (column.Value, error)) func() PortableState {
-	return func() PortableState { return &frequencies{rows: map[column.Value]*int64{}, result: result} }
+	return func() PortableState { return &frequencies{result: result} }
 }
 
-// entrySize is roughly the number of bytes that a map takes for a value, besides its string.
-const entrySize = 128
+const (
+	frequencySize  = 80 // roughly the bytes for a value, besides its string
+	fewFrequencies = 8  // need no index
+)
 
-func (s *frequencies) add(v column.Value, rows int64) {
-	n := s.rows[v]
-	if n == nil {
-		n, v.Str = new(int64), strings.Clone(v.Str)
-		s.rows[v] = n
-		s.grown += entrySize + int64(len(v.Str))
+var frequencySeed = maphash.MakeSeed()
+
+// home returns the place in the index at which the search for a word begins.
+func (s *frequencies) home(word int64) int {
+	hi, lo := bits.Mul64(uint64(word), 0x9e3779b97f4a7c15)
+	return int((hi^lo)*0x9e3779b97f4a7c15>>32) & (len(s.index) - 1)
+}
+
+// add counts rows of a value, and reports whether it is new.
+func (s *frequencies) add(f frequency, text string) bool {
+	found := func(k int) bool { return s.counts[k].word == f.word && (s.texts == nil || s.texts[k] == text) }
+	if s.index == nil {
+		for k := range s.counts {
+			if found(k) {
+				s.counts[k].rows += f.rows
+				return false
+			}
+		}
+	} else {
+		at := s.home(f.word)
+		for ; s.index[at] != 0; at = (at + 1) & (len(s.index) - 1) {
+			if k := int(s.index[at] - 1); found(k) {
+				s.counts[k].rows += f.rows
+				return false
+			}
+		}
+		s.index[at] = uint32(len(s.counts) + 1)
 	}
-	*n += rows
+	s.counts = append(kernel.Doubled(s.counts), f)
+	if s.typ == column.String {
+		s.texts = append(kernel.Doubled(s.texts), text)
+	}
+	s.grown += frequencySize + int64(len(text))
+	if len(s.counts) > max(fewFrequencies, len(s.index)/2) {
+		s.rehash()
+	}
+	return true
+}
+
+func (s *frequencies) rehash() {
+	s.index = make([]uint32, 4<<bits.Len(uint(len(s.counts))))
+	for k, f := range s.counts {
+		at := s.home(f.word)
+		for s.index[at] != 0 {
+			at = (at + 1) & (len(s.index) - 1)
+		}
+		s.index[at] = uint32(k + 1)
+	}
+}
+
+// addRows counts value i of v several times.
+func (s *frequencies) addRows(v *vector.Vec, i int, rows int64) {
+	if s.counts == nil {
+		s.typ = v.Type
+	}
+	if v.Type != column.String || s.typ != column.String {
+		s.add(frequency{keyWordAt(v, i), rows}, "")
+	} else if text := v.Text(i); s.add(frequency{int64(maphash.String(frequencySeed, text)), rows}, text) {
+		s.texts[len(s.texts)-1] = keptText(v, i)
+	}
+}
+
+func (s *frequencies) value(k int) column.Value {
+	if s.typ == column.String {
+		return column.StringValue(s.texts[k])
+	}
+	return valueOfWord(s.typ, s.counts[k].word)
 }
 
 func (s *frequencies) Add(args []*vector.Vec, i int) error {
-	s.add(args[0].Value(i), 1)
+	s.addRows(args[0], i, 1)
 	return nil
+}
+
+// AddToEach implements BatchState.
+func (*frequencies) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
+	for _, state := range states { // in a loop so short, many cache misses overlap
+		if counts := state.(*frequencies).counts; len(counts) > 0 {
+			atomic.LoadInt64(&counts[0].word)
+		}
+	}
+	for i, state := range states {
+		s := state.(*frequencies)
+		s.addRows(args[0], i, 1)
+		grown += s.Grown()
+	}
+	return grown
 }
 
 func (s *frequencies) Grown() int64 {
@@ -49,8 +134,12 @@ func (s *frequencies) Grown() int64 {
 }
 
 func (s *frequencies) Merge(other State) {
-	for v, rows := range other.(*frequencies).rows {
-		s.add(v, *rows)
+	o := other.(*frequencies)
+	if s.counts == nil {
+		s.typ = o.typ
+	}
+	for k, f := range o.counts {
+		s.add(f, o.value(k).Str)
 	}
 }
 
@@ -61,18 +150,19 @@ func (s *frequencies) Result(out *vector.Vec, i int) error {
 }
 
 func (s *frequencies) AppendBinary(b []byte) ([]byte, error) {
-	b = binary.AppendUvarint(b, uint64(len(s.rows)))
-	for v, rows := range s.rows {
-		b = binary.AppendVarint(AppendValue(b, v), *rows)
+	b = binary.AppendUvarint(b, uint64(len(s.counts)))
+	for k, f := range s.counts {
+		b = binary.AppendVarint(AppendValue(b, s.value(k)), f.rows)
 	}
 	return b, nil
 }
 
 func (s *frequencies) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
+	var v vector.Vec
 	for n := r.Count(math.MaxInt); n > 0 && r.Err == nil; n-- {
-		v := ReadValue(&r)
-		s.add(v, r.Varint())
+		v.Fill(ReadValue(&r), 1)
+		s.addRows(&v, 0, r.Varint())
 	}
 	return r.End()
 }
@@ -81,9 +171,9 @@ func (s *frequencies) UnmarshalBinary(b []byte) error {
 func (s *frequencies) mode() (column.Value, error) {
 	var best column.Value
 	most := int64(0)
-	for v, rows := range s.rows {
-		if *rows > most || *rows == most && v.Compare(best) < 0 {
-			best, most = v, *rows
+	for k, f := range s.counts {
+		if f.rows > most || f.rows == most && s.value(k).Compare(best) < 0 {
+			best, most = s.value(k), f.rows
 		}
 	}
 	return best, nil
@@ -91,17 +181,15 @@ func (s *frequencies) mode() (column.Value, error) {
 
 // histogram returns an object in JSON that has the number of rows for each value.
 func (s *frequencies) histogram() (column.Value, error) {
-	values := make([]column.Value, 0, len(s.rows))
-	for v := range s.rows {
-		values = append(values, v)
-	}
-	slices.SortFunc(values, column.Value.Compare)
+	order := vector.Range(0, len(s.counts))
+	slices.SortFunc(order, func(a, b int32) int { return s.value(int(a)).Compare(s.value(int(b))) })
 	b := []byte{'{'}
-	for i, v := range values {
+	for i, k := range order {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		b = fmt.Appendf(jsontext.AppendString(b, v.String()), ": %d", *s.rows[v])
+		b = append(jsontext.AppendString(b, s.value(int(k)).String()), ": "...)
+		b = strconv.AppendInt(b, s.counts[k].rows, 10)
 		if err := column.CheckString(len(b)); err != nil {
 			return column.Value{}, err
 		}

@@ -8,43 +8,71 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// product is the state of PRODUCT: the factor (high + low) * 2^exponent. With twice the digits of a
+// Factor is the state of PRODUCT: the number (high + low) * 2^exponent. With twice the digits of a
 // FLOAT, the result does not depend on the order of the rows, nor on a part that is out of range.
-type product struct {
+type Factor struct {
 	high, low float64
 	exponent  int64
 }
 
-func newProduct() PortableState { return &product{high: 1} }
+// One returns the product of no rows.
+func One() Factor { return Factor{high: 1} }
 
-func (s *product) Add(args []*vector.Vec, i int) error {
-	s.Merge(&product{high: args[0].Float[i]})
+func newProduct() PortableState { return new(One()) }
+
+// Add implements State.
+func (s *Factor) Add(args []*vector.Vec, i int) error {
+	s.Times(args[0].Float[i : i+1])
 	return nil
 }
 
-func (s *product) Merge(other State) {
-	o := other.(*product)
-	high := s.high * o.high
-	low := math.FMA(s.high, o.high, -high) + (float64(s.high*o.low) + float64(s.low*o.high))
-	sum := high + low
-	fraction, exponent := math.Frexp(sum)
-	s.high, s.low = fraction, math.Ldexp(low-(sum-high), -exponent)
-	s.exponent += o.exponent + int64(exponent)
+// Times multiplies s by all of v.
+func (s *Factor) Times(v []float64) {
+	high, low := s.high, s.low
+	for _, x := range v {
+		next := high * x
+		if size := math.Abs(next); 0x1p-500 < size && size < 0x1p500 || high == 0 {
+			high, low = next, math.FMA(high, x, -next)+float64(low*x)
+			continue
+		}
+		s.high, s.low = high, low
+		s.Merge(&Factor{high: x})
+		high, low = s.high, s.low
+	}
+	s.high, s.low = high, low
 }
 
-func (s *product) Result(out *vector.Vec, i int) (err error) {
+// normalized returns the same number with a high part from 0.5 to 1, or 0.
+func (s *Factor) normalized() Factor {
+	sum := s.high + s.low
+	fraction, exponent := math.Frexp(sum)
+	return Factor{fraction, math.Ldexp(s.low-(sum-s.high), -exponent), s.exponent + int64(exponent)}
+}
+
+// Merge implements State.
+func (s *Factor) Merge(other State) {
+	a, b := s.normalized(), other.(*Factor).normalized()
+	s.high, s.exponent = a.high*b.high, a.exponent+b.exponent
+	s.low = math.FMA(a.high, b.high, -s.high) + (float64(a.high*b.low) + float64(a.low*b.high))
+}
+
+// Result implements PortableState.
+func (s *Factor) Result(out *vector.Vec, i int) (err error) {
 	const most = 1 << 12 // beyond the exponents of a FLOAT
 	out.Float[i], err = float(math.Ldexp(s.high+s.low, int(max(-most, min(most, s.exponent)))))
 	return err
 }
 
-func (s *product) AppendBinary(b []byte) ([]byte, error) {
+// AppendBinary implements PortableState.
+func (s *Factor) AppendBinary(b []byte) ([]byte, error) {
+	*s = s.normalized()
 	b = binary.LittleEndian.AppendUint64(b, math.Float64bits(s.high))
 	b = binary.LittleEndian.AppendUint64(b, math.Float64bits(s.low))
 	return binary.AppendVarint(b, s.exponent), nil
 }
 
-func (s *product) UnmarshalBinary(b []byte) error {
+// UnmarshalBinary implements PortableState.
+func (s *Factor) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
 	s.high, s.low = math.Float64frombits(r.Uint64()), math.Float64frombits(r.Uint64())
 	s.exponent = r.Varint()

@@ -1,11 +1,12 @@
 package function
 
 import (
-	"cmp"
 	"encoding/binary"
 	"math"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
@@ -18,62 +19,156 @@ import (
 // arguments are the value, its key, n, and whether the value is nested. SQL cannot name them.
 var MaxN, MinN = rankedBy("MAX N", -1), rankedBy("MIN N", 1)
 
-func rankedBy(name string, sign int) *Aggregate {
+func rankedBy(name string, sign int8) *Aggregate {
 	return &Aggregate{Name: name, Usage: name, Args: 4, Types: asText, Ordered: true, Grows: true, New: func() PortableState { return &ranked{sign: sign} }}
 }
 
-// ranked is the state of MaxN and MinN. It collects up to 2n rows, and then keeps the best n.
+// ranked is the state of MaxN and MinN: a heap of the best n rows, with the worst first.
 type ranked struct {
-	sign, n int
 	rows    []rankedRow
-	full    bool // rows[n-1] is worse than the rows before it, so a row that is worse still is out
+	texts   []rankedTexts // by rankedRow.slot; empty as long as no row has any
 	size    int64
 	reached int64 // the largest size that Grown has reported
+	n       int32
+	sign    int8
+	keyType column.Type
 }
 
+// rankedRow has the words of a key and a value.
 type rankedRow struct {
-	key      column.Value
-	position int64
-	json     string
+	key, value, position int64
+	slot                 int32
+	valueType            column.Type
+	form                 valueForm
 }
 
-func (r rankedRow) size() int64 { return int64(entrySize + len(r.key.Str) + len(r.json)) }
+// valueForm says how a value becomes an element of the list.
+type valueForm uint8
 
-func (s *ranked) compare(a, b rankedRow) int {
-	return cmp.Or(s.sign*a.key.Compare(b.key), cmp.Compare(a.position, b.position))
+const (
+	plainValue valueForm = iota
+	nestedValue
+	formattedValue // it is the element already
+)
+
+type rankedTexts struct{ key, value string }
+
+const rankedRowSize = 128 // with its texts and the room to grow
+
+func (s *ranked) textsOf(r *rankedRow) rankedTexts {
+	if int(r.slot) < len(s.texts) {
+		return s.texts[r.slot]
+	}
+	return rankedTexts{}
+}
+
+// worse reports whether a row with the string key comes after b, a row of s.
+func (s *ranked) worse(a *rankedRow, key string, b *rankedRow) bool {
+	if a.key != b.key {
+		return a.key > b.key == (s.sign > 0)
+	}
+	if order := strings.Compare(key, s.textsOf(b).key); order != 0 {
+		return order > 0 == (s.sign > 0)
+	}
+	return a.position > b.position
+}
+
+// worseAt is worse for two rows of the heap.
+func (s *ranked) worseAt(i, k int) bool {
+	a, b := &s.rows[i], &s.rows[k]
+	if a.key != b.key {
+		return a.key > b.key == (s.sign > 0)
+	}
+	return s.worse(a, s.textsOf(a).key, b)
+}
+
+// wants reports whether a row is among the best n so far.
+func (s *ranked) wants(r *rankedRow, key string) bool {
+	return len(s.rows) < int(s.n) || !s.worse(r, key, &s.rows[0])
+}
+
+// begin must be called before a row is added.
+func (s *ranked) begin(n int64, keyType column.Type) {
+	if s.n == 0 {
+		s.n, s.keyType = int32(max(1, min(n, MaxRows))), keyType
+		s.rows = make([]rankedRow, 0, min(s.n, 4))
+	}
 }
 
 func (s *ranked) Add(args []*vector.Vec, i int) error {
-	r := rankedRow{key: args[1].Value(i), position: args[4].Int[i]}
-	if s.full && s.compare(r, s.rows[s.n-1]) > 0 {
+	values, keys := args[0], args[1]
+	s.begin(args[2].Int[i], keys.Type)
+	r := rankedRow{key: keyWordAt(keys, i), position: args[4].Int[i], valueType: values.Type}
+	var texts rankedTexts
+	if keys.Type == column.String {
+		texts.key = keys.Text(i)
+	}
+	if !s.wants(&r, texts.key) {
 		return nil
 	}
-	var t collate.Type
-	if args[3].Bool[i] {
-		t = collate.AnyJSON
+	r.value = wordAt(values, i)
+	if keys.Type == column.String {
+		texts.key = keptText(keys, i)
 	}
-	r.key.Str, r.json = strings.Clone(r.key.Str), string(nested.Append(nil, args[0], i, &t))
-	s.add(int(args[2].Int[i]), r)
+	if values.Type == column.String {
+		texts.value = keptText(values, i)
+	}
+	if args[3].Bool[i] {
+		r.form = nestedValue
+	}
+	s.insert(&r, texts)
 	return nil
 }
 
-func (s *ranked) add(n int, r rankedRow) {
-	if s.n == 0 {
-		s.n = max(1, min(n, MaxRows))
+// AddToEach implements BatchState.
+func (*ranked) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
+	for _, state := range states { // in a loop so short, many cache misses overlap
+		if rows := state.(*ranked).rows; len(rows) > 0 {
+			atomic.LoadInt64(&rows[0].key)
+		}
 	}
-	s.rows, s.size = append(s.rows, r), s.size+r.size()
-	if len(s.rows) >= 2*s.n {
-		s.trim()
+	for i, state := range states {
+		s := state.(*ranked)
+		_ = s.Add(args, i) // it never fails
+		grown += s.Grown()
 	}
+	return grown
 }
 
-func (s *ranked) trim() {
-	slices.SortFunc(s.rows, s.compare)
-	if len(s.rows) > s.n {
-		for _, r := range s.rows[s.n:] {
-			s.size -= r.size()
+// insert adds a row that s wants. In a full heap, it takes the place of the worst.
+func (s *ranked) insert(r *rankedRow, texts rankedTexts) {
+	at := len(s.rows)
+	if at < int(s.n) {
+		r.slot = int32(at)
+		s.rows, s.size = append(s.rows, *r), s.size+rankedRowSize
+	} else {
+		at, r.slot = 0, s.rows[0].slot
+		s.rows[0] = *r
+	}
+	if len(s.texts) > 0 || texts != (rankedTexts{}) {
+		if more := cap(s.rows) - len(s.texts); more > 0 {
+			s.texts = append(s.texts, make([]rankedTexts, more)...)
 		}
-		s.rows, s.full = slices.Delete(s.rows, s.n, len(s.rows)), true
+		old := &s.texts[r.slot]
+		s.size += int64(len(texts.key) + len(texts.value) - len(old.key) - len(old.value))
+		*old = texts
+	}
+	for ; at > 0 && s.worseAt(at, (at-1)/2); at = (at - 1) / 2 {
+		s.rows[at], s.rows[(at-1)/2] = s.rows[(at-1)/2], s.rows[at]
+	}
+	s.sink(at, len(s.rows))
+}
+
+// sink moves a row down to its place in the heap of the first n.
+func (s *ranked) sink(at, n int) {
+	for child := 2*at + 1; child < n; at, child = child, 2*child+1 {
+		if child+1 < n && s.worseAt(child+1, child) {
+			child++
+		}
+		if !s.worseAt(child, at) {
+			return
+		}
+		s.rows[at], s.rows[child] = s.rows[child], s.rows[at]
 	}
 }
 
@@ -87,98 +182,68 @@ func (s *ranked) Grown() int64 {
 func (s *ranked) Merge(other State) {
 	o := other.(*ranked)
 	for _, r := range o.rows {
-		s.add(o.n, r)
+		s.begin(int64(o.n), o.keyType)
+		if texts := o.textsOf(&r); s.wants(&r, texts.key) {
+			s.insert(&r, texts)
+		}
 	}
 }
 
-func (s *ranked) Result(out *vector.Vec, i int) error {
-	s.trim()
-	b := append(out.Tail(), '[')
-	for _, r := range s.rows {
-		b = append(append(b, r.json...), ',')
+// elementBuffers has vectors for appendElement.
+var elementBuffers = sync.Pool{New: func() any { return new(vector.Vec) }}
+
+// appendElement appends the value of a row in JSON.
+func (s *ranked) appendElement(b []byte, r *rankedRow) []byte {
+	value := valueOfWord(r.valueType, r.value)
+	value.Str = s.textsOf(r).value
+	if r.form == formattedValue {
+		return append(b, value.Str...)
 	}
+	var t collate.Type
+	if r.form == nestedValue {
+		t = collate.AnyJSON
+	}
+	v := elementBuffers.Get().(*vector.Vec)
+	defer elementBuffers.Put(v)
+	v.Fill(value, 1)
+	return nested.Append(b, v, 0, &t)
+}
+
+func (s *ranked) Result(out *vector.Vec, i int) error {
+	for n := len(s.rows) - 1; n > 0; n-- { // heapsort
+		s.rows[0], s.rows[n] = s.rows[n], s.rows[0]
+		s.sink(0, n)
+	}
+	b := append(out.Tail(), '[')
+	for k := range s.rows {
+		b = append(s.appendElement(b, &s.rows[k]), ',')
+	}
+	slices.Reverse(s.rows) // a heap again, since a window may add more
 	return setText(out, i, closeList(b))
 }
 
 func (s *ranked) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(binary.AppendVarint(b, int64(s.n)), uint64(len(s.rows)))
 	for _, r := range s.rows {
-		b = codec.AppendText(binary.AppendVarint(AppendValue(b, r.key), r.position), r.json)
+		key := valueOfWord(s.keyType, r.key)
+		key.Str = s.textsOf(&r).key
+		b = codec.AppendText(binary.AppendVarint(AppendValue(b, key), r.position), string(s.appendElement(nil, &r)))
 	}
 	return b, nil
 }
 
 func (s *ranked) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
-	n := int(r.Varint())
+	n := r.Varint()
+	var keys vector.Vec
 	for rows := r.Count(math.MaxInt); rows > 0 && r.Err == nil; rows-- {
-		s.add(n, rankedRow{ReadValue(&r), r.Varint(), r.Text()})
-	}
-	return r.End()
-}
-
-// discrete is the state of QUANTILE_DISC. Numbers are words with the order of their values.
-type discrete struct {
-	p     float64
-	words []int64
-	texts []string
-	grown int64
-}
-
-// orderedBits converts between the bits of a FLOAT and a word with its order.
-func orderedBits(w int64) int64 { return w ^ int64(uint64(w>>63)>>1) }
-
-func (s *discrete) Add(args []*vector.Vec, i int) error {
-	switch v := args[0].Value(i); v.Type {
-	case column.String:
-		s.texts, s.grown = append(s.texts, strings.Clone(v.Str)), s.grown+int64(32+len(v.Str))
-	case column.Float:
-		s.words, s.grown = append(s.words, orderedBits(int64(math.Float64bits(v.Float)))), s.grown+16
-	default:
-		s.words, s.grown = append(s.words, v.Int), s.grown+16
-	}
-	return nil
-}
-
-// Grown implements GrowingState.
-func (s *discrete) Grown() (n int64) {
-	n, s.grown = s.grown, 0
-	return n
-}
-
-func (s *discrete) Merge(other State) {
-	o := other.(*discrete)
-	s.words, s.texts, s.grown = append(s.words, o.words...), append(s.texts, o.texts...), s.grown+max(o.grown, int64(16*(len(o.words)+len(o.texts))))
-}
-
-func (s *discrete) Result(out *vector.Vec, i int) error {
-	n := len(s.words) + len(s.texts)
-	k := max(n-int(float64(n)-float64(s.p*float64(n))), 1) - 1
-	if out.Type == column.String {
-		slices.Sort(s.texts)
-		out.Str[i] = s.texts[k]
-		return nil
-	}
-	slices.Sort(s.words)
-	out.Set(i, column.Value{Valid: true, Int: s.words[k], Float: math.Float64frombits(uint64(orderedBits(s.words[k])))})
-	return nil
-}
-
-func (s *discrete) AppendBinary(b []byte) ([]byte, error) {
-	for _, w := range s.words {
-		b = AppendValue(b, column.IntValue(w))
-	}
-	for _, text := range s.texts {
-		b = AppendValue(b, column.StringValue(text))
-	}
-	return b, nil
-}
-
-func (s *discrete) UnmarshalBinary(b []byte) error {
-	r, v := codec.Reader{B: b}, []*vector.Vec{new(vector.Vec)}
-	for first := true; (first || len(r.B) > 0) && r.Err == nil; first = false {
-		v[0].Fill(ReadValue(&r), 1)
-		_ = s.Add(v, 0) // it never fails
+		key := ReadValue(&r)
+		keys.Fill(key, 1)
+		s.begin(n, key.Type)
+		row := rankedRow{key: keyWordAt(&keys, 0), position: r.Varint(), form: formattedValue}
+		if texts := (rankedTexts{key.Str, r.Text()}); s.wants(&row, key.Str) {
+			s.insert(&row, texts)
+		}
 	}
 	return r.End()
 }

@@ -21,16 +21,51 @@ func sortKeyOf(t column.Type) Overload {
 func appendSortKeys(args []*vector.Vec, out *vector.Vec) error {
 	before := args[0].Strings()
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
-		dst = append(dst, before[i]...)
-		start := len(dst)
-		dst = appendSortKey(dst, args[1].Value(i))
-		if descends := args[2].Value(i).Int != 0; descends {
-			for k := start; k < len(dst); k++ {
-				dst[k] = ^dst[k]
-			}
-		}
-		return dst, nil
+		return AppendKey(append(dst, before[i]...), args[1].Value(i), args[2].Value(i).Int != 0), nil
 	})
+}
+
+// AppendKey appends what AppendSortKey appends for v.
+func AppendKey(dst []byte, v column.Value, descends bool) []byte {
+	start := len(dst)
+	dst = appendSortKey(dst, v)
+	for k := start; descends && k < len(dst); k++ {
+		dst[k] = ^dst[k]
+	}
+	return dst
+}
+
+// CutKey is the inverse of AppendKey. It returns the value of type t with which s begins, and the
+// rest. ok is false if s ends too early.
+func CutKey(s string, t column.Type, descends bool) (v column.Value, rest string, ok bool) {
+	flip, at := byte(0), 0
+	if descends {
+		flip = 0xff
+	}
+	next := func() byte {
+		at++
+		if at > len(s) {
+			return 0
+		}
+		return s[at-1] ^ flip
+	}
+	v = column.Value{Type: t, Valid: next() != 0}
+	switch {
+	case !v.Valid:
+	case t == column.String:
+		var text []byte
+		for c := next(); c != 0 || next() == 1; c = next() {
+			text = append(text, c)
+		}
+		v.Str = string(text)
+	default:
+		word := int64(0)
+		for range 8 {
+			word = word<<8 | int64(next())
+		}
+		v = valueOfWord(t, word^math.MinInt64)
+	}
+	return v, s[min(at, len(s)):], at <= len(s)
 }
 
 // appendSortKey appends bytes that have the order of v. Those of one value never begin those of

@@ -25,7 +25,7 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 	case AnyValue:
 		return &argExtreme{}
 	case ApproxCountDistinct:
-		return newFrequencies(func(s *frequencies) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
+		return newFrequencies(func(s *frequencies) (column.Value, error) { return column.IntValue(int64(len(s.counts))), nil })()
 	case Quantile:
 		return &quantile{p: p}
 	case QuantileDisc:

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
@@ -87,4 +88,22 @@ func (a Agg) String() string {
 		args = "DISTINCT " + args
 	}
 	return name + "(" + args + ")"
+}
+
+// SortKeysOf returns the keys that calls of function.AppendSortKey have joined to e, or nil if e is
+// anything else.
+func SortKeysOf(e Expr) (keys []SortKey) {
+	for args := callOf(function.AppendSortKey, e); args != nil; args = callOf(function.AppendSortKey, e) {
+		desc, ok := args[2].(*Const)
+		if !ok {
+			return nil
+		}
+		keys = append(keys, SortKey{Expr: args[1], Desc: desc.Value.Int != 0})
+		e = args[0]
+	}
+	if c, ok := e.(*Const); !ok || c.Value != column.StringValue("") {
+		return nil
+	}
+	slices.Reverse(keys)
+	return keys
 }

@@ -308,13 +308,13 @@ func (p *program) product(ph int, x, y int, args ...int) sum {
 
 // aggregate adds the accumulators of a, and returns how the result is computed from them.
 func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
-	if a.Func == function.WideSum {
-		return p.decimalSum(ph, a), nil
-	}
-	if a.Func.New != nil {
-		return p.custom(ph, a), nil
-	}
 	switch a.Func {
+	case function.WideSum:
+		return p.decimalSum(ph, a), nil
+	case function.ArgMin, function.ArgMax, function.Last:
+		return p.best(ph, a), nil
+	case function.Product:
+		return share(p, ph, &product{args: p.need(ph, p.operand(a.Args[0]))}), nil
 	case function.Count:
 		args := make([]int, len(a.Args))
 		for i, e := range a.Args {
@@ -354,7 +354,7 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case function.AnyValue:
 		o := p.operand(a.Args[0])
 		f := share(p, ph, &anyValue{args: p.need(ph, o)})
-		return &anyResult{f}, nil
+		return &anyResult{of: &f.slot, operand: o}, nil
 	case function.Quantile:
 		if !(a.Param >= 0 && a.Param <= 1) {
 			return nil, fmt.Errorf("%s: the quantile must be from 0 to 1", a)
@@ -377,6 +377,9 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		return &firstResult{share(p, ph, &first{operand: p.need(ph, p.operand(a.Args[0]))[0]})}, nil
 	case firstPosition:
 		return &firstResult{share(p, ph, &first{operand: -1})}, nil
+	}
+	if a.Func.New != nil {
+		return p.custom(ph, a), nil
 	}
 	return nil, fmt.Errorf("exec: no aggregate %s", a)
 }
@@ -444,5 +447,9 @@ func (p *program) top(ph int, a *plan.Agg) result {
 	if a.K <= maxTop && p.exprs[o].Type() != column.String {
 		return &topResult{of: share(p, ph, &top{args: args, k: a.K, reverse: reverse}), typ: a.T, n: p.count(ph, o)}
 	}
-	return &topListResult{list: share(p, ph, &list{args: args}), k: a.K, reverse: reverse, typ: p.exprs[o].Type()}
+	f := &list{args: args}
+	if a.K <= maxTop {
+		f.top, f.reverse = a.K, reverse
+	}
+	return &topListResult{list: share(p, ph, f), k: a.K, reverse: reverse, typ: p.exprs[o].Type()}
 }

@@ -3,13 +3,13 @@ package group
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // custom is the accumulator of an aggregate with its own state type. Its word is 0 if there is no
@@ -43,16 +43,17 @@ func (*custom) words() int { return 1 }
 
 func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
+	for len(w.argBufs) < len(vs) {
+		w.argBufs = append(w.argBufs, argBuffer{})
+	}
 	args := make([]*vector.Vec, len(vs))
 	for k, v := range vs {
-		args[k] = vectorOf(v, w.a.exprs[f.args[k]].Type())
+		args[k] = w.argBufs[k].vectorOf(v, w.operands[f.args[k]])
 	}
 	if f.agg.Ordered {
-		at := vector.Make(column.Int, len(off))
-		for i := range at.Int {
-			at.Int[i] = int64(w.position(i))
-		}
-		args = append(args, at)
+		w.wordBuf = key.Resize(w.wordBuf, len(off))
+		w.allPositions(w.wordBuf, 0)
+		args = append(args, &vector.Vec{Type: column.Int, Int: intBits(w.wordBuf)})
 	}
 	if f.batch != nil {
 		return f.updateAll(w, state, off, args)
@@ -82,18 +83,14 @@ func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 func (f *custom) updateAll(w *Worker, state []uint64, off []uint32, args []*vector.Vec) (err error) {
 	w.stateBuf = key.Resize(w.stateBuf, len(off))
 	for i, o := range off {
-		if w.stateBuf[i], err = f.state(w, &state[f.at+int(o)]); err != nil {
+		if word := &state[f.at+int(o)]; *word != 0 {
+			w.stateBuf[i] = w.a.customState(*word)
+		} else if w.stateBuf[i], err = f.state(w, word); err != nil {
 			return fmt.Errorf("%s: %w", f.agg.Name, err)
 		}
 	}
-	f.batch.AddToEach(w.stateBuf, args)
-	if !slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.Type == column.String }) {
-		return nil
-	}
-	for _, s := range w.stateBuf {
-		if err := f.charge(w, s); err != nil {
-			return fmt.Errorf("%s: %w", f.agg.Name, err)
-		}
+	if err := w.memory.Use(f.batch.AddToEach(w.stateBuf, args)); err != nil {
+		return fmt.Errorf("%s: %w", f.agg.Name, err)
 	}
 	return nil
 }
@@ -104,7 +101,7 @@ func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) 
 		if err := w.memory.Use(f.size); err != nil {
 			return nil, err
 		}
-		w.states = append(w.states, f.newState())
+		w.states = append(kernel.Doubled(w.states), f.newState())
 		*word = uint64(w.number)<<workerShift | uint64(len(w.states))
 	}
 	return w.a.customState(*word), nil
@@ -135,21 +132,29 @@ func (f *custom) merge(a *Aggregation, dst, src []uint64) {
 	}
 }
 
-// vectorOf returns v as a vector of type t. No value is NULL.
-func vectorOf(v *key.Values, t column.Type) *vector.Vec {
-	out := &vector.Vec{Type: t}
+// argBuffer is the memory for an argument of a function.State.
+type argBuffer struct {
+	ints   []int64
+	floats []float64
+	texts  []string
+}
+
+// vectorOf returns v, some values of o, as a vector. No value is NULL.
+func (b *argBuffer) vectorOf(v *key.Values, o *key.Operand) *vector.Vec {
+	t := o.Type
+	out := &vector.Vec{Type: t, Borrowed: o.Borrowed}
 	switch t {
 	case column.Bool:
 		out.Reset(t, v.N)
-		for i, b := range v.U8 {
-			out.Bool[i] = b != 0
+		for i, x := range v.U8 {
+			out.Bool[i] = x != 0
 		}
 	case column.Int:
-		out.Int = v.Ints(new([]int64))
+		out.Int = v.Ints(&b.ints)
 	case column.Float:
-		out.Float = v.Floats(new([]float64))
+		out.Float = v.Floats(&b.floats)
 	default:
-		out.Str = v.Texts(new([]string))
+		out.Str = v.Texts(&b.texts)
 	}
 	return out
 }
@@ -172,45 +177,21 @@ func (s *customResult) emit(r *reader, state []uint64, off []uint32, out *vector
 	return nil
 }
 
-// customBytes serializes a state as the bytes from its AppendBinary.
-type customBytes struct{ of *custom }
+func (f *custom) isEmpty(state []uint64) bool { return state[f.at] == 0 }
 
-func (customBytes) types() []column.Type { return []column.Type{column.String} }
-
-func (s customBytes) write(r *reader, state []uint64, off []uint32, out []*vector.Vec) error {
-	out[0].Reset(column.String, len(off))
-	for i, o := range off {
-		word := state[s.of.at+int(o)]
-		if word == 0 {
-			setNull(out[0], i)
-			continue
-		}
-		b, err := r.a.customState(word).AppendBinary(nil)
-		if err != nil {
-			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
-		}
-		out[0].Str[i] = string(b)
-	}
-	return nil
+func (f *custom) appendState(a *Aggregation, b []byte, state []uint64) ([]byte, error) {
+	return a.customState(state[f.at]).AppendBinary(b)
 }
 
-func (s customBytes) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error {
-	for i, text := range cols[0].Strings() {
-		if cols[0].IsNull(i) {
-			continue
-		}
-		came := s.of.newState()
-		if err := came.UnmarshalBinary([]byte(text)); err != nil {
-			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
-		}
-		here, err := s.of.state(w, &state[s.of.at+int(off[i])])
-		if err != nil {
-			return err
-		}
-		here.Merge(came)
-		if err := s.of.charge(w, here); err != nil {
-			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
-		}
+func (f *custom) mergeState(w *Worker, b []byte, state []uint64) error {
+	came := f.newState()
+	if err := came.UnmarshalBinary(b); err != nil {
+		return err
 	}
-	return nil
+	here, err := f.state(w, &state[f.at])
+	if err != nil {
+		return err
+	}
+	here.Merge(came)
+	return f.charge(w, here)
 }

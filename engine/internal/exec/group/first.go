@@ -43,6 +43,11 @@ func (f *anyValue) merge(_ *Aggregation, dst, src []uint64) {
 
 // plainWord returns value i as a plain word: a number, or the handle of a string.
 func (w *Worker) plainWord(v *key.Values, operand, i int) (uint64, error) {
+	return w.replaceWord(0, v, operand, i)
+}
+
+// replaceWord is plainWord for a word that takes the place of old, which has no other user.
+func (w *Worker) replaceWord(old uint64, v *key.Values, operand, i int) (uint64, error) {
 	switch v.Form {
 	case key.Int8:
 		return uint64(v.I8[i]), nil
@@ -59,13 +64,13 @@ func (w *Worker) plainWord(v *key.Values, operand, i int) (uint64, error) {
 	}
 	s := w.strings(operand)
 	if v.Form == key.Text {
-		return s.keep(w.ownString(operand, v.Str[i]))
+		return s.replace(old, w.ownString(operand, v.Str[i]))
 	}
 	c := v.Code(i)
 	if s.isBaseDict(v.Dict) {
 		return codeHandle(c), nil
 	}
-	return s.keep(v.Dict.Value(c))
+	return s.replace(old, v.Dict.Value(c))
 }
 
 // plainWords returns all values as plain words.

@@ -27,9 +27,9 @@ type baseDicts []atomic.Pointer[column.Dict]
 type stringHandles struct {
 	baseDict *atomic.Pointer[column.Dict]
 	worker   int
-	ranked   int // rows with codes that MIN or MAX has seen
-	pool     []string
-	loaded   byte // keeps the compiler from dropping the loads of prefetch
+	ranked   int        // rows with codes that MIN or MAX has seen
+	pool     [][]string // in blocks of poolStrings, so that it grows without copying
+	loaded   byte       // keeps the compiler from dropping the loads of prefetch
 	memory   *key.Account
 }
 
@@ -50,8 +50,21 @@ func (s *stringHandles) keep(str string) (uint64, error) {
 	if err := s.memory.Use(16 + int64(len(str))); err != nil {
 		return 0, err
 	}
-	s.pool = append(s.pool, str)
-	return pooled | uint64(s.worker)<<workerShift | uint64(len(s.pool)-1), nil
+	if len(s.pool) == 0 {
+		s.pool = append(s.pool, nil) // grows, since there may be few strings
+	} else if len(s.pool[len(s.pool)-1]) == poolStrings {
+		s.pool = append(s.pool, make([]string, 0, poolStrings))
+	}
+	last := len(s.pool) - 1
+	s.pool[last] = append(s.pool[last], str)
+	return pooled | uint64(s.worker)<<workerShift | uint64(last*poolStrings+len(s.pool[last])-1), nil
+}
+
+const poolStrings = 1 << 11
+
+// at returns the place of the string with a pooled handle.
+func (s *stringHandles) at(h uint64) *string {
+	return &s.pool[h&(1<<workerShift-1)/poolStrings][h%poolStrings]
 }
 
 // ownString returns a string of an operand, or a copy if it is borrowed.
@@ -67,7 +80,7 @@ func (s *stringHandles) replace(old uint64, str string) (uint64, error) {
 	if old&pooled == 0 {
 		return s.keep(str)
 	}
-	kept := &s.pool[old&(1<<workerShift-1)]
+	kept := s.at(old)
 	s.memory.Free(int64(len(*kept)))
 	*kept = str
 	return old, s.memory.Use(int64(len(str)))
@@ -78,20 +91,19 @@ func (s *stringHandles) value(h uint64) string {
 	if h&pooled == 0 {
 		return s.baseDict.Load().Value(handleCode(h))
 	}
-	return s.pool[h&(1<<workerShift-1)]
+	return *s.at(h)
 }
 
 // prefetch loads the pooled strings with the handles p[o]. Its loop is so short that many cache
 // misses overlap.
 func (s *stringHandles) prefetch(p []uint64, off []uint32) {
-	const cached = 1 << 11
-	if len(s.pool) <= cached {
+	if len(s.pool) <= 1 { // they are in the cache
 		return
 	}
 	sum := byte(0)
 	for _, o := range off {
 		if h := p[o]; h&pooled != 0 {
-			if str := s.pool[h&(1<<workerShift-1)]; str != "" {
+			if str := *s.at(h); str != "" {
 				sum += str[0]
 			}
 		}
@@ -133,5 +145,5 @@ func (a *Aggregation) text(operand int, h uint64) string {
 	if h&pooled == 0 {
 		return a.baseDicts[operand].Load().Value(handleCode(h))
 	}
-	return a.workers[h&^pooled>>workerShift].strings(operand).pool[h&(1<<workerShift-1)]
+	return *a.workers[h&^pooled>>workerShift].strs[operand].at(h)
 }

@@ -2,7 +2,9 @@ package group
 
 import (
 	"math"
+	"sync/atomic"
 
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -12,15 +14,22 @@ type list struct {
 	slot
 	args    []int
 	asFloat bool
+	// If top is not 0, only so many largest strings are needed, or smallest if reverse is true. Their
+	// handles follow the list, best first, and strings that are no better are left out.
+	top     int
+	reverse bool
 }
 
-func (*list) words() int { return listWords }
+func (f *list) words() int { return listWords + f.top }
 
 func (f *list) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
 	if f.asFloat {
 		return f.updateFloats(w, p, off, vs[0].Floats(&w.floatBuf[0]))
+	}
+	if f.top > 0 {
+		return f.updateTop(w, p, off, vs[0])
 	}
 	words, err := w.plainWords(vs[0], f.args[0])
 	if err != nil {
@@ -32,6 +41,30 @@ func (f *list) update(w *Worker, state []uint64, off []uint32) error {
 			return err
 		}
 		e[0] = words[i]
+	}
+	return nil
+}
+
+func (f *list) updateTop(w *Worker, p []uint64, off []uint32, v *key.Values) error {
+	strs, order := w.strings(f.args[0]), extremeString{reverse: f.reverse}
+	for i, text := range v.Texts(&w.strBuf) {
+		rec := p[off[i]:][:f.words()]
+		at := len(rec)
+		for at > listWords && (rec[at-1] == 0 || order.better(text, strs.value(rec[at-1]))) {
+			at--
+		}
+		if at == len(rec) {
+			continue
+		}
+		e, err := w.pool.append(w.number, rec, 1)
+		if err != nil {
+			return err
+		}
+		if e[0], err = w.plainWord(v, f.args[0], i); err != nil {
+			return err
+		}
+		copy(rec[at+1:], rec[at:])
+		rec[at] = e[0]
 	}
 	return nil
 }
@@ -80,34 +113,51 @@ func (*concat) words() int { return listWords }
 
 func (f *concat) entryWords() int { return 2 + 2*len(f.order) }
 
-func (f *concat) update(w *Worker, state []uint64, off []uint32) error {
+func (f *concat) update(w *Worker, state []uint64, off []uint32) (err error) {
 	_, off = w.args(f.args, off)
-	p, value := state[f.at:], w.operands[f.value]
+	w.entryBuf, w.wordBuf = key.Resize(w.entryBuf, len(off)), key.Resize(w.wordBuf, len(off))
+	p, entries := state[f.at:], w.entryBuf
+	for _, o := range off { // in a loop so short, many cache misses overlap
+		atomic.LoadUint64(&p[o+listCursor])
+	}
 	for i, o := range off {
-		e, err := w.pool.append(w.number, p[o:o+listWords], f.entryWords())
-		if err != nil {
+		if entries[i], err = w.pool.append(w.number, p[o:o+listWords], f.entryWords()); err != nil {
 			return err
-		}
-		row := w.rowInBatch(i)
-		e[0], e[1] = w.position(i), 0
-		if value.Null != nil && value.Null[row] {
-			e[0] |= nullEntry
-		} else if e[1], err = w.plainWord(&value.All, f.value, row); err != nil {
-			return err
-		}
-		for k, operand := range f.order {
-			o := w.operands[operand]
-			e[2+2*k], e[3+2*k] = 0, 0
-			if o.Null != nil && o.Null[row] {
-				continue
-			}
-			e[2+2*k] = 1
-			if e[3+2*k], err = w.plainWord(&o.All, operand, row); err != nil {
-				return err
-			}
 		}
 	}
-	return nil
+	w.allPositions(w.wordBuf, 0)
+	for i, position := range w.wordBuf {
+		entries[i][0] = position
+	}
+	err = w.fillEntries(entries, 1, f.value, nullEntry)
+	for k := 0; k < len(f.order) && err == nil; k++ {
+		for _, e := range entries {
+			e[2+2*k] = 1
+		}
+		err = w.fillEntries(entries, 3+2*k, f.order[k], 1)
+	}
+	return err
+}
+
+// fillEntries sets word at of the entries for the last args to the plain words of an operand. For a
+// NULL it is 0, and nullBit is inverted in the word before.
+func (w *Worker) fillEntries(entries [][]uint64, at, operand int, nullBit uint64) error {
+	o := w.operands[operand]
+	values := o.All
+	if w.argRow != nil {
+		values = values.Take(w.argRow, &w.entryStore)
+	}
+	words, err := w.plainWords(&values, operand)
+	for i, word := range words {
+		entries[i][at] = word
+	}
+	for i := 0; o.Null != nil && i < len(entries); i++ {
+		if o.Null[w.rowInBatch(i)] {
+			entries[i][at] = 0
+			entries[i][at-1] ^= nullBit
+		}
+	}
+	return err
 }
 
 func (f *concat) merge(a *Aggregation, dst, src []uint64) { a.link(dst[f.at:], src[f.at:]) }

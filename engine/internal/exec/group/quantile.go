@@ -105,41 +105,9 @@ func (s *selector) pair(v []float64, k int) (lo, hi float64) {
 		}
 		v, k = dst[:kept], k-below
 	}
-	lo = selectNth(v, k)
+	lo = kernel.SelectNth(v, k)
 	if k+1 == len(v) {
 		return lo, lo
 	}
 	return lo, slices.Min(v[k+1:])
-}
-
-// selectNth returns the value that would be at k if v were sorted. It moves smaller values before k
-// and larger ones after it (Hoare's quickselect, with the median of three as the pivot).
-func selectNth(v []float64, k int) float64 {
-	lo, hi := 0, len(v)-1
-	for hi > lo {
-		a, b, c := v[lo], v[lo+(hi-lo)/2], v[hi]
-		pivot := max(min(a, b), min(max(a, b), c))
-		i, j := lo, hi
-		for i <= j {
-			for v[i] < pivot {
-				i++
-			}
-			for v[j] > pivot {
-				j--
-			}
-			if i <= j {
-				v[i], v[j] = v[j], v[i]
-				i, j = i+1, j-1
-			}
-		}
-		switch {
-		case k <= j:
-			hi = j
-		case k >= i:
-			lo = i
-		default:
-			return v[k]
-		}
-	}
-	return v[k]
 }

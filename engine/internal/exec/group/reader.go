@@ -216,9 +216,11 @@ type reader struct {
 	batch   vector.Batch
 	checks  int
 
-	entryRuns, sortedEntries [][]uint64
-	listBytes                int64 // see takeForLists
+	order     entryOrder
+	listBytes int64 // see takeForLists
 
+	texts     []string
+	loaded    byte // keeps the compiler from dropping a prefetch
 	handles   []uint64
 	floats    []float64
 	runs      [][]float64

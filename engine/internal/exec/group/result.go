@@ -216,16 +216,21 @@ func (r *reader) emitHandles(operand int, handles []uint64, out *vector.Vec) {
 	}
 }
 
-type anyResult struct{ of *anyValue }
+// anyResult is the value of one row. After skip words, the accumulator has a word that is 0 if there
+// was no row, and the plain word.
+type anyResult struct {
+	of            *slot
+	skip, operand int
+}
 
 func (s *anyResult) emit(r *reader, state []uint64, off []uint32, out *vector.Vec) error {
-	typ, p := r.a.exprs[s.of.args[0]].Type(), state[s.of.at:]
+	typ, p := r.a.exprs[s.operand].Type(), state[s.of.at+s.skip:]
 	if typ == column.String {
 		r.handles = key.Resize(r.handles, len(off))
 		for i, o := range off {
 			r.handles[i] = p[o+1]
 		}
-		r.emitHandles(s.of.args[0], r.handles, out)
+		r.emitHandles(s.operand, r.handles, out)
 		return nil
 	}
 	out.Reset(typ, len(off))
@@ -233,7 +238,7 @@ func (s *anyResult) emit(r *reader, state []uint64, off []uint32, out *vector.Ve
 		if p[o] == 0 {
 			setNull(out, i)
 		} else {
-			out.Set(i, r.a.plainValue(s.of.args[0], typ, p[o+1]))
+			out.Set(i, r.a.plainValue(s.operand, typ, p[o+1]))
 		}
 	}
 	return nil

@@ -1,17 +1,15 @@
 package group
 
 import (
-	"cmp"
 	"fmt"
-	"strings"
-	"unsafe"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -23,94 +21,71 @@ type concatResult struct {
 	typ    column.Type
 }
 
-// ordered calls f with each entry of the record whose state is at p, in the order of the result.
-func (s *concatResult) ordered(r *reader, p []uint64, f func(entry []uint64) error) error {
-	size, sorted := s.concat.entryWords(), true
-	var last []uint64
-	runs := r.entryRuns[:0]
-	err := r.entries(p[s.concat.at:][:listWords], size, func(run []uint64) {
-		runs = append(runs, run)
-		for ; sorted && len(run) > 0; last, run = run[:size], run[size:] {
-			sorted = last == nil || s.compare(r, last, run) <= 0
-		}
-	})
-	r.entryRuns = runs
-	if err == nil && !sorted {
-		runs, err = s.sort(r, runs)
-	}
-	for _, run := range runs {
-		for ; err == nil && len(run) > 0; run = run[size:] {
-			err = f(run)
-		}
-	}
-	return err
-}
-
-// sort returns the entries of some runs in their order. The result is valid until the next call.
-func (s *concatResult) sort(r *reader, runs [][]uint64) ([][]uint64, error) {
-	size, n := s.concat.entryWords(), 0
-	for _, run := range runs {
-		n += len(run) / size
-	}
-	const sliceBytes = 24
-	if more := n - cap(r.sortedEntries); more > 0 {
-		if err := r.memory.Use(sliceBytes * int64(more)); err != nil {
-			return nil, err
-		}
-		r.sortedEntries = make([][]uint64, n)
-	}
-	entries := r.sortedEntries[:0]
-	for _, run := range runs {
-		for ; len(run) > 0; run = run[size:] {
-			entries = append(entries, run[:size])
-		}
-	}
-	return entries, kernel.SortFunc(entries, r.ctx.Err, func(x, y []uint64) int { return s.compare(r, x, y) })
-}
-
-func (s *concatResult) compare(r *reader, x, y []uint64) int {
-	for k, key := range s.concat.keys {
-		a, b := 2+2*k, 3+2*k
-		c := cmp.Compare(x[a], y[a])
-		if c == 0 && x[a] == 1 && x[b] != y[b] {
-			operand, typ := s.concat.order[k], key.Expr.Type()
-			c = r.a.plainValue(operand, typ, x[b]).Compare(r.a.plainValue(operand, typ, y[b]))
-		}
-		if c != 0 {
-			if key.Desc {
-				return -c
-			}
-			return c
-		}
-	}
-	return cmp.Compare(x[0]&^nullEntry, y[0]&^nullEntry)
-}
-
 func (s *concatResult) emit(r *reader, state []uint64, off []uint32, out *vector.Vec) error {
 	out.Reset(column.String, len(off))
 	for i, o := range off {
-		var b strings.Builder
-		empty := true
-		err := s.ordered(r, state[o:], func(e []uint64) error {
-			if !empty {
-				b.WriteString(s.agg.Separator)
-			}
-			empty = false
-			b.WriteString(r.a.plainValue(s.concat.value, s.typ, e[1]).String())
-			if err := column.CheckString(b.Len()); err != nil {
-				return fmt.Errorf("GROUP_CONCAT: %w", err)
-			}
-			return nil
-		})
+		runs, err := r.sortedEntries(s.concat, state[o:])
 		if err != nil {
 			return err
 		}
-		out.Str[i] = b.String()
-		if empty {
+		if len(runs) == 0 {
 			setNull(out, i)
+			continue
 		}
+		text, err := s.join(r, out.Tail(), runs, int(state[s.concat.at+int(o)+listCount]))
+		if err != nil {
+			return fmt.Errorf("GROUP_CONCAT: %w", err)
+		}
+		out.SetTail(i, text)
 	}
 	return nil
+}
+
+// join appends the n strings of some runs. It takes a batch of them at a time, in short loops whose
+// cache misses overlap.
+func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]byte, error) {
+	size, separator := s.concat.entryWords(), ""
+	for left := n; left > 0; {
+		r.handles, r.texts = key.Resize(r.handles, min(left, vector.Size)), key.Resize(r.texts, min(left, vector.Size))
+		for i := range r.handles {
+			if len(runs[0]) == 0 {
+				runs = runs[1:]
+			}
+			r.handles[i], runs[0] = runs[0][1], runs[0][size:]
+		}
+		bytes := len(separator) + (len(r.handles)-1)*len(s.agg.Separator)
+		for i, h := range r.handles {
+			if s.typ == column.String {
+				r.texts[i] = r.a.text(s.concat.value, h)
+			} else {
+				r.texts[i] = r.a.plainValue(s.concat.value, s.typ, h).String()
+			}
+			bytes += len(r.texts[i])
+		}
+		if err := column.CheckString(len(dst) + bytes); err != nil {
+			return nil, err
+		}
+		if cap(dst)-len(dst) < bytes {
+			dst = slices.Grow(dst, max(bytes, len(dst)))
+		}
+		r.loaded = firstBytes(r.texts)
+		for _, text := range r.texts {
+			dst = append(append(dst, separator...), text...)
+			separator = s.agg.Separator
+		}
+		left -= len(r.texts)
+	}
+	return dst, nil
+}
+
+// firstBytes prefetches strings.
+func firstBytes(texts []string) (sum byte) {
+	for _, text := range texts {
+		if text != "" {
+			sum += text[0]
+		}
+	}
+	return sum
 }
 
 // collectResult is the result of LIST.
@@ -146,7 +121,13 @@ func (s *collectResult) emit(r *reader, state []uint64, off []uint32, out *vecto
 // each calls f with the entries of some records.
 func (s *collectResult) each(r *reader, state []uint64, off []uint32, f func(entry []uint64) error) (err error) {
 	for i := 0; i < len(off) && err == nil; i++ {
-		err = s.ordered(r, state[off[i]:], f)
+		var runs [][]uint64
+		runs, err = r.sortedEntries(s.concat, state[off[i]:])
+		for _, run := range runs {
+			for ; err == nil && len(run) > 0; run = run[s.concat.entryWords():] {
+				err = f(run)
+			}
+		}
 	}
 	return err
 }
@@ -168,7 +149,7 @@ func (s *collectResult) numbers(r *reader, state []uint64, off []uint32, n int) 
 	case s.typ == column.Float:
 		return column.Floats(floatBits(words), valid), nil
 	case s.typ == column.Int:
-		return column.Ints(unsafe.Slice((*int64)(unsafe.Pointer(unsafe.SliceData(words))), n), valid), nil
+		return column.Ints(intBits(words), valid), nil
 	}
 	bools := make([]bool, n)
 	for i, w := range words {

@@ -146,6 +146,11 @@ func floatBits(w []uint64) []float64 {
 	return unsafe.Slice((*float64)(unsafe.Pointer(unsafe.SliceData(w))), len(w))
 }
 
+// intBits is floatBits for INTs.
+func intBits(w []uint64) []int64 {
+	return unsafe.Slice((*int64)(unsafe.Pointer(unsafe.SliceData(w))), len(w))
+}
+
 // topListResult has the k largest or smallest values of a list with all values.
 type topListResult struct {
 	list    *list
@@ -212,7 +217,7 @@ func (s *topListResult) best(r *reader, list []uint64) ([]uint64, error) {
 			if full && compare(w, best[s.k-1]) >= 0 {
 				continue
 			}
-			if best = append(best, w); len(best) >= max(2*s.k, vector.Size) {
+			if best = append(best, w); len(best) >= 2*s.k {
 				trim()
 			}
 		}

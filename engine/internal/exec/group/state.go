@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -119,6 +120,9 @@ func (a *Aggregation) newForm(number, grouped int, take func(what string, t colu
 	}
 	for _, x := range a.phases[0].accumulators {
 		s := a.stateOf(x)
+		if _, ok := x.(portable); ok {
+			x = (*custom)(nil) // all have one name, by which older nodes know them
+		}
 		var cols []int
 		for k, t := range s.types() {
 			cols = append(cols, take(fmt.Sprintf("%d %T %d", number, x, k), t))
@@ -156,7 +160,11 @@ func (a *Aggregation) stateOf(x accumulator) stateCodec {
 	case *sketch:
 		return sketchState{x}
 	case *custom:
-		return customBytes{x}
+		return portableState{x, x.agg.Name}
+	case *best:
+		return portableState{x, x.agg.Name}
+	case *product:
+		return portableState{x, function.Product.Name}
 	}
 	return wordState{x}
 }

@@ -52,6 +52,11 @@ type Worker struct {
 	intBuf     [2][]int64
 	floatBuf   [4][]float64
 	stateBuf   []function.PortableState
+	argBufs    []argBuffer
+	scores     []scores
+	rowBuf     []int32
+	entryBuf   [][]uint64
+	entryStore key.Buffers
 	wordBuf    []uint64
 	codeBuf    []uint32
 	strBuf     []string
@@ -315,6 +320,20 @@ func (w *Worker) position(i int) uint64 {
 		i = int(w.sel[i])
 	}
 	return w.seq<<positionShift | (w.done + uint64(i))
+}
+
+// allPositions sets dst to the positions for the values of the last args, plus add.
+func (w *Worker) allPositions(dst []uint64, add uint64) {
+	if w.argRow != nil || w.positions != nil || w.sel != nil {
+		for i := range dst {
+			dst[i] = w.position(i) + add
+		}
+		return
+	}
+	first := w.position(0) + add
+	for i := range dst {
+		dst[i] = first + uint64(i)
+	}
 }
 
 // strings returns the handles for the strings of an operand.
