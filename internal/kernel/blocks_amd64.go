@@ -20,6 +20,9 @@ func floatsBlocks(variant int, n int, dst *byte, src *byte)
 func fillBlocks(variant int, n int, dst *byte, src *byte, null *byte, value *byte)
 
 //go:noescape
+func expandBlocks(variant int, n int, dst *byte, src *byte, spread *byte, flip uint64)
+
+//go:noescape
 func operatorBlocks(variant int, n int, dst *byte, a *byte, b *byte) (failed uint64)
 
 //go:noescape

@@ -2010,6 +2010,90 @@ variant40_loop:
 	VZEROUPPER
 	RET
 
+// func expandBlocks(variant int, n int, dst *byte, src *byte, spread *byte, flip uint64)
+// Requires: AVX, AVX2
+TEXT ·expandBlocks(SB), NOSPLIT, $0-48
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         spread+32(FP), BX
+	VMOVUPS      (BX), Y0
+	MOVQ         $0x8040201008040201, BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Y1
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X2
+	VPBROADCASTB X2, Y2
+	MOVQ         flip+40(FP), BX
+	VMOVQ        BX, X3
+	VPBROADCASTB X3, Y3
+	MOVQ         n+8(FP), BX
+
+variant0_loop:
+	VPBROADCASTD (DX), Y4
+	VPSHUFB      Y0, Y4, Y4
+	VPAND        Y1, Y4, Y4
+	VPMINUB      Y2, Y4, Y4
+	VPXOR        Y3, Y4, Y4
+	VMOVUPS      Y4, (CX)(AX*1)
+	VPBROADCASTD 4(DX), Y4
+	VPSHUFB      Y0, Y4, Y4
+	VPAND        Y1, Y4, Y4
+	VPMINUB      Y2, Y4, Y4
+	VPXOR        Y3, Y4, Y4
+	VMOVUPS      Y4, 32(CX)(AX*1)
+	ADDQ         $0x08, DX
+	ADDQ         $0x00000040, AX
+	CMPQ         AX, BX
+	JLT          variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         spread+32(FP), BX
+	VMOVUPS      (BX), Y0
+	MOVQ         $0x8040201008040201, BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Y1
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X2
+	VPBROADCASTB X2, Y2
+	MOVQ         flip+40(FP), BX
+	VMOVQ        BX, X3
+	VPBROADCASTB X3, Y3
+	MOVQ         n+8(FP), BX
+
+variant32_loop:
+	VPBROADCASTD (DX), Y4
+	VPSHUFB      Y0, Y4, Y4
+	VPAND        Y1, Y4, Y4
+	VPMINUB      Y2, Y4, Y4
+	VPXOR        Y3, Y4, Y4
+	VMOVUPS      Y4, (CX)(AX*1)
+	VPBROADCASTD 4(DX), Y4
+	VPSHUFB      Y0, Y4, Y4
+	VPAND        Y1, Y4, Y4
+	VPMINUB      Y2, Y4, Y4
+	VPXOR        Y3, Y4, Y4
+	VMOVUPS      Y4, 32(CX)(AX*1)
+	ADDQ         $0x08, DX
+	ADDQ         $0x00000040, AX
+	CMPQ         AX, BX
+	JLT          variant32_loop
+	VZEROUPPER
+	RET
+
 // func operatorBlocks(variant int, n int, dst *byte, a *byte, b *byte) (failed uint64)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·operatorBlocks(SB), NOSPLIT, $0-48

@@ -101,3 +101,7 @@ func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *by
 func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64) {
 	panic(noAssembly)
 }
+
+func expandBlocks(variant int, n int, dst *byte, src *byte, spread *byte, flip uint64) {
+	panic(noAssembly)
+}

@@ -40,3 +40,15 @@ func Fill[T Integer | float64](dst, src []T, null []bool, value T) {
 		dst[i] = either[bit64(null[i])]
 	}
 }
+
+// ExpandBits sets the first values of dst to the bits of a bitmap, or with invert to their opposites.
+// It returns their number. The caller sets the others, which are all if there is no assembly.
+func ExpandBits(dst []bool, bitmap []byte, invert bool) int {
+	n := blocks(min(len(dst), 8*len(bitmap)))
+	if n > 0 {
+		expandBlocks(width, n, start(dst), start(bitmap), start(eightOfEach[:]), bit64(invert))
+	}
+	return n
+}
+
+var eightOfEach = [4]uint64{0, ones, 2 * ones, 3 * ones}

@@ -3,6 +3,8 @@ package vector
 import (
 	"encoding/binary"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Bits64 returns 64 bits of a bitmap from bit lo on, the first in the lowest bit. Bits after the
@@ -43,6 +45,10 @@ func LoadBits(dst []bool, bits []byte, lo int, sel []int32, invert bool) {
 			dst[i] = (spread[bits[k>>3]][k&7] != 0) != invert
 		}
 		return
+	}
+	if lo%8 == 0 {
+		n := kernel.ExpandBits(dst, bits[min(lo/8, len(bits)):], invert)
+		dst, lo = dst[n:], lo+n
 	}
 	bytes := BoolBytes(dst)
 	flip := uint64(0)

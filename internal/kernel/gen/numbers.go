@@ -65,6 +65,21 @@ func conversions() {
 			VMOVUPS(v.do(v.xor, value, v.do(v.and, keep, v.do(v.xor, src, value))), dst)
 		})
 	})
+	function("expand", "dst, src, spread *byte, flip uint64)", only, 1, expand)
+}
+
+// expand copies each byte of a bitmap to eight bytes, of which each tests one bit.
+func expand(v *variant) {
+	v.wide = false
+	dst, src, spread := v.values("dst", 1), argument("src"), v.load(Mem{Base: argument("spread")})
+	bits, one, flip := v.constant(8, 0x8040201008040201), v.constant(1, 1), v.all(1, argument("flip"))
+	v.loop(64, func() {
+		for k := range 2 {
+			x := v.do(VPSHUFB, spread, v.do(VPBROADCASTD, Mem{Base: src, Disp: 4 * k}))
+			VMOVUPS(v.do(v.xor, flip, v.do(VPMINUB, one, v.do(v.and, bits, x))), dst.Offset(32*k))
+		}
+		ADDQ(U8(8), src)
+	})
 }
 
 // narrow cuts values to 2^option bytes.

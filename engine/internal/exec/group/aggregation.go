@@ -88,7 +88,7 @@ func (a *Aggregation) arrange(w *Worker) {
 		first.stride = first.Words + a.words
 	}
 	if first.Dense && first.Slots > 1 {
-		first.hotPlan = a.planHot(first.Slots, a.hotRows)
+		first.hotPlan = a.planHot(w, first.Slots, a.hotRows)
 	}
 	// If the first batch of a scan is full, its runtime filters cannot be very selective.
 	scan, _ := a.input.(*plan.Scan)

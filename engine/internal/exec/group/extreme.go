@@ -38,25 +38,30 @@ type extreme struct {
 func (*extreme) words() int { return 1 }
 
 func (f *extreme) update(w *Worker, state []uint64, off []uint32) error {
-	vs, off := w.args(f.args, off)
+	operand := w.operands[f.args[0]]
+	null := vector.BoolBytes(operand.Null)
 	p := state[f.at:]
 	flip := f.flip()
-	switch v := vs[0]; v.Form {
+	switch v := &operand.All; v.Form {
 	case key.Int8:
-		maxInts(p, off, v.I8, flip)
+		maxInts(p, off, v.I8, null, flip)
 	case key.Int16:
-		maxInts(p, off, v.I16, flip)
+		maxInts(p, off, v.I16, null, flip)
 	case key.Int32:
-		maxInts(p, off, v.I32, flip)
+		maxInts(p, off, v.I32, null, flip)
 	case key.Int64:
-		maxInts(p, off, v.I64, flip)
+		maxInts(p, off, v.I64, null, flip)
 	case key.Bool:
-		maxInts(p, off, v.U8, flip)
+		maxInts(p, off, v.U8, null, flip)
 	case key.Float64:
 		flip ^= signBit
 		x := v.F64[:len(off)]
 		for i, o := range off {
-			p[o] = max(p[o], orderFloat(x[i])^flip)
+			word := orderFloat(x[i]) ^ flip
+			if null != nil {
+				word &= uint64(null[i]) - 1
+			}
+			p[o] = max(p[o], word)
 		}
 	}
 	return nil
@@ -70,8 +75,15 @@ func (f *extreme) flip() uint64 {
 	return signBit
 }
 
-func maxInts[T kernel.Integer](p []uint64, off []uint32, v []T, flip uint64) {
+func maxInts[T kernel.Integer](p []uint64, off []uint32, v []T, null []uint8, flip uint64) {
 	v = v[:len(off)]
+	if null != nil {
+		null = null[:len(off)]
+		for i, o := range off {
+			p[o] = max(p[o], (uint64(v[i])^flip)&(uint64(null[i])-1)) // 0 changes nothing
+		}
+		return
+	}
 	for i, o := range off {
 		p[o] = max(p[o], uint64(v[i])^flip)
 	}

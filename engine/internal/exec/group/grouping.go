@@ -27,6 +27,7 @@ type grouping struct {
 	slots      int // dense: larger than the index of any row so far
 	dense      []uint64
 	hot        []uint64 // compact dense records, by lane
+	hotNulls   []uint32 // see nullCounts; nil until there is a NULL
 	hotRows    int      // number of rows in hot
 	table      *table
 	parts      *partitioned

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -25,6 +26,9 @@ type hotPlan struct {
 	rows   int // number of rows after which the hot records are added to the full ones
 	fields []hotField
 	consts []uint64 // by word: the sum of what every row adds
+	// sparse has the counts of values of which few are NULL. Only the NULLs are counted, beside the
+	// records, and subtracted from the rows.
+	sparse []*countValues
 	floats []*sumFloat
 	pairs  []*sumFloat   // with their rounding errors; four of them share eight words
 	rest   []accumulator // accumulators without a compact form
@@ -57,11 +61,13 @@ const (
 )
 
 // planHot returns the compact form for the accumulators of phase 0. It takes at least minRows rows
-// at a time. planHot returns nil if a compact form gains nothing.
-func (p *program) planHot(slots int, minRows int64) *hotPlan {
+// at a time. planHot returns nil if a compact form gains nothing. w has loaded the first batch.
+func (p *program) planHot(w *Worker, slots int, minRows int64) *hotPlan {
 	h := &hotPlan{}
 	for _, f := range p.phases[0].accumulators {
-		if field, ok := p.hotField(f); ok {
+		if c, ok := f.(*countValues); ok && w.phase == 0 && 4*kernel.Sum(vector.BoolBytes(w.nulls(c.args))) <= int64(w.rows) {
+			h.sparse = append(h.sparse, c)
+		} else if field, ok := p.hotField(f); ok {
 			h.fields = append(h.fields, field)
 		} else if s, ok := f.(*sumFloat); ok && p.hotFloat(s) {
 			h.floats = append(h.floats, s)
@@ -74,7 +80,7 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 	if len(h.pairs) == 1 && slots > hotPairSlots {
 		h.rest, h.pairs = append(h.rest, h.pairs[0]), nil
 	}
-	if len(h.fields)+len(h.floats)+len(h.pairs) < 2 || len(h.fields) == 0 {
+	if len(h.fields)+len(h.sparse)+len(h.floats)+len(h.pairs) < 2 || len(h.fields) == 0 {
 		return nil
 	}
 	most := int64(1) << 31
@@ -203,6 +209,9 @@ func (g *grouping) addHot(w *Worker) error {
 	for word := range h.words {
 		h.add(w, word, g.hot, off)
 	}
+	if err := g.countNulls(w, off); err != nil {
+		return err
+	}
 	for k, f := range h.floats {
 		v := w.summands(f.args[0], f.args).F64
 		if f.unit == 0 {
@@ -231,6 +240,35 @@ func (g *grouping) addHot(w *Worker) error {
 	}
 	w.enc.Index(g.Layout, w.rows, g.stride)
 	return w.update(h.rest, g.dense, w.enc.Off)
+}
+
+// countNulls counts the NULLs of the batch of w for hotPlan.sparse.
+func (g *grouping) countNulls(w *Worker, off []uint32) error {
+	h := g.hotPlan
+	for k, f := range h.sparse {
+		null := w.nulls(f.args)
+		if null == nil {
+			continue
+		}
+		if g.hotNulls == nil {
+			n := (len(h.sparse) + h.stride - 1) / h.stride * len(g.hot)
+			if err := g.memory.Use(4 * int64(n)); err != nil {
+				return err
+			}
+			g.hotNulls = column.MakeHuge[uint32](n)
+		}
+		w.rowBuf = key.RowsWith(w.rowBuf, null, true)
+		counts := g.nullCounts(k)
+		for _, row := range w.rowBuf {
+			counts[off[row]]++
+		}
+	}
+	return nil
+}
+
+// nullCounts returns the NULLs for hotPlan.sparse[k], by the offsets of the hot records.
+func (g *grouping) nullCounts(k int) []uint32 {
+	return g.hotNulls[k/g.hotPlan.stride*len(g.hot)+k%g.hotPlan.stride:]
 }
 
 // pairAt returns the word of a record with the sum of pair k. Its error is four words later.
@@ -344,16 +382,31 @@ func (g *grouping) flushHot(a *Aggregation) error {
 	if err := g.makeDense(g.Slots); err != nil {
 		return err
 	}
-	g.hotPlan.drain(g.hot, g.Slots, 0, g.Slots, g.dense, g.stride)
+	g.drain(0, g.Slots, g.dense)
+	clear(g.hotNulls)
 	clear(g.hot)
 	return nil
 }
 
 // drain adds the hot records from lo to hi to full records. recs begins with the full record for
-// lo. slots is the number of records in a lane.
-func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride int) {
+// lo.
+func (g *grouping) drain(lo, hi int, recs []uint64) {
+	h, stride := g.hotPlan, g.stride
 	for lane := range h.lanes {
-		from := hot[(lane*slots+lo)*h.stride : (lane*slots+hi)*h.stride]
+		first := (lane*g.Slots + lo) * h.stride
+		from := g.hot[first:][:(hi-lo)*h.stride]
+		for k, f := range h.sparse {
+			rows := h.fields[0]
+			rows.of = f
+			h.drainField(&rows, from, recs, stride)
+			if g.hotNulls == nil {
+				continue
+			}
+			nulls := g.nullCounts(k)[first:]
+			for o, to := 0, f.at; o < len(from); o, to = o+h.stride, to+stride {
+				recs[to] -= uint64(nulls[o])
+			}
+		}
 		for i := range h.fields {
 			h.drainField(&h.fields[i], from, recs, stride)
 		}

@@ -280,7 +280,7 @@ func (r *reader) mergeDense(p *morsel) []uint64 {
 	}
 	for _, g := range p.groups {
 		if g.hot != nil && p.lo < p.Slots {
-			p.hotPlan.drain(g.hot, p.Slots, p.lo, min(p.hi, p.Slots), recs, p.stride)
+			g.drain(p.lo, min(p.hi, p.Slots), recs)
 		}
 	}
 	for _, b := range p.blocks {

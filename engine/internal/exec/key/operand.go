@@ -2,6 +2,7 @@ package key
 
 import (
 	"bytes"
+	"math"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -197,14 +198,21 @@ func (o *Operand) Compact() {
 }
 
 // NotNull returns the rows that are not NULL. It uses the memory of rows if that is large enough.
-func NotNull(rows []int32, null []bool) []int32 {
-	rows = Resize(rows, len(null))
-	n := 0
-	for i, b := range vector.BoolBytes(null) {
-		rows[n] = int32(i)
-		n += int(b ^ 1)
+func NotNull(rows []int32, null []bool) []int32 { return RowsWith(rows, null, false) }
+
+// RowsWith is NotNull for the rows whose flag is want.
+func RowsWith(rows []int32, flags []bool, want bool) []int32 {
+	var memory [vector.Size / 64]uint64
+	mask := Resize(memory[:], (len(flags)+63)/64)
+	for i := range mask {
+		mask[i] = math.MaxUint64
 	}
-	return rows[:n]
+	if rest := len(flags) % 64; rest > 0 {
+		mask[len(mask)-1] = 1<<rest - 1
+	}
+	kernel.Within(mask, vector.BoolBytes(flags), 1, 0, want)
+	rows = Resize(rows, 64*len(mask)+kernel.RowsSlack)
+	return rows[:kernel.Rows(rows, mask)]
 }
 
 // ifAny returns null, or nil if no row is NULL.
@@ -219,6 +227,9 @@ func ifAny(null []bool) []bool {
 func (o *Operand) Zeroed(null []bool) *Values {
 	if null == nil {
 		return &o.All
+	}
+	if o.array != nil && !o.Borrowed && unsafe.SliceData(null) == unsafe.SliceData(o.Null) {
+		return &o.All // the arrays of tables have 0 for NULL
 	}
 	o.zeroed = o.All
 	switch v, s := &o.zeroed, &o.buf[2]; v.Form {
