@@ -22,7 +22,7 @@ type aggregate struct {
 // newAggregate returns the breaker of n, whose result goes to s.
 func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (aggregate, error) {
 	mem = mem.child()
-	a, err := group.New(n, threads, mem)
+	a, err := group.NewLocal(n, threads, mem)
 	top, column := sorterOf(s)
 	return aggregate{a, mem, top, column}, err
 }
@@ -113,6 +113,14 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 
 // merge is the breaker of a plan.Merge. It is an aggregate whose input is the state of groups.
 type merge struct{ aggregate }
+
+// newMerge is newAggregate for a plan.Merge of n.
+func newMerge(n *plan.Aggregate, threads int, mem *Memory, s sink) (merge, error) {
+	mem = mem.child()
+	a, err := group.New(n, threads, mem)
+	top, column := sorterOf(s)
+	return merge{aggregate{a, mem, top, column}}, err
+}
 
 func (m merge) worker(w int) (sinkWorker, error) { return mergeWorker{m.Worker(w)}, nil }
 

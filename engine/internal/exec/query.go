@@ -149,11 +149,11 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Partial:
 		return q.partial(n, s)
 	case *plan.Merge:
-		a, err := newAggregate(n.Aggregate, q.threads, q.memory(n), s)
+		a, err := newMerge(n.Aggregate, q.threads, q.memory(n), s)
 		if err != nil {
 			return err
 		}
-		return q.runBreaker(n, n.Input, merge{a}, s)
+		return q.runBreaker(n, n.Input, a, s)
 	case *plan.Top:
 		return q.top(n, s)
 	}

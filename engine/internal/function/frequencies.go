@@ -112,7 +112,7 @@ func (s *frequencies) Add(args []*vector.Vec, i int) error {
 	return nil
 }
 
-// AddToEach implements BatchState.
+// AddToEach implements BatchState. A second argument says how often each row counts.
 func (*frequencies) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
 	for _, state := range states { // in a loop so short, many cache misses overlap
 		if counts := state.(*frequencies).counts; len(counts) > 0 {
@@ -121,7 +121,11 @@ func (*frequencies) AddToEach(states []PortableState, args []*vector.Vec) (grown
 	}
 	for i, state := range states {
 		s := state.(*frequencies)
-		s.addRows(args[0], i, 1)
+		rows := int64(1)
+		if len(args) > 1 {
+			rows = args[1].Int[i]
+		}
+		s.addRows(args[0], i, rows)
 		grown += s.Grown()
 	}
 	return grown

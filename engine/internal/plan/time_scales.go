@@ -265,6 +265,9 @@ func (n *Aggregate) useScales() (Node, []Expr) {
 
 // inOrder returns the numbers of e if they have its order, and else e.
 func inOrder(e Expr) Expr {
+	if args := callOf(function.AppendSortKey, e); args != nil {
+		return mustCall(function.AppendSortKey, inOrder(args[0]), inOrder(args[1]), args[2])
+	}
 	if t, ok := scaledOf(e); ok && t.Ordered() {
 		return t.n
 	}

@@ -47,7 +47,17 @@ type Aggregation struct {
 
 // New returns an Aggregation of n for up to threads workers and readers. budget may be nil.
 func New(n *plan.Aggregate, threads int, budget column.Budget) (*Aggregation, error) {
-	p, err := compile(n, threads, budget)
+	return newAggregation(n, threads, budget, false)
+}
+
+// NewLocal is New for an Aggregation that takes only rows, and no state. So it may keep aggregates
+// in forms that do not travel between nodes.
+func NewLocal(n *plan.Aggregate, threads int, budget column.Budget) (*Aggregation, error) {
+	return newAggregation(n, threads, budget, true)
+}
+
+func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local bool) (*Aggregation, error) {
+	p, err := compile(n, threads, budget, local)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,7 @@
 package group
 
 import (
-	"cmp"
+	"bytes"
 	"math"
 	"math/bits"
 	"slices"
@@ -15,10 +15,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// best has the value in the row with the best keys, for ARG_MIN, ARG_MAX and LAST. It has a word for
-// each criterion, and then the plain word of the value.
+// best has the values in the n rows with the best keys, for ARG_MIN, LAST, MAX(x, n) and the like. A
+// row has a word for each criterion, and then the plain word of the value. The worst comes first.
 type best struct {
 	slot
+	n         int // 1 unless the aggregation is local
 	agg       *function.Aggregate
 	args      []int // rows in which one of these operands is NULL are left out; the first is the value
 	keys      []bestKey
@@ -28,7 +29,7 @@ type best struct {
 
 type bestKey struct {
 	operand int
-	desc    bool // within a composite key
+	desc    bool
 }
 
 // criterion is a step in the comparison of two rows. The row with the greater word is better.
@@ -47,30 +48,38 @@ const (
 	byPosition                      // plus 1
 )
 
-func (p *program) best(ph int, a *plan.Agg) result {
-	f := &best{agg: a.Func, args: p.need(ph, p.operand(a.Args[0]))}
-	var keys []plan.SortKey
-	if a.Func != function.Last {
-		keys = plan.SortKeysOf(a.Args[1])
-		f.composite = keys != nil
+func (p *program) best(ph int, a *plan.Agg, n int) *best {
+	f := &best{n: n, agg: a.Func, args: p.need(ph, p.operand(a.Args[0]))}
+	switch a.Func {
+	case function.Last:
+	case function.Mode:
+		f.keys = []bestKey{{p.tupleCount(), false}, {f.args[0], true}}
+	default:
+		for _, k := range plan.SortKeysOf(a.Args[1]) {
+			f.keys, f.composite = append(f.keys, bestKey{p.operand(k.Expr), k.Desc}), true
+		}
 		if !f.composite {
-			keys = []plan.SortKey{{Expr: a.Args[1]}}
 			f.args = append(f.args, p.operand(a.Args[1]))
+			f.keys = []bestKey{{operand: f.args[1]}}
 		}
 	}
-	for i, k := range keys {
-		o, flip := p.need(ph, p.operand(k.Expr))[0], allBitsIf(k.Desc != (a.Func == function.ArgMin))
-		f.keys = append(f.keys, bestKey{o, k.Desc})
+	least := a.Func == function.ArgMin || a.Func == function.MinN
+	for i, k := range f.keys {
+		o, flip := p.need(ph, k.operand)[0], allBitsIf(k.desc != least)
 		if f.composite && !p.bounds[o].NonNull {
 			f.criteria = append(f.criteria, criterion{byValidity, i, flip})
 		}
 		f.criteria = append(f.criteria, criterion{byWord, i, flip})
-		if k.Expr.Type() == column.String {
+		if p.exprs[o].Type() == column.String {
 			f.criteria = append(f.criteria, criterion{byText, i, flip})
 		}
 	}
 	f.criteria = append(f.criteria, criterion{kind: byPosition, flip: allBitsIf(a.Func != function.Last)})
-	f = share(p, ph, f)
+	return share(p, ph, f)
+}
+
+// result returns the value of the only row.
+func (f *best) result() result {
 	return &anyResult{of: &f.slot, skip: len(f.criteria) - 1, operand: f.args[0]}
 }
 
@@ -81,7 +90,9 @@ func allBitsIf(set bool) uint64 {
 	return 0
 }
 
-func (f *best) words() int { return len(f.criteria) + 1 }
+func (f *best) words() int { return f.n * f.rowWords() }
+
+func (f *best) rowWords() int { return len(f.criteria) + 1 }
 
 // scores has a criterion for some rows.
 type scores struct {
@@ -157,6 +168,10 @@ func (w *Worker) keyWords(o *key.Operand, words []uint64, texts []string) {
 }
 
 func (f *best) update(w *Worker, state []uint64, off []uint32) error {
+	null := w.nulls(f.args)
+	if null != nil && bytes.IndexByte(vector.BoolBytes(null), 0) < 0 {
+		return nil
+	}
 	all, p := f.score(w), state[f.at:]
 	// Most rows lose by the first criterion. This loop has no branch, so its cache misses overlap.
 	w.rowBuf = key.Resize(w.rowBuf, len(off))
@@ -170,7 +185,7 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 	if lead[0] < lead[len(lead)-1] { // if the keys rise, each row would replace the one before
 		slices.Reverse(rows)
 	}
-	null, value := w.nulls(f.args), &w.operands[f.args[0]].All
+	value := &w.operands[f.args[0]].All
 	for _, row := range rows {
 		i, rec := int(row), p[off[row]:]
 		if lead[i] < rec[0] || null != nil && null[i] || lead[i] == rec[0] && !f.beats(w, all, i, rec) {
@@ -184,6 +199,9 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 			return err
 		}
 		rec[len(all)] = word
+		if f.n > 1 {
+			f.promote(w.a, rec)
+		}
 	}
 	return nil
 }
@@ -223,20 +241,44 @@ func (f *best) keep(w *Worker, all []scores, i int, rec []uint64) (err error) {
 	return nil
 }
 
-func (f *best) merge(a *Aggregation, dst, src []uint64) {
-	d, s, position := dst[f.at:][:f.words()], src[f.at:], len(f.criteria)-1
-	if s[position] == 0 {
-		return
+// better is beats for two rows of records.
+func (f *best) better(a *Aggregation, x, y []uint64) bool {
+	if x[0] != y[0] {
+		return x[0] > y[0]
 	}
-	order := 0
-	for k := 0; k <= position && order == 0 && d[position] != 0; k++ {
-		order = cmp.Compare(s[k], d[k])
-		if c := f.criteria[k]; c.kind == byText {
-			operand := f.keys[c.key].operand
-			order = strings.Compare(a.text(operand, s[k]), a.text(operand, d[k])) * int(c.flip|1)
+	if position := len(f.criteria) - 1; x[position] == 0 || y[position] == 0 {
+		return x[position] != 0
+	}
+	for k, c := range f.criteria {
+		if x[k] == y[k] {
+			continue
+		}
+		if c.kind != byText {
+			return x[k] > y[k]
+		}
+		operand := f.keys[c.key].operand
+		if order := strings.Compare(a.text(operand, x[k]), a.text(operand, y[k])); order != 0 {
+			return order > 0 == (c.flip == 0)
 		}
 	}
-	if order >= 0 {
-		copy(d, s)
+	return false
+}
+
+// promote moves the first row of rec to its place.
+func (f *best) promote(a *Aggregation, rec []uint64) {
+	size := f.rowWords()
+	for rec = rec[:f.words()]; len(rec) > size && (rec[0] > rec[size] || f.better(a, rec, rec[size:])); rec = rec[size:] {
+		row, next := rec[:size], rec[size:][:size]
+		for k := range row {
+			row[k], next[k] = next[k], row[k]
+		}
+	}
+}
+
+func (f *best) merge(a *Aggregation, dst, src []uint64) {
+	d, s, size := dst[f.at:], src[f.at:], f.rowWords()
+	for at := f.words() - size; at >= 0 && f.better(a, s[at:], d); at -= size {
+		copy(d[:size], s[at:])
+		f.promote(a, d)
 	}
 }

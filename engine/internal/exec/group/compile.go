@@ -35,12 +35,13 @@ type program struct {
 	useRows      bool               // a result reads rowCount
 	unnest       bool               // a result has several rows for a group
 	onlyDistinct bool               // the first child finds all groups, and the first phase has no other job
+	local        bool               // see NewLocal
 	small        bool               // no accumulator has memory outside of its words
 }
 
 // phase takes one stream of batches. The first phase takes the input. Each other phase takes the
 // distinct tuples of the arguments of DISTINCT aggregates. They come from a child aggregation that
-// groups by the keys and these arguments.
+// groups by the keys and these arguments. For MODE and HISTOGRAM, it also counts their rows.
 type phase struct {
 	loads        []int // operands of accumulators
 	accumulators []accumulator
@@ -49,8 +50,8 @@ type phase struct {
 	position     int         // column of the child with the position of the first row, or -1
 }
 
-func compile(n *plan.Aggregate, threads int, budget column.Budget) (*program, error) {
-	p := &program{input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
+func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (*program, error) {
+	p := &program{local: local, input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
 		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}}
 	for _, k := range n.Keys {
 		p.keys = append(p.keys, p.operand(k))
@@ -128,7 +129,7 @@ func (p *program) operand(e plan.Expr) int {
 
 // phaseOf returns the phase that a needs. For a DISTINCT aggregate, it makes the child aggregation.
 func (p *program) phaseOf(n *plan.Aggregate, a *plan.Agg, threads int, budget column.Budget) (int, error) {
-	if !needsDistinct(a) {
+	if !needsDistinct(a) && !p.countsTuples(a) {
 		return 0, nil
 	}
 	child := &plan.Aggregate{Input: n.Input, Keys: slices.Concat(n.Keys, arguments(a))}
@@ -137,6 +138,10 @@ func (p *program) phaseOf(n *plan.Aggregate, a *plan.Agg, threads int, budget co
 		if o := p.operand(e); !has(ph.column, o) {
 			ph.column[o] = i
 		}
+	}
+	if p.countsTuples(a) {
+		ph.column[p.tupleCount()] = len(child.Keys)
+		child.Aggs = append(child.Aggs, plan.Agg{Func: function.Count, T: column.Int})
 	}
 	if a.Func.Ordered {
 		ph.position = len(child.Keys)
@@ -157,6 +162,21 @@ func (p *program) phaseOf(n *plan.Aggregate, a *plan.Agg, threads int, budget co
 	ph.child, err = New(child, threads, budget)
 	p.phases = append(p.phases, ph)
 	return len(p.phases) - 1, err
+}
+
+// countsTuples reports whether a is computed from its distinct values and their counts.
+func (p *program) countsTuples(a *plan.Agg) bool {
+	return p.local && !a.Distinct && (a.Func == function.Mode || a.Func == function.Histogram)
+}
+
+// tupleCount returns the operand with these counts, which only the phases of children can load.
+func (p *program) tupleCount() int {
+	e := &plan.Column{Index: len(p.input.Fields()), T: column.Int}
+	if i := p.index.Expr(p.exprs, e); i >= 0 {
+		return i
+	}
+	p.exprs, p.programs, p.bounds = append(p.exprs, e), append(p.programs, nil), append(p.bounds, plan.Bounds{NonNull: true})
+	return len(p.exprs) - 1
 }
 
 func has(m map[int]int, k int) bool { _, ok := m[k]; return ok }
@@ -312,7 +332,15 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case function.WideSum:
 		return p.decimalSum(ph, a), nil
 	case function.ArgMin, function.ArgMax, function.Last:
-		return p.best(ph, a), nil
+		return p.best(ph, a, 1).result(), nil
+	case function.Mode:
+		if p.countsTuples(a) {
+			return p.best(ph, a, 1).result(), nil
+		}
+	case function.MinN, function.MaxN:
+		if r := p.bestList(ph, a); r != nil {
+			return r, nil
+		}
 	case function.Product:
 		return share(p, ph, &product{args: p.need(ph, p.operand(a.Args[0]))}), nil
 	case function.Count:

@@ -36,6 +36,9 @@ func (p *program) custom(ph int, a *plan.Agg) result {
 	for _, e := range a.Args {
 		f.args = append(f.args, p.need(ph, p.operand(e))...)
 	}
+	if p.countsTuples(a) {
+		f.args = append(f.args, p.need(ph, p.tupleCount())...)
+	}
 	return &customResult{share(p, ph, f), a.T}
 }
 

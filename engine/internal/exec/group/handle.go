@@ -140,10 +140,38 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 	return w.wordBuf, nil
 }
 
-// text returns the string of a handle from any worker. No worker may make handles at the same time.
+// text returns the string of a handle from any worker. That worker must not make one at the same time.
 func (a *Aggregation) text(operand int, h uint64) string {
 	if h&pooled == 0 {
 		return a.baseDicts[operand].Load().Value(handleCode(h))
 	}
 	return *a.workers[h&^pooled>>workerShift].strs[operand].at(h)
+}
+
+// textsOf returns the strings of handles, with "" for 0. They are valid until the next call. Its
+// loops are so short that many cache misses overlap.
+func (r *reader) textsOf(operand int, handles []uint64) []string {
+	r.texts, r.places = key.Resize(r.texts, len(handles)), key.Resize(r.places, len(handles))
+	texts, places, dict := r.texts, r.places, r.a.baseDicts[operand].Load()
+	for i, h := range handles {
+		switch {
+		case h&pooled != 0:
+			places[i] = r.a.workers[h&^pooled>>workerShift].strs[operand].at(h)
+		case h == 0:
+			texts[i], places[i] = "", &texts[i]
+		default:
+			texts[i], places[i] = dict.Value(handleCode(h)), &texts[i]
+		}
+	}
+	for i, place := range places {
+		texts[i] = *place
+	}
+	sum := byte(0)
+	for _, text := range texts {
+		if text != "" {
+			sum += text[0]
+		}
+	}
+	r.loaded = sum
+	return texts
 }

@@ -219,6 +219,7 @@ type reader struct {
 	order     entryOrder
 	listBytes int64 // see takeForLists
 
+	places    []*string
 	texts     []string
 	loaded    byte // keeps the compiler from dropping a prefetch
 	handles   []uint64

@@ -41,8 +41,7 @@ func (s *concatResult) emit(r *reader, state []uint64, off []uint32, out *vector
 	return nil
 }
 
-// join appends the n strings of some runs. It takes a batch of them at a time, in short loops whose
-// cache misses overlap.
+// join appends the n strings of some runs.
 func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]byte, error) {
 	size, separator := s.concat.entryWords(), ""
 	for left := n; left > 0; {
@@ -54,10 +53,11 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 			r.handles[i], runs[0] = runs[0][1], runs[0][size:]
 		}
 		bytes := len(separator) + (len(r.handles)-1)*len(s.agg.Separator)
+		if s.typ == column.String {
+			r.textsOf(s.concat.value, r.handles)
+		}
 		for i, h := range r.handles {
-			if s.typ == column.String {
-				r.texts[i] = r.a.text(s.concat.value, h)
-			} else {
+			if s.typ != column.String {
 				r.texts[i] = r.a.plainValue(s.concat.value, s.typ, h).String()
 			}
 			bytes += len(r.texts[i])
@@ -68,7 +68,6 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 		if cap(dst)-len(dst) < bytes {
 			dst = slices.Grow(dst, max(bytes, len(dst)))
 		}
-		r.loaded = firstBytes(r.texts)
 		for _, text := range r.texts {
 			dst = append(append(dst, separator...), text...)
 			separator = s.agg.Separator
@@ -76,16 +75,6 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 		left -= len(r.texts)
 	}
 	return dst, nil
-}
-
-// firstBytes prefetches strings.
-func firstBytes(texts []string) (sum byte) {
-	for _, text := range texts {
-		if text != "" {
-			sum += text[0]
-		}
-	}
-	return sum
 }
 
 // collectResult is the result of LIST.
@@ -159,26 +148,35 @@ func (s *collectResult) numbers(r *reader, state []uint64, off []uint32, n int) 
 }
 
 // strings is numbers for strings.
-func (s *collectResult) strings(r *reader, state []uint64, off []uint32, _ int) (*column.Array, error) {
-	var texts nested.Texts
-	isJSON := s.agg.Func == function.CollectJSON
+func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) (*column.Array, error) {
+	if err := r.takeForLists(8 * int64(n)); err != nil {
+		return nil, err
+	}
+	handles := make([]uint64, 0, n)
 	err := s.each(r, state, off, func(e []uint64) error {
-		if e[0]&nullEntry != 0 {
-			texts.AddNull()
-			return nil
-		}
-		text := r.a.text(s.concat.value, e[1])
-		if err := r.takeForLists(texts.Weight() + int64(len(text))); err != nil {
-			return err
-		}
-		if isJSON {
-			texts.AddJSON(text)
-		} else {
-			texts.Add(text)
-		}
+		handles = append(handles, e[1])
 		return nil
 	})
-	return texts.Child(isJSON), err
+	ends, valid, isJSON := make([]int32, 1, n+1), make([]byte, (n+7)/8), s.agg.Func == function.CollectJSON
+	var all []byte
+	for some := range slices.Chunk(handles, vector.Size) {
+		for i, text := range r.textsOf(s.concat.value, some) {
+			if row := len(ends) - 1; some[i] != 0 && !(isJSON && text == "null") {
+				if err := r.takeForLists(int64(8*n + len(all) + len(text))); err != nil {
+					return nil, err
+				}
+				if cap(all)-len(all) < len(text) {
+					all = slices.Grow(all, len(all))
+				}
+				all = append(all, text...)
+				valid[row>>3] |= 1 << (row & 7)
+			}
+			ends = append(ends, int32(len(all)))
+		}
+	}
+	a := column.Texts(ends, all, valid)
+	a.JSON, a.Transient = isJSON, true
+	return a, err
 }
 
 // takeForLists reserves the memory for the elements of a batch of lists.
