@@ -31,7 +31,7 @@ func (s *Factor) Times(v []float64) {
 	high, low := s.high, s.low
 	for _, x := range v {
 		next := high * x
-		if size := math.Abs(next); 0x1p-500 < size && size < 0x1p500 || high == 0 {
+		if isModerate(next) || high == 0 {
 			high, low = next, math.FMA(high, x, -next)+float64(low*x)
 			continue
 		}
@@ -42,6 +42,9 @@ func (s *Factor) Times(v []float64) {
 	s.high, s.low = high, low
 }
 
+// isModerate reports whether x and its rounding error are far from the limits of a FLOAT.
+func isModerate(x float64) bool { return 0x1p-500 < math.Abs(x) && math.Abs(x) < 0x1p500 }
+
 // normalized returns the same number with a high part from 0.5 to 1, or 0.
 func (s *Factor) normalized() Factor {
 	sum := s.high + s.low
@@ -51,7 +54,10 @@ func (s *Factor) normalized() Factor {
 
 // Merge implements State.
 func (s *Factor) Merge(other State) {
-	a, b := s.normalized(), other.(*Factor).normalized()
+	a, b := *s, *other.(*Factor)
+	if !isModerate(a.high * b.high) {
+		a, b = a.normalized(), b.normalized()
+	}
 	s.high, s.exponent = a.high*b.high, a.exponent+b.exponent
 	s.low = math.FMA(a.high, b.high, -s.high) + (float64(a.high*b.low) + float64(a.low*b.high))
 }

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"sync/atomic"
+
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -31,6 +33,13 @@ type slot struct{ at int }
 func (s *slot) place(at int) { s.at = at }
 
 func (s *slot) start() int { return s.at }
+
+// prefetch loads the words p[o], in a loop so short that many cache misses overlap.
+func prefetch(p []uint64, off []uint32) {
+	for _, o := range off {
+		atomic.LoadUint64(&p[o])
+	}
+}
 
 // countRows counts all rows.
 type countRows struct{ slot }

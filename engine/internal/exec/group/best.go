@@ -186,6 +186,9 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 		slices.Reverse(rows)
 	}
 	value := &w.operands[f.args[0]].All
+	if value.Form == key.Text {
+		w.strings(f.args[0]).prefetchPlaces(p[len(all):], off, rows)
+	}
 	for _, row := range rows {
 		i, rec := int(row), p[off[row]:]
 		if lead[i] < rec[0] || null != nil && null[i] || lead[i] == rec[0] && !f.beats(w, all, i, rec) {

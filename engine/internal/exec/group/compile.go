@@ -236,6 +236,15 @@ func (p *program) count(ph int, args ...int) *slot {
 	return &share(p, ph, &countValues{args: p.need(ph, nullable...)}).slot
 }
 
+// hasValues returns the offset of a word that is 0 only if all values of an operand are NULL. That
+// is their count, or word if nonZero says that it is such a word itself.
+func (p *program) hasValues(ph, operand int, word *slot, nonZero bool) *slot {
+	if p.local && nonZero {
+		return word
+	}
+	return p.count(ph, operand)
+}
+
 // number returns the operand for an argument of an aggregate of numbers.
 func (p *program) number(e plan.Expr) int { return p.operand(uncast(e)) }
 
@@ -362,7 +371,9 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		if l, ok := p.listOf(ph, o); ok {
 			return p.fromList(l, a), nil
 		}
-		return &sumResult{agg: a, sum: p.sum(ph, false, o), n: p.count(ph, o), of: plan.SummandsOf(p.input, a)}, nil
+		s, b := p.sum(ph, false, o), p.bounds[o]
+		nonZero := s.kind == intSum && b.Min.Valid && (b.Min.Int > 0 || b.Max.Int < 0)
+		return &sumResult{agg: a, sum: s, n: p.hasValues(ph, o, s.slot, nonZero), of: plan.SummandsOf(p.input, a)}, nil
 	case function.Avg:
 		o := p.number(a.Args[0])
 		if l, ok := p.listOf(ph, o); ok {
@@ -450,7 +461,9 @@ func (p *program) extreme(ph int, a *plan.Agg) result {
 	if p.exprs[o].Type() == column.String {
 		return &stringResult{share(p, ph, &extremeString{args: args, reverse: reverse})}
 	}
-	return &extremeResult{of: share(p, ph, &extreme{args: args, reverse: reverse}), typ: a.T, n: p.count(ph, o)}
+	f := share(p, ph, &extreme{args: args, reverse: reverse})
+	nonZero := p.isFloat(o) || p.magnitude(o) < math.MaxInt64
+	return &extremeResult{of: f, typ: a.T, n: p.hasValues(ph, o, &f.slot, nonZero)}
 }
 
 func (p *program) concat(ph int, a *plan.Agg) result {

@@ -111,6 +111,17 @@ func (s *stringHandles) prefetch(p []uint64, off []uint32) {
 	s.loaded = sum
 }
 
+// prefetchPlaces is prefetch for some rows whose strings will be replaced, and not read.
+func (s *stringHandles) prefetchPlaces(p []uint64, off []uint32, rows []int32) {
+	sum := 0
+	for i := 0; i < len(rows) && len(s.pool) > 1; i++ {
+		if h := p[off[rows[i]]]; h&pooled != 0 {
+			sum += len(*s.at(h))
+		}
+	}
+	s.loaded = byte(sum)
+}
+
 // handles returns the handles of all values.
 func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64, error) {
 	w.wordBuf = key.Resize(w.wordBuf, v.N)

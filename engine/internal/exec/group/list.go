@@ -2,7 +2,6 @@ package group
 
 import (
 	"math"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -117,9 +116,7 @@ func (f *concat) update(w *Worker, state []uint64, off []uint32) (err error) {
 	_, off = w.args(f.args, off)
 	w.entryBuf, w.wordBuf = key.Resize(w.entryBuf, len(off)), key.Resize(w.wordBuf, len(off))
 	p, entries := state[f.at:], w.entryBuf
-	for _, o := range off { // in a loop so short, many cache misses overlap
-		atomic.LoadUint64(&p[o+listCursor])
-	}
+	prefetch(p[listCursor:], off)
 	for i, o := range off {
 		if entries[i], err = w.pool.append(w.number, p[o:o+listWords], f.entryWords()); err != nil {
 			return err

@@ -31,6 +31,7 @@ func (f *product) factor(state []uint64) *function.Factor {
 func (f *product) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	v := vs[0].Floats(&w.floatBuf[0])
+	prefetch(state[f.at+3:], off)
 	for i, o := range off {
 		f.factor(state[o:]).Times(v[i : i+1])
 	}

@@ -66,7 +66,8 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 			return nil, err
 		}
 		if cap(dst)-len(dst) < bytes {
-			dst = slices.Grow(dst, max(bytes, len(dst)))
+			expected := bytes + bytes/len(r.texts)*(left-len(r.texts))*9/8
+			dst = slices.Grow(dst, max(bytes, min(expected, 16*len(dst))))
 		}
 		for _, text := range r.texts {
 			dst = append(append(dst, separator...), text...)

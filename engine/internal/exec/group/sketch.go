@@ -3,6 +3,7 @@ package group
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -39,6 +40,13 @@ func (f *sketch) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
 	hashes := w.hashes(vs[0])
+	if len(w.a.keys) == 0 && p[1]>>sketchClassBits == registerClass {
+		regs, err := w.ownRegisters(p)
+		for _, h := range hashes {
+			addRegister(regs, h)
+		}
+		return err
+	}
 	for i, o := range off {
 		if err := w.addHash(p[o:o+2], hashes[i]); err != nil {
 			return err
@@ -189,10 +197,9 @@ func (a *Aggregation) estimate(state []uint64, regs *[registers / 8]uint64) int6
 }
 
 // sketchHashes returns the hashes of a sketch and all sketches that are linked to it. exact is
-// false if one of them no longer has its hashes. It also sets regs to the merged registers of all.
-func (a *Aggregation) sketchHashes(state []uint64, regs *[registers / 8]uint64) (seen map[uint64]struct{}, exact bool) {
-	clear(regs[:])
-	seen, exact = map[uint64]struct{}{}, true
+// false if one of them no longer has its hashes. Then it sets regs to the merged registers of all.
+func (a *Aggregation) sketchHashes(state []uint64, regs *[registers / 8]uint64) (seen []uint64, exact bool) {
+	seen, exact = make([]uint64, 0, 16), true
 	for head, info := state[0], state[1]; head != 0; {
 		_, b := a.list(head)
 		body, class := b[sketchHeader:], info>>sketchClassBits
@@ -202,20 +209,27 @@ func (a *Aggregation) sketchHashes(state []uint64, regs *[registers / 8]uint64) 
 			info = next[1]
 		}
 		if class == registerClass {
+			if exact {
+				clear(regs[:])
+			}
 			exact = false
 			mergeRegisters(regs[:], body)
 			continue
 		}
 		for _, h := range body[:8<<class] {
 			if h != 0 {
-				addRegister(regs[:], h)
-				if exact {
-					seen[h] = struct{}{}
-				}
+				seen = append(seen, h)
 			}
 		}
 	}
-	return seen, exact
+	if exact {
+		slices.Sort(seen)
+		return slices.Compact(seen), true
+	}
+	for _, h := range seen {
+		addRegister(regs[:], h)
+	}
+	return nil, false
 }
 
 func mergeRegisters(dst, src []uint64) {

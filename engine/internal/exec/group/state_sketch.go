@@ -45,7 +45,7 @@ func (a *Aggregation) sketchBytes(state []uint64, regs *[registers / 8]uint64) s
 	var b []byte
 	if hashes, exact := a.sketchHashes(state, regs); exact {
 		b = make([]byte, 1, 1+8*len(hashes))
-		for h := range hashes {
+		for _, h := range hashes {
 			b = binary.LittleEndian.AppendUint64(b, h)
 		}
 	} else {

@@ -213,6 +213,13 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 		c := &l.Comps[i]
 		null := e.Operands[c.operand].Null
 		e.t32 = target32{e.Off, c.mult * uint32(stride), i > 0}
+		if null != nil && c.nullable && !c.split && e.Operands[c.operand].nullsAreZero() && e.numbersOf(i) == nil {
+			e.component(c, i, &e.t32, false)
+			if back := uint32(c.lo-1) * c.mult * uint32(stride); back != 0 { // from the code of 0 to that of NULL
+				affine(&target32{e.Off, back, true}, vector.BoolBytes(null), 0)
+			}
+			continue
+		}
 		apart := null != nil && i > 0
 		if apart {
 			e.part = Resize(e.part, n)

@@ -223,13 +223,16 @@ func ifAny(null []bool) []bool {
 	return null
 }
 
+// nullsAreZero reports whether All has 0 for NULL, as the arrays of tables do.
+func (o *Operand) nullsAreZero() bool { return o.array != nil && !o.Borrowed }
+
 // Zeroed returns the numbers of all rows, with 0 where null is true. null may be nil.
 func (o *Operand) Zeroed(null []bool) *Values {
 	if null == nil {
 		return &o.All
 	}
-	if o.array != nil && !o.Borrowed && unsafe.SliceData(null) == unsafe.SliceData(o.Null) {
-		return &o.All // the arrays of tables have 0 for NULL
+	if o.nullsAreZero() && unsafe.SliceData(null) == unsafe.SliceData(o.Null) {
+		return &o.All
 	}
 	o.zeroed = o.All
 	switch v, s := &o.zeroed, &o.buf[2]; v.Form {

@@ -2,6 +2,7 @@ package window
 
 import (
 	"cmp"
+	"math"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -65,6 +66,11 @@ func zeroed[T int64 | float64](v []T, null []bool) []T {
 }
 
 func (r *run) sumInts(v []int64, counts counter) {
+	least, most := kernel.MinMax(v)
+	if limit := math.MaxInt64 / int64(len(v)); -limit <= least && most <= limit && !r.call.Distinct {
+		r.sumSmallInts(v, counts)
+		return
+	}
 	add := func(s function.IntSum, i int32) function.IntSum { return s.Plus(function.IntSumOf(v[i])) }
 	slide(r, counts, monoid[function.IntSum]{add, function.IntSum.Plus}, func(i int, s function.IntSum, n int32) {
 		if r.call.Func == function.Avg {
@@ -75,6 +81,33 @@ func (r *run) sumInts(v []int64, counts counter) {
 			r.fail(function.RangeError(column.Int))
 		}
 	})
+}
+
+// sumSmallInts is sumInts for values whose sums cannot overflow. It replaces them by prefix sums.
+func (r *run) sumSmallInts(v []int64, counts counter) {
+	total := int64(0)
+	for i, x := range v {
+		total += x
+		v[i] = total
+	}
+	for i, frame := range r.pieces {
+		sum := int64(0)
+		for _, s := range frame {
+			if s.hi > 0 {
+				sum += v[s.hi-1]
+			}
+			if s.lo > 0 {
+				sum -= v[s.lo-1]
+			}
+		}
+		if n := counts.in(frame); n == 0 {
+			r.setNull(i)
+		} else if r.call.Func == function.Avg {
+			r.out.Float[i] = float64(sum) / float64(n)
+		} else {
+			r.out.Int[i] = sum
+		}
+	}
 }
 
 func (r *run) sumNumbers(args []*vector.Vec, counts counter) {

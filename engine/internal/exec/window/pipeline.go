@@ -59,10 +59,11 @@ type Piece struct {
 	args   []argument // by call; unlike the batch, several workers may read them
 }
 
-// argument is a range of an array from row lo on, or else a vector.
+// argument is a range of an array from row lo on, a vector, or a constant.
 type argument struct {
 	wholeColumn
-	lo int
+	lo       int
+	constant *plan.Const
 }
 
 // Retain returns the rows of b, which must not be empty. Workers may call it at the same time.
@@ -75,8 +76,7 @@ func (p *Pipeline) Retain(b *vector.Batch) Piece {
 		}
 		arg := &piece.args[i]
 		if col, ok := c.Args[0].(*plan.Column); !ok {
-			arg.vec = &vector.Vec{}
-			arg.vec.Fill(c.Args[0].(*plan.Const).Value, b.Len())
+			arg.constant = c.Args[0].(*plan.Const)
 		} else if a, lo, _, stored := b.Array(col.Index); stored {
 			arg.array, arg.lo = a, lo
 		} else {
@@ -89,6 +89,10 @@ func (p *Pipeline) Retain(b *vector.Batch) Piece {
 
 // rows returns the rows from lo up to hi, perhaps in the memory of buffer.
 func (a *argument) rows(buffer *vector.Vec, lo, hi int) *vector.Vec {
+	if a.constant != nil {
+		buffer.Fill(a.constant.Value, hi-lo)
+		return buffer
+	}
 	if a.array != nil {
 		vector.Load(buffer, a.array, a.lo+lo, hi-lo, nil)
 		return buffer
@@ -221,7 +225,7 @@ func commonDict(pieces []Piece, call int) (common *column.Dict) {
 		var d *column.Dict
 		if arg := piece.args[call]; arg.array != nil {
 			d = arg.array.Dict
-		} else {
+		} else if arg.vec != nil {
 			d = arg.vec.Dict
 		}
 		if i > 0 && d != common {

@@ -41,6 +41,12 @@ func (w *Window) sorted(ctx context.Context) ([]entry, error) {
 // sort returns the rows sorted by two codes. Equal rows keep their order. Unless limits is nil, it
 // has the greatest order that is wanted in each partition.
 func (w *Window) sort(ctx context.Context, partition, order code, limits []uint64) ([]entry, error) {
+	if partition.bits()+order.bits() == 0 {
+		if err := w.grow(entryBytes * w.rows()); err != nil {
+			return nil, err
+		}
+		return radix.Numbered(nil, w.rows()), nil
+	}
 	// The first digit has the first bits of the partition, and then of the order if there is room.
 	down, up := uint(max(partition.bits()-digitBits, 0)), uint(min(max(digitBits-partition.bits(), 0), order.bits()))
 	rest, counted := uint(order.bits())-up, order
