@@ -195,3 +195,16 @@ func TestTextsAgree(t *testing.T) {
 		return []any{m, d.Bad, e.Bad, ints, floats}
 	})
 }
+
+func TestExpandedBitsAreThoseOfTheBitmap(t *testing.T) {
+	r := rand.New(rand.NewSource(1))
+	for size := 1; size < 300; size += 7 {
+		bitmap, dst, invert := mixed[uint8](r, size/8+1), make([]bool, size), size%2 == 0
+		n := ExpandBits(dst, bitmap, invert)
+		for i, got := range dst {
+			if want := i < n && bitmap[i/8]>>(i%8)&1 == 1 != invert; got != want {
+				t.Fatalf("bit %d of %d is %v", i, size, got)
+			}
+		}
+	}
+}

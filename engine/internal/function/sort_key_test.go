@@ -25,3 +25,20 @@ func TestSortKeysHaveTheOrderOfTheirValues(t *testing.T) {
 		}
 	}
 }
+
+func FuzzCutKeyUndoesAppendKey(f *testing.F) {
+	f.Add("a\x00\x01\xff", int64(math.MinInt64), true)
+	f.Add("", int64(7), false)
+	f.Fuzz(func(t *testing.T, s string, n int64, descends bool) {
+		for _, v := range []column.Value{column.StringValue(s), column.IntValue(n), column.FloatValue(float64(n) / 8), column.Null(column.Int)} {
+			CutKey(s, v.Type, descends) // takes any bytes
+			key := string(AppendKey(nil, v, descends))
+			if got, rest, ok := CutKey(key+s, v.Type, descends); got != v || rest != s || !ok {
+				t.Errorf("%v became %v and %q", v, got, rest)
+			}
+			if _, _, ok := CutKey(key[:len(key)-1], v.Type, descends); ok {
+				t.Errorf("a part of the key of %v is a key", v)
+			}
+		}
+	})
+}

@@ -35,6 +35,10 @@
 // Merging two records links their lists. In the same way, a record refers to the [function.State]
 // of an aggregate that has its own state type.
 //
+// The best row of ARG_MAX or FIRST with ORDER BY is in the record (best.go). If no state comes from
+// other nodes ([NewLocal]), so are those of MAX(x, n) with a small n, and MODE is the best of the
+// counted tuples of a child aggregation.
+//
 // # Many groups
 //
 // Adjacent rows with equal keys are looked up once. The hash table of a worker stays small enough
