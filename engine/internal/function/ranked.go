@@ -129,6 +129,11 @@ func (*ranked) AddToEach(states []PortableState, args []*vector.Vec) (grown int6
 	}
 	for i, state := range states {
 		s := state.(*ranked)
+		if n := len(s.rows); n > 0 && n == int(s.n) {
+			if key := keyWordAt(args[1], i); key != s.rows[0].key && key > s.rows[0].key == (s.sign > 0) {
+				continue // as most rows do
+			}
+		}
 		_ = s.Add(args, i) // it never fails
 		grown += s.Grown()
 	}

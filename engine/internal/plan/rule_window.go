@@ -136,7 +136,7 @@ const maxJoinedPartitions = 1 << 20
 // their groups, if its input is cheap to read twice. Then no rows are buffered or sorted.
 func (s *estimator) windowToJoin(n Node) Node {
 	w, ok := n.(*Window)
-	if !ok || len(w.Order) > 0 || !Rescannable(w.Input) || slices.ContainsFunc(w.Partition, volatile) {
+	if !ok || !Rescannable(w.Input) || slices.ContainsFunc(w.Partition, volatile) {
 		return n
 	}
 	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, widthOf(w.Input)
@@ -145,7 +145,7 @@ func (s *estimator) windowToJoin(n Node) Node {
 		a.Names, j.On = append(a.Names, k.String()), And(j.On, operator("<=>", k, ColumnFor(k, width+i, k.String())))
 	}
 	for _, c := range w.Calls {
-		if c.Func.WindowOnly() || c.Frame != DefaultFrame {
+		if !w.aggregatesPartition(c) {
 			return n
 		}
 		a.Aggs, a.Names = append(a.Aggs, c.Agg), append(a.Names, c.Agg.String())
@@ -155,6 +155,20 @@ func (s *estimator) windowToJoin(n Node) Node {
 	}
 	cols := ColumnsOf(j)
 	return selectColumns(j, cols[:width], cols[width+len(a.Keys):])
+}
+
+// aggregatesPartition reports whether c gives what its aggregate gives for the whole partition.
+func (n *Window) aggregatesPartition(c WindowCall) bool {
+	switch f := c.Func; {
+	case f.WindowOnly():
+		return false
+	case len(n.Order) == 0 && c.Frame == DefaultFrame:
+		return true
+	case f.Ordered || f.User || f == function.ApproxCountDistinct: // a window counts exactly
+		return false
+	}
+	mayFail := slices.ContainsFunc(n.Order, func(k SortKey) bool { return !isColumn(k.Expr) })
+	return !mayFail && c.Frame == Frame{Unit: c.Frame.Unit, From: Bound{Offset: -Unbounded}, To: Bound{Offset: Unbounded}}
 }
 
 // Rescannable reports whether n only scans, filters and projects, with the same result each time.

@@ -346,6 +346,10 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		if p.countsTuples(a) {
 			return p.best(ph, a, 1).result(), nil
 		}
+	case function.QuantileDisc:
+		if o := p.operand(a.Args[0]); p.local && (p.isFloat(o) || a.T == column.Int && p.magnitude(o) < 1<<53) {
+			return p.fromList(p.list(ph, o), a), nil
+		}
 	case function.MinN, function.MaxN:
 		if r := p.bestList(ph, a); r != nil {
 			return r, nil

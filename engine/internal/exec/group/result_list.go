@@ -51,8 +51,15 @@ func (s *listResult) emit(r *reader, state []uint64, off []uint32, out *vector.V
 			return err
 		}
 	}
-	out.Reset(column.Float, len(off))
-	copy(out.Float, v.vecs[s.nth].Float)
+	if s.all.aggs[s.nth].T == column.Int { // QUANTILE_DISC
+		out.Reset(column.Int, len(off))
+		for i, x := range v.vecs[s.nth].Float {
+			out.Int[i] = int64(x)
+		}
+	} else {
+		out.Reset(column.Float, len(off))
+		copy(out.Float, v.vecs[s.nth].Float)
+	}
 	out.AddNulls(v.vecs[s.nth].Null)
 	return nil
 }
@@ -83,12 +90,14 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 		// Quantiles come last, because they reorder the values.
 		for _, quantiles := range []bool{false, true} {
 			for k, a := range s.aggs {
-				if (a.Func == function.Quantile) != quantiles {
+				if (a.Func.Param == function.Fraction) != quantiles {
 					continue
 				}
 				x, ok := 0.0, len(values) > 0
 				switch {
 				case !ok:
+				case a.Func == function.QuantileDisc:
+					x, _ = r.selector.pair(values, function.DiscreteIndex(a.Param, n))
 				case quantiles:
 					x = r.selector.quantile(values, a.Param)
 				default:

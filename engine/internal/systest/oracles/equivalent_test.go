@@ -79,6 +79,8 @@ func TestMovingAggregatesEqualThoseOfGroups(t *testing.T) {
 		frames := fmt.Sprintf("(FROM RANGE(150) n JOIN w ON n - id BETWEEN 0 AND %d ORDER BY id)", before)
 		agree(t, e, "SELECT "+strings.ReplaceAll(calls, "@", over)+" FROM w", "SELECT "+strings.ReplaceAll(calls, "@", "")+" FROM "+frames+" GROUP BY n ORDER BY n")
 	}
+	query := "SELECT MEDIAN(f) OVER v, MIN(s) OVER v FROM w WINDOW v AS (PARTITION BY k ORDER BY i ROWS BETWEEN @ PRECEDING AND @ FOLLOWING)"
+	agree(t, e, strings.ReplaceAll(query, "@", "UNBOUNDED"), strings.ReplaceAll(query, "@", "150"))
 }
 
 func TestOrderedAggregatesFollowASort(t *testing.T) {
@@ -104,7 +106,8 @@ func TestLocalAggregatesEqualMergedOnes(t *testing.T) {
 	t.Parallel()
 	engines := windowEngines(t, 300)
 	for _, key := range []string{"k", "id // 2", "s, big", "i, k"} {
-		query := `SELECT MODE(s), MODE(f), HISTOGRAM(s), MAX(f, 3), ARG_MIN(id, s, 4), PRODUCT(f), MIN(big), MAX(big), MAX(f), MIN(i), SUM(k + 1), SUM(k), AVG(i)
+		query := `SELECT MODE(s), MODE(f), HISTOGRAM(s), MAX(f, 3), ARG_MIN(id, s, 4), PRODUCT(f), MIN(big), MAX(big), MAX(f), MIN(i), SUM(k + 1), SUM(k), AVG(i),
+			QUANTILE_DISC(i, 0.4), QUANTILE_DISC(big, 0.9), QUANTILE_DISC(f, 0)
 			FROM w GROUP BY ` + key + " ORDER BY " + key
 		if got, want := Text(t, engines[0][0], query, false), Text(t, engines[1][0], query, false); got != want || strings.Contains(got, "error") {
 			t.Errorf("by %s:\n%s\nwant\n%s", key, got, want)
