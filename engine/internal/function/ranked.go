@@ -246,7 +246,8 @@ func (s *ranked) UnmarshalBinary(b []byte) error {
 		keys.Fill(key, 1)
 		s.begin(n, key.Type)
 		row := rankedRow{key: keyWordAt(&keys, 0), position: r.Varint(), form: formattedValue}
-		if texts := (rankedTexts{key.Str, r.Text()}); s.wants(&row, key.Str) {
+		texts := rankedTexts{key.Str, r.Text()}
+		if s.wants(&row, key.Str) {
 			s.insert(&row, texts)
 		}
 	}

@@ -106,7 +106,8 @@ func (w *Worker) scoresFor(f *best, n int) []scores {
 		w.scores = append(w.scores, scores{})
 	}
 	for k, c := range f.criteria {
-		if s := &w.scores[k]; c.kind == byText {
+		s := &w.scores[k]
+		if c.kind == byText {
 			s.texts = key.Resize(s.texts, n)
 		} else {
 			s.words = key.Resize(s.words, n)

@@ -162,7 +162,8 @@ func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) 
 	var all []byte
 	for some := range slices.Chunk(handles, vector.Size) {
 		for i, text := range r.textsOf(s.concat.value, some) {
-			if row := len(ends) - 1; some[i] != 0 && !(isJSON && text == "null") {
+			row := len(ends) - 1
+			if some[i] != 0 && !(isJSON && text == "null") {
 				if err := r.takeForLists(int64(8*n + len(all) + len(text))); err != nil {
 					return nil, err
 				}
