@@ -18,9 +18,9 @@ func width(s string) int {
 	return w
 }
 
-// wordAt returns the bytes of s from at on, up to eight. Missing ones are 0. s must have at least
+// eightBytesAt returns the bytes of s from at on, up to eight. Missing ones are 0. s must have at least
 // eight bytes.
-func wordAt(s string, at int) uint64 {
+func eightBytesAt(s string, at int) uint64 {
 	from := min(at, len(s)-8)
 	return word(s, from) >> (8 * uint(at-from) & 63)
 }
@@ -35,7 +35,7 @@ func advance(s string, n int) (at, missing int) {
 	for n > 0 && at < len(s) {
 		switch c := s[at]; {
 		case c < utf8.RuneSelf && len(s) >= 8:
-			ascii := min(bits.TrailingZeros64(wordAt(s, at)&highBits)/8, n, len(s)-at)
+			ascii := min(bits.TrailingZeros64(eightBytesAt(s, at)&highBits)/8, n, len(s)-at)
 			at += ascii
 			n -= ascii
 			continue
@@ -123,7 +123,7 @@ func validLength(s string) int64 {
 	}
 	n := len(s)
 	for at := 0; at < len(s); at += 8 {
-		w := wordAt(s, at)
+		w := eightBytesAt(s, at)
 		n -= int(w &^ (w << 1) >> 7 & lowBits * lowBits >> 56)
 	}
 	return int64(n)

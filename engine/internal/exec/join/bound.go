@@ -56,9 +56,11 @@ func (c *bound) load(ctx context.Context, j *Join, all []*vector.Batch, excluded
 	})
 	for _, b := range all {
 		b.Stop = ctx.Err
-		if err := cmp.Or(room.Run(b), ctx.Err()); failed {
+		err := cmp.Or(room.Run(b), ctx.Err())
+		if failed {
 			return false, ctx.Err()
-		} else if err != nil {
+		}
+		if err != nil {
 			return false, err
 		}
 	}
