@@ -1,7 +1,4 @@
 -- Scalar functions, operators and casts, one kind in each query.
-CREATE TABLE spelled AS SELECT CAST(rnd AS VARCHAR) AS whole, CAST(f AS VARCHAR) AS fraction, digest, note,
-  strftime(ts, '[%Y-%m-%d %H:%M:%S]') AS logged, strftime(ts, 'on %d %B %Y at %I:%M %p') AS worded
-FROM t WHERE id % 4 = 0;
 
 -- name: fn_abs
 SELECT avg(abs(rnd - 1000000000)) FROM t;

@@ -23,3 +23,6 @@ CREATE TABLE doc AS SELECT i AS id,
     i, i % 5003, i % 211, i % 9, i % 100, i % 13, i % 500) AS j,
   [i % 100, i % 13, i * 7 % 1000, 7] AS list, {'a': i % 100, 'b': 'b' || i % 1000} AS item
 FROM range($size // 4) AS r(i);
+CREATE TABLE spelled AS SELECT CAST(rnd AS VARCHAR) AS whole, CAST(f AS VARCHAR) AS fraction, digest, note,
+  strftime(ts, '[%Y-%m-%d %H:%M:%S]') AS logged, strftime(ts, 'on %d %B %Y at %I:%M %p') AS worded
+FROM t WHERE id % 4 = 0;
