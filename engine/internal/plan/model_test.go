@@ -164,6 +164,10 @@ func run(n plan.Node) ([][]column.Value, error) {
 		return limit(out, n.Limit, n.Offset), nil
 	case *plan.Limit:
 		return limit(in, n.Limit, n.Offset), nil
+	case *plan.Window:
+		if len(n.Calls) == 1 && n.Calls[0].Func == function.RowNumber {
+			return rowNumbers(in, n)
+		}
 	case *plan.Join:
 		return join(n)
 	case *plan.Union:
@@ -178,6 +182,24 @@ func run(n plan.Node) ([][]column.Value, error) {
 		return all, nil
 	}
 	return nil, fmt.Errorf("no model of %T", n)
+}
+
+// rowNumbers returns the rows in their order, each with its ROW_NUMBER.
+func rowNumbers(in [][]column.Value, n *plan.Window) (out [][]column.Value, _ error) {
+	for _, row := range in {
+		out = append(out, append(slices.Clone(row), column.Value{}))
+	}
+	sorted, err := run(&plan.Sort{Input: plan.NewValues(n.Fields(), out...), Keys: slices.Concat(n.Order, n.Ties), Limit: -1})
+	if err != nil {
+		return nil, err
+	}
+	partitions, err := project(sorted, n.Partition)
+	counts := map[string]int64{}
+	for i, p := range partitions {
+		counts[fmt.Sprint(p)]++
+		sorted[i][len(sorted[i])-1] = column.IntValue(counts[fmt.Sprint(p)])
+	}
+	return out, err
 }
 
 func runScan(n *plan.Scan) ([][]column.Value, error) {

@@ -126,7 +126,7 @@ func limitPerKey(l *Limit, in Node, keys []Expr) Node {
 	if l.Limit != 1 {
 		rows = &Sort{Input: rows, Keys: []SortKey{{Expr: number}}, Limit: -1}
 	}
-	return &Project{Input: rows, Exprs: cols, Names: NamesOf(in)}
+	return &Project{Input: rows, Exprs: cols, Names: NamesOf(selectColumns(in, ColumnsOf(in)[:width], keys))}
 }
 
 // maxJoinedPartitions is the number of partitions up to which windowToJoin pays.
