@@ -85,7 +85,7 @@ func (r *nodesReport) changes(ctx context.Context) (err error) {
 		if refused != nil {
 			r.result("**the key is only declared**: %v\n", refused)
 		}
-		setup = append(setup, fmt.Sprint("SET constraints = ", refused == nil), fmt.Sprintf(changedTable, " PRIMARY KEY"), o.insertRange(0, o.rows, 1, 0))
+		setup = append(setup, fmt.Sprint("SET constraints = ", refused == nil), fmt.Sprintf(changedTable, idKey.definition), o.insertRange(0, o.rows, 1, 0))
 	}
 	for _, w := range []*writers{&one, &three} {
 		if _, err := w.cost(ctx, o.patience, setup); err != nil {
