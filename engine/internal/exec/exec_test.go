@@ -293,6 +293,32 @@ func TestCancelledQueryEndsWithTheCause(t *testing.T) {
 	}
 }
 
+// cancelling is an operator that sees the end of its query between two pipelines.
+type cancelling struct {
+	plan.Node
+	cancel func()
+}
+
+func (c cancelling) feed(q *query, _ sink) error {
+	c.cancel()
+	return q.ctx.Err()
+}
+
+func TestAQueryCancelledBetweenPipelinesEndsWithTheCause(t *testing.T) {
+	fields, rows := randomRows(10, 6)
+	cause := errors.New("the user lost interest")
+	for name, run := range map[string]func(context.Context, plan.Node) error{
+		"InOrder": func(ctx context.Context, n plan.Node) error { return InOrder(ctx, n, Options{}, nil) },
+		"Each":    func(ctx context.Context, n plan.Node) error { return Each(ctx, n, Options{}, nil) },
+	} {
+		ctx, cancel := context.WithCancelCause(t.Context())
+		n := cancelling{scanAll(newTable(fields, rows, 10)), func() { cancel(cause) }}
+		if err := run(ctx, n); !errors.Is(err, cause) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
 // badTable fails to read one of its chunks.
 type badTable struct {
 	*memTable

@@ -51,8 +51,14 @@ func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *q
 }
 
 // start runs n into the sink that last returns for what is left of n on this node. Its batches are
-// as long as the memory for the vectors of the workers allows.
-func (q *query) start(n plan.Node, last func(plan.Node) sink) error {
+// as long as the memory for the vectors of the workers allows. If the query is cancelled, the error
+// is the cause of that.
+func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
+	defer func() {
+		if errors.Is(err, context.Canceled) && q.ctx.Err() != nil {
+			err = context.Cause(q.ctx)
+		}
+	}()
 	if q.opt.Remote != nil && q.opt.Inputs == nil {
 		rest, err := q.opt.Remote.Distribute(q.ctx, n, q.opt)
 		if err != nil {

@@ -75,9 +75,6 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		return err
 	}, func(err error) {
 		s.err = err
-		if errors.Is(err, context.Canceled) && ctx.Err() != nil {
-			s.err = context.Cause(ctx)
-		}
 		cancel(nil)
 		if o.Done != nil {
 			o.Done()
