@@ -3,7 +3,6 @@ package eval
 import (
 	"bytes"
 	"encoding/binary"
-	"maps"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -72,8 +71,7 @@ type dictValue struct {
 	room   *vector.Room // for strs
 	stored int          // number of values in vals
 	vals   vector.Vec
-	codes  map[string]uint32 // of STRING results
-	strs   []string
+	strs   vector.Interner // of STRING results
 }
 
 // fail gives up, and returns the memory of d to the budget. Values that are done stay.
@@ -81,7 +79,7 @@ func (d *dictValue) fail() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.failed.Store(true)
-	d.codes, d.strs = nil, nil
+	d.strs = vector.Interner{}
 	d.room.Free()
 }
 
@@ -96,7 +94,7 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 		d.whole.Lock()
 		defer d.whole.Unlock()
 		step = all + 1
-	} else if worth := int64(all / by.rowCost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
+	} else if worth := int64(float64(all) * by.entryCost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
 		return nil
 	}
 	hi := int(d.claimed.Add(int64(step)))
@@ -162,7 +160,7 @@ func (d *dictValue) store(code int, v *vector.Vec, lossy []bool) (err error) {
 	place(&d.lossy, n, code, lossy)
 	if d.stored += v.Len(); d.stored == n {
 		if v.Type == column.String {
-			d.vals.Dict, d.codes = column.NewDict(d.strs), nil
+			d.vals.Dict, d.strs = column.NewDict(d.strs.Strings), vector.Interner{}
 		}
 		d.done.Store(&d.vals)
 	}
@@ -179,27 +177,21 @@ func place[T any](all *[]T, n, at int, some []T) {
 
 // storeStrings sets codes to those of the strings of v, and retains copies of the new ones.
 func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
-	if d.codes == nil {
-		d.codes = map[string]uint32{}
-	}
 	added := 0
 	for i, s := range v.Strings() {
 		if v.IsNull(i) {
 			s = "" // NULL rows have a code, too
 		}
-		c, ok := d.codes[s]
-		if !ok {
+		c, isNew := d.strs.Code(s)
+		if isNew {
 			own := d.vals.Allocate(len(s))
-			copy(own, s)
-			c, s, added = uint32(len(d.strs)), unsafe.String(unsafe.SliceData(own), len(own)), added+len(s)
-			d.codes[s], d.strs = c, append(d.strs, s)
+			added += copy(own, s)
+			d.strs.Strings[c] = unsafe.String(unsafe.SliceData(own), len(own))
 		}
 		codes[i] = c
 	}
-	if d.stored == 0 && len(d.strs) == vector.Size { // all differ, so most of the others will
-		codes := make(map[string]uint32, min(d.dict.Len(), 1<<17))
-		maps.Copy(codes, d.codes)
-		d.codes = codes
+	if d.stored == 0 && len(d.strs.Strings) == vector.Size { // all differ, so most of the others will
+		d.strs.Reserve(min(d.dict.Len(), 1<<17))
 	}
 	return d.room.Take(added)
 }
@@ -207,18 +199,18 @@ func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
 // dictNode is an expression over one STRING column. If the column has a dictionary, the result is
 // looked up by code.
 type dictNode struct {
-	col     int
-	inner   node
-	rowCost int // strings of a dictionary that are computed in the time of one row
-	values  *dictValues
-	last    *dictValue
-	byRows  bool       // the last result is that of inner
-	strs    vector.Vec // strings to compute values for
-	entries []string   // their memory
-	null    [1]bool
-	cols    []*vector.Vec
-	batch   vector.Batch
-	out     vector.Vec
+	col       int
+	inner     node
+	entryCost float64 // the time for a string of a dictionary, by that for a row
+	values    *dictValues
+	last      *dictValue
+	byRows    bool       // the last result is that of inner
+	strs      vector.Vec // strings to compute values for
+	entries   []string   // their memory
+	null      [1]bool
+	cols      []*vector.Vec
+	batch     vector.Batch
+	out       vector.Vec
 
 	probe loss.Tally   // of batch
 	texts formatted    // of inner
@@ -235,19 +227,22 @@ func (p *Program) dict(e plan.Expr, c *plan.Column) *dictNode {
 		p.dicts[e] = v
 	}
 	p.mu.Unlock()
-	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), rowCost: rowCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
+	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), entryCost: entryCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
 	n.cols[c.Index], n.texts.x = &n.strs, n.inner
 	return n
 }
 
-// rowCost returns dictNode.rowCost for e. A search for a substring is much faster in strings that
-// are adjacent in memory.
-func rowCost(e plan.Expr) int {
-	cost := 1
+// entryCost returns dictNode.entryCost for e. Strings that it computes must be hashed into a new
+// dictionary. A search for a substring is much faster in strings that are adjacent in memory.
+func entryCost(e plan.Expr) float64 {
+	if e.Type() == column.String {
+		return 4
+	}
+	cost := 1.0
 	plan.Walk(e, func(e plan.Expr) bool {
 		if c, ok := e.(*plan.Call); ok && (c.Func.Name == "LIKE" || c.Func.Name == "CONTAINS") {
 			if p, ok := c.Args[1].(*plan.Const); ok && (c.Func.Name == "CONTAINS" || strings.HasPrefix(p.Value.Str, "%")) {
-				cost = 4
+				cost = 0.25
 			}
 		}
 		return true

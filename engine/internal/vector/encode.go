@@ -222,6 +222,11 @@ func (v *Vec) AppendTo(b *column.Builder, lo, hi int) {
 func Concat(a, b *Batch) *Batch {
 	cols := make([]*Vec, a.Width())
 	for i := range cols {
+		if both := GatherNested([]*Batch{a, b}, i); both != nil {
+			cols[i] = new(Vec)
+			cols[i].SetNested(both, 0, both.N, nil)
+			continue
+		}
 		cols[i], _ = concat(a.Col(i).Type, []*Vec{a.Col(i), b.Col(i)}, func() error { return nil })
 	}
 	return NewBatch(a.n+b.n, cols)
@@ -229,16 +234,12 @@ func Concat(a, b *Batch) *Batch {
 
 // Coded returns the strings of v with a dictionary of their own.
 func (v *Vec) Coded() *column.Array {
-	coded, known := &Vec{Type: column.String, Null: v.Null, Code: make([]uint32, v.Len())}, make(map[string]uint32, v.Len())
-	var texts []string
+	coded := &Vec{Type: column.String, Null: v.Null, Code: make([]uint32, v.Len())}
+	known := Interner{Strings: make([]string, 0, v.Len())}
+	known.Reserve(v.Len())
 	for i, s := range v.Strings() {
-		code, ok := known[s]
-		if !ok {
-			code = uint32(len(texts))
-			known[s], texts = code, append(texts, s)
-		}
-		coded.Code[i] = code
+		coded.Code[i], _ = known.Code(s)
 	}
-	coded.Dict = column.NewDict(texts)
+	coded.Dict = column.NewDict(known.Strings)
 	return coded.Encode()
 }
