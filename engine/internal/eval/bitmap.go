@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"encoding/binary"
 	"math/bits"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -54,23 +55,22 @@ func (m bitmap) andBits(src []byte, lo int, want bool) {
 }
 
 // andNot clears the bits of the rows for which drop is true.
-func (m bitmap) andNot(drop []bool) {
-	for i, d := range drop {
-		if d {
-			m[i/64] &^= 1 << (i % 64)
-		}
-	}
-}
+func (m bitmap) andNot(drop []bool) { m[:(len(drop)+63)/64].and(drop, false) }
 
 // and clears the bits of the rows for which keep is not want.
 func (m bitmap) and(keep []bool, want bool) {
+	flip := bit64(want) - 1
 	for i := range m {
-		block := keep[64*i : min(64*i+64, len(keep))]
+		block := vector.BoolBytes(keep[64*i : min(64*i+64, len(keep))])
 		var w uint64
-		for _, k := range block {
-			w = w>>1 | bit64(k == want)<<63
+		k := 0
+		for ; k+8 <= len(block); k += 8 { // the product has the eight bits in its highest byte
+			w |= binary.LittleEndian.Uint64(block[k:]) * 0x0102040810204080 >> 56 << k
 		}
-		m[i] &= w >> (64 - len(block))
+		for ; k < len(block); k++ {
+			w |= uint64(block[k]) << k
+		}
+		m[i] &= w ^ flip
 	}
 }
 

@@ -348,24 +348,11 @@ func (p *Program) conjunction(e plan.Expr, negate bool) mask {
 
 // selectTrue returns the rows of a BOOL vector that are true, in the memory of sel.
 func selectTrue(sel []int32, v *vector.Vec) []int32 {
-	sel = grow(sel, len(v.Bool))
-	n := 0
-	for i, t := range v.Bool {
-		sel[n] = int32(i)
-		if t {
-			n++
-		}
-	}
-	sel = sel[:n]
+	var words [vector.Size / 64]uint64
+	m := bitmap(words[:0]).ones(len(v.Bool))
+	m.and(v.Bool, true)
 	if v.Null != nil {
-		n = 0
-		for _, i := range sel {
-			sel[n] = i
-			if !v.Null[i] {
-				n++
-			}
-		}
-		sel = sel[:n]
+		m.andNot(v.Null[:len(v.Bool)])
 	}
-	return sel
+	return m.rows(sel)
 }
