@@ -13,9 +13,8 @@ import (
 type backtracker struct {
 	ops      []op
 	start    int
-	anchored bool      // matches begin at the start of the string
-	first    [256]bool // the bytes with which a match can begin
-	empty    bool      // a match may be empty
+	anchored bool // matches begin at the start of the string
+	first    firstSet
 
 	s      string
 	groups []int // as in regexp.FindStringSubmatchIndex
@@ -25,10 +24,20 @@ type backtracker struct {
 // op is an instruction of a program.
 type op struct {
 	syntax.Inst
-	lit   string // of several InstRune1, which Out follows
-	class *class // of the other instructions for one character
-	run   *class // of an InstAlt that repeats one character greedily; Arg follows the run
+	lit   string    // of several InstRune1, which Out follows
+	class *class    // of the other instructions for one character
+	run   *class    // of an InstAlt that repeats one character greedily; Arg follows the run
+	after *firstSet // of what follows the run
 }
+
+// firstSet says how a match of a program can begin.
+type firstSet struct {
+	bytes [256]bool
+	empty bool // it may have no bytes
+}
+
+// allows reports whether a match can begin at a position.
+func (f *firstSet) allows(s string, at int) bool { return at < len(s) && f.bytes[s[at]] || f.empty }
 
 // class is a set of characters.
 type class struct {
@@ -65,10 +74,11 @@ func newBacktracker(prog *syntax.Prog, groups int) *backtracker {
 	}
 	for pc := range b.ops {
 		if o := &b.ops[pc]; o.Op == syntax.InstAlt && int(b.ops[o.Out].Out) == pc {
-			o.run = b.ops[o.Out].class
+			o.run, o.after = b.ops[o.Out].class, new(firstSet)
+			b.addFirst(o.after, int(o.Arg), make([]bool, len(b.ops)))
 		}
 	}
-	b.addFirst(b.start, make([]bool, len(b.ops)))
+	b.addFirst(&b.first, b.start, make([]bool, len(b.ops)))
 	return b
 }
 
@@ -120,23 +130,23 @@ func (c *class) span(s string) (n int) {
 }
 
 // addFirst adds to first the bytes with which the program can go on at pc.
-func (b *backtracker) addFirst(pc int, seen []bool) {
+func (b *backtracker) addFirst(first *firstSet, pc int, seen []bool) {
 	o := &b.ops[pc]
 	switch {
 	case seen[pc] || o.Op == syntax.InstFail:
 	case o.lit != "":
-		b.first[o.lit[0]] = true
+		first.bytes[o.lit[0]] = true
 	case o.class != nil:
 		for i, member := range o.class.bytes {
-			b.first[i] = b.first[i] || member || i >= utf8.RuneSelf && o.class.mixed
+			first.bytes[i] = first.bytes[i] || member || i >= utf8.RuneSelf && o.class.mixed
 		}
 	case o.Op == syntax.InstMatch:
-		b.empty = true
+		first.empty = true
 	default:
 		seen[pc] = true
-		b.addFirst(int(o.Out), seen)
+		b.addFirst(first, int(o.Out), seen)
 		if o.Op == syntax.InstAlt {
-			b.addFirst(int(o.Arg), seen)
+			b.addFirst(first, int(o.Arg), seen)
 		}
 	}
 }
@@ -150,7 +160,7 @@ func (b *backtracker) find(at int) bool {
 		b.groups[i] = -1
 	}
 	for s := b.s; at <= len(s) && b.steps >= 0 && (at == 0 || !b.anchored); {
-		if b.empty || at < len(s) && b.first[s[at]] {
+		if b.first.allows(s, at) {
 			b.groups[0] = at
 			if b.try(b.start, at, 0) {
 				return true
@@ -189,15 +199,18 @@ func (b *backtracker) try(pc, at, depth int) bool {
 				return false
 			}
 		case o.run != nil:
-			end, next := at+o.run.span(s[at:]), b.ops[o.Arg].lit
+			end := at + o.run.span(s[at:])
 			for b.steps -= (end - at) / 4; end > at && b.steps >= 0; {
-				if (next == "" || end < len(s) && s[end] == next[0]) && b.try(int(o.Arg), end, depth+1) {
+				if o.after.allows(s, end) && b.try(int(o.Arg), end, depth+1) {
 					return true
 				}
 				if end--; s[end] >= utf8.RuneSelf {
 					_, w := utf8.DecodeLastRuneInString(s[at : end+1])
 					end -= w - 1
 				}
+			}
+			if !o.after.allows(s, at) {
+				return false
 			}
 			pc = int(o.Arg)
 		case o.Op == syntax.InstAlt:

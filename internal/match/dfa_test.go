@@ -31,3 +31,14 @@ func TestAutomatonWithTooManyStatesIsDropped(t *testing.T) {
 		t.Error("the automaton was not made, or is still there")
 	}
 }
+
+func TestSuffixesDecideOnlyWhereTheyMust(t *testing.T) {
+	for _, pattern := range []string{`a.*b$`, `(?i)a.*b$`, `(?m)a.*b$`, `a.*b$|c`, `a(b|c)$`, `a.*bc?$`, `(a+)ab\z`} {
+		e, _ := CompileExpression(pattern, false)
+		for _, s := range []string{"", "ab", "aB", "ab\n", "ab\nx", "acx", "ac", "abc", "aab"} {
+			if got := e.Match(s); got != e.full.MatchString(s) {
+				t.Errorf("%s matches %q: %v", pattern, s, got)
+			}
+		}
+	}
+}

@@ -13,6 +13,7 @@ type Expression struct {
 	full     *regexp.Regexp
 	quick    *backtracker // may be nil
 	required string       // a literal that every match contains; may be empty
+	suffix   string       // a literal with which every string that matches ends; may be empty
 	matches  []int
 
 	automaton *dfa // nil until enough text has been searched, and if it grows too large
@@ -34,7 +35,7 @@ func CompileExpression(pattern string, few bool) (*Expression, error) {
 	return e, err
 }
 
-// prepare sets quick and required, and returns the program.
+// prepare sets quick, required and suffix, and returns the program.
 func (e *Expression) prepare() (*syntax.Prog, error) {
 	tree, err := syntax.Parse(e.full.String(), syntax.Perl)
 	if err != nil {
@@ -47,6 +48,9 @@ func (e *Expression) prepare() (*syntax.Prog, error) {
 	e.quick = newBacktracker(prog, e.Groups())
 	if prog.StartCond()&syntax.EmptyBeginText == 0 { // else most strings fail sooner without it
 		e.required = requiredLiteral(tree)
+	}
+	if n := len(tree.Sub); tree.Op == syntax.OpConcat && n > 1 && tree.Sub[n-1].Op == syntax.OpEndText && tree.Sub[n-2].Op == syntax.OpLiteral {
+		e.suffix = requiredLiteral(tree.Sub[n-2])
 	}
 	return prog, nil
 }
@@ -66,6 +70,9 @@ func (e *Expression) count(s string) {
 
 // decide returns matched or failed, or something else if there is no automaton.
 func (e *Expression) decide(s string) int32 {
+	if !strings.HasSuffix(s, e.suffix) {
+		return failed
+	}
 	if e.automaton == nil {
 		return unknown
 	}

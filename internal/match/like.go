@@ -76,7 +76,7 @@ func (p *Pattern) Set(pat, escape string) error {
 	}
 	for i := 0; i < len(pat); {
 		switch {
-		case escape != "" && HasPrefix(pat[i:], escape) && i+len(escape) < len(pat) &&
+		case escape != "" && pat[i] == escape[0] && HasPrefix(pat[i:], escape) && i+len(escape) < len(pat) &&
 			(escape != `\` || strings.IndexByte(`%_\`, pat[i+1]) >= 0):
 			i += len(escape)
 			_, w := utf8.DecodeRuneInString(pat[i:])
