@@ -43,41 +43,49 @@ func PlainEnd(s string, i int) int {
 const ones, highs = 0x0101010101010101, 0x8080808080808080
 
 func appendString(b []byte, s string, onlyUTF8 bool) []byte {
-	const hex = "0123456789abcdef"
 	b = append(b, '"')
-	start := 0 // of the part that is not appended yet
-	for i := 0; i < len(s); {
-		c := s[i]
-		if c >= utf8.RuneSelf {
-			if r, width := utf8.DecodeRuneInString(s[i:]); r != utf8.RuneError || width > 1 || !onlyUTF8 {
-				i += width
+	for s != "" {
+		if len(s) >= 8 { // copies a word, and keeps its bytes up to one that is not plain ASCII
+			w := binary.LittleEndian.Uint64([]byte(s[:8]))
+			plain := bits.TrailingZeros64((((w^'"'*ones)-ones)|((w^'\\'*ones)-ones)|(w-' '*ones)|w)&highs) / 8
+			b, s = binary.LittleEndian.AppendUint64(b, w)[:len(b)+plain], s[plain:]
+			if plain == 8 {
 				continue
 			}
-		} else if c >= ' ' && c != '"' && c != '\\' {
-			i++
-			continue
 		}
-		b = append(b, s[start:i]...)
-		switch c {
-		case '"', '\\':
+		width := 1
+		switch c := s[0]; {
+		case c == '"' || c == '\\':
 			b = append(b, '\\', c)
-		case '\n':
-			b = append(b, `\n`...)
-		case '\t':
-			b = append(b, `\t`...)
-		case '\r':
-			b = append(b, `\r`...)
+		case c < ' ':
+			b = appendControl(b, c)
+		case c < utf8.RuneSelf:
+			b = append(b, c)
+		case !onlyUTF8:
+			width = PlainEnd(s, 0)
+			b = append(b, s[:width]...)
 		default:
-			if c >= utf8.RuneSelf {
-				b = utf8.AppendRune(b, utf8.RuneError)
-			} else {
-				b = append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
-			}
+			var r rune
+			r, width = utf8.DecodeRuneInString(s)
+			b = utf8.AppendRune(b, r)
 		}
-		i++
-		start = i
+		s = s[width:]
 	}
-	return append(append(b, s[start:]...), '"')
+	return append(b, '"')
+}
+
+// appendControl appends the escape of a control character.
+func appendControl(b []byte, c byte) []byte {
+	const hex = "0123456789abcdef"
+	switch c {
+	case '\n':
+		return append(b, `\n`...)
+	case '\t':
+		return append(b, `\t`...)
+	case '\r':
+		return append(b, `\r`...)
+	}
+	return append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 }
 
 // Text returns the text that a value stands for: that of a string, or else the value as it is.
@@ -141,7 +149,7 @@ func First(s string) byte {
 
 // IsValue reports whether s is one value, as far as its quotes and brackets tell.
 func IsValue(s string) bool {
-	s = strings.Trim(s, blanks)
+	s = trim(s)
 	return end(s) == len(s)
 }
 
@@ -150,7 +158,7 @@ func trimLeft(s string) string { return s[skipBlanks(s, 0):] }
 
 // skipBlanks returns the index of the first byte from i on that is no blank, or len(s).
 func skipBlanks(s string, i int) int {
-	for i < len(s) && kinds[s[i]] == blank {
+	for uint(i) < uint(len(s)) && s[i] <= ' ' && kinds[s[i]] == blank {
 		i++
 	}
 	return i

@@ -136,3 +136,21 @@ func FuzzText(f *testing.F) {
 		Path{{Key: s}, {Index: -1, Array: true}}.Find(s)
 	})
 }
+
+func TestAppendedStringsAreReadBack(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	pieces := []string{"a", "plain text", `"`, `\`, "\n", "\x01", "\x7f", "é", "日本", "\xff", "\xc3"}
+	for range 5000 {
+		s := ""
+		for range r.IntN(12) {
+			s += pieces[r.IntN(len(pieces))]
+		}
+		var back string
+		if err := json.Unmarshal(AppendString(nil, s), &back); err != nil || back != string([]rune(s)) {
+			t.Fatalf("%q becomes %q: %v", s, back, err)
+		}
+		if back := Text(string(AppendBytes(nil, s))); back != s {
+			t.Fatalf("the bytes %q become %q", s, back)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package jsontext
 
-import "strings"
+import (
+	"encoding/binary"
+	"strings"
+)
 
 // maxNesting is the depth of arrays and objects up to which a text is valid.
 const maxNesting = 10000
@@ -117,6 +120,9 @@ func digitsEnd(s string, start int) int {
 
 // AppendCompact appends a Valid text without the blanks outside its strings.
 func AppendCompact(b []byte, s string) []byte {
+	if !hasBlank(s) {
+		return append(b, s...)
+	}
 	start := 0 // of the part that is not appended yet
 	for i := 0; i < len(s); {
 		switch kinds[s[i]] {
@@ -131,4 +137,14 @@ func AppendCompact(b []byte, s string) []byte {
 		}
 	}
 	return append(b, s[start:]...)
+}
+
+// hasBlank reports whether s may have a blank.
+func hasBlank(s string) bool {
+	var found uint64
+	for ; len(s) >= 8; s = s[8:] {
+		w := binary.LittleEndian.Uint64([]byte(s[:8]))
+		found |= (w - (' '+1)*ones) &^ w
+	}
+	return found&highs != 0 || strings.ContainsAny(s, blanks)
 }
