@@ -3,8 +3,10 @@ package column
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"math"
+	"math/bits"
 	"strconv"
 	"strings"
 
@@ -159,15 +161,12 @@ func AppendFloat(b []byte, f float64) []byte {
 // appendMillionths appends n / 1000000 with a point, and without trailing zeros.
 func appendMillionths(b []byte, n uint64) []byte {
 	b = strconv.AppendUint(b, n/1e6, 10)
-	b = append(b, ".000000"...)
-	fraction, end := n%1e6, len(b)
-	for i := end; fraction > 0; fraction /= 10 {
-		i--
-		b[i] = byte('0' + fraction%10)
-	}
-	for end--; b[end] == '0' && b[end-1] != '.'; end-- {
-	}
-	return b[:end+1]
+	fraction := n % 1e6
+	pairs := fraction/1e4 | fraction/100%100<<16 | fraction%100<<32
+	tens := pairs * 103 >> 10 & 0xf_000f_000f
+	digits := tens | (pairs-10*tens)<<8 // a byte for each, the first in the lowest
+	length := 1 + (bits.Len64(digits|1)+7)/8
+	return binary.LittleEndian.AppendUint64(b, (digits|0x3030_3030_3030)<<8|'.')[:len(b)+length]
 }
 
 func boolInt(b bool) int {

@@ -168,12 +168,18 @@ func isUnit(s string) bool {
 	if s == "" || s == "€" || s == "%" {
 		return true
 	}
+	if len(s) > maxUnit {
+		return false
+	}
 	symbol := strings.TrimFunc(s, func(r rune) bool { return r >= 'A' && r <= 'Z' })
 	if r, size := utf8.DecodeRuneInString(symbol); size == len(symbol) && unicode.Is(unicode.Sc, r) {
 		return len(s)-size <= 2
 	}
-	return slices.Contains(currencies[:], strings.TrimSuffix(s, "."))
+	return len(s) > 1 && slices.Contains(currencies[:], strings.TrimSuffix(s, "."))
 }
+
+// maxUnit is the length of the longest unit, such as "руб.", in bytes.
+const maxUnit = 7
 
 // currencies has common codes and abbreviations, but not those that are also usual words.
 var currencies = [...]string{

@@ -47,11 +47,17 @@ func NewTree(t Type) *Tree {
 
 // Index returns the position of the member with this name, or -1.
 func (t *Tree) Index(name string) int {
+	if len(t.Names) <= fewMembers {
+		return slices.Index(t.Names, name)
+	}
 	if i, ok := t.at[name]; ok {
 		return i
 	}
 	return -1
 }
+
+// fewMembers is the number of names up to which a search is faster than a hash.
+const fewMembers = 8
 
 // Find is Index, but ignores case if no name is the same.
 func (t *Tree) Find(name string) int {
@@ -141,6 +147,7 @@ func (t *Tree) appendParts(dst []byte, s string, depth int) (_ []byte, last stri
 		return dst, last
 	}
 	var entries []string
+	var entry []byte
 	clear(t.values)
 	for key, value := range jsontext.Members(s) {
 		last = value
@@ -150,7 +157,11 @@ func (t *Tree) appendParts(dst []byte, s string, depth int) (_ []byte, last stri
 			if t.Key.Storage != column.String {
 				key = jsontext.Text(key)
 			}
-			entries = append(entries, string(t.Inner.appendKey(t.Key.appendKey(nil, key, 0), value, depth)))
+			if entries == nil {
+				entries, entry = make([]string, 0, fewMembers), make([]byte, 0, 64)
+			}
+			entry = t.Inner.appendKey(t.Key.appendKey(entry[:0], key, 0), value, depth)
+			entries = append(entries, string(entry))
 		}
 	}
 	dst = append(dst, keyObject)
@@ -187,6 +198,9 @@ func appendNumberBits(dst []byte, f float64) []byte {
 
 // appendFloatKey appends the key of a number. Whole numbers that a FLOAT rounds stay different.
 func appendFloatKey(dst []byte, s string) []byte {
+	if n, ok := shortWhole(s); ok {
+		return appendNumberBits(dst, float64(n))
+	}
 	f, err := strconv.ParseFloat(s, 64)
 	if err != nil {
 		return appendTextKey(dst, keyMalformed, s)
@@ -199,4 +213,18 @@ func appendFloatKey(dst []byte, s string) []byte {
 		s = strconv.FormatFloat(f, 'f', 0, 64)
 	}
 	return appendTextKey(dst, keyNumber, string(Kind{Of: column.LongDigits}.AppendKey(nil, s)))
+}
+
+// shortWhole returns the number that s spells, if it is up to 15 digits and nothing else.
+func shortWhole(s string) (n int64, ok bool) {
+	if s == "" || len(s) > 15 {
+		return 0, false
+	}
+	for _, c := range []byte(s) {
+		if c-'0' > 9 {
+			return 0, false
+		}
+		n = 10*n + int64(c-'0')
+	}
+	return n, true
 }

@@ -14,6 +14,7 @@ type RowKeyer struct {
 	a      *column.Array
 	depth  int
 	direct bool        // the layout of a is that of t
+	plain  bool        // a is direct, and has no NULLs and no spellings
 	parts  []*RowKeyer // the elements, or each member of t; nil for one that a lacks
 	texts  *column.Formatter
 	text   []byte
@@ -43,12 +44,25 @@ func (t *Tree) rowKeyer(a *column.Array, depth int) *RowKeyer {
 	default:
 		k.direct = t.Storage != column.String
 	}
+	k.plain = k.direct && a.Valid == nil && a.Spelling == nil
 	return k
 }
 
 // Append appends the key of a row.
 func (k *RowKeyer) Append(dst []byte, row int) []byte {
 	a := k.a
+	if k.plain {
+		switch a.Layout {
+		case column.Int8:
+			return appendNumberBits(dst, float64(a.I8[row]))
+		case column.Int16:
+			return appendNumberBits(dst, float64(a.I16[row]))
+		case column.Int32:
+			return appendNumberBits(dst, float64(a.I32[row]))
+		case column.Code16:
+			return appendTextKey(dst, keyString, a.Dict.Value(uint32(a.C16[row])))
+		}
+	}
 	switch {
 	case a.IsNull(row):
 		return append(dst, keyNull)
@@ -87,13 +101,13 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 
 // appendRows appends the keys of the rows from lo up to hi.
 func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
-	if a := k.a; k.direct && a.Layout == column.Code8 && a.Valid == nil && a.Spelling == nil {
+	if a := k.a; k.plain && a.Layout == column.Code8 {
 		for _, code := range a.C8[lo:hi] {
 			dst = append(dst, k.coded(code)...)
 		}
 		return dst
 	}
-	if a := k.a; k.direct && a.Type == column.Int && a.Valid == nil && a.Spelling == nil {
+	if a := k.a; k.plain {
 		switch a.Layout {
 		case column.Int8:
 			return appendIntKeys(dst, a.I8[lo:hi])

@@ -62,11 +62,12 @@ func appendClock(dst []byte, micros int64, digits int) []byte {
 		dst, n = append(dst, '-'), -n
 	}
 	sec, fraction := n/1e6, n%1e6
-	if sec < 10*3600 {
-		dst = append(dst, '0')
+	if sec >= 100*3600 {
+		dst = strconv.AppendUint(dst, sec/(100*3600), 10)
 	}
-	m, s := byte(sec/60%60), byte(sec%60)
-	dst = append(strconv.AppendUint(dst, sec/3600, 10), ':', '0'+m/10, '0'+m%10, ':', '0'+s/10, '0'+s%10)
+	rest := uint32(sec % (100 * 3600))
+	h, m, s := byte(rest/3600), byte(rest/60%60), byte(rest%60)
+	dst = append(dst, '0'+h/10, '0'+h%10, ':', '0'+m/10, '0'+m%10, ':', '0'+s/10, '0'+s%10)
 	if fraction == 0 {
 		return dst
 	}
