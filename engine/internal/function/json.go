@@ -47,34 +47,9 @@ func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, par
 		}
 		return errAbsent
 	}
-	return Overload{Args: []column.Type{column.String, column.String}, Optional: optional, Result: result, Prepare: func() Kernel {
-		paths := formatCache[jsontext.Path]{compile: jsontext.ParsePath}
-		var shared sharedSearch
-		return func(args []*vector.Vec, out *vector.Vec) error {
-			docs := args[0].Strings()
-			var found []jsontext.Found
-			var stride int
-			if len(args) > 1 && args[1].Const && len(docs) > 0 {
-				if path, err := paths.get(args[1].Text(0)); err == nil { // else only a row that is not NULL fails
-					if found, stride, err = shared.find(path, docs, out); err != nil {
-						return err
-					}
-				}
-			}
-			return eachRow(out, func(i int) (err error) {
-				if found != nil {
-					return set(out, i, found[i*stride].Part, found[i*stride].Broken)
-				}
-				var path jsontext.Path
-				if len(args) > 1 {
-					if path, err = paths.get(args[1].Text(i)); err != nil {
-						return err
-					}
-				}
-				part, _, broken := path.Search(docs[i])
-				return set(out, i, part, broken)
-			})
-		}
+	return Overload{Args: []column.Type{column.String, column.String}, Optional: optional, Result: result, Nested: true, Prepare: func() Kernel {
+		search := pathSearch{paths: formatCache[jsontext.Path]{compile: jsontext.ParsePath}, set: set}
+		return search.eval
 	}}
 }
 

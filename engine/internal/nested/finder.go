@@ -152,6 +152,22 @@ func (f *Finder) search(out *vector.Vec, t *collate.Type) {
 	}
 }
 
+// Texts returns the JSON texts of the parts. It has "" for one that is missing, null or in broken
+// JSON. They are valid until the next call of f, and count as Borrowed.
+func (f *Finder) Texts(out *vector.Vec) ([]string, error) {
+	if err := out.Take(int(vector.WeightOf(f.a, f.rows))); err != nil {
+		return nil, err
+	}
+	f.Load(&f.part, &collate.AnyJSON)
+	texts := f.part.Strings()
+	for i, null := range f.part.Null {
+		if null {
+			texts[i] = ""
+		}
+	}
+	return texts, nil
+}
+
 // LoadDigits gives v, which Load has made of the parts as FLOATs, the digits that these lack.
 func (f *Finder) LoadDigits(v *vector.Vec) {
 	if f.a.Type == column.Float && f.a.Spelling == nil {

@@ -130,6 +130,29 @@ func TestLeavesGiveTheAnswersOfTheText(t *testing.T) {
 	}
 }
 
+// The functions of JSON follow a path through the children of a nested column. || makes them read
+// its text.
+func TestPathsInChildrenGiveTheAnswersOfTheText(t *testing.T) {
+	for seed, odd := range []string{"", `{"n":1.5,"s":7,"b":0}`, `{"o":3,"l":{"a":1}}`, `[1]`, `{"n":-0,"f":1e999}`} {
+		e := enginetest.OpenEngine(t, engine.Options{})
+		enginetest.Core(e).Optimize = func(n plan.Node) plan.Node { return n } // no leaves
+		enginetest.RowsOf(t, e, "LOAD '"+enginetest.WriteFile(t, "e.jsonl", randomEvents(uint64(seed), 0, 300, odd))+"' INTO loaded")
+		enginetest.RowsOf(t, e, "CREATE TABLE made AS SELECT id, JSON_OBJECT('s', d.s, 'l', [id, NULL], 'o', {'s': d.o.s}) AS d FROM loaded")
+		for _, f := range []string{"JSON_EXTRACT", "JSON_EXTRACT_STRING", "JSON_EXISTS", "JSON_TYPE", "JSON_KEYS", "JSON_ARRAY_LENGTH"} {
+			for _, path := range []string{"s", "n", "f", "l", "l[0]", "l[1]", "l[#-1]", "o", "o.s", "o.at", "o.s.x", "new", `"a.b"`} {
+				for _, table := range []string{"loaded", "made"} {
+					query := fmt.Sprintf("SELECT %s(@, '$.%s') AS x FROM %s", f, path, table)
+					got := enginetest.RowsOf(t, e, strings.Replace(query, "@", "d", 1))
+					want := enginetest.RowsOf(t, e, strings.Replace(query, "@", "d::VARCHAR || ''", 1))
+					if fmt.Sprint(got) != fmt.Sprint(want) || len(got) != 300 {
+						t.Fatalf("%s after %s:\n%.900s\nwant\n%.900s", query, odd, fmt.Sprint(got), fmt.Sprint(want))
+					}
+				}
+			}
+		}
+	}
+}
+
 func TestLeavesSurviveAppendsCompactionAndBackups(t *testing.T) {
 	dir, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
 	e := enginetest.OpenEngine(t, engine.Options{Dir: dir})
