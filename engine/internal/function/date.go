@@ -307,7 +307,7 @@ func makeTime(dst []byte, h, m int64, s float64) ([]byte, error) {
 	if m < 0 || m > 59 || s < 0 || s >= 60 || h > 838 || h < -838 {
 		return nil, errNull
 	}
-	t := max(h, -h)*hour + m*minute + int64(math.Round(s*second))
+	t := max(h, -h)*hour + m*minute + int64(Round(s*second))
 	if h < 0 {
 		t = -t
 	}

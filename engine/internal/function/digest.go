@@ -5,7 +5,6 @@ import (
 	"crypto/sha1"
 	"crypto/sha256"
 	"crypto/sha512"
-	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
 	"math/bits"
@@ -71,18 +70,6 @@ func urlDecode(dst []byte, s string) ([]byte, error) {
 			s = s[2:]
 		}
 	}
-}
-
-func toBase64(dst []byte, s string) ([]byte, error) {
-	return base64.StdEncoding.AppendEncode(dst, bytesOf(s)), nil
-}
-
-func fromBase64(dst []byte, s string) ([]byte, error) {
-	dst, err := base64.StdEncoding.AppendDecode(dst, bytesOf(strings.Trim(s, " \r\n\t")))
-	if err != nil {
-		return nil, errNull
-	}
-	return dst, nil
 }
 
 func md5Hex(dst []byte, s string) ([]byte, error) {

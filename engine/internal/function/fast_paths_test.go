@@ -2,6 +2,7 @@ package function
 
 import (
 	"cmp"
+	"encoding/base64"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -234,5 +235,45 @@ func TestUUIDsAreOfVersion4AndDiffer(t *testing.T) {
 			}
 			seen[id] = true
 		}
+	}
+}
+
+func TestBase64IsThatOfTheStandardLibrary(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for range 5000 {
+		data := make([]byte, r.IntN(40))
+		for i := range data {
+			data[i] = byte(r.Uint32())
+		}
+		text, _ := toBase64(nil, string(data))
+		if want := base64.StdEncoding.EncodeToString(data); string(text) != want {
+			t.Fatalf("%q is %s, want %s", data, text, want)
+		}
+		if len(text) > 0 && r.IntN(2) == 0 {
+			text = slices.Insert(text, r.IntN(len(text)), anyOf[byte](r, '=', '\n', ' ', '-', 'A'))
+		}
+		got, err := fromBase64(nil, string(text))
+		want, wrong := base64.StdEncoding.DecodeString(strings.TrimSpace(string(text)))
+		if (err != nil) != (wrong != nil) || err == nil && string(got) != string(want) {
+			t.Fatalf("%q is %q (%v), want %q (%v)", text, got, err, want, wrong)
+		}
+	}
+}
+
+func TestRandomNumbersAreUniform(t *testing.T) {
+	const vectors, buckets = 100, 16
+	var pairs [buckets * buckets]int // of successive numbers
+	out := vector.Make(column.Float, vector.Size)
+	for range vectors {
+		if err := byName["RAND"].Overloads[0].Eval(nil, out); err != nil {
+			t.Fatal(err)
+		}
+		for pair := range slices.Chunk(out.Float, 2) {
+			pairs[int(pair[0]*buckets)*buckets+int(pair[1]*buckets)]++
+		}
+	}
+	// The mean is 400, and the standard deviation 20.
+	if lo, hi := slices.Min(pairs[:]), slices.Max(pairs[:]); lo < 240 || hi > 560 {
+		t.Errorf("the buckets have %d to %d pairs", lo, hi)
 	}
 }

@@ -7,7 +7,8 @@ type formatCache[T any] struct {
 	compile func(text string) (T, error) // the result may have substrings of text
 	known   map[string]*cachedFormat[T]
 	last    *cachedFormat[T]
-	bytes   int // of the known texts
+	before  *cachedFormat[T] // the last other one, as CASE often chooses between two
+	bytes   int              // of the known texts
 }
 
 type cachedFormat[T any] struct {
@@ -19,6 +20,9 @@ type cachedFormat[T any] struct {
 const maxCachedText = 1 << 13
 
 func (c *formatCache[T]) get(text string) (T, error) {
+	if c.last == nil || c.last.text != text {
+		c.last, c.before = c.before, c.last
+	}
 	if c.last == nil || c.last.text != text {
 		c.last = c.known[text]
 	}

@@ -6,10 +6,10 @@ import (
 	"hash/crc32"
 	"math"
 	"math/bits"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -92,7 +92,7 @@ var numericFunctions = []*Func{
 	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: realLoop(radians)},
 	{Name: "PI", Class: classNumeric, Usage: "PI()", Doc: "3.141592653589793", Overloads: overloads(nullary(func() float64 { return math.Pi }))},
 	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: classNumeric, Usage: "RAND()", Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
-		Overloads: overloads(nullary(rand.Float64))},
+		Overloads: overloads(Overload{Result: column.Float, Eval: randomFloats})},
 
 	{Name: "UNSIGNED", Class: classNumeric, Usage: "CAST(x AS UNSIGNED)", Doc: "the INT x; an error if it is negative", Overloads: overloads(try1(unsigned))},
 	{Name: "BIT_COUNT", Class: classNumeric, Usage: "BIT_COUNT(n)", Doc: "the number of bits set in an INT",

@@ -3,6 +3,7 @@ package function
 import (
 	"math"
 	"math/bits"
+	"math/rand/v2"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -175,6 +176,19 @@ func modInts(args []*vector.Vec, out *vector.Vec) bool {
 		r[i] = a[i] - quotient*b[i]
 	}
 	return true
+}
+
+// randomFloats is RAND. It seeds a SplitMix64 generator for each vector, as the global generator
+// takes five times as long for a number.
+func randomFloats(_ []*vector.Vec, out *vector.Vec) error {
+	state := rand.Uint64()
+	for i := range out.Float {
+		state += 0x9e3779b97f4a7c15
+		x := (state ^ state>>30) * 0xbf58476d1ce4e5b9
+		x = (x ^ x>>27) * 0x94d049bb133111eb
+		out.Float[i] = float64(int64((x^x>>31)>>11)) * 0x1p-53
+	}
+	return nil
 }
 
 func exponentials(r, a []float64) {
