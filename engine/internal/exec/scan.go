@@ -82,6 +82,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
 	src.merges = !streams(s)
+	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
+		src.split(32 * q.threads)
+	}
 	for i := 0; src.lends && src.sharers > 0 && i < len(node.Cols); i++ {
 		if src.filter == nil || !slices.Contains(src.filter.cols, i) {
 			src.aggregated = append(src.aggregated, node.Cols[i])
@@ -132,6 +135,37 @@ func newScan(ctx context.Context, n *plan.Scan, o Options, rowIDs bool) *scan {
 		}
 	}
 	return s
+}
+
+// multiplies reports whether the rows of s go to an operator that may make many of each.
+func multiplies(s sink) bool {
+	for ; s != nil; s = downstream(s) {
+		switch s := s.(type) {
+		case *flatSink:
+			return true
+		case probeSink:
+			if s.j.IsNestedLoop() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// split cuts the morsels of cached chunks into about n in all. A small table then keeps all workers
+// busy if there is much work for each row, even if its filter leaves only a range of it.
+func (s *scan) split(n int) {
+	const fewestRows = 256
+	most := (int(s.total)/n/fewestRows + 1) * fewestRows // morsels begin at whole words of a bitmap
+	var parts []scanMorsel
+	for _, m := range s.parts {
+		for ; m.staged == nil && m.n > most; m.lo, m.n = m.lo+most, m.n-most {
+			parts = append(parts, scanMorsel{chunk: m.chunk, lo: m.lo, n: most, seq: uint64(len(parts))})
+		}
+		m.seq = uint64(len(parts))
+		parts = append(parts, m)
+	}
+	s.parts = parts
 }
 
 // planStages prepares for chunks that are not cached, from the first on. Each is one morsel, so

@@ -23,6 +23,7 @@ type morsel struct {
 const (
 	denseRange   = 1 << 13 // records in a morsel of a dense layout
 	packedRange  = 1 << 14 // records in a morsel that needs no merging
+	listRange    = 1 << 16 // words of lists in a morsel
 	fewRecords   = 1 << 13 // number of records that are merged in one morsel
 	checkRecords = 1 << 14 // number of records between two checks of the context
 )
@@ -54,6 +55,21 @@ func (a *Aggregation) divide(ctx context.Context) error {
 	return nil
 }
 
+// recordsPerMorsel returns how many of some records make a morsel. That is fewer than most if they
+// have long lists, so that all threads share the work on these.
+func (a *Aggregation) recordsPerMorsel(records, most int) int {
+	words := 0
+	for _, w := range a.workers {
+		for _, chunk := range w.pool.chunks {
+			words += len(chunk)
+		}
+	}
+	if a.partial || words <= listRange {
+		return most
+	}
+	return max(1, min(most, records/(words/listRange+1)))
+}
+
 func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	if len(groups) == 0 {
 		if len(a.keys) > 0 {
@@ -65,8 +81,12 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	for _, g := range groups {
 		slots = max(slots, g.slots)
 	}
-	for lo := 0; lo < slots; lo += denseRange {
-		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+denseRange)}, len(a.keys) > 0
+	size := denseRange
+	if !slices.ContainsFunc(groups, func(g *grouping) bool { return g.parts != nil || g.hot != nil }) {
+		size = a.recordsPerMorsel(slots, denseRange)
+	}
+	for lo := 0; lo < slots; lo += size {
+		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size)}, len(a.keys) > 0
 		for _, g := range groups {
 			empty = empty && g.dense == nil && g.hot == nil
 			if g.parts != nil && lo < partitions*denseRange {
@@ -89,12 +109,12 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 	}
 	if !moved && len(groups) == 1 {
 		recs := groups[0].table.recs
-		for size := packedRange * l.stride; len(recs) > 0; recs = recs[min(size, len(recs)):] {
+		for size := a.recordsPerMorsel(records, packedRange) * l.stride; len(recs) > 0; recs = recs[min(size, len(recs)):] {
 			a.morsels = append(a.morsels, morsel{layout: l, blocks: [][]uint64{recs[:min(size, len(recs))]}})
 		}
 		return nil
 	}
-	if !moved && records <= fewRecords {
+	if !moved && records <= a.recordsPerMorsel(records, fewRecords) {
 		p := morsel{layout: l, merge: true}
 		for _, g := range groups {
 			p.blocks = append(p.blocks, g.table.recs)

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
@@ -52,7 +53,7 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 			}
 			r.handles[i], runs[0] = runs[0][1], runs[0][size:]
 		}
-		bytes := len(separator) + (len(r.handles)-1)*len(s.agg.Separator)
+		length := len(separator) + (len(r.handles)-1)*len(s.agg.Separator)
 		if s.typ == column.String {
 			r.textsOf(s.concat.value, r.handles)
 		}
@@ -60,14 +61,14 @@ func (s *concatResult) join(r *reader, dst []byte, runs [][]uint64, n int) ([]by
 			if s.typ != column.String {
 				r.texts[i] = r.a.plainValue(s.concat.value, s.typ, h).String()
 			}
-			bytes += len(r.texts[i])
+			length += len(r.texts[i])
 		}
-		if err := column.CheckString(len(dst) + bytes); err != nil {
+		if err := column.CheckString(len(dst) + length); err != nil {
 			return nil, err
 		}
-		if cap(dst)-len(dst) < bytes {
-			expected := bytes + bytes/len(r.texts)*(left-len(r.texts))*9/8
-			dst = slices.Grow(dst, max(bytes, min(expected, 16*len(dst))))
+		if cap(dst)-len(dst) < length {
+			expected := length + length/len(r.texts)*(left-len(r.texts))*9/8
+			dst = slices.Grow(dst, max(length, min(expected, 16*len(dst))))
 		}
 		for _, text := range r.texts {
 			dst = append(append(dst, separator...), text...)
@@ -108,31 +109,37 @@ func (s *collectResult) emit(r *reader, state []uint64, off []uint32, out *vecto
 	return err
 }
 
-// each calls f with the entries of some records.
-func (s *collectResult) each(r *reader, state []uint64, off []uint32, f func(entry []uint64) error) (err error) {
-	for i := 0; i < len(off) && err == nil; i++ {
-		var runs [][]uint64
-		runs, err = r.sortedEntries(s.concat, state[off[i]:])
+// values returns the plain words of the n entries of some records, and the bitmap of those that are
+// not NULL. That is nil if all are.
+func (s *collectResult) values(r *reader, state []uint64, off []uint32, n int) (words []uint64, valid []byte, err error) {
+	if err := r.takeForLists(8 * int64(n)); err != nil {
+		return nil, nil, err
+	}
+	words, size := column.MakeHuge[uint64](n)[:0], s.concat.entryWords()
+	for _, o := range off {
+		runs, err := r.sortedEntries(s.concat, state[o:])
+		if err != nil {
+			return nil, nil, err
+		}
 		for _, run := range runs {
-			for ; err == nil && len(run) > 0; run = run[s.concat.entryWords():] {
-				err = f(run)
+			for at := 0; at < len(run); at += size {
+				if run[at]&nullEntry != 0 {
+					if valid == nil {
+						valid = bytes.Repeat([]byte{0xff}, (n+7)/8)
+						valid[len(valid)-1] >>= -n & 7
+					}
+					valid[len(words)>>3] &^= 1 << (len(words) & 7)
+				}
+				words = append(words, run[at+1])
 			}
 		}
 	}
-	return err
+	return words, valid, nil
 }
 
 // numbers returns the n elements of some records, which are no strings.
 func (s *collectResult) numbers(r *reader, state []uint64, off []uint32, n int) (*column.Array, error) {
-	if err := r.takeForLists(8 * int64(n)); err != nil {
-		return nil, err
-	}
-	words, valid := make([]uint64, 0, n), make([]byte, (n+7)/8)
-	err := s.each(r, state, off, func(e []uint64) error {
-		valid[len(words)>>3] |= byte(^e[0]>>63) << (len(words) & 7)
-		words = append(words, e[1])
-		return nil
-	})
+	words, valid, err := s.values(r, state, off, n)
 	switch {
 	case err != nil:
 		return nil, err
@@ -150,14 +157,7 @@ func (s *collectResult) numbers(r *reader, state []uint64, off []uint32, n int) 
 
 // strings is numbers for strings.
 func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) (*column.Array, error) {
-	if err := r.takeForLists(8 * int64(n)); err != nil {
-		return nil, err
-	}
-	handles := make([]uint64, 0, n)
-	err := s.each(r, state, off, func(e []uint64) error {
-		handles = append(handles, e[1])
-		return nil
-	})
+	handles, _, err := s.values(r, state, off, n)
 	ends, valid, isJSON := make([]int32, 1, n+1), make([]byte, (n+7)/8), s.agg.Func == function.CollectJSON
 	var all []byte
 	for some := range slices.Chunk(handles, vector.Size) {

@@ -43,6 +43,12 @@ type Join struct {
 	equal                []KeyColumns
 }
 
+// IsNestedLoop reports whether the join has no equal keys, so a row may meet all of the build side.
+func (j *Join) IsNestedLoop() bool {
+	keys, _ := j.node.Keys()
+	return len(keys) == 0 && j.build != nil && j.build.Len() > 1
+}
+
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
