@@ -80,7 +80,9 @@ func (it *iteration) step(q *query, in plan.Node) error {
 	if it.rounds > 0 {
 		q.rounds[it.node.Working] = it.last
 	}
-	if err := q.feed(in, q.observe(in, it.node, newOrdered(q, -1, 0, eachSink(it.add)))); err != nil {
+	rows := newOrdered(q, -1, 0, eachSink(it.add))
+	rows.nested = true
+	if err := q.feed(in, q.observe(in, it.node, rows)); err != nil {
 		return err
 	}
 	it.advance()
@@ -126,7 +128,7 @@ func (it *iteration) retain(b *vector.Batch) error {
 	if n := len(r.batches) - 1; n >= 0 && r.batches[n].Len()+b.Len() <= vector.Size/2 { // else they get smaller in each round
 		r.batches[n] = vector.Concat(r.batches[n], b)
 	} else {
-		r.batches = append(r.batches, b.Detach())
+		r.batches = append(r.batches, b.DetachNested())
 	}
 	bytes := b.Bytes()
 	r.bytes += bytes

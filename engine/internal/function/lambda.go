@@ -40,7 +40,8 @@ type lambda struct {
 	body        Body
 	elem, value collate.Type
 	cols        []*vector.Vec // of the body
-	needsRows   bool          // the body uses more than the element
+	needsRows   bool          // the body uses values of the row
+	needsIndex  bool
 
 	args  []*vector.Vec
 	out   *vector.Vec
@@ -75,7 +76,8 @@ func (s span) place(i int32) int32 { return s.first + i - int32(s.lo) }
 func withLambda(result column.Type, run func(l *lambda) error, more ...column.Type) Overload {
 	args := append([]column.Type{column.String, column.String, column.String}, more...)
 	return Overload{Args: args, Result: result, NullSafe: true, Nested: true, Lambda: func(body Body) Kernel {
-		l := &lambda{body: body, needsRows: slices.ContainsFunc(body.Columns, func(c int) bool { return c != LambdaElement })}
+		l := &lambda{body: body, needsIndex: slices.Contains(body.Columns, LambdaIndex)}
+		l.needsRows = slices.ContainsFunc(body.Columns, func(c int) bool { return c >= LambdaParams })
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if out.Len() == 0 {
 				return nil
@@ -135,9 +137,7 @@ func (l *lambda) eachGroup(f func() error) error {
 func (l *lambda) evalGroup(take func(lo int, v *vector.Vec) error) error {
 	for lo := 0; lo < l.elements; lo += vector.Size {
 		n := min(vector.Size, l.elements-lo)
-		if l.needsRows || !l.adjacent {
-			l.locate(lo, lo+n)
-		}
+		l.locate(lo, lo+n)
 		elements := l.cols[LambdaElement]
 		if l.adjacent {
 			nested.Load(elements, l.lists.Elements, int(l.spans[0].first)+lo, n, nil, &l.elem)
@@ -158,16 +158,42 @@ func (l *lambda) evalGroup(take func(lo int, v *vector.Vec) error) error {
 	return nil
 }
 
-// locate sets the places, the rows and the indexes of the elements of the group from lo up to hi.
+// locate sets those of the places, the rows and the indexes that the body needs for the elements
+// of the group from lo up to hi.
 func (l *lambda) locate(lo, hi int) {
-	l.at, l.rows = slices.Grow(l.at[:0], hi-lo)[:hi-lo], slices.Grow(l.rows[:0], hi-lo)[:hi-lo]
-	l.cols[LambdaIndex].Reset(column.Int, hi-lo)
-	at, rows, indexes := l.at, l.rows, l.cols[LambdaIndex].Int
-	for _, s := range l.spans {
-		for i := max(s.lo, lo); i < min(s.hi, hi); i++ {
-			at[i-lo], rows[i-lo], indexes[i-lo] = s.place(int32(i)), int32(s.row), int64(i-s.lo+1)
+	if !l.adjacent || l.needsIndex {
+		l.at = l.numberElements(l.at, lo, hi, 1)
+	}
+	if l.needsRows || l.needsIndex {
+		l.rows = l.numberElements(l.rows, lo, hi, 0)
+	}
+	if l.needsIndex {
+		indexes := l.cols[LambdaIndex]
+		indexes.Reset(column.Int, hi-lo)
+		for i, row := range l.rows {
+			indexes.Int[i] = int64(l.at[i] - l.lists.Start[row] + 1)
 		}
 	}
+}
+
+// numberElements returns a number for each element from lo up to hi, in the memory of dst: its
+// place if step is 1, and its row if step is 0.
+func (l *lambda) numberElements(dst []int32, lo, hi int, step int32) []int32 {
+	const atOnce = 4 // a short list needs no loop; the next span overwrites what is too much
+	dst = slices.Grow(dst[:0], hi-lo+atOnce)[:hi-lo+atOnce]
+	for k := range l.spans {
+		s := &l.spans[k]
+		from, x := max(s.lo, lo), int32(s.row)
+		if step != 0 {
+			x = s.place(int32(from))
+		}
+		for i, end := from-lo, min(s.hi, hi)-lo; i < end; i += atOnce {
+			to := dst[i : i+atOnce : i+atOnce]
+			to[0], to[1], to[2], to[3] = x, x+step, x+2*step, x+3*step
+			x += atOnce * step
+		}
+	}
+	return dst[:hi-lo]
 }
 
 // eval evaluates the body for n elements, which are loaded, and belong to l.rows.

@@ -1,6 +1,7 @@
 package function
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -51,18 +52,25 @@ func listPosition(l *lambda, s span) error {
 
 // markTrue sets each row of the group to whether the body is true for one of its elements.
 func (l *lambda) markTrue() {
-	before := append(l.order[:0], 0) // the true values before each
-	count := int32(0)
-	for i, b := range vector.BoolBytes(l.values.Bool) {
-		if !l.values.IsNull(i) {
-			count += int32(b)
-		}
-		before = append(before, count)
-	}
 	for _, s := range l.spans {
-		l.out.Bool[s.row] = before[s.hi] > before[s.lo]
+		l.out.Bool[s.row] = false
 	}
-	l.order = before
+	values, k := vector.BoolBytes(l.values.Bool), 0
+	for at := 0; ; {
+		n := bytes.IndexByte(values[at:], 1)
+		if n < 0 {
+			return
+		}
+		at += n
+		if l.values.IsNull(at) {
+			at++
+			continue
+		}
+		for l.spans[k].hi <= at {
+			k++
+		}
+		l.out.Bool[l.spans[k].row], at = true, l.spans[k].hi
+	}
 }
 
 // listContains has a further argument: whether the value is NULL.
@@ -185,6 +193,12 @@ func (l *lambda) aggregateNumbers() bool {
 		if !l.sumFloats(f == Avg) {
 			return false
 		}
+	case v.Type == column.Float && f == Product:
+		if !l.multiplyFloats() {
+			return false
+		}
+	case v.Type != column.Bool && (f == VarPop || f == VarSamp || f == StddevPop || f == StddevSamp):
+		return v.Type == column.Int && deviations(l, v.Int) || v.Type == column.Float && deviations(l, v.Float)
 	default:
 		return false
 	}
@@ -250,6 +264,45 @@ func (l *lambda) sumFloats(mean bool) bool {
 		l.out.Float[s.row] = sum + lost
 		if mean && s.hi > s.lo {
 			l.out.Float[s.row] /= float64(s.hi - s.lo)
+		}
+	}
+	return true
+}
+
+// multiplyFloats returns false if a product overflows.
+func (l *lambda) multiplyFloats() bool {
+	for _, s := range l.spans {
+		product := One()
+		product.Times(l.values.Float[s.lo:s.hi])
+		if product.Result(l.out, s.row) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// deviations computes variances or standard deviations in two passes. It returns false if one
+// overflows.
+func deviations[T int64 | float64](l *lambda, values []T) bool {
+	for _, s := range l.spans {
+		list, n := values[s.lo:s.hi], float64(s.hi-s.lo)
+		var mean, squares float64 // relative to the first element, which may be far from 0
+		for _, x := range list {
+			mean += float64(x) - float64(list[0])
+		}
+		mean /= n
+		for _, x := range list {
+			d := float64(x) - float64(list[0]) - mean
+			squares += float64(d * d)
+		}
+		x, ok := Deviation(l.aggregate, squares, n)
+		switch {
+		case !ok || len(list) == 0:
+			l.out.SetNull(s.row)
+		case !finite(x):
+			return false
+		default:
+			l.out.Float[s.row] = x
 		}
 	}
 	return true

@@ -177,6 +177,17 @@ func flatten(m *mover) error {
 	if err := inner.Open(&lists, m.out); err != nil {
 		return err
 	}
+	if len(inner.Wrong) == 0 && outer.Adjacent() && inner.Adjacent() { // only the offsets change
+		first, end := inner.Start[outer.Start[0]], int32(0)
+		for row, hi := range outer.End {
+			if hi > outer.Start[row] {
+				end = inner.End[hi-1] - first
+			}
+			m.EndAt(row, int(end))
+		}
+		m.Finish(inner.Elements.Slice(int(first), int(end)))
+		return nil
+	}
 	err := eachRow(m.out, func(row int) error {
 		lo, hi := outer.Start[row], outer.End[row]
 		if k, _ := slices.BinarySearch(inner.Wrong, lo); k < len(inner.Wrong) && inner.Wrong[k] < hi {

@@ -68,27 +68,59 @@ func seriesList(f *Flat, args ...column.Type) Overload {
 var errNoStep = errors.New("the step of a series must not be 0")
 
 func intSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
-	return forRows(b, push, func(row int) (func(n int64) (int64, bool), error) {
-		from, to, step := b.Col(0).Int[row], b.Col(1).Int[row], b.Col(2).Int[row]
-		distance, size := uint64(to)-uint64(from), uint64(step)
-		if step < 0 {
-			distance, size = -distance, -size
+	from, to, step, open := b.Col(0).Int, b.Col(1).Int, b.Col(2).Int, b.Col(3).Bool
+	return forRows(b, push, func(row int, n int64, dst []int64) (int, bool, error) {
+		last, ok, err := lastOfSeries(from[row], to[row], step[row], open[row])
+		if !ok {
+			return 0, false, err
 		}
-		switch {
-		case step == 0:
-			return nil, errNoStep
-		case from != to && (to < from) != (step < 0), from == to && b.Col(3).Bool[row]:
-			return nil, nil
-		case b.Col(3).Bool[row]:
-			distance--
+		more := last-uint64(n) >= uint64(len(dst))
+		if !more {
+			dst = dst[:last-uint64(n)+1]
 		}
-		last := distance / size
-		return func(n int64) (int64, bool) { return from + n*step, uint64(n) <= last }, nil
+		x, by := from[row]+n*step[row], step[row]
+		for i := range dst {
+			dst[i] = x
+			x += by
+		}
+		return len(dst), more, nil
 	})
 }
 
+// lastOfSeries returns the number of steps to the last value of a series. ok is false if it has no
+// values.
+func lastOfSeries(from, to, step int64, open bool) (last uint64, ok bool, err error) {
+	distance, size := uint64(to)-uint64(from), uint64(step)
+	if step < 0 {
+		distance, size = -distance, -size
+	}
+	switch {
+	case step == 0:
+		return 0, false, errNoStep
+	case from != to && (to < from) != (step < 0), from == to && open:
+		return 0, false, nil
+	case open:
+		distance--
+	}
+	return distance / size, true, nil
+}
+
 func dateSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
-	return forRows(b, push, func(row int) (func(n int64) (string, bool), error) { return datesOf(b, row) })
+	var nth func(n int64) (string, bool)
+	return forRows(b, push, func(row int, n int64, dst []string) (_ int, more bool, err error) {
+		if n == 0 {
+			nth, err = datesOf(b, row)
+		}
+		if nth == nil {
+			return 0, false, err
+		}
+		for i := range dst {
+			if dst[i], more = nth(n + int64(i)); !more {
+				return i, false, nil
+			}
+		}
+		return len(dst), true, nil
+	})
 }
 
 // CountDates returns the number of values that Dates has for a row, or 0 after an error.
@@ -114,7 +146,8 @@ func CountDates(row []column.Value) int64 {
 	return count
 }
 
-// datesOf returns the function that gives the values of Dates for a row: see forRows.
+// datesOf returns the function that gives value n of Dates for a row, or false after the last. It
+// is nil if the row has none.
 func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 	from, ok := parseDateTime(b.Col(0).Text(row))
 	to, ok2 := parseDateTime(b.Col(1).Text(row))
@@ -142,9 +175,9 @@ func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 	}, nil
 }
 
-// forRows pushes the values that start's function returns for 0, 1, 2 and so on, for each row
-// without NULLs, until it returns false. There are none if the function is nil.
-func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Vec) error, start func(row int) (func(n int64) (T, bool), error)) error {
+// forRows pushes the series of each row without NULLs. fill writes the values of a row from number
+// n on to dst. It returns how many these are, and whether more may follow.
+func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Vec) error, fill func(row int, n int64, dst []T) (count int, more bool, err error)) error {
 	var out vector.Vec
 	rows, values := make([]int32, vector.Size), make([]T, vector.Size)
 	flush := func(count int) error {
@@ -160,17 +193,15 @@ func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Ve
 		if from.IsNull(row) || to.IsNull(row) || step.IsNull(row) {
 			continue
 		}
-		next, err := start(row)
-		if err != nil {
-			return err
-		}
-		for n := int64(0); next != nil; n++ {
-			v, more := next(n)
-			if !more {
-				break
+		for n, more := int64(0), true; more; {
+			added, goesOn, err := fill(row, n, values[count:])
+			if err != nil {
+				return err
 			}
-			rows[count], values[count] = int32(row), v
-			count++
+			for i := range added {
+				rows[count+i] = int32(row)
+			}
+			n, more, count = n+int64(added), goesOn, count+added
 			if count == vector.Size {
 				if err := flush(count); err != nil {
 					return err

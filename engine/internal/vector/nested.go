@@ -64,6 +64,14 @@ func WeightOf(a *column.Array, rows []int32) (weight int64) {
 	if a.Type != column.String && a.Spelling == nil {
 		return 8 * int64(len(rows))
 	}
+	if a.Layout == column.List && a.Spelling == nil && a.Children[0].Type != column.String && a.Children[0].Spelling == nil {
+		for _, row := range rows {
+			if row >= 0 {
+				weight += 8 + 8*int64(a.Off[row+1]-a.Off[row])
+			}
+		}
+		return weight
+	}
 	for len(rows) > 0 && weight <= shapes.MaxWeight {
 		n := 1
 		for n < len(rows) && rows[n] == rows[0]+int32(n) && rows[0] >= 0 {

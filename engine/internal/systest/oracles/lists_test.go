@@ -33,20 +33,25 @@ func TestListFunctionsAgreeWithRows(t *testing.T) {
 	RowsOf(t, e, "CREATE TABLE r AS FROM '"+WriteFile(t, "r.csv", csv.String())+"'")
 	RowsOf(t, e, "CREATE TABLE l AS SELECT g, LIST(n ORDER BY at) AS ns, LIST(s ORDER BY at) AS ss FROM r GROUP BY g")
 	for ofList, ofRows := range map[string]string{
-		"LIST_TRANSFORM(ns, (x, i) -> x * g + i)":           "LIST(n * g + at ORDER BY at)",
-		"LIST_TRANSFORM(ss, x -> x || g)":                   "LIST(s || g ORDER BY at)",
-		"LIST_FILTER(ss, (x, i) -> x > 'a' OR i = 1)":       "LIST(s ORDER BY at) FILTER (WHERE s > 'a' OR at = 1)",
-		"LIST_REDUCE(ns, (a, x, i) -> a + IFNULL(x, i), g)": "g + SUM(IFNULL(n, at))",
-		"LIST_TRANSFORM(ns, (x, i) -> ns[-i])":              "LIST(n ORDER BY at DESC)",
-		"LIST_SUM(LIST_TRANSFORM(ns, x -> x / 10))":         "SUM(n) / 10",
-		"LIST_SORT(ss)":                   "LIST(s ORDER BY s NULLS LAST)",
-		"LIST_REVERSE_SORT(ns)":           "LIST(n ORDER BY n DESC NULLS LAST)",
-		"[LIST_UNIQUE(ss), LIST_SUM(ns)]": "[COUNT(DISTINCT s), SUM(n)]",
-		"LIST_POSITION(ns, g % 7)":        "MIN(at) FILTER (WHERE n = g % 7)",
-		"g % 20 < ANY (ns)":               "IF(BOOL_OR(g % 20 < n), true, IF(COUNT(n) < COUNT(*), NULL, false))",
-		"LIST_HAS_ALL([1, 2, 3], ns)":     "COUNT(*) FILTER (WHERE n NOT IN (1, 2, 3)) = 0",
-		"ARRAY_TO_STRING(ss, '|')":        "STRING_AGG(s, '|' ORDER BY at)",
-		"LIST_REVERSE_SORT(LIST_FILTER(ns, x -> x IS NOT NULL))[1:3]": "COALESCE(MAX(n, 3), [])",
+		"LIST_TRANSFORM(ns, (x, i) -> x * g + i)":                                    "LIST(n * g + at ORDER BY at)",
+		"LIST_TRANSFORM(ss, x -> x || g)":                                            "LIST(s || g ORDER BY at)",
+		"LIST_FILTER(ss, (x, i) -> x > 'a' OR i = 1)":                                "LIST(s ORDER BY at) FILTER (WHERE s > 'a' OR at = 1)",
+		"LIST_REDUCE(ns, (a, x, i) -> a + IFNULL(x, i), g)":                          "g + SUM(IFNULL(n, at))",
+		"LIST_TRANSFORM(ns, (x, i) -> ns[-i])":                                       "LIST(n ORDER BY at DESC)",
+		"LIST_SUM(LIST_TRANSFORM(ns, x -> x / 10))":                                  "SUM(n) / 10",
+		"ROUND(LIST_STDDEV_SAMP(LIST_FILTER(ns, x -> x IS NOT NULL)), 9)":            "ROUND(STDDEV_SAMP(n), 9)",
+		"ROUND(LIST_AGGREGATE(LIST_TRANSFORM(ns, (x, i) -> 1e9 + i), 'var_pop'), 4)": "ROUND(VAR_POP(at), 4)",
+		"LIST_PRODUCT(LIST_TRANSFORM(ns, (x, i) -> IF(i < 9, i, 1)))":                "PRODUCT(IF(at < 9, at, 1))",
+		"LIST_CONTAINS(ns, g % 7)":                                                   "COUNT(*) FILTER (WHERE n = g % 7) > 0",
+		"FLATTEN(LIST_TRANSFORM(ns, x -> [x]))":                                      "LIST(n ORDER BY at)",
+		"LIST_SORT(ss)":                                                              "LIST(s ORDER BY s NULLS LAST)",
+		"LIST_REVERSE_SORT(ns)":                                                      "LIST(n ORDER BY n DESC NULLS LAST)",
+		"[LIST_UNIQUE(ss), LIST_SUM(ns)]":                                            "[COUNT(DISTINCT s), SUM(n)]",
+		"LIST_POSITION(ns, g % 7)":                                                   "MIN(at) FILTER (WHERE n = g % 7)",
+		"g % 20 < ANY (ns)":                                                          "IF(BOOL_OR(g % 20 < n), true, IF(COUNT(n) < COUNT(*), NULL, false))",
+		"LIST_HAS_ALL([1, 2, 3], ns)":                                                "COUNT(*) FILTER (WHERE n NOT IN (1, 2, 3)) = 0",
+		"ARRAY_TO_STRING(ss, '|')":                                                   "STRING_AGG(s, '|' ORDER BY at)",
+		"LIST_REVERSE_SORT(LIST_FILTER(ns, x -> x IS NOT NULL))[1:3]":                "COALESCE(MAX(n, 3), [])",
 	} {
 		got := Text(t, e, "SELECT g, "+ofList+" AS x FROM l ORDER BY g", false)
 		want := Text(t, e, "SELECT g, "+ofRows+" AS x FROM r GROUP BY g ORDER BY g", false)
@@ -62,6 +67,18 @@ func TestListFunctionsAgreeWithRows(t *testing.T) {
 				t.Errorf("%s gives %v", query, rows[0])
 			}
 		}
+	}
+}
+
+func TestRecursionsCarryListsAndStructs(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 2})
+	const query = `WITH RECURSIVE n(first, k, path, last) AS (
+		SELECT i, 1, IF(i % 5 = 0, NULL, [i]), {'k': 1, 's': 's' || i} FROM range(3000) r(i)
+		UNION ALL SELECT first, k + 1, LIST_APPEND(path, first + k), {'k': k + 1, 's': last.s} FROM n WHERE k < first % 9)
+		SELECT COUNT(*) FILTER (WHERE last.k = k AND last.s = 's' || first
+			AND IFNULL(path, []) = RANGE(first + (first % 5 = 0)::INT, first + k)) = COUNT(*), COUNT(*) FROM n`
+	if got := fmt.Sprint(RowsOf(t, e, query)); !strings.Contains(got, "true") || !strings.Contains(got, "12325") {
+		t.Errorf("got %s", got)
 	}
 }
 
