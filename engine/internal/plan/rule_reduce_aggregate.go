@@ -12,12 +12,16 @@ const safeInt = 1 << 62
 
 // ReduceAggregates computes once for each group what need not be computed for each row: keys that
 // are constants or arithmetic on other keys, and SUM(x + c) beside another sum of x, which is
-// SUM(x) + c * COUNT(x). It does so only if the statistics exclude an overflow.
+// SUM(x) + c * COUNT(x). It does so only if the statistics exclude an overflow. An ANY_VALUE of
+// all rows reads no more of them than it needs.
 func ReduceAggregates(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		a, ok := n.(*Aggregate)
 		if !ok {
 			return n
+		}
+		if first := firstValueOnly(a); first != nil {
+			return first
 		}
 		derived := func(k Expr) bool { return derivedKey(a, k) }
 		keys := slices.DeleteFunc(slices.Clone(a.Keys), derived)
@@ -41,6 +45,20 @@ func ReduceAggregates(n Node) Node {
 		}
 		return reduce(a, keys, split)
 	})
+}
+
+// firstValueOnly returns a over the first row that has a value, if it is just an ANY_VALUE of a
+// column without groups. Otherwise it returns nil.
+func firstValueOnly(a *Aggregate) Node {
+	if len(a.Keys) > 0 || len(a.Aggs) != 1 || MaxRows(a.Input) <= 1 {
+		return nil
+	}
+	g := a.Aggs[0]
+	if g.Func != function.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
+		return nil
+	}
+	some := &Filter{Input: a.Input, Cond: &IsNull{X: g.Args[0], Negate: true}}
+	return a.WithInputs([]Node{&Limit{Input: some, Limit: 1}})
 }
 
 // reduce returns a as a projection of an aggregate with only some of its keys. split returns the

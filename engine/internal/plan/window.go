@@ -227,3 +227,19 @@ func (b Bound) String() string {
 	}
 	return fmt.Sprintf("%+d", b.Offset)
 }
+
+// FirstRowsBy returns the first row of each partition of in, in an order, and with a further
+// column. The optimizer gives its window a Top, so the other rows are not sorted.
+func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
+	w := &Window{Input: in, Partition: partition}
+	for _, k := range order {
+		if !contains(partition, k.Expr) || VariesPerRow(k.Expr) {
+			w.Order = append(w.Order, k)
+		}
+	}
+	if w.Order == nil {
+		return FirstRows(in, widthOf(in), partition)
+	}
+	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
+	return &Filter{Input: w, Cond: operator("=", number, integer(1))}
+}

@@ -199,7 +199,7 @@ func (b *binder) bindChange() (*rel, error) {
 		}
 	}
 	if c.Repeats {
-		return &rel{node: firstRows(p, nil, plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
+		return &rel{node: plan.FirstRowsBy(p, plan.ColumnsOf(p)[c.ID:c.ID+1], nil)}, nil
 	}
 	return &rel{node: p}, nil
 }

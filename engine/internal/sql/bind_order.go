@@ -76,13 +76,3 @@ func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause clause, sc *scope
 	s.order = append(s.order, k)
 	return nil
 }
-
-// firstRows returns the first of the sorted rows of n for each value of the columns on, in any
-// order.
-func firstRows(n plan.Node, keys []plan.SortKey, on []plan.Expr) plan.Node {
-	width := len(n.Fields())
-	if len(keys) > 0 {
-		n = &plan.Sort{Input: n, Keys: keys, Limit: -1}
-	}
-	return plan.FirstRows(n, width, on)
-}

@@ -315,7 +315,7 @@ func (s *selectBinder) project() error {
 	case s.stmt.Distinct:
 		s.node = plan.DistinctRows(s.node)
 	case s.stmt.On != nil:
-		s.node = firstRows(s.node, keys, on)
+		s.node = plan.FirstRowsBy(s.node, on, keys)
 	}
 	if len(keys) > 0 {
 		s.node = &plan.Sort{Input: s.node, Keys: keys, Limit: -1}

@@ -1,0 +1,47 @@
+package oracles
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+func openNumbered(t *testing.T) *engine.Engine {
+	e := enginetest.OpenEngine(t, engine.Options{Threads: 2})
+	enginetest.RowsOf(t, e, `CREATE TABLE t AS SELECT i, NULLIF(i * 7 % 23, 4) AS g, NULLIF(i * 31 % 101, 9) AS v,
+		IF(i > 40000, 's' || i, NULL) AS late FROM range(50000) r(i)`)
+	return e
+}
+
+func TestDistinctOnSortsOnlyTheRowsThatItKeeps(t *testing.T) {
+	e := openNumbered(t)
+	for _, order := range []string{"v", "v DESC", "v NULLS LAST, late DESC", "g"} {
+		query := "SELECT DISTINCT ON (g) g, i FROM t ORDER BY g, " + order
+		got := enginetest.Text(t, e, query, false)
+		want := enginetest.Text(t, e, "SELECT g, LIST(i ORDER BY "+order+", i)[1] AS i FROM t GROUP BY g ORDER BY g", false)
+		if got != want || strings.Count(got, "\n") != 24 {
+			t.Errorf("%s gives\n%s\nwant\n%s", query, got, want)
+		}
+		if steps := enginetest.Text(t, e, "EXPLAIN "+query, false); strings.Count(steps, "Sort") != 1 {
+			t.Errorf("%s sorts all rows:\n%s", query, steps)
+		}
+	}
+}
+
+func TestAnyValueReadsUpToTheFirstValue(t *testing.T) {
+	e := openNumbered(t)
+	for query, want := range map[string]string{
+		"SELECT ANY_VALUE(late) FROM t":                 "s40001",
+		"SELECT ANY_VALUE(late) FROM t WHERE i % 9 = 0": "s40005",
+		"SELECT ANY_VALUE(late) FROM t WHERE i < 100":   "NULL",
+	} {
+		if got := enginetest.Text(t, e, query, false); !strings.Contains(got, want) {
+			t.Errorf("%s gives %s, want %s", query, got, want)
+		}
+	}
+	if steps := enginetest.Text(t, e, "EXPLAIN SELECT ANY_VALUE(late) FROM t", false); !strings.Contains(steps, "Limit 1") {
+		t.Errorf("all rows are read:\n%s", steps)
+	}
+}
