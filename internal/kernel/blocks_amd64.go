@@ -59,6 +59,9 @@ func minMaxBlocks(variant int, n int, src *byte, least *byte, most *byte)
 func fallsBlocks(variant int, n int, src *byte) (found uint64)
 
 //go:noescape
+func logExpBlocks(variant int, n int, dst *byte, src *byte)
+
+//go:noescape
 func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64, last uint64)
 
 //go:noescape

@@ -26,6 +26,8 @@ func mulInt8Blocks(variant int, n int, dst *byte, a *byte, b *byte) { panic(noAs
 
 func productsBlocks(variant int, n int, a *byte, b *byte, sums *byte) { panic(noAssembly) }
 
+func logExpBlocks(variant int, n int, dst *byte, src *byte) { panic(noAssembly) }
+
 func roundBlocks(variant int, n int, dst *byte, src *byte, by uint64) { panic(noAssembly) }
 
 func unitsBlocks(variant int, n int, dst *byte, src *byte, by uint64, limit uint64) (failed uint64) {

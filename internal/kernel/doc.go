@@ -1,5 +1,5 @@
 // Package kernel has the vectorized inner loops on values and strings: conversions, arithmetic,
-// sums, extremes, filters, and number parsing.
+// logarithms, sums, extremes, filters, and number parsing.
 //
 // On amd64, a function passes whole blocks of 64 values to assembly, in AVX-512 or AVX2 as the
 // processor allows. Its plain loop does the rest. On other processors, with the build tag purego or

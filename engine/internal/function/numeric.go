@@ -74,7 +74,7 @@ var numericFunctions = []*Func{
 	{Name: "SQRT", Class: classNumeric, Partial: true, strictError: notReal, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: realLoop(squareRoots)},
 	{Name: "CBRT", Class: classNumeric, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
 	{Name: "POW", Aliases: []string{"POWER"}, Class: classNumeric, Partial: true, strictError: notReal, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(realResults(loop2(powers)))},
-	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: realLoop(exponentials)},
+	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: realLoop(kernel.Exp)},
 	{Name: "LN", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LN(x)", Doc: "natural logarithm; NULL unless x is positive", Overloads: realLoop(logarithms)},
 	{Name: "LOG", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG([base, ]x)", Doc: "logarithm to a base, or to 10; NULL if there is none",
 		Overloads: append(realLoop(decimalLogarithms), realResults(loop2(logarithmsToBase)))},

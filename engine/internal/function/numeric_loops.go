@@ -191,19 +191,13 @@ func randomFloats(_ []*vector.Vec, out *vector.Vec) error {
 	return nil
 }
 
-func exponentials(r, a []float64) {
-	for i, x := range a {
-		r[i] = math.Exp(x)
-	}
-}
-
 // logarithms gives NaN for numbers that are not positive, as do those to other bases.
 func logarithms(r, a []float64) {
+	kernel.Log(r, a)
 	for i, x := range a {
 		if x == 0 {
-			x = -1
+			r[i] = math.NaN()
 		}
-		r[i] = math.Log(x)
 	}
 }
 
@@ -219,8 +213,9 @@ func decimalLogarithms(r, a []float64) {
 func binaryLogarithms(r, a []float64) {
 	const mantissa, ofHalf = 1<<52 - 1, 1022
 	for i, x := range a {
-		r[i] = math.Log(math.Float64frombits(math.Float64bits(x)&mantissa | ofHalf<<52))
+		r[i] = math.Float64frombits(math.Float64bits(x)&mantissa | ofHalf<<52)
 	}
+	kernel.Log(r, r)
 	for i, x := range a {
 		switch w := math.Float64bits(x); {
 		case x <= 0:
@@ -272,9 +267,10 @@ func raise(r, a []float64, y float64) {
 	count, usual := int(whole), whole < 1000 && math.Abs(y) != 0.5
 	if fraction != 0 && usual {
 		logarithms(r, a)
-		for i, x := range r {
-			r[i] = math.Exp(fraction * x)
+		for i := range r {
+			r[i] *= fraction
 		}
+		kernel.Exp(r, r)
 	}
 	for i, x := range a {
 		magnitude := int(math.Float64bits(x)>>52&0x7ff) - 1023

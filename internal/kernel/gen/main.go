@@ -27,6 +27,7 @@ func main() {
 	conversions()
 	arithmetic()
 	reductions()
+	logarithms()
 	filters()
 	texts()
 	snappy()
