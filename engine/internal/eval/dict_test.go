@@ -42,7 +42,7 @@ func TestWorkersComputeALargeDictionaryTogether(t *testing.T) {
 		})
 	}
 	workers.Wait()
-	if d := p.dicts[e].list[0]; d.done.Load() == nil || len(d.strs.Strings) != 11 {
-		t.Errorf("%d values are stored, with %d strings", d.stored, len(d.strs.Strings))
+	if d := p.dicts[e].list[0]; d.done.Load() == nil || d.vals.Dict.Len() != 11 {
+		t.Errorf("%d values are stored, with %d strings", d.stored, d.vals.Dict.Len())
 	}
 }
