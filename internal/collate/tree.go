@@ -102,7 +102,7 @@ const (
 // their members in the order of the type, and other objects by their sorted entries. NULL comes
 // last.
 func (t *Tree) AppendKey(dst []byte, s string) []byte {
-	if s = strings.Trim(s, " \t\r\n"); s != "" && s[0] == '"' && !jsontext.IsValue(s) {
+	if s = jsontext.Trim(s); s != "" && s[0] == '"' && !jsontext.IsValue(s) {
 		return appendTextKey(dst, keyMalformed, s)
 	}
 	return t.appendKey(dst, s, MaxDepth)
@@ -130,7 +130,7 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 	case depth > 0 && len(s) > 1:
 		// Members stops at a syntax error, and then the last value is not at the end.
 		key, last := t.appendParts(dst, s, depth-1)
-		if inside := strings.TrimRight(s[1:len(s)-1], " \t\r\n"); s[len(s)-1] == s[0]+2 && strings.HasSuffix(inside, last) && (last != "" || inside == "") {
+		if inside := jsontext.Trim(s[1 : len(s)-1]); s[len(s)-1] == s[0]+2 && strings.HasSuffix(inside, last) && (last != "" || inside == "") {
 			return append(key, keyEnd)
 		}
 	}

@@ -149,7 +149,7 @@ func First(s string) byte {
 
 // IsValue reports whether s is one value, as far as its quotes and brackets tell.
 func IsValue(s string) bool {
-	s = trim(s)
+	s = Trim(s)
 	return end(s) == len(s)
 }
 

@@ -110,7 +110,7 @@ func (p Path) Find(s string) (part string, ok bool) {
 
 // Search is Find. broken says that the search ended at a syntax error.
 func (p Path) Search(s string) (part string, ok, broken bool) {
-	s = trim(s)
+	s = Trim(s)
 	if len(p) == 0 {
 		ok = end(s) == len(s) && s != ""
 		return s, ok, !ok
@@ -135,7 +135,8 @@ func (p Path) Search(s string) (part string, ok, broken bool) {
 	return s, true, false
 }
 
-func trim(s string) string {
+// Trim returns s without the blanks around it.
+func Trim(s string) string {
 	if s != "" && min(s[0], s[len(s)-1]) <= ' ' {
 		return strings.Trim(s, blanks)
 	}

@@ -58,7 +58,7 @@ func (ps *PathSet) Add(p Path) int {
 
 // Search sets found to the result for each path, by its number.
 func (ps *PathSet) Search(found []Found, s string) {
-	s = trim(s)
+	s = Trim(s)
 	c := NewCursor(s)
 	if missing := ps.root.search(found, &c); missing != 0 {
 		ps.root.miss(found, missing, c.broken(s))
