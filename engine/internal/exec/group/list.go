@@ -13,7 +13,7 @@ type list struct {
 	slot
 	args    []int
 	asFloat bool
-	// If top is not 0, only so many largest strings are needed, or smallest if reverse is true. Their
+	// If top is not 0, only the top largest strings are needed, or smallest if reverse is true. Their
 	// handles follow the list, best first, and strings that are no better are left out.
 	top     int
 	reverse bool
@@ -114,6 +114,9 @@ func (f *concat) entryWords() int { return 2 + 2*len(f.order) }
 
 func (f *concat) update(w *Worker, state []uint64, off []uint32) (err error) {
 	_, off = w.args(f.args, off)
+	if o := w.operands[f.value]; len(f.order) == 0 && o.Null == nil && w.argRow == nil {
+		return f.updatePlain(w, state[f.at:], off, &o.All)
+	}
 	w.entryBuf, w.wordBuf = key.Resize(w.entryBuf, len(off)), key.Resize(w.wordBuf, len(off))
 	p, entries := state[f.at:], w.entryBuf
 	prefetch(p[listCursor:], off)
@@ -134,6 +137,33 @@ func (f *concat) update(w *Worker, state []uint64, off []uint32) (err error) {
 		err = w.fillEntries(entries, 3+2*k, f.order[k], 1)
 	}
 	return err
+}
+
+// updatePlain is update for all rows of a batch, if they have no NULLs and no keys.
+func (f *concat) updatePlain(w *Worker, p []uint64, off []uint32, v *key.Values) error {
+	words, err := w.plainWords(v, f.value)
+	if err != nil {
+		return err
+	}
+	w.positionBuf = key.Resize(w.positionBuf, len(off))
+	w.allPositions(w.positionBuf, 0)
+	prefetch(p[listCursor:], off)
+	for i := 0; i < len(off); {
+		list := p[off[i]:][:listWords]
+		c := list[listCursor]
+		if c&cursorFree == 0 {
+			if c, err = w.pool.grow(w.number, list, 2); err != nil {
+				return err
+			}
+		}
+		block, n := w.pool.at(c >> cursorShift)[:2*(c&cursorFree)], 0
+		for group := off[i]; 2*n < len(block) && i < len(off) && off[i] == group; i, n = i+1, n+1 {
+			block[2*n], block[2*n+1] = w.positionBuf[i], words[i]
+		}
+		list[listCursor] = c + uint64(n)*(2<<cursorShift-1)
+		list[listCount] += uint64(n)
+	}
+	return nil
 }
 
 // fillEntries sets word at of the entries for the last args to the plain words of an operand. For a

@@ -49,25 +49,26 @@ type Worker struct {
 	offBuf   []uint32
 	nullBuf  []bool
 
-	intBuf     [2][]int64
-	floatBuf   [4][]float64
-	stateBuf   []function.PortableState
-	argBufs    []argBuffer
-	scores     []scores
-	rowBuf     []int32
-	entryBuf   [][]uint64
-	entryStore key.Buffers
-	wordBuf    []uint64
-	codeBuf    []uint32
-	strBuf     []string
-	hotBuf     []uint64
-	hotInts    []int64
-	hotShorts  []int16
-	hotBytes   []uint8
-	hotOnes    []uint8
-	hotValue   key.Values
-	hashedDict *column.Dict
-	dictHash   []uint64
+	intBuf      [2][]int64
+	floatBuf    [4][]float64
+	stateBuf    []function.PortableState
+	argBufs     []argBuffer
+	scores      []scores
+	rowBuf      []int32
+	entryBuf    [][]uint64
+	entryStore  key.Buffers
+	wordBuf     []uint64
+	positionBuf []uint64
+	codeBuf     []uint32
+	strBuf      []string
+	hotBuf      []uint64
+	hotInts     []int64
+	hotShorts   []int16
+	hotBytes    []uint8
+	hotOnes     []uint8
+	hotValue    key.Values
+	hashedDict  *column.Dict
+	dictHash    []uint64
 }
 
 func (a *Aggregation) newWorker(n int) *Worker {
