@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"encoding/binary"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -19,9 +21,7 @@ type logic struct {
 func (n *logic) eval(b *vector.Batch) (*vector.Vec, error) {
 	size := b.Len()
 	n.out.Reset(column.Bool, size)
-	for i := range n.out.Bool {
-		n.out.Bool[i] = !n.or
-	}
+	fillBools(n.out.Bool, !n.or)
 	if n.safe {
 		return &n.out, n.combine(b)
 	}
@@ -58,14 +58,8 @@ func (n *logic) combine(b *vector.Batch) error {
 				decides := (vals[i] ^ neutral) &^ isNull
 				out[i] ^= decides & (out[i] ^ neutral ^ 1)
 			}
-		case n.or:
-			for i := range out {
-				out[i] |= vals[i]
-			}
 		default:
-			for i := range out {
-				out[i] &= vals[i]
-			}
+			combineBytes(out, vals, n.or)
 		}
 	}
 	if n.out.Null != nil {
@@ -74,6 +68,28 @@ func (n *logic) combine(b *vector.Batch) error {
 		}
 	}
 	return nil
+}
+
+// combineBytes applies OR or else AND to out and vals, a word at a time.
+func combineBytes(out, vals []byte, or bool) {
+	flip := bit64(or) - 1 // x AND y is NOT (NOT x OR NOT y)
+	for ; len(out) >= 8 && len(vals) >= 8; out, vals = out[8:], vals[8:] {
+		x, y := binary.LittleEndian.Uint64(out), binary.LittleEndian.Uint64(vals)
+		binary.LittleEndian.PutUint64(out, ((x^flip)|(y^flip))^flip)
+	}
+	for i, y := range vals {
+		out[i] = ((out[i] ^ byte(flip)) | (y ^ byte(flip))) ^ byte(flip)
+	}
+}
+
+// fillBools sets all of dst to x.
+func fillBools(dst []bool, x bool) {
+	if len(dst) > 0 {
+		dst[0] = x
+	}
+	for n := 1; n < len(dst); n *= 2 {
+		copy(dst[n:], dst[:n])
+	}
 }
 
 // asBytes returns b as bytes of 0 and 1.
@@ -151,13 +167,11 @@ func (n *isNull) eval(b *vector.Batch) (*vector.Vec, error) {
 		return nil, err
 	}
 	n.out.Reset(column.Bool, b.Len())
-	for i := range n.out.Bool {
-		n.out.Bool[i] = n.negate
+	if v.Null == nil {
+		fillBools(n.out.Bool, n.negate)
 	}
-	if v.Null != nil {
-		for i, null := range v.Null {
-			n.out.Bool[i] = null != n.negate
-		}
+	for i, null := range v.Null {
+		n.out.Bool[i] = null != n.negate
 	}
 	n.out.Const = v.Const
 	return &n.out, nil

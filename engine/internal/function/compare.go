@@ -107,12 +107,23 @@ func geStrings(r []bool, a, b []string) { compareBelow(r, b, a, 1) }
 func compareBelow(r []bool, a, b []string, limit int) {
 	a, b = a[:len(r)], b[:len(r)]
 	for i, x := range a {
-		if y := b[i]; x != "" && y != "" && x[0] != y[0] {
-			r[i] = x[0] < y[0]
+		if p, q := firstBytes(x), firstBytes(b[i]); p != q {
+			r[i] = p < q
 		} else {
-			r[i] = strings.Compare(x, y) < limit
+			r[i] = strings.Compare(x, b[i]) < limit
 		}
 	}
+}
+
+// firstBytes returns the first two bytes of s as a number. Missing ones are 0.
+func firstBytes(s string) uint16 {
+	switch len(s) {
+	case 0:
+		return 0
+	case 1:
+		return uint16(s[0]) << 8
+	}
+	return uint16(s[0])<<8 | uint16(s[1])
 }
 
 // nullEqual returns an overload of <=>, the comparison that never returns NULL.
