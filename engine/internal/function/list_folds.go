@@ -193,6 +193,14 @@ func (l *lambda) aggregateNumbers() bool {
 		if !l.sumFloats(f == Avg) {
 			return false
 		}
+	case v.Type == column.Int && l.out.Type == column.Float && f == Avg:
+		if !l.averageInts() {
+			return false
+		}
+	case v.Type == column.Int && f == Quantile:
+		quantiles(l, v.Int)
+	case v.Type == column.Float && f == Quantile:
+		quantiles(l, v.Float)
 	case v.Type == column.Float && f == Product:
 		if !l.multiplyFloats() {
 			return false
@@ -229,7 +237,7 @@ func extremes[T int64 | float64](out, values []T, spans []span, sign int) {
 // sumInts returns false if a sum may overflow.
 func (l *lambda) sumInts() bool {
 	values := l.values.Int
-	if lo, hi := kernel.MinMax(values); max(hi, ^lo) >= math.MaxInt64/int64(len(values)) {
+	if mayOverflow(values) {
 		return false
 	}
 	if len(l.spans) == 1 {
@@ -246,6 +254,35 @@ func (l *lambda) sumInts() bool {
 		l.out.Int[s.row] = before[s.hi] - before[s.lo]
 	}
 	return true
+}
+
+func mayOverflow(values []int64) bool {
+	lo, hi := kernel.MinMax(values)
+	return max(hi, ^lo) >= math.MaxInt64/int64(len(values))
+}
+
+// averageInts returns false if a sum may overflow.
+func (l *lambda) averageInts() bool {
+	if mayOverflow(l.values.Int) {
+		return false
+	}
+	for _, s := range l.spans {
+		var sum int64
+		for _, x := range l.values.Int[s.lo:s.hi] {
+			sum += x
+		}
+		l.out.Float[s.row] = float64(sum) / float64(max(s.hi-s.lo, 1))
+	}
+	return true
+}
+
+func quantiles[T int64 | float64](l *lambda, values []T) {
+	p := l.args[LambdaParams+1].Float[0]
+	for _, s := range l.spans {
+		if order, n := l.sorted(s, 1); n > 0 {
+			l.out.Float[s.row] = QuantileOf(p, n, func(k int) float64 { return float64(values[order[k]]) })
+		}
+	}
 }
 
 // sumFloats returns false if a sum may overflow, or its values may cancel each other.

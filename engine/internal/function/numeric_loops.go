@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -248,33 +249,23 @@ func logarithmsToBase(r, bases, a []float64) {
 	}
 }
 
-// powers computes math.Pow, for each run of equal exponents at once.
+// powers computes math.Pow. It multiplies the power for the fraction of the exponent with repeated
+// squares, and leaves a number to math.Pow, which gives the same, if a product may leave the range
+// of FLOAT. Each step has a pass of its own, so that the processor works on several rows at a time.
 func powers(r, a, exponents []float64) {
-	for lo, hi := 0, 1; lo < len(r); hi++ {
-		if hi == len(r) || exponents[hi] != exponents[lo] {
-			raise(r[lo:hi], a[lo:hi], exponents[lo])
-			lo = hi
-		}
-	}
-}
-
-// raise multiplies the power for the fraction of y with repeated squares. It leaves a number to
-// math.Pow, which gives the same, if a product may leave the range of FLOAT. Each step has a pass
-// of its own, so that the processor works on several rows at a time.
-func raise(r, a []float64, y float64) {
-	whole := math.Ceil(math.Abs(y) - 0.5)
-	fraction := math.Abs(y) - whole
-	count, usual := int(whole), whole < 1000 && math.Abs(y) != 0.5
-	if fraction != 0 && usual {
+	if slices.ContainsFunc(exponents, func(y float64) bool { return y != math.Trunc(y) }) {
 		logarithms(r, a)
-		for i := range r {
+		for i, y := range exponents {
+			_, fraction := splitExponent(y)
 			r[i] *= fraction
 		}
 		kernel.Exp(r, r)
 	}
 	for i, x := range a {
-		magnitude := int(math.Float64bits(x)>>52&0x7ff) - 1023
-		if !usual || (count+1)*max(magnitude+1, -magnitude) >= 1020 {
+		y := exponents[i]
+		whole, fraction := splitExponent(y)
+		count, magnitude := int(whole), int(math.Float64bits(x)>>52&0x7ff)-1023
+		if !(whole < 1000) || math.Abs(y) == 0.5 || (count+1)*max(magnitude+1, -magnitude) >= 1020 {
 			r[i] = math.Pow(x, y)
 			continue
 		}
@@ -291,4 +282,10 @@ func raise(r, a []float64, y float64) {
 		}
 		r[i] = power
 	}
+}
+
+// splitExponent returns the whole number that is nearest to the magnitude of y, and the rest.
+func splitExponent(y float64) (whole, fraction float64) {
+	whole = math.Ceil(math.Abs(y) - 0.5)
+	return whole, math.Abs(y) - whole
 }

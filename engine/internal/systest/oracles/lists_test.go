@@ -42,6 +42,8 @@ func TestListFunctionsAgreeWithRows(t *testing.T) {
 		"ROUND(LIST_STDDEV_SAMP(LIST_FILTER(ns, x -> x IS NOT NULL)), 9)":            "ROUND(STDDEV_SAMP(n), 9)",
 		"ROUND(LIST_AGGREGATE(LIST_TRANSFORM(ns, (x, i) -> 1e9 + i), 'var_pop'), 4)": "ROUND(VAR_POP(at), 4)",
 		"LIST_PRODUCT(LIST_TRANSFORM(ns, (x, i) -> IF(i < 9, i, 1)))":                "PRODUCT(IF(at < 9, at, 1))",
+		"LIST_MEDIAN(LIST_FILTER(ns, x -> x IS NOT NULL))":                           "MEDIAN(n)",
+		"LIST_AVG(LIST_FILTER(ns, x -> x IS NOT NULL))":                              "AVG(n)",
 		"LIST_CONTAINS(ns, g % 7)":                                                   "COUNT(*) FILTER (WHERE n = g % 7) > 0",
 		"FLATTEN(LIST_TRANSFORM(ns, x -> [x]))":                                      "LIST(n ORDER BY at)",
 		"LIST_SORT(ss)":                                                              "LIST(s ORDER BY s NULLS LAST)",
