@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // sorter is the breaker of a plan.Sort. Workers store their rows batch by batch, with references
@@ -69,6 +70,8 @@ type sortWorker struct {
 	text   textCutoff
 	memory int64
 	room   *vector.Room
+
+	candidates []int32
 }
 
 func (w *sortWorker) push(b *vector.Batch) error { return w.room.Run(b) }
@@ -110,6 +113,7 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		}
 		keys[i] = v.Clone()
 	}
+	w.keepCandidates(b, keys)
 	n := w.rows.add(b, keys)
 	w.memory += n
 	if err := w.s.mem.Grow(n, "ORDER BY"); err != nil {
@@ -121,6 +125,45 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return w.trim(b.Stop)
 	}
 	return nil
+}
+
+// keepCandidates drops the rows of b, and of its computed keys, that come after enough others of b
+// by their first key, a number. No threshold drops them if the input comes in reverse order.
+func (w *sortWorker) keepCandidates(b *vector.Batch, keys []*vector.Vec) {
+	first, keep := w.s.node.Keys[0], int(w.s.keep)
+	if keep <= 0 || keep > b.Len()/16 || first.Expr.Type() != column.Int && first.Expr.Type() != column.Float {
+		return
+	}
+	v := keys[0]
+	if v == nil {
+		v = b.Col(first.Expr.(*plan.Column).Index)
+	}
+	switch {
+	case v.Null != nil:
+		return
+	case v.Type == column.Int:
+		w.candidates = candidates(w.candidates[:0], v.Int, keep, first.Desc)
+	default:
+		w.candidates = candidates(w.candidates[:0], v.Float, keep, first.Desc)
+	}
+	b.Select(w.candidates)
+	for i, all := range keys {
+		if all != nil {
+			keys[i] = new(vector.Vec)
+			keys[i].Gather(all, w.candidates)
+		}
+	}
+}
+
+// candidates appends the indexes of the values that are not behind all of the last n.
+func candidates[T int64 | float64](rows []int32, values []T, n int, desc bool) []int32 {
+	lo, hi := kernel.MinMax(values[len(values)-n:])
+	for i, x := range values {
+		if desc && x >= lo || !desc && x <= hi {
+			rows = append(rows, int32(i))
+		}
+	}
+	return rows
 }
 
 // trimBytes returns the memory above which a worker keeps few rows that are not needed.

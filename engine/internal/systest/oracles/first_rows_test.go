@@ -45,3 +45,14 @@ func TestAnyValueReadsUpToTheFirstValue(t *testing.T) {
 		t.Errorf("all rows are read:\n%s", steps)
 	}
 }
+
+func TestTopOfRowsInReverseOrder(t *testing.T) {
+	e := openNumbered(t)
+	for _, order := range []string{"i // 7 + i % 5 DESC, late", "-i / 8, v DESC", "i DESC", "g + i DESC", "i % 3"} {
+		got := enginetest.Text(t, e, "SELECT i FROM t ORDER BY "+order+" LIMIT 9 OFFSET 2", false)
+		want := enginetest.Text(t, e, "SELECT UNNEST(LIST(i ORDER BY "+order+", i)[3:11]) AS i FROM t", false)
+		if got != want || strings.Count(got, "\n") != 10 {
+			t.Errorf("ORDER BY %s gives\n%s\nwant\n%s", order, got, want)
+		}
+	}
+}
