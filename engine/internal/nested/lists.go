@@ -78,7 +78,7 @@ func (l *Lists) LoseWrong(out *vector.Vec) {
 // Len returns the number of elements in a row.
 func (l *Lists) Len(row int) int { return int(l.End[row] - l.Start[row]) }
 
-// Adjacent reports whether there are elements, and those of each row follow those of the row before.
+// Adjacent reports whether there are elements, and each row begins where the one before it ends.
 func (l *Lists) Adjacent() bool {
 	n := len(l.Start)
 	return n > 0 && l.Start[0] < l.End[n-1] && slices.Equal(l.Start[1:], l.End[:n-1])

@@ -35,8 +35,8 @@ func logarithms() {
 const (
 	exponentBias   = 1023
 	lowestFraction = 0x3fe6a09e667f3bce // the bits of the number after the root of 1/2
-	// A sum with rounder is a whole number, and has a biased exponent in its lowest bits. rounder is
-	// even, so that ties go to an even number.
+	// A sum with rounder is a whole number, and has a biased exponent in its lowest bits.
+	// rounder is even, so that ties go to an even number.
 	rounder = 0x1.8p52 + exponentBias + 1
 
 	ln2High, ln2Low       = 6.93147180369123816490e-01, 1.90821492927058770002e-10

@@ -13,8 +13,8 @@ type list struct {
 	slot
 	args    []int
 	asFloat bool
-	// If top is not 0, only the top largest strings are needed, or smallest if reverse is true. Their
-	// handles follow the list, best first, and strings that are no better are left out.
+	// If top is not 0, only the top largest strings are needed, or smallest if reverse is true.
+	// Their handles follow the list, best first, and strings that are no better are left out.
 	top     int
 	reverse bool
 }
