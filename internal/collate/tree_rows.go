@@ -101,13 +101,14 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 
 // appendRows appends the keys of the rows from lo up to hi.
 func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
-	if a := k.a; k.plain && a.Layout == column.Code8 {
+	a := k.a
+	if k.plain && a.Layout == column.Code8 {
 		for _, code := range a.C8[lo:hi] {
 			dst = append(dst, k.coded(code)...)
 		}
 		return dst
 	}
-	if a := k.a; k.plain {
+	if k.plain {
 		switch a.Layout {
 		case column.Int8:
 			return appendIntKeys(dst, a.I8[lo:hi])
