@@ -73,7 +73,7 @@ func newBacktracker(prog *syntax.Prog, groups int) *backtracker {
 		}
 	}
 	for pc := range b.ops {
-		if o := &b.ops[pc]; o.Op == syntax.InstAlt && int(b.ops[o.Out].Out) == pc {
+		if o := &b.ops[pc]; o.Op == syntax.InstAlt && int(b.ops[o.Out].Out) == pc && b.ops[o.Out].class != nil {
 			o.run, o.after = b.ops[o.Out].class, new(firstSet)
 			b.addFirst(o.after, int(o.Arg), make([]bool, len(b.ops)))
 		}

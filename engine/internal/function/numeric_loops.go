@@ -179,8 +179,8 @@ func modInts(args []*vector.Vec, out *vector.Vec) bool {
 	return true
 }
 
-// randomFloats is RAND. It seeds a SplitMix64 generator for each vector, as the global generator
-// takes five times as long for a number.
+// randomFloats is RAND. It seeds a SplitMix64 generator for each vector, which is faster than a call
+// of the global generator for each number.
 func randomFloats(_ []*vector.Vec, out *vector.Vec) error {
 	state := rand.Uint64()
 	for i := range out.Float {
@@ -253,7 +253,7 @@ func logarithmsToBase(r, bases, a []float64) {
 // squares, and leaves a number to math.Pow, which gives the same, if a product may leave the range
 // of FLOAT. Each step has a pass of its own, so that the processor works on several rows at a time.
 func powers(r, a, exponents []float64) {
-	if slices.ContainsFunc(exponents, func(y float64) bool { return y != math.Trunc(y) }) {
+	if slices.ContainsFunc(exponents, func(y float64) bool { return y != math.Trunc(y) && math.Abs(y) != 0.5 }) {
 		logarithms(r, a)
 		for i, y := range exponents {
 			_, fraction := splitExponent(y)
