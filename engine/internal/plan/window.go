@@ -228,8 +228,8 @@ func (b Bound) String() string {
 	return fmt.Sprintf("%+d", b.Offset)
 }
 
-// FirstRowsBy returns the first row of each partition of in, in an order, and with a further
-// column. The optimizer gives its window a Top, so the other rows are not sorted.
+// FirstRowsBy returns the first row of each partition of in, in an order. Further columns
+// follow those of in. The optimizer gives its window a Top, so the other rows are not sorted.
 func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
 	w := &Window{Input: in, Partition: partition}
 	for _, k := range order {

@@ -199,7 +199,7 @@ func (b *binder) bindChange() (*rel, error) {
 		}
 	}
 	if c.Repeats {
-		return &rel{node: plan.FirstRowsBy(p, plan.ColumnsOf(p)[c.ID:c.ID+1], nil)}, nil
+		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
 	return &rel{node: p}, nil
 }
