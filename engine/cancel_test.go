@@ -197,10 +197,13 @@ func TestCancelledStatementsLeaveNothing(t *testing.T) {
 // busy machine gets more time, and several tries.
 func TestSlowFunctionsAreInterrupted(t *testing.T) {
 	e := Sample(t, 2048, Options{Threads: 2})
+	// The pattern is too large for a DFA, which would be done before the query is cancelled.
+	const slowPattern = "(a|b)+c?e[xy]{1000}[xy]{1000}$"
 	for _, slow := range []string{
 		"LENGTH(REGEXP_REPLACE(REPEAT(CONCAT(row, 'abcdefgh'), 2000), '(a|b)+(c?)', 'x'))",
 		"LENGTH(REGEXP_REPLACE(REPEAT(CONCAT(u, 'abcdefgh'), 2000), '(a|b)+(c?)', 'x'))",
-		"CASE WHEN w > 0 THEN REPEAT('x', row * 0 + 1) REGEXP 'y' ELSE REGEXP_LIKE(REPEAT(CONCAT(row, 'abcdefgh'), 5000), '(a|b)+c?e$') END",
+		"CASE WHEN w > 0 THEN REPEAT('x', row * 0 + 1) REGEXP 'y' " +
+			"ELSE REGEXP_LIKE(REPEAT(CONCAT(row, 'abcdefgh'), 10000), '" + slowPattern + "') END",
 	} {
 		took := time.Hour
 		for try := 0; try < 10 && took > time.Second; try++ {
