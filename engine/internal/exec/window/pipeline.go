@@ -1,6 +1,7 @@
 package window
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // Pipelines reports whether a Pipeline can compute n: it needs no sort, and each call needs only
-// the number of a row, a nearby row or the first.
+// the number of a row, a nearby row, the first, or a running total.
 func Pipelines(n *plan.Window) bool {
 	return len(n.Partition)+len(n.Order)+len(n.Ties) == 0 && !slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool {
 		switch c.Func {
@@ -22,31 +23,40 @@ func Pipelines(n *plan.Window) bool {
 			return c.Only != nil || len(c.OrderBy) > 0 || f.From != plan.DefaultFrame.From || f.To.Offset < 0 || f.Exclude != plan.NoOthers
 		}
 		by, ok := fixedOffset(&c)
-		return !ok || max(by, -by) > vector.Size
+		return !isRunningTotal(&c) && (!ok || max(by, -by) > vector.Size)
 	})
 }
 
 // Pipeline computes a window while its rows pass. Workers collect pieces, and take turns to call
-// Advance, which only numbers them. Then each computes its own Stretch.
+// Advance, which only numbers and adds them. Then each computes its own Stretch.
 type Pipeline struct {
 	node          *plan.Window // its expressions are constants, or columns of the batches
 	width         int          // columns of the input, which come first
 	behind, ahead int64        // how many rows before and after a row the calls read
 
+	written  []plan.WindowCall   // for errors
+	summands []function.Summands // by call, for running totals
+
 	rows   int64
+	totals []runningTotal // by call
 	firsts []column.Value // by call: the argument in the first row
 	kept   []Piece        // those that later stretches need
 	passed int            // of kept, how many have been in a Stretch
+	buffer vector.Vec
 }
 
 // NewPipeline returns a Pipeline, and the expressions over the input of n that it wants as columns.
 func NewPipeline(n *plan.Window) (*Pipeline, []plan.Expr) {
 	own := plan.ColumnsOf(n.Input)
 	plain, columns := plan.OverColumns(n, own)
-	p := &Pipeline{node: plain.(*plan.Window), width: len(own)}
+	p := &Pipeline{node: plain.(*plan.Window), width: len(own), written: n.Calls}
+	p.summands, p.totals = make([]function.Summands, len(n.Calls)), make([]runningTotal, len(n.Calls))
 	for i := range n.Calls {
 		by, _ := fixedOffset(&n.Calls[i])
 		p.behind, p.ahead = max(p.behind, -by), max(p.ahead, by)
+		if c := &n.Calls[i]; isRunningTotal(c) && c.T == column.Float {
+			p.summands[i] = plan.SummandsOf(n.Input, &c.Agg)
+		}
 	}
 	return p, columns.Exprs
 }
@@ -64,6 +74,7 @@ type argument struct {
 	wholeColumn
 	lo       int
 	constant *plan.Const
+	before   runningTotal // of the rows before the piece
 }
 
 // Retain returns the rows of b, which must not be empty. Workers may call it at the same time.
@@ -87,7 +98,8 @@ func (p *Pipeline) Retain(b *vector.Batch) Piece {
 	return piece
 }
 
-// rows returns the rows from lo up to hi, perhaps in the memory of buffer.
+// rows returns the rows from lo up to hi, perhaps in the memory of buffer. It returns nil for a call
+// without arguments.
 func (a *argument) rows(buffer *vector.Vec, lo, hi int) *vector.Vec {
 	if a.constant != nil {
 		buffer.Fill(a.constant.Value, hi-lo)
@@ -96,6 +108,9 @@ func (a *argument) rows(buffer *vector.Vec, lo, hi int) *vector.Vec {
 	if a.array != nil {
 		vector.Load(buffer, a.array, a.lo+lo, hi-lo, nil)
 		return buffer
+	}
+	if a.vec == nil {
+		return nil
 	}
 	v := &vector.Vec{}
 	v.Slice(a.vec, lo, hi)
@@ -122,6 +137,7 @@ func (p *Pipeline) Advance(pieces []Piece, last bool) Stretch {
 	for i := range pieces {
 		pieces[i].extent = extent{p.rows, p.rows + int64(pieces[i].batch.Len())}
 		p.rows = pieces[i].hi
+		p.addToTotals(pieces[i])
 	}
 	all := slices.Concat(p.kept, pieces)
 	end, next := len(all), p.rows // the first piece that waits, and its first row
@@ -132,6 +148,16 @@ func (p *Pipeline) Advance(pieces []Piece, last bool) Stretch {
 	s, needed := Stretch{all[p.passed:end], all}, pieceOf(all, next-p.behind)
 	p.kept, p.passed = slices.Clone(all[needed:]), end-needed
 	return s
+}
+
+func (p *Pipeline) addToTotals(piece Piece) {
+	for i := range p.node.Calls {
+		if c, arg := &p.node.Calls[i], &piece.args[i]; isRunningTotal(c) {
+			n := piece.batch.Len()
+			arg.before = p.totals[i]
+			_ = p.totals[i].add(c, nil, arg.rows(&p.buffer, 0, n), n, nil) // only results can fail
+		}
+	}
 }
 
 // Waits reports whether some rows have not been in a Stretch yet.
@@ -186,6 +212,11 @@ func (r *Reader) Read(s Stretch, push func(*vector.Batch) error) error {
 				v.Fill(column.FloatValue(1), n)
 			case function.FirstValue:
 				v.Fill(r.p.firsts[i], n)
+			case function.Count, function.Sum, function.Avg:
+				total, values := piece.args[i].before, piece.args[i].rows(&r.buffer, 0, n)
+				if err := total.add(c, &r.p.summands[i], values, n, v); err != nil {
+					return fmt.Errorf("%s: %w", r.p.written[i].Agg, err)
+				}
 			default:
 				by, _ := fixedOffset(c)
 				r.shift(v, i, s.around, extent{piece.lo + by, piece.hi + by})

@@ -50,6 +50,26 @@ func TestPipelinedWindowsEqualSortedOnes(t *testing.T) {
 	}
 }
 
+func TestPipelinedTotalsEqualSortedOnes(t *testing.T) {
+	t.Parallel()
+	r := NewRand(*seed)
+	const frame = "ROWS UNBOUNDED PRECEDING)"
+	for _, nodes := range windowEngines(t, 200) {
+		for _, from := range []string{"w", "w WHERE i = 2", "w WHERE i IS NULL", "w LIMIT 9 OFFSET 40"} {
+			vary(nodes, r)
+			query := "SELECT id, COUNT(*)@, COUNT(s)@, SUM(i)@, AVG(i)@, SUM(f)@, AVG(f)@, AVG(big)@, SUM(2)@, " +
+				"SUM(f) FILTER (WHERE i > 1)@, LEAD(i)@ FROM " + from
+			agree(t, nodes[0], strings.ReplaceAll(query, "@", " OVER ("+frame), strings.ReplaceAll(query, "@", " OVER (ORDER BY id "+frame))
+		}
+	}
+	e := OpenEngine(t, Options{Threads: 3, Memory: 16 << 20})
+	agree(t, e, "SELECT SUM(j) OVER ("+frame+" FROM RANGE(100000) i, RANGE(1, 100000) j LIMIT 1", "SELECT 1")
+	got := Text(t, e, "SELECT SUM(i + 4611686018427387904) OVER ("+frame+" FROM RANGE(3) i", false)
+	if !strings.Contains(got, "out of the range of INT") {
+		t.Errorf("an overflow gives %s", got)
+	}
+}
+
 func TestPipelinedWindowsEndWithTheirLimit(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Threads: 3, Memory: 16 << 20})
