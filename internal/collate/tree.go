@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -21,6 +22,7 @@ type Tree struct {
 
 	at, folded map[string]int // by name, and by name in lower case
 	row        bool           // the members are v1, v2 and so on
+	upper      bool           // some name may differ from its lower case
 	values     []string       // of the members, while a key is made
 }
 
@@ -40,6 +42,7 @@ func NewTree(t Type) *Tree {
 	for i, m := range t.Members() {
 		tree.Names, tree.Parts, tree.at[m.Name] = append(tree.Names, m.Name), append(tree.Parts, NewTree(m.Type)), i
 		tree.folded[strings.ToLower(m.Name)], tree.row = i, tree.row && m.Name == RowMember(i)
+		tree.upper = tree.upper || !isLowerASCII(m.Name)
 	}
 	tree.values = make([]string, len(tree.Names))
 	return tree
@@ -63,10 +66,23 @@ const fewMembers = 8
 func (t *Tree) Find(name string) int {
 	if i := t.Index(name); i >= 0 {
 		return i
-	} else if i, ok := t.folded[strings.ToLower(name)]; ok {
+	}
+	if !t.upper && isLowerASCII(name) {
+		return -1
+	}
+	if i, ok := t.folded[strings.ToLower(name)]; ok {
 		return i
 	}
 	return -1
+}
+
+func isLowerASCII(s string) bool {
+	for _, c := range []byte(s) {
+		if c >= utf8.RuneSelf || c-'A' < 26 {
+			return false
+		}
+	}
+	return true
 }
 
 // RowMember returns the name of member i of a ROW.

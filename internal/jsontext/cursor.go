@@ -30,6 +30,18 @@ func (c *Cursor) Next() (key, value string) {
 	return key, rest[:n]
 }
 
+// NextValid is Next, but also ends at a member that is not valid. So the text is Valid if the
+// cursor is Complete afterwards.
+func (c *Cursor) NextValid() (key, value string) {
+	key, rest := c.nextKey()
+	n := validEnd(rest, 0, maxNesting-1)
+	if n < 0 || c.object && !c.plain && validStringEnd(key, 1) != len(key) {
+		return "", ""
+	}
+	c.pass(rest, n)
+	return key, rest[:n]
+}
+
 // nextKey returns the key of the next member, and the text from its value on, or "" if there is none.
 func (c *Cursor) nextKey() (key, rest string) {
 	if !c.more {

@@ -64,18 +64,23 @@ func allMatches(args []*vector.Vec, out *vector.Vec) error {
 		}
 	}
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
-		if _, _, broken := paths[0].Search(args[0].Text(i)); broken {
+		part, ok, broken := paths[0].Search(args[0].Text(i))
+		if broken {
 			return nil, errNull
 		}
-		return append(appendMatches(append(dst, '['), args[0].Text(i), paths), ']'), nil
+		dst = append(dst, '[')
+		if ok {
+			dst = appendMatches(dst, part, paths)
+		}
+		return append(dst, ']'), nil
 	})
 }
 
 var errManyWildcards = errors.New("a path has too many wildcards")
 
-func appendMatches(dst []byte, s string, paths []pathToWildcard) []byte {
-	switch part, ok := paths[0].Find(s); {
-	case !ok:
+// appendMatches appends the matches within a part that is at the end of the first of paths.
+func appendMatches(dst []byte, part string, paths []pathToWildcard) []byte {
+	switch {
 	case len(paths) == 1:
 		if len(dst) > 1 {
 			dst = append(dst, ',')
@@ -83,7 +88,9 @@ func appendMatches(dst []byte, s string, paths []pathToWildcard) []byte {
 		dst = append(dst, part...)
 	case part[0] == paths[0].of:
 		for _, value := range jsontext.Members(part) {
-			dst = appendMatches(dst, value, paths[1:])
+			if found, ok := paths[1].Find(value); ok {
+				dst = appendMatches(dst, found, paths[1:])
+			}
 		}
 	}
 	return dst

@@ -67,6 +67,14 @@ func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 		return append(dst, s...)
 	}
 	s = strings.TrimSpace(s)
+	if to.IsStruct() && strings.HasPrefix(s, "{") { // the usual case needs only one pass
+		base, members := len(c.stack), jsontext.NewCursor(s)
+		c.pushMembers(members.NextValid, collate.AnyTree, to)
+		if members.Complete() {
+			return c.popMembers(dst, base, collate.AnyTree, to)
+		}
+		c.stack = c.stack[:base]
+	}
 	if to.IsList() && strings.HasPrefix(s, "{") {
 		s = arrayJSON(s, to)
 	} else if !jsontext.Valid(s) {
@@ -92,7 +100,9 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	case s[0] == '"':
 		return c.text(dst, jsontext.Text(s), to)
 	case s[0] == '{' && to.IsStruct():
-		return c.members(dst, s, from, to)
+		base, members := len(c.stack), jsontext.NewCursor(s)
+		c.pushMembers(members.Next, from, to)
+		return c.popMembers(dst, base, from, to)
 	case !(s[0] == '[' && to.IsList() || s[0] == '{' && to.IsMap()):
 		return c.lose(dst)
 	}
@@ -141,11 +151,11 @@ func isUsualNumber(s string, t *collate.Type) bool {
 	return t.Storage == column.Float && t.Of == column.NoKind && s[point] == '.' && end == len(s) && s[end-1] > '0'
 }
 
-// members appends an object as a struct.
-func (c *caster) members(dst []byte, s string, from, to *collate.Tree) []byte {
+// pushMembers puts the members of an object on the stack, in the order of the struct to.
+func (c *caster) pushMembers(next func() (key, value string), from, to *collate.Tree) {
 	base, byPosition := len(c.stack), from.IsRowFor(to)
 	c.stack = append(c.stack, make([]string, 2*len(to.Names))...) // a name and a value for each
-	for key, part := range jsontext.Members(s) {
+	for key, part := next(); part != ""; key, part = next() {
 		name := jsontext.Text(key)
 		i := to.Find(name)
 		if byPosition {
@@ -155,6 +165,10 @@ func (c *caster) members(dst []byte, s string, from, to *collate.Tree) []byte {
 			c.stack[at], c.stack[at+1] = name, part
 		}
 	}
+}
+
+// popMembers appends the members that are on the stack from base on, as a struct.
+func (c *caster) popMembers(dst []byte, base int, from, to *collate.Tree) []byte {
 	dst = append(dst, '{')
 	for i, name := range to.Names {
 		if i > 0 {
