@@ -1,8 +1,10 @@
 package collate
 
 import (
+	"bytes"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -15,10 +17,10 @@ type RowKeyer struct {
 	depth  int
 	direct bool        // the layout of a is that of t
 	plain  bool        // a is direct, and has no NULLs and no spellings
-	parts  []*RowKeyer // the elements, or each member of t; nil for one that a lacks
+	parts  []*RowKeyer // the elements or values, or each member of t; nil for one that a lacks
 	texts  *column.Formatter
 	text   []byte
-	keys   [][]byte // see coded
+	keys   [][]byte // see coded and appendEntries
 }
 
 // RowKeyer returns a RowKeyer for an array whose values have the type t.
@@ -30,6 +32,9 @@ func (t *Tree) rowKeyer(a *column.Array, depth int) *RowKeyer {
 	case depth == 0:
 	case a.Layout == column.List && t.IsList():
 		k.direct, k.parts = true, []*RowKeyer{t.Inner.rowKeyer(a.Children[0], depth-1)}
+	case a.Layout == column.Map && t.IsMap():
+		k.direct = t.Key.Storage != column.String || t.Key.Type == textTree.Type
+		k.parts = []*RowKeyer{t.Inner.rowKeyer(a.Children[1], depth-1)}
 	case a.Layout == column.Struct && t.IsStruct():
 		k.direct = !slices.ContainsFunc(a.Names, func(name string) bool { return t.Index(name) < 0 })
 		k.parts = make([]*RowKeyer, len(t.Names))
@@ -69,6 +74,8 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 	case !k.direct || a.Spelling != nil && !a.Spelling.IsNull(row) && !a.HasGaps(row):
 	case a.Layout == column.List:
 		return append(k.parts[0].appendRows(append(dst, keyList), a.Off[row], a.Off[row+1]), keyEnd)
+	case a.Layout == column.Map:
+		return append(k.appendEntries(append(dst, keyObject), a.Off[row], a.Off[row+1]), keyEnd)
 	case a.Layout == column.Struct:
 		dst = append(dst, keyObject)
 		for _, part := range k.parts {
@@ -97,6 +104,52 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 		return k.t.AppendKey(dst, string(k.text))
 	}
 	return k.t.appendKey(dst, string(k.text), k.depth)
+}
+
+// Spelling appends what decides the texts of the rows, apart from their values: the names of members
+// and the templates. If ok is true, rows with equal keys have equal texts, in all arrays with the
+// same spelling.
+func (k *RowKeyer) Spelling(dst []byte) (_ []byte, ok bool) {
+	a := k.a
+	if !a.Layout.IsNested() { // -0.0 equals 0.0
+		return dst, a.AllNull() || k.direct && a.Spelling == nil && a.Type == k.t.Storage && a.Type != column.Float
+	}
+	if s := a.Spelling; s != nil {
+		if s.Dict == nil || s.Dict.Len() != 1 || s.Valid != nil || a.N == 0 || !a.HasGaps(0) {
+			return dst, false
+		}
+		dst = strconv.AppendQuote(dst, s.Dict.Value(0))
+	}
+	dst, ok = append(dst, '('), k.direct && a.Layout != column.Map // its entries may come in any order
+	for _, name := range a.Names {
+		dst = strconv.AppendQuote(dst, name)
+	}
+	for _, part := range k.parts {
+		if ok && part != nil {
+			dst, ok = part.Spelling(dst)
+		}
+	}
+	return append(dst, ')'), ok
+}
+
+// appendEntries appends the keys of the entries of a map from lo up to hi, in their order.
+func (k *RowKeyer) appendEntries(dst []byte, lo, hi int32) []byte {
+	k.text, k.keys = k.text[:0], k.keys[:0]
+	for row := int(lo); row < int(hi); row++ {
+		start, name := len(k.text), k.a.Children[0].Text(row)
+		if k.t.Key.Storage == column.String {
+			k.text = appendTextKey(k.text, keyString, name)
+		} else {
+			k.text = k.t.Key.appendKey(k.text, name, 0)
+		}
+		k.text = k.parts[0].Append(k.text, row)
+		k.keys = append(k.keys, k.text[start:])
+	}
+	slices.SortFunc(k.keys, bytes.Compare)
+	for _, entry := range k.keys {
+		dst = append(dst, entry...)
+	}
+	return dst
 }
 
 // appendRows appends the keys of the rows from lo up to hi.

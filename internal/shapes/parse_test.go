@@ -88,6 +88,16 @@ func FuzzChildrenKeepTheText(f *testing.F) {
 				t.Fatalf("%s as %s has the key %q, want %q", line, typ, got, want)
 			}
 		}
+		if _, uniform := keyer.Spelling(nil); uniform {
+			textOf := map[string]string{}
+			for _, line := range lines {
+				key := string(types.AppendKey(nil, line))
+				if other, ok := textOf[key]; ok && other != line {
+					t.Fatalf("%s and %s have one key and one spelling", line, other)
+				}
+				textOf[key] = line
+			}
+		}
 		last := len(lines) - 1
 		sameTexts(t, "picked", Pick(a, []int32{int32(last), -1, 0}), []string{lines[last], "null", lines[0]})
 		if other := NewParser(collate.Unknown).Parse(texts.Slice(last, 1)); other != nil {

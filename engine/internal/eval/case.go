@@ -48,7 +48,7 @@ func (c compiler) caseOf(e *plan.Case) node {
 		n.makeMasks = func() []mask { return c.p.leadingMasks(conds) }
 	}
 	for _, x := range results {
-		if mayBeNested(x) {
+		if MayBeNested(x) {
 			n.results = append(n.results, c.compileNested(x))
 		} else {
 			n.results = append(n.results, c.compile(x))

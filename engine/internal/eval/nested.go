@@ -15,8 +15,8 @@ import (
 // Lists, structs and maps pass as children between the calls whose overloads are Nested. All other
 // nodes get their texts.
 
-// mayBeNested reports whether the node that compileNested makes of e may return a nested vector.
-func mayBeNested(e plan.Expr) bool {
+// MayBeNested reports whether Evaluator.EvalNested may return a nested vector for e.
+func MayBeNested(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Column:
 		return e.T == column.String
@@ -25,7 +25,7 @@ func mayBeNested(e plan.Expr) bool {
 	case *plan.Case:
 		return e.T == column.String
 	case *plan.Cast:
-		return e.X.Type() == e.To && mayBeNested(e.X)
+		return e.X.Type() == e.To && MayBeNested(e.X)
 	}
 	return false
 }

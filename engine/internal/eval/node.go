@@ -33,7 +33,7 @@ func (c compiler) compile(e plan.Expr) node {
 	if cast, ok := e.(*plan.Cast); ok && cast.X.Type() == cast.To && !c.p.traits(e).constant {
 		return c.compile(cast.X)
 	}
-	if mayBeNested(e) {
+	if MayBeNested(e) {
 		return &formatted{x: c.compileNested(e)}
 	}
 	return c.compileNested(e)

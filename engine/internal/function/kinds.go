@@ -131,14 +131,40 @@ func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
 	key, appendKey := make([]byte, 0, 40), keyer(k)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		key = appendKey(key[:0], texts[i], k, out, i)
-		for _, c := range key {
-			dst = append(dst, c)
-			if c == 0 {
-				dst = append(dst, 1)
-			}
-		}
-		return append(append(dst, keyEnd...), texts[i]...), nil
+		return AppendSortable(dst, key, texts[i]), nil
 	})
+}
+
+// AppendSortable appends the result of Sortable for a string with a key.
+func AppendSortable(dst, key []byte, text string) []byte {
+	for _, c := range key {
+		dst = append(dst, c)
+		if c == 0 {
+			dst = append(dst, 1)
+		}
+	}
+	return append(append(dst, keyEnd...), text...)
+}
+
+// CompareToSortable compares a key with the key in a result of Sortable. It takes "" for an empty
+// key.
+func CompareToSortable(key []byte, sortable string) int {
+	for _, c := range key {
+		switch {
+		case len(sortable) < len(keyEnd) || sortable[:len(keyEnd)] == keyEnd:
+			return 1
+		case c != sortable[0]:
+			return cmp.Compare(c, sortable[0])
+		case c == 0:
+			sortable = sortable[2:]
+		default:
+			sortable = sortable[1:]
+		}
+	}
+	if sortable == "" || strings.HasPrefix(sortable, keyEnd) {
+		return 0
+	}
+	return -1
 }
 
 // keyer returns appendKey, or for nested values a function like it that has decoded their shape.

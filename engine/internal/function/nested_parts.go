@@ -26,12 +26,28 @@ var (
 	// JoinedLists returns the elements of two lists as one.
 	JoinedLists = withKind("JOINED LISTS", moving(listConcat, column.String, column.String))
 	// AsPart returns a nested value as a part of another one. Its second argument is its type.
-	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, NullSafe: true, Prepare: WithType(1, func(t collate.Type) Kernel {
-		return func(args []*vector.Vec, out *vector.Vec) error {
-			return eachString(out, func(dst []byte, i int) ([]byte, error) { return nested.Append(dst, args[0], i, &t), nil })
-		}
-	})})
+	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(1, asPart)})
 )
+
+func asPart(t collate.Type) Kernel {
+	var texts vector.Vec
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		v := args[0]
+		if v.IsNested() {
+			if t.IsNested() && !slices.Contains(v.Null, true) {
+				out.ReplaceByNested(v.Nested.Array, v.Nested.Rows)
+				return nil
+			}
+			if err := out.Take(int(v.Weight())); err != nil {
+				return err
+			}
+			texts.Own()
+			texts.Format(v)
+			v = &texts
+		}
+		return eachString(out, func(dst []byte, i int) ([]byte, error) { return nested.Append(dst, v, i, &t), nil })
+	}
+}
 
 func init() {
 	hide(Element, ListSlice, TextSlice, JoinedLists, AsPart, NestedCast, AllMatches, Pointer)

@@ -103,22 +103,55 @@ func (n *Aggregate) useLeaves(wanted []part) (*Aggregate, leafColumns) {
 
 func isUnrepeatable(e Expr) bool { return VariesPerRow(e) || CallsUser(e) || Reporters(e) > 0 }
 
-// groupedByMembers is Grouped if a key is a struct literal of scalars: it groups by these, and
-// makes a struct for each group. It returns nil for other keys.
+// scalarParts returns the parts of a list or struct literal if they are scalars and no
+// constants, and else nil.
+func scalarParts(e Expr) []Expr {
+	members, parts := structParts(e)
+	if list := callOf(function.MakeList, e); list != nil {
+		members, parts = []collate.Member{{Type: TypeOf(e).Elem()}}, list[1:]
+	}
+	if slices.ContainsFunc(members, func(m collate.Member) bool { return !isScalar(m.Type) }) ||
+		slices.ContainsFunc(parts, func(x Expr) bool { _, constant := x.(*Const); return constant }) {
+		return nil
+	}
+	return parts
+}
+
+// groupedByMembers is Grouped if a key has scalarParts: it groups by these, and makes the value for
+// each group. It returns nil for other keys.
 func groupedByMembers(a *Aggregate) Node {
-	at := slices.IndexFunc(a.Keys, func(k Expr) bool {
-		members, parts := structParts(k)
-		return members != nil && !slices.ContainsFunc(members, func(m collate.Member) bool { return !isScalar(m.Type) }) &&
-			!slices.ContainsFunc(parts, func(x Expr) bool { _, constant := x.(*Const); return constant })
-	})
+	at := slices.IndexFunc(a.Keys, func(k Expr) bool { return len(scalarParts(k)) > 0 })
 	if at < 0 {
 		return nil
 	}
-	_, parts := structParts(a.Keys[at])
+	parts, literal := scalarParts(a.Keys[at]), function.MakeList
+	if isStructLiteral(a.Keys[at]) {
+		literal = function.MakeStruct
+	}
 	g := *a
 	g.Keys = slices.Concat(a.Keys[:at], parts, a.Keys[at+1:])
 	g.Names = slices.Concat(a.Names[:at], slices.Repeat(a.Names[at:at+1], len(parts)), a.Names[at+1:])
 	columns, t := ColumnsOf(&g), TypeOf(a.Keys[at])
-	whole, _ := literalOf(function.MakeStruct, t, columns[at:at+len(parts)])
+	whole, _ := literalOf(literal, t, columns[at:at+len(parts)])
 	return &Project{Input: Grouped(&g), Exprs: slices.Concat(columns[:at], []Expr{whole}, columns[at+len(parts):]), Names: a.Names}
+}
+
+// countedByMembers returns COUNT(DISTINCT (x, y)) as a count of tuples, which needs no key of the
+// whole. Tuples with a NULL do not count, so each part becomes two values that are never NULL.
+func countedByMembers(g Agg) Agg {
+	if g.Func != function.Count || !g.Distinct || len(g.Args) != 1 {
+		return g
+	}
+	var tuple []Expr
+	for _, x := range scalarParts(g.Args[0]) {
+		if isUnrepeatable(x) || TypeOf(x) != (collate.Type{Storage: x.Type()}) {
+			return g
+		}
+		zero := &Const{Value: column.Value{Type: x.Type(), Valid: true}}
+		tuple = append(tuple, &IsNull{X: x}, mustCall(lookup("COALESCE"), x, zero))
+	}
+	if tuple != nil {
+		g.Args = tuple
+	}
+	return g
 }

@@ -331,7 +331,7 @@ func Grouped(a *Aggregate) Node {
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool
-		if g.Aggs[i], sortable = keyed(agg); sortable {
+		if g.Aggs[i], sortable = keyed(countedByMembers(agg)); sortable {
 			written(len(a.Keys)+i, len(a.Keys)+i)
 		} else if x := addedAmounts(agg); x != nil {
 			p.Exprs[len(a.Keys)+i] = withOneUnit(g, p.Exprs[len(a.Keys)+i], x)
@@ -409,3 +409,14 @@ func callOf(f *function.Func, e Expr) []Expr {
 
 func integer(n int64) Expr { return &Const{Value: column.IntValue(n)} }
 func text(s string) Expr   { return &Const{Value: column.StringValue(s)} }
+
+// NestedIn returns the list, struct or map to which e applies function.Key or function.Sortable,
+// and its kind. It returns nil if e is anything else.
+func NestedIn(f *function.Func, e Expr) (Expr, collate.Kind) {
+	if args := callOf(f, e); args != nil {
+		if k := collate.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
+			return args[0], k
+		}
+	}
+	return nil, collate.Kind{}
+}

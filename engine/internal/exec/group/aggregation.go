@@ -25,6 +25,7 @@ type Aggregation struct {
 	used      atomic.Int64
 	workers   []*Worker
 	baseDicts baseDicts
+	kept      []keptRows     // by operand
 	strings   []*key.Strings // by operand; a child shares those of its parent's keys
 	asIDs     []bool         // of a child: the keys that its parent reads as ids
 
@@ -62,6 +63,7 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 		return nil, err
 	}
 	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, openSlots: maxOpenWords, hotRows: hotMinRows}
+	a.kept = make([]keptRows, len(p.exprs))
 	for range a.exprs {
 		a.strings = append(a.strings, &key.Strings{})
 	}
@@ -171,5 +173,5 @@ func (a *Aggregation) Release() {
 			}
 		}
 	}
-	a.workers, a.morsels, a.readers = nil, nil, nil
+	a.workers, a.morsels, a.readers, a.kept = nil, nil, nil, nil
 }

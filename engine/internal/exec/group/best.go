@@ -49,7 +49,7 @@ const (
 )
 
 func (p *program) best(ph int, a *plan.Agg, n int) *best {
-	f := &best{n: n, agg: a.Func, args: p.need(ph, p.operand(a.Args[0]))}
+	f := &best{n: n, agg: a.Func, args: p.carry(ph, p.operand(a.Args[0]))}
 	switch a.Func {
 	case function.Last:
 	case function.Mode:
@@ -187,7 +187,7 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 		slices.Reverse(rows)
 	}
 	value := &w.operands[f.args[0]].All
-	if value.Form == key.Text {
+	if value.Form == key.Text || value.Form == key.Nested {
 		w.strings(f.args[0]).prefetchPlaces(p[len(all):], off, rows)
 	}
 	for _, row := range rows {

@@ -19,12 +19,14 @@ import (
 // has, and how their words become results.
 type program struct {
 	input        plan.Node
+	keyExprs     []plan.Expr
 	rows         int64           // upper bound of input rows
 	exprs        []plan.Expr     // the operands
 	index        plan.Index      // of exprs
 	programs     []*eval.Program // of each operand, for all workers
 	bounds       []plan.Bounds   // of each operand
 	keys         []int           // operands of the keys
+	formatted    map[int]bool    // operands that some accumulator needs as texts; see carry
 	accumulators []accumulator
 	phases       []phase
 	shareKey     map[shareKey][]accumulator
@@ -51,8 +53,8 @@ type phase struct {
 }
 
 func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (*program, error) {
-	p := &program{local: local, input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
-		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}}
+	p := &program{local: local, input: n.Input, keyExprs: n.Keys, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
+		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}, formatted: map[int]bool{}}
 	for _, k := range n.Keys {
 		p.keys = append(p.keys, p.operand(k))
 	}
@@ -211,6 +213,14 @@ func share[F accumulator](p *program, ph int, f F) F {
 // need notes that a phase must load these operands.
 func (p *program) need(ph int, operands ...int) []int {
 	for _, o := range operands {
+		p.formatted[o] = true
+	}
+	return p.carry(ph, operands...)
+}
+
+// carry is need for an accumulator that also takes the form key.Nested.
+func (p *program) carry(ph int, operands ...int) []int {
+	for _, o := range operands {
 		if !slices.Contains(p.phases[ph].loads, o) {
 			p.phases[ph].loads = append(p.phases[ph].loads, o)
 		}
@@ -233,7 +243,7 @@ func (p *program) count(ph int, args ...int) *slot {
 	if len(nullable) == 0 {
 		nullable = args
 	}
-	return &share(p, ph, &countValues{args: p.need(ph, nullable...)}).slot
+	return &share(p, ph, &countValues{args: p.carry(ph, nullable...)}).slot
 }
 
 // hasValues returns the offset of a word that is 0 only if all values of an operand are NULL. That
@@ -393,10 +403,13 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case function.Corr, function.CovarPop, function.CovarSamp:
 		return p.corr(ph, a), nil
 	case function.Min, function.Max, function.BoolAnd, function.BoolOr:
+		if f := p.extremeNested(ph, a); f != nil {
+			return &stringResult{&f.extremeString}, nil
+		}
 		return p.extreme(ph, a), nil
 	case function.AnyValue:
 		o := p.operand(a.Args[0])
-		f := share(p, ph, &anyValue{args: p.need(ph, o)})
+		f := share(p, ph, &anyValue{args: p.carry(ph, o)})
 		return &anyResult{of: &f.slot, operand: o}, nil
 	case function.Quantile:
 		if !(a.Param >= 0 && a.Param <= 1) {
@@ -473,7 +486,10 @@ func (p *program) extreme(ph int, a *plan.Agg) result {
 func (p *program) concat(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
 	f := &concat{args: p.need(ph, o), keys: a.OrderBy}
-	f.value = p.need(ph, p.operand(a.Args[len(a.Args)-1]))[0]
+	f.value = p.carry(ph, p.operand(a.Args[len(a.Args)-1]))[0]
+	if !p.local || a.Func != function.CollectJSON { // state has texts
+		p.need(ph, f.value)
+	}
 	for _, k := range a.OrderBy {
 		f.order = append(f.order, p.need(ph, p.operand(k.Expr))...)
 	}

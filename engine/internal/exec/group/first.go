@@ -63,8 +63,11 @@ func (w *Worker) replaceWord(old uint64, v *key.Values, operand, i int) (uint64,
 		return uint64(v.U8[i]), nil
 	}
 	s := w.strings(operand)
-	if v.Form == key.Text {
+	switch v.Form {
+	case key.Text:
 		return s.replace(old, w.ownString(operand, v.Str[i]))
+	case key.Nested:
+		return s.replace(old, s.nested.format(v.Array, v.I32[i]))
 	}
 	c := v.Code(i)
 	if s.isBaseDict(v.Dict) {
@@ -83,6 +86,8 @@ func (w *Worker) plainWords(v *key.Values, operand int) ([]uint64, error) {
 		}
 	case key.Text, key.Code8, key.Code16, key.Code32:
 		return w.strings(operand).handles(v, w, operand)
+	case key.Nested:
+		return w.strings(operand).nestedHandles(v, w)
 	default:
 		w.wordBuf = key.Resize(w.wordBuf, v.N)
 		for i, x := range v.Ints(&w.intBuf[0]) {

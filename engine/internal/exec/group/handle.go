@@ -10,9 +10,11 @@ import (
 
 // A string handle is a word that stands for a string. It is 0 for no string, or the code in the
 // base dictionary of the operand plus 1. With the pooled bit, it has a worker and the number of a
-// string in the pool of this worker.
+// string in the pool of this worker. With the nestedRow bit, which only the entries of a LIST have,
+// it has a worker and a row of its nestedValues.
 const (
 	pooled      = 1 << 63
+	nestedRow   = 1 << 62
 	workerShift = 40
 )
 
@@ -31,6 +33,7 @@ type stringHandles struct {
 	pool     [][]string // in blocks of poolStrings, so that it grows without copying
 	loaded   byte       // keeps the compiler from dropping the loads of prefetch
 	memory   *key.Account
+	nested   nestedValues
 }
 
 // isBaseDict reports whether d is the base dictionary. If there is none, d becomes it.
@@ -170,6 +173,9 @@ func (r *reader) textsOf(operand int, handles []uint64) []string {
 			places[i] = r.a.workers[h&^pooled>>workerShift].strs[operand].at(h)
 		case h == 0:
 			texts[i], places[i] = "", &texts[i]
+		case h&nestedRow != 0:
+			kept := &r.a.kept[operand]
+			texts[i], places[i] = r.nested.format(kept.all, kept.row(h)), &texts[i]
 		default:
 			texts[i], places[i] = dict.Value(handleCode(h)), &texts[i]
 		}

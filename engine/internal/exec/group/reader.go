@@ -239,6 +239,7 @@ type reader struct {
 	order     entryOrder
 	listBytes int64 // see takeForLists
 
+	nested    nestedValues // only formats
 	places    []*string
 	texts     []string
 	loaded    byte // keeps the compiler from dropping a prefetch

@@ -158,6 +158,12 @@ func (s *collectResult) numbers(r *reader, state []uint64, off []uint32, n int) 
 // strings is numbers for strings.
 func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) (*column.Array, error) {
 	handles, _, err := s.values(r, state, off, n)
+	if err != nil {
+		return nil, err
+	}
+	if a, err := r.nestedElements(s.concat.value, handles); a != nil || err != nil {
+		return a, err
+	}
 	ends, valid, isJSON := make([]int32, 1, n+1), make([]byte, (n+7)/8), s.agg.Func == function.CollectJSON
 	var all []byte
 	for some := range slices.Chunk(handles, vector.Size) {
@@ -178,7 +184,7 @@ func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) 
 	}
 	a := column.Texts(ends, all, valid)
 	a.JSON, a.Transient = isJSON, true
-	return a, err
+	return a, nil
 }
 
 // takeForLists reserves the memory for the elements of a batch of lists.

@@ -145,6 +145,8 @@ func (a *Aggregation) stateOf(x accumulator) stateCodec {
 		}
 	case *extremeString:
 		return stringState{x}
+	case *extremeNested:
+		return stringState{&x.extremeString}
 	case *anyValue:
 		return anyState{of: x, text: a.isText(x.args[0])}
 	case *first:

@@ -22,6 +22,7 @@ type Worker struct {
 	groups   [2]*grouping // by layout; nil until needed
 	children []*Worker    // by phase - 1
 	strs     []*stringHandles
+	keyers   map[*extremeNested]*nestedKeyer
 	pool     pool
 	states   []function.PortableState // for accumulators with their own state type
 
@@ -72,7 +73,7 @@ type Worker struct {
 }
 
 func (a *Aggregation) newWorker(n int) *Worker {
-	w := &Worker{a: a, number: n}
+	w := &Worker{a: a, number: n, keyers: map[*extremeNested]*nestedKeyer{}}
 	w.memory = key.NewAccount(a.budget, operator, &a.used)
 	w.pool.slabs.memory = &w.memory
 	w.enc.Memory = &w.memory
@@ -96,6 +97,7 @@ func (w *Worker) enter(phase int) {
 		case w.operands[i] != nil:
 		case ph.child == nil:
 			w.operands[i] = key.NewOperand(w.a.exprs[i], w.a.programs[i])
+			w.operands[i].KeepsNested = w.a.keepsNested(i)
 		default:
 			w.operands[i] = key.ColumnOperand(w.a.exprs[i].Type(), ph.column[i])
 		}

@@ -27,6 +27,9 @@ type Operand struct {
 	Borrowed bool
 	// KeepsFew lets computed strings be Borrowed, too, so that their memory is reused.
 	KeepsFew bool
+	// KeepsNested lets lists, structs and maps have the form Nested, so that the reader formats only
+	// those that it needs. It must not change after the first Load.
+	KeepsNested bool
 
 	col             int // column of the input, or -1
 	eval            *eval.Evaluator
@@ -74,7 +77,9 @@ func (o *Operand) Load(b *vector.Batch) error {
 	o.loaded, o.array = true, nil
 	if o.col < 0 {
 		evaluate := o.eval.Eval
-		if o.KeepsFew {
+		if o.KeepsNested {
+			evaluate = o.eval.EvalNested
+		} else if o.KeepsFew {
 			evaluate = o.eval.EvalBorrowed
 		}
 		v, err := evaluate(b)
@@ -83,6 +88,10 @@ func (o *Operand) Load(b *vector.Batch) error {
 		}
 		o.fromVec(v)
 		o.Borrowed = o.Borrowed || o.KeepsFew && v.Dict == nil
+		return nil
+	}
+	if o.KeepsNested && b.IsNested(o.col) {
+		o.fromVec(b.Nested(o.col))
 		return nil
 	}
 	a, lo, sel, ok := b.Array(o.col)
@@ -105,6 +114,8 @@ func (o *Operand) fromVec(v *vector.Vec) {
 	o.Null, o.Borrowed, o.dense = ifAny(v.Null), v.Borrowed, false
 	o.All = Values{N: v.Len()}
 	switch {
+	case v.IsNested():
+		o.All.Form, o.All.I32, o.All.Array = Nested, v.Nested.Rows, v.Nested.Array
 	case v.Type == column.Bool:
 		o.All.Form, o.All.U8 = Bool, vector.BoolBytes(v.Bool)
 	case v.Type == column.Int:

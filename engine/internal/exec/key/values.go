@@ -20,6 +20,7 @@ const (
 	Code16              // U16, codes of Dict
 	Code32              // U32, codes of Dict
 	Text                // Str
+	Nested              // I32, rows of Array; see Operand.KeepsNested
 )
 
 // Values has the values of an operand for the rows of a batch. If possible, they are the memory of
@@ -37,6 +38,8 @@ type Values struct {
 	U32  []uint32
 	Str  []string
 	Dict *column.Dict
+
+	Array *column.Array
 }
 
 // Buffers is reused memory for values that had to be copied.
@@ -54,13 +57,13 @@ type Buffers struct {
 
 // Take returns the given rows of v, in the memory of s.
 func (v *Values) Take(rows []int32, s *Buffers) Values {
-	w := Values{Form: v.Form, N: len(rows), Dict: v.Dict}
+	w := Values{Form: v.Form, N: len(rows), Dict: v.Dict, Array: v.Array}
 	switch v.Form {
 	case Int8:
 		w.I8 = pick(&s.i8, v.I8, rows)
 	case Int16:
 		w.I16 = pick(&s.i16, v.I16, rows)
-	case Int32:
+	case Int32, Nested:
 		w.I32 = pick(&s.i32, v.I32, rows)
 	case Int64:
 		w.I64 = pick(&s.i64, v.I64, rows)
