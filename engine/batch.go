@@ -165,7 +165,7 @@ func (b Batch) checked(i int, v *vector.Vec) []string {
 }
 
 // Nulls returns which rows of column i are NULL, or nil when none is.
-func (b Batch) Nulls(i int) []bool { return b.rows.Col(i).Null }
+func (b Batch) Nulls(i int) []bool { return b.rows.Nulls(i) }
 
 // Rows iterates over the rows one at a time. That is easier to write than a loop over each column's
 // slice, and several times slower:

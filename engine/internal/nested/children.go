@@ -83,6 +83,8 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 		a = column.Ints(zeroed(v.Int, v.Null), valid)
 	case v.Type == column.Float:
 		a = column.Floats(zeroed(v.Float, v.Null), valid)
+	case (t.IsNested() || t.Of == column.JSON) && v.Const && v.Len() > 1 && v.Null == nil:
+		return repeatedChild(v, t), nil
 	case t.IsNested() || t.Of == column.JSON:
 		return jsonChild(v, t), nil
 	case t.Sub == collate.Blob:
@@ -195,6 +197,17 @@ func jsonChild(v *vector.Vec, t *collate.Type) *column.Array {
 		}
 	}
 	return parts.Child(true)
+}
+
+// repeatedChild is jsonChild for a constant, whose text it has only once.
+func repeatedChild(v *vector.Vec, t *collate.Type) *column.Array {
+	text := string(Append(nil, v, 0, t))
+	if text == "null" {
+		return column.NewNulls(v.Len())
+	}
+	a := column.NarrowCodes(make([]uint32, v.Len()), nil, column.NewDict([]string{text}))
+	a.JSON, a.Transient = true, true
+	return a
 }
 
 // Texts collects the strings of a child. The zero value has none.

@@ -227,6 +227,14 @@ func (b *Batch) Col(i int) *Vec {
 	return b.load(i)
 }
 
+// Nulls returns the Null of Col, without formatting times or nested values.
+func (b *Batch) Nulls(i int) []bool {
+	if b.cols[i] == nil && b.hasTimes(i) {
+		return b.Native(i).Null
+	}
+	return b.Nested(i).Null
+}
+
 // load is Col for a column that is not loaded yet.
 func (b *Batch) load(i int) *Vec {
 	b.cols[i] = b.fill(i, &b.own[i])

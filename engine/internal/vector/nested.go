@@ -200,7 +200,7 @@ func (b *Batch) keepsNested(i int) bool {
 // detachNested returns a copy of a nested vector.
 func detachNested(v *Vec) *Vec {
 	d := v.Clone()
-	if !v.IsLight() {
+	if !v.IsLight() || v.Len() > v.Nested.N { // repeated rows share their children
 		return d
 	}
 	if a := v.Compact(); a.Layout.IsNested() { // unless all are NULL
