@@ -57,6 +57,7 @@ type lambda struct {
 	at, rows    []int32 // for the elements that the body gets next: where they are, and their rows
 	all, text   vector.Vec
 	order, kept []int32 // scratch
+	words       []uint64
 	aggregate   *Aggregate
 	stateArgs   []*vector.Vec
 	others      nested.Lists // of makeMap

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -383,10 +384,35 @@ func (l *lambda) sorted(s span, sign int) (order []int32, nulls int) {
 		sortShort(order[:nulls], v.Int, sign)
 	case v.Type == column.Float && nulls <= shortList:
 		sortShort(order[:nulls], v.Float, sign)
+	case v.Type == column.Int && l.sortNarrow(order[:nulls], v.Int[s.lo:s.hi], s.lo, sign):
 	default:
 		slices.SortFunc(order[:nulls], func(a, b int32) int { return cmp.Or(sign*l.compare(a, b), int(a-b)) })
 	}
 	return order, nulls
+}
+
+// sortNarrow is sorted for INTs that fit in one word together with their places. values has the
+// elements from first on. It returns false for others.
+func (l *lambda) sortNarrow(order []int32, values []int64, first, sign int) bool {
+	lo, hi := kernel.MinMax(values)
+	shift := bits.Len(uint(len(values)))
+	if uint64(hi-lo)>>(64-shift) != 0 {
+		return false
+	}
+	l.words = l.words[:0]
+	for _, i := range order {
+		at := int(i) - first
+		distance := values[at] - lo
+		if sign < 0 {
+			distance = hi - values[at]
+		}
+		l.words = append(l.words, uint64(distance)<<shift|uint64(at))
+	}
+	slices.Sort(l.words)
+	for k, word := range l.words {
+		order[k] = int32(first) + int32(word&(1<<shift-1))
+	}
+	return true
 }
 
 // shortList is the length up to which it is fastest to compare all pairs of elements.

@@ -378,6 +378,9 @@ func foldExpr(e Expr, eval func(Expr) (column.Value, error)) Expr {
 			if x.Func.Varies != function.Never {
 				return e
 			}
+			if in := searchAsIn(x, eval); in != nil {
+				e = in
+			}
 		}
 		for _, c := range Children(e) {
 			if _, ok := c.(*Const); !ok {
