@@ -29,9 +29,12 @@ type hotPlan struct {
 	// sparse has the counts of values of which few are NULL. Only the NULLs are counted, beside the
 	// records, and subtracted from the rows.
 	sparse []*countValues
-	floats []*sumFloat
-	pairs  []*sumFloat   // with their rounding errors; four of them share eight words
-	rest   []accumulator // accumulators without a compact form
+	// If byNulls is set, the lanes come once for each subset of sparse instead, and take the rows in
+	// which just these are NULL.
+	byNulls bool
+	floats  []*sumFloat
+	pairs   []*sumFloat   // with their rounding errors; four of them share eight words
+	rest    []accumulator // accumulators without a compact form
 }
 
 // hotField is an accumulator in a part of a word. The bits from shift to shift+bits have the sum of
@@ -55,6 +58,7 @@ const (
 	hotFloatRows = 1 << 22
 	hotLaneWords = 1 << 10 // largest size of the records with several lanes
 	hotLanes     = 4
+	hotNullWords = 1 << 11 // largest size of all copies of the records with byNulls
 	hotPairSlots = 32      // with more, few rows have the key of the row before
 	hotQuadSlots = 1 << 10 // up to this number, it pays to add several pairs at a time
 	hotMinRows   = 1 << 12 // at least the rows of a batch
@@ -108,6 +112,12 @@ func (p *program) planHot(w *Worker, slots int, minRows int64) *hotPlan {
 	if words := slots * h.stride; words <= hotLaneWords || len(h.pairs) > 0 && words <= 8*hotLaneWords {
 		h.lanes = hotLanes
 	}
+	if n := len(h.sparse); n > 0 && n < 8 && slots*h.stride<<n <= hotNullWords {
+		h.byNulls = true
+		if slots*h.stride*h.lanes<<n > hotNullWords {
+			h.lanes = 1
+		}
+	}
 	h.consts = make([]uint64, h.words)
 	for i := range h.fields {
 		f := &h.fields[i]
@@ -118,6 +128,14 @@ func (p *program) planHot(w *Worker, slots int, minRows int64) *hotPlan {
 		}
 	}
 	return h
+}
+
+// copies returns how often there is a hot record for each slot.
+func (h *hotPlan) copies() int {
+	if h.byNulls {
+		return h.lanes << len(h.sparse)
+	}
+	return h.lanes
 }
 
 // hotFloat reports whether a plain sum is precise enough for f.
@@ -190,10 +208,10 @@ func (g *grouping) addHot(w *Worker) error {
 	h := g.hotPlan
 	words := g.Slots * h.stride
 	if g.hot == nil {
-		if err := g.memory.Use(8 * int64(words*h.lanes)); err != nil {
+		if err := g.memory.Use(8 * int64(words*h.copies())); err != nil {
 			return err
 		}
-		g.hot = column.MakeHuge[uint64](words * h.lanes)
+		g.hot = column.MakeHuge[uint64](words * h.copies())
 	}
 	if g.hotRows+w.rows > h.rows {
 		if err := g.flushHot(w.a); err != nil {
@@ -206,11 +224,11 @@ func (g *grouping) addHot(w *Worker) error {
 	if h.lanes > 1 {
 		kernel.Spread(off, uint32(words))
 	}
-	for word := range h.words {
-		h.add(w, word, g.hot, off)
-	}
 	if err := g.countNulls(w, off); err != nil {
 		return err
+	}
+	for word := range h.words {
+		h.add(w, word, g.hot, off)
 	}
 	for k, f := range h.floats {
 		v := w.summands(f.args[0], f.args).F64
@@ -242,12 +260,17 @@ func (g *grouping) addHot(w *Worker) error {
 	return w.update(h.rest, g.dense, w.enc.Off)
 }
 
-// countNulls counts the NULLs of the batch of w for hotPlan.sparse.
+// countNulls counts the NULLs of the batch of w for hotPlan.sparse. With byNulls, it moves
+// their rows to other copies of the records.
 func (g *grouping) countNulls(w *Worker, off []uint32) error {
 	h := g.hotPlan
 	for k, f := range h.sparse {
 		null := w.nulls(f.args)
 		if null == nil {
+			continue
+		}
+		if h.byNulls {
+			kernel.AffineAdd32(off, vector.BoolBytes(null), uint32(g.Slots*h.stride*h.lanes<<k), 0)
 			continue
 		}
 		if g.hotNulls == nil {
@@ -392,10 +415,13 @@ func (g *grouping) flushHot(a *Aggregation) error {
 // lo.
 func (g *grouping) drain(lo, hi int, recs []uint64) {
 	h, stride := g.hotPlan, g.stride
-	for lane := range h.lanes {
+	for lane := range h.copies() {
 		first := (lane*g.Slots + lo) * h.stride
 		from := g.hot[first:][:(hi-lo)*h.stride]
 		for k, f := range h.sparse {
+			if lane/h.lanes>>k&1 != 0 { // a copy for its NULLs
+				continue
+			}
 			rows := h.fields[0]
 			rows.of = f
 			h.drainField(&rows, from, recs, stride)

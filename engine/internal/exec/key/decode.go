@@ -2,9 +2,11 @@ package key
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Decoder turns the codes of keys back into values, for one reader.
@@ -84,16 +86,15 @@ func (c *Component) values(codes []uint64, out *vector.Vec) {
 			out.Int[r] = int64(code + lo)
 		}
 	}
-	if !c.nullable || c.split {
+	if !c.nullable || c.split || !slices.Contains(codes, 0) {
 		return
 	}
-	for r, code := range codes {
-		if code == 0 {
-			if c.typ == column.Int {
-				out.Int[r] = 0
-			}
-			out.SetNull(r)
-		}
+	null := out.Nulls()[:len(codes)]
+	for r, code := range codes { // a branch would often be mispredicted
+		null[r] = code == 0
+	}
+	if c.typ == column.Int {
+		kernel.Fill(out.Int, out.Int, null, 0)
 	}
 }
 
@@ -110,17 +111,14 @@ func (c *Component) base() uint64 {
 func (c *Component) strings(codes []uint64, out *vector.Vec) {
 	base := c.base()
 	dictCodes := c.ids.known()
-	outside := false
+	largest := uint64(0)
 	for _, code := range codes {
-		outside = outside || code-base >= dictCodes && code >= base
+		largest = max(largest, code)
 	}
-	if !outside && dictCodes > 0 {
+	if largest < dictCodes+base && dictCodes > 0 {
 		out.SetDict(c.ids.latest, len(codes))
 		for r, code := range codes {
-			out.Code[r] = uint32(code - base)
-			if code < base {
-				out.Code[r] = 0
-			}
+			out.Code[r] = uint32(code) - uint32(base)&uint32(-code>>63) // 0 for NULL, without a branch
 		}
 		return
 	}
