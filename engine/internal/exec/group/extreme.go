@@ -2,9 +2,11 @@ package group
 
 import (
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -153,7 +155,9 @@ type extremeString struct {
 	reverse bool
 }
 
-func (*extremeString) words() int { return 1 }
+// The second word is a radix.TextWord that the best string has had, flipped for MIN. Most strings
+// lose against it, and so need no look at the best one.
+func (*extremeString) words() int { return 2 }
 
 func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
@@ -168,9 +172,17 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	if oneGroup {
 		text, off = text[f.best(text[:len(off)]):], off[:1]
 	}
-	strs.prefetch(p, off)
+	w.rowBuf, w.candidates = key.Resize(w.rowBuf, len(off)), key.Resize(w.candidates, len(off))
+	rows, candidates, n, flip := w.rowBuf, w.candidates, 0, allBitsIf(f.reverse)
 	for i, o := range off {
-		if p[o] == 0 || f.better(text[i], strs.value(p[o])) {
+		word, bound := radix.TextWord(text[i])^flip, p[o+1]
+		_, worse := bits.Sub64(word, bound, 0)
+		rows[n], candidates[n], p[o+1] = int32(i), o, max(word, bound)
+		n += int(worse ^ 1)
+	}
+	strs.prefetch(p, candidates[:n])
+	for _, i := range rows[:n] {
+		if o := off[i]; p[o] == 0 || f.better(text[i], strs.value(p[o])) {
 			h, err := strs.replace(p[o], w.ownString(f.args[0], text[i]))
 			if err != nil {
 				return err

@@ -56,6 +56,7 @@ type Worker struct {
 	argBufs     []argBuffer
 	scores      []scores
 	rowBuf      []int32
+	candidates  []uint32
 	entryBuf    [][]uint64
 	entryStore  key.Buffers
 	wordBuf     []uint64
