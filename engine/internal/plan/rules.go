@@ -64,6 +64,7 @@ func init() {
 		{"choose build sides", (*estimator).chooseBuildSides},
 		{"break ties", plain(BreakTies)},
 		{"drop null keys", everywhere(dropNullKeys)}, // after BreakTies, which must see the columns in the keys
+		{"share subexpressions", everywhere(shareSubexpressions)},
 		{"unshare", plain(Unshare)},
 	}
 }

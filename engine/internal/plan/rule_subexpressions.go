@@ -1,0 +1,113 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// maxSubexpressions is the number of different calls that are compared in one operator.
+const maxSubexpressions = 256
+
+// shareSubexpressions eliminates common subexpressions: a costly call that a projection or an
+// aggregate has several times moves to a projection below it.
+func shareSubexpressions(n Node) Node {
+	var c callCounter
+	switch n := n.(type) {
+	case *Project:
+		for _, e := range n.Exprs {
+			c.count(e, true)
+		}
+	case *Aggregate:
+		var index Index
+		var operands []Expr // it computes equal ones once anyway
+		for _, e := range Exprs(n) {
+			if index.Expr(operands, e) < 0 {
+				operands = append(operands, e)
+				c.count(e, true)
+			}
+		}
+	}
+	var shared []Expr
+	for i, call := range c.calls {
+		if c.uses[i] > 1 && c.always[i] && !isPerDictionary(n.Inputs()[0], call) {
+			shared = append(shared, call)
+		}
+	}
+	if shared == nil {
+		return n
+	}
+	in := n.Inputs()[0]
+	below := &Project{Input: in, Exprs: ColumnsOf(in), Names: slices.Clone(NamesOf(in))}
+	width := len(below.Exprs)
+	for _, call := range shared {
+		below.Exprs, below.Names = append(below.Exprs, call), append(below.Names, call.String())
+	}
+	var replace func(e Expr) (Expr, error)
+	replace = func(e Expr) (Expr, error) {
+		if i := indexOf(shared, e); i >= 0 && isShareable(e) {
+			return ColumnFor(e, width+i, below.Names[width+i]), nil
+		}
+		return MapChildren(e, replace)
+	}
+	n = MapExprs(n, func(e Expr) Expr {
+		e, _ = replace(e)
+		return e
+	})
+	return n.WithInputs([]Node{shareSubexpressions(below)})
+}
+
+// callCounter counts the shareable calls in some expressions.
+type callCounter struct {
+	index  Index
+	calls  []Expr
+	uses   []int
+	always []bool // one of the uses is computed for all rows
+}
+
+// count counts the calls in e. Those within a repeated call count only once.
+func (c *callCounter) count(e Expr, always bool) {
+	if isShareable(e) {
+		if i := c.index.Expr(c.calls, e); i >= 0 {
+			c.uses[i], c.always[i] = c.uses[i]+1, c.always[i] || always
+			return
+		}
+		if len(c.calls) < maxSubexpressions {
+			c.calls, c.uses, c.always = append(c.calls, e), append(c.uses, 1), append(c.always, always)
+		}
+	}
+	conditional := false // after its first child
+	switch e := e.(type) {
+	case *Case, *Logic:
+		conditional = true
+	case *Call:
+		conditional = e.Func.Class == "conditional"
+	}
+	for _, x := range Children(e) {
+		c.count(x, always)
+		always = always && !conditional
+	}
+}
+
+// isShareable reports whether e is a call on strings or lists that gives the same result and no
+// warning however often it runs. Functions of JSON share their work in another way.
+func isShareable(e Expr) bool {
+	c, ok := e.(*Call)
+	if !ok || c.Func.Class != "string" && c.Func.Class != function.ClassList || c.Type() != column.String {
+		return false
+	}
+	return !isUnrepeatable(e) && !anySubexpr(e, func(e Expr) bool { _, is := e.(*Subquery); return is })
+}
+
+// isPerDictionary reports whether e depends on one column with so few strings that it is probably
+// computed once for each.
+func isPerDictionary(in Node, e Expr) bool {
+	var only *Column
+	several := false
+	eachColumn(e, func(c *Column) {
+		several = several || only != nil && only.Index != c.Index
+		only = c
+	})
+	return only == nil || !several && only.T == column.String && 8*Distinct(in, only) < Rows(in)
+}
