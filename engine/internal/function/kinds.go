@@ -15,9 +15,9 @@ import (
 // constant from collate.Kind.Arg.
 var (
 	// Key returns the collation key by which a string is compared.
-	Key = withRowKeys(ofKind("KEY OF", keys))
+	Key = withRowKeys(ofKind("KEY OF", keys), keys, false)
 	// Sortable returns the key and then the string, for functions that choose a value by its key.
-	Sortable = ofKind("KEY AND TEXT", sortables)
+	Sortable = withRowKeys(ofKind("KEY AND TEXT", sortables), sortables, true)
 	// Original returns the original string in a result of Sortable.
 	Original = withKind("TEXT OF", fn1(func(s string) string {
 		_, text, _ := strings.Cut(s, keyEnd)
@@ -55,23 +55,31 @@ func ofKind(name string, f func(k collate.Kind, texts []string, out *vector.Vec)
 		})})
 }
 
-// withRowKeys gives the overload of Key for shapes a kernel that takes nested vectors.
-func withRowKeys(f *Func) *Func {
+// withRowKeys gives the overload of Key or Sortable for shapes a kernel that takes nested vectors.
+// ofTexts computes it for other vectors.
+func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) error, sortable bool) *Func {
 	o := &f.Overloads[1]
 	o.Nested, o.Prepare = true, WithType(1, func(t collate.Type) Kernel {
 		tree := collate.NewTree(t)
+		var plain []byte
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			v := args[0]
 			if !v.IsNested() || !t.IsNested() {
-				return keys(t.Kind, v.Strings(), out)
+				return ofTexts(t.Kind, v.Strings(), out)
 			}
-			k := tree.RowKeyer(v.Nested.Array)
+			k, texts := tree.RowKeyer(v.Nested.Array), column.NewFormatter(v.Nested.Array)
 			out.Own()
 			for i, row := range v.Nested.Rows {
 				if out.IsNull(i) {
 					continue
 				}
-				key := k.Append(out.Tail(), int(row))
+				key := out.Tail()
+				if sortable {
+					plain = k.Append(plain[:0], int(row))
+					key = texts.Append(AppendSortable(key, plain, ""), int(row))
+				} else {
+					key = k.Append(key, int(row))
+				}
 				if err := out.Take(len(key)); err != nil {
 					return err
 				}
