@@ -174,7 +174,8 @@ func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) 
 					return nil, err
 				}
 				if cap(all)-len(all) < len(text) {
-					all = slices.Grow(all, len(all))
+					expected := len(all) / (row + 1) * (n - row) * 9 / 8
+					all = slices.Grow(all, max(len(all)/4, min(expected, 16*len(all))))
 				}
 				all = append(all, text...)
 				valid[row>>3] |= 1 << (row & 7)
