@@ -20,7 +20,6 @@ type ordered struct {
 	window        uint64 // number of morsels that a worker may be ahead
 	want          int64  // number of rows of a morsel that can be needed
 	offset, limit int64  // rows still to skip, and to pass on; for the worker that drains
-	nested        bool   // down takes nested vectors
 
 	mu      sync.Mutex
 	turn    sync.Cond
@@ -91,11 +90,7 @@ func (w *orderedWorker) push(b *vector.Batch) error {
 		b.Select(vector.Range(0, int(left)))
 	}
 	w.rows += int64(b.Len())
-	detach := b.Detach
-	if w.o.nested {
-		detach = b.DetachNested
-	}
-	d := detach()
+	d := b.Detach()
 	n := d.Bytes()
 	w.batches, w.bytes = append(w.batches, d), w.bytes+n
 	refused := w.o.memory.Grow(n, "rows that wait")

@@ -81,7 +81,6 @@ func (it *iteration) step(q *query, in plan.Node) error {
 		q.rounds[it.node.Working] = it.last
 	}
 	rows := newOrdered(q, -1, 0, eachSink(it.add))
-	rows.nested = true
 	if err := q.feed(in, q.observe(in, it.node, rows)); err != nil {
 		return err
 	}
@@ -128,7 +127,7 @@ func (it *iteration) retain(b *vector.Batch) error {
 	if n := len(r.batches) - 1; n >= 0 && r.batches[n].Len()+b.Len() <= vector.Size/2 { // else they get smaller in each round
 		r.batches[n] = vector.Concat(r.batches[n], b)
 	} else {
-		r.batches = append(r.batches, b.DetachNested())
+		r.batches = append(r.batches, b.Detach())
 	}
 	bytes := b.Bytes()
 	r.bytes += bytes

@@ -25,7 +25,11 @@ type nestedResultWorker struct {
 
 func (w *nestedResultWorker) push(b *vector.Batch) error {
 	for i := range min(b.Width(), len(w.formatted)) {
-		if b.IsNested(i) && !w.formatted[i].Load() {
+		switch {
+		case !b.IsNested(i):
+		case w.formatted[i].Load():
+			b.Col(i)
+		default:
 			b.Nested(i).Nested.Formatted = &w.formatted[i]
 		}
 	}

@@ -50,7 +50,7 @@ func newSort(n *plan.Sort, threads int, mem *Memory) *sorter {
 }
 
 func (s *sorter) worker(w int) (sinkWorker, error) {
-	sw := &sortWorker{s: s, rows: sortedRows{by: s.node.Keys}, keys: make([]*eval.Evaluator, len(s.node.Keys))}
+	sw := &sortWorker{s: s, rows: sortedRows{by: s.node.Keys, keepsNested: s.keep < 0}, keys: make([]*eval.Evaluator, len(s.node.Keys))}
 	for i, k := range s.node.Keys {
 		if _, plain := k.Expr.(*plan.Column); !plain {
 			sw.keys[i] = eval.New(k.Expr)

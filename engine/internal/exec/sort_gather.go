@@ -1,10 +1,13 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // sortedColumn is a column of the sorted rows, from which rows can be gathered.
@@ -44,6 +47,8 @@ func (r *sortedRows) columns(c *comparer) []sortedColumn {
 		switch {
 		case c.decodes(i):
 			cols[i] = c.decoder(i)
+		case r.allNested(i):
+			cols[i] = r.joined(i)
 		case r.sameLayout(i):
 			cols[i] = r.encoded(i)
 		default:
@@ -109,6 +114,40 @@ func (r *sortedRows) sameLayout(i int) bool {
 		}
 	}
 	return first.Layout != column.Bits && first.Layout != column.Plain
+}
+
+// allNested reports whether all parts have the children of column i, and these fit in one array.
+func (r *sortedRows) allNested(i int) bool {
+	weight := int64(0)
+	for _, p := range r.parts {
+		if p.nested == nil || p.nested[i] == nil || p.nested[i].Layout != r.parts[0].nested[i].Layout ||
+			!slices.Equal(p.nested[i].Names, r.parts[0].nested[i].Names) {
+			return false
+		}
+		weight += p.nested[i].Weight(0, p.n)
+	}
+	return weight <= shapes.MaxWeight
+}
+
+// joined returns column i as the rows of one nested array.
+func (r *sortedRows) joined(i int) sortedColumn {
+	parts, first, n := make([]*column.Array, len(r.parts)), make([]int32, len(r.parts)), 0
+	for k, p := range r.parts {
+		parts[k], first[k], n = p.nested[i], int32(n), n+p.n
+		p.nested[i] = nil
+	}
+	all := shapes.Concat(parts)
+	return sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []key.Entry) {
+		rows := make([]int32, len(order))
+		for k, e := range order {
+			rows[k] = first[e.Row/sortStride] + int32(e.Row%sortStride)
+		}
+		if all.Layout.IsNested() {
+			v.SetNested(all, 0, len(rows), rows)
+		} else {
+			v.Fill(column.Null(column.String), len(rows)) // all rows are
+		}
+	}}
 }
 
 // encoded returns column i, gathered from the arrays.

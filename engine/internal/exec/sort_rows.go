@@ -21,6 +21,8 @@ type sortedRows struct {
 	by    []plan.SortKey
 	parts []sortPart
 	n     int
+	// keepsNested lets the columns that are no keys keep their children. pick does not take these.
+	keepsNested bool
 }
 
 // sortPart is a batch of rows. A column is a vector, or a window of the array of a chunk, which is
@@ -30,7 +32,8 @@ type sortPart struct {
 	n, lo  int
 	arrays []*column.Array // nil if the column is a vector
 	vecs   []*vector.Vec
-	keys   []*vector.Vec // nil if the key is a plain column
+	nested []*column.Array // by column, with just the rows of the part; may be nil
+	keys   []*vector.Vec   // nil if the key is a plain column
 }
 
 // add stores the rows of b. It returns the number of bytes that they take.
@@ -40,6 +43,13 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 		a, lo, sel, stored := b.Array(i)
 		if stored && sel == nil {
 			p.arrays[i], p.lo, bytes = a, lo, bytes+vector.KeptBytes(a, p.n)
+			continue
+		}
+		if a := r.children(b, i); a != nil {
+			if p.nested == nil {
+				p.nested = make([]*column.Array, b.Width())
+			}
+			p.nested[i], bytes = a, bytes+a.Size()+a.Weight(0, a.N) // the weight is for the column
 			continue
 		}
 		if p.vecs == nil {
@@ -59,6 +69,20 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	r.parts = append(r.parts, p)
 	r.n += p.n
 	return bytes + 16*int64(p.n)
+}
+
+// children returns column i of b as a nested array, or nil if the sort keeps its texts.
+func (r *sortedRows) children(b *vector.Batch, i int) *column.Array {
+	isKey := func(k plan.SortKey) bool { c, ok := k.Expr.(*plan.Column); return ok && c.Index == i }
+	if !r.keepsNested || !b.IsNested(i) || slices.ContainsFunc(r.by, isKey) {
+		return nil
+	}
+	if v := b.Nested(i); v.Len() <= v.Nested.N && v.IsLight() {
+		if a := v.Compact(); a.Layout.IsNested() {
+			return a
+		}
+	}
+	return nil
 }
 
 // bytes returns roughly the memory of the rows, if all columns are vectors.
@@ -85,6 +109,10 @@ func (p *sortPart) column(c int) *vector.Vec {
 		return p.vecs[c]
 	}
 	v := &vector.Vec{}
+	if p.nested != nil && p.nested[c] != nil {
+		vector.Load(v, p.nested[c].Texts(), 0, p.n, nil)
+		return v
+	}
 	vector.Load(v, p.arrays[c], p.lo, p.n, nil)
 	return v
 }

@@ -367,12 +367,7 @@ func (b *Batch) One() *Batch {
 // Detach returns a batch of the same rows, for callers that keep rows. Its vectors share no memory
 // with b. If nobody else uses b's vectors, it is b itself. It has no Stop, because it may outlive
 // the pipeline that b came through.
-func (b *Batch) Detach() *Batch { return b.detach(b.keepsNested) }
-
-// DetachNested is Detach, but does not format lists, structs and maps.
-func (b *Batch) DetachNested() *Batch { return b.detach(b.IsNested) }
-
-func (b *Batch) detach(staysNested func(col int) bool) *Batch {
+func (b *Batch) Detach() *Batch {
 	if b.fresh {
 		b.Stop = nil
 		return b
@@ -381,7 +376,7 @@ func (b *Batch) detach(staysNested func(col int) bool) *Batch {
 	for i := range cols {
 		if b.hasTimes(i) {
 			cols[i] = b.Native(i).Clone()
-		} else if staysNested(i) {
+		} else if b.IsNested(i) && b.cols[i] == nil { // unless somebody has asked for its text
 			cols[i] = detachNested(b.Nested(i))
 		} else {
 			cols[i] = b.Take(i)

@@ -192,11 +192,6 @@ func (b *Batch) Nested(i int) *Vec {
 	return v
 }
 
-// keepsNested reports whether column i is one of a result whose reader may want its children.
-func (b *Batch) keepsNested(i int) bool {
-	return b.IsNested(i) && b.Nested(i).Nested.Formatted != nil
-}
-
 // detachNested returns a copy of a nested vector.
 func detachNested(v *Vec) *Vec {
 	d := v.Clone()

@@ -8,9 +8,9 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// Aggregates format only the nested values that they keep. A cast of their text gives them the same
-// values without children.
-func TestAggregatesOfChildrenGiveTheAnswersOfTheText(t *testing.T) {
+// Aggregates, sorts and limits keep the children of nested values. || gives them the same values as
+// texts.
+func TestOperatorsOnChildrenGiveTheAnswersOfTheText(t *testing.T) {
 	t.Parallel()
 	r := NewRand(*seed)
 	for _, nodes := range windowEngines(t, 200) {
@@ -29,6 +29,7 @@ func TestAggregatesOfChildrenGiveTheAnswersOfTheText(t *testing.T) {
 			text := fmt.Sprintf("(SELECT id, i, %s::VARCHAR || '' AS x FROM n)", x)
 			for _, query := range []string{
 				"SELECT i, COUNT(x), ANY_VALUE(x), ARG_MAX(x, id % 7), LAST(x) FROM @ GROUP BY i ORDER BY i",
+				"SELECT x, id FROM @ ORDER BY i DESC, id", "SELECT x FROM @ WHERE x IS NULL ORDER BY id", "SELECT x FROM @ LIMIT 150 OFFSET 9",
 				"SELECT i, LIST(x ORDER BY id DESC)::VARCHAR FROM @ GROUP BY i ORDER BY i",
 			} {
 				vary(nodes, r)
