@@ -1,0 +1,52 @@
+package objects
+
+import "math"
+
+// Sequence is the definition of a sequence, and how far its values are reserved.
+type Sequence struct {
+	Type                       string // smallint, integer or bigint
+	Start, Increment, Min, Max int64
+	Cycle                      bool
+	Table, Column              string // that own it, or ""; Table is a stored name
+
+	// Last is the last value that was reserved. Unless Called is set it is the next one instead.
+	Last   int64
+	Called bool
+	// Epoch changes whenever values that were reserved before must no longer be used.
+	Epoch string
+}
+
+// NewSequence returns a sequence that counts up from 1.
+func NewSequence() Sequence {
+	return Sequence{Type: "bigint", Start: 1, Increment: 1, Min: 1, Max: math.MaxInt64, Last: 1}
+}
+
+// Reserve reserves the next values, first, first + Increment and so on, and returns their number.
+// That is at most n, and 0 if the sequence has reached its end.
+func (q *Sequence) Reserve(n int64) (first, count int64) {
+	switch {
+	case !q.Called:
+	case q.remaining() > 0:
+		q.Last += q.Increment
+	case !q.Cycle:
+		return 0, 0
+	case q.Increment > 0:
+		q.Last = q.Min
+	default:
+		q.Last = q.Max
+	}
+	first, more := q.Last, int64(min(uint64(n-1), q.remaining()))
+	q.Last, q.Called = first+more*q.Increment, true
+	return first, more + 1
+}
+
+// remaining returns the number of values between Last and the end.
+func (q *Sequence) remaining() uint64 {
+	if q.Increment > 0 {
+		return uint64(q.Max-q.Last) / uint64(q.Increment)
+	}
+	return uint64(q.Last-q.Min) / uint64(-q.Increment)
+}
+
+// IdentitySequence returns the name of the sequence that stands for an identity column.
+func IdentitySequence(table, column string) string { return table + "_" + column + "_seq" }

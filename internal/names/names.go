@@ -1,0 +1,143 @@
+package names
+
+import "strings"
+
+const (
+	mark      = "\x1f" // no new name has it
+	separator = "." + mark
+
+	// Public is the schema that always exists. Main is another name for it.
+	Public, Main = "public", "main"
+	// Temp stands for the schema of a session's temporary tables, whose real name begins with it.
+	Temp = "pg_temp"
+)
+
+// IsValid reports whether a new object may have a name, which has no schema.
+func IsValid(own string) bool { return !strings.Contains(own, mark) }
+
+// IsPublic reports whether a schema is Public, Main or "".
+func IsPublic(schema string) bool {
+	return schema == "" || strings.EqualFold(schema, Public) || strings.EqualFold(schema, Main)
+}
+
+// IsTemp reports whether a schema is that of the temporary tables of some session.
+func IsTemp(schema string) bool { return strings.HasPrefix(schema, Temp+"_") }
+
+// SameSchema reports whether two names stand for one schema.
+func SameSchema(a, b string) bool { return strings.EqualFold(a, b) || IsPublic(a) && IsPublic(b) }
+
+// Qualified returns a name as it is written with a schema.
+func Qualified(schema, own string) string { return schema + separator + own }
+
+// Join returns the name under which an object of a schema is stored.
+func Join(schema, own string) string {
+	if IsPublic(schema) {
+		return own
+	}
+	return Qualified(schema, own)
+}
+
+// Split returns the schema of a name, or "" if it has none, and the rest.
+func Split(name string) (schema, own string) {
+	if schema, own, ok := strings.Cut(name, separator); ok {
+		return schema, own
+	}
+	return "", name
+}
+
+// SchemaOf returns the schema of a stored name.
+func SchemaOf(stored string) string {
+	_, name := KindOf(stored)
+	if schema, _ := Split(name); schema != "" {
+		return schema
+	}
+	return Public
+}
+
+// Own returns a name without its kind and its schema.
+func Own(name string) string {
+	_, name = KindOf(name)
+	_, own := Split(name)
+	return own
+}
+
+// Absolute returns a name that means the object with a stored name in any search path.
+func Absolute(stored string) string {
+	kind, name := KindOf(stored)
+	if !kind.HasSchema() || strings.Contains(name, separator) {
+		return stored
+	}
+	return kind.Of(Qualified(Public, name))
+}
+
+// Quote returns a name for SQL, with quote applied to its schema, if it has one, and to the rest.
+func Quote(name string, quote func(string) string) string {
+	schema, own := Split(name)
+	if schema == "" {
+		return quote(own)
+	}
+	return quote(schema) + "." + quote(own)
+}
+
+// Show returns a text with its names as users write them.
+func Show(text string) string {
+	if !strings.Contains(text, mark) {
+		return text
+	}
+	for _, k := range hidden {
+		text = strings.ReplaceAll(text, string(k), "")
+	}
+	parts := strings.Split(text, separator)
+	for i, part := range parts[:len(parts)-1] {
+		if at := strings.LastIndex(part, Temp+"_"); at >= 0 && !strings.Contains(part[at:], " ") {
+			parts[i] = part[:at]
+		} else {
+			parts[i] += "."
+		}
+	}
+	return strings.Join(parts, "")
+}
+
+// Kind is a kind of object, and the beginning of the stored names of such objects.
+type Kind string
+
+// The kinds. Macros and schemas are in no schema.
+const (
+	Table    Kind = "" // also a view
+	Macro    Kind = "macro" + mark
+	Schema   Kind = "schema" + mark
+	Sequence Kind = "sequence" + mark
+	Type     Kind = "type" + mark
+)
+
+var hidden = [...]Kind{Macro, Schema, Sequence, Type}
+
+// KindOf returns the kind of a name, and the rest of it.
+func KindOf(name string) (_ Kind, rest string) {
+	for _, k := range hidden {
+		if rest, ok := strings.CutPrefix(name, string(k)); ok {
+			return k, rest
+		}
+	}
+	return Table, name
+}
+
+// Of returns the name of an object of the kind k.
+func (k Kind) Of(name string) string { return string(k) + name }
+
+// Has reports whether a name is of the kind k.
+func (k Kind) Has(name string) bool {
+	own, _ := KindOf(name)
+	return own == k
+}
+
+// HasSchema reports whether objects of the kind k belong to a schema.
+func (k Kind) HasSchema() bool { return k != Macro && k != Schema }
+
+// String returns the word for k in SQL, in lower case.
+func (k Kind) String() string {
+	if k == Table {
+		return "table"
+	}
+	return strings.TrimSuffix(string(k), mark)
+}
