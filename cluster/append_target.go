@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -145,6 +146,7 @@ func (w *Writer) fits(t *Table) bool {
 // constraints is the part of a Schema that decides which rows an append writes.
 type constraints struct {
 	enforced bool
+	strict   bool
 	keys     []UniqueKey
 	columns  []Column // those with a constraint or a default
 }
@@ -154,7 +156,7 @@ func constraintsOf(s *Schema) (all constraints) {
 	if s == nil {
 		return all
 	}
-	all.enforced, all.keys = s.Enforced, append(all.keys, s.Keys...)
+	all.enforced, all.strict, all.keys = s.Enforced, storage.ChecksRows(s), append(all.keys, s.Keys...)
 	for col, c := range s.Columns {
 		if c.NotNull || c.Default != "" || c.Identity != NoIdentity {
 			all.columns = append(all.columns, Column{ID: col, NotNull: c.NotNull, Default: c.Default, Identity: c.Identity})

@@ -138,10 +138,11 @@ func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) 
 // of deleted rows.
 func (t *Table) Logged() bool { return t.state() != nil }
 
-// Retaining calls f, which makes a table with the schema s. If that has retention, it does so in a
-// transaction. So all such tables are in the log, where they are found without being opened.
+// Retaining calls f, which makes a table with the schema s. If that has retention or comments, or
+// is strict, it does so in a transaction. So all such tables are in the log, where they are found
+// without being opened.
 func (n *Node) Retaining(ctx context.Context, s *Schema, f func(context.Context) error) error {
-	if s.Retain == "" || n.txOf(ctx) != nil {
+	if !staysInLog(s) || n.txOf(ctx) != nil {
 		return f(ctx)
 	}
 	tx := n.Begin()

@@ -1,6 +1,10 @@
 package cluster
 
-import "context"
+import (
+	"context"
+	"slices"
+	"strings"
+)
 
 // BaseID returns the id of the table, which is the same in all its versions. A table that replaces
 // it has another one.
@@ -12,22 +16,58 @@ type Listed struct {
 }
 
 // List returns all tables, sorted by name. It opens none.
-func (m Snapshot) List() []Listed {
-	names := m.Tables()
-	all := make([]Listed, len(names))
+func (m Snapshot) List() []Listed { return m.ListOnly(func(string) bool { return true }) }
+
+// ListOnly is List for the names that keep accepts.
+func (m Snapshot) ListOnly(keep func(name string) bool) []Listed {
+	var all []Listed
+	for name := range m.ids {
+		if _, changed := m.changed[name]; !changed && keep(name) && m.Has(name) {
+			all = append(all, m.Lookup(name))
+		}
+	}
+	for name := range m.changed {
+		if keep(name) && m.Has(name) {
+			all = append(all, m.Lookup(name))
+		}
+	}
+	slices.SortFunc(all, func(a, b Listed) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Lookup returns what List has for a name, or the zero value.
+func (m Snapshot) Lookup(name string) Listed {
+	if !m.Has(name) {
+		return Listed{}
+	}
 	m.node.mu.RLock()
 	defer m.node.mu.RUnlock()
-	for i, name := range names {
-		state, ids := m.changedVersion(name)
-		l := Listed{Name: name, BaseID: m.ids[name], ID: versionID(state, ids)}
-		if state != nil {
-			l.BaseID, l.View = state.ID, state.View
-		} else if s := m.node.tables[l.BaseID]; s != nil {
-			l.View = s.view
-		}
-		all[i] = l
+	state, ids := m.changedVersion(name)
+	l := Listed{Name: name, BaseID: m.ids[name], ID: versionID(state, ids)}
+	if state != nil {
+		l.BaseID, l.View = state.ID, state.View
+	} else if s := m.node.tables[l.BaseID]; s != nil {
+		l.View = s.view
 	}
-	return all
+	return l
+}
+
+// Strict yields the names and schemas of the strict tables, in no order. It opens none. The caller
+// must not change the schemas.
+func (m Snapshot) Strict(yield func(name string, s *Schema) bool) {
+	for id, state := range m.logged {
+		if !state.Schema.Strict || m.ids[state.Name] != id {
+			continue
+		}
+		if _, changed := m.changed[state.Name]; !changed && !yield(state.Name, state.Schema) {
+			return
+		}
+	}
+	for name, c := range m.changed {
+		if c != nil && c.Schema.Strict && !yield(name, c.Schema) {
+			return
+		}
+	}
 }
 
 // Peek is like Table, but a transaction does not conflict with later changes of the table.

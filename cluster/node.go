@@ -70,6 +70,7 @@ type Node struct {
 	underReplicated underReplicated
 
 	checkKeys     KeyCheck
+	checkRows     RowCheck
 	births        atomic.Uint64 // counts the stored pieces
 	hooks         Hooks
 	group         atomic.Pointer[consensus.Group] // nil unless it has joined, and can replicate the log

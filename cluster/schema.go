@@ -13,6 +13,7 @@ import (
 
 // Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
 // or only declared, the NextIdentity, and for how long rows are retained (Retain, RetainBy).
+// A Strict table also enforces its declared types, Checks, ForeignKeys and unique Indexes.
 type Schema = storage.Schema
 
 // Column is a column of a Schema. Its ID is never used again in the table. Default is an expression
@@ -21,6 +22,15 @@ type Column = storage.Column
 
 // UniqueKey is a PRIMARY KEY, a UNIQUE constraint or a unique index, by the names of its Columns.
 type UniqueKey = storage.UniqueKey
+
+// Check is a CHECK constraint, whose Condition is an expression in a Dialect of SQL.
+type Check = storage.Check
+
+// ForeignKey says that the values of its Columns are among the Referenced ones of a Table.
+type ForeignKey = storage.ForeignKey
+
+// Index is the definition of an index that is no UniqueKey. Its Keys are expressions in SQL.
+type Index = storage.Index
 
 // Identity says whether a column generates its values.
 type Identity = storage.Identity
@@ -153,17 +163,23 @@ func chunksOfPiece(p *Table, piece *storage.Piece) []storage.Chunk {
 
 // isConstrained reports whether s says more than the names and types of columns. s may be nil.
 func isConstrained(s *Schema) bool {
-	return s != nil && (s.Enforced || len(s.Keys) > 0 || s.Retain != "" ||
+	return s != nil && (s.Enforced || len(s.Keys) > 0 || staysInLog(s) ||
 		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.NotNull || c.Default != "" || c.Identity != NoIdentity }))
 }
 
+// staysInLog reports whether a table must be in the log from the start. There it is found without
+// being opened, and keeps older releases away.
+func staysInLog(s *Schema) bool { return s.Retain != "" || storage.IsExtended(s) }
+
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
 func needsTx(s *Schema) bool {
-	return s != nil && (len(storage.EnforcedKeys(s)) > 0 || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
+	return s != nil && (len(storage.EnforcedKeys(s)) > 0 || storage.ChecksRows(s) ||
+		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
 }
 
 // AppendsNeedTx reports whether each append to the table takes its lock, because it has an enforced
-// key or an identity column. Outside a transaction, Writer.Commit then begins one.
+// key, an identity column, or is strict and has something to check. Outside a transaction,
+// Writer.Commit then begins one.
 func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by
@@ -197,6 +213,13 @@ type KeyCheck func(ctx context.Context, t *Table, firstChunk int, keys []UniqueK
 // SetKeyCheck sets the function that checks each append to a table with enforced keys. Without one,
 // these are refused. Call it before the first.
 func (n *Node) SetKeyCheck(f KeyCheck) { n.checkKeys = f }
+
+// RowCheck returns an error that wraps ErrConstraint if a row of the strict table t, from the chunk
+// firstChunk on, violates its schema. ctx has the transaction that has appended the rows.
+type RowCheck func(ctx context.Context, t *Table, firstChunk int) error
+
+// SetRowCheck is SetKeyCheck for what else a strict table enforces.
+func (n *Node) SetRowCheck(f RowCheck) { n.checkRows = f }
 
 // checkNotNull returns an error if the rows of a manifest have a NULL where w allows none.
 func (w *Writer) checkNotNull(m *storage.Manifest) error {

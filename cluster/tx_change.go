@@ -321,8 +321,8 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 	if errors.Is(err, ErrNoTable) {
 		return ErrReplaced
 	}
-	if err == nil && len(w.keys) > 0 {
-		err = tx.checkKeys(ctx, w.name, first, w.keys)
+	if err == nil && (len(w.keys) > 0 || storage.ChecksRows(w.schema)) {
+		err = tx.checkRows(ctx, w, first)
 	}
 	if err == nil {
 		err = tx.mergePending(ctx, w.name)
@@ -333,16 +333,26 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 	return err
 }
 
-func (tx *Tx) checkKeys(ctx context.Context, name string, firstChunk int, keys []UniqueKey) error {
-	if tx.node.checkKeys == nil {
+// checkRows checks the rows that w has appended to its table, from firstChunk on.
+func (tx *Tx) checkRows(ctx context.Context, w *Writer, firstChunk int) error {
+	n, strict := tx.node, storage.ChecksRows(w.schema)
+	if len(w.keys) > 0 && n.checkKeys == nil {
 		return errors.New("the table has enforced keys, which only package engine can check")
+	} else if strict && n.checkRows == nil {
+		return errors.New("the table is strict, which only package engine can check")
 	}
-	t, err := tx.snapshot().unobserved().Table(ctx, name)
+	t, err := tx.snapshot().unobserved().Table(ctx, w.name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	return tx.node.checkKeys(ctx, t, firstChunk, keys)
+	if strict {
+		err = n.checkRows(tx.Context(ctx), t, firstChunk)
+	}
+	if err == nil && len(w.keys) > 0 {
+		err = n.checkKeys(ctx, t, firstChunk, w.keys)
+	}
+	return err
 }
 
 // appendAlone is Tx.append in a transaction of its own.

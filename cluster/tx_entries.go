@@ -59,7 +59,7 @@ func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error
 		return c, nil
 	case tx.isLegacy():
 		return c, tx.checkLegacy(now, c)
-	case c.from == "" && c.state.Schema.Retain != "", c.from != "" && (c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to)):
+	case c.from == "" && staysInLog(c.state.Schema), c.from != "" && (c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to)):
 		return c, tx.logError()
 	}
 	return c, nil

@@ -90,6 +90,8 @@ func checkShared(name string, s *Schema) error {
 		return nil
 	case slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }):
 		what = "an identity column"
+	case storage.IsExtended(s):
+		what = "strict types or comments"
 	case needsTx(s):
 		what = "an enforced key"
 	case s.Retain != "":

@@ -18,6 +18,38 @@ type Schema struct {
 	// Retain is an interval such as "30 days", or "". Rows are deleted when the time in the column
 	// RetainBy is older.
 	Retain, RetainBy string
+
+	// Strict means that values must fit their declared types, and rows the Checks, ForeignKeys and
+	// unique Indexes. Other tables have none of these.
+	Strict      bool
+	Checks      []Check
+	ForeignKeys []ForeignKey
+	Indexes     []Index
+	Comment     string
+}
+
+// Check is a CHECK constraint.
+type Check struct {
+	Name               string
+	Dialect, Condition string // an expression in SQL
+}
+
+// ForeignKey is a FOREIGN KEY constraint.
+type ForeignKey struct {
+	Name                 string
+	Columns              []string
+	Table                string   // to which it refers
+	Referenced           []string // the columns of a key there
+	OnDelete, OnUpdate   string   // such as CASCADE, or "" for NO ACTION
+	Deferrable, Deferred bool
+}
+
+// Index is an index that is no UniqueKey. Only its definition is stored.
+type Index struct {
+	Name, Dialect string
+	Keys          []string // expressions in SQL
+	Where         string   // a condition, or ""
+	Unique        bool
 }
 
 // Column is a column of a Schema.
@@ -33,6 +65,7 @@ type Column struct {
 	// IdentityStart is the value with which an identity column begins and restarts. Less than 2
 	// means 1.
 	IdentityStart int64
+	Comment       string
 }
 
 // Identity says whether a column generates its values.
@@ -51,6 +84,7 @@ type UniqueKey struct {
 	Columns   []string
 	Primary   bool
 	Unchecked bool // it is only declared, even if the schema is Enforced
+	IsIndex   bool // CREATE UNIQUE INDEX has made it; only a Strict table remembers that
 }
 
 // EnforcedKeys returns the keys that rows must obey.
@@ -64,5 +98,27 @@ func CloneSchema(s Schema) Schema {
 	for i := range s.Keys {
 		s.Keys[i].Columns = slices.Clone(s.Keys[i].Columns)
 	}
+	s.Checks, s.ForeignKeys, s.Indexes = slices.Clone(s.Checks), slices.Clone(s.ForeignKeys), slices.Clone(s.Indexes)
+	for i := range s.ForeignKeys {
+		k := &s.ForeignKeys[i]
+		k.Columns, k.Referenced = slices.Clone(k.Columns), slices.Clone(k.Referenced)
+	}
+	for i := range s.Indexes {
+		s.Indexes[i].Keys = slices.Clone(s.Indexes[i].Keys)
+	}
 	return s
+}
+
+// IsExtended reports whether s is strict or has comments, which releases without a replicated log
+// cannot read.
+func IsExtended(s *Schema) bool {
+	return s.Strict || s.Comment != "" || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Comment != "" })
+}
+
+// ChecksRows reports whether new rows may violate more than the keys and NOT NULL of s, which may
+// be nil.
+func ChecksRows(s *Schema) bool {
+	return s != nil && s.Strict && (len(s.Checks) > 0 || len(s.ForeignKeys) > 0 ||
+		slices.ContainsFunc(s.Indexes, func(x Index) bool { return x.Unique }) ||
+		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Declared.Name != "" || c.Declared.Kind != collate.Kind{} }))
 }

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
 
 	"github.com/eau2db/eau2/column"
@@ -48,8 +49,65 @@ func appendSchema(b []byte, s *Schema) []byte {
 		}
 		return b
 	})
-	b = binary.AppendVarint(codec.AppendFlag(b, s.Enforced), s.NextIdentity)
-	return codec.AppendText(codec.AppendText(b, s.Retain), s.RetainBy)
+	b = codec.AppendFlag(b, s.Enforced)
+	extended := IsExtended(s)
+	if extended {
+		b[len(b)-1] |= 2
+	}
+	b = codec.AppendText(codec.AppendText(binary.AppendVarint(b, s.NextIdentity), s.Retain), s.RetainBy)
+	if extended {
+		b = appendExtension(b, s)
+	}
+	return b
+}
+
+func appendTexts(b []byte, texts ...string) []byte {
+	for _, text := range texts {
+		b = codec.AppendText(b, text)
+	}
+	return b
+}
+
+// appendExtension appends what only a schema has for which IsExtended holds.
+func appendExtension(b []byte, s *Schema) []byte {
+	b = codec.AppendText(codec.AppendFlag(b, s.Strict), s.Comment)
+	for _, c := range s.Columns {
+		b = codec.AppendText(b, c.Comment)
+	}
+	for _, k := range s.Keys {
+		b = codec.AppendFlag(b, k.IsIndex)
+	}
+	b = appendList(b, s.Checks, func(b []byte, c Check) []byte { return appendTexts(b, c.Name, c.Dialect, c.Condition) })
+	b = appendList(b, s.ForeignKeys, func(b []byte, k ForeignKey) []byte {
+		b = appendTexts(b, k.Name, k.Table, k.OnDelete, k.OnUpdate)
+		b = appendList(appendList(b, k.Columns, codec.AppendText), k.Referenced, codec.AppendText)
+		return codec.AppendFlag(codec.AppendFlag(b, k.Deferrable), k.Deferred)
+	})
+	return appendList(b, s.Indexes, func(b []byte, x Index) []byte {
+		return codec.AppendFlag(appendList(appendTexts(b, x.Name, x.Dialect, x.Where), x.Keys, codec.AppendText), x.Unique)
+	})
+}
+
+// extension reads what appendExtension wrote.
+func (r *manifestReader) extension(s *Schema) {
+	texts := func() []string { return readList(&r.Reader, r.Text) }
+	s.Strict, s.Comment = r.Flag(), r.Text()
+	for i := range s.Columns {
+		s.Columns[i].Comment = r.Text()
+	}
+	for i := range s.Keys {
+		s.Keys[i].IsIndex = r.Flag()
+	}
+	s.Checks = readList(&r.Reader, func() Check { return Check{Name: r.Text(), Dialect: r.Text(), Condition: r.Text()} })
+	s.ForeignKeys = readList(&r.Reader, func() ForeignKey {
+		return ForeignKey{Name: r.Text(), Table: r.Text(), OnDelete: r.Text(), OnUpdate: r.Text(), Columns: texts(), Referenced: texts(), Deferrable: r.Flag(), Deferred: r.Flag()}
+	})
+	s.Indexes = readList(&r.Reader, func() Index {
+		return Index{Name: r.Text(), Dialect: r.Text(), Where: r.Text(), Keys: texts(), Unique: r.Flag()}
+	})
+	if !IsExtended(s) {
+		r.Fail(errors.New("the extension of a schema is empty"))
+	}
 }
 
 // storedFill returns the value that is stored as the Fill of c. No row is older than an identity
@@ -63,14 +121,19 @@ func storedFill(c Column) column.Value {
 
 // schema reads what appendSchema wrote.
 func (r *manifestReader) schema() *Schema {
-	return &Schema{
+	s := &Schema{
 		Columns: readList(&r.Reader, r.schemaColumn),
 		Keys: readList(&r.Reader, func() UniqueKey {
 			name, columns, flags := r.Text(), readList(&r.Reader, r.Text), r.Count(3)
 			return UniqueKey{Name: name, Columns: columns, Primary: flags&1 != 0, Unchecked: flags&2 != 0}
 		}),
-		Enforced: r.Flag(), NextIdentity: r.Varint(), Retain: r.Text(), RetainBy: r.Text(),
 	}
+	flags := r.Count(3)
+	s.Enforced, s.NextIdentity, s.Retain, s.RetainBy = flags&1 != 0, r.Varint(), r.Text(), r.Text()
+	if flags&2 != 0 {
+		r.extension(s)
+	}
+	return s
 }
 
 func (r *manifestReader) schemaColumn() Column {
