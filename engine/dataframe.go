@@ -92,7 +92,7 @@ func (d *DataFrame) Select(exprs ...Expr) *DataFrame {
 		if err != nil {
 			return nil, fmt.Errorf("Select: %w", err)
 		}
-		return &plan.Project{Input: in, Exprs: bound, Names: names(exprs)}, nil
+		return &plan.Project{Input: in, Exprs: bound, Names: namesOf(exprs)}, nil
 	})
 }
 
@@ -243,7 +243,7 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 		if err != nil {
 			return nil, fmt.Errorf("GroupBy: %w", err)
 		}
-		n := &plan.Aggregate{Input: in, Keys: keys, Names: names(g.keys)}
+		n := &plan.Aggregate{Input: in, Keys: keys, Names: namesOf(g.keys)}
 		several := 0 // aggregates that give several rows a group
 		for _, a := range aggs {
 			b, err := a.to(columnsOf(in))
@@ -266,7 +266,7 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 	})
 }
 
-func names(es []Expr) []string {
+func namesOf(es []Expr) []string {
 	n := make([]string, len(es))
 	for i, e := range es {
 		n[i] = e.name

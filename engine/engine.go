@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -54,6 +55,10 @@ type Options struct {
 	Times bool
 	// Constraints makes new tables enforce their keys and NOT NULL, as SET constraints = true does.
 	Constraints bool
+	// Strict is SET strict = true: new tables enforce their declared types and all constraints, a CAST
+	// that fails is an error, results and files get real types as with Typed, and TEMPORARY tables end
+	// with their session. It is also the default for the clients of a node.
+	Strict bool
 
 	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
 	// been read or closed. It is called concurrently. It may be nil.
@@ -144,7 +149,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql and postgres", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints}})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints, Strict: o.Strict}})
 	if err != nil {
 		return nil, err
 	}
@@ -201,7 +206,14 @@ type TableInfo struct {
 	Problem string // describes any damage, or is ""; the fields above omit what could not be read
 }
 
-// Tables lists the tables by name.
+// Name returns the name by which the methods of this package know a table of a schema. They never
+// split a name at its dots. Tables lists such names; SQL has them as schema.table.
+func Name(schema, table string) string { return names.Join(schema, table) }
+
+// SplitName undoes Name. The schema of a name without one is "public".
+func SplitName(name string) (schema, table string) { return names.SchemaOf(name), names.Own(name) }
+
+// Tables lists the tables of all schemas by name.
 func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 	ctx, end, err := e.begin(ctx)
 	if err != nil {
@@ -211,7 +223,7 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 	var infos []TableInfo
 	ctx, session := e.core.Session().Detach(ctx)
 	err = session.Tx.Do(ctx, func(ctx context.Context) error {
-		for _, t := range e.core.Tables(ctx) {
+		for _, t := range session.Tables(ctx) {
 			infos = append(infos, TableInfo(t))
 		}
 		return ctx.Err()

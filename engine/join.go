@@ -111,7 +111,7 @@ func (d *DataFrame) join(method string, o *DataFrame, n plan.Join, on []any) *Da
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", method, err)
 		}
-		return &plan.Project{Input: &n, Exprs: columns, Names: names(shown)}, nil
+		return &plan.Project{Input: &n, Exprs: columns, Names: namesOf(shown)}, nil
 	})
 }
 

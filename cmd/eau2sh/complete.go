@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // maxCandidates is the number of completions that are shown at once.
@@ -153,6 +154,11 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	switch {
 	case qualifier != "":
 		c.addColumns(mentioned(append(files, tables...), qualifier, text+word+after))
+		for _, t := range tables {
+			if names.SameSchema(names.SchemaOf(t.Name), qualifier) {
+				c.addName(names.Own(t.Name), " ")
+			}
+		}
 	case slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM":
 		c.addTables(tables)
 	case quote != "":
@@ -227,7 +233,11 @@ func (c *collector) addName(name, after string) {
 
 func (c *collector) addTables(tables []engine.TableInfo) {
 	for _, t := range tables {
-		c.addName(t.Name, " ")
+		if schema := names.SchemaOf(t.Name); schema != names.Public && !names.IsTemp(schema) {
+			c.addName(schema, ".")
+		} else {
+			c.addName(names.Own(t.Name), " ")
+		}
 	}
 }
 
@@ -279,10 +289,11 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 	}
 	var named []engine.TableInfo
 	for _, t := range tables {
-		if qualifier != "" && (strings.EqualFold(t.Name, qualifier) || hasAlias(text, t.Name, qualifier)) {
+		name := names.Own(t.Name)
+		if qualifier != "" && (strings.EqualFold(name, qualifier) || hasAlias(text, name, qualifier)) {
 			return []engine.TableInfo{t}
 		}
-		if words[strings.ToLower(t.Name)] || !isPlainName(t.Name) && (strings.Contains(text, "`"+t.Name+"`") || strings.Contains(text, `"`+t.Name+`"`) || strings.Contains(text, "'"+t.Name+"'")) {
+		if words[strings.ToLower(name)] || !isPlainName(name) && (strings.Contains(text, "`"+name+"`") || strings.Contains(text, `"`+name+`"`) || strings.Contains(text, "'"+name+"'")) {
 			named = append(named, t)
 		}
 	}
@@ -342,7 +353,7 @@ func (sh *shell) dotCandidates(before string) (word string, found []candidate) {
 	case "schema", "tables", "histogram":
 		tables, _ := sh.session.Tables(ctx)
 		for _, t := range tables {
-			c.add(t.Name, "")
+			c.add(names.Show(t.Name), "")
 		}
 	case "functions":
 		functions, _ := sh.session.Functions(ctx)

@@ -80,8 +80,15 @@ func (n *node) open(ctx context.Context, o engine.Options) (session, error) {
 	if err != nil {
 		return nil, err
 	}
+	var settings []string
 	if o.Dialect != "" {
-		if _, err := client.Exec(ctx, "SET dialect = "+o.Dialect); err != nil {
+		settings = append(settings, "dialect = "+o.Dialect)
+	}
+	if o.Strict {
+		settings = append(settings, "strict = true")
+	}
+	for _, setting := range settings {
+		if _, err := client.Exec(ctx, "SET "+setting); err != nil {
 			client.Close()
 			return nil, err
 		}

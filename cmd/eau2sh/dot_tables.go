@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 func (sh *shell) dotTables(ctx context.Context, pattern string) error {
@@ -15,17 +16,17 @@ func (sh *shell) dotTables(ctx context.Context, pattern string) error {
 		return err
 	}
 	list := newList("table STRING", "rows INT", "columns INT", "bytes INT")
-	tables = slices.DeleteFunc(slices.Clone(tables), func(t engine.TableInfo) bool { return !matches(pattern, t.Name) })
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t engine.TableInfo) bool { return !matches(pattern, names.Show(t.Name)) })
 	for _, t := range tables {
 		if t.Problem != "" {
 			sh.note("warning: " + t.Problem)
 		}
 		if t.Problem != "" && t.Columns == nil {
 			null := engine.Value{Type: engine.Int}
-			list.add(stringOf(t.Name), null, null, null)
+			list.add(stringOf(names.Show(t.Name)), null, null, null)
 			continue
 		}
-		list.add(stringOf(t.Name), intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
+		list.add(stringOf(names.Show(t.Name)), intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
 	}
 	if len(list.rows) == 0 && sh.interactive {
 		sh.note("no tables; LOAD 'file.sor' INTO t makes one")
@@ -58,9 +59,9 @@ func (sh *shell) overview(ctx context.Context, tables []engine.TableInfo) *list 
 			columns[i] = c.Name + " " + columns[i]
 		}
 		if more := len(columns) - overviewColumns; more > 1 && len(tables) > 1 {
-			columns = append(columns[:overviewColumns], fmt.Sprintf("and %d more: .schema %s", more, t.Name))
+			columns = append(columns[:overviewColumns], fmt.Sprintf("and %d more: .schema %s", more, names.Show(t.Name)))
 		}
-		l.add(stringOf(t.Name), stringOf(fmt.Sprintf("%*s", digits, rows)), stringOf(fmt.Sprintf("%7s", size)), stringOf(strings.Join(columns, ", ")))
+		l.add(stringOf(names.Show(t.Name)), stringOf(fmt.Sprintf("%*s", digits, rows)), stringOf(fmt.Sprintf("%7s", size)), stringOf(strings.Join(columns, ", ")))
 	}
 	return l
 }
@@ -75,7 +76,7 @@ func (sh *shell) drawsTable() bool {
 // can be read.
 func (sh *shell) columnTypes(ctx context.Context, t engine.TableInfo) (types []string) {
 	if sh.drawsTable() {
-		if rows, err := sh.session.Query(ctx, "SELECT * FROM "+quoteName(t.Name)+" LIMIT 0"); err == nil {
+		if rows, err := sh.session.Query(ctx, "SELECT * FROM "+quoteName(names.Absolute(t.Name))+" LIMIT 0"); err == nil {
 			defer rows.Close()
 			if len(rows.Columns()) == len(t.Columns) {
 				return logicalTypes(rows)
@@ -95,18 +96,18 @@ func (sh *shell) dotSchema(ctx context.Context, name string) error {
 	}
 	name = strings.Trim(name, "`")
 	list := newList("table STRING", "column STRING", "type STRING")
-	var names []string
+	var known []string
 	for _, t := range tables {
-		names = append(names, t.Name)
-		if name != "" && !strings.EqualFold(name, t.Name) {
+		known = append(known, names.Show(t.Name))
+		if name != "" && !strings.EqualFold(name, names.Show(t.Name)) {
 			continue
 		}
 		for i, typ := range sh.columnTypes(ctx, t) {
-			list.add(stringOf(t.Name), stringOf(t.Columns[i].Name), stringOf(typ))
+			list.add(stringOf(names.Show(t.Name)), stringOf(t.Columns[i].Name), stringOf(typ))
 		}
 	}
 	if name != "" && len(list.rows) == 0 {
-		return fmt.Errorf("unknown table %s%s", name, suggest(name, names))
+		return fmt.Errorf("unknown table %s%s", name, suggest(name, known))
 	}
 	return sh.showList(ctx, list)
 }

@@ -119,7 +119,7 @@ func (m mcpServer) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{
 	}
 	var b strings.Builder
 	for _, t := range tables {
-		fmt.Fprintf(&b, "%s (%d rows):", quoteName(t.Name), t.Rows)
+		fmt.Fprintf(&b, "%s (%d rows):", quoteTable(t.Name), t.Rows)
 		for i, c := range t.Columns {
 			if i > 0 {
 				b.WriteByte(',')

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -170,7 +171,17 @@ func quoteString(s string) string {
 }
 
 // quoteName returns a name as a statement needs it, in quotes if necessary.
-func quoteName(name string) string {
+func quoteName(name string) string { return names.Quote(name, quotePart) }
+
+// quoteTable is quoteName for the name of a table in a list. A temporary one needs no schema.
+func quoteTable(name string) string {
+	if names.IsTemp(names.SchemaOf(name)) {
+		name = names.Own(name)
+	}
+	return quoteName(name)
+}
+
+func quotePart(name string) string {
 	if isPlainName(name) && !isKeyword(name) {
 		return name
 	}

@@ -122,6 +122,7 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	strictFlag(f, &o.engine)
 	f.StringVar(&o.certFile, "tls-cert", "", "`FILE` with this node's certificate; clients must use TLS")
 	f.StringVar(&o.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
 	f.StringVar(&o.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")

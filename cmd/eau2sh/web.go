@@ -145,7 +145,7 @@ func (w *webShell) Remember(script string) {
 
 func (w *webShell) Keywords() []string           { return slices.Collect(maps.Keys(keywordStyles())) }
 func (w *webShell) Arguments(text string) []any  { return w.sh.arguments(text) }
-func (w *webShell) QuoteName(name string) string { return quoteName(name) }
+func (w *webShell) QuoteName(name string) string { return quoteTable(name) }
 
 func (w *webShell) Volatile(query string) bool { return traitsOf(statement{text: query}).volatile }
 

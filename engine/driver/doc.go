@@ -11,6 +11,7 @@
 //	db, err := sql.Open("eau2", "eau2://host:3282?token-file=token&tls-ca=ca.pem")
 //
 // Options have the names and meanings of eau2sh's flags. In their values, %26 is & and %25 is %.
+// strict=true is SET strict = true, and includes typed=true.
 // constraints=true is SET constraints = true. With multi-statements=true, Exec without arguments
 // runs a script.
 //

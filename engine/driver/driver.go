@@ -89,7 +89,11 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 			return nil, err
 		}
 		db := client.(engine.DB)
-		for _, set := range []string{"dialect = " + cmp.Or(c.source.dialect, "standard"), "constraints = " + strconv.FormatBool(c.source.engine.Constraints)} {
+		settings := []string{"dialect = " + cmp.Or(c.source.dialect, "standard"), "constraints = " + strconv.FormatBool(c.source.engine.Constraints)}
+		if c.source.engine.Strict {
+			settings = append(settings, "strict = true")
+		}
+		for _, set := range settings {
 			if _, err := db.Exec(statement.Trusted(ctx), "SET "+set); err != nil {
 				return nil, errors.Join(err, db.Close())
 			}

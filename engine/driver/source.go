@@ -15,7 +15,7 @@ import (
 
 // source is a data source, read from its name.
 type source struct {
-	engine            engine.Options // with nodes, only Constraints is set
+	engine            engine.Options // with nodes, only Constraints and Strict are set
 	nodes             string         // HOST:PORT,…
 	times, typed      bool           // see format.TypingOf
 	scripts           bool           // Exec takes several statements
@@ -28,6 +28,7 @@ type setters map[string]func(value string) error
 
 // parseSource reads a data source name, as sql.Open takes it.
 func parseSource(name string) (s source, err error) {
+	defer func() { s.typed = s.typed || s.engine.Strict }()
 	if node, ok := strings.CutPrefix(name, "eau2://"); ok {
 		var options string
 		s.nodes, options, _ = strings.Cut(node, "?")
@@ -38,7 +39,7 @@ func parseSource(name string) (s source, err error) {
 		}
 		err = setters{
 			"constraints": flag(&s.engine.Constraints), "dialect": dialect(&s.dialect), "multi-statements": flag(&s.scripts),
-			"times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile),
+			"strict": flag(&s.engine.Strict), "times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile),
 		}.parse(options)
 		return s, err
 	}
@@ -60,6 +61,7 @@ func parseSource(name string) (s source, err error) {
 		"constraints":      flag(&s.engine.Constraints),
 		"multi-statements": flag(&s.scripts),
 		"read-only":        flag(&s.engine.ReadOnly),
+		"strict":           flag(&s.engine.Strict),
 		"times":            flag(&s.times),
 		"typed":            flag(&s.typed),
 	}.parse(name)

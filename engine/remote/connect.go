@@ -226,6 +226,10 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	}
 	dialect := c.session.Settings().Dialect
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints, Digits: true}
+	q.SearchPath, q.ReadOnly = c.session.Settings().SearchPath, statement.IsReadOnly(ctx)
+	if strict := c.session.Settings().Strict; strict || c.session.Changed("strict") {
+		q.Strict = &strict
+	}
 	if dialect == sql.Postgres {
 		q.Postgres = q.Text
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // GetFlightInfoTables tells the client how to fetch the list of tables.
@@ -28,7 +29,7 @@ func tablesSchema(r flightsql.GetTables) *arrow.Schema {
 	return schema_ref.Tables
 }
 
-// DoGetTables returns the tables. They have no catalog and no schema.
+// DoGetTables returns the tables. They have no catalog, and those of public no schema.
 func (f *flightSQL) DoGetTables(ctx context.Context, r flightsql.GetTables) (*arrow.Schema, <-chan flight.StreamChunk, error) {
 	if err := f.WaitReady(ctx); err != nil {
 		return nil, nil, err
@@ -37,17 +38,22 @@ func (f *flightSQL) DoGetTables(ctx context.Context, r flightsql.GetTables) (*ar
 	defer b.Release()
 	var records []arrow.RecordBatch
 	bytes := 0
-	for _, t := range f.Core.Tables(ctx) {
+	for _, t := range f.conn(ctx).Tables(ctx) {
 		kind := tableType
 		if t.View != "" {
 			kind = viewType
 		}
-		if !wanted(r, t.Name, kind) {
+		schema, own := names.Split(t.Name)
+		if !wanted(r, schema, own, kind) {
 			continue
 		}
 		b.Field(0).AppendNull()
-		b.Field(1).AppendNull()
-		b.Field(2).(*array.StringBuilder).Append(t.Name)
+		if schema == "" {
+			b.Field(1).AppendNull()
+		} else {
+			b.Field(1).(*array.StringBuilder).Append(schema)
+		}
+		b.Field(2).(*array.StringBuilder).Append(own)
 		b.Field(3).(*array.StringBuilder).Append(kind)
 		if r.GetIncludeSchema() {
 			schema := flight.SerializeSchema(format.ArrowSchema(t.Columns), memory.DefaultAllocator)
@@ -61,9 +67,11 @@ func (f *flightSQL) DoGetTables(ctx context.Context, r flightsql.GetTables) (*ar
 	return ready(append(records, b.NewRecordBatch())...)
 }
 
-// wanted reports whether the client wants to see a table of that name and type.
-func wanted(r flightsql.GetTables, name, kind string) bool {
-	if !unnamed(r.GetCatalog(), r.GetDBSchemaFilterPattern()) {
+// wanted reports whether the client wants to see a table of that schema, name and type.
+func wanted(r flightsql.GetTables, schema, name, kind string) bool {
+	if schemas := r.GetDBSchemaFilterPattern(); schema == "" && !unnamed(r.GetCatalog(), schemas) {
+		return false
+	} else if schema != "" && (!unnamed(r.GetCatalog(), nil) || schemas != nil && (*schemas == "" || !match.Name(*schemas, schema))) {
 		return false
 	}
 	if kinds := r.GetTableTypes(); len(kinds) > 0 && !slices.Contains(kinds, kind) {

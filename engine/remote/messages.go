@@ -42,6 +42,9 @@ type query struct {
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
 
 	Constraints bool   `json:"constraints,omitempty"` // the setting
+	Strict      *bool  `json:"strict,omitempty"`      // likewise; nil leaves it to the node
+	SearchPath  string `json:"search_path,omitempty"` // likewise
+	ReadOnly    bool   `json:"read_only,omitempty"`   // the node must not let the statement write
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	suffix      string // of the name of the call; see Client.forward
 }

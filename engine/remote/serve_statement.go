@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,7 +34,8 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
 		return q, nil, nil, release, err
 	}
-	session.Defaults.Constraints = q.Constraints
+	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
+	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
 	if q.MySQL {
 		session.Defaults.Dialect = sql.MySQL
 	} else if q.Postgres != nil {
@@ -240,7 +242,7 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 		if len(request) > 0 {
 			reply, err = json.Marshal(s.Core.Stored(ctx, nil))
 		} else {
-			reply, err = json.Marshal(s.Core.Tables(ctx))
+			reply, err = json.Marshal(s.conn(ctx).Tables(ctx))
 		}
 		return err
 	})

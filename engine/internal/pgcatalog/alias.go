@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // An OID alias type such as regclass compares as a number, and prints as a name. Its values are
@@ -75,17 +77,21 @@ func (c *Catalog) nameOf(alias string, oid int64) string {
 		if i := slices.IndexFunc(layouts, func(l layout) bool { return l.oid == oid }); i >= 0 {
 			return layouts[i].name
 		} else if k := c.key(oid); k != nil {
-			return quote(k.name)
+			return k.shown(k.Index.Name)
 		} else if r := c.owner(oid); r != nil && r.oid == oid {
-			return quote(r.Name)
+			return r.shown(r.own)
+		} else if r != nil && r.oid+identityOffset == oid && r.sequence() != nil {
+			return r.shown(r.sequence().name)
 		}
 	case "regtype":
 		if t, ok := pgtype.ByOID(pgtype.OID(oid)); ok {
 			return t.SQLName
+		} else if r := c.owner(oid); r != nil && r.kind == names.Type {
+			return r.shown(r.own)
 		}
 	case "regnamespace":
-		if schemas[oid] != "" {
-			return schemas[oid]
+		if name := c.schemaName(oid); name != "" {
+			return quote(name)
 		}
 	case "regrole":
 		if oid == userOID {
@@ -93,6 +99,17 @@ func (c *Catalog) nameOf(alias string, oid int64) string {
 		}
 	}
 	return choose(oid == 0, "-", strconv.FormatInt(oid, 10))
+}
+
+// schemaName returns the name of the schema with an OID, or "".
+func (c *Catalog) schemaName(oid int64) string {
+	c.list()
+	for name, own := range c.schemas {
+		if own == oid {
+			return name
+		}
+	}
+	return ""
 }
 
 // number returns the value of an argument that is an INT, or spells one. Otherwise it is 0.
@@ -116,15 +133,18 @@ func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
 	case "regclass":
 		if l := layoutOf(schema, name); l != nil {
 			return l.oid, nil
-		} else if oid := c.find(name); oid != 0 && (schema == "" || strings.EqualFold(schema, "public")) {
+		} else if oid := c.find(schema, name); oid != 0 {
 			return oid, nil
 		}
 	case "regtype":
 		if t, ok := pgtype.ByName(typeName(name)); ok {
 			return int64(t.OID), nil
+		} else if r := c.lookUp(names.Type, schema, name); r != nil {
+			return r.oid, nil
 		}
 	case "regnamespace":
-		for oid, own := range schemas {
+		c.list()
+		for own, oid := range c.schemas {
 			if strings.EqualFold(own, name) {
 				return oid, nil
 			}
@@ -149,22 +169,34 @@ func typeName(written string) string {
 	return name
 }
 
-// find returns the OID of a table or key, or 0. As in queries, the case counts only where it must.
-func (c *Catalog) find(name string) int64 {
-	if r := c.named(name); r != nil {
+// find returns the OID of a table, sequence or index, or 0. The schema "" is the search path.
+func (c *Catalog) find(schema, name string) int64 {
+	if r := cmp.Or(c.lookUp(names.Table, schema, name), c.lookUp(names.Sequence, schema, name)); r != nil {
 		return r.oid
 	}
-	if i := slices.IndexFunc(c.list(), func(r *relation) bool { return strings.EqualFold(r.Name, name) }); i >= 0 {
-		return c.relations[i].oid
-	}
-	for _, r := range c.list() {
-		for _, k := range r.keys() {
-			if strings.EqualFold(k.name, name) {
-				return k.oid
+	for _, schema := range choose(schema == "", c.Path, []string{schema}) {
+		for _, r := range c.list() {
+			if !names.SameSchema(r.schema, schema) {
+				continue
+			}
+			if q := r.sequence(); q != nil && strings.EqualFold(q.name, name) {
+				return q.oid
+			}
+			for _, k := range r.keys() {
+				if strings.EqualFold(k.Index.Name, name) {
+					return k.oid
+				}
 			}
 		}
 	}
 	return 0
+}
+
+// ParseName returns a name in a string, such as public."a.b", as a statement would have it: see
+// package names.
+func ParseName(text string) string {
+	schema, name := splitName(text)
+	return choose(schema == "", name, names.Qualified(schema, name))
 }
 
 // splitName returns the last two parts of a name such as public."a.b", without their quotes.

@@ -13,22 +13,36 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // Source is what a Catalog describes.
 type Source struct {
 	Node     *cluster.Node
 	Snapshot cluster.Snapshot
-	Hidden   func(name string) bool // reports whether a table is left out
+	Sees     func(stored string) bool // reports whether an object is listed
+	Path     []string                 // the schemas in which a name without one is looked up
+	Explicit []string                 // those of them that the setting search_path names
+	Strict   bool                     // clients get the declared types
 	Cache    *Cache
 
 	Database, User string
 	MayWrite       bool
 	// Settings returns the name and the value of each setting.
 	Settings func() [][2]string
-	// View returns the query of a stored view, and its columns if they can be bound.
-	View func(stored string) (query string, columns collate.Schema)
+	// View returns the columns of a stored view if they can be bound, and maybe their declared types.
+	View func(stored string) (columns collate.Schema, declared []string)
+	// Query returns the query of a stored view, and Uses the stored names of its tables.
+	Query func(stored string) string
+	Uses  func(stored string) []string
+	// Sequence returns the sequence with a stored name.
+	Sequence func(name string) objects.Sequence
+	// Activity returns the connections. Signal ends the statement of one, or all of it, and reports
+	// whether there is one with that id.
+	Activity func() []Activity
+	Signal   func(pid int64, terminate bool) (bool, error)
 }
 
 // Catalog is the catalogue of one statement. One goroutine binds with it, and then any number may
@@ -39,7 +53,9 @@ type Catalog struct {
 	functions map[string]*function.Func
 
 	listed    sync.Once
-	relations []*relation // by name
+	relations []*relation      // tables, views and sequences, by stored name
+	types     []*relation      // enums
+	schemas   map[string]int64 // the OIDs by name
 	byOID     map[int64]*relation
 	versions  uint64 // a hash of the versions of all tables
 }
@@ -49,29 +65,80 @@ func New(ctx context.Context, s Source) *Catalog {
 	return &Catalog{Source: s, ctx: ctx, functions: map[string]*function.Func{}}
 }
 
-// relation is a table or view of the engine.
+// relation is a table or view of the engine, or a sequence or type.
 type relation struct {
 	cluster.Listed
-	c   *Catalog
-	oid int64
+	c           *Catalog
+	oid         int64
+	kind        names.Kind
+	schema, own string // the parts of its name
 
 	once    sync.Once
 	defined *definition
 }
 
-// list returns all tables and views, by name.
+func (r *relation) isTable() bool { return r.kind == names.Table && r.View == "" }
+func (r *relation) isView() bool  { return r.kind == names.Table && r.View != "" }
+
+// list returns all tables, views and sequences, by stored name.
 func (c *Catalog) list() []*relation {
 	c.listed.Do(func() {
+		c.schemas = map[string]int64{"pg_catalog": catalogOID, names.Public: publicOID, "information_schema": schemaOID}
 		for _, l := range c.Snapshot.List() {
-			c.versions += xxh3.HashString(l.ID)
-			if !c.Hidden(l.Name) {
-				c.relations = append(c.relations, &relation{Listed: l, c: c})
+			kind, _ := names.KindOf(l.Name)
+			r := &relation{Listed: l, c: c, kind: kind, schema: names.SchemaOf(l.Name), own: names.Own(l.Name)}
+			if kind != names.Sequence {
+				c.versions += xxh3.HashString(l.ID)
 			}
+			if kind != names.Table { // it is replaced whenever it changes
+				r.BaseID = l.Name
+			}
+			switch {
+			case kind == names.Macro || !c.Sees(l.Name):
+				continue
+			case kind == names.Schema:
+				r.schema = r.own
+			case kind == names.Type:
+				c.types = append(c.types, r)
+			default:
+				c.relations = append(c.relations, r)
+			}
+			c.schemas[r.schema] = cmp.Or(c.schemas[r.schema], oidOf(names.Schema.Of(r.schema), 0))
 		}
-		c.byOID = assignOIDs(c.relations)
+		c.byOID = assignOIDs(slices.Concat(c.relations, c.types))
 		c.Cache.prune(c.relations)
 	})
 	return c.relations
+}
+
+// isVisible reports whether the search path finds r by its own name.
+func (r *relation) isVisible() bool { return r.c.lookUp(r.kind, "", r.own) == r }
+
+// shown returns the name of r, or of something in its schema, as SQL must write it.
+func (r *relation) shown(own string) string {
+	if r.isVisible() && slices.ContainsFunc(r.c.Explicit, func(s string) bool { return names.SameSchema(s, r.schema) }) || names.IsTemp(r.schema) {
+		return quote(own)
+	}
+	return quote(r.schema) + "." + quote(own)
+}
+
+// lookUp returns the object of a kind with a name, or nil. If schema is "", it takes the search
+// path. As in queries, the case counts only where it must.
+func (c *Catalog) lookUp(kind names.Kind, schema, own string) *relation {
+	c.list()
+	all := choose(kind == names.Type, c.types, c.relations)
+	path := choose(schema == "", c.Path, []string{schema})
+	for _, schema := range path {
+		if r := stored(all, kind.Of(names.Join(schema, own))); r != nil {
+			return r
+		}
+	}
+	for _, schema := range path {
+		if i := slices.IndexFunc(all, func(r *relation) bool { return strings.EqualFold(r.Name, kind.Of(names.Join(schema, own))) }); i >= 0 {
+			return all[i]
+		}
+	}
+	return nil
 }
 
 // owner returns the table that has an OID or the key with that OID, or nil.
@@ -80,13 +147,26 @@ func (c *Catalog) owner(oid int64) *relation {
 	return c.byOID[oid-oid%blockSize]
 }
 
-// named returns the table with exactly this name, or nil.
-func (c *Catalog) named(name string) *relation {
-	i, ok := slices.BinarySearchFunc(c.list(), name, func(r *relation, name string) int { return cmp.Compare(r.Name, name) })
+// stored returns the one of some sorted objects that has exactly a stored name, or nil.
+func stored(all []*relation, name string) *relation {
+	i, ok := slices.BinarySearchFunc(all, name, func(r *relation, name string) int { return cmp.Compare(r.Name, name) })
 	if !ok {
 		return nil
 	}
-	return c.relations[i]
+	return all[i]
+}
+
+// named returns the tables, views and sequences of all schemas that have exactly this name.
+func (c *Catalog) named(own string) (all []*relation) {
+	c.list()
+	for schema := range c.schemas {
+		for _, kind := range []names.Kind{names.Table, names.Sequence} {
+			if r := stored(c.relations, kind.Of(names.Join(schema, own))); r != nil && !slices.Contains(all, r) {
+				all = append(all, r)
+			}
+		}
+	}
+	return all
 }
 
 // definition is what only an open table tells. That of a table that cannot be opened is empty.
@@ -94,7 +174,6 @@ type definition struct {
 	cluster.Schema
 	version     string
 	columns     collate.Schema
-	query       string // of a view
 	rows, bytes int64
 }
 
@@ -116,8 +195,12 @@ func (k *Cache) prune(live []*relation) {
 func (r *relation) definition() *definition {
 	r.once.Do(func() {
 		k, version := r.c.Cache, r.ID
+		if r.kind != names.Table {
+			r.defined = &definition{}
+			return
+		}
 		if r.View != "" { // its types follow those of other tables
-			version += strconv.FormatUint(r.c.versions, 16)
+			version += strconv.FormatUint(r.c.versions, 16) + strconv.FormatBool(r.c.Strict)
 		}
 		k.mu.Lock()
 		r.defined = k.byID[r.BaseID]
@@ -140,11 +223,19 @@ func (r *relation) open() *definition {
 	if c.ctx.Err() != nil {
 		return d
 	}
+	var declared []string
 	if r.View != "" {
-		d.query, d.columns = c.View(r.View)
+		d.columns, declared = c.View(r.View)
 	}
 	if d.columns.Columns != nil {
-		d.Columns = make([]cluster.Column, len(d.columns.Columns))
+		_, comments := objects.SplitView(r.View)
+		d.Columns, d.Comment = make([]cluster.Column, len(d.columns.Columns)), comments.View
+		for i, f := range d.columns.Columns {
+			d.Columns[i].Comment = comments.Columns[f.Name]
+		}
+		for i, name := range declared {
+			d.Columns[i].Declared.Name = name
+		}
 		return d
 	}
 	t, err := c.Snapshot.Peek(c.ctx, r.Name)
@@ -158,70 +249,6 @@ func (r *relation) open() *definition {
 	d.Schema, d.rows, d.bytes = t.Schema(), t.Rows(), t.Bytes()
 	d.columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 	return d
-}
-
-// key is a primary or unique key, which is both an index and a constraint.
-type key struct {
-	*relation
-	cluster.UniqueKey
-	oid  int64
-	name string
-}
-
-// KeyName returns the name of a key of a table. One without a name has that of PostgreSQL.
-func KeyName(table string, k cluster.UniqueKey) string {
-	if k.Primary {
-		return cmp.Or(k.Name, table+"_pkey")
-	}
-	return cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key")
-}
-
-// keys returns the keys of r, as far as its block has OIDs.
-func (r *relation) keys() (keys []*key) {
-	if r.View != "" {
-		return nil
-	}
-	all := r.definition().Keys
-	for i, k := range all[:min(len(all), blockSize-1)] {
-		name := KeyName(r.Name, k)
-		for r.c.named(name) != nil || slices.ContainsFunc(keys, func(k *key) bool { return k.name == name }) {
-			name += "1"
-		}
-		keys = append(keys, &key{r, k, r.oid + int64(i) + 1, name})
-	}
-	return keys
-}
-
-// key returns the key with an OID, or nil.
-func (c *Catalog) key(oid int64) *key {
-	if r := c.owner(oid); r != nil && oid > r.oid {
-		if keys := r.keys(); int(oid-r.oid) <= len(keys) {
-			return keys[oid-r.oid-1]
-		}
-	}
-	return nil
-}
-
-// positions returns the numbers of the columns of k in its table, from 1.
-func (k *key) positions() (at []int) {
-	for _, name := range k.Columns {
-		at = append(at, 1+slices.IndexFunc(k.definition().Columns, func(c cluster.Column) bool { return c.Name == name }))
-	}
-	return at
-}
-
-func (k *key) columnList() string {
-	names := make([]string, len(k.Columns))
-	for i, name := range k.Columns {
-		names[i] = quote(name)
-	}
-	return "(" + strings.Join(names, ", ") + ")"
-}
-
-func (k *key) constraintType() string { return choose(k.Primary, "PRIMARY KEY", "UNIQUE") }
-
-func (k *key) indexText(qualified bool) string {
-	return "CREATE UNIQUE INDEX " + quote(k.name) + " ON " + choose(qualified, "public.", "") + quote(k.Listed.Name) + " USING btree " + k.columnList()
 }
 
 func choose[T any](cond bool, yes, no T) T {

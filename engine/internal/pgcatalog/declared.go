@@ -50,6 +50,16 @@ func typesOf(t collate.Type, name string) (sent, declared columnType) {
 	return sent, declared
 }
 
+// sentStrictly returns the type of a column for pg_attribute in a strict session, which gets most
+// declared types. For the others it is usual.
+func sentStrictly(t collate.Type, name string, usual columnType) columnType {
+	if oid, modifier, ok := pgtype.Declared(t, name); ok {
+		usual.Type, _ = pgtype.ByOID(oid)
+		usual.modifier = modifier
+	}
+	return usual
+}
+
 // formatType returns the name of a type with a modifier.
 func formatType(oid pgtype.OID, modifier int64) string {
 	t, known := pgtype.ByOID(oid)

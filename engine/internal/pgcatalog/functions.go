@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // arguments are those of a call, and NULL where it has none.
@@ -46,19 +47,37 @@ var routines = []routine{
 	{"current_database current_catalog", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.Database }},
 	{"current_user session_user current_role", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.User }},
 	{"pg_get_userbyid", 1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
-	{"current_schema", 0, 0, column.String, always("public")},
-	{"current_schemas", 1, 1, column.String, func(_ *Catalog, a arguments) any {
-		return []string{"pg_catalog", "public"}[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
+	{"current_schema", 0, 0, column.String, func(c *Catalog, _ arguments) any {
+		for _, schema := range c.currentSchemas() {
+			return schema
+		}
+		return nil
 	}},
+	{"current_schemas", 1, 1, column.String, func(c *Catalog, a arguments) any {
+		return append([]string{"pg_catalog"}, c.currentSchemas()...)[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
+	}},
+	{"pg_table_is_visible pg_type_is_visible", 1, 1, column.Bool, func(c *Catalog, a arguments) any {
+		r := c.owner(number(a[0]))
+		return r == nil || r.isVisible()
+	}},
+	{"obj_description", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return r.comment(0) })},
+	{"col_description", 2, 2, column.String, func(c *Catalog, a arguments) any {
+		return ofRelation(nil, func(r *relation) any { return r.comment(number(a[1])) })(c, a)
+	}},
+	{"pg_get_serial_sequence", 2, 2, column.String, func(c *Catalog, a arguments) any {
+		return ofRelation(nil, func(r *relation) any { return r.serialSequence(a[1].Str) })(c, a)
+	}},
+	{"pg_cancel_backend", 1, 1, column.Bool, signal(false)},
+	{"pg_terminate_backend", 1, 2, column.Bool, signal(true)},
 	{"pg_encoding_to_char", 1, 1, column.String, always("UTF8")},
 	{"pg_client_encoding getdatabaseencoding", 0, 0, column.String, always("UTF8")},
 	{"pg_is_in_recovery", 0, 0, column.Bool, always(false)},
 	{"pg_my_temp_schema", 0, 0, column.Int, always(0)},
 	{"pg_relation_is_publishable pg_is_other_temp_schema", 1, 1, column.Bool, always(false)},
-	{"pg_table_is_visible pg_type_is_visible pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", 1, 1, column.Bool, always(true)},
+	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", 1, 1, column.Bool, always(true)},
 	{"has_table_privilege has_any_column_privilege has_column_privilege has_schema_privilege has_database_privilege has_function_privilege " +
 		"has_sequence_privilege pg_has_role", 2, 4, column.Bool, (*Catalog).hasPrivilege},
-	{"obj_description col_description shobj_description pg_get_serial_sequence pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
+	{"acldefault shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
 		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
 		"pg_tablespace_location", 1, 2, column.String, always(nil)},
 	{"pg_stat_get_numscans pg_indexes_size", 1, 1, column.Int, always(0)},
@@ -70,29 +89,49 @@ var routines = []routine{
 		}
 		return sum
 	}},
-	{"pg_get_viewdef", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.View == "", nil, r.get("definition")) })},
+	{"pg_get_viewdef", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.isView(), r.get("definition"), nil) })},
 	{"pg_get_expr", 2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
-	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any {
-		if k := c.key(number(a[0])); k != nil {
-			return k.constraintType() + " " + k.columnList()
-		}
-		return nil
-	}},
+	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any { return c.constraintText(number(a[0])) }},
 	{"pg_get_indexdef", 1, 3, column.String, func(c *Catalog, a arguments) any {
 		switch k, n := c.key(number(a[0])), number(a[1]); {
 		case k == nil:
 			return nil
 		case n == 0:
 			return k.indexText(a[2] != column.BoolValue(true))
-		case n > 0 && n <= int64(len(k.Columns)):
-			return quote(k.Columns[n-1])
+		case n > 0 && n <= int64(len(k.Keys)):
+			return k.Keys[n-1]
 		}
 		return ""
 	}},
-	{"format_type", 2, 2, column.String, func(_ *Catalog, a arguments) any {
+	{"format_type", 2, 2, column.String, func(c *Catalog, a arguments) any {
+		if oid := number(a[0]); oid >= firstOID {
+			return c.nameOf("regtype", oid)
+		}
 		return formatType(pgtype.OID(number(a[0])), number(a[1]))
 	}},
 }
+
+// currentSchemas returns those of the search path that exist, without the temporary one.
+func (c *Catalog) currentSchemas() (all []string) {
+	for _, schema := range c.Path {
+		if names.IsPublic(schema) { // it needs no list of the tables
+			all = append(all, names.Public)
+		} else if oid, err := c.resolve("regnamespace", column.StringValue(quote(schema))); err == nil && !names.IsTemp(schema) {
+			all = append(all, c.schemaName(oid))
+		}
+	}
+	return all
+}
+
+func signal(terminate bool) func(*Catalog, arguments) any {
+	return func(c *Catalog, a arguments) any {
+		found, err := c.Signal(number(a[0]), terminate)
+		return choose[any](err == nil, found, err)
+	}
+}
+
+// hasEffect reports whether a function changes something, and so must run for each row.
+func hasEffect(name string) bool { return strings.HasSuffix(name, "_backend") }
 
 // hasPrivilege answers for all objects alike. The last argument lists privileges, of which one is
 // enough.
@@ -155,7 +194,7 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 			values[i] = k.Value
 		}
 	}
-	if constant && !IsAlias(name) {
+	if constant && !IsAlias(name) && !hasEffect(name) {
 		v, err := eval(values)
 		return &plan.Const{Value: v}, err
 	}
@@ -175,7 +214,8 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 			}
 			return nil
 		}
-		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Overloads: []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
+		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Varies: choose(hasEffect(name), function.PerRow, function.Never),
+			Overloads: []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
 	}
 	f := c.functions[signature]
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil

@@ -31,10 +31,10 @@ var layouts = []layout{
 		attalign attstorage attcompression= attnotnull? atthasdef? atthasmissing? attidentity= attgenerated= attisdropped? attislocal?t attinhcount#
 		attcollation# attacl[ attoptions[ attfdwoptions[ attmissingval[`},
 	{"pg_attrdef", 2604, defaultRows, "oid# adrelid# adnum# adbin"},
-	{"pg_index", 2610, keyRows, `indexrelid# indrelid# indnatts# indnkeyatts# indisunique?t indnullsnotdistinct? indisprimary? indisexclusion?
+	{"pg_index", 2610, indexRows, `indexrelid# indrelid# indnatts# indnkeyatts# indisunique?t indnullsnotdistinct? indisprimary? indisexclusion?
 		indimmediate?t indisclustered? indisvalid?t indcheckxmin? indisready?t indislive?t indisreplident? indkey{ indcollation{ indclass{ indoption{
 		indexprs indpred`},
-	{"pg_constraint", 2606, keyRows, `oid# conname connamespace#2200 contype condeferrable? condeferred? convalidated?t conrelid# contypid# conindid#
+	{"pg_constraint", 2606, constraintRows, `oid# conname connamespace#2200 contype condeferrable? condeferred? convalidated?t conrelid# contypid# conindid#
 		conparentid# confrelid# confupdtype= confdeltype= confmatchtype= conislocal?t coninhcount# connoinherit?t conkey{ confkey{ conpfeqop{ conppeqop{
 		conffeqop{ confdelsetcols{ conexclop{ conbin`},
 	{"pg_type", 1247, typeRows, `oid# typname typnamespace#11 typowner#10 typlen# typbyval? typtype=b typcategory typispreferred? typisdefined?t
@@ -52,7 +52,20 @@ var layouts = []layout{
 		enumvals[ boot_val reset_val sourcefile sourceline~ pending_restart?`},
 	{"pg_tables", 12033, tableRows, "schemaname=public tablename tableowner tablespace hasindexes? hasrules? hastriggers? rowsecurity?"},
 	{"pg_views", 12028, viewRows, "schemaname=public viewname viewowner definition"},
-	{"pg_indexes", 12043, keyRows, "schemaname=public tablename indexname tablespace indexdef"},
+	{"pg_indexes", 12043, indexRows, "schemaname=public tablename indexname tablespace indexdef"},
+	{"pg_depend", 2608, dependencyRows, "classid# objid# objsubid# refclassid# refobjid# refobjsubid# deptype"},
+	{"pg_rewrite", 2618, ruleRows, "oid# rulename=_RETURN ev_class# ev_type=1 ev_enabled=O is_instead?t ev_qual ev_action"},
+	{"pg_description", 2609, commentRows, "objoid# classoid#1259 objsubid# description"},
+	{"pg_enum", 3501, enumRows, "oid# enumtypid# enumsortorder% enumlabel"},
+	{"pg_sequence", 2224, sequenceRows, "seqrelid# seqtypid# seqstart# seqincrement# seqmax# seqmin# seqcache#1 seqcycle?"},
+	{"pg_sequences", 12048, sequenceRows, `schemaname sequencename sequenceowner data_type start_value# min_value# max_value# increment_by# cycle?
+		cache_size#1 last_value~`},
+	{"pg_proc", 1255, procRows, `oid# proname pronamespace#11 proowner#10 prolang#12 procost% prorows% provariadic# prosupport prokind=f prosecdef?
+		proleakproof? proisstrict?t proretset? provolatile=i proparallel=s pronargs# pronargdefaults# prorettype# proargtypes{ proallargtypes{
+		proargmodes[ proargnames[ proargdefaults protrftypes{ prosrc probin prosqlbody proconfig[ proacl[`},
+	{"pg_stat_activity", 12222, activityRows, `datid#5 datname pid# leader_pid~ usesysid#10 usename application_name client_addr client_hostname
+		client_port~ backend_start@ xact_start@ query_start@ state_change@ wait_event_type wait_event state backend_xid~ backend_xmin~ query_id~ query
+		backend_type`},
 
 	{information + "schemata", 13382, schemaRows, `catalog_name schema_name schema_owner default_character_set_catalog default_character_set_schema
 		default_character_set_name sql_path`},
@@ -66,9 +79,14 @@ var layouts = []layout{
 		domain_catalog domain_schema domain_name udt_catalog udt_schema=pg_catalog udt_name scope_catalog scope_schema scope_name maximum_cardinality~
 		dtd_identifier is_self_referencing=NO is_identity identity_generation identity_start identity_increment identity_maximum identity_minimum
 		identity_cycle=NO is_generated=NEVER generation_expression is_updatable`},
-	{information + "table_constraints", 13411, keyRows, ofConstraint + ofTable + "constraint_type is_deferrable=NO initially_deferred=NO enforced nulls_distinct"},
+	{information + "table_constraints", 13411, constraintRows, ofConstraint + ofTable + "constraint_type is_deferrable=NO initially_deferred=NO enforced nulls_distinct"},
 	{information + "key_column_usage", 13329, keyColumnRows, ofConstraint + ofTable + "column_name ordinal_position# position_in_unique_constraint~"},
-	{information + "constraint_column_usage", 13300, keyColumnRows, ofTable + "column_name" + ofConstraint},
+	{information + "constraint_column_usage", 13300, usedColumnRows, ofTable + "column_name" + ofConstraint},
+	{information + "check_constraints", 13260, checkRows, ofConstraint + "check_clause"},
+	{information + "referential_constraints", 13339, foreignKeyRows, ofConstraint + `unique_constraint_catalog unique_constraint_schema
+		unique_constraint_name match_option update_rule delete_rule`},
+	{information + "sequences", 13386, sequenceRows, `sequence_catalog sequence_schema sequence_name data_type numeric_precision#
+		numeric_precision_radix#2 numeric_scale# start_value minimum_value maximum_value increment cycle_option`},
 
 	// eau2 has nothing of what the others list.
 	{"pg_aggregate", 2600, noRows, `aggfnoid aggkind aggnumdirectargs# aggtransfn aggfinalfn aggcombinefn aggserialfn aggdeserialfn aggmtransfn
@@ -81,9 +99,6 @@ var layouts = []layout{
 	{"pg_conversion", 2607, noRows, "oid# conname connamespace# conowner# conforencoding# contoencoding# conproc condefault?"},
 	{"pg_db_role_setting", 2964, noRows, "setdatabase# setrole# setconfig["},
 	{"pg_default_acl", 826, noRows, "oid# defaclrole# defaclnamespace# defaclobjtype defaclacl["},
-	{"pg_depend", 2608, noRows, "classid# objid# objsubid# refclassid# refobjid# refobjsubid# deptype"},
-	{"pg_description", 2609, noRows, "objoid# classoid# objsubid# description"},
-	{"pg_enum", 3501, noRows, "oid# enumtypid# enumsortorder% enumlabel"},
 	{"pg_event_trigger", 3466, noRows, "oid# evtname evtevent evtowner# evtfoid# evtenabled evttags["},
 	{"pg_extension", 3079, noRows, "oid# extname extowner# extnamespace# extrelocatable? extversion extconfig{ extcondition["},
 	{"pg_foreign_data_wrapper", 2328, noRows, "oid# fdwname fdwowner# fdwhandler# fdwvalidator# fdwacl[ fdwoptions["},
@@ -96,17 +111,10 @@ var layouts = []layout{
 	{"pg_partitioned_table", 3350, noRows, "partrelid# partstrat partnatts# partdefid# partattrs{ partclass{ partcollation{ partexprs"},
 	{"pg_policies", 12018, noRows, "schemaname tablename policyname permissive roles[ cmd qual with_check"},
 	{"pg_policy", 3256, noRows, "oid# polname polrelid# polcmd polpermissive? polroles{ polqual polwithcheck"},
-	{"pg_proc", 1255, noRows, `oid# proname pronamespace# proowner# prolang# procost% prorows% provariadic# prosupport prokind prosecdef? proleakproof?
-		proisstrict? proretset? provolatile proparallel pronargs# pronargdefaults# prorettype# proargtypes{ proallargtypes{ proargmodes[ proargnames[
-		proargdefaults protrftypes{ prosrc probin prosqlbody proconfig[ proacl[`},
 	{"pg_publication", 6104, noRows, "oid# pubname pubowner# puballtables? pubinsert? pubupdate? pubdelete? pubtruncate? pubviaroot?"},
 	{"pg_publication_namespace", 6237, noRows, "oid# pnpubid# pnnspid#"},
 	{"pg_publication_rel", 6106, noRows, "oid# prpubid# prrelid# prqual prattrs{"},
 	{"pg_range", 3541, noRows, "rngtypid# rngsubtype# rngmultitypid# rngcollation# rngsubopc# rngcanonical rngsubdiff"},
-	{"pg_rewrite", 2618, noRows, "oid# rulename ev_class# ev_type ev_enabled is_instead? ev_qual ev_action"},
-	{"pg_sequence", 2224, noRows, "seqrelid# seqtypid# seqstart# seqincrement# seqmax# seqmin# seqcache# seqcycle?"},
-	{"pg_sequences", 12048, noRows, `schemaname sequencename sequenceowner data_type start_value# min_value# max_value# increment_by# cycle?
-		cache_size# last_value#`},
 	{"pg_shdescription", 2396, noRows, "objoid# classoid# description"},
 	{"pg_stat_user_tables", 12161, noRows, `relid# schemaname relname seq_scan# seq_tup_read# idx_scan# idx_tup_fetch# n_tup_ins# n_tup_upd# n_tup_del#
 		n_tup_hot_upd# n_live_tup# n_dead_tup# n_mod_since_analyze# n_ins_since_vacuum# last_vacuum@ last_autovacuum@ last_analyze@ last_autoanalyze@
@@ -114,9 +122,23 @@ var layouts = []layout{
 	{"pg_statistic_ext", 3381, noRows, "oid# stxrelid# stxname stxnamespace# stxowner# stxstattarget# stxkeys{ stxkind[ stxexprs"},
 	{"pg_trigger", 2620, noRows, `oid# tgrelid# tgparentid# tgname tgfoid# tgtype# tgenabled tgisinternal? tgconstrrelid# tgconstrindid# tgconstraint#
 		tgdeferrable? tginitdeferred? tgnargs# tgattr{ tgargs tgqual tgoldtable tgnewtable`},
-	{information + "check_constraints", 13260, noRows, "constraint_catalog constraint_schema constraint_name check_clause"},
-	{information + "referential_constraints", 13339, noRows, `constraint_catalog constraint_schema constraint_name unique_constraint_catalog
-		unique_constraint_schema unique_constraint_name match_option update_rule delete_rule`},
-	{information + "sequences", 13386, noRows, `sequence_catalog sequence_schema sequence_name data_type numeric_precision# numeric_precision_radix#
-		numeric_scale# start_value minimum_value maximum_value increment cycle_option`},
+	{"pg_amop", 2602, noRows, "oid# amopfamily# amoplefttype# amoprighttype# amopstrategy# amoppurpose amopopr# amopmethod# amopsortfamily#"},
+	{"pg_amproc", 2603, noRows, "oid# amprocfamily# amproclefttype# amprocrighttype# amprocnum# amproc"},
+	{"pg_cast", 2605, noRows, "oid# castsource# casttarget# castfunc# castcontext castmethod"},
+	{"pg_init_privs", 3394, noRows, "objoid# classoid# objsubid# privtype initprivs["},
+	{"pg_largeobject", 2613, noRows, "loid# pageno# data"},
+	{"pg_largeobject_metadata", 2995, noRows, "oid# lomowner# lomacl["},
+	{"pg_operator", 2617, noRows, `oid# oprname oprnamespace# oprowner# oprkind oprcanmerge? oprcanhash? oprleft# oprright# oprresult# oprcom#
+		oprnegate# oprcode oprrest oprjoin`},
+	{"pg_opfamily", 2753, noRows, "oid# opfmethod# opfname opfnamespace# opfowner#"},
+	{"pg_seclabel", 3596, noRows, "objoid# classoid# objsubid# provider label"},
+	{"pg_seclabels", 12099, noRows, "objoid# classoid# objsubid# objtype objnamespace# objname provider label"},
+	{"pg_shseclabel", 3592, noRows, "objoid# classoid# provider label"},
+	{"pg_subscription", 6100, noRows, `oid# subdbid# subskiplsn subname subowner# subenabled? subbinary? substream? subtwophasestate
+		subdisableonerr? subconninfo subslotname subsynccommit subpublications[`},
+	{"pg_transform", 3576, noRows, "oid# trftype# trflang# trffromsql# trftosql#"},
+	{"pg_ts_config", 3602, noRows, "oid# cfgname cfgnamespace# cfgowner# cfgparser#"},
+	{"pg_ts_dict", 3600, noRows, "oid# dictname dictnamespace# dictowner# dicttemplate# dictinitoption"},
+	{"pg_ts_parser", 3601, noRows, "oid# prsname prsnamespace# prsstart# prstoken# prsend# prsheadline# prslextype#"},
+	{"pg_ts_template", 3764, noRows, "oid# tmplname tmplnamespace# tmplinit# tmpllexize#"},
 }

@@ -9,10 +9,11 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // This file has the short lists of tables and columns that need no Catalog, for the dialects that
-// have none. Unlike the virtual tables, they call the schema main, and types by eau2's names.
+// have none. Unlike the virtual tables, they call public main, and types by eau2's names.
 
 // listColumn is a column of a list of tables. Its value is text, or the name of the table.
 type listColumn struct{ name, text string }
@@ -33,6 +34,12 @@ func tableList(name string) []listColumn {
 	return nil
 }
 
+// listedSchema returns the schema of a table as these lists call it.
+func listedSchema(stored string) string {
+	schema := names.SchemaOf(stored)
+	return choose(names.IsPublic(schema), names.Main, choose(names.IsTemp(schema), "temp", schema))
+}
+
 // IsTableList reports whether a name, such as sqlite_master, is that of a list of tables.
 func IsTableList(name string) bool { return tableList(name) != nil }
 
@@ -46,7 +53,7 @@ func TableList(name string, tables []string) *plan.Values {
 	for _, table := range slices.Sorted(slices.Values(tables)) {
 		row := make([]column.Value, len(columns))
 		for i, c := range columns {
-			row[i] = column.StringValue(cmp.Or(c.text, table))
+			row[i] = column.StringValue(cmp.Or(choose(c.text == names.Main, listedSchema(table), c.text), names.Own(table)))
 		}
 		v.Rows = append(v.Rows, row)
 	}
@@ -76,7 +83,7 @@ func ColumnList(tables []string, open func(name string) (plan.Table, error)) (*p
 		for i, f := range (collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}).Seen().Columns {
 			notNull := i < len(defined.Columns) && defined.Columns[i].NotNull
 			var row []column.Value
-			for _, text := range []string{"main", name, f.Name, f.Type.String(), choose(notNull, "NO", "YES")} {
+			for _, text := range []string{listedSchema(name), names.Own(name), f.Name, f.Type.String(), choose(notNull, "NO", "YES")} {
 				row = append(row, column.StringValue(text))
 			}
 			v.Rows = append(v.Rows, append(row, column.IntValue(int64(i+1))))

@@ -7,11 +7,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // ownerColumns have the OID or name of the table to which their row belongs, or of one of its keys,
 // or 0. So two rows with the same value in such columns belong to the same table.
-var ownerColumns = strings.Fields("oid relname reltoastrelid attrelid adrelid indrelid indexrelid conrelid conindid tablename viewname table_name")
+var ownerColumns = strings.Fields("oid relname reltoastrelid attrelid adrelid indrelid indexrelid conrelid objoid seqrelid tablename viewname table_name")
 
 // narrowing collects what the conditions of a plan say about its virtual tables.
 type narrowing struct {
@@ -151,11 +152,14 @@ func onlyMatch(e *plan.Call) (name string, ok bool) {
 // owners returns the tables with some OIDs or names, or nil if one of these is not of a table.
 func (w *narrowing) owners(values []column.Value) (all []*relation) {
 	for _, v := range values {
-		r := choose(v.Type == column.Int, w.c.owner(v.Int), w.c.named(v.Str))
-		if r == nil {
+		found := w.c.named(v.Str)
+		if r := w.c.owner(v.Int); v.Type == column.Int && r != nil && r.kind != names.Type {
+			found = []*relation{r}
+		}
+		if found == nil {
 			return nil
 		}
-		all = append(all, r)
+		all = append(all, found...)
 	}
 	slices.SortFunc(all, func(a, b *relation) int { return strings.Compare(a.Name, b.Name) })
 	return slices.Compact(all)

@@ -6,11 +6,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// Each table has a block of OIDs: its own, and then those of its keys.
+// Each table has a block of OIDs: its own, and then those of its keys, indexes and constraints.
 const (
 	firstOID  = 16384 // those below belong to the system
-	blockSize = 32
+	blockSize = 256
 	blocks    = (1<<31 - firstOID) / blockSize
+
+	maxMembers     = blockSize - 2
+	identityOffset = blockSize - 1 // the sequence of an identity column
+	ruleOffset     = 1             // the rule of a view
 )
 
 // TableOID returns the OID of a table of the engine, and 0 for a file or a virtual table. It is the
@@ -52,4 +56,7 @@ const (
 	userOID    = 10
 	heapOID    = 2
 	btreeOID   = 403
+
+	classOID, namespaceOID, rewriteOID = 1259, 2615, 2618
+	firstProcOID                       = 9000
 )

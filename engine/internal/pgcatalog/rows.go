@@ -1,11 +1,14 @@
 package pgcatalog
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // row is a row of one or several virtual tables.
@@ -24,25 +27,34 @@ const (
 	methodRows
 	typeRows
 	settingRows
+	enumRows
+	procRows
+	activityRows
+	usedColumnRows // the columns of keys, and those that foreign keys refer to
 
 	// The rows of the others each belong to a table of the engine.
 	tableRows
 	viewRows
 	relationRows // both
-	classRows    // both, and the keys
-	keyRows
+	classRows    // both, and the indexes and sequences
+	sequenceRows
+	indexRows
+	constraintRows
+	checkRows
+	foreignKeyRows
 	columnRows
 	defaultRows // columns with a default
 	keyColumnRows
-	attributeRows // the columns of tables and of keys
+	attributeRows // the columns of tables and of indexes
+	ruleRows
+	dependencyRows
+	commentRows
 )
 
 // record is a row that is written out.
 type record map[string]any
 
 func (r record) get(column string) any { return r[column] }
-
-var schemas = map[int64]string{catalogOID: "pg_catalog", publicOID: "public", schemaOID: "information_schema"}
 
 // rows returns the rows of a kind. Unless only is nil, it has the tables to which they belong.
 func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
@@ -51,14 +63,31 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 	case oneRow:
 		rows = []row{record{}}
 	case schemaRows:
-		for _, oid := range []int64{catalogOID, publicOID, schemaOID} {
-			rows = append(rows, record{"oid": oid, "nspname": schemas[oid], "schema_name": schemas[oid]})
+		c.list()
+		for _, name := range slices.SortedFunc(maps.Keys(c.schemas), func(a, b string) int { return cmp.Compare(c.schemas[a], c.schemas[b]) }) {
+			rows = append(rows, record{"oid": c.schemas[name], "nspname": name, "schema_name": name})
+		}
+	case enumRows:
+		rows = c.labels()
+	case procRows:
+		rows = typeFunctions()
+	case activityRows:
+		for _, a := range c.Activity() {
+			rows = append(rows, a.row())
+		}
+	case usedColumnRows:
+		for _, r := range c.list() {
+			rows = r.appendColumnUsage(rows, true)
 		}
 	case methodRows:
 		rows = []row{record{"oid": heapOID, "amname": "heap", "amtype": "t"}, record{"oid": btreeOID, "amname": "btree", "amtype": "i"}}
 	case typeRows:
 		for _, t := range pgtype.All() {
 			rows = append(rows, typeRow(t))
+		}
+		c.list()
+		for _, t := range c.types {
+			rows = append(rows, t.enumType())
 		}
 	case settingRows:
 		for _, s := range c.Settings() {
@@ -76,7 +105,7 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 }
 
 func (r *relation) appendRows(rows []row, kind rowKind) []row {
-	if kind == relationRows || kind == classRows || kind == choose(r.View == "", tableRows, viewRows) {
+	if r.kind == names.Table && (kind == relationRows || kind == classRows || kind == choose(r.isTable(), tableRows, viewRows)) {
 		rows = append(rows, r)
 	}
 	if kind == columnRows || kind == defaultRows || kind == attributeRows {
@@ -86,14 +115,42 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 			}
 		}
 	}
+	if kind == classRows || kind == indexRows || kind == constraintRows || kind == attributeRows {
+		rows = r.appendKeys(rows, kind)
+	}
 	switch kind {
-	case classRows, keyRows:
-		for _, k := range r.keys() {
+	case classRows, sequenceRows:
+		if q := r.sequence(); q != nil {
+			rows = append(rows, q)
+		}
+	case constraintRows, checkRows, foreignKeyRows:
+		for _, k := range r.constraints() {
+			if kind != choose(k.check == nil, checkRows, foreignKeyRows) {
+				rows = append(rows, k)
+			}
+		}
+	case keyColumnRows:
+		rows = r.appendColumnUsage(rows, false)
+	case ruleRows:
+		if r.isView() {
+			rows = append(rows, record{"oid": r.oid + ruleOffset, "ev_class": r.oid})
+		}
+	case dependencyRows:
+		rows = r.appendDependencies(rows)
+	case commentRows:
+		rows = r.appendComments(rows)
+	}
+	return rows
+}
+
+// appendKeys appends the rows of a kind that the indexes of r have.
+func (r *relation) appendKeys(rows []row, kind rowKind) []row {
+	for _, k := range r.keys() {
+		if kind != attributeRows && (kind != constraintRows || k.isConstraint) {
 			rows = append(rows, k)
 		}
-	case keyColumnRows, attributeRows:
-		for _, k := range r.keys() {
-			for i, at := range k.positions() {
+		for i, at := range r.positions(k.columns) {
+			if kind == attributeRows && at > 0 {
 				rows = append(rows, &attribute{r, k, at - 1, i + 1})
 			}
 		}
@@ -104,9 +161,9 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 // common returns the value of a column that depends only on the session, or nil.
 func (c *Catalog) common(column string) any {
 	switch column {
-	case "datname", "catalog_name", "table_catalog", "constraint_catalog", "udt_catalog":
+	case "datname", "catalog_name", "table_catalog", "constraint_catalog", "udt_catalog", "unique_constraint_catalog", "sequence_catalog":
 		return c.Database
-	case "rolname", "usename", "tableowner", "viewowner", "schema_owner":
+	case "rolname", "usename", "tableowner", "viewowner", "schema_owner", "sequenceowner":
 		return c.User
 	}
 	return nil
@@ -120,7 +177,17 @@ func (r *relation) get(column string) any {
 	case "oid", "indrelid", "conrelid", "attrelid", "adrelid":
 		return r.oid
 	case "relname", "tablename", "viewname", "table_name":
-		return r.Name
+		return r.own
+	case "schemaname", "table_schema", "constraint_schema":
+		return r.schema
+	case "relnamespace", "connamespace":
+		return r.c.schemas[r.schema]
+	case "relpersistence":
+		return choose(names.IsTemp(r.schema), "t", "p")
+	case "relchecks":
+		return choose(table, len(r.definition().Checks), 0)
+	case "relhastriggers": // clients ask only then for foreign keys
+		return table && r.hasForeignKeys()
 	case "relkind":
 		return choose(table, "r", "v")
 	case "table_type":
@@ -138,43 +205,9 @@ func (r *relation) get(column string) any {
 	case "relpages":
 		return (r.definition().bytes + 8191) / 8192
 	case "definition", "view_definition":
-		return " " + r.definition().query + ";"
+		return " " + r.c.Query(r.View) + ";"
 	}
 	return nil
-}
-
-func (k *key) get(column string) any {
-	switch column {
-	case "oid", "indexrelid", "conindid", "attrelid":
-		return k.oid
-	case "relname", "conname", "indexname", "constraint_name":
-		return k.name
-	case "relkind":
-		return "i"
-	case "relam":
-		return btreeOID
-	case "relhasindex", "relpages":
-		return nil
-	case "relnatts", "indnatts", "indnkeyatts":
-		return len(k.Columns)
-	case "indisprimary":
-		return k.Primary
-	case "contype":
-		return choose(k.Primary, "p", "u")
-	case "constraint_type":
-		return k.constraintType()
-	case "enforced":
-		return yesNo(k.definition().Enforced)
-	case "nulls_distinct":
-		return choose[any](k.Primary, nil, "YES")
-	case "indkey", "conkey":
-		return k.positions()
-	case "indcollation", "indclass", "indoption":
-		return make([]int, len(k.Columns))
-	case "indexdef":
-		return k.indexText(true)
-	}
-	return k.relation.get(column)
 }
 
 // attribute is a column of a table, or of one of its keys.
@@ -184,10 +217,19 @@ type attribute struct {
 	index, number int  // in the table, from 0; in the table or key, from 1
 }
 
+var enumColumns = []string{"atttypid", "atttypmod", "attcollation", "attstorage", "data_type", "udt_name", "udt_schema"}
+
 func (a *attribute) get(column string) any {
 	d := a.definition()
 	c := &d.Columns[a.index]
+	if names.Type.Has(c.Declared.Name) && slices.Contains(enumColumns, column) {
+		if t := stored(a.c.types, c.Declared.Name); t != nil {
+			return t.enumType().get(column)
+		}
+	}
 	switch column {
+	case "oid": // of its default
+		return a.oid + int64(a.number)
 	case "attname", "column_name":
 		return d.columns.Columns[a.index].Name
 	case "attnum", "adnum", "ordinal_position":
@@ -208,6 +250,9 @@ func (a *attribute) get(column string) any {
 		return []any{nil, "BY DEFAULT", "ALWAYS"}[c.Identity]
 	case "atttypid", "atttypmod", "attlen", "attbyval", "attalign", "attstorage", "attndims", "attcollation":
 		sent, _ := typesOf(d.columns.Type(a.index), c.Declared.Name)
+		if a.c.Strict {
+			sent = sentStrictly(d.columns.Type(a.index), c.Declared.Name, sent)
+		}
 		return typeRow(sent.Type).with(sent.modifier, column)
 	case "data_type", "udt_name", "character_maximum_length", "numeric_precision", "numeric_precision_radix", "numeric_scale", "datetime_precision":
 		_, declared := typesOf(d.columns.Type(a.index), c.Declared.Name)

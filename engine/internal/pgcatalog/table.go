@@ -41,10 +41,10 @@ func layoutOf(schema, name string) *layout {
 // Has reports whether there is a virtual table with a name. The schema "" is pg_catalog.
 func Has(schema, name string) bool { return layoutOf(schema, name) != nil }
 
-// Table returns a virtual table that Has reports.
+// Table returns a virtual table that Has reports. Its last column is tableoid, which * leaves out.
 func (c *Catalog) Table(schema, name string) *Table {
 	t := &Table{layout: layoutOf(schema, name), c: c}
-	for word := range strings.FieldsSeq(t.columns) {
+	for word := range strings.FieldsSeq(t.columns + " tableoid#" + strconv.FormatInt(t.oid, 10)) {
 		at, kind, v := strings.IndexAny(word+" ", "=#~?%@[{ "), collate.Kind{}, column.Null(column.String)
 		switch sign, text := (word + " ")[at], word[min(at+1, len(word)):]; sign {
 		case '=':
@@ -92,11 +92,11 @@ func (t *Table) Column(_ context.Context, chunk, col int) (*column.Array, error)
 	f, n := t.Fields()[col], t.ChunkRows(chunk)
 	b, all := column.NewBuilder(f.Type, nil), t.c.common(f.Name)
 	for _, r := range t.all[chunk*column.ChunkRows:][:n] {
-		if all != nil {
-			b.Append(valueOf(all, t.defaults[col]))
-		} else {
-			b.Append(valueOf(r.get(f.Name), t.defaults[col]))
+		x := r.get(f.Name)
+		if x == nil {
+			x = all
 		}
+		b.Append(valueOf(x, t.defaults[col]))
 	}
 	return b.Finish(), t.c.ctx.Err()
 }
@@ -110,6 +110,9 @@ func valueOf(x any, otherwise column.Value) column.Value {
 		text, _ := json.Marshal(list) // these cannot fail
 		x = string(text)
 	}
-	v, _ := column.ValueOf(x) // it is a bool, a number or a string
+	v, _ := column.ValueOf(x)                                    // it is a bool, a number or a string
+	if otherwise.Type == column.String && v.Type == column.Int { // information_schema has numbers as text
+		return column.StringValue(v.String())
+	}
 	return v
 }

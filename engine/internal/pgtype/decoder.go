@@ -1,6 +1,7 @@
 package pgtype
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -162,6 +163,8 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 			return d.malformed()
 		}
 		data = data[1:]
+	case JSON: // a strict session describes a column as jsonb, and no JSON begins with its version
+		data = bytes.TrimPrefix(data, []byte{1})
 	case 0:
 		return column.Value{}, &Error{"0A000", "the type of " + d.name + " is not supported in binary: send it as text"}
 	}

@@ -35,6 +35,15 @@ func NewEncoder(s collate.Schema, binary []bool) *Encoder {
 	return e
 }
 
+// Declare makes e write the types that Declared gives for the names of the columns' types, and
+// returns it. names may be nil.
+func (e *Encoder) Declare(names []string) *Encoder {
+	for i, name := range names {
+		e.columns[i].oid, _, _ = Declared(e.columns[i].typ, name)
+	}
+	return e
+}
+
 // AppendRows appends a DataRow message for each row of b from lo up to hi. It stops early after a
 // row that makes dst longer than limit, and returns the next row.
 func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ []byte, next int, _ error) {
@@ -56,11 +65,25 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 	return dst, lo, nil
 }
 
-// Check returns an error if b has a HUGEINT that a binary bigint does not hold.
+// Check returns an error if b has a whole number that its binary type does not hold.
 func (e *Encoder) Check(b *vector.Batch) error {
 	for i := range e.columns {
 		if w := &e.columns[i]; w.oid == Int8 && w.binary && b.Col(i).FirstDigits() != "" {
 			return &Error{"22003", "INT overflow: column " + w.name + " has " + b.Col(i).FirstDigits() + "; a cast to text keeps all digits"}
+		} else if w.binary && (w.oid == Int4 || w.oid == Int2) {
+			if err := w.checkWidth(b.Col(i)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkWidth returns an error if v has a value beyond the integer or smallint of w.
+func (w *writer) checkWidth(v *vector.Vec) error {
+	for row := range v.Len() {
+		if n := v.Int[row]; !v.IsNull(row) && (n != int64(int32(n)) || w.oid == Int2 && n != int64(int16(n))) {
+			return &Error{"22003", "column " + w.name + " has " + strconv.FormatInt(n, 10) + ", which is beyond its type; a cast to bigint holds it"}
 		}
 	}
 	return nil
@@ -150,8 +173,14 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 			return append(dst, forms[1]), true
 		}
 		return append(dst, forms[0]), true
-	case Int8:
-		if w.binary {
+	case Int8, Int4, Int2:
+		switch {
+		case !w.binary:
+		case w.oid == Int2:
+			return be.AppendUint16(dst, uint16(v.Int[row])), true
+		case w.oid == Int4:
+			return be.AppendUint32(dst, uint32(v.Int[row])), true
+		default:
 			return be.AppendUint64(dst, uint64(v.Int[row])), true
 		}
 		if digits := v.DigitsAt(row); digits != "" {
@@ -174,9 +203,12 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 			return dst, false
 		}
 		return appendNumeric(dst, view(w.scratch)), true
-	case Text:
+	case Text, Varchar, Bpchar:
 		return w.text(dst, v.Text(row)), true
-	case JSON:
+	case JSON, JSONB:
+		if w.oid == JSONB && w.binary {
+			dst = append(dst, 1) // the version
+		}
 		if s := v.Text(row); !json.Valid(bytesOf(s)) {
 			w.lose("JSON was made of", s, asText)
 			return jsontext.AppendNested(dst, s), true

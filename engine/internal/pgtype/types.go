@@ -2,6 +2,7 @@ package pgtype
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -126,6 +127,28 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 		return oid, -1
 	}
 	return Text, -1
+}
+
+// Declared returns the type that the clients of a strict session see for a column whose declared
+// type has a name: see collate.Declaration.Name. If that makes no difference, it returns what Of
+// does, and ok is false.
+func Declared(t collate.Type, name string) (oid OID, modifier int32, ok bool) {
+	oid, modifier = Of(t)
+	name, size, _ := strings.Cut(strings.TrimSuffix(name, ")"), "(")
+	declared, ok := declaredTypes[name]
+	if !ok || declared[0] != oid {
+		return oid, modifier, false
+	}
+	if n, err := strconv.ParseInt(size, 10, 31); err == nil {
+		modifier = int32(n) + 4
+	}
+	return declared[1], modifier, true
+}
+
+// declaredTypes has the type that Of gives for each declared one, and the declared one itself.
+var declaredTypes = map[string][2]OID{
+	"tinyint": {Int8, Int2}, "smallint": {Int8, Int2}, "integer": {Int8, Int4}, "real": {Float8, Float4}, "jsonb": {JSON, JSONB},
+	"character varying": {Text, Varchar}, "character": {Text, Bpchar},
 }
 
 var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timestamp, column.Time: Time, column.Interval: Interval, column.Nested: JSON}

@@ -69,6 +69,7 @@ func (c *conn) serve() error {
 	if err := c.login(); err != nil {
 		return err
 	}
+	defer c.server.Server.Core.AddConnection(&statement.Connection{Session: &c.Session, Cancel: c.cancelStatement, Terminate: c.terminate})()
 	c.limit, c.in = maxMessage, bufio.NewReaderSize(c.in, bufferBytes/4)
 	c.watcher, c.watching = time.AfterFunc(watchAfter, c.watch), true
 	for c.ready(); c.ctx.Err() == nil; {
@@ -98,6 +99,19 @@ func (c *conn) serve() error {
 		}
 	}
 	return nil
+}
+
+// cancelStatement ends the running statement, if there is one. Any goroutine may call it.
+func (c *conn) cancelStatement() {
+	if cancel := c.cancel.Load(); cancel != nil {
+		(*cancel)(errCanceled)
+	}
+}
+
+// terminate ends the connection. Any goroutine may call it.
+func (c *conn) terminate() {
+	c.end(errorf("57P01", "the connection was ended by pg_terminate_backend"))
+	c.raw.SetReadDeadline(time.Now())
 }
 
 func (c *conn) handle(m pgproto3.FrontendMessage) error {

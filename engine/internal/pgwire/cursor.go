@@ -38,9 +38,12 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func(
 	case sql.CloseAll:
 		c.closePortals()
 	case sql.Deallocate:
-		_, err = c.prepared(st.Name)
+		if c.statements[st.Name] == nil {
+			err = c.Deallocate(st.Name)
+		}
 		c.deallocate(st.Name)
 	case sql.DeallocateAll:
+		err = c.Deallocate("")
 		c.deallocateAll()
 	case sql.DiscardAll:
 		if c.Tx.Open() {

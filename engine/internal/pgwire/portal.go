@@ -159,6 +159,8 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		if st, p.release, err = c.Parse(ctx, p.Text, p.args); err != nil {
 			return err
 		}
+	} else if st, err = c.Resolve(st); err != nil {
+		return err
 	}
 	if done, err := c.join(ctx, p, st, last); done || err != nil {
 		return err
@@ -187,7 +189,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		return err
 	}
 	if p.Description == nil {
-		p.Description = &statement.Description{Schema: p.result.Schema}
+		p.Description = &statement.Description{Schema: p.result.Schema, Declared: p.result.Declared}
 	} else if !sameColumns(p.Schema, p.result.Schema) {
 		p.result.Fail(errChanged)
 		return errChanged
@@ -220,7 +222,7 @@ func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, 
 		if err != nil {
 			return 0, err
 		}
-		encoder = pgtype.NewEncoder(r.Schema, binary)
+		encoder = pgtype.NewEncoder(r.Schema, binary).Declare(p.Declared)
 		defer func() { c.warn(encoder.Warnings()) }()
 	}
 	for n < limit && err == nil {

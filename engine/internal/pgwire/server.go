@@ -157,8 +157,6 @@ func (s *Server) cancel(r *pgproto3.CancelRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if c := s.conns[r.ProcessID]; c != nil && subtle.ConstantTimeCompare(c.key.SecretKey, r.SecretKey) == 1 {
-		if cancel := c.cancel.Load(); cancel != nil {
-			(*cancel)(errCanceled)
-		}
+		c.cancelStatement()
 	}
 }

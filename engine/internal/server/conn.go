@@ -22,6 +22,7 @@ type Conn struct {
 // has checked a token and set MayWrite. Call Close when the connection has ended.
 func (s *Server) NewConn(addr string) *Conn {
 	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
+	c.Defaults.Strict = s.Core.Session().Defaults.Strict
 	c.Client = &statement.Client{Addr: addr, Folders: s.Folders}
 	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
 	return c

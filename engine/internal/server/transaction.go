@@ -51,7 +51,7 @@ func (c *Conn) Resume(id string) {
 	}
 }
 
-// Close rolls back the transactions of the connection.
+// Close rolls back the transactions of the connection, and drops its temporary tables.
 func (c *Conn) Close() {
 	c.server.mu.Lock()
 	c.all.closed = true
@@ -61,6 +61,7 @@ func (c *Conn) Close() {
 		c.forget(t)
 		t.Abort(errLost)
 	}
+	c.DropTemporary()
 }
 
 // register counts the transaction of c as open, before its BEGIN.

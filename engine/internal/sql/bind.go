@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -46,6 +47,10 @@ type Bound struct {
 	// Args has the constants that were made of the values of parameters, with the index of each
 	// value. It is nil if a value was used in another way.
 	Args map[*plan.Const]int
+
+	// Declared has the declared type of each column of the result or of RETURNING, or "": see
+	// collate.Declaration.Name. It is nil unless the session is strict.
+	Declared []string
 
 	Changes *Changes // of the query of a Change
 }
@@ -102,7 +107,8 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	for i, c := range r.cols {
 		nulls[i] = c.null
 	}
-	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(), Changes: b.changes}, nil
+	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(),
+		Declared: b.declaredTypes(cmp.Or(b.returned, r)), Changes: b.changes}, nil
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
@@ -142,6 +148,7 @@ type binder struct {
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound
 	varies      *bool                        // see Bound
+	enumCasts   map[plan.Expr]string         // the type of each cast to an enum; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string
 	ctes        map[*ast.With]boundCTE // bound CTEs
@@ -157,6 +164,7 @@ type binder struct {
 	macro       *expansion        // whose text is being bound, or nil
 	budget      int               // remainder of maxSize; a CTE counts each time it is used
 	changes     *Changes          // see Bound
+	returned    *rel              // the columns of RETURNING, or nil
 	losses      *loss.Tally       // of the values that a Change computes while it is bound
 }
 

@@ -206,7 +206,10 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
-	if b.dialect.Rules().strictCasts && !try {
+	if b.isUserType(e.Type) {
+		return b.enumCast(x, e)
+	}
+	if b.strictCasts() && !try {
 		return b.strictCast(x, e)
 	}
 	to, err := b.converted(x, e)

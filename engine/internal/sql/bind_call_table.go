@@ -110,6 +110,8 @@ func newCallTable(rules *Rules) callTable {
 	t.infer((*binder).inferTimeAfterUnit, "EXTRACT", "DATE_PART", "DATE_TRUNC")
 
 	t.fallback((*binder).variable, "GETVARIABLE")
+	t.fallback((*binder).sequenceCall, "NEXTVAL", "CURRVAL", "SETVAL")
+	t.early((*binder).enumExtreme, "MIN", "MAX")
 	for _, f := range nestedForms() {
 		t.fallback(f.call, f.names...)
 	}

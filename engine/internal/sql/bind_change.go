@@ -45,6 +45,7 @@ type Target struct {
 	collate.Schema // as it is stored
 
 	Defaults []string // by column: an expression, or ""; may be nil
+	Declared []string // by column: a collate.Declaration.Name; may be nil
 	Identity int      // the identity column, or -1
 	Always   bool     // it refuses given values
 	Keys     []Key
@@ -159,6 +160,9 @@ func (b *binder) bindChange() (*rel, error) {
 		return &rel{node: p}, nil
 	}
 	in, sources := relOf(&plan.Values{Schema: b.target.Seen()}).as(b.change.alias), slices.Clip(rows.values)
+	for i, declared := range b.target.Declared {
+		in.cols[i].declared = declared
+	}
 	table := &scope{cols: slices.Clip(in.cols)}
 	if rows.tableFirst {
 		in.star = in.starIndexes()
@@ -198,6 +202,7 @@ func (b *binder) bindChange() (*rel, error) {
 			}
 		}
 	}
+	b.returned = list
 	if c.Repeats {
 		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
@@ -207,6 +212,7 @@ func (b *binder) bindChange() (*rel, error) {
 // targetRows returns the rows of the table. No name refers to the last column, which has their ids.
 func (b *binder) targetRows() *rel {
 	r, id := scanOf(b.target.Rows).as(b.change.alias), len(b.target.Columns)
+	(&rel{cols: r.cols[:id]}).ofTable(b.target.Rows)
 	r.star = r.starIndexes()[:id]
 	r.cols[id] = scopeCol{name: "rowid", t: intType, hidden: true}
 	return r

@@ -138,7 +138,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			}
 			t := into.Type(n - 1)
 			isSpelled := (t.Of.IsTime() || t.IsList()) && b.kind(at) != param || t == blobType && b.kind(at) == stringLit
-			if b.dialect.Rules().strictCasts && (v.Type != t.Seen().Storage || isSpelled) {
+			if b.strictCasts() && (v.Type != t.Seen().Storage || isSpelled) {
 				c := &plan.Const{Value: *v}
 				if b.kind(at) != param {
 					c = b.numberConst(*v, b.value(b.afterConstant(at)-1))

@@ -215,7 +215,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 // stored returns x as the dialect converts it for a column of the type t.
 func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	switch {
-	case !b.dialect.Rules().strictCasts || plan.IsAlwaysNull(x):
+	case !b.strictCasts() || plan.IsAlwaysNull(x):
 	case t.StoresDigits():
 		return b.storedDigits(x)
 	case isText(x) && t.Storage != column.String:

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -82,29 +83,24 @@ func (r *rel) as(alias string) *rel {
 }
 
 func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, error) {
-	at, q := n.Hi, -1
-	if n.Qualifiers != nil {
-		q = n.Lo
-	}
-	if len(n.Qualifiers) > 1 || q >= 0 && !b.isSchema(q, "main", "public", "pg_catalog") {
-		if strings.EqualFold(b.value(q), "information_schema") {
-			r, err := b.schemaTable(at)
-			if err != nil {
-				return nil, err
-			}
-			return r.as(aliasOf(e, b.value(at))), nil
+	at, name, written := n.Hi, b.value(n.Hi), b.value(n.Hi)
+	switch schema := b.value(at - 2); {
+	case n.Qualifiers == nil:
+	case len(n.Qualifiers) > 2:
+		return nil, b.errorf(n.Lo, "write schema.table", "the name of a table has too many parts")
+	case strings.EqualFold(schema, "information_schema"):
+		r, err := b.schemaTable(at)
+		if err != nil {
+			return nil, err
 		}
-		full, hint := b.value(q)+"."+b.value(at), "write the name of the table alone"
-		if format.OfFile(full) != nil {
-			hint = "the name of a file needs quotes: '" + full + "'"
-		}
-		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, q, hint, "eau2 has no databases: %s is not a table", full)
+		return r.as(aliasOf(e, name)), nil
+	case !strings.EqualFold(schema, "pg_catalog"):
+		written = writtenName(n)
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
-	name := b.value(at)
-	if q < 0 && !b.isFile(at) { // main.t is never a CTE
+	if n.Qualifiers == nil && !b.isFile(at) { // main.t is never a CTE
 		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
 			if err != nil {
 				return nil, err
@@ -116,28 +112,43 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	if b.kind(at) == param && !b.isString(at) {
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
-	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
+	hasName := func(table string) bool { return names.Own(table) == name }
+	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.ContainsFunc(b.cat.Names(), hasName) {
 		return b.file(e, name, at)
 	}
-	t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
+	t, err := b.findTable(written)
 	switch {
 	case errors.Is(err, ErrNoTable):
-		return b.noTable(e, at, err)
+		return b.noTable(e, written, err)
 	case err != nil:
 		return nil, b.wrap(at, "", err)
 	}
 	if view := t.Traits().View; view != "" {
-		r, err := b.view(at, name, view)
+		r, err := b.view(at, t.Name(), view)
 		if err != nil {
 			return nil, err
 		}
-		return r.as(aliasOf(e, name)), nil
+		return r.as(aliasOf(e, name)).ofTable(t), nil
 	}
 	r := scanOf(t)
 	for i := range r.cols {
 		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
 	}
-	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
+	return r.as(aliasOf(e, name)).ofTable(t), b.charge(at, len(t.Fields()))
+}
+
+// inPath returns a name of the query as the search path of the session must see it.
+func (b *binder) inPath(written string) string {
+	if b.isView {
+		return names.Absolute(written)
+	}
+	return written
+}
+
+// findTable returns the table with a name as the query has it.
+func (b *binder) findTable(written string) (plan.Table, error) {
+	written = b.inPath(written)
+	return b.find(written, func() (plan.Table, error) { return b.cat.Table(b.ctx, written) })
 }
 
 // file binds the file with a name, which is at token at.
@@ -183,26 +194,39 @@ func inDeclaredShapes(r *rel, declared map[string]string) *rel {
 	return &rel{node: p, cols: r.cols}
 }
 
-// noTable returns what a name in FROM means if no table has it. The name is token at.
-func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
-	name := b.value(at)
-	if strings.EqualFold(name, "dual") {
+// noTable returns what a name in FROM means if no table has it.
+func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error) {
+	n := e.Of.(*ast.Name)
+	schema, name := names.Split(written)
+	if strings.EqualFold(name, "dual") && names.IsPublic(schema) {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
-	if pgcatalog.IsTableList(name) {
+	if pgcatalog.IsTableList(name) && names.IsPublic(schema) {
 		return b.tableList(name).as(aliasOf(e, name)), nil
 	}
-	names := b.cat.Names()
+	if r := b.sequenceTable(written); r != nil {
+		return r.as(aliasOf(e, name)), nil
+	}
+	all := b.cat.Names()
 	for w := e.With; w != nil; w = w.Before {
-		names = append(names, w.Name.Name)
+		all = append(all, w.Name.Name)
 	}
-	hint := DidYouMean(name, names)
-	if hint == "" {
-		hint = listing("tables", names)
+	hint, at := NoTableHint(written, all), n.Hi
+	if full := names.Show(written); schema != "" && format.OfFile(full) != nil {
+		hint, at = "the name of a file needs quotes: '"+full+"'", n.Lo
 	}
-	unknown := b.codedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s", name)
+	unknown := b.codedErrorf(sqlstate.UndefinedTable, at, cmp.Or(hint, listing("tables", all)), "unknown table %s", written)
 	unknown.Err = err
 	return nil, unknown
+}
+
+// NoTableHint returns a hint with the one of tables that a name may mean, or "". That may be in
+// another schema.
+func NoTableHint(written string, tables []string) string {
+	if i := slices.IndexFunc(tables, func(t string) bool { return strings.EqualFold(names.Own(t), names.Own(written)) }); i >= 0 {
+		return "did you mean `" + names.Absolute(tables[i]) + "`?"
+	}
+	return DidYouMean(names.Join(names.Split(written)), tables)
 }
 
 // find calls ask for a table, but only once in a statement.

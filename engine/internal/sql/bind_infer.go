@@ -230,7 +230,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 		}
 	case *ast.Cast:
 		c, next, _ := b.parseCastType(e.Type)
-		if b.aliasType(e) != "" { // a name
+		if b.aliasType(e) != "" || b.isUserType(e.Type) { // a name or a label
 			c.t = stringType
 		} else if b.isBareNumeric(c, next) {
 			c.t = collate.Numeric

@@ -75,7 +75,7 @@ func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (pl
 // innerOrder binds the ORDER BY in a call.
 func (b *binder) innerOrder(e *ast.Call, sc *scope) (keys []plan.SortKey, err error) {
 	for _, o := range e.Order {
-		k, err := b.expr(o.X, sc)
+		k, err := b.sortExpr(o.X, sc)
 		if err != nil {
 			return nil, err
 		}

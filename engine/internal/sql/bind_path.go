@@ -23,6 +23,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		}
 		return x, err
 	}
+	n = sc.withSchema(n)
 	names := append(slices.Clip(n.Qualifiers), n.Name)
 	if len(names) > maxDepth {
 		return nil, b.codedErrorf(sqlstate.StatementTooComplex, n.Lo, "", "an expression is nested too deeply")
@@ -125,6 +126,11 @@ func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member
 func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) {
 	if e.Of == nil || e.Table != "" && sc.hasTable(e.Table) {
 		return s.star(e)
+	}
+	if n, ok := e.Of.(*ast.Name); ok && n.Qualifiers != nil { // schema.table.*
+		if all := sc.withSchema(&ast.Name{Span: n.Span, Qualifiers: append(slices.Clip(n.Qualifiers), n.Name)}); len(all.Qualifiers) == 1 {
+			return s.star(&ast.Star{Span: e.Span, Of: n, Table: all.Qualifiers[0]})
+		}
 	}
 	x, err := s.expr(e.Of, sc)
 	if err != nil && e.Table != "" {

@@ -13,6 +13,7 @@ type Query struct {
 	body   *ast.Query
 	lo, hi int // tokens of the query
 
+	isView       bool // no search path applies
 	uniqueNames  bool // the result becomes a table, so its columns need distinct names
 	extraColumns int  // that the user has not written, and that do not count towards the limit
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -29,7 +30,7 @@ func (b *binder) schemaTable(at int) (*rel, error) {
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
 	v, err := pgcatalog.ColumnList(b.cat.Names(), func(name string) (plan.Table, error) {
-		t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
+		t, err := b.findTable(names.Absolute(name))
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
 		}

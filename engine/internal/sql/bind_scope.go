@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -50,10 +51,38 @@ const (
 // scopeCol is a column that can be used. Its index in the scope is that in the operator's input.
 type scopeCol struct {
 	table, name string
+	schema      string // of the table, if that is stored; else ""
+	declared    string // see declaredOf
 	t           collate.Type
 	literals    collate.Kind // see plan.Column.Literals
 	null        bool         // it is the constant NULL, which fits any type
 	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
+}
+
+// belongsTo reports whether c is a column of a table, whose name may have a schema.
+func (c *scopeCol) belongsTo(table string) bool {
+	schema, own := names.Split(table)
+	return strings.EqualFold(c.table, own) && (schema == "" || c.schema == "" || names.SameSchema(c.schema, schema))
+}
+
+// withSchema returns [database.]schema.table.column with the table and its schema as one qualifier.
+// Other names, such as column.member.member, stay as they are.
+func (sc *scope) withSchema(n *ast.Name) *ast.Name {
+	q := n.Qualifiers
+	if len(q) < 2 || sc.has("", q[0]) {
+		return n
+	}
+	for s := sc; s != nil; s = s.outer {
+		if i, _ := s.find(q[0], q[1]); i >= 0 {
+			return n
+		}
+	}
+	for i := 1; i < min(len(q), 3); i++ {
+		if table := names.Qualified(q[i-1], q[i]); sc.has(table, "") {
+			return &ast.Name{Span: ast.Span{Lo: n.Lo + 2*i, Hi: n.Hi}, Qualifiers: append([]string{table}, q[i+1:]...), Name: n.Name}
+		}
+	}
+	return n
 }
 
 // item is an expression of a SELECT list.
@@ -63,6 +92,7 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
+	declared  string   // see declaredOf
 	inherited bool     // the name is that of the column which COLUMNS(…) stands for in expr
 	written   ast.Expr // the expression if it is not bound yet
 }
@@ -77,7 +107,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		return x, err
 	}
 	if len(n.Qualifiers) > 1 {
-		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
+		return nil, b.unknownQualifier(sc, strings.Join(n.Qualifiers, "."), name, n.Lo)
 	}
 	if n.Qualifiers != nil {
 		table = n.Qualifiers[0]
@@ -215,7 +245,7 @@ func (sc *scope) find(table, name string) (at int, ambiguous bool) {
 	exacts, foldeds := 0, 0
 	for i := range sc.candidates(name) {
 		switch c := &sc.cols[i]; {
-		case table == "" && c.hidden, table != "" && !strings.EqualFold(c.table, table):
+		case table == "" && c.hidden, table != "" && !c.belongsTo(table):
 		case c.name == name:
 			exact = i
 			exacts++
@@ -266,11 +296,11 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 
 // hasTable reports whether a column of the scope belongs to table.
 func (sc *scope) hasTable(table string) bool {
-	if sc.indexed() {
+	if schema, _ := names.Split(table); schema == "" && sc.indexed() {
 		return sc.index.tables[foldKey(table)]
 	}
 	for i := range sc.cols {
-		if strings.EqualFold(sc.cols[i].table, table) {
+		if sc.cols[i].belongsTo(table) {
 			return true
 		}
 	}

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -28,6 +29,9 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 	f := sessionFunctions[e.Name]
 	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage); err != nil {
 		return nil, err
+	}
+	if e.Name == "SET_CONFIG" && isNamed(e.Args[0], "name") { // pg_dump does so for no row
+		return b.notForRows(e, sc)
 	}
 	var args [3]column.Value
 	for i, a := range e.Args {
@@ -64,4 +68,16 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 		return nil, b.wrap(e.Lo, "", err)
 	}
 	return &plan.Const{Value: column.StringValue(value)}, nil
+}
+
+// notForRows binds a call whose first argument is a column. It fails if a row needs its value.
+func (b *binder) notForRows(e *ast.Call, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	refusal := b.errorf(start(e.Args[0]), "", "this argument must be a constant")
+	f := &function.Func{Name: e.Name, Class: function.Closure, Varies: function.PerRow}
+	f.Overloads = []function.Overload{{Args: []column.Type{x.Type()}, Result: column.String, Eval: eachValue(func(v column.Value) (column.Value, error) { return v, refusal })}}
+	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: []plan.Expr{x}}, nil
 }

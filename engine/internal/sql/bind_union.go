@@ -75,6 +75,9 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	for i := range types {
 		t := collate.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
+		if l.cols[i].declared == r.cols[i].declared {
+			out.cols[i].declared = l.cols[i].declared
+		}
 		if t == floatType {
 			out.cols[i].literals = plan.LiteralsOf(out.node, i)
 		}
@@ -253,7 +256,11 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 				exprs, names = append(exprs, e), append(names, e.String())
 			}
 		}
-		keys = append(keys, sortKeys(o, plan.ColumnFor(exprs[at], at, names[at]))...)
+		rank, err := b.ranked(plan.ColumnFor(exprs[at], at, names[at]), b.declaredOf(exprs[at], r.cols), start(o.X))
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, sortKeys(o, rank)...)
 	}
 	if len(exprs) > visible {
 		r.node = &plan.Project{Input: r.node, Exprs: exprs, Names: names}

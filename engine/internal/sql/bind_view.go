@@ -9,26 +9,13 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
-// unless that is Standard.
-func (q *Query) ViewText() string {
-	text := q.Text()
-	if t := q.renamed; t != nil {
-		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
-		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
-	}
-	if q.dialect == Standard {
-		return text
-	}
-	return q.dialect.String() + " " + text
-}
-
-// ParseView parses the text of a view.
+// ParseView parses the text of a view. Its names without a schema are those of public.
 func ParseView(text string) (*Query, error) {
 	s, err := parseStored[*Select](text)
 	if err != nil {
 		return nil, err
 	}
+	s.Query.isView = true
 	return s.Query, nil
 }
 

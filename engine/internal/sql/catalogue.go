@@ -16,7 +16,8 @@ var ErrNoTable = errors.New("no such table")
 // Catalogue is all that the binder knows beyond the text of a query: its tables, its files and its
 // session.
 type Catalogue interface {
-	// Table returns the table with the given name. The error wraps ErrNoTable if there is none.
+	// Table returns the table with a name as it is written; see package names. The error wraps
+	// ErrNoTable if there is none.
 	Table(ctx context.Context, name string) (plan.Table, error)
 	// Names returns the names of all tables, for suggestions.
 	Names() []string
@@ -47,10 +48,28 @@ type Session interface {
 	Setting(name string) (value string, ok bool)
 	// SetLater changes a setting if the statement runs.
 	SetLater(Assignment)
+	// Strict reports whether the setting strict is on.
+	Strict() bool
+	// Sequence returns the sequence with a name as it is written. The error wraps ErrNoTable if there
+	// is none.
+	Sequence(ctx context.Context, name string) (Sequence, error)
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64
 	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.
 	PGCatalog(ctx context.Context) *pgcatalog.Catalog
+}
+
+// Sequence is a sequence as one statement uses it. Any number of goroutines may call its methods.
+// Unless the statement runs, they change nothing.
+type Sequence interface {
+	// Next fills values with the next ones.
+	Next(values []int64) error
+	// Current returns the last value that Next has given to the session.
+	Current() (int64, error)
+	// Set makes a value the last one, or the next one if called is false.
+	Set(value int64, called bool) error
+	// State returns what Set would have to get.
+	State() (value int64, called bool)
 }
 
 // EmptyCatalogue has no tables, files or session. A Catalogue with only some of these embeds it.

@@ -22,8 +22,7 @@ type Rules struct {
 	emptySelectList  bool // EXISTS (SELECT FROM t)
 	limitExpressions bool // LIMIT and OFFSET take expressions, and NULL for none
 	scalarsInFrom    bool // a scalar function in FROM is a table
-	commentOn        bool // COMMENT ON is accepted
-	createSchema     bool // CREATE SCHEMA is accepted
+	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are accepted, and do nothing
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
 
 	// Operators and order.
@@ -112,8 +111,7 @@ var dialects = [...]Rules{
 		emptySelectList:  true,
 		limitExpressions: true,
 		scalarsInFrom:    true,
-		commentOn:        true,
-		createSchema:     true,
+		ownersAndGrants:  true,
 		cursors:          true,
 
 		integerDivision: true,

@@ -9,6 +9,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
 	address "github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -28,7 +29,7 @@ type Error struct {
 // NewError returns an Error at byte pos of a statement, with its line and column. pos is -1 if the
 // position is unknown. Credentials in URLs are redacted from the message and the hint.
 func NewError(statement string, pos int, msg, hint string, cause error) *Error {
-	e := &Error{Statement: statement, Pos: pos, Msg: address.Redact(msg), Hint: address.Redact(hint), Err: cause}
+	e := &Error{Statement: statement, Pos: pos, Msg: address.Redact(names.Show(msg)), Hint: address.Redact(names.Show(hint)), Err: cause}
 	if pos < 0 || pos > len(statement) {
 		e.Pos = -1
 		return e
@@ -165,18 +166,18 @@ func DidYouMean(name string, candidates []string) string {
 }
 
 // listing returns a hint with all names if there are at most 8, or else "".
-func listing(what string, names []string) string {
+func listing(what string, all []string) string {
 	switch {
-	case len(names) == 0:
+	case len(all) == 0:
 		return "there are no " + what
-	case len(names) > 8:
+	case len(all) > 8:
 		return ""
-	case len(names) == 1:
-		return "the only " + strings.TrimSuffix(what, "s") + " is " + names[0]
+	case len(all) == 1:
+		return "the only " + strings.TrimSuffix(what, "s") + " is " + all[0]
 	}
-	names = slices.Clone(names)
+	all = slices.Clone(all)
 	if what == "tables" {
-		slices.Sort(names)
+		slices.Sort(all)
 	}
-	return "the " + what + " are " + strings.Join(names, ", ")
+	return "the " + what + " are " + strings.Join(all, ", ")
 }

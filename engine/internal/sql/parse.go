@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -102,17 +103,27 @@ func (p *parser) finish(st Statement, usage string) (Statement, error) {
 	return st, nil
 }
 
-// table reads the name of a table, which may follow that of the only schema.
-func (p *parser) table(usage string) (Ref, error) {
-	if p.isSchema(p.i, "main", "public") {
+// table reads the name of a table, which may follow those of its database and its schema. There is
+// only one database, whatever it is called.
+func (p *parser) table(usage string) (Ref, error) { return p.object("a table", usage) }
+
+// object is table for anything that belongs to a schema.
+func (p *parser) object(what, usage string) (Ref, error) {
+	r, err := p.plainName(what, usage)
+	for dots := 0; err == nil && dots < 2 && p.kind(p.i) == dot && p.isName(p.i+1); dots++ {
+		r = Ref{Name: names.Qualified(p.value(p.i-1), p.value(p.i+1)), Pos: p.pos(p.i + 1)}
 		p.i += 2
 	}
+	return r, err
+}
+
+// plainName reads a name that has no schema.
+func (p *parser) plainName(what, usage string) (Ref, error) {
 	if p.i >= p.end || !p.isName(p.i) {
-		return Ref{}, p.expected("the name of a table", usage)
+		return Ref{}, p.expected("the name of "+what, usage)
 	}
-	r := Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
 	p.i++
-	return r, nil
+	return Ref{Name: p.value(p.i - 1), Pos: p.pos(p.i - 1)}, nil
 }
 
 // file reads a file name in quotes.
@@ -194,9 +205,19 @@ func (p *parser) statement() (Statement, error) {
 		}
 		return p.finish(&LeaveCluster{}, leaveUsage)
 	case "comment":
-		if p.dialect.Rules().commentOn && p.accept("on") {
-			return &NoOp{"COMMENT", "comments are not stored"}, nil
+		if p.accept("on") {
+			return p.comment()
 		}
+	case "use":
+		return p.use()
+	case "lock":
+		return p.lock()
+	case "prepare":
+		return p.prepare()
+	case "execute":
+		return p.execute()
+	case "deallocate":
+		return p.cursor(Deallocate)
 	case "vacuum":
 		return p.vacuum(), nil
 	case "alter":
@@ -208,7 +229,10 @@ func (p *parser) statement() (Statement, error) {
 			return p.cursor(op)
 		}
 		if why := noOps[first]; why != "" {
-			return &NoOp{strings.ToUpper(first), why}, nil
+			return &NoOp{What: strings.ToUpper(first), Why: why}, nil
+		}
+		if p.dialect.Rules().ownersAndGrants && (first == "grant" || first == "revoke") {
+			return &NoOp{What: strings.ToUpper(first), Why: noPrivileges, Warns: true}, nil
 		}
 		if r, ok := refused[first]; ok {
 			return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, 0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
@@ -227,24 +251,20 @@ var noOps = map[string]string{
 // refused has the first words of statements that eau2 does not have, why not, and what to do
 // instead.
 var refused = map[string]struct{ why, hint string }{
-	"lock":    {"", "in a transaction, SELECT 1 FROM t LIMIT 0 FOR UPDATE locks t"},
-	"use":     {noDatabases, directories},
 	"attach":  {noDatabases, directories},
 	"detach":  {noDatabases, directories},
 	"grant":   {"", readTokens},
 	"revoke":  {"", readTokens},
 	"call":    {"", "write the SELECT"},
-	"prepare": {"", parameters},
-	"execute": {"", parameters},
 	"export":  {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
 	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
 }
 
 const (
-	noDatabases = ": there are no databases"
-	directories = "an engine has the tables of one directory"
-	readTokens  = "a node takes tokens of clients, which may be for reading only"
-	parameters  = "write the statement with ? or :name, and give the values each time that it runs"
+	noDatabases  = ": there are no databases"
+	directories  = "an engine has the tables of one directory"
+	readTokens   = "a node takes tokens of clients, which may be for reading only"
+	noPrivileges = "there are no roles or privileges, only tokens, which may be for reading only"
 )
 
 const explainUsage = "EXPLAIN [ANALYZE] SELECT …"
@@ -266,7 +286,7 @@ func (p *parser) explain() (Statement, error) {
 	return st, nil
 }
 
-const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
+const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
 
 func (p *parser) show() (Statement, error) {
 	if p.is(p.i+1, "processlist", "columns", "fields") {
@@ -279,6 +299,8 @@ func (p *parser) show() (Statement, error) {
 			return nil, err
 		}
 		return p.finish(&ShowTables{Like: like}, showUsage)
+	case p.accept("schemas"):
+		return p.finish(&ShowSchemas{}, showUsage)
 	case p.accept("functions"):
 		like, err := p.like()
 		if err != nil {
@@ -314,7 +336,7 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }
@@ -350,9 +372,19 @@ func (p *parser) drop() (Statement, error) {
 		return p.dropIndex()
 	}
 	st := &Drop{}
-	if st.Macro = p.accept("macro", "function"); st.Macro {
+	switch {
+	case p.accept("macro", "function"):
+		st.Of = names.Macro
 		p.accept("table")
-	} else if st.View = p.accept("view"); !st.View && !p.accept("table") {
+	case p.accept("schema"):
+		st.Of = names.Schema
+	case p.accept("sequence"):
+		st.Of = names.Sequence
+	case p.accept("type"):
+		st.Of = names.Type
+	case p.accept("view"):
+		st.View = true
+	case !p.accept("table"):
 		return nil, p.expected("TABLE or VIEW", dropUsage)
 	}
 	if p.accept("if") {
@@ -362,12 +394,18 @@ func (p *parser) drop() (Statement, error) {
 		st.IfExists = true
 	}
 	for more := true; more; more = p.acceptKind(comma) {
-		name, err := p.table(dropUsage)
+		name, err := p.object("a "+st.Of.String(), dropUsage)
 		if err != nil {
 			return nil, err
 		}
+		if !st.Of.HasSchema() {
+			name.Name = names.Own(name.Name)
+		}
 		st.Names = append(st.Names, name)
 	}
-	p.accept("cascade", "restrict") // nothing depends on a table
+	st.Cascade = p.cascade()
 	return p.finish(st, dropUsage)
 }
+
+// cascade reads CASCADE or RESTRICT, which is the default, and reports whether it is the former.
+func (p *parser) cascade() bool { return !p.accept("restrict") && p.accept("cascade") }

@@ -1,8 +1,13 @@
 package sql
 
-import "github.com/eau2db/eau2/internal/sqltext"
+import (
+	"strings"
 
-// AlterTable is ALTER TABLE with anything but RENAME TO, or CREATE UNIQUE INDEX.
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
+)
+
+// AlterTable is ALTER TABLE with anything but RENAME TO, or CREATE INDEX.
 type AlterTable struct {
 	Table    Ref
 	IfExists bool
@@ -12,14 +17,6 @@ type AlterTable struct {
 // Properties implements Statement.
 func (*AlterTable) Properties() Properties {
 	return Properties{Kind: "ALTER TABLE", RetryOnConflict: true}
-}
-
-// DropIndex is DROP INDEX [IF EXISTS] name [ON table].
-type DropIndex struct{ Name, Table Ref }
-
-// Properties implements Statement.
-func (*DropIndex) Properties() Properties {
-	return Properties{Kind: "DROP INDEX", RetryOnConflict: true}
 }
 
 // Vacuum is VACUUM [table, …].
@@ -57,7 +54,14 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("cluster") {
 		return p.alterCluster()
 	}
-	if !p.accept("table") {
+	if p.dialect.Rules().ownersAndGrants && p.is(p.end-3, "owner") && p.is(p.end-2, "to") && !p.is(p.end-4, "rename", "column") {
+		return &NoOp{What: "ALTER " + strings.ToUpper(p.raw(1)), Why: noPrivileges}, nil
+	}
+	if p.accept("type") {
+		return p.alterType()
+	}
+	sequence, view := p.accept("sequence"), p.accept("view")
+	if !sequence && !view && !p.accept("table") {
 		return nil, p.expected("TABLE", alterUsage)
 	}
 	st := &AlterTable{IfExists: p.acceptWords("if", "exists")}
@@ -67,14 +71,28 @@ func (p *parser) alter() (_ Statement, err error) {
 	if st.Table, err = p.table(alterUsage); err != nil {
 		return nil, err
 	}
-	if p.is(p.i, "rename") && !p.is(p.i+1, "column") && (!p.is(p.i+2, "to") || p.is(p.i+1, "to")) {
+	rename := &Rename{From: st.Table, IfExists: st.IfExists}
+	if sequence {
+		rename.Of = names.Sequence
+	}
+	switch {
+	case p.is(p.i, "rename") && !p.is(p.i+1, "column") && (!p.is(p.i+2, "to") || p.is(p.i+1, "to")):
 		p.i++
 		p.accept("to", "as")
-		to, err := p.table(alterUsage)
-		if err != nil {
+		if rename.To, err = p.table(alterUsage); err != nil {
 			return nil, err
 		}
-		return p.finish(&Rename{From: st.Table, To: to, IfExists: st.IfExists}, alterUsage)
+		return p.finish(rename, alterUsage)
+	case p.acceptWords("set", "schema"):
+		if rename.To, err = p.plainName("a schema", alterUsage); err != nil {
+			return nil, err
+		}
+		rename.To.Name = names.Qualified(rename.To.Name, "")
+		return p.finish(rename, alterUsage)
+	case sequence:
+		return p.sequenceOptions(&DefineSequence{Name: st.Table, Alters: true, Optional: st.IfExists})
+	case view:
+		return nil, p.expected("RENAME TO or SET SCHEMA", "")
 	}
 	for more := true; more; more = p.acceptKind(comma) {
 		parts := make([]Alteration, 1)
@@ -102,6 +120,9 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		optional := p.acceptWords("if", "not", "exists")
 		a, err = p.newColumn(alterUsage)
 		a.Optional = optional
+	case p.acceptWords("validate", "constraint"):
+		a.Action = ValidateConstraint
+		a.Name, err = p.plainName("a constraint", alterUsage)
 	case p.acceptWords("drop", "primary", "key"):
 		a = Alteration{Action: DropKey, Name: Ref{Pos: p.pos(p.i - 2)}, Primary: true}
 	case p.accept("drop"):
@@ -144,6 +165,12 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		a.Action, a.Text = SetNotNull, "NOT NULL"
 	case p.acceptWords("drop", "not", "null"):
 		a.Action = DropNotNull
+	case p.acceptWords("add", "generated"):
+		a.Action, a.Start = AddIdentity, 1
+		err = p.identity(a)
+	case p.acceptWords("drop", "identity"):
+		a.Action = DropIdentity
+		p.acceptWords("if", "exists")
 	case p.accept("type"), p.acceptWords("set", "data", "type"), p.acceptWords("set", "type"):
 		if err = p.declaredType(a); err != nil {
 			return err
@@ -160,7 +187,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			a.Text = p.between(lo, p.i)
 			from = "(" + a.Text + ")"
 		}
-		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + sqltext.QuoteName(table.Name))
+		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + names.Quote(table.Name, sqltext.QuoteName))
 		if err != nil {
 			return err
 		}
@@ -172,61 +199,19 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 	return err
 }
 
-const indexUsage = "CREATE UNIQUE INDEX [IF NOT EXISTS] name ON t (column, …), or DROP INDEX [IF EXISTS] name"
-
-// createKey reads what follows CREATE UNIQUE INDEX.
-func (p *parser) createKey() (_ Statement, err error) {
-	p.accept("concurrently")
-	st, a := &AlterTable{}, Alteration{Action: AddKey, Optional: p.acceptWords("if", "not", "exists"), Name: Ref{Pos: p.pos(p.i)}}
-	if !p.is(p.i, "on") && p.isName(p.i) {
-		a.Name, _ = p.table(indexUsage)
-	}
-	if !p.accept("on") {
-		return nil, p.expected("ON", indexUsage)
-	}
-	if st.Table, err = p.table(indexUsage); err != nil {
-		return nil, err
-	}
-	p.acceptWords("using", "btree")
-	if p.kind(p.i) != open {
-		return nil, p.expected("columns in parentheses", indexUsage)
-	}
-	a.Text, a.Columns = "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
-	if p.i = p.skip(p.i); p.is(p.i, "where") {
-		a.Columns, p.i = nil, p.end
-	}
-	st.Parts = []Alteration{a}
-	return p.finish(st, indexUsage)
-}
-
-// dropIndex reads what follows DROP INDEX. Other indexes than keys are not stored, so IF EXISTS
-// makes no difference.
-func (p *parser) dropIndex() (_ Statement, err error) {
-	st := &DropIndex{}
-	p.accept("concurrently")
-	p.acceptWords("if", "exists")
-	if p.i >= p.end || !p.isName(p.i) {
-		return nil, p.expected("the name of an index", indexUsage)
-	}
-	st.Name, _ = p.table(indexUsage)
-	if p.accept("on") {
-		if st.Table, err = p.table(indexUsage); err != nil {
-			return nil, err
-		}
-	}
-	p.accept("cascade", "restrict")
-	return p.finish(st, indexUsage)
-}
-
 // vacuum reads the tables of VACUUM, and skips all that other databases allow around them.
 func (p *parser) vacuum() Statement {
 	st := &Vacuum{}
 	for ; p.i < p.end; p.i = p.skip(p.i) {
 		if p.is(p.i, "into") {
-			return &NoOp{"VACUUM", backupUsage + " copies all tables"}
+			return &NoOp{What: "VACUUM", Why: backupUsage + " copies all tables"}
 		}
 		if p.isName(p.i) && p.kind(p.i+1) != dot && !p.is(p.i, "full", "freeze", "verbose", "analyze", "analyse") {
-			st.Tables = append(st.Tables, Ref{Name: p.value(p.i), Pos: p.pos(p.i)})
+			table := Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
+			if p.kind(p.i-1) == dot {
+				table.Name = names.Qualified(p.value(p.i-2), table.Name)
+			}
+			st.Tables = append(st.Tables, table)
 		}
 	}
 	return st

@@ -55,6 +55,7 @@ var castTypes = map[string]castType{
 // numbers that stand for names.
 var postgresTypes = map[string]castType{
 	"REGCLASS": {t: intType}, "REGTYPE": {t: intType}, "REGPROC": {t: intType}, "REGPROCEDURE": {t: intType}, "REGNAMESPACE": {t: intType}, "REGROLE": {t: intType},
+	"INET": {t: stringType}, "CIDR": {t: stringType},
 	"INT2VECTOR": {t: collate.ListOf(intType)}, "OIDVECTOR": {t: collate.ListOf(intType)},
 }
 

@@ -164,6 +164,7 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 		st.Options.EscapeFormulas, err = p.flag(o, copyOptionsHint)
 	case "times", "typed":
 		on, err := p.flag(o, copyOptionsHint)
+		st.HasTyping = true
 		st.Options.Typing = max(st.Options.Typing, format.TypingOf(on, on && o.name == "typed"))
 		return err
 	case "partition_by":

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -65,7 +66,7 @@ func (p *queryParser) copyStream() *CopyStream {
 			list = p.between(at+2, p.i-1)
 		}
 		if p.accept("from") {
-			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{tokens: p.tokens, hi: p.end}, at: at, alias: table.Name, body: st}
+			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{tokens: p.tokens, hi: p.end}, at: at, alias: names.Own(table.Name), body: st}
 		} else {
 			st.Query = "SELECT " + list + " FROM " + p.between(lo, at+1)
 		}

@@ -13,8 +13,6 @@ const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (
 // notCreated says what to do instead of creating what eau2 does not have.
 var notCreated = map[string]string{
 	"database": directories,
-	"schema":   directories,
-	"sequence": "write GENERATE_SERIES(1, n) in FROM",
 }
 
 func (p *parser) create() (Statement, error) {
@@ -25,23 +23,30 @@ func (p *parser) create() (Statement, error) {
 		}
 		st.Replace = true
 	}
+	p.accept("global", "local", "unlogged")
 	st.Temporary = p.accept("temporary", "temp")
 	if p.accept("macro", "function") {
 		return parseTokens(p.tokens, p.i, p.end, func(q *queryParser) Statement {
 			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
 		})
 	}
-	if p.acceptWords("unique", "index") {
-		return p.createKey()
-	}
-	if p.dialect.Rules().createSchema && p.accept("schema") {
+	switch {
+	case p.acceptWords("unique", "index"):
+		return p.createIndex(true)
+	case p.accept("schema"):
 		return p.createSchema()
+	case p.accept("sequence"):
+		return p.createSequence(st.Replace, st.Temporary)
+	case p.accept("type"):
+		return p.createType()
 	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
 		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
-		return &NoOp{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
+		p.i++
+		stored, _ := p.createIndex(false) // one that is not understood is not stored
+		return &NoOp{What: "CREATE INDEX", Why: "queries skip the parts of a table that cannot match, without an index", IfStrict: stored}, nil
 	}
 	view := p.accept("view")
 	if !view && !p.accept("table") {
@@ -150,6 +155,7 @@ func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 			return nil, err
 		}
 	}
+	p.acceptPhrase("on commit preserve rows")
 	st.Parts = slices.Concat(st.Parts, keys, options)
 	return p.finish(st, createUsage)
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Cursor is a statement about the cursors and prepared statements of a connection. Only
-// PostgreSQL's protocol runs it.
+// PostgreSQL's protocol runs it, except for DEALLOCATE.
 type Cursor struct {
 	Op, Name     string
 	Query        string // of DECLARE: the end of the statement's text
@@ -26,7 +26,7 @@ const (
 // Properties implements Statement.
 func (s *Cursor) Properties() Properties { return Properties{Kind: s.Op, Access: NoWrites} }
 
-var cursorOps = map[string]string{"declare": Declare, "fetch": Fetch, "move": Move, "close": Close, "deallocate": Deallocate, "discard": DiscardAll}
+var cursorOps = map[string]string{"declare": Declare, "fetch": Fetch, "move": Move, "close": Close, "discard": DiscardAll}
 
 const cursorUsage = "DECLARE c [BINARY] CURSOR [WITH HOLD] FOR SELECT …, FETCH [n | ALL] FROM c, MOVE, CLOSE c, DEALLOCATE name or DISCARD ALL"
 
@@ -36,7 +36,7 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 	switch op {
 	case DiscardAll:
 		if p.accept("plans", "sequences", "temp", "temporary") {
-			return p.finish(&NoOp{"DISCARD", "the session has none"}, cursorUsage)
+			return p.finish(&NoOp{What: "DISCARD", Why: "only DISCARD ALL has an effect"}, cursorUsage)
 		} else if !p.accept("all") {
 			return nil, p.expected("ALL", cursorUsage)
 		}

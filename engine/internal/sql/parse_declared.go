@@ -9,6 +9,7 @@ import (
 
 // declaredNames has PostgreSQL's names of the types that a logical type does not tell from others.
 var declaredNames = map[string]string{
+	"TINYINT": "tinyint", "INET": "inet", "CIDR": "cidr",
 	"SMALLINT": "smallint", "INT2": "smallint", "SMALLSERIAL": "smallint",
 	"INTEGER": "integer", "INT4": "integer", "SERIAL": "integer", "SERIAL4": "integer",
 	"REAL": "real", "FLOAT4": "real", "JSONB": "jsonb",

@@ -41,6 +41,11 @@ func (p *parser) defaultText(usage string) (string, error) {
 	for i := lo; i < p.i; i++ {
 		raw := p.raw(i)
 		switch {
+		case p.isOp(i, "::") && p.kind(i-1) == stringLit && (p.isUserType(i+1) || p.is(i+1, "regclass")): // the text is enough
+			typ := &parser{p.tokens, i + 1, p.i}
+			_, _ = typ.object("a type", "")
+			i = typ.i - 1
+			continue
 		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
 			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
 		case p.differsFromStandard(i, raw):
@@ -78,14 +83,14 @@ func DefaultFor(text string, t collate.Type) string {
 	return text
 }
 
-// BindDefault binds the default of a column as INSERT does, and returns its value unless it varies.
-// It must not use macros, which may change.
+// BindDefault binds the default of a column as INSERT does, and returns its present value unless
+// that varies from row to row. It must not use macros, which may change.
 func BindDefault(ctx context.Context, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
 	target := &Target{Defaults: []string{text}}
 	target.Add(name, t)
 	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
 	x, err := b.assigned(nil, 0, nil)
-	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
+	if c, ok := x.(*plan.Const); ok && err == nil {
 		loss.From(ctx).Merge(b.losses.Take()...)
 		return c.Value, false, nil
 	}

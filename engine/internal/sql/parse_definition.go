@@ -1,10 +1,13 @@
 package sql
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table
@@ -16,12 +19,17 @@ type Alteration struct {
 	Text     string
 	Type     collate.Type
 	TypeName string // with a Type: see collate.Declaration.Name
+	UserType Ref    // if it has a name, the Type is text, and must be this enum type
 	Columns  []Ref
 	Primary  bool
 	Always   bool
 	Start    int64
 	Query    *Query
 	Parts    []Alteration
+
+	Check      *cluster.Check
+	Index      *cluster.Index
+	References *References
 }
 
 // Action says what an Alteration does.
@@ -37,10 +45,15 @@ const (
 	AddIdentity                // Always and Start
 	SetNotNull
 	DropNotNull
-	AddKey       // Primary and Columns; none if it has expressions or a condition
-	DropKey      // Primary means DROP PRIMARY KEY
-	AddUnchecked // a foreign key, a CHECK or the like
-	SetOption    // Text is the value, or "" for RESET
+	AddKey        // Primary and Columns, or none if it has expressions or a condition; Index if it is one
+	DropKey       // or another constraint or index; Primary means DROP PRIMARY KEY
+	AddUnchecked  // a constraint that is NOT ENFORCED, or is not understood
+	SetOption     // Text is the value, or "" for RESET
+	AddCheck      // Check, and Columns if it is written with a column
+	AddForeignKey // Columns and References
+	AddIndex      // Index
+	ValidateConstraint
+	DropIdentity
 )
 
 // columnTypes has the names of types that only a column can have.
@@ -73,29 +86,36 @@ func (p *parser) columnType() (collate.Type, error) {
 // declaredType reads the type of a column into a.
 func (p *parser) declaredType(a *Alteration) (err error) {
 	lo := p.i
-	if a.Type, err = p.columnType(); err == nil {
+	if p.isUserType(lo) && columnTypes[strings.ToUpper(p.raw(lo))] == (collate.Type{}) {
+		a.Type = stringType
+		a.UserType, err = p.object("a type", "")
+	} else if a.Type, err = p.columnType(); err == nil {
 		a.TypeName = p.declaredName(lo, a.Type)
 	}
 	return err
 }
 
-// columnRef reads the name of a column.
-func (p *parser) columnRef(usage string) (Ref, error) {
-	if p.i >= p.end || !p.isName(p.i) {
-		return Ref{}, p.expected("the name of a column", usage)
+// isUserType reports whether token i begins the name of a type that is not built in.
+func (s *tokens) isUserType(i int) bool {
+	if !s.isName(i) || s.isReserved(i) || s.isSchema(i, "pg_catalog") || s.kind(i+1) == open {
+		return false
 	}
-	return p.table(usage)
+	_, _, err := s.parseScalarType(i)
+	return s.kind(i+1) == dot || s.kind(i) != word && err != nil || sqlstate.Of(err) == sqlstate.UndefinedObject
 }
+
+// columnRef reads the name of a column.
+func (p *parser) columnRef(usage string) (Ref, error) { return p.plainName("a column", usage) }
 
 // newColumn reads the definition of a column.
 func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if c.Name, err = p.columnRef(usage); err != nil {
 		return c, err
 	}
-	if p.kind(p.i) != word && (p.kind(p.i) != doubleQuoted || !p.dialect.Rules().catalogTypes) {
+	if !p.isName(p.i) {
 		return c, p.errorf(p.i-1, "write "+c.Name.Name+" INT; "+typesHint, "column %s needs a type", c.Name.Name)
 	}
-	if strings.Contains(strings.ToUpper(p.raw(p.i)), "SERIAL") {
+	if name := strings.ToUpper(p.raw(p.i)); strings.Contains(name, "SERIAL") && columnTypes[name] == intType {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
 	for err = p.declaredType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
@@ -130,16 +150,25 @@ func (p *parser) identity(a *Alteration) error {
 	if !p.acceptKind(open) {
 		return nil
 	}
-	for ; !p.acceptKind(closed); p.i++ {
+	for !p.acceptKind(closed) {
+		if p.acceptWords("sequence", "name") { // it is always named as PostgreSQL would name it
+			if _, err := p.table(identityUsage); err != nil {
+				return err
+			}
+			continue
+		} else if p.acceptWords("no", "minvalue") || p.acceptWords("no", "maxvalue") || p.acceptWords("no", "cycle") {
+			continue
+		}
 		first := p.i
-		p.accept("start", "increment")
+		p.accept("start", "increment", "cache")
 		p.accept("with", "by")
 		n, err := strconv.ParseInt(p.value(p.i), 10, 64)
 		if p.is(first, "start") && err == nil && n > 0 {
 			a.Start = n
-		} else if !p.is(first, "increment") || n != 1 {
+		} else if (!p.is(first, "increment") || n != 1) && (!p.is(first, "cache") || err != nil) {
 			return p.errorf(first, "", "an identity column counts up by 1 from a positive number: "+identityUsage)
 		}
+		p.i++
 	}
 	return nil
 }
@@ -176,7 +205,7 @@ func (p *parser) constraint(of Ref) Alteration {
 	}
 	first := p.i
 	for ; p.i < p.end; p.i = p.skip(p.i) {
-		known := p.kind(p.i) == open || p.is(p.i, constraintWords...) || p.is(p.i-1, "references")
+		known := p.kind(p.i) == open || p.is(p.i, constraintWords...) || p.is(p.i-1, "references") || p.kind(p.i) == dot || p.kind(p.i-1) == dot
 		goesOn := p.is(p.i-1, "not", "set") || p.is(p.i, "not") && !p.is(p.i+1, "null") || p.is(p.i, "references") && p.is(first, "foreign")
 		if !known || p.i > first && p.startsPart(p.i) && !goesOn {
 			break
@@ -195,8 +224,66 @@ func (p *parser) constraint(of Ref) Alteration {
 		if p.kind(first+1) == open || of == (Ref{}) {
 			a.Columns = p.keyColumns(first + 1)
 		}
+	case p.is(first, "check") && p.kind(first+1) == open:
+		a.Action, a.Columns = AddCheck, []Ref{of}
+		a.Check = &cluster.Check{Name: a.Name.Name, Dialect: p.dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
+	case p.is(first, "foreign", "references"):
+		if columns, to := (&parser{p.tokens, first, p.i}).foreignKey(of); to != nil {
+			a.Action, a.Columns, a.References = AddForeignKey, columns, to
+		}
 	}
 	return a
+}
+
+// References is what a foreign key refers to, and how.
+type References struct {
+	Table                Ref
+	Columns              []Ref  // none for the primary key
+	OnDelete, OnUpdate   string // in upper case; "" is NO ACTION
+	Deferrable, Deferred bool
+}
+
+var referentialActions = []string{"no action", "restrict", "cascade", "set null", "set default"}
+
+// foreignKey reads the rest of p as a foreign key, which may be written with the column of. It
+// returns nil if it does not understand all of it.
+func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
+	columns, to := []Ref{of}, &References{}
+	if p.acceptWords("foreign", "key") {
+		columns, p.i = p.keyColumns(p.i), p.skip(p.i)
+	}
+	if columns == nil || !p.accept("references") {
+		return nil, nil
+	}
+	var err error
+	if to.Table, err = p.table(""); err != nil {
+		return nil, nil
+	}
+	if p.i < p.end && p.kind(p.i) == open {
+		if to.Columns, p.i = p.keyColumns(p.i), p.skip(p.i); to.Columns == nil {
+			return nil, nil
+		}
+	}
+	for p.i < p.end {
+		switch {
+		case p.acceptWords("on", "delete"), p.acceptWords("on", "update"):
+			action := &to.OnUpdate
+			if p.is(p.i-1, "delete") {
+				action = &to.OnDelete
+			}
+			if i := slices.IndexFunc(referentialActions, p.acceptPhrase); i > 0 {
+				*action = strings.ToUpper(referentialActions[i])
+			}
+		case p.accept("deferrable"):
+			to.Deferrable = true
+		case p.acceptPhrase("initially deferred"):
+			to.Deferrable, to.Deferred = true, true
+		case len(columns) == 1 && p.acceptPhrase("match full"):
+		case !slices.ContainsFunc([]string{"match simple", "not deferrable", "initially immediate", "not valid", "enforced"}, p.acceptPhrase):
+			return nil, nil
+		}
+	}
+	return columns, to
 }
 
 // keyColumns returns the columns in the parentheses that open at token i, or nil if these have
@@ -217,7 +304,7 @@ func (s *tokens) keyColumns(i int) (columns []Ref) {
 	return columns
 }
 
-const tableOptions = "(constraints = true, retain = '30 days', retain_by = column)"
+const tableOptions = "(constraints = true, strict = true, retain = '30 days', retain_by = column)"
 
 // tableOptions reads the options in parentheses after WITH, SET or RESET.
 func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err error) {
@@ -226,11 +313,13 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 	}
 	err = p.options(usage, func(o option) error {
 		switch {
-		case !keywordIn(o.name, "constraints", "retain", "retain_by"):
+		case keywordIn(o.name, "fillfactor", "autovacuum_enabled"): // of PostgreSQL's storage
+			return nil
+		case !keywordIn(o.name, "constraints", "strict", "retain", "retain_by"):
 			return p.errorf(o.at, "", "a table has no option %s, only %s", o.name, tableOptions)
 		case reset:
 			o.value = ""
-		case o.name == "constraints":
+		case o.name == "constraints", o.name == "strict":
 			on, err := p.flag(o, "")
 			o.value = strconv.FormatBool(on)
 			if err != nil {

@@ -55,8 +55,8 @@ const atStart = "memory and threads are given when the engine is opened"
 // options maps to the program options that do what other databases do by a statement or setting.
 var options = map[string]config.Option{
 	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
-	"grant": "TokenFile", "revoke": "TokenFile", "prepare": "Args", "execute": "Args",
-	"use": "Dir", "attach": "Dir", "detach": "Dir", "database": "Dir", "schema": "Dir",
+	"grant": "TokenFile", "revoke": "TokenFile",
+	"attach": "Dir", "detach": "Dir", "database": "Dir",
 }
 
 // withOption returns e with the option for a word, if there is one, as its cause.

@@ -198,6 +198,12 @@ func (p *queryParser) path() ast.Expr {
 
 // castType skips ::, AS or a comma, and the type after it.
 func (p *queryParser) castType() {
+	if p.isUserType(p.i + 1) { // the binder looks it up
+		p.i++
+		_, err := p.object("a type", "")
+		p.check(err)
+		return
+	}
 	_, next, err := p.parseCastType(p.i + 1)
 	p.check(err)
 	p.i = next

@@ -104,7 +104,7 @@ func (p *queryParser) table() ast.Node {
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")
 	default:
-		t.Of = p.qualified()
+		t.Of, p.sources = p.qualified(), append(p.sources, t)
 	}
 	for p.afterTable(t, lo); p.isPivot(p.i); p.afterTable(t, lo) {
 		t = &ast.Source{Of: p.pivotOf(t), Lateral: t.Lateral}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // CreateMacro is CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or AS TABLE query.
@@ -22,11 +23,8 @@ type CreateMacro struct {
 // Properties implements Statement.
 func (*CreateMacro) Properties() Properties { return writer("CREATE MACRO") }
 
-// MacroPrefix begins the names of macros in the catalogue, which lists of tables leave out.
-const MacroPrefix = "macro\x1f"
-
 // MacroName returns the name of a macro in the catalogue.
-func MacroName(name string) string { return MacroPrefix + strings.ToLower(name) }
+func MacroName(name string) string { return names.Macro.Of(strings.ToLower(name)) }
 
 const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or … AS TABLE SELECT …"
 

@@ -66,13 +66,15 @@ var Settings = []Setting{
 	{"max_index_keys", "32", false, readOnly, ""},
 	{"role", "none", false, fixed, ""},
 	{"row_security", "on", false, onOrOff, ""},
-	{"search_path", `"$user", public`, false, ignored, ""},
+	{"search_path", DefaultSearchPath, false, anyText, ""},
 	{"server_encoding", "UTF8", true, readOnly, ""},
 	{"server_version", "15.0 (" + function.Version() + ")", true, readOnly, ""},
 	{"server_version_num", "150000", false, readOnly, ""},
 	{"session_authorization", "eau2", true, readOnly, ""},
 	{"standard_conforming_strings", "on", true, fixed, "true|1"},
 	{"statement_timeout", "0", false, duration, ""},
+	{"strict", "off", false, onOrOff, ""},
+	{"synchronize_seqscans", "on", false, onOrOff, ""},
 	{"synchronous_commit", "on", false, anyText, ""},
 	{"times", "off", false, onOrOff, ""},
 	{"TimeZone", "UTC", true, ignored, "etc/utc|gmt|etc/gmt|z|0|+00|+00:00"},
@@ -113,11 +115,12 @@ func (s Setting) Assign(value string) (Assignment, error) {
 	a := Assignment{Name: s.Name, Value: strings.Clone(value)}
 	plain := strings.ToLower(strings.Trim(strings.ReplaceAll(strings.ReplaceAll(value, ", ", ","), ",", ", "), "' "))
 	known := plain == strings.ToLower(s.Default) || s.values != "" && slices.Contains(strings.Split(s.values, "|"), plain)
-	known = known || s.Name == "search_path" && slices.Contains(strings.Split(strings.ReplaceAll(plain, `"`, ""), ", "), "public")
 	want := ""
 	switch {
 	case len(value) > maxSettingBytes:
 		want = "at most 10,000 bytes long"
+	case s.Name == "search_path" && strings.TrimSpace(value) == "":
+		a.Value = `""`
 	case s.kind == readOnly:
 		return a, settingError("55P02", "%s cannot be changed", s.Name)
 	case s.kind == fixed && !known:
@@ -172,6 +175,7 @@ type Set struct {
 	Kind        string       // SET or RESET
 	Assignments []Assignment // none for RESET ALL
 	Dialect     Dialect      // of the statements after a SET
+	Uses        Ref          // the schema of USE, which must exist
 }
 
 // Properties implements Statement.
@@ -205,7 +209,7 @@ func (p *parser) setting() (Setting, error) {
 	if err == nil {
 		return s, nil
 	}
-	hint := "the settings are constraints, typed and dialect: " + setUsage
+	hint := "the settings are strict, constraints, typed, search_path and dialect: " + setUsage
 	if options[strings.ToLower(name)] != "" {
 		hint = atStart
 	} else if p.dialect.Rules().serverSettings {
@@ -225,6 +229,9 @@ func (p *parser) set() (Statement, error) {
 		return p.setVariable(false)
 	} else if p.acceptPhrase("session characteristics as transaction") {
 		return p.characteristics()
+	}
+	if p.is(p.i, "constraints") && p.is(p.end-1, "deferred", "immediate") {
+		return &SetConstraints{Deferred: p.is(p.end-1, "deferred")}, nil
 	}
 	local := p.is(p.i, "local") && p.dialect.Rules().TransactionalSettings
 	if !p.is(p.i+1, "authorization") {
@@ -248,7 +255,11 @@ func (p *parser) set() (Statement, error) {
 			if p.isSign(p.i) && p.kind(p.i+1) == number {
 				p.i++
 			}
-			values = append(values, p.between(from, p.i)+p.value(p.i))
+			value := p.between(from, p.i) + p.value(p.i)
+			if s.Name == "search_path" && p.kind(p.i) != word && p.isName(p.i) {
+				value = function.QuoteIdent(value)
+			}
+			values = append(values, value)
 			p.i++
 		}
 		if a, err = s.Assign(strings.Join(values, ", ")); err != nil && s.Name == "dialect" {
@@ -261,7 +272,7 @@ func (p *parser) set() (Statement, error) {
 		}
 	}
 	a.Local = local
-	st := &Set{"SET", []Assignment{a}, p.dialect}
+	st := &Set{Kind: "SET", Assignments: []Assignment{a}, Dialect: p.dialect}
 	if d, ok := ParseDialect(a.Value); ok && s.Name == "dialect" {
 		st.Dialect = d
 		return p.finish(st, setUsage)

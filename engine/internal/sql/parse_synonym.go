@@ -6,7 +6,6 @@ import "strings"
 // and statements with the same meaning.
 var synonyms = map[string]string{
 	"show databases":          "SELECT 'main' AS database",
-	"show schemas":            "SELECT 'main' AS schema",
 	"show all tables":         "SHOW TABLES",
 	"show full tables":        "SHOW TABLES",
 	"show tables from main":   "SHOW TABLES",
@@ -18,7 +17,6 @@ var synonyms = map[string]string{
 	"call pragma_version ( )": "SELECT VERSION() AS version",
 	"pragma functions":        "SHOW FUNCTIONS",
 	"show version":            "SELECT VERSION() AS version",
-	"use main":                "SELECT 'main' AS database",
 }
 
 // rewritten returns the canonical form of the statement, or "".

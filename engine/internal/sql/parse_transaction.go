@@ -83,7 +83,7 @@ func (p *parser) savepoint(op string) (Statement, error) {
 	if op != Savepoint && p.i+1 < p.end {
 		p.accept("savepoint")
 	}
-	name, err := p.table("")
+	name, err := p.plainName("a savepoint", "")
 	if err != nil || len(name.Name) > maxSavepoint {
 		return nil, p.expected("a name of up to 1,000 bytes", savepointUsage)
 	}
@@ -128,3 +128,42 @@ func (p *queryParser) lockClause() {
 
 // Locks reports whether the query has FOR UPDATE.
 func (s *Select) Locks() bool { return s.Query != nil && s.Query.locks }
+
+// Lock is LOCK [TABLE] t, … [IN mode MODE].
+type Lock struct {
+	Tables []Ref
+	Reads  bool // the mode lets others write, so the tables only have to exist
+}
+
+// Properties implements Statement.
+func (s *Lock) Properties() Properties {
+	if s.Reads {
+		return Properties{Kind: "LOCK TABLE", Access: ReadsTables}
+	}
+	return Properties{Kind: "LOCK TABLE"}
+}
+
+func (p *parser) lock() (Statement, error) {
+	const usage = "LOCK TABLE t, … [IN EXCLUSIVE MODE]"
+	st := &Lock{}
+	p.accept("table")
+	for more := true; more; more = p.acceptKind(comma) {
+		t, err := p.table(usage)
+		if err != nil {
+			return nil, err
+		}
+		st.Tables = append(st.Tables, t)
+	}
+	if p.accept("in") {
+		st.Reads = p.acceptPhrase("access share mode") || p.acceptPhrase("row share mode")
+		for p.accept("access", "row", "share", "update", "exclusive", "mode") {
+		}
+	}
+	return p.finish(st, usage)
+}
+
+// SetConstraints is SET CONSTRAINTS ALL DEFERRED or IMMEDIATE. Names in place of ALL mean all, too.
+type SetConstraints struct{ Deferred bool }
+
+// Properties implements Statement.
+func (*SetConstraints) Properties() Properties { return Properties{Kind: "SET CONSTRAINTS"} }

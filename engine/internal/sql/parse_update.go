@@ -1,6 +1,9 @@
 package sql
 
-import "github.com/eau2db/eau2/engine/internal/sql/ast"
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+)
 
 const (
 	deleteUsage   = "DELETE FROM t [USING tables] [WHERE condition] [RETURNING …]"
@@ -61,7 +64,7 @@ func (p *queryParser) target(c *Change, usage string) {
 	var err error
 	c.Table, err = p.targetName(usage)
 	p.check(err)
-	c.at, c.alias = p.i-1, c.Table.Name
+	c.at, c.alias = p.i-1, names.Own(c.Table.Name)
 	if p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
 		if alias := p.alias(); alias != nil {
 			c.alias = alias.Name
@@ -110,12 +113,12 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 	a := &ast.Assignments{}
 	p.require("SET", usage)
 	p.each(func() {
-		names := p.columnNames()
-		several := names != nil
+		columns := p.columnNames()
+		several := columns != nil
 		if !several {
-			names = []*ast.Name{p.qualified()}
+			columns = []*ast.Name{p.qualified()}
 		}
-		a.Columns = append(a.Columns, names...)
+		a.Columns = append(a.Columns, columns...)
 		if !p.isOp(p.i, "=") {
 			p.check(p.expected("=", usage))
 		}
@@ -131,7 +134,7 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 			p.expectKind(closed)
 		}
 		if len(a.Values) != len(a.Columns) {
-			p.fail(at, "", "expected %s in parentheses", count(len(names), "value"))
+			p.fail(at, "", "expected %s in parentheses", count(len(columns), "value"))
 		}
 	})
 	return a
@@ -141,6 +144,7 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 type Truncate struct {
 	Tables  []Ref
 	Restart bool // RESTART IDENTITY
+	Cascade bool
 }
 
 // Properties implements Statement.
@@ -161,6 +165,6 @@ func (p *parser) truncate() (Statement, error) {
 	if p.is(p.i, "restart", "continue") && p.is(p.i+1, "identity") {
 		st.Restart, p.i = p.is(p.i, "restart"), p.i+2
 	}
-	p.accept("cascade", "restrict") // nothing depends on a table
+	st.Cascade = p.cascade()
 	return p.finish(st, truncateUsage)
 }

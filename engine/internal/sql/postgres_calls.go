@@ -259,5 +259,12 @@ func (b *binder) typeName(i int) string {
 	if b.is(i+1, "varying") {
 		return "varchar"
 	}
-	return cmp.Or(typeNames[b.value(i)], b.value(i))
+	name := b.value(i)
+	if b.kind(i) == word {
+		name = strings.ToLower(name)
+	}
+	if name == "int" && !b.dialect.Rules().catalogTypes { // eau2's own
+		return "int8"
+	}
+	return cmp.Or(typeNames[name], name)
 }

@@ -23,7 +23,8 @@ func (b *binder) catalog() *pgcatalog.Catalog {
 	return b.cat.Session().PGCatalog(b.ctx)
 }
 
-// catalogTable binds a virtual table or pg_get_keywords(). It returns nil for all others.
+// catalogTable binds a virtual table, or a function of the catalogue that returns rows. It returns
+// nil for all others.
 func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	if call, ok := e.Of.(*ast.Call); ok && call.Name == "PG_GET_KEYWORDS" {
 		v := &plan.Values{}
@@ -34,6 +35,11 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 			v.Rows = append(v.Rows, []column.Value{column.StringValue(word), column.StringValue("R"), column.StringValue("reserved")})
 		}
 		return relOf(v).as(aliasOf(e, "pg_get_keywords")), nil
+	} else if ok && call.Name == "PG_OPTIONS_TO_TABLE" { // nothing has options
+		v := &plan.Values{}
+		v.Add("option_name", stringType)
+		v.Add("option_value", stringType)
+		return relOf(v).as(aliasOf(e, "pg_options_to_table")), nil
 	}
 	n, ok := e.Of.(*ast.Name)
 	if !ok || b.isFile(n.Hi) {
@@ -51,7 +57,9 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		}
 		return nil, nil
 	}
-	return scanOf(b.catalog().Table(schema, n.Name)).as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
+	r := scanOf(b.catalog().Table(schema, n.Name))
+	r.star = r.starIndexes()[:len(r.cols)-1] // the last is tableoid
+	return r.as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
 }
 
 // isNamed reports whether e is a column with one of some names.
@@ -63,6 +71,16 @@ func isNamed(e ast.Expr, names ...string) bool {
 // isVector reports whether e is an int2vector or oidvector. These count from 0, and print with
 // blanks.
 func isVector(e ast.Expr) bool { return isNamed(e, "indkey", "indoption", "indclass", "indcollation") }
+
+// isRegproc reports whether e is a column of pg_type that has the name of a function.
+func isRegproc(e ast.Expr) bool { return isNamed(e, "typreceive", "typsend", "typinput", "typoutput") }
+
+// procName returns the column proname of the table whose column oid is e.
+func procName(e ast.Expr) ast.Expr {
+	n := *ast.Bare(e).(*ast.Name)
+	n.Name = "proname"
+	return &n
+}
 
 // catalogExpr binds the operators and casts that need the catalogue. It returns nil for all other
 // expressions.
@@ -87,8 +105,12 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		c := *e
 		if alias := b.aliasType(e.Left); pgcatalog.IsAlias(alias) && b.kind(start(e.Right)) == stringLit && start(e.Right) == e.Hi {
 			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
-		} else if isNamed(e.Left, "typreceive", "typsend", "typinput", "typoutput") && b.textOf(e.Right) == "0" {
+		} else if isRegproc(e.Left) && b.textOf(e.Right) == "0" {
 			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function
+		} else if isRegproc(e.Left) && isNamed(e.Right, "oid") {
+			c.Right = procName(e.Right)
+		} else if isRegproc(e.Right) && isNamed(e.Left, "oid") {
+			c.Left = procName(e.Left)
 		} else {
 			return nil, nil
 		}

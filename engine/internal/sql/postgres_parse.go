@@ -1,10 +1,7 @@
 package sql
 
 import (
-	"strings"
-
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // bareCalls has the functions that PostgreSQL calls without parentheses.
@@ -35,13 +32,4 @@ func (p *queryParser) postgresOperand(w string) ast.Expr {
 // noColumns reports whether the SELECT that was just read is that of EXISTS (SELECT FROM …).
 func (p *queryParser) noColumns() bool {
 	return p.dialect.Rules().emptySelectList && p.is(p.i-3, "exists") && p.kind(p.i-2) == open && (p.peekWord("from", "where") || p.kind(p.i) == closed)
-}
-
-// createSchema reads what follows CREATE SCHEMA.
-func (p *parser) createSchema() (Statement, error) {
-	optional := p.acceptWords("if", "not", "exists")
-	if p.i+1 == p.end && strings.EqualFold(p.value(p.i), "public") && optional {
-		return &NoOp{"CREATE SCHEMA", "the schema public always exists"}, nil
-	}
-	return nil, p.codedErrorf(sqlstate.FeatureNotSupported, 1, "all tables are in the schema public", "CREATE SCHEMA is not supported")
 }

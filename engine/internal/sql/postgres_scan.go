@@ -42,8 +42,8 @@ func commentEnd(text string, i, depth int, nested bool) (end, open int) {
 	return -1, depth
 }
 
-// schemas has the schemas that a name may have in the dialect of PostgreSQL.
-var schemas = []string{"public", "pg_catalog", "information_schema"}
+// schemas has the schemas of the catalogue of PostgreSQL.
+var schemas = []string{"pg_catalog", "information_schema"}
 
 // isSchema reports whether token i is one of names, with or without quotes, before a dot and more.
 func (s *tokens) isSchema(i int, names ...string) bool {
@@ -57,7 +57,7 @@ func (s *tokens) redundant(i int) int {
 	case s.kind(i+1) == dot:
 		database := s.isSchema(i+2, schemas...) && s.isName(i)
 		ofType := s.isOp(i-1, "::") || s.is(i-1, "as")
-		ofFunction := s.kind(i+3) == open && !s.isSchema(i, "public") || s.kind(i+2) == op && s.is(i-2, "operator")
+		ofFunction := s.kind(i+3) == open || s.kind(i+2) == op && s.is(i-2, "operator")
 		if database && s.kind(i-1) != dot || s.isSchema(i, schemas...) && (ofType || ofFunction || s.kind(i+3) == dot) {
 			return 2
 		}

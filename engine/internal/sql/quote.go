@@ -4,11 +4,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
-// Name returns a name for SQL, in backticks if it needs them.
-func Name(name string) string {
+// Name returns a name for SQL, which may have a schema, in backticks if it needs them.
+func Name(name string) string { return names.Quote(name, plainOrQuoted) }
+
+func plainOrQuoted(name string) string {
 	for i := range len(name) {
 		if c := name[i]; c >= utf8.RuneSelf || !isWordByte(c) || i == 0 && isDigit(c) {
 			return sqltext.QuoteName(name)

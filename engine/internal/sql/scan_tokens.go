@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -21,6 +22,8 @@ type tokens struct {
 	escapes  bool        // how strings are read; see escapeMode
 	args     map[int]Arg // of the parameters, by token; nil while they are unknown
 	given    *[]Arg      // the same in their order
+
+	sources []*ast.Source // the names in FROM, without files in single quotes
 
 	locks      bool // it has FOR UPDATE
 	parsed     bool
@@ -201,7 +204,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) 
 		if d.Rules().jsonOperators {
 			s.findExistence()
 		}
-		if s.given = limits.args; s.given != nil {
+		if s.given = limits.args; s.given != nil && !s.is(0, "prepare") { // EXECUTE has its values
 			var err error
 			if s.args, err = s.assign(*s.given); err != nil {
 				return nil, err

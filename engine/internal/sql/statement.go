@@ -1,7 +1,10 @@
 package sql
 
 import (
+	"strings"
+
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -44,9 +47,9 @@ func writer(kind string) Properties { return Properties{Kind: kind, Retryable: t
 
 // Ref is the name of a table or file in a statement, with its position.
 type Ref struct {
-	Name string
-	File bool // the name of a file in quotes, not a table
-	Pos  int  // byte offset in the statement
+	Name string // that of a table may have a schema: see package names
+	File bool   // the name of a file in quotes, not a table
+	Pos  int    // byte offset in the statement
 }
 
 // Select is a query: [WITH …] SELECT …
@@ -86,6 +89,8 @@ type Copy struct {
 	Path    Ref            // destination.Standard is standard output
 	Format  *format.Format // according to the option FORMAT, or the extension of the path
 	Options format.Options
+	// HasTyping says that an option has decided Options.Typing.
+	HasTyping bool
 	// PartitionBy has the columns whose values name the directories of the files. If there are any,
 	// Path is that of a new directory for them.
 	PartitionBy []Ref
@@ -138,6 +143,12 @@ type ShowTables struct{ Like string }
 
 // Properties implements Statement.
 func (*ShowTables) Properties() Properties { return reader("SHOW TABLES") }
+
+// ShowSchemas is SHOW SCHEMAS.
+type ShowSchemas struct{}
+
+// Properties implements Statement.
+func (*ShowSchemas) Properties() Properties { return reader("SHOW SCHEMAS") }
 
 // ShowFunctions is SHOW FUNCTIONS [LIKE 'pattern'].
 type ShowFunctions struct{ Like string }
@@ -225,27 +236,27 @@ type CreateView struct {
 // Properties implements Statement.
 func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
-// Drop is DROP TABLE [IF EXISTS] name, …, DROP VIEW or DROP MACRO.
+// Drop is DROP TABLE [IF EXISTS] name, … [CASCADE], or the same for another kind of object.
 type Drop struct {
 	Names    []Ref
-	View     bool
-	Macro    bool
+	Of       names.Kind
+	View     bool // Of is names.Table then
 	IfExists bool
+	Cascade  bool
 }
 
 // Properties implements Statement.
 func (s *Drop) Properties() Properties {
 	if s.View {
 		return writer("DROP VIEW")
-	} else if s.Macro {
-		return writer("DROP MACRO")
 	}
-	return writer("DROP TABLE")
+	return writer("DROP " + strings.ToUpper(s.Of.String()))
 }
 
-// Rename is ALTER TABLE [IF EXISTS] from RENAME TO to.
+// Rename is ALTER TABLE [IF EXISTS] from RENAME TO to, or SET SCHEMA, also of a view or sequence.
 type Rename struct {
-	From, To Ref
+	From, To Ref // To may lack the schema, or have nothing else: the missing part stays
+	Of       names.Kind
 	IfExists bool
 }
 
@@ -253,7 +264,11 @@ type Rename struct {
 func (*Rename) Properties() Properties { return writer("ALTER TABLE") }
 
 // NoOp is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.
-type NoOp struct{ What, Why string }
+type NoOp struct {
+	What, Why string
+	Warns     bool      // the user must not count on an effect
+	IfStrict  Statement // what a strict session runs instead; may be nil
+}
 
 // Properties implements Statement.
 func (s *NoOp) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -66,14 +67,20 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 	d.Schema = d.old.Schema()
 	if first { // the setting counts for the first constraint of a table
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
+		d.strict = d.Strict || s.tables.strict
 		d.decide(all)
+	}
+	if a.Action == sql.SetType {
+		if a, err = d.withUserType(a); err != nil {
+			return false, err
+		}
 	}
 	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == s.core.Loader.Stored(a.Type) {
 		if d.Columns[col].Declared.Name == a.TypeName {
 			return false, nil
 		}
 		d.Columns[col].Declared.Name = a.TypeName
-		return true, tx.Alter(s.ctx, d.table, d.Schema)
+		return true, d.store(tx, before)
 	}
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
 		return false, err
@@ -83,13 +90,27 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 			return false, err
 		}
 	}
-	if a.Action == sql.SetType {
-		return true, d.rewrite(tx, a)
+	if err := d.keepChildren(a, before); err != nil {
+		return false, err
 	}
-	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
+	if a.Action == sql.SetType {
+		if err := d.rewrite(tx, a); err != nil {
+			return false, err
+		}
+		return true, s.keepReferences(func(childKey) (string, bool) { return "", true }, d.old)
+	}
+	if err := d.store(tx, before); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
 		return true, err
 	}
 	return true, d.checkRows(before)
+}
+
+// store gives the table its new schema, and checks what only a strict table enforces.
+func (d *definition) store(tx *cluster.Tx, before cluster.Schema) error {
+	if err := tx.Alter(d.s.ctx, d.table, d.Schema); err != nil || !d.addsChecks(before) {
+		return err
+	}
+	return d.checkStrict(d.s.ctx)
 }
 
 // checkRows returns an error if the rows violate a constraint that was not enforced before.
@@ -224,11 +245,14 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 	return from.Compare(to) != 0
 }
 
-// dropIndex drops the key with a name, in whichever table has it.
+// dropIndex drops the key or index with a name, in whichever table has it. A name with a schema
+// means only the tables of that. Otherwise those in the search path come first.
 func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 	var tables []string
+	schema, index := names.Split(st.Name.Name)
+	only, _ := s.nameOf(st.Table.Name)
 	for _, name := range s.tables.Names() {
-		if st.Table.Name != "" && !strings.EqualFold(name, st.Table.Name) {
+		if st.Table.Name != "" && name != only || schema != "" && !names.SameSchema(schema, names.SchemaOf(name)) {
 			continue
 		}
 		t, err := s.core.Node.Table(s.ctx, name)
@@ -236,15 +260,23 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 			s.warnings = append(s.warnings, err.Error())
 			continue
 		}
-		if keyCalled(t.Schema(), name, st.Name.Name) >= 0 {
+		defined := t.Schema()
+		defined.Checks, defined.ForeignKeys = nil, nil
+		if hasName(defined, name, index) {
 			tables = append(tables, name)
 		}
 		t.Release()
+	}
+	for _, first := range s.session.lookupPath() {
+		elsewhere := func(table string) bool { return !names.SameSchema(first, names.SchemaOf(table)) }
+		if there := slices.DeleteFunc(slices.Clone(tables), elsewhere); len(there) > 0 {
+			tables = there
+		}
 	}
 	if len(tables) == 0 {
 		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
 	} else if len(tables) > 1 {
 		return nil, s.at(st.Name, fmt.Errorf("%s have a key %s: add ON and the table", strings.Join(tables, " and "), st.Name.Name))
 	}
-	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: tables[0], Pos: st.Name.Pos}, Parts: []sql.Alteration{{Action: sql.DropKey, Name: st.Name}}})
+	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(tables[0]), Pos: st.Name.Pos}, Parts: []sql.Alteration{{Action: sql.DropKey, Name: sql.Ref{Name: index, Pos: st.Name.Pos}}}})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -54,6 +55,9 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
 	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}}
 	for _, name := range now.Tables() {
+		if names.IsTemp(names.SchemaOf(name)) {
+			continue
+		}
 		t, err := now.Table(ctx, name)
 		if err != nil {
 			held.Release()
@@ -191,9 +195,9 @@ func (b *backup) copy(ctx context.Context, snapshot StoredTables, name string) e
 	}
 	defer from.Release()
 	if from.View() != "" {
-		if isMacro(name) { // an error ends the backup
+		if names.Macro.Has(name) { // an error ends the backup
 			b.macros++
-		} else {
+		} else if names.Table.Has(name) {
 			b.views++
 		}
 		return b.to.CreateView(ctx, name, from.View(), from.Fields(), false)

@@ -55,6 +55,9 @@ type Core struct {
 
 	local        *Session
 	transactions sync.Map // its keys are the *Transaction that have something to roll back
+	connections  sync.Map // its keys are *Connection
+	temporary    sync.Map // its keys are the temporary schemas of the sessions that have not ended
+	sequences    blocks
 
 	mu          sync.Mutex
 	closed      bool
@@ -102,12 +105,16 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	tables.SetEvict(node.Evict)
 	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)
+	node.SetRowCheck(c.checkRows)
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
 	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention})
 	if !o.ReadOnly && c.retaining() != nil {
 		c.startRetention()
+	}
+	if !o.ReadOnly && c.Node.LogStatus().Voters <= 1 && !c.Node.Clustered() {
+		c.dropAbandoned()
 	}
 	return c, nil
 }
@@ -133,6 +140,8 @@ func (c *Core) Close() error {
 	for t := range c.transactions.Range {
 		t.(*Transaction).Abort(distribute.ErrClosed)
 	}
+	c.local.DropTemporary()
+	c.closeSequences()
 	err := errors.Join(c.files.Close(), c.Node.Close())
 	for _, f := range c.closing {
 		f()

@@ -1,11 +1,10 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -14,16 +13,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // createTable makes a table of the rows of a query.
 func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
-	if st.IfNotExists && s.exists(st.Name.Name) {
-		return done("%s exists already", st.Name.Name), nil
+	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
+	if err != nil {
+		return nil, err
+	} else if st.IfNotExists && s.exists(ref.Name) {
+		return done("%s exists already", name), nil
 	}
-	name, n, err := st.Name.Name, int64(0), error(nil)
+	var n int64
 	if st.Replace {
-		name, n, err = s.replaceTable(st)
+		name, n, err = s.replaceTable(st, ref)
 	} else if rows, schema, failed := s.bindForTable(st.Query); failed != nil {
 		return nil, failed
 	} else {
@@ -40,7 +43,7 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 	}
 	r := done("%s: %s", name, plan.Plural(n, "row"))
 	r.Affected, r.Warnings = n, s.underReplicated(name)
-	s.warnNotTemporary(st.Name, st.Temporary)
+	s.warnNotTemporary("table", name, st.Temporary)
 	return r, nil
 }
 
@@ -95,11 +98,8 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If
 // the query reads that one, the rows that others append meanwhile stay, as if they came afterwards.
-func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, err error) {
-	if name, err = s.nameOf(st.Name.Name); err != nil {
-		return "", 0, s.at(st.Name, err)
-	}
-	if err = s.isView(st.Name, false); err != nil {
+func (s *statement) replaceTable(st *sql.CreateTableAs, ref sql.Ref) (name string, n int64, err error) {
+	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
 	r, err := s.core.Node.Replacing(s.ctx, name)
@@ -145,13 +145,11 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 
 // replaceEmpty stores the table that d defines, in the place of the one that ref names.
 func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
-	name, err := s.nameOf(ref.Name)
+	name, err := s.replaceable(ref)
 	if err != nil {
 		return err
 	}
-	if err := s.isView(ref, false); err != nil {
-		return err
-	}
+	d.rename(name)
 	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
 		r, err := s.core.Node.Replacing(ctx, name)
 		if err != nil {
@@ -184,13 +182,11 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	return exec.InOrder(s.ctx, plan.NewScan(t), s.core.Runner.Options(s.ctx), func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
 }
 
-// warnNotTemporary warns that a table will not be dropped, although the statement says TEMPORARY.
-func (s *statement) warnNotTemporary(table sql.Ref, temporary bool) {
-	if temporary {
-		s.warnings = append(s.warnings, fmt.Sprintf("there are no temporary tables: %s stays until you drop it", table.Name))
+// replaceable returns the stored name of a table that is about to be replaced, if it exists.
+func (s *statement) replaceable(ref sql.Ref) (string, error) {
+	name, err := s.nameOf(ref.Name)
+	if err != nil {
+		return "", s.at(ref, err)
 	}
-}
-
-func (s *statement) exists(name string) bool {
-	return slices.ContainsFunc(s.core.Node.SnapshotOf(s.ctx).Tables(), func(t string) bool { return strings.EqualFold(t, name) })
+	return name, cmp.Or(s.isView(ref, false), s.checkNoChildren(ref, name))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -26,10 +27,13 @@ type definition struct {
 	old   *cluster.Table // the table before the present part; nil if it is new
 	added map[string]int // the positions of the columns of a new table, by name
 
-	enforce   bool     // a constraint makes the table enforce all of its constraints
-	insists   bool     // the statement has the option constraints
-	unchecked []string // the constraints of the statement that have no effect
-	declared  bool     // some of these would have one if the table enforced them
+	enforce     bool     // a constraint makes the table enforce all of its constraints
+	strict      bool     // a CHECK or foreign key makes the table strict
+	parents     []string // of the new foreign keys; see checkStrict
+	needsStrict bool     // some of unchecked would have an effect in a strict table
+	insists     bool     // the statement has the option constraints
+	unchecked   []string // the constraints of the statement that have no effect
+	declared    bool     // some of these would have one if the table enforced them
 }
 
 // constrained reports whether a table has constraints that it could enforce.
@@ -39,29 +43,62 @@ func constrained(s cluster.Schema) bool {
 
 // createEmpty makes a table without rows, to insert into.
 func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
-	if st.IfNotExists && s.exists(st.Name.Name) {
-		return done("%s exists already", st.Name.Name), nil
+	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
+	if err != nil {
+		return nil, err
+	} else if st.IfNotExists && s.exists(ref.Name) {
+		return done("%s exists already", name), nil
 	}
-	d := &definition{s: s, table: st.Name.Name, added: map[string]int{}, enforce: s.session.Settings().Constraints}
+	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.tables.strict}
 	d.decide(st.Parts)
-	err := d.apply(st.Parts...)
-	if err == nil {
+	d.Strict = d.strict
+	if err = d.apply(d.foreignKeysLast(st.Parts)...); err == nil {
 		err = d.checkRetention()
 	}
 	if err == nil && st.Replace {
-		err = s.replaceEmpty(st.Name, d)
+		err = s.replaceEmpty(ref, d)
 	} else if err == nil {
 		err = s.core.Node.Retaining(s.ctx, &d.Schema, d.create)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
-		return done("%s exists already", st.Name.Name), nil
+		return done("%s exists already", name), nil
 	}
 	if err != nil {
 		return nil, s.at(st.Name, err)
 	}
 	d.warn("SET constraints = true before CREATE TABLE")
-	s.warnNotTemporary(st.Name, st.Temporary)
-	return done("%s: 0 rows", st.Name.Name), nil
+	s.warnNotTemporary("table", name, st.Temporary)
+	return done("%s: 0 rows", name), nil
+}
+
+// foreignKeysLast moves the foreign keys and CHECKs of columns to the end, because they may use
+// columns and keys that come later.
+func (d *definition) foreignKeysLast(parts []sql.Alteration) (all []sql.Alteration) {
+	var last []sql.Alteration
+	waits := func(a sql.Alteration) bool {
+		if (a.Action == sql.AddForeignKey || a.Action == sql.AddCheck) && d.strict {
+			last = append(last, a)
+			return true
+		}
+		return false
+	}
+	for _, a := range parts {
+		if !waits(a) {
+			a.Parts = slices.DeleteFunc(slices.Clone(a.Parts), waits)
+			all = append(all, a)
+		}
+	}
+	return append(all, last...)
+}
+
+// rename gives the new table the exact name of the one that it replaces.
+func (d *definition) rename(name string) {
+	for i := range d.ForeignKeys {
+		if k := &d.ForeignKeys[i]; k.Table == d.table {
+			k.Table = name
+		}
+	}
+	d.table = name
 }
 
 // create stores the new table.
@@ -96,7 +133,10 @@ func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 	defer w.Abort()
 	w.Define(d.Schema)
 	d.s.warnings = append(d.s.warnings, w.LostTypes()...)
-	return w.Commit(ctx)
+	if err := w.Commit(ctx); err != nil || !d.Strict {
+		return err
+	}
+	return d.checkStrict(ctx)
 }
 
 // decide looks ahead for the parts that say whether constraints are enforced.
@@ -105,7 +145,12 @@ func (d *definition) decide(parts []sql.Alteration) {
 		if a.Action == sql.SetOption && a.Name.Name == "constraints" {
 			d.enforce, d.insists = a.Text == "true", true
 		}
+		if a.Action == sql.SetOption && a.Name.Name == "strict" {
+			d.strict = a.Text == "true"
+			d.enforce = d.enforce || d.strict
+		}
 		d.enforce = d.enforce || a.Action == sql.AddIdentity
+		d.strict = d.strict || a.UserType.Name != ""
 		d.decide(a.Parts)
 	}
 }
@@ -116,10 +161,15 @@ func (d *definition) warn(advice string) {
 	switch {
 	case d.unchecked == nil:
 		return
+	case d.strict:
+		text = "not checked: " + strings.Join(d.unchecked, ", ")
 	case d.enforce:
 		text = "not checked, because only keys and NOT NULL are enforced: " + strings.Join(d.unchecked, ", ")
 	case d.declared:
 		text += "; " + advice + " enforces keys and NOT NULL"
+	}
+	if d.needsStrict {
+		text += "; SET strict = true enforces all"
 	}
 	d.s.warnings = append(d.s.warnings, text)
 }
@@ -178,13 +228,19 @@ func (d *definition) apply(parts ...sql.Alteration) (err error) {
 		if err := d.s.ctx.Err(); err != nil {
 			return err
 		}
+		if a, err = d.withUserType(a); err != nil {
+			return err
+		}
 		switch a.Action {
+		case sql.AddCheck, sql.AddForeignKey, sql.AddIndex:
+			err = d.addStrict(a)
+		case sql.ValidateConstraint: // it was checked when it was added
 		case sql.AddColumn:
 			err = d.addColumn(a)
 		case sql.AddKey:
 			err = d.addKey(a)
 		case sql.DropKey:
-			d.dropKey(a)
+			err = d.dropKey(a)
 		case sql.AddUnchecked:
 			d.unchecked = append(d.unchecked, a.Text)
 		case sql.SetOption:
@@ -266,6 +322,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 			}
 		}
 		d.Keys = slices.DeleteFunc(d.Keys, has)
+		d.dropStrictOf(c.Name)
 		d.Columns = slices.Delete(d.Columns, col, col+1)
 		return nil
 	case sql.RenameColumn:
@@ -274,12 +331,17 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		a.Type = d.s.core.Loader.Stored(a.Type)
 		typed := newColumn(c.Name, a)
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
-		typed.IdentityStart = c.IdentityStart
+		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
 	case sql.SetDefault:
-		c.Default = a.Text
+		c.Default, err = d.withStoredSequences(a)
+		if err != nil {
+			return err
+		}
+	case sql.DropIdentity:
+		c.Identity, c.IdentityStart = cluster.NoIdentity, 0
 	case sql.AddIdentity:
-		if slices.ContainsFunc(d.Columns[:col], isIdentity) {
+		if slices.ContainsFunc(d.Columns[:col], isIdentity) || slices.ContainsFunc(d.Columns[col+1:], isIdentity) {
 			return d.errorf(a.Name, "", "a table can have only one identity column")
 		}
 		c.Identity = cluster.IdentityByDefault
@@ -302,6 +364,19 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		return nil
 	}
 	return d.checkValues(col, a.Name)
+}
+
+// withStoredSequences returns the default of a with the schemas of its sequences, which must exist.
+func (d *definition) withStoredSequences(a sql.Alteration) (text string, err error) {
+	text = sql.MapSequences(a.Text, func(written string) string {
+		ref := sql.Ref{Name: names.Sequence.Of(written), Pos: a.Name.Pos}
+		name, failed := d.s.nameOf(ref.Name)
+		if failed != nil || !d.s.now().Has(name) {
+			err = d.s.at(ref, cmp.Or(failed, cluster.ErrNoTable))
+		}
+		return names.Qualified(names.SchemaOf(name), names.Own(name))
+	})
+	return text, err
 }
 
 func isIdentity(c cluster.Column) bool { return c.Identity != cluster.NoIdentity }
@@ -347,16 +422,18 @@ func (d *definition) renameColumn(col int, a sql.Alteration) error {
 		d.RetainBy = a.Text
 	}
 	for _, k := range d.Keys {
-		if i := slices.Index(k.Columns, old); i >= 0 {
-			k.Columns[i] = a.Text
-		}
+		replace(k.Columns, old, a.Text)
 	}
+	d.renameInStrict(old, a.Text)
 	return nil
 }
 
 // addKey adds a key. One that it cannot store is an error only if it should be enforced.
 func (d *definition) addKey(a sql.Alteration) (err error) {
-	k := cluster.UniqueKey{Name: a.Name.Name, Primary: a.Primary}
+	if a.Columns == nil && a.Index != nil && d.strict {
+		return d.addStrict(a)
+	}
+	k := cluster.UniqueKey{Name: a.Name.Name, Primary: a.Primary, IsIndex: a.Index != nil && d.Strict}
 	var cols []int
 	for _, ref := range a.Columns {
 		col, missing := d.column(ref)
@@ -383,7 +460,7 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
 	_, asked := d.s.session.changed("constraints")
-	if d.enforce && !d.insists && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
+	if d.enforce && !d.insists && !d.strict && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
 		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}
@@ -399,17 +476,23 @@ func keyCalled(s cluster.Schema, table, name string) int {
 	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, pgcatalog.KeyName(table, k)) })
 }
 
-// dropKey drops a key. An unknown name may be that of a foreign key, so it is no error.
-func (d *definition) dropKey(a sql.Alteration) {
+// dropKey drops a key, another constraint or an index. An unknown name is an error only in a strict
+// table, because others do not store all constraints.
+func (d *definition) dropKey(a sql.Alteration) error {
 	i := keyCalled(d.Schema, d.table, a.Name.Name)
 	if a.Primary {
 		i = slices.IndexFunc(d.Keys, isPrimary)
 	}
-	if i >= 0 {
+	switch {
+	case i >= 0:
 		d.Keys = slices.Delete(d.Keys, i, i+1)
-	} else if !a.Optional {
+	case d.dropStrict(a.Name.Name), a.Optional:
+	case d.Strict:
+		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "SHOW CREATE TABLE lists them", "%s has no such constraint", d.table)
+	default:
 		d.s.warnings = append(d.s.warnings, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
 	}
+	return nil
 }
 
 func (d *definition) setOption(a sql.Alteration) error {
@@ -420,6 +503,15 @@ func (d *definition) setOption(a sql.Alteration) error {
 		}
 		for i := range d.Keys {
 			d.Keys[i].Unchecked = false
+		}
+	case a.Name.Name == "strict":
+		isEnum := func(c cluster.Column) bool { return names.Type.Has(c.Declared.Name) }
+		if a.Text != "true" && (len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) > 0 || slices.ContainsFunc(d.Columns, isEnum)) {
+			return d.errorf(a.Name, "drop them first", "a table with a CHECK, a foreign key, an index or an enum stays strict")
+		}
+		d.Strict = a.Text == "true"
+		for i := range d.Keys {
+			d.Keys[i].IsIndex = d.Keys[i].IsIndex && d.Strict
 		}
 	case a.Text == "":
 		d.Retain, d.RetainBy = "", ""

@@ -23,6 +23,9 @@ type Description struct {
 	collate.Schema          // no columns if the statement returns no rows
 	Origins        []Origin // by column
 
+	Declared []string // see Result
+
+	strict   bool
 	declared []collate.Type
 	tables   []tableVersion // for which it holds
 }
@@ -48,6 +51,7 @@ func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, r
 	})
 	if err == nil {
 		s.core.plans.add(key, st, strings.Contains(text, "$1"))
+		st, err = s.Resolve(st)
 	}
 	return st, release, err
 }
@@ -56,11 +60,14 @@ func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, r
 // has the types that the client has given, and collate.Unknown for the others; it may be short.
 // Describe takes no lock, and reads rows only for the columns of a PIVOT or a file.
 func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, declared []collate.Type) (d *Description, err error) {
+	if _, ok := st.(*sql.Prepare); ok { // its parameters are those of EXECUTE
+		return new(Description), nil
+	}
 	dialect := s.Settings().Dialect
 	cached := s.core.plans.find(statementKey{dialect, text})
 	err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
 		if cached != nil {
-			if d = cached.description.Load(); d != nil && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables) != nil {
+			if d = cached.description.Load(); d != nil && d.strict == tables.strict && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables) != nil {
 				return nil
 			}
 			tables.asked = nil
@@ -69,7 +76,7 @@ func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, d
 		if err != nil {
 			return err
 		}
-		d = &Description{declared: slices.Clone(declared)}
+		d = &Description{strict: tables.strict, declared: slices.Clone(declared)}
 		d.Params = slices.Concat(declared, slices.Repeat([]collate.Type{collate.Unknown}, max(0, len(names)-len(declared))))
 		b, err := tables.bindStatement(ctx, st, text, func(q *sql.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
 		sql.TextForUnknown(d.Params)
@@ -119,6 +126,7 @@ func (s *Session) preview(ctx context.Context, st sql.Statement, f func(context.
 	defer end()
 	tables := s.newTables(ctx)
 	defer tables.release()
+	tables.dry = true
 	tx := s.Tx
 	if _, ok := st.(*sql.Transaction); ok { // it may end one that has failed
 		tx = nil
@@ -171,7 +179,7 @@ func (d *Description) setColumns(st sql.Statement, b *sql.Bound) bool {
 		n = b.Changes.Returning
 	}
 	if n != nil {
-		d.Schema = plan.SchemaOf(n)
+		d.Schema, d.Declared = plan.SchemaOf(n), b.Declared
 	}
 	d.Origins = make([]Origin, len(d.Columns))
 	for i := range d.Origins {

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -8,74 +9,145 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// drop drops all tables, views or macros of st, or none. Without a majority, where a transaction
-// changes only one table, it checks all names and then drops them in turn.
+// drop drops all objects of st with what depends on them, or none. Without a majority, where a
+// transaction changes only one table, it checks all names and then drops them in turn.
 func (s *statement) drop(st *sql.Drop) (*Result, error) {
-	if len(st.Names) == 1 || !s.core.Node.CanCommit(s.ctx) {
-		return s.dropInTurn(st)
+	if len(st.Names) == 1 {
+		if p, err := s.planDrop(st); err != nil {
+			return nil, err
+		} else if len(p.objects) <= 1 && p.altered == nil {
+			return s.dropInTurn(st, p)
+		}
 	}
-	first := slices.MinFunc(st.Names, func(a, b sql.Ref) int { return strings.Compare(a.Name, b.Name) })
-	return s.changeWith((*cluster.Tx).LockLocal, first, func(*cluster.Tx, string) (*Result, error) { return s.dropInTurn(st) })
+	run := func() (*Result, error) {
+		p, err := s.planDrop(st)
+		if err != nil {
+			return nil, err
+		}
+		return s.dropInTurn(st, p)
+	}
+	return s.atomically(st.Names[0], run)
 }
 
-// dropInTurn drops in the order of the names, so that two statements do not wait for each other.
-func (s *statement) dropInTurn(st *sql.Drop) (*Result, error) {
-	var dropped, missing []string
-	refs := map[string]sql.Ref{}
+// dropPlan is what a DROP does.
+type dropPlan struct {
+	objects map[string]sql.Ref // by stored name; an implied one has the Ref of another
+	named   map[string]bool    // those that the statement names
+	altered []dependent        // the parts that other tables lose
+	missing []string
+}
+
+func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
+	p, now := &dropPlan{objects: map[string]sql.Ref{}, named: map[string]bool{}}, s.now()
 	for _, ref := range st.Names {
 		name, err := s.nameToDrop(st, ref)
 		switch {
 		case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
-			missing = append(missing, ref.Name)
+			p.missing = append(p.missing, ref.Name)
+			continue
 		case err != nil:
 			return nil, s.dropError(st, ref, err)
-		default:
-			refs[name] = ref
+		}
+		p.objects[name], p.named[name] = ref, true
+		if st.Of != names.Schema {
+			continue
+		}
+		for _, member := range inSchema(now, names.Own(name)) {
+			if !st.Cascade {
+				return nil, s.stillNeeded(ref, "schema "+ref.Name+" has "+member)
+			}
+			p.objects[member] = ref
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(refs)) {
-		err := s.core.Node.Drop(s.ctx, name)
+	all := slices.Sorted(maps.Keys(p.objects))
+	for _, d := range dependentsOf(now, all, st.Cascade || s.tables.strict) {
 		switch {
-		case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
-			missing = append(missing, refs[name].Name)
-		case err != nil && dropped != nil && cluster.TxOf(s.ctx) == nil:
-			// The error has no cause, because a retry would not find the tables that are gone.
-			return nil, sql.NewCodedError(sqlstate.Of(err), s.text, refs[name].Pos, err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
-		case err != nil:
-			return nil, s.dropError(st, refs[name], err)
+		case !st.Cascade:
+			return nil, s.stillNeeded(p.objects[d.on], d.String()+" depends on "+d.on)
+		case d.part != nil:
+			p.altered = append(p.altered, d)
 		default:
-			dropped = append(dropped, strings.TrimPrefix(name, sql.MacroPrefix))
+			p.objects[d.name] = p.objects[d.on]
+		}
+		if st.Of != names.Schema || !slices.Contains(all, names.Schema.Of(names.SchemaOf(d.name))) {
+			s.warnings = append(s.warnings, d.String()+" was dropped with "+d.on)
+		}
+	}
+	for name, q := range ownedSequences(now, all...) {
+		p.objects[name] = cmp.Or(p.objects[name], p.objects[q.Table])
+	}
+	return p, nil
+}
+
+func (s *statement) stillNeeded(ref sql.Ref, why string) error {
+	return sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "nothing was dropped: "+why, "with CASCADE at its end, the statement drops that too", nil)
+}
+
+// dropInTurn drops in the order of the names, so that two statements do not wait for each other.
+func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
+	for _, d := range p.altered {
+		alter := &sql.AlterTable{Table: sql.Ref{Name: names.Absolute(d.name)}, Parts: []sql.Alteration{*d.part}}
+		if _, err := s.nested(s.ctx, func(s *statement) (*Result, error) { return s.alter(alter) }); err != nil {
+			return nil, err
+		}
+	}
+	var dropped []string
+	for _, name := range slices.Sorted(maps.Keys(p.objects)) {
+		ref := p.objects[name]
+		s.noteSequence(name)
+		err := s.core.Node.Drop(s.ctx, name)
+		missing := errors.Is(err, cluster.ErrNoTable)
+		switch {
+		case missing && st.Of != names.Schema && p.named[name] && st.IfExists:
+			p.missing = append(p.missing, ref.Name)
+		case err == nil, missing && (st.Of == names.Schema || !p.named[name]): // a schema may have no marker
+			if p.named[name] {
+				dropped = append(dropped, name)
+			}
+		case dropped != nil && cluster.TxOf(s.ctx) == nil:
+			// The error has no cause, because a retry would not find the tables that are gone.
+			return nil, sql.NewCodedError(sqlstate.Of(err), s.text, ref.Pos, err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
+		default:
+			return nil, s.dropError(st, ref, err)
 		}
 	}
 	var parts []string
 	if dropped != nil {
 		parts = append(parts, strings.Join(dropped, ", ")+" dropped")
 	}
-	if missing != nil {
-		parts = append(parts, "there was no "+strings.Join(missing, ", "))
+	if p.missing != nil {
+		parts = append(parts, "there was no "+strings.Join(p.missing, ", "))
 	}
 	return done("%s", strings.Join(parts, "; ")), nil
 }
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.
 func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err error) {
-	if st.Macro {
+	switch st.Of {
+	case names.Schema:
+		if name = findSchema(s.now(), ref.Name); name == "" {
+			return "", cluster.ErrNoTable
+		}
+		return names.Schema.Of(name), nil
+	case names.Macro:
 		name = sql.MacroName(ref.Name)
-	} else if name, err = s.nameOf(ref.Name); err == nil {
+	default:
+		name, err = s.nameOf(st.Of.Of(ref.Name))
+	}
+	if err == nil && st.Of == names.Table {
 		err = s.isView(ref, st.View)
 	}
-	if err == nil && len(st.Names) > 1 && !s.core.Node.SnapshotOf(s.ctx).Has(name) { // Drop checks a single one
+	if err == nil && len(st.Names) > 1 && !s.now().Has(name) { // Drop checks a single one
 		err = cluster.ErrNoTable
 	}
 	return name, err
 }
 
 func (s *statement) dropError(st *sql.Drop, ref sql.Ref, err error) error {
-	if st.Macro && errors.Is(err, cluster.ErrNoTable) {
-		return sql.NewError(s.text, ref.Pos, "unknown macro "+ref.Name, "SHOW FUNCTIONS lists the macros, too", err)
-	}
+	ref.Name = st.Of.Of(ref.Name)
 	return s.at(ref, err)
 }

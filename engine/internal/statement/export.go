@@ -167,3 +167,14 @@ func (s *staged) content(i int) *io.SectionReader {
 	}
 	return io.NewSectionReader(s, start, end-start)
 }
+
+// CopyOf returns a COPY as s runs it. In a strict session, a format that has types gets them unless
+// an option says otherwise.
+func (s *Session) CopyOf(st *sql.Copy) *sql.Copy {
+	if st.HasTyping || st.Format.Open == nil && st.Format != format.XLSX || !s.Settings().Strict {
+		return st
+	}
+	typed := *st
+	typed.Options.Typing = format.Typed
+	return &typed
+}

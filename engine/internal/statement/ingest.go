@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // Ingest is a statement whose rows come from a client while it runs. The table gets all of them or
@@ -42,9 +43,11 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	if exists && st.Append || !exists && !st.Create {
 		return s.modifyWith(st.Into, st.append)
 	}
-	name, err := s.nameOf(ref.Name)
+	name, absolute, err := s.newName(names.Table, ref, false)
 	if err == nil && st.Replace {
-		err = s.isView(ref, false)
+		name, err = s.replaceable(absolute)
+	} else if err == nil {
+		name, err = s.nameOf(absolute.Name)
 	}
 	var w *load.Writer
 	var old *cluster.Replacement

@@ -7,10 +7,9 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 )
-
-func isMacro(name string) bool { return strings.HasPrefix(name, sql.MacroPrefix) }
 
 func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 	_, err := s.tables.files.Describe(func() error {
@@ -34,7 +33,7 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 
 // macros describes the macros, each by its statement.
 func (s *statement) macros() (all []FunctionInfo) {
-	for _, t := range s.core.Stored(s.ctx, isMacro) {
+	for _, t := range s.core.Stored(s.ctx, names.Macro.Has) {
 		if m, err := sql.ParseMacro(t.View); err == nil {
 			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", objstore.Redact(m.Usage()), objstore.Redact(m.Query.Text())})
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -29,7 +30,7 @@ func (s *statement) modify(st *sql.Change) (*Result, error) {
 // modifyWith is modify with a function that applies the rows of the bound query.
 func (s *statement) modifyWith(st *sql.Change, write func(*modifier, plan.Node) error) (*Result, error) {
 	if st.All {
-		return s.truncate(&sql.Truncate{Tables: []sql.Ref{st.Table}})
+		return s.truncate(&sql.Truncate{Tables: []sql.Ref{st.Table}}, func(k childKey) (string, bool) { return k.OnDelete, true })
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
 		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
@@ -63,36 +64,62 @@ func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string)
 	return s.changeWith((*cluster.Tx).LockLocal, table, f)
 }
 
-// truncate deletes all rows of some tables, in one transaction. It reads none of them.
-func (s *statement) truncate(st *sql.Truncate) (*Result, error) {
+// truncate deletes all rows of some tables, in one transaction. It reads none of them. For action,
+// see keepReferences.
+func (s *statement) truncate(st *sql.Truncate, action func(childKey) (string, bool)) (*Result, error) {
 	return s.change(st.Tables[0], false, func(tx *cluster.Tx, _ string) (*Result, error) {
-		names, rows := []string(nil), int64(0)
+		var before []*cluster.Table
+		var written []string
+		r := &Result{}
 		s.tables.locks = true
-		for _, ref := range st.Tables {
-			t, err := s.tables.changed(s.ctx, ref)
-			if err == nil && t.Rows() > 0 {
-				rows += t.Rows()
-				_, err = tx.Truncate(s.ctx, t.Name())
+		for refs := slices.Clone(st.Tables); len(refs) > 0; refs = refs[1:] {
+			t, err := s.tables.changed(s.ctx, refs[0])
+			if err == nil && slices.ContainsFunc(before, func(b *cluster.Table) bool { return b.Name() == t.Name() }) {
+				continue
+			} else if err == nil {
+				err = s.empty(tx, t, st.Restart)
 			}
-			if err == nil && st.Restart && t.Schema().NextIdentity > identityStart(t.Schema()) {
-				schema := t.Schema()
-				schema.NextIdentity = identityStart(schema)
-				err = tx.Alter(s.ctx, t.Name(), schema)
-			}
-			names = append(names, ref.Name)
 			if err != nil {
-				return nil, s.at(ref, err)
+				return nil, s.at(refs[0], err)
+			}
+			before, written, r.Affected = append(before, t), append(written, t.Name()), r.Affected+t.Rows()
+			for _, k := range referringTo(s.now(), t.Name()) {
+				if st.Cascade {
+					refs = append(refs, sql.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
+				}
 			}
 		}
-		r := done("%s: %s deleted", strings.Join(names, ", "), plan.Plural(rows, "row"))
-		r.Affected = rows
+		if err := s.keepReferences(action, before...); err != nil {
+			return nil, s.at(st.Tables[0], err)
+		}
+		r.Message = strings.Join(written, ", ") + ": " + plan.Plural(r.Affected, "row") + " deleted"
 		return r, nil
 	})
 }
 
+// empty deletes the rows of t. With restart, its identity column and its sequences begin again.
+func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err error) {
+	if t.Rows() > 0 {
+		_, err = tx.Truncate(s.ctx, t.Name())
+	}
+	if err != nil || !restart {
+		return err
+	}
+	for name := range ownedSequences(s.now(), t.Name()) {
+		if _, err := s.alterSequence(&sql.DefineSequence{Name: sql.Ref{Name: names.Qualified(names.SchemaOf(name), names.Own(name))}, Alters: true, Restarts: true}); err != nil {
+			return err
+		}
+	}
+	if schema := t.Schema(); schema.NextIdentity > identityStart(schema) {
+		schema.NextIdentity = identityStart(schema)
+		return tx.Alter(s.ctx, t.Name(), schema)
+	}
+	return nil
+}
+
 // changed returns a table that the statement changes.
 func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, error) {
-	name, err := nameIn(s.snapshot(), ref.Name)
+	name, err := s.session.resolve(s.snapshot(), ref.Name)
 	if err == nil {
 		err = s.lock(ctx, name)
 	}
@@ -129,7 +156,7 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 		return t
 	}
 	for i, c := range schema.Columns {
-		t.Defaults = append(t.Defaults, c.Default)
+		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
 		if c.Identity != cluster.NoIdentity {
 			t.Identity, t.Always = i, c.Identity == cluster.IdentityAlways
 		}
@@ -184,6 +211,9 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 		err = m.w.Commit(m.ctx)
 		r.Warnings = m.w.Warnings()
 	}
+	if err == nil && m.deleted.Len() > 0 {
+		err = m.keepReferences(m.action, m.table)
+	}
 	if err != nil {
 		r.Close()
 		return nil, m.at(m.st.Table, err)
@@ -218,7 +248,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, err
 	}
 	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
-	m.Changes = b.Changes
+	m.Changes, m.declared = b.Changes, b.Declared
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {
 			return nil, err

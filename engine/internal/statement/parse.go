@@ -33,6 +33,9 @@ func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int6
 // plan cache has it. See the function Parse.
 func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
 	st, release, err = s.ParseIn(ctx, s.Settings().Dialect, text, args)
+	if err == nil && s.core != nil {
+		st, err = s.Resolve(st)
+	}
 	if err != nil && s.core != nil {
 		s.Tx.Fail()
 		_, ended := s.core.Watch(ctx, "", text)
@@ -42,7 +45,7 @@ func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sq
 }
 
 // ParseIn is Parse in a given dialect, for a statement whose turn has not come. So an error does
-// not abort the transaction, and the Watcher does not hear of it.
+// not abort the transaction, and the Watcher does not hear of it. Call Resolve at its turn.
 func (s *Session) ParseIn(ctx context.Context, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
 	c := s.core
 	if c == nil {

@@ -3,11 +3,16 @@ package statement
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -19,7 +24,8 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 	}
 	login := s.session.set.login
 	s.catalog = pgcatalog.New(ctx, pgcatalog.Source{
-		Node: s.core.Node, Snapshot: s.snapshot(), Hidden: isMacro, Cache: &s.core.definitions,
+		Node: s.core.Node, Snapshot: s.snapshot(), Sees: s.session.sees, Cache: &s.core.definitions,
+		Path: s.session.lookupPath(), Explicit: s.session.searchPath(), Strict: s.strict,
 		Database: cmp.Or(login["database"], "eau2"), User: cmp.Or(login["session_authorization"], "eau2"), MayWrite: s.session.MayWrite,
 		Settings: func() (all [][2]string) {
 			for _, setting := range sql.Settings {
@@ -28,24 +34,59 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return all
 		},
-		View: func(stored string) (string, collate.Schema) { return s.describeView(ctx, stored) },
+		View:  func(stored string) (collate.Schema, []string) { return s.describeView(ctx, stored) },
+		Query: s.viewQuery,
+		Uses:  func(stored string) []string { return usedBy(s.snapshot(), stored) },
+		Sequence: func(name string) objects.Sequence {
+			q, ok := objects.Decode[objects.Sequence](s.core.Node.Snapshot().Lookup(name).View)
+			if !ok { // it is not committed yet
+				q, _ = objects.Decode[objects.Sequence](s.snapshot().Lookup(name).View)
+			}
+			return s.core.sequences.state(name, q)
+		},
+		Activity: func() []pgcatalog.Activity { return s.core.activity(ctx) },
+		Signal: func(pid int64, terminate bool) (bool, error) {
+			if s.dry {
+				return false, nil
+			} else if IsReadOnly(ctx) || !s.session.MayWrite {
+				return false, fmt.Errorf("%w: ending the work of a connection needs the right to write", access.ErrDenied)
+			}
+			return s.core.signal(pid, terminate), nil
+		},
 	})
 	return s.catalog
 }
 
-// describeView returns the query of a stored view. It also returns its columns, unless that needs
-// a file or another view's columns.
-func (s *Tables) describeView(ctx context.Context, stored string) (query string, columns collate.Schema) {
+// viewQuery returns the query of a stored view, with the schemas of those tables that the search
+// path would not find.
+func (s *Tables) viewQuery(stored string) string {
 	q, err := sql.ParseView(stored)
 	if err != nil {
-		return "", columns
+		return ""
+	}
+	now, hasPublic := s.snapshot(), slices.ContainsFunc(s.session.searchPath(), names.IsPublic)
+	return objstore.Redact(q.TextWith(func(written string) string {
+		name := storedName(now, written)
+		if found, _ := s.session.resolve(now, written); now.Has(name) && (found != name || !hasPublic) {
+			return names.Absolute(name)
+		}
+		return ""
+	}))
+}
+
+// describeView returns the columns of a stored view, unless that needs a file or another view's
+// columns.
+func (s *Tables) describeView(ctx context.Context, stored string) (columns collate.Schema, declared []string) {
+	q, err := sql.ParseView(stored)
+	if err != nil {
+		return columns, nil
 	}
 	own, now := s.core.newTables(), s.snapshot()
 	defer own.release()
-	own.taken, own.noFiles, own.noNodeFiles = &now, errOnlyTables, errOnlyTables
-	own.PGCatalog(ctx).View = func(string) (string, collate.Schema) { return "", collate.Schema{} }
+	own.taken, own.noFiles, own.noNodeFiles, own.dry, own.strict = &now, errOnlyTables, errOnlyTables, true, s.strict
+	own.PGCatalog(ctx).View = func(string) (collate.Schema, []string) { return collate.Schema{}, nil }
 	if b, err := sql.Bind(ctx, q, own, nil); err == nil {
-		columns = plan.SchemaOf(b.Plan)
+		return plan.SchemaOf(b.Plan), b.Declared
 	}
-	return objstore.Redact(q.Text()), columns
+	return columns, nil
 }

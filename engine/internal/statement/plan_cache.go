@@ -92,6 +92,8 @@ type template struct {
 	tables   []tableVersion
 	args     []argType
 	warnings []string
+	strict   bool
+	declared []string // see Result
 }
 
 // tableVersion is all that a plan assumes about a table or view.
@@ -189,7 +191,7 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
 func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, warnings: s.warnings}
+	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, declared: s.declared}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
 		t.tables, tables = append(t.tables, versionOf(a.name, a.table)), append(tables, a.table)
@@ -206,7 +208,7 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 
 // tablesOf returns the tables for a template, or nil if it is not right for s.
 func (s *statement) tablesOf(t *template) []plan.Table {
-	if !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
+	if t.strict != s.tables.strict || !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
 	return s.tables.versions(s.ctx, t.tables)
@@ -227,7 +229,7 @@ func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
 
 // runTemplate runs a template with the values of s.
 func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, error) {
-	s.warnings = append(s.warnings, t.warnings...)
+	s.warnings, s.declared = append(s.warnings, t.warnings...), t.declared
 	values := make([]column.Value, len(s.args))
 	for i, a := range s.args {
 		values[i] = a.Value

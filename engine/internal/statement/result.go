@@ -24,6 +24,10 @@ import (
 type Result struct {
 	collate.Schema // no columns if the statement returns no rows
 
+	// Declared is nil, or has for each column what a strict session knows of its type beyond Schema:
+	// see collate.Declaration.Name.
+	Declared []string
+
 	Typing   format.Typing // of the session, for Arrow
 	Message  string        // of a statement that is no query, such as "t: 1,000 rows loaded"
 	Affected int64         // rows that such a statement loaded, saved, wrote or changed
@@ -68,6 +72,21 @@ func (r *Result) Next() *vector.Batch {
 		r.err = err
 	}
 	r.finish()
+	return nil
+}
+
+// computeNow computes all rows, and keeps them for Next.
+func (r *Result) computeNow() error {
+	var all batchList
+	for b, err := r.Batches.Next(); err != io.EOF; b, err = r.Batches.Next() {
+		if err != nil {
+			r.finish()
+			return err
+		}
+		all = append(all, b)
+	}
+	r.Batches.Close()
+	r.Batches = &all
 	return nil
 }
 
@@ -134,6 +153,14 @@ func (r *Result) Converter(y format.Typing) format.Converter {
 
 // done returns the Result of a statement without rows.
 func done(format string, args ...any) *Result { return &Result{Message: fmt.Sprintf(format, args...)} }
+
+// orError returns r, or only err if that is not nil.
+func orError(r *Result, err error) (*Result, error) {
+	if err != nil {
+		return nil, err
+	}
+	return r, nil
+}
 
 // Values returns a Result with the given rows.
 func Values(columns []column.Field, rows [][]column.Value) *Result {

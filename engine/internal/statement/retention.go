@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
@@ -41,13 +42,13 @@ func (d *definition) checkRetention() error {
 }
 
 // retaining returns the names of the tables with retention.
-func (c *Core) retaining() (names []string) {
+func (c *Core) retaining() (tables []string) {
 	for name, s := range c.Node.Logged() {
 		if s.Retain != "" {
-			names = append(names, name)
+			tables = append(tables, name)
 		}
 	}
-	return names
+	return tables
 }
 
 // startRetention starts the timer that calls expire, unless it runs already.
@@ -91,7 +92,7 @@ func (c *Core) expireRows(ctx context.Context, name string) error {
 	s := &statement{core: c, ctx: ctx, session: NewSession(c)}
 	s.tables = s.session.newTables(ctx)
 	defer func() { s.tables.release() }()
-	_, err := s.change(sql.Ref{Name: name}, false, func(_ *cluster.Tx, name string) (*Result, error) {
+	_, err := s.change(sql.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
 		t, err := c.Node.Table(s.ctx, name) // under the lock, because ALTER may change the options
 		if err != nil {
 			return nil, err

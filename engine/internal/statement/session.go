@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
@@ -22,6 +23,10 @@ type Settings struct {
 	Variables []sql.Arg // never changed in place
 
 	Constraints bool // new tables enforce their keys and NOT NULL
+	// Strict makes declared types and all constraints of new tables hold, failed casts errors, and
+	// TEMPORARY mean what it says. It changes the defaults of Constraints and Typing.
+	Strict     bool
+	SearchPath string // as in SET search_path; "" is its first value
 }
 
 // Session is the state in which statements run. An engine has one for its own process, a server
@@ -37,15 +42,20 @@ type Session struct {
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
 	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
 
-	core *Core
-	set  *overrides
+	core  *Core
+	set   *overrides
+	given *cluster.Table // see givenTable; may be nil
 }
 
-// overrides are what SET and the login have changed.
+// overrides are what SET, the login and other statements have changed.
 type overrides struct {
 	values    atomic.Pointer[assignments]
 	variables atomic.Pointer[[]sql.Arg]
 	login     map[string]string // see Login; nil for other sessions
+
+	temp      atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
+	named     namedStatements
+	sequences sync.Map // the int64 of CURRVAL, by the stored name
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
@@ -96,8 +106,9 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 // newTables returns the Tables of a statement of s, which refuse files if it may not read any.
 func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
-	t.session = s
-	t.variables, t.memory, t.tx = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
+	settings := s.Settings()
+	t.session, t.strict = s, settings.Strict
+	t.variables, t.memory, t.tx = settings.Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
 	if IsReadOnly(ctx) {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
 	} else if s.Client != nil {
@@ -107,4 +118,18 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 		}
 	}
 	return t
+}
+
+// checkWrite returns an error unless a statement of s may change something, although it is a query.
+// It must be called while the statement is bound.
+func (s *Session) checkWrite(ctx context.Context, what string) error {
+	switch {
+	case IsReadOnly(ctx):
+		return fmt.Errorf("%s is not allowed here: statements can only read tables", what)
+	case !s.MayWrite:
+		return fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, what)
+	case s.readsOnly():
+		return sqlstate.Errorf(sqlstate.ReadOnlyTransaction, "%s is not allowed in a READ ONLY transaction", what)
+	}
+	return nil
 }

@@ -54,13 +54,22 @@ func (s *Session) Settings() Settings {
 	if d, ok := s.changed("dialect"); ok {
 		now.Dialect, _ = sql.ParseDialect(d)
 	}
+	if on, ok := s.changed("strict"); ok {
+		now.Strict = on == "on"
+	}
+	if path, ok := s.changed("search_path"); ok {
+		now.SearchPath = path
+	}
+	if now.Strict {
+		now.Typing = format.Typed
+	}
 	if times, ok := s.changed("times"); ok {
 		typed, _ := s.changed("typed")
 		now.Typing = format.TypingOf(times == "on", typed == "on")
 	}
 	if on, ok := s.changed("constraints"); ok {
 		now.Constraints = on == "on"
-	} else if now.Dialect.Rules().Constraints && !s.borrows() {
+	} else if now.Strict || now.Dialect.Rules().Constraints && !s.borrows() {
 		now.Constraints = true
 	}
 	return now
@@ -76,6 +85,10 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 		return s.Settings().Dialect.String(), true
 	case "constraints":
 		return sql.OnOrOff(s.Settings().Constraints), true
+	case "strict":
+		return sql.OnOrOff(s.Settings().Strict), true
+	case "search_path":
+		return cmp.Or(s.Settings().SearchPath, sql.DefaultSearchPath), true
 	case "times":
 		return sql.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":
@@ -152,8 +165,18 @@ func (s *Session) Reported(yield func(name, value string) bool) {
 	}
 }
 
-// Reset gives all settings their first values, and removes the variables.
+// Changed reports whether SET has given a value to a setting.
+func (s *Session) Changed(name string) bool {
+	_, ok := s.changed(name)
+	return ok
+}
+
+// Reset gives all settings their first values, and removes the variables, the statements of PREPARE
+// and the temporary tables.
 func (s *Session) Reset() {
+	s.DropTemporary()
+	s.set.named.remove("")
+	s.set.sequences.Clear()
 	s.set.values.Store(nil)
 	s.set.variables.Store(nil)
 }
@@ -265,6 +288,9 @@ func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, f
 
 // Setting implements sql.Session.
 func (s *Tables) Setting(name string) (string, bool) { return s.session.Setting(name) }
+
+// Strict implements sql.Session.
+func (s *Tables) Strict() bool { return s.strict }
 
 // SetLater implements sql.Session.
 func (s *Tables) SetLater(a sql.Assignment) { s.assigned = append(s.assigned, a) }

@@ -14,11 +14,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
@@ -149,8 +151,10 @@ func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.
 func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 	var rows [][]any
 	var warnings []string
-	for _, t := range s.core.Tables(s.ctx) {
-		if !match.Name(st.Like, t.Name) {
+	for _, t := range s.session.Tables(s.ctx) {
+		own := names.Own(t.Name)
+		t.Name = names.Show(t.Name)
+		if !match.Name(st.Like, t.Name) && !match.Name(st.Like, own) {
 			continue
 		}
 		row := []any{t.Name, t.Rows, len(t.Columns), t.Chunks, t.Bytes}
@@ -298,10 +302,10 @@ func (s *statement) showReplicas() (*Result, error) {
 	for _, t := range h.Tables {
 		if t.Err != nil {
 			warnings = append(warnings, t.Err.Error())
-			rows = append(rows, []any{t.Name, nil, nil, nil, nil, nil})
+			rows = append(rows, []any{names.Show(t.Name), nil, nil, nil, nil, nil})
 			continue
 		}
-		rows = append(rows, []any{t.Name, t.Chunks, t.Copies, t.Few, t.None, t.Surplus})
+		rows = append(rows, []any{names.Show(t.Name), t.Chunks, t.Copies, t.Few, t.None, t.Surplus})
 	}
 	r := table([]column.Field{
 		{Name: "table", Type: column.String}, {Name: "chunks", Type: column.Int}, {Name: "copies", Type: column.Int},
@@ -322,13 +326,11 @@ type TableInfo struct {
 	Problem string
 }
 
-// Tables returns all tables, ordered by name.
-func (c *Core) Tables(ctx context.Context) []TableInfo {
-	return c.Stored(ctx, func(name string) bool { return !isMacro(name) })
-}
+// Tables returns all tables that s sees, ordered by their stored names.
+func (s *Session) Tables(ctx context.Context) []TableInfo { return s.core.Stored(ctx, s.lists) }
 
 // Stored is Tables for the names in the catalogue that keep accepts. If it is nil, these are all,
-// with those of macros.
+// with those of other kinds of objects.
 func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
 	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
@@ -345,7 +347,8 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			infos = append(infos, TableInfo{Name: name, Problem: err.Error()})
 			continue
 		}
-		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes(), View: t.View()}
+		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
+		info.View, _ = objects.SplitView(t.View())
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()
 		}

@@ -7,21 +7,29 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // showCreate returns the statement that makes a table or a view like t.
 func showCreate(t plan.Table, columns collate.Schema) *Result {
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
+	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
-		if view = stored.View(); view == "" {
+		comments = commentStatements(stored)
+		if view, _ = objects.SplitView(stored.View()); view == "" {
 			s = stored.Schema()
 		}
 	}
 	text := "CREATE TABLE " + sql.Name(t.Name()) + " " + definitionText(columns, s)
+	for _, x := range s.Indexes {
+		text += ";\n" + pgcatalog.IndexText(x, sql.Name(x.Name), sql.Name(t.Name()))
+	}
 	var warnings []string
 	if view != "" {
 		query := objstore.Redact(view)
@@ -30,7 +38,7 @@ func showCreate(t plan.Table, columns collate.Schema) *Result {
 			warnings = []string{"*** stands for a part of an address that may be a secret"}
 		}
 	}
-	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{t.Name(), text})
+	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{names.Show(t.Name()), text + comments})
 	r.Warnings = warnings
 	return r
 }
@@ -48,6 +56,11 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
 		text := sql.Name(columns.Columns[i].Name) + " " + typeText(columns.Type(i))
+		if _, declared := names.KindOf(c.Declared.Name); s.Strict && names.Type.Has(c.Declared.Name) {
+			text = sql.Name(c.Name) + " " + sql.Name(declared)
+		} else if s.Strict && declared != "" && declared != "inet" && declared != "cidr" {
+			text = sql.Name(c.Name) + " " + strings.ToUpper(declared)
+		}
 		switch {
 		case isIdentity(c):
 			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]
@@ -69,6 +82,15 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 			text, k.Name = "CONSTRAINT "+sql.Name(k.Name)+" ", ""
 		}
 		parts = append(parts, text+keyName(k))
+	}
+	for _, c := range s.Checks {
+		parts = append(parts, "CONSTRAINT "+sql.Name(c.Name)+" CHECK ("+c.Condition+")")
+	}
+	for _, k := range s.ForeignKeys {
+		parts = append(parts, "CONSTRAINT "+sql.Name(k.Name)+" "+pgcatalog.ForeignKeyText(k, sql.Name(k.Table), sql.Name))
+	}
+	if s.Strict {
+		options = append(options, "strict = true")
 	}
 	if (s.Enforced || constrained(s)) && !slices.ContainsFunc(s.Keys, func(k cluster.UniqueKey) bool { return k.Unchecked }) {
 		options = append(options, fmt.Sprint("constraints = ", s.Enforced))

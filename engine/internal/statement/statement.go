@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
@@ -69,6 +70,13 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 		if warnings := c.unreported.Swap(nil); warnings != nil {
 			result.Warnings = append(*warnings, result.Warnings...)
 		}
+	}
+	result.Message = names.Show(result.Message)
+	for i, w := range result.Warnings {
+		result.Warnings[i] = names.Show(w)
+	}
+	if hasOwnColumns(st) && len(s.declared) == len(result.Columns) {
+		result.Declared = s.declared
 	}
 	result.Typing = session.Settings().Typing
 	result.warnOf(&late.losses)
@@ -125,10 +133,11 @@ type statement struct {
 	session *Session
 
 	warnings []string
-	planOnly bool // the plan does not run
-	restarts bool // see restarting
-	consumes bool // it has read rows of its client, and so cannot be retried
-	retrying bool // it is retried because others replaced its table
+	declared []string // see Result
+	planOnly bool     // the plan does not run
+	restarts bool     // see restarting
+	consumes bool     // it has read rows of its client, and so cannot be retried
+	retrying bool     // it is retried because others replaced its table
 
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
@@ -195,8 +204,10 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		}
 		return s.restarting(func() (*Result, error) { return s.createTable(st) })
 	case *sql.CreateView:
+		s.tables.dry = true
 		return s.createView(st)
 	case *sql.CreateMacro:
+		s.tables.dry = true
 		return s.createMacro(st)
 	case *sql.SetVariable:
 		rows, err := s.query(st.Query)
@@ -211,7 +222,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *Repeated:
 		return s.repeat(st)
 	case *sql.Truncate:
-		return s.truncate(st)
+		return s.truncate(st, func(childKey) (string, bool) { return "", true })
 	case *sql.Copy:
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)
@@ -220,24 +231,34 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.Backup:
 		return s.backup(st)
 	case *sql.Explain:
+		s.tables.dry = !st.Analyze
 		return s.explain(st)
 	case *sql.Drop:
 		return s.drop(st)
 	case *sql.Rename:
-		from, err := s.nameOf(st.From.Name)
-		if err == nil {
-			err = s.core.Node.Rename(s.ctx, from, st.To.Name)
+		return s.rename(st)
+	case *sql.CreateSchema:
+		return s.createSchema(st)
+	case *sql.DefineSequence:
+		return s.defineSequence(st)
+	case *sql.DefineType:
+		return s.defineType(st)
+	case *sql.Comment:
+		return s.comment(st)
+	case *sql.Lock:
+		return s.lockTables(st)
+	case *sql.SetConstraints:
+		return s.setConstraints(st)
+	case *sql.Prepare: // PostgreSQL's clients count on the error, and DuckDB's on none
+		return orError(done("%s prepared", st.Name), s.session.set.named.add(st, s.session.set.login == nil))
+	case *sql.Cursor:
+		if st.Op == sql.Deallocate || st.Op == sql.DeallocateAll {
+			return orError(done("deallocated"), s.session.Deallocate(st.Name))
 		}
-		if st.IfExists && errors.Is(err, cluster.ErrNoTable) {
-			return done("there was no %s", st.From.Name), nil
-		} else if err != nil {
-			ref := st.From
-			if errors.Is(err, cluster.ErrTableExists) {
-				ref = st.To
-			}
-			return nil, s.at(ref, err)
+	case *sql.Set:
+		if st.Uses.Name != "" && findSchema(s.now(), st.Uses.Name) == "" {
+			return nil, s.noSchema(st.Uses)
 		}
-		return done("%s renamed to %s", from, st.To.Name), nil
 	case *sql.AlterTable:
 		return s.alter(st)
 	case *sql.DropIndex:
@@ -245,11 +266,17 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.Vacuum:
 		return s.vacuum(st)
 	case *sql.Describe:
+		s.tables.dry = true
 		return s.describe(st)
 	case *sql.Summarize:
 		return s.summarize(st)
 	case *sql.NoOp:
+		if st.Warns {
+			s.warnings = append(s.warnings, st.What+" has no effect: "+st.Why)
+		}
 		return done("nothing to do: %s", st.Why), nil
+	case *sql.ShowSchemas:
+		return s.showSchemas(), nil
 	case *sql.ShowTables:
 		return s.showTables(st)
 	case *sql.ShowFunctions:
@@ -291,6 +318,7 @@ func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
+		s.declared = b.Declared
 		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
 	}
 	return b, err
@@ -358,7 +386,11 @@ func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 		return nil, s.at(st.Path, err)
 	}
 	if !st.Append {
-		return s.loadInput(st, st.Table.Name, in)
+		name, _, err := s.newName(names.Table, st.Table, false)
+		if err != nil {
+			return nil, err
+		}
+		return s.loadInput(st, name, in)
 	}
 	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
 		if tx == nil && s.appendsInTransaction(name) {
@@ -424,7 +456,7 @@ func (s *statement) copyTo(st *sql.Copy) (*Result, error) {
 	}
 	defer rows.Close()
 	rows.End = nil // see restarting
-	r, err := rows.Export(s.ctx, st)
+	r, err := rows.Export(s.ctx, s.session.CopyOf(st))
 	if err != nil && rows.Err() == nil {
 		err = s.at(st.Path, err)
 	}
@@ -459,11 +491,19 @@ func (s *statement) at(ref sql.Ref, err error) error {
 	if errors.Is(err, cluster.ErrReplaced) {
 		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was dropped or replaced meanwhile", ref.Name), "", err)
 	}
+	kind, _ := names.KindOf(ref.Name)
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
-		return sql.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos, "unknown table "+ref.Name, sql.DidYouMean(ref.Name, s.tables.Names()), err)
+		code, hint := map[names.Kind]string{names.Schema: sqlstate.InvalidSchemaName, names.Type: sqlstate.UndefinedObject}[kind], ""
+		if kind == names.Table {
+			hint = sql.NoTableHint(ref.Name, s.tables.Names())
+		} else if kind == names.Macro {
+			hint = "SHOW FUNCTIONS lists the macros, too"
+		}
+		return sql.NewCodedError(cmp.Or(code, sqlstate.UndefinedTable), s.text, ref.Pos, "unknown "+kind.String()+" "+ref.Name, hint, err)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
-		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("table %s exists already", ref.Name), "", err)
+		code := map[names.Kind]string{names.Type: sqlstate.DuplicateObject}[kind]
+		return sql.NewCodedError(code, s.text, ref.Pos, fmt.Sprintf("%s %s exists already", kind, ref.Name), "", err)
 	}
 	return sql.NewError(s.text, ref.Pos, err.Error(), "", err)
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
@@ -16,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -35,6 +33,13 @@ type Tables struct {
 
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
+
+	peeks bool // the transaction does not come to depend on the tables
+
+	strict bool       // the setting
+	dry    bool       // the statement is only bound, so its functions must change nothing
+	usesTx bool       // functions of its plan use the transaction, so it must end with the statement
+	txUse  sync.Mutex // lets these take turns
 
 	explains bool // the statement is EXPLAIN, and wants its steps
 	planOnly bool // they do not run
@@ -91,7 +96,10 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
-	name, err := nameIn(s.snapshot(), name)
+	if given := s.session.given; given != nil && name == givenTable {
+		return given, nil
+	}
+	name, err := s.session.resolve(s.snapshot(), name)
 	if err == nil {
 		err = s.lock(ctx, name)
 	}
@@ -100,7 +108,11 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 	}
 	now := s.snapshot()
 	return s.lookup(name, func() (source.Table, error) {
-		t, err := now.Table(ctx, name)
+		open := now.Table
+		if s.peeks {
+			open = now.Peek
+		}
+		t, err := open(ctx, name)
 		if errors.Is(err, cluster.ErrNoTable) {
 			err = fmt.Errorf("%w: %w", sql.ErrNoTable, err)
 		}
@@ -172,26 +184,6 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	return b.Plan, nil
 }
 
-// nameOf returns the name of the table that a statement calls name. If no table has exactly this
-// name, it is that of the only one that differs in nothing but upper and lower case.
-func (s *statement) nameOf(name string) (string, error) {
-	return nameIn(s.core.Node.SnapshotOf(s.ctx), name)
-}
-
-func nameIn(now cluster.Snapshot, name string) (string, error) {
-	if now.Has(name) {
-		return name, nil
-	}
-	same := slices.DeleteFunc(now.Tables(), func(t string) bool { return !strings.EqualFold(t, name) })
-	switch len(same) {
-	case 0:
-		return name, nil
-	case 1:
-		return same[0], nil
-	}
-	return "", sqlstate.Errorf(sqlstate.AmbiguousColumn, "table %s is ambiguous: there are %s", name, strings.Join(same, " and "))
-}
-
 // File returns a file as a table. o says how to read it, and may be nil.
 func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (plan.Table, error) {
 	return s.file(ctx, objstore.Parse(written), o, s.noFiles)
@@ -247,10 +239,10 @@ func (s *Tables) hold(t source.Table) {
 	s.held = append(s.held, t)
 }
 
-// Names returns the names of all tables of the engine.
+// Names returns the stored names of all tables that the session sees.
 func (s *Tables) Names() []string {
 	s.uncacheable = true
-	return slices.DeleteFunc(s.snapshot().Tables(), isMacro)
+	return slices.DeleteFunc(s.snapshot().Tables(), func(name string) bool { return !s.session.lists(name) })
 }
 
 // Session returns s, which knows the session of its statement.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -33,7 +34,9 @@ type Transaction struct {
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
 	savepoints []savepoint
-	id         string // on the node, if the session is a client's; see Forward
+	pending    pendingKeys
+	sequences  []string // see noteSequence
+	id         string   // on the node, if the session is a client's; see Forward
 
 	// In the dialect postgres, settings are part of a transaction, and an error aborts it.
 	settings  atomic.Pointer[assignments] // nil in other dialects, and if none is open
@@ -68,6 +71,7 @@ func (t *Transaction) rollBack(next error) {
 		t.core.transactions.Delete(t)
 	}
 	t.tx, t.savepoints, t.failed = nil, nil, next
+	t.pending, t.sequences = pendingKeys{}, nil
 }
 
 func (t *Transaction) end() {
@@ -103,7 +107,7 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	}
 	err := t.refresh()
 	if err == nil {
-		err = f(t.tx.Context(ctx))
+		err = f(t.pending.context(t.tx.Context(ctx)))
 		_ = t.refresh() // the next statement gets the error
 	}
 	if errors.Is(err, cluster.ErrConflict) {
@@ -148,7 +152,11 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 			s.tables.locks = ok && q.Locks()
 		}
 		s.ctx, s.tables.tx = ctx, tx
-		r, err = s.run(st)
+		if r, err = s.run(st); err == nil && s.tables.usesTx && r.Batches != nil {
+			if err = r.computeNow(); err != nil {
+				r = nil
+			}
+		}
 		return err
 	})
 	return r, err
@@ -208,6 +216,11 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		commit := t.tx.Commit
 		if t.seesLatest() {
 			commit = t.tx.CommitLatest
+		}
+		if t.pending.keys != nil {
+			if err := cmp.Or(t.refresh(), t.checkPending(s)); err != nil {
+				return nil, err
+			}
 		}
 		if err := commit(s.ctx); err != nil {
 			return nil, err
@@ -335,7 +348,7 @@ func (s *statement) renewTables(locks bool) {
 
 // lock takes the write lock of a table that exists. That moves the snapshot forward.
 func (s *Tables) lock(ctx context.Context, name string) error {
-	if !s.locks || isMacro(name) || !s.snapshot().Has(name) {
+	if !s.locks || !names.Table.Has(name) || !s.snapshot().Has(name) {
 		return nil
 	}
 	err := s.tx.Lock(ctx, name)
@@ -343,4 +356,24 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 	defer s.mu.Unlock()
 	s.taken, s.locked = nil, append(s.locked, name)
 	return err
+}
+
+// lockTables runs LOCK TABLE.
+func (s *statement) lockTables(st *sql.Lock) (*Result, error) {
+	tx := cluster.TxOf(s.ctx)
+	if tx == nil && !st.Reads {
+		return nil, sql.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, "LOCK TABLE needs a transaction", "BEGIN starts one", nil)
+	}
+	for _, ref := range st.Tables {
+		name, err := s.nameOf(ref.Name)
+		if err == nil && !s.now().Has(name) {
+			err = cluster.ErrNoTable
+		} else if err == nil && !st.Reads {
+			err = tx.LockSchema(s.ctx, name)
+		}
+		if err != nil {
+			return nil, s.at(ref, err)
+		}
+	}
+	return done("locked"), nil
 }

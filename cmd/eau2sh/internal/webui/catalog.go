@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
@@ -27,6 +28,7 @@ func (s *Server) history(context.Context, nothing) (any, error) {
 // table describes a table or view.
 type table struct {
 	Name    string   `json:"name"`
+	Label   string   `json:"label"` // the name as people write it
 	SQL     string   `json:"sql"`
 	View    bool     `json:"view"`
 	Rows    int64    `json:"rows"`
@@ -42,7 +44,7 @@ func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 	}
 	tables := make([]table, len(infos))
 	for i, t := range infos {
-		tables[i] = table{t.Name, s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows, make([]string, len(t.Columns)), objstore.Redact(t.Problem)}
+		tables[i] = table{t.Name, names.Show(t.Name), s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows, make([]string, len(t.Columns)), objstore.Redact(t.Problem)}
 		for c := range t.Columns {
 			tables[i].Columns[c] = t.Columns[c].Name
 		}
@@ -60,7 +62,7 @@ func (s *Server) columns(ctx context.Context, in struct {
 	Count bool
 }) (any, error) {
 	out := map[string]any{}
-	err := s.run(ctx, "SELECT * FROM "+sqltext.QuoteName(in.Table)+" LIMIT 0", func(rows *engine.Rows) error {
+	err := s.run(ctx, "SELECT * FROM "+sqltext.QuoteName(names.Absolute(in.Table))+" LIMIT 0", func(rows *engine.Rows) error {
 		out["columns"] = columnsOf(rows)
 		return nil
 	})
@@ -68,7 +70,7 @@ func (s *Server) columns(ctx context.Context, in struct {
 		ctx, cancel := context.WithTimeout(ctx, countTime)
 		defer cancel()
 		var n int64
-		if s.o.DB.QueryRow(ctx, "SELECT COUNT(*) FROM "+sqltext.QuoteName(in.Table)).Scan(&n) == nil {
+		if s.o.DB.QueryRow(ctx, "SELECT COUNT(*) FROM "+sqltext.QuoteName(names.Absolute(in.Table))).Scan(&n) == nil {
 			out["rows"] = n
 		}
 	}

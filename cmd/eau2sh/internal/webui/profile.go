@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -21,7 +22,7 @@ type profileRequest struct {
 
 // profile sends the statistics of a column, and then its histogram or its most frequent values.
 func (s *Server) profile(ctx context.Context, in profileRequest, out *events) error {
-	source := sqltext.QuoteName(in.Table)
+	source := sqltext.QuoteName(names.Absolute(in.Table))
 	if in.SQL != "" {
 		if !engine.IsQuery(in.SQL) {
 			return errors.New("only the result of a query can be profiled, because it runs again")

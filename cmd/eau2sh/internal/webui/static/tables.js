@@ -31,22 +31,22 @@ function line({ table, column }, i) {
   }
   const rows = table.view ? details?.rows : table.rows;
   const problem = table.problem || details?.problem;
-  const title = [table.name, table.view && 'a view', rows !== undefined && plural(rows, 'row'), problem].filter(Boolean).join('\n');
+  const title = [table.label, table.view && 'a view', rows !== undefined && plural(rows, 'row'), problem].filter(Boolean).join('\n');
   return html('li', { ...common, 'aria-level': 1, 'aria-expanded': Boolean(details), title },
-    html('i', { class: 'twisty' }), html('b', { class: 'clip' }, table.name),
+    html('i', { class: 'twisty' }), html('b', { class: 'clip' }, table.label),
     problem ? html('small', { class: 'bad' }, 'unreadable') : html('small', {}, rows === undefined ? 'view' : `${compact(rows)} row${rows === 1 ? '' : 's'}`));
 }
 
 /** @param {string} name */
 const matches = (name) => name.toLowerCase().includes(search.value.trim().toLowerCase());
-const found = () => tables.filter((table) => matches(table.name) || table.columns.some(matches));
+const found = () => tables.filter((table) => matches(table.label) || table.columns.some(matches));
 
 function draw() {
   const all = found();
   let hidden = 0;
   items = all.slice(0, maxTables).flatMap((table) => {
     const columns = (expanded.get(table.name)?.columns ?? []).map((column, index) => ({ table, index, column }))
-      .filter(({ column }) => matches(table.name) || matches(column.name));
+      .filter(({ column }) => matches(table.label) || matches(column.name));
     hidden += Math.max(0, columns.length - maxColumns);
     return [{ table }, ...columns.slice(0, maxColumns)];
   });

@@ -33,7 +33,7 @@
 /** @typedef {{column: number, descending: boolean}} Sort */
 /** @typedef {{column: number, operator: string, text: string}} Filter column -1 is any column */
 /** @typedef {{revision: string, name: string, sql: string, created: number, changed: number}} SavedQuery */
-/** @typedef {{name: string, sql: string, view: boolean, rows: number, columns: string[], problem: string}} Table */
+/** @typedef {{name: string, label: string, sql: string, view: boolean, rows: number, columns: string[], problem: string}} Table */
 /** @typedef {{text: string, after: string}} Candidate */
 /** @typedef {{rows: number, nulls: number, distinct: number, values: [string, string][]}} Statistics */
 /** @typedef {{from: string, to: string, count: number}} Bar */

@@ -1,0 +1,87 @@
+package sql
+
+import (
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// DropIndex is DROP INDEX [IF EXISTS] name [ON table].
+type DropIndex struct{ Name, Table Ref }
+
+// Properties implements Statement.
+func (*DropIndex) Properties() Properties {
+	return Properties{Kind: "DROP INDEX", RetryOnConflict: true}
+}
+
+const indexUsage = "CREATE UNIQUE INDEX [IF NOT EXISTS] name ON t (column, …), or DROP INDEX [IF EXISTS] name"
+
+// createIndex reads what follows CREATE [UNIQUE] INDEX.
+func (p *parser) createIndex(unique bool) (_ Statement, err error) {
+	p.accept("concurrently")
+	st, a := &AlterTable{}, Alteration{Action: AddIndex, Optional: p.acceptWords("if", "not", "exists"), Name: Ref{Pos: p.pos(p.i)}}
+	if !p.is(p.i, "on") && p.isName(p.i) {
+		a.Name, _ = p.table(indexUsage)
+		a.Name.Name = names.Own(a.Name.Name)
+	}
+	if !p.accept("on") {
+		return nil, p.expected("ON", indexUsage)
+	}
+	if st.Table, err = p.table(indexUsage); err != nil {
+		return nil, err
+	}
+	if p.accept("using") {
+		p.i++
+	}
+	if p.i >= p.end || p.kind(p.i) != open {
+		return nil, p.expected("columns in parentheses", indexUsage)
+	}
+	a.Index = &cluster.Index{Name: a.Name.Name, Dialect: p.dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
+	if unique {
+		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
+	}
+	p.i = p.skip(p.i)
+	for p.is(p.i, "include", "with") && p.kind(p.i+1) == open { // they change no answer
+		p.i = p.skip(p.i + 1)
+	}
+	if p.accept("where") {
+		a.Index.Where, a.Columns, p.i = p.rest(p.i), nil, p.end
+	}
+	st.Parts = []Alteration{a}
+	return p.finish(st, indexUsage)
+}
+
+// indexKeys returns the expressions in the parentheses that open at token i, without their orders
+// and operator classes.
+func (s *tokens) indexKeys(i int) (keys []string) {
+	for end := s.mate(i); i < end; {
+		lo := i + 1
+		hi := s.skip(lo)
+		for hi < end && s.kind(hi) != comma && (s.kind(hi) != word || !s.isOperandEnd(hi-1)) {
+			hi = s.skip(hi)
+		}
+		keys = append(keys, s.between(lo, min(hi, end)))
+		i = hi
+		for i < end && s.kind(i) != comma {
+			i = s.skip(i)
+		}
+	}
+	return keys
+}
+
+// dropIndex reads what follows DROP INDEX. Only strict tables store other indexes than keys, so
+// IF EXISTS makes no difference.
+func (p *parser) dropIndex() (_ Statement, err error) {
+	st := &DropIndex{}
+	p.accept("concurrently")
+	p.acceptWords("if", "exists")
+	if st.Name, err = p.object("an index", indexUsage); err != nil {
+		return nil, err
+	}
+	if p.accept("on") {
+		if st.Table, err = p.table(indexUsage); err != nil {
+			return nil, err
+		}
+	}
+	p.cascade()
+	return p.finish(st, indexUsage)
+}

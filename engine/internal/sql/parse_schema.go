@@ -1,0 +1,196 @@
+package sql
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
+type CreateSchema struct {
+	Name        Ref
+	IfNotExists bool
+}
+
+// Properties implements Statement.
+func (*CreateSchema) Properties() Properties { return writer("CREATE SCHEMA") }
+
+const schemaUsage = "CREATE SCHEMA [IF NOT EXISTS] name"
+
+// createSchema reads what follows CREATE SCHEMA.
+func (p *parser) createSchema() (_ Statement, err error) {
+	st := &CreateSchema{IfNotExists: p.acceptWords("if", "not", "exists")}
+	if st.Name, err = p.object("a schema", schemaUsage); err != nil {
+		return nil, err
+	}
+	if p.dialect.Rules().ownersAndGrants && p.accept("authorization") {
+		p.i++
+	}
+	if st.Name.Name = names.Own(st.Name.Name); names.IsPublic(st.Name.Name) && st.Name.Name != "" {
+		return p.finish(&NoOp{What: "CREATE SCHEMA", Why: "the schema " + st.Name.Name + " always exists"}, schemaUsage)
+	}
+	return p.finish(st, schemaUsage)
+}
+
+// use reads what follows USE, which sets the search path to one schema.
+func (p *parser) use() (Statement, error) {
+	const usage = "USE schema"
+	schema, err := p.object("a schema", usage)
+	if err != nil {
+		return nil, err
+	}
+	schema.Name = names.Own(schema.Name)
+	a := Assignment{Name: "search_path", Value: function.QuoteIdent(strings.Clone(schema.Name))}
+	return p.finish(&Set{Kind: "SET", Assignments: []Assignment{a}, Dialect: p.dialect, Uses: schema}, usage)
+}
+
+// DefaultSearchPath is the first value of the setting search_path.
+const DefaultSearchPath = `"$user", public`
+
+// SearchPath returns the schemas of a value of search_path that can have tables.
+func SearchPath(value string) (schemas []string) {
+	var name []byte
+	for i, quoted := 0, false; i <= len(value); i++ {
+		switch {
+		case i == len(value) || value[i] == ',' && !quoted:
+			if len(name) > 0 && !keywordIn(string(name), "$user", "pg_catalog", "information_schema", names.Temp) {
+				schemas = append(schemas, string(name))
+			}
+			name = nil
+		case value[i] == '"':
+			if quoted = !quoted; quoted && i > 0 && value[i-1] == '"' {
+				name = append(name, '"')
+			}
+		case value[i] != ' ' || quoted:
+			name = append(name, value[i])
+		}
+	}
+	return schemas
+}
+
+// Comment is COMMENT ON TABLE, VIEW or COLUMN.
+type Comment struct {
+	Table, Column Ref
+	Text          string // "" removes the comment
+}
+
+// Properties implements Statement.
+func (*Comment) Properties() Properties { return Properties{Kind: "COMMENT", RetryOnConflict: true} }
+
+const (
+	commentUsage    = "COMMENT ON TABLE t IS '…', COMMENT ON VIEW v IS '…', or COMMENT ON COLUMN t.c IS '…'"
+	maxCommentBytes = 1 << 16
+)
+
+// comment reads what follows COMMENT ON.
+func (p *parser) comment() (_ Statement, err error) {
+	st, is := &Comment{}, p.next(p.i, "is")
+	switch {
+	case p.accept("column") && p.kind(is-2) == dot && p.isName(is-1):
+		p.i = is - 3 // the table
+		st.Table, st.Column = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}, Ref{Name: p.value(is - 1), Pos: p.pos(is - 1)}
+		if p.kind(p.i-1) == dot {
+			st.Table.Name = names.Qualified(p.value(p.i-2), st.Table.Name)
+		}
+		p.i = is
+	case p.is(p.i-1, "column"):
+		return nil, p.expected("table.column", commentUsage)
+	case p.accept("table", "view"):
+		if st.Table, err = p.table(commentUsage); err != nil {
+			return nil, err
+		}
+	default:
+		return &NoOp{What: "COMMENT", Why: "only the comments of tables, views and columns are stored", Warns: true}, nil
+	}
+	if !p.accept("is") || p.i >= p.end || !p.isString(p.i) && !p.is(p.i, "null") {
+		return nil, p.expected("IS and a string or NULL", commentUsage)
+	}
+	if p.isString(p.i) {
+		st.Text = p.value(p.i)
+	}
+	if len(st.Text) > maxCommentBytes {
+		return nil, p.errorf(p.i, "", "a comment can have 65,536 bytes")
+	}
+	p.i++
+	return p.finish(st, commentUsage)
+}
+
+// DefineType is CREATE TYPE name AS ENUM ('label', …), or ALTER TYPE name ADD VALUE 'label'.
+type DefineType struct {
+	Name     Ref
+	Labels   []string
+	Adds     bool
+	Optional bool // IF NOT EXISTS
+	// Before or After is the label beside which the new one goes. Otherwise it is the last.
+	Before, After *string
+}
+
+// Properties implements Statement.
+func (s *DefineType) Properties() Properties {
+	if s.Adds {
+		return writer("ALTER TYPE")
+	}
+	return writer("CREATE TYPE")
+}
+
+const typeUsage = "CREATE TYPE name AS ENUM ('a', 'b'), or ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'c' [BEFORE 'b' | AFTER 'a']"
+
+// createType reads what follows CREATE TYPE.
+func (p *parser) createType() (_ Statement, err error) {
+	st := &DefineType{Optional: p.acceptWords("if", "not", "exists")}
+	if st.Name, err = p.object("a type", typeUsage); err != nil {
+		return nil, err
+	}
+	if !p.isUserType(p.i - 1) {
+		return nil, p.errorf(p.i-1, "give the type another name", "%s is a type or keyword of SQL", p.raw(p.i-1))
+	}
+	if !p.acceptWords("as", "enum") || !p.acceptKind(open) {
+		return nil, p.expected("AS ENUM and its labels", typeUsage)
+	}
+	for more := p.kind(p.i) != closed; more; more = p.acceptKind(comma) {
+		label, err := p.label()
+		if err != nil {
+			return nil, err
+		}
+		st.Labels = append(st.Labels, label)
+	}
+	if !p.acceptKind(closed) {
+		return nil, p.expected(", or )", typeUsage)
+	}
+	return p.finish(st, typeUsage)
+}
+
+// alterType reads what follows ALTER TYPE.
+func (p *parser) alterType() (_ Statement, err error) {
+	st := &DefineType{Adds: true, Labels: make([]string, 1)}
+	if st.Name, err = p.object("a type", typeUsage); err != nil {
+		return nil, err
+	}
+	if !p.acceptWords("add", "value") {
+		return nil, p.expected("ADD VALUE", typeUsage)
+	}
+	st.Optional = p.acceptWords("if", "not", "exists")
+	st.Labels[0], err = p.label()
+	if err == nil && p.accept("before") {
+		st.Before = new("")
+		*st.Before, err = p.label()
+	} else if err == nil && p.accept("after") {
+		st.After = new("")
+		*st.After, err = p.label()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(st, typeUsage)
+}
+
+// label reads a label of an enum.
+func (p *parser) label() (string, error) {
+	if p.i >= p.end || !p.isString(p.i) || !utf8.ValidString(p.value(p.i)) {
+		return "", p.expected("a label in quotes", typeUsage)
+	}
+	p.i++
+	return p.value(p.i - 1), nil
+}

@@ -1,0 +1,78 @@
+package statement
+
+import (
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// comment stores the comment of a table, a view or a column.
+func (s *statement) comment(st *sql.Comment) (*Result, error) {
+	if cluster.TxOf(s.ctx) == nil && !s.core.Node.CanCommit(s.ctx) {
+		s.warnings = append(s.warnings, "the comment is not stored: that needs a majority of the cluster, and no node of an older release")
+		return done("nothing to do"), nil
+	}
+	return s.change(st.Table, false, func(_ *cluster.Tx, name string) (*Result, error) {
+		t, err := s.peek(name)
+		if err != nil {
+			return nil, s.at(st.Table, err)
+		}
+		defer t.Release()
+		d, col := &definition{Schema: t.Schema(), s: s, table: name}, -1
+		if st.Column.Name != "" {
+			if col, err = d.column(st.Column); err != nil {
+				return nil, err
+			}
+		}
+		if t.View() != "" {
+			err = s.replaceView(name, commented(t, col, st.Text))
+		} else if col < 0 {
+			err = s.editSchema(name, func(schema *cluster.Schema) { schema.Comment = st.Text })
+		} else {
+			err = s.editSchema(name, func(schema *cluster.Schema) { schema.Columns[col].Comment = st.Text })
+		}
+		if err != nil {
+			return nil, s.at(st.Table, err)
+		}
+		return done("%s: comment changed", name), nil
+	})
+}
+
+// commented returns the text of a view with another comment for a column, or for itself if col is
+// negative.
+func commented(view *cluster.Table, col int, text string) string {
+	query, c := objects.SplitView(view.View())
+	if c.Columns == nil {
+		c.Columns = map[string]string{}
+	}
+	if col < 0 {
+		c.View = text
+	} else if name := view.Fields()[col].Name; text == "" {
+		delete(c.Columns, name)
+	} else {
+		c.Columns[name] = text
+	}
+	return objects.JoinView(query, c)
+}
+
+// commentStatements returns the statements that give a table or view its comments, each after a
+// semicolon.
+func commentStatements(t *cluster.Table) (text string) {
+	what, schema := "TABLE", t.Schema()
+	if t.View() != "" {
+		_, c := objects.SplitView(t.View())
+		what, schema.Comment = "VIEW", c.View
+		for i := range schema.Columns {
+			schema.Columns[i].Comment = c.Columns[schema.Columns[i].Name]
+		}
+	}
+	if schema.Comment != "" {
+		text = ";\nCOMMENT ON " + what + " " + sql.Name(t.Name()) + " IS " + sql.QuoteString(schema.Comment)
+	}
+	for _, c := range schema.Columns {
+		if c.Comment != "" {
+			text += ";\nCOMMENT ON COLUMN " + sql.Name(t.Name()) + "." + sql.Name(c.Name) + " IS " + sql.QuoteString(c.Comment)
+		}
+	}
+	return text
+}

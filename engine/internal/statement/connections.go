@@ -1,0 +1,71 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// Connection is that of a client of PostgreSQL's protocol, as pg_stat_activity shows it.
+type Connection struct {
+	Session           *Session // after its Login
+	Cancel, Terminate func()   // end its running statement, or all of it
+
+	begun time.Time
+}
+
+// AddConnection lists a connection until remove is called.
+func (c *Core) AddConnection(conn *Connection) (remove func()) {
+	conn.begun = time.Now()
+	c.connections.Store(conn, nil)
+	return func() { c.connections.Delete(conn) }
+}
+
+// activity returns the connections of this node. Untrusted SQL does not get their statements.
+func (c *Core) activity(ctx context.Context) (all []pgcatalog.Activity) {
+	c.mu.Lock()
+	byClient := map[string]*running{}
+	for r := range c.running {
+		if r.text != "" {
+			byClient[r.client] = r
+		}
+	}
+	c.mu.Unlock()
+	for key := range c.connections.Range {
+		conn := key.(*Connection)
+		s := conn.Session
+		a := pgcatalog.Activity{ProcessID: int64(s.Client.ProcessID), Addr: s.Client.Addr, Begun: conn.begun, User: s.set.login["session_authorization"], Database: s.set.login["database"]}
+		a.Application, _ = s.changed("application_name")
+		a.State = map[byte]string{'I': "idle", 'T': "idle in transaction", 'E': "idle in transaction (aborted)"}[s.Tx.Status()]
+		if r := byClient[a.Addr]; r != nil {
+			a.State, a.QueryBegun = "active", r.begun
+			if !IsReadOnly(ctx) {
+				a.Query = oneLine(objstore.Redact(r.text))
+			}
+		}
+		all = append(all, a)
+	}
+	slices.SortFunc(all, func(a, b pgcatalog.Activity) int { return cmp.Compare(a.ProcessID, b.ProcessID) })
+	return all
+}
+
+// signal ends the statement of a connection of this node, or all of it. It reports whether there is
+// one with this process id.
+func (c *Core) signal(pid int64, terminate bool) bool {
+	for key := range c.connections.Range {
+		switch conn := key.(*Connection); {
+		case int64(conn.Session.Client.ProcessID) != pid:
+			continue
+		case terminate:
+			conn.Terminate()
+		default:
+			conn.Cancel()
+		}
+		return true
+	}
+	return false
+}

@@ -1,0 +1,282 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// This file has the parts of a definition that only a strict table stores: CHECK, foreign keys and
+// indexes. Their names are those that PostgreSQL would give them.
+
+// maxConstraints limits the keys, indexes and constraints of a strict table.
+const maxConstraints = 250
+
+// hasName reports whether a key, index or constraint of the table has a name.
+func hasName(s cluster.Schema, table, name string) bool {
+	return keyCalled(s, table, name) >= 0 ||
+		slices.ContainsFunc(s.Checks, func(c cluster.Check) bool { return strings.EqualFold(c.Name, name) }) ||
+		slices.ContainsFunc(s.ForeignKeys, func(k cluster.ForeignKey) bool { return strings.EqualFold(k.Name, name) }) ||
+		slices.ContainsFunc(s.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, name) })
+}
+
+// addStrict adds a CHECK, a foreign key or an index.
+func (d *definition) addStrict(a sql.Alteration) (err error) {
+	switch taken := a.Name.Name != "" && hasName(d.Schema, d.table, a.Name.Name); {
+	case !d.strict:
+		d.unchecked, d.needsStrict = append(d.unchecked, a.Text), true
+		return nil
+	case taken && a.Optional:
+		return nil
+	case taken:
+		return d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has a constraint or an index %s already", d.table, a.Name.Name)
+	case len(d.Keys)+len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) >= maxConstraints:
+		return d.codedErrorf(sqlstate.ProgramLimitExceeded, a.Name, "", "a table can have %d keys, indexes and constraints", maxConstraints)
+	case a.Action == sql.AddIndex && !d.Strict: // it would have no effect but to make the table strict
+		return nil
+	}
+	d.Strict = true
+	switch a.Action {
+	case sql.AddCheck:
+		c := *a.Check
+		columns := d.columnsIn(c.Dialect, c.Condition)
+		if len(columns) > 1 {
+			columns = nil
+		}
+		c.Name, err = d.nameFor(a, columns, "check"), d.checkRowExpr(a, c.Dialect, c.Condition)
+		d.Checks = append(d.Checks, c)
+	case sql.AddForeignKey:
+		err = d.addForeignKey(a)
+	default:
+		x := *a.Index
+		all := strings.Join(append(slices.Clip(x.Keys), cmp.Or(x.Where, "TRUE")), ", ")
+		x.Name = d.nameFor(a, d.columnsIn(x.Dialect, strings.Join(x.Keys, ", ")), "idx")
+		if x.Unique {
+			err = d.checkRowExpr(a, x.Dialect, all)
+		}
+		d.Indexes = append(d.Indexes, x)
+	}
+	return err
+}
+
+// nameFor returns the name of a, or a free one that is made of some columns and a suffix.
+func (d *definition) nameFor(a sql.Alteration, columns []string, suffix string) string {
+	base := strings.Join(slices.Concat([]string{names.Own(d.table)}, columns, []string{suffix}), "_")
+	name := cmp.Or(a.Name.Name, base)
+	for n := 1; hasName(d.Schema, d.table, name); n++ {
+		name = base + strconv.Itoa(n)
+	}
+	return name
+}
+
+// columnsIn returns the columns that an expression uses.
+func (d *definition) columnsIn(dialect, expr string) (columns []string) {
+	for _, name := range dialectOf(dialect).NamesIn(expr) {
+		if col := d.find(name); col >= 0 && !slices.Contains(columns, d.Columns[col].Name) {
+			columns = append(columns, d.Columns[col].Name)
+		}
+	}
+	return columns
+}
+
+// checkRowExpr returns an error if expressions depend on more than their row.
+func (d *definition) checkRowExpr(a sql.Alteration, dialect, exprs string) error {
+	if !dialectOf(dialect).IsOfRow(exprs) {
+		return d.codedErrorf(sqlstate.FeatureNotSupported, a.Name, "", "a CHECK or an index cannot have subqueries, parameters, variables or sequences")
+	}
+	return nil
+}
+
+// namesOf returns the exact names of some columns.
+func (d *definition) namesOf(refs []sql.Ref) (columns []string, err error) {
+	for _, ref := range refs {
+		col, err := d.column(ref)
+		if err != nil {
+			return nil, err
+		}
+		columns = append(columns, d.Columns[col].Name)
+	}
+	return columns, nil
+}
+
+func (d *definition) addForeignKey(a sql.Alteration) (err error) {
+	to := a.References
+	k := cluster.ForeignKey{OnDelete: to.OnDelete, OnUpdate: to.OnUpdate, Deferrable: to.Deferrable, Deferred: to.Deferred}
+	if k.Columns, err = d.namesOf(a.Columns); err != nil {
+		return err
+	}
+	parent, err := d.parent(to.Table)
+	if err != nil {
+		return d.s.at(to.Table, err)
+	}
+	if k.Referenced, err = parent.namesOf(to.Columns); err != nil {
+		return err
+	} else if i := slices.IndexFunc(parent.Keys, isPrimary); i >= 0 && to.Columns == nil {
+		k.Referenced = slices.Clone(parent.Keys[i].Columns)
+	}
+	switch {
+	case !hasKey(parent.Schema, k.Referenced):
+		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "", "a foreign key needs an enforced PRIMARY KEY or UNIQUE of %s with the columns that it refers to", parent.table)
+	case len(k.Referenced) != len(k.Columns):
+		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "", "a foreign key must have as many columns as it refers to")
+	case names.IsTemp(names.SchemaOf(parent.table)) != names.IsTemp(names.SchemaOf(d.table)):
+		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "", "a foreign key cannot be between a temporary table and another")
+	case parent != d:
+		d.parents = append(d.parents, parent.table)
+	}
+	k.Name, k.Table = d.nameFor(a, k.Columns, "fkey"), parent.table
+	d.ForeignKeys = append(d.ForeignKeys, k)
+	return nil
+}
+
+// parent returns the definition of the table that a foreign key names, which may be d.
+func (d *definition) parent(ref sql.Ref) (*definition, error) {
+	if schema, own := names.Split(ref.Name); strings.EqualFold(own, names.Own(d.table)) && (schema == "" || names.SameSchema(schema, names.SchemaOf(d.table))) {
+		return d, nil
+	}
+	name, err := d.s.nameOf(ref.Name)
+	if err != nil {
+		return nil, err
+	}
+	t, err := d.s.peek(name)
+	if err != nil {
+		return nil, err
+	}
+	defer t.Release()
+	return &definition{Schema: t.Schema(), s: d.s, table: name}, nil
+}
+
+// hasKey reports whether a table enforces a key with exactly some columns, in any order.
+func hasKey(s cluster.Schema, columns []string) bool {
+	return s.Enforced && slices.ContainsFunc(s.Keys, func(k cluster.UniqueKey) bool {
+		return !k.Unchecked && slices.Equal(slices.Sorted(slices.Values(k.Columns)), slices.Sorted(slices.Values(columns)))
+	})
+}
+
+// checkStrict is called when the strict table of d is stored. It changes the parents of its new
+// foreign keys, so that a transaction that does not see these cannot delete rows there. Then it
+// checks all rows.
+func (d *definition) checkStrict(ctx context.Context) error {
+	s := &statement{core: d.s.core, ctx: (*pendingKeys)(nil).context(ctx), session: d.s.session}
+	for ; len(d.parents) > 0; d.parents = d.parents[1:] {
+		if err := s.editSchema(d.parents[0], func(*cluster.Schema) {}); err != nil {
+			return err
+		}
+	}
+	t, err := s.peek(d.table)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	return s.core.checkRows(s.ctx, t, 0)
+}
+
+// addsChecks reports whether the rows of a table may violate d, although they obey before.
+func (d *definition) addsChecks(before cluster.Schema) bool {
+	isNew := func(c cluster.Column) bool {
+		return c.ID == 0 && c.Fill.Valid || slices.ContainsFunc(before.Columns, func(b cluster.Column) bool { return b.ID == c.ID && b.Declared.Name != c.Declared.Name })
+	}
+	newIndex := len(d.Indexes) > len(before.Indexes) && d.Indexes[len(d.Indexes)-1].Unique
+	return d.Strict && (!before.Strict || len(d.Checks) > len(before.Checks) || len(d.ForeignKeys) > len(before.ForeignKeys) || newIndex || slices.ContainsFunc(d.Columns, isNew))
+}
+
+// dropStrict drops the CHECK, foreign key or index with a name, and reports whether there is one.
+func (d *definition) dropStrict(name string) bool {
+	had := hasName(d.Schema, d.table, name)
+	d.Checks = slices.DeleteFunc(d.Checks, func(c cluster.Check) bool { return strings.EqualFold(c.Name, name) })
+	d.ForeignKeys = slices.DeleteFunc(d.ForeignKeys, func(k cluster.ForeignKey) bool { return strings.EqualFold(k.Name, name) })
+	d.Indexes = slices.DeleteFunc(d.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, name) })
+	return had
+}
+
+// dropStrictOf drops the CHECKs, foreign keys and indexes that use a column.
+func (d *definition) dropStrictOf(column string) {
+	var uses []string
+	for _, c := range d.Checks {
+		if slices.Contains(d.columnsIn(c.Dialect, c.Condition), column) {
+			uses = append(uses, c.Name)
+		}
+	}
+	for _, k := range d.ForeignKeys {
+		if slices.Contains(k.Columns, column) {
+			uses = append(uses, k.Name)
+		}
+	}
+	for _, x := range d.Indexes {
+		if slices.Contains(d.columnsIn(x.Dialect, strings.Join(x.Keys, ", ")+", "+x.Where), column) {
+			uses = append(uses, x.Name)
+		}
+	}
+	for _, name := range uses {
+		d.dropStrict(name)
+		d.s.warnings = append(d.s.warnings, name+" was dropped with the column")
+	}
+}
+
+// renameInStrict gives a column another name in the CHECKs, foreign keys and indexes of d.
+func (d *definition) renameInStrict(from, to string) {
+	for i, c := range d.Checks {
+		d.Checks[i].Condition = dialectOf(c.Dialect).RenameIn(c.Condition, from, to)
+	}
+	for i, x := range d.Indexes {
+		d.Indexes[i].Where = dialectOf(x.Dialect).RenameIn(x.Where, from, to)
+		for k, key := range x.Keys {
+			x.Keys[k] = dialectOf(x.Dialect).RenameIn(key, from, to)
+		}
+	}
+	for _, k := range d.ForeignKeys {
+		replace(k.Columns, from, to)
+	}
+	renameReferenced(&d.Schema, d.table, from, to)
+}
+
+// renameReferenced gives a column of a parent another name in the foreign keys of s.
+func renameReferenced(s *cluster.Schema, parent, from, to string) {
+	for _, k := range s.ForeignKeys {
+		if k.Table == parent {
+			replace(k.Referenced, from, to)
+		}
+	}
+}
+
+func replace(columns []string, from, to string) {
+	if i := slices.Index(columns, from); i >= 0 {
+		columns[i] = to
+	}
+}
+
+// keepChildren is called before d is stored. It tells the children of the table of a column's new
+// name, and returns an error if one of them would lose the key that it refers to.
+func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error {
+	for _, k := range referringTo(d.s.now(), d.table) {
+		switch own := k.child == d.table; {
+		case a.Action == sql.RenameColumn && !own:
+			from := before.Columns[d.find(a.Text)].Name
+			if err := d.s.editSchema(k.child, func(s *cluster.Schema) { renameReferenced(s, d.table, from, a.Text) }); err != nil {
+				return err
+			}
+		case a.Action == sql.RenameColumn, own && !hasName(d.Schema, d.table, k.Name):
+		case !hasKey(d.Schema, k.Referenced):
+			return d.codedErrorf(sqlstate.DependentObjectsStillExist, a.Name, "ALTER TABLE "+sql.Name(k.child)+" DROP CONSTRAINT "+sql.Name(k.Name)+" drops it",
+				"the foreign key %s of %s needs the key of %s", k.Name, k.child, d.table)
+		}
+	}
+	return nil
+}
+
+// checkNoChildren returns an error if a table that is about to be replaced has children.
+func (s *statement) checkNoChildren(ref sql.Ref, name string) error {
+	for _, k := range referringTo(s.now(), name) {
+		if k.child != name {
+			return sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "the foreign key "+k.Name+" of "+k.child+" depends on "+name, "DROP TABLE … CASCADE drops both", nil)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package statement
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// defineType makes an enum type, or adds a label to one.
+func (s *statement) defineType(st *sql.DefineType) (*Result, error) {
+	if st.Adds {
+		return s.change(sql.Ref{Name: names.Type.Of(st.Name.Name), Pos: st.Name.Pos}, true, func(_ *cluster.Tx, name string) (*Result, error) {
+			return s.addLabel(st, name)
+		})
+	}
+	name, ref, err := s.newName(names.Type, st.Name, false)
+	if err != nil {
+		return nil, err
+	} else if strings.ContainsAny(name, "\t\n") { // the definitions of columns have it in a line
+		return nil, s.at(st.Name, errors.New("the name of a type cannot have a tab or a line break"))
+	}
+	if sorted := slices.Sorted(slices.Values(st.Labels)); len(slices.Compact(sorted)) < len(st.Labels) {
+		return nil, s.at(st.Name, sqlstate.New(sqlstate.DuplicateObject, "two labels of the type are the same"))
+	}
+	err = s.core.Node.CreateView(s.ctx, name, objects.Encode(objects.Enum{Labels: st.Labels}), objects.Fields, false)
+	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
+		return done("%s exists already", name), nil
+	} else if err != nil {
+		return nil, s.at(sql.Ref{Name: name, Pos: ref.Pos}, err)
+	}
+	return done("type %s created", name), nil
+}
+
+func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
+	e, ok := objects.Decode[objects.Enum](s.now().Lookup(name).View)
+	label, at := st.Labels[0], len(e.Labels)
+	if beside := cmp.Or(st.Before, st.After); beside != nil && ok {
+		if at = slices.Index(e.Labels, *beside); at < 0 {
+			return nil, s.at(st.Name, sql.NoLabel(*beside, name))
+		} else if st.After != nil {
+			at++
+		}
+	}
+	switch known := slices.Contains(e.Labels, label); {
+	case !ok:
+		return nil, sql.UnknownType(s.text, st.Name)
+	case known && st.Optional:
+		return done("%s has that label already", name), nil
+	case known:
+		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateObject, "%s has that label already", name))
+	}
+	e.Labels = slices.Insert(e.Labels, at, label)
+	if err := s.core.Node.CreateView(s.ctx, name, objects.Encode(e), objects.Fields, true); err != nil {
+		return nil, s.at(st.Name, err)
+	}
+	return done("type %s altered", name), nil
+}
+
+// withUserType returns a with the stored name of its enum type as the declared one. Such a column
+// makes the table strict.
+func (d *definition) withUserType(a sql.Alteration) (sql.Alteration, error) {
+	if a.TypeName == "inet" || a.TypeName == "cidr" {
+		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.TypeName)
+	}
+	if a.UserType.Name == "" {
+		return a, nil
+	}
+	name, err := d.s.nameOf(names.Type.Of(a.UserType.Name))
+	if err != nil || !d.s.now().Has(name) {
+		return a, sql.UnknownType(d.s.text, a.UserType)
+	}
+	a.TypeName, d.Strict, d.strict = name, true, true
+	return a, nil
+}

@@ -1,0 +1,179 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
+)
+
+// A strict table is checked by queries. Each looks for one row that violates something, among the
+// rows that an append has added: the Node calls checkRows before it commits them.
+
+// givenTable is the name by which these queries read Session.given.
+var givenTable = names.Macro.Of("the rows")
+
+// violation is a query for the values of a row that violates a rule, and the error for them.
+type violation struct {
+	dialect sql.Dialect
+	query   string
+	whole   bool // it must see the older rows, too
+	err     func(row []column.Value) error
+}
+
+// checkRows returns an error if a row of t from the chunk firstChunk on violates its declared
+// types, a CHECK, a unique index or a foreign key. It binds all of them, even without rows.
+func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) error {
+	schema := t.Schema()
+	all := typeViolations(c.Node.SnapshotOf(ctx), t, schema)
+	for _, check := range schema.Checks {
+		all = append(all, checkViolation(t.Name(), check))
+	}
+	for _, x := range schema.Indexes {
+		if x.Unique {
+			all = append(all, indexViolation(t.Name(), x))
+		}
+	}
+	for _, k := range schema.ForeignKeys {
+		if !postpone(ctx, t.Name(), k) {
+			all = append(all, keyViolation(t.Name(), k))
+		}
+	}
+	for _, v := range all {
+		if err := c.find(ctx, v, t, firstChunk); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// find runs the query of v, for which t is givenTable, and returns the error for its first row.
+func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChunk int) error {
+	session := NewSession(c)
+	session.given = t
+	tables := session.newTables(context.WithValue(ctx, readOnlyKey{}, true))
+	defer tables.release()
+	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
+	st, err := v.dialect.Parse(v.query)
+	var b *sql.Bound
+	if err == nil {
+		b, err = tables.bind(ctx, st.(*sql.Select).Query, nil)
+	}
+	if e := (*sql.Error)(nil); errors.As(err, &e) { // its position is not in the user's statement
+		return sql.NewCodedError(sqlstate.Of(err), "", -1, "a constraint of "+t.Name()+": "+e.Msg, e.Hint, e.Err)
+	} else if err != nil {
+		return err
+	}
+	n := b.Plan
+	if firstChunk >= t.Chunks() {
+		return nil
+	} else if !v.whole && firstChunk > 0 {
+		n = plan.Transform(n, func(n plan.Node) plan.Node {
+			if scan, ok := n.(*plan.Scan); ok && scan.Table == plan.Table(t) {
+				return scan.Within(scan.ChunkList()[firstChunk:])
+			}
+			return n
+		})
+	}
+	row, err := c.firstRow(ctx, n)
+	if err != nil || row == nil {
+		return err
+	}
+	return v.err(row)
+}
+
+// fromGiven returns the FROM clause for the rows of a table.
+func fromGiven(table string) string {
+	return " FROM " + sqltext.QuoteName(givenTable) + " AS " + sqltext.QuoteName(names.Own(table))
+}
+
+// typeViolations returns one query for all columns, or none if their types hold by themselves.
+func typeViolations(now cluster.Snapshot, t *cluster.Table, schema cluster.Schema) []violation {
+	var items, conditions []string
+	var errs []func(value string) error
+	columns := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
+	for col, c := range schema.Columns {
+		name, typ := sqltext.QuoteName(c.Name), columns.Type(col)
+		condition, code := misfit(now, name, typ, c.Declared.Name)
+		if condition == "" {
+			continue
+		}
+		items, conditions = append(items, "IF("+condition+", "+name+", NULL)"), append(conditions, "("+condition+")")
+		errs = append(errs, func(value string) error {
+			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typeText(typ)))
+		})
+	}
+	if items == nil {
+		return nil
+	}
+	return []violation{{query: "SELECT " + strings.Join(items, ", ") + fromGiven(t.Name()) + " WHERE " + strings.Join(conditions, " OR "), err: func(row []column.Value) error {
+		i := max(slices.IndexFunc(row, func(v column.Value) bool { return v.Valid }), 0)
+		return errs[i]((&plan.Const{Value: row[i]}).String())
+	}}}
+}
+
+// misfit returns the condition for a value of a column that is not of its type, and the SQLSTATE
+// for it. The condition is "" if there can be none.
+func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) (condition, code string) {
+	var size, scale int
+	typ, sizes, _ := strings.Cut(declared, "(")
+	_, _ = fmt.Sscanf(sizes, "%d,%d", &size, &scale) // those that are missing stay 0
+	if t.Precision > 0 && !t.AnyScale && (t.Of == column.Decimal || t.Of == column.LongDigits) {
+		typ, size, scale = "numeric", int(t.Precision), int(t.Scale)
+	}
+	switch {
+	case names.Type.Has(declared):
+		e, _ := objects.Decode[objects.Enum](now.Lookup(declared).View)
+		list, _ := json.Marshal(append([]string{}, e.Labels...))
+		return name + " IS NOT NULL AND NOT LIST_CONTAINS(CAST(" + sql.QuoteString(string(list)) + " AS STRING[]), " + name + ")", sqlstate.InvalidTextRepresentation
+	case typeLimits[typ] > 0:
+		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, -typeLimits[typ]-1, typeLimits[typ]), sqlstate.NumericValueOutOfRange
+	case typ == "numeric" && size > 0:
+		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
+	case strings.HasPrefix(typ, "character") && size > 0:
+		return fmt.Sprintf("LENGTH(%s) > %d", name, size), sqlstate.StringDataRightTruncation
+	case t.Of.IsTime() || t.Of == column.Time || t.Of == column.Interval:
+		return name + " IS NOT NULL AND TRY_CAST(" + name + " AS " + t.Of.String() + ") IS NULL", sqlstate.InvalidDatetimeFormat
+	case t.Sub == collate.UUID:
+		return name + " IS NOT NULL AND TRY_CAST(CAST(" + name + " AS STRING) AS UUID) IS NULL", sqlstate.InvalidTextRepresentation
+	case t == collate.AnyJSON:
+		return "NOT JSON_VALID(CAST(" + name + " AS STRING))", sqlstate.InvalidTextRepresentation
+	}
+	return "", ""
+}
+
+func dialectOf(name string) sql.Dialect {
+	d, _ := sql.ParseDialect(name)
+	return d
+}
+
+func checkViolation(table string, c cluster.Check) violation {
+	return violation{dialect: dialectOf(c.Dialect), query: "SELECT *" + fromGiven(table) + " WHERE NOT (" + c.Condition + ")", err: func(row []column.Value) error {
+		return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s", cluster.ErrConstraint, c.Name, c.Condition, table, keyText(row[:min(len(row), 20)]))
+	}}
+}
+
+func indexViolation(table string, x cluster.Index) violation {
+	conditions, positions := []string{"(" + cmp.Or(x.Where, "TRUE") + ")"}, []string(nil)
+	for i, key := range x.Keys {
+		conditions, positions = append(conditions, "("+key+") IS NOT NULL"), append(positions, strconv.Itoa(i+1))
+	}
+	query := "SELECT " + strings.Join(x.Keys, ", ") + fromGiven(table) + " WHERE " + strings.Join(conditions, " AND ") + " GROUP BY " + strings.Join(positions, ", ") + " HAVING COUNT(*) > 1"
+	return violation{dialect: dialectOf(x.Dialect), query: query, whole: true, err: func(row []column.Value) error {
+		return fmt.Errorf("%w: the unique index %s of %s would have %s twice", cluster.ErrConstraint, x.Name, table, keyText(row))
+	}}
+}

@@ -1,0 +1,137 @@
+package statement
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// searchPath returns the schemas of the setting search_path.
+func (s *Session) searchPath() []string {
+	if path := s.Settings().SearchPath; path != "" && path != sql.DefaultSearchPath {
+		return sql.SearchPath(path)
+	}
+	return onlyPublic
+}
+
+var onlyPublic = []string{names.Public}
+
+// creationPath returns the schemas in the first of which a new object is made. Unless s is strict,
+// public is always among them.
+func (s *Session) creationPath() []string {
+	path := s.searchPath()
+	if !slices.ContainsFunc(path, names.IsPublic) && !s.Settings().Strict {
+		return append(path, names.Public)
+	}
+	return path
+}
+
+// lookupPath returns the schemas in which a name without one is looked up.
+func (s *Session) lookupPath() []string {
+	if temp := s.set.temp.Load(); temp != nil {
+		return append([]string{*temp}, s.creationPath()...)
+	}
+	return s.creationPath()
+}
+
+// resolve returns the stored name for a name of any kind as it is written. If there is no such
+// object, now does not have the result.
+func (s *Session) resolve(now cluster.Snapshot, written string) (string, error) {
+	kind, name := names.KindOf(written)
+	schema, own := names.Split(name)
+	if temp := s.set.temp.Load(); schema == names.Temp && temp != nil {
+		schema = *temp
+	}
+	if !kind.HasSchema() {
+		return nameIn(now, written)
+	} else if schema != "" {
+		return nameIn(now, kind.Of(names.Join(schema, own)))
+	}
+	path := s.lookupPath()
+	for _, schema := range path {
+		if stored := kind.Of(names.Join(schema, own)); now.Has(stored) {
+			return stored, nil
+		}
+	}
+	for _, schema := range path {
+		if stored, err := nameIn(now, kind.Of(names.Join(schema, own))); err != nil || now.Has(stored) {
+			return stored, err
+		}
+	}
+	if now.Has(written) { // public is not in the path
+		return kind.Of(names.Qualified(names.Temp+"_", own)), nil
+	}
+	return written, nil
+}
+
+// nameIn returns name if now has it. Otherwise it returns the only one that differs in nothing but
+// upper and lower case, if there is one.
+func nameIn(now cluster.Snapshot, name string) (string, error) {
+	if now.Has(name) {
+		return name, nil
+	}
+	switch same := now.ListOnly(func(t string) bool { return strings.EqualFold(t, name) }); len(same) {
+	case 0:
+		return name, nil
+	case 1:
+		return same[0].Name, nil
+	default:
+		var all []string
+		for _, t := range same {
+			all = append(all, t.Name)
+		}
+		return "", sqlstate.Errorf(sqlstate.AmbiguousColumn, "table %s is ambiguous: there are %s", name, strings.Join(all, " and "))
+	}
+}
+
+// now returns the snapshot in which s changes tables.
+func (s *statement) now() cluster.Snapshot { return s.core.Node.SnapshotOf(s.ctx) }
+
+// nameOf is resolve for the present moment of s.
+func (s *statement) nameOf(written string) (string, error) {
+	return s.session.resolve(s.now(), written)
+}
+
+// exists reports whether a name as it is written stands for one or several objects.
+func (s *statement) exists(written string) bool {
+	name, err := s.nameOf(written)
+	return err != nil || s.now().Has(name)
+}
+
+// newName returns the name under which a new object of a kind is stored, in a Ref that means this
+// object in any search path.
+func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (stored string, absolute sql.Ref, err error) {
+	schema, own := names.Split(ref.Name)
+	if !names.IsValid(own) {
+		return "", ref, sql.NewError(s.text, ref.Pos, "a name cannot have the control character 0x1F", "", nil)
+	}
+	path := []string{schema}
+	if schema == names.Temp || temporary && schema == "" && s.tables.strict {
+		return s.temporaryName(kind, ref)
+	} else if schema == "" {
+		path = s.session.creationPath()
+	}
+	for _, candidate := range path {
+		if found := findSchema(s.now(), candidate); found != "" {
+			stored = kind.Of(names.Join(found, own))
+			return stored, sql.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil
+		}
+	}
+	if len(path) == 0 {
+		return "", ref, sql.NewCodedError(sqlstate.InvalidSchemaName, s.text, ref.Pos, "search_path has no schema for "+own, "write public."+sql.Name(own), nil)
+	}
+	return "", ref, s.noSchema(sql.Ref{Name: path[0], Pos: ref.Pos})
+}
+
+// sees reports whether the lists of s have an object: it is no temporary one of another session.
+func (s *Session) sees(stored string) bool {
+	schema, temp := names.SchemaOf(stored), s.set.temp.Load()
+	return !names.IsTemp(schema) || temp != nil && *temp == schema
+}
+
+// lists reports whether a stored name is that of a table or view that s sees.
+func (s *Session) lists(stored string) bool { return names.Table.Has(stored) && s.sees(stored) }

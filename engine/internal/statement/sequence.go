@@ -1,0 +1,154 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// defineSequence makes or alters a sequence.
+func (s *statement) defineSequence(st *sql.DefineSequence) (*Result, error) {
+	if st.Alters {
+		return s.alterSequence(st)
+	}
+	name, ref, err := s.newName(names.Sequence, st.Name, st.Temporary)
+	if err != nil {
+		return nil, err
+	}
+	q := objects.NewSequence()
+	if err := s.applyOptions(&q, st); err != nil {
+		return nil, s.at(st.Name, err)
+	}
+	s.noteSequence(name)
+	err = s.core.Node.CreateView(s.ctx, name, objects.Encode(q), objects.Fields, st.Replace)
+	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
+		return done("%s exists already", name), nil
+	} else if err != nil {
+		return nil, s.at(sql.Ref{Name: name, Pos: ref.Pos}, err)
+	}
+	s.warnNotTemporary("sequence", name, st.Temporary)
+	return done("sequence %s created", name), nil
+}
+
+func (s *statement) alterSequence(st *sql.DefineSequence) (*Result, error) {
+	ref := sql.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
+	name, err := s.nameOf(ref.Name)
+	if err == nil && !s.now().Has(name) {
+		var q *identitySequence
+		if q, err = s.tables.identitySequence(s.ctx, st.Name.Name); err == nil {
+			err = q.alter(st)
+		}
+	} else if err == nil {
+		s.noteSequence(name)
+		_, err = s.core.editSequence(s.ctx, name, func(q *objects.Sequence) error {
+			s.core.sequences.giveBack(name, q)
+			return s.applyOptions(q, st)
+		})
+	}
+	if st.Optional && errors.Is(err, cluster.ErrNoTable) {
+		return done("there was no %s", st.Name.Name), nil
+	} else if err != nil {
+		return nil, s.at(ref, err)
+	}
+	return done("sequence %s altered", st.Name.Name), nil
+}
+
+// typeLimits has the largest value of each declared type of whole numbers.
+var typeLimits = map[string]int64{"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "integer": math.MaxInt32, "bigint": math.MaxInt64}
+
+// applyOptions changes q as st says, and begins a new epoch.
+func (s *statement) applyOptions(q *objects.Sequence, st *sql.DefineSequence) (err error) {
+	was := typeLimits[q.Type]
+	q.Type, q.Increment, q.Cycle, q.Epoch = cmp.Or(st.Type, q.Type), *cmp.Or(st.Increment, &q.Increment), *cmp.Or(st.Cycle, &q.Cycle), rand.Text()
+	most, isNew := typeLimits[q.Type], !st.Alters
+	lo, hi := int64(1), most
+	if q.Increment < 0 {
+		lo, hi = -most-1, -1
+	}
+	if isNew || st.NoMin || q.Min == -was-1 {
+		q.Min = lo
+	}
+	if isNew || st.NoMax || q.Max == was {
+		q.Max = hi
+	}
+	q.Min, q.Max = *cmp.Or(st.Min, &q.Min), *cmp.Or(st.Max, &q.Max)
+	if q.Start = *cmp.Or(st.Start, &q.Start); isNew && st.Start == nil && q.Increment < 0 {
+		q.Start = q.Max
+	} else if isNew && st.Start == nil {
+		q.Start = q.Min
+	}
+	if isNew || st.Restarts {
+		q.Last, q.Called = *cmp.Or(st.RestartWith, &q.Start), false
+	}
+	switch {
+	case q.Increment == 0:
+		return sqlstate.New(sqlstate.InvalidParameterValue, "INCREMENT cannot be 0")
+	case q.Min >= q.Max || q.Max > most || q.Min < -most-1:
+		return sqlstate.Errorf(sqlstate.InvalidParameterValue, "MINVALUE %d must be less than MAXVALUE %d, and both must fit the type %s", q.Min, q.Max, q.Type)
+	case st.Owner != nil && st.Owner.Name == "":
+		q.Table, q.Column = "", ""
+	case st.Owner != nil:
+		if q.Table, err = s.nameOf(st.Owner.Name); err != nil || !s.now().Has(q.Table) {
+			return s.at(*st.Owner, cmp.Or(err, cluster.ErrNoTable))
+		}
+		q.Column = st.OwnerColumn
+	}
+	return cmp.Or(checkInRange(q, q.Start), checkInRange(q, q.Last))
+}
+
+func checkInRange(q *objects.Sequence, value int64) error {
+	if value < q.Min || value > q.Max {
+		return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%d is not among the values of the sequence, from %d to %d", value, q.Min, q.Max)
+	}
+	return nil
+}
+
+// noteSequence notes that the open transaction, if any, changes a sequence. It then has its lock,
+// so its own calls cannot reserve values outside of it. name may be of any kind.
+func (s *statement) noteSequence(name string) {
+	if t := s.session.Tx; t.Open() && names.Sequence.Has(name) && !slices.Contains(t.sequences, name) {
+		t.sequences = append(t.sequences, name)
+	}
+}
+
+// editSequence changes a sequence in the transaction of ctx, or else in one of its own. It returns
+// what it has stored.
+func (c *Core) editSequence(ctx context.Context, name string, edit func(*objects.Sequence) error) (objects.Sequence, error) {
+	tx := cluster.TxOf(ctx)
+	if tx == nil {
+		return c.editSequenceAlone(ctx, name, edit)
+	}
+	if err := tx.Lock(ctx, name); err != nil {
+		return objects.Sequence{}, err
+	}
+	q, ok := objects.Decode[objects.Sequence](c.Node.SnapshotOf(ctx).Lookup(name).View)
+	if !ok {
+		return q, fmt.Errorf("sequence %s: %w", name, cluster.ErrNoTable)
+	}
+	if err := edit(&q); err != nil {
+		return q, err
+	}
+	return q, c.Node.CreateView(ctx, name, objects.Encode(q), objects.Fields, true)
+}
+
+// editSequenceAlone is editSequence in a transaction of its own, whatever ctx has.
+func (c *Core) editSequenceAlone(ctx context.Context, name string, edit func(*objects.Sequence) error) (q objects.Sequence, err error) {
+	for again := true; again; again = errors.Is(err, cluster.ErrConflict) && ctx.Err() == nil {
+		tx := c.Node.Begin()
+		if q, err = c.editSequence(tx.Context(ctx), name, edit); err == nil {
+			err = tx.Commit(tx.Context(ctx))
+		}
+		tx.Rollback()
+	}
+	return q, err
+}

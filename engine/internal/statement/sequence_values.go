@@ -1,0 +1,282 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// A node reserves the values of a sequence in blocks, each by a transaction of its own. So a value
+// is never given twice, also after a crash, and nobody waits for the transaction of a caller. The
+// blocks double from one value up to maxBlock, and Close gives back what is left.
+
+const maxBlock = 1024
+
+// block is the values of a sequence that a node has reserved.
+type block struct {
+	turn   chan struct{} // has an element while a goroutine gives out values
+	mu     sync.Mutex    // for the fields below
+	stored objects.Sequence
+	left   int64 // the last values up to stored.Last, which are not given out yet
+	size   int64
+}
+
+// blocks are those of a node, by the stored names of their sequences.
+type blocks struct{ all sync.Map }
+
+func (bs *blocks) of(name string) *block {
+	b, ok := bs.all.Load(name)
+	if !ok {
+		b, _ = bs.all.LoadOrStore(name, &block{turn: make(chan struct{}, 1)})
+	}
+	return b.(*block)
+}
+
+// take fills the first of values from the block, if it is of an epoch, and returns the others.
+func (b *block) take(epoch string, values []int64) []int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for ; len(values) > 0 && b.left > 0 && b.stored.Epoch == epoch; values = values[1:] {
+		b.left--
+		values[0] = b.stored.Last - b.left*b.stored.Increment
+	}
+	return values
+}
+
+// used returns q without the values that are reserved last, if these are the unused ones of b.
+// b.mu must be held.
+func (b *block) used(q objects.Sequence) objects.Sequence {
+	if q.Epoch == b.stored.Epoch && q.Last == b.stored.Last {
+		q.Last -= b.left * q.Increment
+	}
+	return q
+}
+
+// giveBack returns the unused values of this node to q, a sequence that is about to be stored.
+func (bs *blocks) giveBack(name string, q *objects.Sequence) {
+	b := bs.of(name)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	*q, b.left = b.used(*q), 0
+}
+
+// closeSequences gives back the unused values of all sequences, so that they leave no gap.
+func (c *Core) closeSequences() {
+	ctx, cancel := context.WithTimeout(context.Background(), cleanupTime)
+	defer cancel()
+	for name, b := range c.sequences.all.Range {
+		if b.(*block).left > 0 && !c.Node.Clustered() { // after an error they stay unused
+			_, _ = c.editSequenceAlone(ctx, name.(string), func(q *objects.Sequence) error { c.sequences.giveBack(name.(string), q); return nil })
+		}
+	}
+}
+
+// Sequence implements sql.Session.
+func (s *Tables) Sequence(ctx context.Context, written string) (sql.Sequence, error) {
+	s.uncacheable = true
+	now := s.snapshot()
+	name, err := s.session.resolve(now, names.Sequence.Of(written))
+	if err != nil {
+		return nil, err
+	} else if !now.Has(name) {
+		return s.identitySequence(ctx, written)
+	}
+	q := &sequence{sequenceUse: s.sequenceUse(ctx), name: name}
+	if t := s.session.Tx; cluster.TxOf(ctx) != nil && t.Open() {
+		q.inTx = slices.Contains(t.sequences, name)
+	}
+	s.usesTx = s.usesTx || q.inTx
+	return q, nil
+}
+
+// sequenceUse is what a sequence knows of the statement that uses it.
+type sequenceUse struct {
+	ctx     context.Context
+	tables  *Tables
+	refusal error // why the statement may not change anything, or nil
+}
+
+func (s *Tables) sequenceUse(ctx context.Context) sequenceUse {
+	return sequenceUse{ctx, s, s.session.checkWrite(ctx, "a change of a sequence")}
+}
+
+// sequence is a stored sequence in a statement.
+type sequence struct {
+	sequenceUse
+	name string
+	inTx bool // see statement.noteSequence
+}
+
+// current returns the sequence as it is stored now.
+func (q *sequence) current() objects.Sequence {
+	now := q.tables.core.Node.Snapshot()
+	if q.inTx {
+		now = q.tables.core.Node.SnapshotOf(q.ctx)
+	}
+	stored, _ := objects.Decode[objects.Sequence](now.Lookup(q.name).View)
+	return stored
+}
+
+func (q *sequence) edit(f func(*objects.Sequence) error) (objects.Sequence, error) {
+	if !q.inTx {
+		return q.tables.core.editSequenceAlone(q.ctx, q.name, f)
+	}
+	q.tables.txUse.Lock()
+	defer q.tables.txUse.Unlock()
+	return q.tables.core.editSequence(q.ctx, q.name, f)
+}
+
+func (q *sequence) Next(values []int64) error {
+	if q.tables.dry || len(values) == 0 {
+		clear(values)
+		return nil
+	} else if q.refusal != nil {
+		return q.refusal
+	}
+	b := q.tables.core.sequences.of(q.name)
+	if q.inTx { // a rollback would take its values back
+		b = &block{turn: make(chan struct{}, 1)}
+	}
+	select {
+	case b.turn <- struct{}{}:
+		defer func() { <-b.turn }()
+	case <-q.ctx.Done():
+		return q.ctx.Err()
+	}
+	for rest := b.take(q.current().Epoch, values); len(rest) > 0; {
+		size, count := max(int64(len(rest)), min(2*b.size, maxBlock)), int64(0)
+		stored, err := q.edit(func(stored *objects.Sequence) error {
+			if _, count = stored.Reserve(size); count == 0 {
+				return sqlstate.Errorf(sqlstate.SequenceLimitExceeded, "sequence %s has no more values after %d", q.name, stored.Last)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		b.mu.Lock()
+		b.stored, b.left, b.size = stored, count, size
+		b.mu.Unlock()
+		rest = b.take(stored.Epoch, rest)
+	}
+	q.tables.session.set.sequences.Store(q.name, values[len(values)-1])
+	return nil
+}
+
+func (q *sequence) Current() (int64, error) {
+	if value, ok := q.tables.session.set.sequences.Load(q.name); ok {
+		return value.(int64), nil
+	} else if q.tables.dry {
+		return 0, nil
+	}
+	return 0, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "this session has not called NEXTVAL of %s yet", q.name)
+}
+
+func (q *sequence) Set(value int64, called bool) error {
+	if q.tables.dry {
+		return nil
+	} else if q.refusal != nil {
+		return q.refusal
+	}
+	_, err := q.edit(func(stored *objects.Sequence) error {
+		stored.Last, stored.Called, stored.Epoch = value, called, rand.Text()
+		return checkInRange(stored, value)
+	})
+	if err == nil && called {
+		q.tables.session.set.sequences.Store(q.name, value)
+	}
+	return err
+}
+
+func (q *sequence) State() (int64, bool) {
+	stored := q.tables.core.sequences.state(q.name, q.current())
+	return stored.Last, stored.Called
+}
+
+// state returns a stored sequence as users see it: without the values that this node has not used.
+func (bs *blocks) state(name string, stored objects.Sequence) objects.Sequence {
+	b := bs.of(name)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.used(stored)
+}
+
+// identitySequence is the counter of an identity column, under the name of PostgreSQL's sequence.
+type identitySequence struct {
+	sequenceUse
+	table  string
+	schema cluster.Schema
+}
+
+// identitySequence returns the one with a name as it is written, such as t_id_seq.
+func (s *Tables) identitySequence(ctx context.Context, written string) (*identitySequence, error) {
+	now, own := s.snapshot(), names.Own(written)
+	for at := 0; at < len(own) && strings.HasSuffix(strings.ToLower(own), "_seq"); at++ {
+		if own[at] != '_' {
+			continue
+		}
+		name, _ := s.session.resolve(now, written[:len(written)-len(own)+at])
+		if !now.Has(name) {
+			continue
+		}
+		t, err := now.Peek(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		schema := t.Schema()
+		t.Release()
+		if col := slices.IndexFunc(schema.Columns, isIdentity); col >= 0 && strings.EqualFold(own, objects.IdentitySequence(own[:at], schema.Columns[col].Name)) {
+			s.usesTx = s.usesTx || cluster.TxOf(ctx) != nil
+			return &identitySequence{s.sequenceUse(ctx), name, schema}, nil
+		}
+	}
+	return nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
+}
+
+var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported, "only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
+
+func (*identitySequence) Next([]int64) error      { return errIdentitySequence }
+func (*identitySequence) Current() (int64, error) { return 0, errIdentitySequence }
+
+func (q *identitySequence) State() (int64, bool) {
+	if next := q.schema.NextIdentity; next > identityStart(q.schema) {
+		return next - 1, true
+	}
+	return q.schema.NextIdentity, false
+}
+
+// Set cannot go below the values that the column has.
+func (q *identitySequence) Set(value int64, called bool) error {
+	if q.tables.dry {
+		return nil
+	} else if q.refusal != nil {
+		return q.refusal
+	} else if called && value < math.MaxInt64 {
+		value++
+	}
+	q.tables.txUse.Lock()
+	defer q.tables.txUse.Unlock()
+	s := &statement{core: q.tables.core, ctx: q.ctx, session: q.tables.session}
+	return s.editSchema(q.table, func(schema *cluster.Schema) { schema.NextIdentity = max(value, 1) })
+}
+
+// alter takes RESTART, and the options that say what holds anyway.
+func (q *identitySequence) alter(st *sql.DefineSequence) error {
+	if st.Increment != nil || st.Min != nil || st.Max != nil || st.Cycle != nil || st.Start != nil {
+		return errIdentitySequence
+	} else if !st.Restarts {
+		return nil
+	}
+	return q.Set(*cmp.Or(st.RestartWith, new(identityStart(q.schema))), false)
+}
