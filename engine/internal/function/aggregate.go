@@ -34,6 +34,8 @@ type Aggregate struct {
 
 	// Overridable says that a program may register the name or an alias. See Func.Overridable.
 	Overridable bool
+	// YieldsToMacro says that a macro may have the name or an alias. See Func.YieldsToMacro.
+	YieldsToMacro bool
 
 	// The next fields are for the rules of the binder and the optimizer. Most functions need none.
 

@@ -27,6 +27,9 @@ type Func struct {
 	// same of one of the Aliases alone.
 	Overridable      bool
 	OverridableAlias string
+	// YieldsToMacro says that a macro may have the name or an alias, and then comes first. Every
+	// function that is added after the release of macros needs it.
+	YieldsToMacro bool
 
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 

@@ -29,6 +29,8 @@ type binding struct {
 	result    adjustResult
 
 	infer inferCall // in place of the types that the overloads ask for
+
+	yields bool // a macro may have the name
 }
 
 type (
@@ -52,6 +54,7 @@ type (
 // added first is tried first.
 func newCallTable(rules *Rules) callTable {
 	t := make(callTable, 128)
+	t.update(namesForMacros(), func(to *binding) { to.yields, to.early = true, []bindCall{(*binder).overridingMacro} })
 	if rules.catalog {
 		t.early(withCatalog((*binder).expandArray), "_PG_EXPANDARRAY")
 		t.early(withCatalog((*binder).withPrintedAliases), "FORMAT", "CONCAT")

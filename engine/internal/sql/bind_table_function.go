@@ -26,6 +26,8 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
+	case b.hasMacro(call.Name, true):
+		r, err = b.macroTable(call, outer)
 	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (b.dialect.isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):

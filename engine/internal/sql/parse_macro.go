@@ -37,7 +37,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}
 	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-	if name := p.upper(); p.dialect.isFunction(name) || function.Overridable(name) || isTableFunction(name) || Standard.calls()[name].fallback != nil || FreeName(name) != nil {
+	if name := p.upper(); !yieldsToMacro(name) && (p.dialect.isFunction(name) || function.Overridable(name) || isTableFunction(name) || Standard.calls()[name].fallback != nil || FreeName(name) != nil) {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
 	for p.i++; !p.acceptKind(closed); {
