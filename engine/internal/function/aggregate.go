@@ -201,14 +201,14 @@ var (
 
 // aggregates lists all aggregates in the order of SHOW FUNCTIONS. To add one, add an entry with
 // New, and put its state type beside it.
-var aggregates = []*Aggregate{
+var aggregates = withStatistical([]*Aggregate{
 	AnyValue, ApproxCountDistinct, ArgMax, ArgMin, ArrayAgg, Avg, BoolAnd, BoolOr, Corr, Count, CountIf, CovarPop, CovarSamp, First, GroupConcat,
 	Histogram, GroupObject, Largest, Last, Max,
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
 		Args: 1, Types: floatResult, Is: Quantile, At: 0.5, TakesLengths: true},
 	Min, Mode,
 	Product, Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
-}
+})
 
 var aggregateByName = func() map[string]*Aggregate {
 	names := map[string]*Aggregate{}

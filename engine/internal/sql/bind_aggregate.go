@@ -61,6 +61,9 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if g.Args, err = b.aggArgs(f, written, inner); err != nil {
 		return nil, err
 	}
+	if x, err := b.statistic(g, tok, sc); x != nil || err != nil {
+		return x, err
+	}
 	if f == function.Count && !g.Distinct {
 		if k, ok := g.Args[0].(*plan.Const); ok && k.Value.Valid {
 			g.Args = nil
@@ -180,6 +183,9 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 		}
 		if _, ok := f.Takes(plan.AsNumber(x).Type()); ok {
 			continue
+		}
+		if _, whole := f.Types[column.Int]; whole && plan.AsNumber(x).Type() == column.Float {
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(written[i]), "", "%s takes INTs, not FLOAT", f.Name)
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
 			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)

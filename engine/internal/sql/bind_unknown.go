@@ -12,7 +12,6 @@ const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in rea
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
-	"BIT_AND":               "write a & b for two numbers; there is no aggregate",
 	"CENTURY":               "write (YEAR(date) + 99) DIV 100",
 	"CURRENT_USER":          "there are no users",
 	"FORMAT_BYTES":          "write ROUND(x / 1e6, 1) for megabytes",
@@ -25,7 +24,6 @@ var foreignFunctions = map[string]string{
 	"PG_SIZE_PRETTY":        "write ROUND(x / 1e6, 1) for megabytes",
 	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",
 	"REGEXP_FULL_MATCH":     "write REGEXP_LIKE(s, '^(pattern)$')",
-	"REGR_SLOPE":            "write COVAR_POP(y, x) / VAR_POP(x) FILTER (WHERE y IS NOT NULL)",
 	"REGEXP_SPLIT_TO_TABLE": "write UNNEST(REGEXP_SPLIT_TO_ARRAY(s, pattern))",
 	"ROW_TO_JSON":           "write TO_JSON(t), also for the rows of a table t",
 	"SUMIF":                 "write SUM(x) FILTER (WHERE condition)",

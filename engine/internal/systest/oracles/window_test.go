@@ -193,7 +193,7 @@ func TestGroupsGiveWhatStatesGive(t *testing.T) {
 	for typ, arg := range map[column.Type]string{column.Bool: "i > 0", column.Int: "i", column.Float: "i / 8", column.String: "s"} {
 		values := slices.Concat(RowsOf(t, e, "SELECT "+arg+" FROM w")...)
 		for _, f := range function.Aggregates() {
-			if _, takes := f.Types[typ]; !takes || f.User || f.Param != function.NoParam || f == function.ArrayAgg || f == function.GroupObject || f == function.CountIf {
+			if _, takes := f.Types[typ]; !takes || f.User || f.Param != function.NoParam || f.Rewritten || f == function.GroupObject {
 				continue
 			}
 			call := f.Name + "(" + arg + strings.Repeat(", "+arg, max(f.Args, 1)-1) + ")"

@@ -1,0 +1,131 @@
+package sql
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// formula writes a function with others. After an error, its methods return NULL. Only aggregates
+// need the fields before err.
+type formula struct {
+	b        *binder
+	sc       *scope
+	tok      int
+	distinct bool
+	err      error
+}
+
+// statistic binds g if it is one of the statistical aggregates that need more than their state, and
+// else returns nil.
+func (b *binder) statistic(g plan.Agg, tok int, sc *scope) (x plan.Expr, err error) {
+	f := &formula{b: b, sc: sc, tok: tok, distinct: g.Distinct}
+	switch g.Func {
+	case function.ApproxTopK:
+		return b.mostFrequent(g.Args[0], g.Args[1], tok, sc)
+	case function.Entropy:
+		x = f.call("COALESCE", f.of(function.Entropy, plan.KeyOf(g.Args[0])), floatConst(0))
+	case function.GeoMean:
+		x = f.geometricMean(asFloat(g.Args[0]))
+	case function.WeightedAvg:
+		value, weight := asFloat(g.Args[0]), asFloat(g.Args[1])
+		x = f.call("/", f.of(function.Sum, f.call("*", value, weight)), f.of(function.Sum, beside(value, weight)))
+	case function.RegrAvgX, function.RegrAvgY, function.RegrCount, function.RegrIntercept, function.RegrR2, function.RegrSlope,
+		function.RegrSXX, function.RegrSXY, function.RegrSYY:
+		x = f.regression(g.Func, asFloat(g.Args[0]), asFloat(g.Args[1]))
+	}
+	return x, f.err
+}
+
+// geometricMean is 0 if a value is 0. For a negative value it is the NULL of its logarithm, which
+// has a warning.
+func (f *formula) geometricMean(x plan.Expr) plan.Expr {
+	zero, least := floatConst(0), f.of(function.Min, x)
+	mean := f.call("EXP", f.of(function.Avg, f.call("LN", onlyIf(f.call(">", x, zero), x))))
+	whens := []plan.When{{Cond: f.call(">", least, zero), Then: mean}, {Cond: f.call("=", least, zero), Then: zero}}
+	return &plan.Case{Whens: whens, Else: f.call("LN", least), T: column.Float}
+}
+
+// regression returns one of the functions of a least-squares line.
+func (f *formula) regression(which *function.Aggregate, y, x plan.Expr) plan.Expr {
+	pairedX, pairedY := beside(y, x), beside(x, y)
+	times := func(mean plan.Expr) plan.Expr { return f.call("*", f.of(function.Count, pairedX), mean) }
+	// The variance of equal FLOATs may have a rounding error in place of 0.
+	varies := func(x plan.Expr) plan.Expr { return f.call("<", f.of(function.Min, x), f.of(function.Max, x)) }
+	slope := func() plan.Expr {
+		return onlyIf(varies(pairedX), f.call("/", f.of(function.CovarPop, pairedY, pairedX), f.of(function.VarPop, pairedX)))
+	}
+	switch which {
+	case function.RegrAvgX:
+		return f.of(function.Avg, pairedX)
+	case function.RegrAvgY:
+		return f.of(function.Avg, pairedY)
+	case function.RegrSXX:
+		return times(f.of(function.VarPop, pairedX))
+	case function.RegrSYY:
+		return times(f.of(function.VarPop, pairedY))
+	case function.RegrSXY:
+		return times(f.of(function.CovarPop, pairedY, pairedX))
+	case function.RegrSlope:
+		return slope()
+	case function.RegrIntercept:
+		return f.call("-", f.of(function.Avg, pairedY), f.call("*", slope(), f.of(function.Avg, pairedX)))
+	case function.RegrR2:
+		r := f.of(function.Corr, pairedY, pairedX)
+		return onlyIf(varies(pairedX), f.call("IF", varies(pairedY), f.call("*", r, r), floatConst(1)))
+	}
+	return f.of(function.Count, pairedX)
+}
+
+// of returns the result of an aggregate.
+func (f *formula) of(a *function.Aggregate, args ...plan.Expr) (x plan.Expr) {
+	if f.err == nil {
+		x, f.err = f.b.addAggregate(plan.Agg{Func: a, Args: args, Distinct: f.distinct && !a.Idempotent}, f.tok, f.sc)
+	}
+	return f.orNull(x)
+}
+
+// call returns a call of a built-in function, as the standard dialect computes it.
+func (f *formula) call(name string, args ...plan.Expr) (x plan.Expr) {
+	if f.err == nil {
+		x, f.err = plan.Apply(function.BuiltIn(name), args...)
+	}
+	return f.orNull(x)
+}
+
+func (f *formula) orNull(x plan.Expr) plan.Expr {
+	if f.err != nil {
+		return &plan.Const{Value: column.Null(column.Float)}
+	}
+	return x
+}
+
+// beside returns x in the rows in which other is not NULL.
+func beside(other, x plan.Expr) plan.Expr { return onlyIf(&plan.IsNull{X: other, Negate: true}, x) }
+
+// asFloat returns a number as a FLOAT that is no DECIMAL.
+func asFloat(x plan.Expr) plan.Expr {
+	return plan.Inexact(plan.Convert(plan.AsNumber(x), column.Float))
+}
+
+func floatConst(x float64) plan.Expr { return &plan.Const{Value: column.FloatValue(x)} }
+
+// mostFrequent binds APPROX_TOP_K(x, k).
+func (b *binder) mostFrequent(x, k plan.Expr, tok int, sc *scope) (plan.Expr, error) {
+	var n column.Value
+	if isConstant(k) {
+		n, _ = eval.Constant(k)
+	}
+	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
+		return nil, b.errorf(tok, "", "the k of %s must be a whole number from 1 to %d", function.ApproxTopK.Usage, function.MaxRows)
+	}
+	element := plan.AsJSON(x)
+	nested := &plan.Const{Value: column.BoolValue(plan.TypeOf(element).IsNested())}
+	list, err := b.addAggregate(plan.Agg{Func: function.MostFrequent, Args: []plan.Expr{element, &plan.Const{Value: n}, nested}}, tok, sc)
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(list, collate.ListOf(plan.PartType(element)).Kind), nil
+}
