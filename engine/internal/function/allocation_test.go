@@ -16,10 +16,10 @@ import (
 var samples = map[column.Type][]string{
 	column.Bool:  {"0", "1"},
 	column.Int:   {"1", "16", "256", "1#", "200#"},
-	column.Float: {"0.#5", "1234.5#"},
+	column.Float: {"0.#5", "1234.5#", "7.#"},
 	column.String: {
 		"Größe #, and a text that is longer than the buffers on the stack", "201#-03-1# 04:05:0#", "04:1#:00", "12#4", ".", "i", "(e) .", "%e #%",
-		`{"a": "b\n#", "c": [#, 2]}`, "$.a", "$", "%Y-%m-%d %T", "YYYY-MM-DD HH24:MI:SS", "%H", "%08.2f", "{:>9,}", "month", "15 minutes", "Europe/Berlin",
+		`{"a": "b\n#", "c": [#, 2]}`, "$.a", "$", "%Y-%m-%d %T", "YYYY-MM-DD HH24:MI:SS", "%H", "%08.2f", "{:>9,}", "month", "15 minutes", "Europe/Berlin", "system",
 	},
 }
 

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"errors"
 	"math/bits"
 	"slices"
 )
@@ -36,7 +35,7 @@ func (d *editDistance) between(a, b string) (int64, error) {
 	x, y := appendRunes(d.x[:0], a), appendRunes(d.y[:0], b)
 	d.x, d.y = x, y
 	if len(x)*len(y) > maxDistances {
-		return 0, errors.New("the strings are too long")
+		return 0, errTooLongToCompare
 	}
 	d.row = slices.Grow(d.row[:0], len(y)+1)
 	row := d.row[:len(y)+1] // distances of the first characters of a from the beginnings of b

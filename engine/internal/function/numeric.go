@@ -94,6 +94,17 @@ var numericFunctions = []*Func{
 	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: classNumeric, Usage: "RAND()", Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
 		Overloads: overloads(Overload{Result: column.Float, Eval: randomFloats})},
 
+	{Name: "ROUND_EVEN", Aliases: []string{"ROUNDBANKERS"}, Class: classNumeric, Overridable: true, YieldsToMacro: true, Usage: "ROUND_EVEN(x[, digits])", Doc: "ROUND, but a half goes to the even digit",
+		Overloads: roundEven},
+	{Name: "WIDTH_BUCKET", Class: classNumeric, Overridable: true, YieldsToMacro: true, Usage: "WIDTH_BUCKET(x, from, to, n)", Doc: "which of n equal ranges has x; 0 before them, and n + 1 after them",
+		Overloads: overloads(widthBuckets)},
+	{Name: "ISNAN", Class: classNumeric, Overridable: true, YieldsToMacro: true, Usage: "ISNAN(x)", Doc: "false for every number: a NaN is read as NULL",
+		Overloads: overloads(fn1(math.IsNaN))},
+	{Name: "GCD", Aliases: []string{"GREATEST_COMMON_DIVISOR"}, Class: classNumeric, Overridable: true, YieldsToMacro: true, Usage: "GCD(a, b)", Doc: "greatest common divisor of two INTs",
+		Overloads: overloads(try2(gcd))},
+	{Name: "LCM", Aliases: []string{"LEAST_COMMON_MULTIPLE"}, Class: classNumeric, Overridable: true, YieldsToMacro: true, Usage: "LCM(a, b)", Doc: "least common multiple of two INTs",
+		Overloads: overloads(try2(lcm))},
+
 	{Name: "UNSIGNED", Class: classNumeric, Usage: "CAST(x AS UNSIGNED)", Doc: "the INT x; an error if it is negative", Overloads: overloads(try1(unsigned))},
 	{Name: "BIT_COUNT", Class: classNumeric, Usage: "BIT_COUNT(n)", Doc: "the number of bits set in an INT",
 		Overloads: overloads(loop1(bitCounts))},

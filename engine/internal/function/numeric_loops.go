@@ -182,14 +182,18 @@ func modInts(args []*vector.Vec, out *vector.Vec) bool {
 // randomFloats is RAND. It seeds a SplitMix64 generator for each vector, which is faster than a call
 // of the global generator for each number.
 func randomFloats(_ []*vector.Vec, out *vector.Vec) error {
-	state := rand.Uint64()
-	for i := range out.Float {
-		state += 0x9e3779b97f4a7c15
+	fillRandom(out.Float, rand.Uint64())
+	return nil
+}
+
+// fillRandom sets r to the numbers that follow a state of SplitMix64.
+func fillRandom(r []float64, state uint64) {
+	for i := range r {
+		state += randomStep
 		x := (state ^ state>>30) * 0xbf58476d1ce4e5b9
 		x = (x ^ x>>27) * 0x94d049bb133111eb
-		out.Float[i] = float64(int64((x^x>>31)>>11)) * 0x1p-53
+		r[i] = float64(int64((x^x>>31)>>11)) * 0x1p-53
 	}
-	return nil
 }
 
 // logarithms gives NaN for numbers that are not positive, as do those to other bases.

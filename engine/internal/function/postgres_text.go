@@ -21,7 +21,7 @@ func init() {
 		"QUOTE_IDENT":    text1(func(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }),
 		"PARSE_IDENT":    text1(parseIdent),
 		"PG_SIZE_PRETTY": fn1(sizePretty),
-		"TRANSLATE":      text3(translate),
+		"TRANSLATE":      translation, // older nodes send this name
 		"SUBSTRING":      regexpOverload(column.String, nil, 0, -1, 1, firstGroup),
 		"PG_SLEEP":       {Args: []column.Type{column.Float}, Result: column.String, Eval: sleep},
 	} {
@@ -150,23 +150,6 @@ func sizePretty(n float64) string {
 		halves /= 1024
 	}
 	return fmt.Sprintf("%d %cB", halves/2+halves%2, "kMGTP"[unit])
-}
-
-// translate appends s with each character of from replaced by the one at its place in to, if any.
-func translate(dst []byte, s, from, to string) ([]byte, error) {
-	with, runes := map[rune]rune{}, []rune(to)
-	for i, r := range slices.Backward([]rune(from)) {
-		with[r] = -1
-		if i < len(runes) {
-			with[r] = runes[i]
-		}
-	}
-	return append(dst, strings.Map(func(r rune) rune {
-		if other, ok := with[r]; ok {
-			return other
-		}
-		return r
-	}, s)...), nil
 }
 
 // firstGroup finds what the first group of a pattern matches, or the pattern if it has no group.

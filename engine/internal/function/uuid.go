@@ -4,8 +4,10 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"encoding/binary"
+	"encoding/hex"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -13,9 +15,25 @@ import (
 
 const uuidLength = 36
 
-// uuidKernel returns a kernel that makes random UUIDs, of version 4. Their bits come from AES in
-// counter mode with a random key, so that no UUID gives away another one.
-func uuidKernel() Kernel {
+// uuidKernel returns a kernel that makes UUIDs of version 4.
+func uuidKernel() Kernel { return uuidsOf(nil) }
+
+// stampTime makes UUIDs of version 7 of some of version 4, whose texts are adjacent.
+func stampTime(ids []byte) {
+	var now [8]byte
+	var digits [16]byte
+	binary.BigEndian.PutUint64(now[:], uint64(time.Now().UnixMilli()))
+	hex.Encode(digits[:], now[:])
+	for id := range slices.Chunk(ids, uuidLength) {
+		copy(id, digits[4:12])
+		copy(id[9:], digits[12:])
+		id[14] = '7'
+	}
+}
+
+// uuidsOf returns a kernel that makes random UUIDs, which finish may change unless it is nil. Their
+// bits come from AES in counter mode with a random key, so that no UUID gives away another one.
+func uuidsOf(finish func(ids []byte)) Kernel {
 	var key [32]byte
 	for part := range slices.Chunk(key[:], 8) {
 		binary.LittleEndian.PutUint64(part, rand.Uint64())
@@ -35,6 +53,9 @@ func uuidKernel() Kernel {
 				id[14] = '4'
 				id[19] = "89ab"[random[i*(uuidLength/2)+19/2]&3]
 				strs[i] = stringOf(id[:])
+			}
+			if finish != nil {
+				finish(text)
 			}
 		}
 		return nil

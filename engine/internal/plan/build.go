@@ -28,7 +28,7 @@ func NewCall(name string, args ...Expr) (Expr, error) {
 func NewCallOf(f *function.Func, args ...Expr) (Expr, error) {
 	types, null := make([]column.Type, len(args)), make([]bool, len(args))
 	for i, a := range args {
-		types[i], null[i] = a.Type(), IsAlwaysNull(a)
+		types[i], null[i] = a.Type(), FitsAnyType(a)
 	}
 	o, want, err := f.Resolve(types, null)
 	if err != nil {
@@ -57,6 +57,9 @@ func IsAlwaysNull(e Expr) bool {
 func Convert(e Expr, t column.Type) Expr {
 	if e.Type() == t {
 		return e
+	}
+	if isRaise(e) {
+		return TypedCall(function.Raise, collate.Type{Storage: t}, e.(*Call).Args...)
 	}
 	if KindOf(e).Of == column.Amount {
 		return fromAmount(e, t)
@@ -113,7 +116,7 @@ func Unify(es ...Expr) (t column.Type, at int, ok bool) {
 func unify(es []Expr) (t column.Type, at int, ok bool) {
 	first, nulls := true, column.Bool
 	for i, e := range es {
-		if IsAlwaysNull(e) || e.Type() == column.String && TypeOf(e) == collate.Unknown {
+		if FitsAnyType(e) || e.Type() == column.String && TypeOf(e) == collate.Unknown {
 			nulls = max(nulls, e.Type())
 			continue
 		}

@@ -122,6 +122,12 @@ func (c *listCall) byRule(shortest Expr) Expr {
 		return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
 	case "LIST_PREPEND":
 		return c.apply("LIST_CONCAT", c.singleton(args[0], c.elem(1)), args[1])
+	case "LIST_SELECT":
+		return c.choose(intType)
+	case "LIST_WHERE":
+		return c.choose(boolType)
+	case "LIST_RESIZE":
+		return c.resize()
 	case "FLATTEN":
 		return c.flatten()
 	case "LIST_ZIP":

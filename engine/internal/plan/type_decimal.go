@@ -57,7 +57,7 @@ func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 	switch c, _ := e.(*Case); {
 	case t.Of == column.Decimal:
 		return t, true
-	case IsAlwaysNull(e):
+	case FitsAnyType(e):
 		return collate.Decimal(1, 0), true
 	case t.Of == column.LongDigits && t.Precision > 0:
 		return collate.Decimal(int(t.Precision), int(t.Scale)), true

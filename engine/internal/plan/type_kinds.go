@@ -80,7 +80,7 @@ func commonKind(es []Expr) collate.Kind {
 	}
 	for i, e := range es {
 		switch t := types[i]; {
-		case t.Of == column.NoKind && IsAlwaysNull(e):
+		case t.Of == column.NoKind && FitsAnyType(e):
 		case t.Kind.Coarse() == collate.Kind{} && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t collate.Type) bool { return t.IsNested() }):
 			return collate.Kind{} // it may have any text
 		case first:

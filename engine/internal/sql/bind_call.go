@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -307,10 +308,13 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 
 // namedParts has the functions for parts of a date that have no function of the same name.
 var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR",
-	"ISOYEAR": "ISOYEAR", "MILLISECOND": "MILLISECOND", "MS": "MILLISECOND"}
+	"ISOYEAR": "ISOYEAR", "MILLISECOND": "MILLISECOND", "MS": "MILLISECOND",
+	"DECADE": "DECADE", "CENTURY": "CENTURY", "MILLENNIUM": "MILLENNIUM", "ERA": "ERA", "JULIAN": "JULIAN", "YEARWEEK": "YEARWEEK",
+	"TIMEZONE_HOUR": "TIMEZONE_HOUR", "TIMEZONE_MINUTE": "TIMEZONE_MINUTE"}
 
 // partOf binds the part of the date args[1] that unit, which is args[0], names.
 func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	unit = cmp.Or(otherUnitNames[strings.ToUpper(unit)], unit)
 	if unit = strings.ToUpper(unit); unit == "MICROSECONDS" || unit == "US" { // MICROSECOND is that of MySQL
 		unit = "SECOND_MICROSECOND"
 	} else if unit != "MS" {
@@ -332,7 +336,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
-			r, err = b.apply(tok, name, b.withMode(function.BuiltIn(name), args)...)
+			r, err = b.applyFunc(function.BuiltIn(name), tok, b.withMode(function.BuiltIn(name), args))
 		}
 		return r
 	}
@@ -347,7 +351,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})
 	}
-	if err == nil && b.dialect.Rules().fractionalSeconds {
+	if err == nil && b.dialect.Rules().fractionalSeconds && unit != "JULIAN" {
 		return b.numericPart(tok, unit, x, sum)
 	}
 	return sum, err
@@ -490,6 +494,7 @@ var grammarForms = []Form{
 	{"CASE", "conditional", "CASE WHEN c THEN a … [ELSE b] END, CASE x WHEN v THEN a … END", "the result of the first condition that is true"},
 	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as a value of the type; NULL, with a warning, where a string is not one"},
 	{"DATE_PART", "date", "DATE_PART(unit, date)", "the part of a date that EXTRACT returns; WEEK is the ISO week"},
+	{"ERROR", "conditional", "ERROR(message)", "fails with this message, unless it is NULL; in CASE, IF and COALESCE, it fits any type"},
 	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
 	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
 	{"FILTER", "aggregate", "SUM(x) FILTER (WHERE condition)", "what an aggregate returns for the rows where the condition is true"},
@@ -501,6 +506,8 @@ var grammarForms = []Form{
 	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},
 	{"OR", "operator", "a OR b", "whether one of the conditions is true"},
 	{"||", "operator", "a || b", "a and b as one string or list; NULL if one of them is"},
+	{"SETSEED", "numeric", "SETSEED(x)", "NULL; RAND() then gives this session the sequence of x, a number from -1 to 1"},
+	{"SIMILAR TO", "operator", "s [NOT] SIMILAR TO pattern", "whether all of s matches the regular expression; in the dialect postgres, with % and _ as in LIKE, and ESCAPE"},
 	{"TRY_CAST", "conversion", "TRY_CAST(x AS type)", "the same as CAST, without the warning"},
 	{"TYPEOF", "conversion", "TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING"},
 }

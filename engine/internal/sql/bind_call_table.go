@@ -91,6 +91,7 @@ func newCallTable(rules *Rules) callTable {
 	t.early(ofBuiltIn((*binder).listFilter), withAliases("LIST_FILTER")...)
 	t.early(ofBuiltIn((*binder).listReduce), withAliases("LIST_REDUCE")...)
 	t.early(ofBuiltIn((*binder).namedGroups), withAliases("REGEXP_EXTRACT", "REGEXP_EXTRACT_ALL")...)
+	t.early(ofBuiltIn((*binder).seededRand), withAliases("RAND")...)
 
 	t.form(coalesceForm, "COALESCE", "IFNULL", "NVL")
 	t.form(concatForm, "CONCAT")
@@ -106,6 +107,7 @@ func newCallTable(rules *Rules) callTable {
 	t.form(typeForm, "TYPEOF")
 
 	t.scalar((*binder).ageToday, "AGE")
+	t.scalar((*binder).roundEven, "ROUND_EVEN")
 	t.scalar((*binder).shiftByInterval, "DATE_ADD", "DATE_SUB")
 	t.scalar((*binder).withBareUnit, "TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF")
 	t.scalar((*binder).withWidth, "TIME_BUCKET", "DATE_BIN")
@@ -113,6 +115,8 @@ func newCallTable(rules *Rules) callTable {
 	t.infer((*binder).inferTimeAfterUnit, "EXTRACT", "DATE_PART", "DATE_TRUNC")
 
 	t.fallback((*binder).variable, "GETVARIABLE")
+	t.fallback((*binder).raise, "ERROR")
+	t.fallback((*binder).setSeed, "SETSEED")
 	for _, f := range nestedForms() {
 		t.fallback(f.call, f.names...)
 	}

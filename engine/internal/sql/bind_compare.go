@@ -30,7 +30,7 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	switch name {
 	case "IN":
 		return b.in(e, sc)
-	case "LIKE", "REGEXP":
+	case "LIKE", "REGEXP", similarTo:
 		return b.match(name, e, sc)
 	case "@>", "<@":
 		return b.containment(e, sc)
@@ -251,7 +251,7 @@ func (b *binder) rows(name string, l, r []plan.Expr, at int) (plan.Expr, error) 
 	return plan.Or(ors...), nil
 }
 
-// match binds LIKE and REGEXP.
+// match binds LIKE, REGEXP and SIMILAR TO.
 func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error) {
 	operands := []ast.Expr{e.Left, e.Right}
 	if e.Escape != nil {
@@ -268,6 +268,8 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	at := opAfter(e.Left)
 	switch {
+	case name == similarTo:
+		return b.similar(at, args)
 	case e.Fold && name == "REGEXP":
 		if args[1], err = b.apply(at, "CONCAT", &plan.Const{Value: column.StringValue("(?i)")}, args[1]); err != nil {
 			return nil, err

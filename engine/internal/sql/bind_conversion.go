@@ -77,7 +77,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 		return err
 	}
 	for i := range xs {
-		if own := xs[i].Type(); own != column.String && !plan.IsAlwaysNull(xs[i]) && (t == column.String || own > t) {
+		if own := xs[i].Type(); own != column.String && !plan.FitsAnyType(xs[i]) && (t == column.String || own > t) {
 			t = own
 		}
 	}

@@ -258,7 +258,7 @@ func (b *binder) inferComparison(e *ast.Compare, sc *scope) {
 	if e.Op[0] == '?' && right == e.Right {
 		b.wantJSONB(e.Op, e.Left, e.Right)
 	}
-	if e.Op == "LIKE" || e.Op == "REGEXP" {
+	if e.Op == "LIKE" || e.Op == "REGEXP" || e.Op == similarTo {
 		b.want(stringType, e.Left, e.Right, e.Escape)
 	}
 	switch r := right.(type) {

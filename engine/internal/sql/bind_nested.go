@@ -139,6 +139,7 @@ func nestedForms() []nestedForm {
 		{[]string{"STRUCT_EXTRACT"}, "struct", "(struct, 'name')", "struct.name", 2, 2, (*binder).indexCall},
 		{[]string{"STRUCT_INSERT"}, "struct", "(struct, name := value, …)", "the struct with further members", 1, maxSize, (*binder).packed},
 		{[]string{"STRUCT_PACK"}, "struct", "(name := value, …)", "{name: value, …}", 1, maxSize, (*binder).packed},
+		{[]string{"STRUCT_UPDATE"}, "struct", "(struct, name := value, …)", "the struct with other values for these members, which are added if it lacks them", 2, maxSize, (*binder).structUpdate},
 		{[]string{"FROM_JSON", "JSON_TRANSFORM"}, "json", `(json, '{"a": "INT", "b": ["DATE"]}')`, "json as a value of this structure", 2, 2, (*binder).fromJSON},
 	}
 }

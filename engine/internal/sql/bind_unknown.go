@@ -12,18 +12,14 @@ const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in rea
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
-	"CENTURY":               "write (YEAR(date) + 99) DIV 100",
 	"CURRENT_USER":          "there are no users",
-	"FORMAT_BYTES":          "write ROUND(x / 1e6, 1) for megabytes",
 	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
 	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
 	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
-	"LIST_SELECT":           "write LIST_TRANSFORM(positions, lambda i: l[i])",
 	"MAP_EXTRACT_VALUE":     "write m[key]",
 	"NEXTVAL":               "there are no sequences",
 	"PG_SIZE_PRETTY":        "write ROUND(x / 1e6, 1) for megabytes",
 	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",
-	"REGEXP_FULL_MATCH":     "write REGEXP_LIKE(s, '^(pattern)$')",
 	"REGEXP_SPLIT_TO_TABLE": "write UNNEST(REGEXP_SPLIT_TO_ARRAY(s, pattern))",
 	"ROW_TO_JSON":           "write TO_JSON(t), also for the rows of a table t",
 	"SUMIF":                 "write SUM(x) FILTER (WHERE condition)",

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/sor"
@@ -47,6 +48,8 @@ type Session interface {
 	Setting(name string) (value string, ok bool)
 	// SetLater changes a setting if the statement runs.
 	SetLater(Assignment)
+	// Generator returns the random numbers of SETSEED. It is nil until a call asks to create it.
+	Generator(create bool) *function.Generator
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64
 	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.

@@ -33,6 +33,8 @@ type Rules struct {
 	jsonOperators   bool // @>, <@, ?, ?|, ?& and || work on JSON
 	nullsAreLargest bool // NULLs sort last in ascending order, and first in descending order
 
+	similarHasWildcards bool // SIMILAR TO has the % and _ of LIKE, and a point is itself
+
 	// Types and conversions.
 	untypedLiterals    bool // a literal in quotes takes the type of its context
 	decimalLiterals    bool // 1.50 is a DECIMAL, and not a FLOAT
@@ -119,6 +121,8 @@ var dialects = [...]Rules{
 		integerDivision: true,
 		jsonOperators:   true,
 		nullsAreLargest: true,
+
+		similarHasWildcards: true,
 
 		untypedLiterals:    true,
 		decimalLiterals:    true,

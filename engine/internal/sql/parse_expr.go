@@ -57,7 +57,7 @@ func (p *queryParser) infix() bool {
 		}
 		if p.peekWord("not") {
 			p.operator("not", 1)
-			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") {
+			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") && !p.isSimilarTo(p.i) {
 				p.unexpected("")
 			}
 		}
@@ -68,6 +68,9 @@ func (p *queryParser) infix() bool {
 			return true
 		case p.peekWord("ilike"):
 			p.operator("like", 1)
+			return true
+		case p.isSimilarTo(p.i):
+			p.operator("like", 2)
 			return true
 		case p.peekWord("in"):
 			p.operator("in", 1)

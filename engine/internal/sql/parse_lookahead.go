@@ -142,7 +142,9 @@ func (s *tokens) followsOperand(i int) bool {
 	case s.kind(i) != word || s.kind(i+1) == dot:
 		return false
 	case s.is(i, "not"):
-		return s.is(i+1, "in", "like", "ilike", "regexp", "rlike", "between")
+		return s.is(i+1, "in", "like", "ilike", "regexp", "rlike", "between") || s.isSimilarTo(i+1)
+	case s.isSimilarTo(i):
+		return true
 	case s.is(i, "nulls"):
 		return s.is(i+1, "first", "last")
 	case s.is(i, "ignore", "respect"):

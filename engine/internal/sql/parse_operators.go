@@ -143,6 +143,9 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 	if p.isOp(first, "@>") || p.isOp(first, "<@") {
 		x.Op = p.raw(first)
 	}
+	if p.isSimilarTo(last - 1) {
+		x.Op = similarTo
+	}
 	x.Op = cmp.Or(p.existenceSign(first), x.Op)
 	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
 	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")

@@ -35,8 +35,6 @@ func (p *parser) unsupported(after bool) error {
 			hint = cmp.Or(foreignFunctions[strings.ToUpper(s.raw(s.mate(i-1)-1))], hint)
 		}
 		return s.errorf(i, hint, "WITHIN GROUP must follow a call of an aggregate")
-	case s.is(i, "similar") && s.is(i+1, "to"):
-		return s.codedErrorf(sqlstate.FeatureNotSupported, i, `write REGEXP '(?s)^(pattern)$', with .* for %, . for _, and \. for a point`, "SIMILAR TO is not supported")
 	case s.is(i, "isnull", "notnull") && after && next != open && s.kind(i-1) != closed && !s.is(i-1, "null"):
 		not := map[bool]string{true: " NOT"}[s.is(i, "notnull")]
 		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "write IS"+not+" NULL, and AS before a name", "%s is not supported", strings.ToUpper(s.raw(i)))

@@ -52,7 +52,6 @@ var postgresMacros = map[string]string{
 	"PARSE_IDENT(a)":              "`POSTGRES PARSE_IDENT`(a)::STRING[]",
 	"QUOTE_NULLABLE(a)":           "`POSTGRES FORMAT`('%L', a)",
 	"QUOTE_LITERAL(a)":            "NULLIF(`POSTGRES FORMAT`('%L', a), 'NULL')",
-	"WIDTH_BUCKET(a, b, c, d)":    "IF((a - b) / (c - b) + d IS NULL, NULL, LEAST(GREATEST(FLOOR((a - b) * d / (c - b)) + 1, 0), d + 1)::INT)",
 	"JSON_TYPEOF(a)":              "IF(JSON_TYPE(a) IN ('INTEGER', 'DOUBLE'), 'number', LOWER(JSON_TYPE(a)))",
 	"JSON_ARRAY_ELEMENTS(a)":      "UNNEST(a::JSON[])",
 	"JSON_ARRAY_ELEMENTS_TEXT(a)": "UNNEST(a::JSON[]) ->> '$'",

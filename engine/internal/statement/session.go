@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -45,6 +46,7 @@ type Session struct {
 type overrides struct {
 	values    atomic.Pointer[assignments]
 	variables atomic.Pointer[[]sql.Arg]
+	generator atomic.Pointer[function.Generator]
 	login     map[string]string // see Login; nil for other sessions
 }
 

@@ -156,6 +156,7 @@ func (s *Session) Reported(yield func(name, value string) bool) {
 func (s *Session) Reset() {
 	s.set.values.Store(nil)
 	s.set.variables.Store(nil)
+	s.set.generator.Store(nil)
 }
 
 // Set runs st if it is a SET, RESET or SHOW of settings. For other statements it returns nil and no

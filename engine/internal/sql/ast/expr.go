@@ -72,7 +72,7 @@ type Logic struct {
 	Args []Expr
 }
 
-// Compare is a comparison, IN, LIKE or REGEXP. IS DISTINCT FROM is <=> with Not.
+// Compare is a comparison, IN, LIKE, REGEXP or SIMILAR TO. IS DISTINCT FROM is <=> with Not.
 type Compare struct {
 	Span
 	Op          string

@@ -1,0 +1,29 @@
+package plan
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// choose returns LIST_SELECT or LIST_WHERE, whose second list has elements of the type want.
+func (c *listCall) choose(want collate.Type) Expr {
+	if t := ElementType(c.args[1], want); t != collate.Unknown && t.Storage != want.Storage {
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s", c.f.Name, want.Storage, TypeOf(c.args[1]).Brief()))
+	}
+	return c.typed(c.listType(0), c.args...)
+}
+
+// resize returns LIST_RESIZE, for which a size that is NULL is 0.
+func (c *listCall) resize() Expr {
+	size := AsNumber(c.args[1])
+	if size.Type() == column.String && !IsAlwaysNull(size) {
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a number as the size, but %s is STRING", c.f.Name, size))
+	}
+	t, filler := c.listType(0), text("[]")
+	if len(c.args) > 2 {
+		filler = c.singleton(c.args[2], c.elem(0))
+		t = collate.Merge(t, TypeOf(filler))
+	}
+	return c.typed(t, c.args[0], filler, c.apply("COALESCE", Convert(size, column.Int), integer(0)))
+}

@@ -1,0 +1,36 @@
+package sql
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// roundEven binds ROUND_EVEN. That of a DECIMAL is written with the functions that keep all its
+// digits: a number that lies halfway between two others has the even one at twice its rounded half.
+func (b *binder) roundEven(round *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if round.IsUser() {
+		return nil, nil
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := b.applyFunc(round, e.Lo, args)
+	t := plan.TypeOf(args[0])
+	if err != nil || t.Of != column.Decimal || plan.VariesPerRow(plain) {
+		return plain, err
+	}
+	f, x, digits := &formula{}, args[0], append(args, intConst(0))[1]
+	nearest, cut := f.call("ROUND", x, digits), f.call("TRUNCATE", x, digits)
+	if c, ok := digits.(*plan.Const); ok && !t.AnyScale && c.Value.Int >= int64(t.Scale) { // no digit is dropped
+		return nearest, b.at(e.Lo, f.err)
+	}
+	halfway := plan.And(f.call("<>", nearest, cut), f.call("=", f.call("-", nearest, x), f.call("-", x, cut)))
+	even := f.call("*", f.call("ROUND", f.call("*", x, floatConst(0.5)), digits), intConst(2))
+	if f.err != nil {
+		return nil, b.callError(e.Lo, f.err)
+	}
+	return b.unifyCase(&plan.Case{Whens: []plan.When{{Cond: halfway, Then: even}}, Else: nearest}, func(int) int { return e.Lo })
+}
