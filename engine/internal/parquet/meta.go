@@ -224,10 +224,11 @@ type columnChunk struct {
 	kind       physical
 	codec      codec
 	values     int64
-	size       int64 // compressed
-	plain      int64 // not compressed
-	data, dict int64 // offsets of the first data page, and of the dictionary page; dict may be 0
-	external   bool  // in another file
+	size       int64  // compressed
+	plain      int64  // not compressed
+	data, dict int64  // offsets of the first data page, and of the dictionary page; dict may be 0
+	external   bool   // in another file
+	encodings  uint32 // a bit for each that the pages use
 	stats      statistics
 }
 
@@ -358,6 +359,8 @@ func (t *thrift) columnMeta(c *columnChunk) {
 		switch id {
 		case 1:
 			c.kind = physical(t.small())
+		case 2:
+			t.list(func(byte) { c.encodings |= 1 << uint64(t.int()) })
 		case 4:
 			c.codec = codec(t.small())
 		case 5:

@@ -28,6 +28,8 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.series(call, name, outer)
 	case b.hasMacro(call.Name, true):
 		r, err = b.macroTable(call, outer)
+	case f == "parquet_metadata":
+		r, err = b.parquetMetadata(call)
 	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (b.dialect.isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):

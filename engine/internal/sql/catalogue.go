@@ -30,6 +30,8 @@ type Catalogue interface {
 	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
 	// size.
 	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
+	// ParquetMetadata returns a row for each column chunk of the Parquet files of some patterns.
+	ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error)
 	// HasPartitionColumn reports whether directories give a file of the statement such a column.
 	HasPartitionColumn(name string) bool
 
@@ -80,6 +82,10 @@ func (EmptyCatalogue) NodeFile(context.Context, string, *sor.Options) (plan.Tabl
 }
 
 func (EmptyCatalogue) ListFiles(context.Context, string, bool) ([][]column.Value, error) {
+	return nil, errNoFiles
+}
+
+func (EmptyCatalogue) ParquetMetadata(context.Context, []string) (*plan.Values, error) {
 	return nil, errNoFiles
 }
 

@@ -1,0 +1,33 @@
+package sql
+
+import (
+	"encoding/json"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// parquetMetadata binds PARQUET_METADATA('file'), which also takes a pattern or a list of them.
+func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
+	if err := b.wantArgs(call.Lo, 1, 1, call.Args, "PARQUET_METADATA('file')"); err != nil {
+		return nil, err
+	}
+	at := start(call.Args[0])
+	path, err := b.constant(call.Args[0], &scope{clause: inFrom})
+	if err != nil {
+		return nil, err
+	}
+	if !path.Valid || path.Type != column.String {
+		return nil, b.errorf(at, "", "%s takes the name of a file", call.Name)
+	}
+	var patterns []string
+	if json.Unmarshal([]byte(path.Str), &patterns) != nil {
+		patterns = []string{path.Str}
+	}
+	var v *plan.Values
+	if v, err = b.cat.ParquetMetadata(b.ctx, patterns); err != nil {
+		return nil, b.wrap(at, "", err)
+	}
+	return relOf(v), nil
+}

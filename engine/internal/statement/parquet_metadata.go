@@ -1,0 +1,77 @@
+package statement
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/sor"
+)
+
+// ParquetMetadata implements sql.Catalogue.
+func (s *Tables) ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error) {
+	v := &plan.Values{}
+	v.Add("file_name", collate.Type{Storage: column.String})
+	for _, f := range parquet.MetadataFields {
+		v.Add(f.Name, collate.Type{Storage: f.Type})
+	}
+	s.uncacheable = true
+	for _, pattern := range patterns {
+		address := objstore.Parse(pattern)
+		if s.noFiles != nil {
+			return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
+		}
+		found, err := objstore.Find(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		paths := sor.Files(found)
+		if len(paths) == 0 {
+			return nil, fmt.Errorf("no file matches %s", address)
+		}
+		for _, path := range paths {
+			if err := s.addMetadata(ctx, v, path); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return v, nil
+}
+
+// addMetadata adds the rows for one file to v.
+func (s *Tables) addMetadata(ctx context.Context, v *plan.Values, path string) error {
+	in, err := sor.Open(path)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	from, err := in.Content(ctx, "")
+	if err != nil {
+		return err
+	}
+	f, err := parquet.Open(from, from.Size())
+	if err != nil {
+		return fmt.Errorf("%s: %w", in.Name(), err)
+	}
+	name := column.StringValue(objstore.Name(path))
+	for row := range f.Metadata() {
+		row, size := slices.Insert(row, 0, name), int64(0)
+		for _, x := range row {
+			size += metadataValueSize + int64(len(x.Str))
+		}
+		if err := s.memory.Grow(size, "PARQUET_METADATA"); err != nil {
+			return err
+		}
+		s.textBytes += size
+		v.Rows = append(v.Rows, row)
+	}
+	return ctx.Err()
+}
+
+// metadataValueSize is about the bytes of a column.Value.
+const metadataValueSize = 48
