@@ -29,6 +29,8 @@ type binding struct {
 	result    adjustResult
 
 	infer inferCall // in place of the types that the overloads ask for
+
+	yields bool // a macro may have the name
 }
 
 type (
@@ -52,6 +54,7 @@ type (
 // added first is tried first.
 func newCallTable(rules *Rules) callTable {
 	t := make(callTable, 128)
+	t.update(namesForMacros(), func(to *binding) { to.yields, to.early = true, []bindCall{(*binder).overridingMacro} })
 	if rules.catalog {
 		t.early(withCatalog((*binder).expandArray), "_PG_EXPANDARRAY")
 		t.early(withCatalog((*binder).withPrintedAliases), "FORMAT", "CONCAT")
@@ -88,6 +91,7 @@ func newCallTable(rules *Rules) callTable {
 	t.early(ofBuiltIn((*binder).listFilter), withAliases("LIST_FILTER")...)
 	t.early(ofBuiltIn((*binder).listReduce), withAliases("LIST_REDUCE")...)
 	t.early(ofBuiltIn((*binder).namedGroups), withAliases("REGEXP_EXTRACT", "REGEXP_EXTRACT_ALL")...)
+	t.early(ofBuiltIn((*binder).seededRand), withAliases("RAND")...)
 
 	t.form(coalesceForm, "COALESCE", "IFNULL", "NVL")
 	t.form(concatForm, "CONCAT")
@@ -103,6 +107,7 @@ func newCallTable(rules *Rules) callTable {
 	t.form(typeForm, "TYPEOF")
 
 	t.scalar((*binder).ageToday, "AGE")
+	t.scalar((*binder).roundEven, "ROUND_EVEN")
 	t.scalar((*binder).shiftByInterval, "DATE_ADD", "DATE_SUB")
 	t.scalar((*binder).withBareUnit, "TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF")
 	t.scalar((*binder).withWidth, "TIME_BUCKET", "DATE_BIN")
@@ -112,6 +117,8 @@ func newCallTable(rules *Rules) callTable {
 	t.fallback((*binder).variable, "GETVARIABLE")
 	t.fallback((*binder).sequenceCall, "NEXTVAL", "CURRVAL", "SETVAL")
 	t.early((*binder).enumExtreme, "MIN", "MAX")
+	t.fallback((*binder).raise, "ERROR")
+	t.fallback((*binder).setSeed, "SETSEED")
 	for _, f := range nestedForms() {
 		t.fallback(f.call, f.names...)
 	}

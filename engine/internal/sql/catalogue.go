@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/sor"
@@ -30,6 +31,8 @@ type Catalogue interface {
 	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
 	// size.
 	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
+	// ParquetMetadata returns a row for each column chunk of the Parquet files of some patterns.
+	ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error)
 	// HasPartitionColumn reports whether directories give a file of the statement such a column.
 	HasPartitionColumn(name string) bool
 
@@ -53,6 +56,8 @@ type Session interface {
 	// Sequence returns the sequence with a name as it is written. The error wraps ErrNoTable if there
 	// is none.
 	Sequence(ctx context.Context, name string) (Sequence, error)
+	// Generator returns the random numbers of SETSEED. It is nil until a call asks to create it.
+	Generator(create bool) *function.Generator
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64
 	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.
@@ -96,6 +101,10 @@ func (EmptyCatalogue) NodeFile(context.Context, string, *sor.Options) (plan.Tabl
 }
 
 func (EmptyCatalogue) ListFiles(context.Context, string, bool) ([][]column.Value, error) {
+	return nil, errNoFiles
+}
+
+func (EmptyCatalogue) ParquetMetadata(context.Context, []string) (*plan.Values, error) {
 	return nil, errNoFiles
 }
 

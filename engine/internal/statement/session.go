@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -51,6 +52,7 @@ type Session struct {
 type overrides struct {
 	values    atomic.Pointer[assignments]
 	variables atomic.Pointer[[]sql.Arg]
+	generator atomic.Pointer[function.Generator]
 	login     map[string]string // see Login; nil for other sessions
 
 	temp      atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
