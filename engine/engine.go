@@ -44,8 +44,8 @@ type Options struct {
 	TempLimit int64
 
 	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
-	// and PostgreSQL; "mysql" is that of MySQL; and "postgres" also computes as PostgreSQL does, where
-	// 7 / 2 is 3. SET dialect = 'mysql' changes it for all later statements.
+	// and PostgreSQL; "mysql" is that of MySQL; "postgres" also computes as PostgreSQL does, where
+	// 7 / 2 is 3, and "duckdb" as DuckDB does. SET dialect = 'mysql' changes it for all later statements.
 	Dialect string
 	// Typed makes Rows.Arrow return dates, times, intervals, decimals, lists, structs and maps, and
 	// not strings and doubles. SET typed = true does the same.
@@ -142,7 +142,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	}
 	dialect, ok := sql.ParseDialect(cmp.Or(o.Dialect, "standard"))
 	if !ok {
-		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql and postgres", o.Dialect)
+		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", o.Dialect)
 	}
 	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints}})
 	if err != nil {

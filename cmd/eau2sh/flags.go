@@ -125,7 +125,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
-	f.StringVar(&o.engine.Dialect, "dialect", "", "`NAME` of the dialect of SQL, standard, mysql or postgres (default standard)")
+	f.StringVar(&o.engine.Dialect, "dialect", "", "`NAME` of the dialect of SQL, standard, mysql, postgres or duckdb (default standard)")
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
 	f.BoolVar(&o.keepOn, "keep-going", false, "go on after a statement that failed")
 	f.BoolVar(&o.noInit, "no-init", false, "do not run ~/.eau2shrc first")

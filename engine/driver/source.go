@@ -77,7 +77,7 @@ func flag(to *bool) func(string) error {
 func dialect(to *string) func(string) error {
 	return func(v string) error {
 		if _, ok := sqltext.ParseDialect(v); !ok {
-			return fmt.Errorf("there is no dialect %q, only standard, mysql and postgres", v)
+			return fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", v)
 		}
 		*to = v
 		return nil

@@ -37,6 +37,7 @@ type query struct {
 	Progress  bool    `json:"progress,omitempty"`  // send the progress
 	MySQL     bool    `json:"mysql,omitempty"`     // the statement is in the dialect of MySQL
 	Postgres  []byte  `json:"postgres,omitempty"`  // Text, if it is in that dialect
+	DuckDB    []byte  `json:"duckdb,omitempty"`    // the same
 	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`      // name of the file
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
@@ -46,12 +47,14 @@ type query struct {
 	suffix      string // of the name of the call; see Client.forward
 }
 
-// MarshalJSON leaves Text out in the dialect postgres, which an older node would take for the
-// standard one.
+// MarshalJSON leaves Text out in the dialects postgres and duckdb, which an older node would take
+// for the standard one.
 func (q query) MarshalJSON() ([]byte, error) {
 	type plain query
 	if q.Postgres != nil {
 		q.Postgres, q.Text = q.Text, nil
+	} else if q.DuckDB != nil {
+		q.DuckDB, q.Text = q.Text, nil
 	}
 	return json.Marshal(plain(q))
 }

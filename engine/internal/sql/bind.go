@@ -98,6 +98,9 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 			return nil, err
 		}
 	}
+	if b.dialect.Rules().canonicalText && q.change == nil && !q.uniqueNames {
+		r.node = withCanonicalTimes(r.node)
+	}
 	nulls := make([]bool, len(r.cols))
 	for i, c := range r.cols {
 		nulls[i] = c.null

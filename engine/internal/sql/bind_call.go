@@ -80,6 +80,9 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
+	if x, err := b.byFormula(f.Name, e, args, sc); x != nil || err != nil {
+		return x, err
+	}
 	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
 		return x, err
 	}
@@ -206,6 +209,9 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
+	if b.dialect.Rules().sizedCasts {
+		return b.sizedCast(x, e, try)
+	}
 	if b.dialect.Rules().strictCasts && !try {
 		return b.strictCast(x, e)
 	}
@@ -269,7 +275,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	switch {
 	case c.unsigned:
 		return b.apply(tok, "UNSIGNED", x)
-	case c.size > 0:
+	case c.size > 0 && !b.dialect.Rules().sizedCasts:
 		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.size))})
 	}
 	return x, nil
@@ -349,6 +355,9 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	}
 	if err == nil && b.dialect.Rules().fractionalSeconds {
 		return b.numericPart(tok, unit, x, sum)
+	}
+	if err == nil && b.dialect.Rules().secondsInSmallUnits {
+		return b.smallPart(tok, unit, x, sum)
 	}
 	return sum, err
 }

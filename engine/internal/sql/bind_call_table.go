@@ -28,6 +28,8 @@ type binding struct {
 	arguments adjustArguments
 	result    adjustResult
 
+	formulas []formula // stand for a scalar function, or for a name that nothing else has
+
 	infer inferCall // in place of the types that the overloads ask for
 }
 
@@ -71,15 +73,19 @@ func newCallTable(rules *Rules) callTable {
 		t.arguments((*binder).factors, "*", "/")
 		t.arguments((*binder).typedOperands, "+", "-", "%", "GREATEST", "LEAST")
 		t.arguments(padLength, "LPAD", "RPAD")
-		t.arguments(castTexts, "CONCAT")
-		t.arguments(outputTexts, "CONCAT_WS")
-		t.arguments(likePattern, "LIKE")
 		t.arguments(trimCharacters, "TRIM", "LTRIM", "RTRIM")
-		t.result(roundedType, "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN")
+		t.result(asWritten, "ROUND")
 		t.result(plainIfPositive, "/", "DIV", "%", "SUBSTRING", "LEFT", "RIGHT")
 		t.result(plainIfGlobal, "REGEXP_REPLACE")
 		t.result(asTimestamp, "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-")
 	}
+	if rules.textsOfServer {
+		t.arguments(castTexts, "CONCAT")
+		t.arguments(outputTexts, "CONCAT_WS")
+		t.arguments(likePattern, "LIKE")
+		t.result(roundedType, "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN")
+	}
+	t.addVariants(rules)
 
 	t.early((*binder).unnestOrNil, unnestFunc.Name, subscriptsFunc.Name)
 	t.early((*binder).columnsOrNil, "COLUMNS")

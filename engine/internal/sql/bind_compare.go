@@ -174,7 +174,7 @@ func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *s
 	if err != nil {
 		return nil, err
 	}
-	return b.rows(name, ls, rs, at)
+	return b.writtenRows(name, ls, rs, at)
 }
 
 const unequalRows = "both rows of a comparison need the same number of values"
@@ -267,6 +267,9 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 		}
 	}
 	at := opAfter(e.Left)
+	if name == "LIKE" {
+		args = b.withoutEscape(args)
+	}
 	switch {
 	case e.Fold && name == "REGEXP":
 		if args[1], err = b.apply(at, "CONCAT", &plan.Const{Value: column.StringValue("(?i)")}, args[1]); err != nil {
@@ -461,7 +464,7 @@ func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, e
 		if err != nil {
 			return nil, err
 		}
-		c, err := b.rows("=", ls, rs, start(e))
+		c, err := b.writtenRows("=", ls, rs, start(e))
 		if err != nil {
 			return nil, err
 		}

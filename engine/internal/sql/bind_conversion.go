@@ -61,7 +61,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 	} else if t == column.Float && times.Infinity(s) != "" {
 		return plan.Convert(x, t), nil
 	}
-	v, err := eval.Constant(plan.TypedCall(function.FromText, collate.Type{Storage: t}, x))
+	v, err := eval.Constant(b.readText(x, t))
 	return b.numberConst(v, strings.TrimSpace(s)), err
 }
 
@@ -126,7 +126,7 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 	if _, ok := b.quoted(x); ok {
 		return b.literalAs(x, t)
 	}
-	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x), nil
+	return b.readText(x, t), nil
 }
 
 // asText returns x as the text that PostgreSQL makes of it.
@@ -224,6 +224,8 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asInt(x), nil
 	case t == blobType && b.isQuoted(x):
 		return b.toBytea(x)
+	case t.Coarse() == stringType && b.dialect.Rules().canonicalText:
+		return canonicalText(x), nil
 	case t.Coarse() == stringType && x.Type() != column.String:
 		return asText(x), nil
 	case t.IsList():

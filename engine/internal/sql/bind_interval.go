@@ -32,7 +32,7 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := plan.IntervalOf(n, b.value(iv.Hi))
+	x := plan.IntervalOf(b.unitCount(n, b.value(iv.Hi)), b.value(iv.Hi))
 	if _, constant := n.(*plan.Const); constant {
 		if v, err := eval.Constant(x); err == nil && v.Valid {
 			return &plan.Const{Value: v, Kind: collate.Interval}, nil
@@ -43,7 +43,7 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 
 // intervalAt returns the interval in the string at token tok.
 func (b *binder) intervalAt(tok int) (plan.Expr, error) {
-	iv, ok := times.ParseInterval(b.value(tok))
+	iv, ok := times.ParseInterval(b.signedParts(b.value(tok)))
 	if !ok {
 		return nil, b.codedErrorf(sqlstate.InvalidDatetimeFormat, tok, unitsHint, "'%s' is not an interval", b.value(tok))
 	}
@@ -70,7 +70,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	if err != nil {
 		return nil, err
 	}
-	return b.shiftBy(name, d, n, b.value(unit), unit, at)
+	return b.shiftBy(name, d, b.unitCount(n, b.value(unit)), b.value(unit), unit, at)
 }
 
 // shiftByText binds date + INTERVAL '1 month 7 days', whose string is token tok.

@@ -91,6 +91,9 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 	if err != nil {
 		return nil, err
 	}
+	if b.dialect.Rules().zonesOfLocalTimes {
+		return b.acrossZones(tok, zone, x)
+	}
 	if first, ok := x.(*plan.Call); ok && first.Func == function.InZone {
 		// Other programs mean opposite things by two zones, depending on the type of the time.
 		if !first.Kind.Local {

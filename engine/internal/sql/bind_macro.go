@@ -140,7 +140,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 		return err
 	})
 	if !found {
-		return nil, b.unknownFunction(e.Name, e.Lo)
+		return b.formulaCall(e, sc)
 	}
 	return x, err
 }

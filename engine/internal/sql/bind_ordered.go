@@ -10,6 +10,9 @@ import (
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
 func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if x, err := b.aggregateVariant(f, e, sc); x != nil || err != nil {
+		return x, err
+	}
 	if e.Nulls == "RESPECT" && !f.KeepsNulls {
 		return b.respectNulls(f, e, sc)
 	}
@@ -57,6 +60,9 @@ func (b *binder) noNulls(e *ast.Call) error {
 func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
 	call := *e
 	call.Nulls = ""
+	if b.keepsNull(f) {
+		call.Nulls = "IGNORE"
+	}
 	x, err := b.ordered(f, &call, sc)
 	if err != nil {
 		return nil, err

@@ -137,6 +137,8 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		}
 	} else if s.dialect.Rules().shortColumnNames {
 		it.name, _ = s.resultName(a.X)
+	} else if s.dialect.Rules().canonicalNames {
+		it.name = s.canonicalName(a.X)
 	} else {
 		it.name = s.textOf(a.X)
 	}

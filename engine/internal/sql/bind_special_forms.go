@@ -20,6 +20,9 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
+	if x, err := b.byFormula("CONCAT", &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: "CONCAT"}, xs, sc); x != nil || err != nil {
+		return x, err
+	}
 	if b.dialect.Rules().concatKeepsNull {
 		return b.apply(tok, "CONCAT", xs...)
 	}

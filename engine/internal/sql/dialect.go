@@ -16,6 +16,9 @@ const (
 	// Postgres is written as Standard is, and means what PostgreSQL means: 7 / 2 is 3, NULLs sort
 	// last, and a cast that fails is an error.
 	Postgres
+	// DuckDB is written as Standard is, and means what DuckDB means: NULLs sort last in both
+	// directions, GREATEST skips them, and a cast that fails is an error.
+	DuckDB
 )
 
 // Rules returns what is special about the dialect. The caller must not change them.

@@ -17,7 +17,7 @@ type Rules struct {
 
 	// Grammar.
 	redundantWords   bool // ONLY t, COLLATE "C" and the schemas of functions are skipped
-	keywordOperands  bool // CURRENT_USER needs no parentheses, and a type before a string is a cast
+	keywordOperands  bool // a type before a string is a cast; see also bareCalls
 	anyTableAlias    bool // words that begin clauses in other databases can be aliases of tables
 	emptySelectList  bool // EXISTS (SELECT FROM t)
 	limitExpressions bool // LIMIT and OFFSET take expressions, and NULL for none
@@ -27,11 +27,17 @@ type Rules struct {
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
 
 	// Operators and order.
-	pipesMeanOr     bool // a || b is a OR b, and does not join strings
-	caretIsXor      bool // a ^ b is the exclusive or of bits, and not a power
-	integerDivision bool // 7 / 2 is 3
-	jsonOperators   bool // @>, <@, ?, ?|, ?& and || work on JSON
-	nullsAreLargest bool // NULLs sort last in ascending order, and first in descending order
+	pipesMeanOr       bool // a || b is a OR b, and does not join strings
+	caretIsXor        bool // a ^ b is the exclusive or of bits, and not a power
+	integerDivision   bool // 7 / 2 is 3
+	jsonOperators     bool // @>, <@, ?, ?|, ?& and || work on JSON
+	nullsAreLargest   bool // NULLs sort last in ascending order, and first in descending order
+	nullsComeLast     bool // NULLs sort last in both directions
+	flatBitOperators  bool // |, &, << and >> have one precedence, which is also that of ~x
+	rowsAreValues     bool // in comparisons of rows, NULL equals NULL and is the largest value
+	likeHasNoEscape   bool // a backslash in the pattern of LIKE is an ordinary character
+	quietFloats       bool // 1 / 0 and LN(0) are NULL despite strictFunctions, and 7.5 // 2 is 3.75
+	zonesOfLocalTimes bool // AT TIME ZONE takes a TIMESTAMP as a local time in that zone
 
 	// Types and conversions.
 	untypedLiterals    bool // a literal in quotes takes the type of its context
@@ -42,18 +48,33 @@ type Rules struct {
 	charIsOneCharacter bool // CHAR without a length is CHAR(1)
 	decimalIsWhole     bool // DECIMAL without a precision has no fraction
 	timesPassMidnight  bool // a time of day plus an interval can be 25:00:00
+	decimalHasMills    bool // DECIMAL without a precision is DECIMAL(18, 3)
+	sizedCasts         bool // casts know TINYINT to UINTEGER, round '1.5' to 2, and do not cut texts
+	canonicalText      bool // results and texts have times in ISO form; a DECIMAL's text has its scale
+	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 
 	// Functions. See also newCallTable.
-	strictFunctions   bool // functions fail where they would return NULL; see binder.applied
-	serverFunctions   bool // the functions of postgres_functions.go, and those of the session
-	catalog           bool // the tables and functions of package pgcatalog
-	concatKeepsNull   bool // CONCAT is NULL if an argument is
-	weeksFromSunday   bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
-	fractionalSeconds bool // EXTRACT returns a DECIMAL, and seconds with their fraction
-	numericSums       bool // the SUM of 64-bit integers is numeric
+	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
+	serverFunctions     bool // the functions of postgres_functions.go, and those of the session
+	catalog             bool // the tables and functions of package pgcatalog
+	concatKeepsNull     bool // CONCAT is NULL if an argument is
+	weeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
+	fractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
+	numericSums         bool // the SUM of 64-bit integers is numeric
+	textsOfServer       bool // PostgreSQL's texts in CONCAT, escapes in LIKE, and types of rounded numbers
+	formulas            bool // the functions of duckdb_formulas.go
+	relativeSubstrings  bool // SUBSTRING counts from the end, or backwards, for negative numbers
+	firstKeepsNull      bool // FIRST and LAST respect NULLs
+	discreteQuantile    bool // QUANTILE is QUANTILE_DISC
+	quantilesKeepScale  bool // MEDIAN and QUANTILE_CONT of a DECIMAL have its scale
+	secondsInSmallUnits bool // EPOCH has a fraction, and MICROSECOND includes the seconds
+	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
+	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
+	SummaryCountsRows bool
 
 	// Names of result columns.
 	shortColumnNames bool // without an alias: its function, its type or ?column?, and not its text
+	canonicalNames   bool // without an alias: count_star(), sum(x) or (a + 1), however it is written
 	valuesFromOne    bool // VALUES has column1, column2, …, and not col0, col1, …
 
 	// Sessions.
@@ -132,6 +153,7 @@ var dialects = [...]Rules{
 		catalog:           true,
 		fractionalSeconds: true,
 		numericSums:       true,
+		textsOfServer:     true,
 
 		shortColumnNames: true,
 		valuesFromOne:    true,
@@ -141,4 +163,52 @@ var dialects = [...]Rules{
 		Constraints:           true,
 		UncheckedKeys:         true,
 	},
+
+	DuckDB: {
+		name: "duckdb",
+
+		dollarStrings:  true,
+		backslash:      backslashPlain,
+		cEscapes:       true,
+		nestedComments: true,
+		plainComments:  true,
+		hashIsOperator: true,
+
+		keywordOperands:  true,
+		limitExpressions: true,
+
+		nullsComeLast:     true,
+		flatBitOperators:  true,
+		rowsAreValues:     true,
+		likeHasNoEscape:   true,
+		quietFloats:       true,
+		zonesOfLocalTimes: true,
+
+		untypedLiterals: true,
+		decimalLiterals: true,
+		strictCasts:     true,
+		decimalHasMills: true,
+		sizedCasts:      true,
+		canonicalText:   true,
+		wholeIntervals:  true,
+
+		strictFunctions:     true,
+		formulas:            true,
+		relativeSubstrings:  true,
+		firstKeepsNull:      true,
+		discreteQuantile:    true,
+		quantilesKeepScale:  true,
+		secondsInSmallUnits: true,
+		seriesIsList:        true,
+		SummaryCountsRows:   true,
+
+		canonicalNames: true,
+
+		Constraints: true,
+	},
+}
+
+// nullsFirst reports whether NULLs come first in a direction, if ORDER BY does not say.
+func (r *Rules) nullsFirst(descending bool) bool {
+	return !r.nullsComeLast && descending == r.nullsAreLargest
 }

@@ -76,6 +76,9 @@ func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
 	if !ok && s.dialect.Rules().catalogTypes {
 		c, ok = postgresTypes[w]
 	}
+	if !ok && s.dialect.Rules().sizedCasts {
+		c, ok = sizedType(w)
+	}
 	if !ok {
 		if c.t.Storage, err = column.ParseType(w); err != nil {
 			return c, next, s.codedErrorf(sqlstate.UndefinedObject, lo, typesHint, "unknown type %s", s.raw(lo))

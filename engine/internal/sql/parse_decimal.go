@@ -56,6 +56,8 @@ func (s *tokens) decimalType(i int) (c castType, next int, ok bool) {
 			return c, i, false
 		}
 		i++
+	case s.dialect.Rules().decimalHasMills:
+		numbers = []int{18, 3}
 	case !s.dialect.Rules().decimalIsWhole: // the others keep all digits
 		return castType{t: floatType}, i, true
 	}

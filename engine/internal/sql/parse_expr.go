@@ -33,14 +33,40 @@ func (p *queryParser) upTo(end int, read func()) {
 func (p *queryParser) read(to slot) {
 	start := len(p.parts)
 	for more := true; more; more = p.infix() {
-		for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
-			p.operator(p.raw(p.i), 1)
-		}
-		x := p.operand()
-		p.parts = append(p.parts, part{":n", x.Place().Lo, x})
+		p.signedOperand()
 	}
 	p.complete(start, to)
 }
+
+// signedOperand reads an operand with the operators before it.
+func (p *queryParser) signedOperand() {
+	for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
+		if p.isOp(p.i, "~") && p.dialect.Rules().flatBitOperators {
+			p.complement()
+			return
+		}
+		p.operator(p.raw(p.i), 1)
+	}
+	x := p.operand()
+	p.parts = append(p.parts, part{":n", x.Place().Lo, x})
+}
+
+// complement reads ~ and all the arithmetic after it as one operand.
+func (p *queryParser) complement() {
+	x, lo, start := &ast.Unary{Op: "~"}, p.i, len(p.parts)
+	p.i++
+	for p.signedOperand(); p.i < p.end && p.kind(p.i) == op && arithmetic[p.raw(p.i)]; p.signedOperand() {
+		p.sign()
+	}
+	p.complete(start, slot{one: &x.X})
+	x.Span = p.span(lo)
+	p.parts = append(p.parts, part{":n", lo, x})
+}
+
+var (
+	arithmetic   = wordSet("+", "-", "*", "/", "//", "%", "^", "**")
+	bitOperators = wordSet("&", "<<", ">>")
+)
 
 // operator skips the n tokens of an operator, which sqlparser gets as text.
 func (p *queryParser) operator(text string, n int) {
@@ -113,7 +139,7 @@ func (p *queryParser) sign() {
 		}
 	case sign == "?": // ?| and ?& are two tokens
 		p.operator(">", len(p.existenceSign(p.i)))
-	case sign == "||" && !p.dialect.Rules().pipesMeanOr:
+	case sign == "||" && !p.dialect.Rules().pipesMeanOr, bitOperators[sign] && p.dialect.Rules().flatBitOperators:
 		p.operator("|", 1)
 	case sign == "::" || sign == "->" || sign == "->>":
 		p.unexpected("")

@@ -180,7 +180,7 @@ func hasUnit(s string) bool {
 // selectsSeries reports whether the statement is SELECT GENERATE_SERIES(1, 9) without FROM, which
 // returns the rows of SELECT * FROM the call.
 func (p *parser) selectsSeries() bool {
-	if !p.is(0, "select") || !p.is(1, "generate_series") || p.kind(2) != open {
+	if !p.is(0, "select") || !p.is(1, "generate_series") || p.kind(2) != open || p.dialect.Rules().seriesIsList {
 		return false
 	}
 	end := p.mate(2) + 1

@@ -106,7 +106,7 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 	case *sqlparser.BinaryExpr:
 		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
 		switch sign := p.raw(x.Left.Place().Hi + 1); {
-		case sign == "||":
+		case sign == "||", bitOperators[sign]:
 			x.Op = sign
 		case sign == "**", sign == "^" && !p.dialect.Rules().caretIsXor:
 			x.Op = "POWER"

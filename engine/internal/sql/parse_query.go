@@ -265,7 +265,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 		k := &ast.Key{}
 		p.expr(&k.X)
 		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
-		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && k.Desc == p.dialect.Rules().nullsAreLargest
+		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && p.dialect.Rules().nullsFirst(k.Desc)
 		keys = append(keys, k)
 	})
 	return keys

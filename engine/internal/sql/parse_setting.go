@@ -253,7 +253,7 @@ func (p *parser) set() (Statement, error) {
 		}
 		if a, err = s.Assign(strings.Join(values, ", ")); err != nil && s.Name == "dialect" {
 			p.i = at
-			return nil, p.expected("'standard', 'mysql' or 'postgres'", setUsage)
+			return nil, p.expected("'standard', 'mysql', 'postgres' or 'duckdb'", setUsage)
 		} else if err != nil {
 			return nil, p.wrap(at, "", err)
 		} else if values == nil {

@@ -48,10 +48,13 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 	return strictly(f, x), nil
 }
 
-// division returns DIV if f divides two INTs in a dialect with integer division, and else f.
+// division returns the function that divides args in the dialect, or f if that is no division.
 func (b *binder) division(f *function.Func, args []plan.Expr) *function.Func {
 	if b.dialect.Rules().integerDivision && f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int {
 		return function.BuiltIn("DIV")
+	}
+	if b.dialect.Rules().quietFloats && f.Name == "DIV" && slices.ContainsFunc(args, func(x plan.Expr) bool { return x.Type() == column.Float }) {
+		return function.BuiltIn("/")
 	}
 	return f
 }
@@ -259,5 +262,6 @@ func (b *binder) typeName(i int) string {
 	if b.is(i+1, "varying") {
 		return "varchar"
 	}
-	return cmp.Or(typeNames[b.value(i)], b.value(i))
+	name := folded(b.value(i))
+	return cmp.Or(typeNames[name], name)
 }

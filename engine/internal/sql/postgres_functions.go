@@ -166,6 +166,11 @@ func (b *binder) postgresMacroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	return b.builtInMacro(macro, e, args, sc)
+}
+
+// builtInMacro binds e as a call of the macro that a statement in the standard dialect creates.
+func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
 	m, err := ParseMacro(macro)
 	if err != nil {
 		return nil, err

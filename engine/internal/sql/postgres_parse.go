@@ -13,7 +13,7 @@ var bareCalls = wordSet("user", "current_user", "session_user", "current_role", 
 // postgresOperand is keyword for the spellings of PostgreSQL. w is the word in lower case.
 func (p *queryParser) postgresOperand(w string) ast.Expr {
 	lo, next := p.i, p.kind(p.i+1)
-	if bareCalls[w] && next != open {
+	if bareCalls[w] && next != open && p.dialect.Rules().serverFunctions {
 		return &ast.Call{Name: postgresName(p.upper()), Span: p.span(lo)}
 	}
 	after := lo + 1

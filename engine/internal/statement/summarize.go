@@ -89,6 +89,9 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 		if count > 0 { // v is the number of values
 			nulls = 100 * float64(count-v.Int) / float64(count)
 		}
+		if s.session.Settings().Dialect.Rules().SummaryCountsRows {
+			row[len(row)-1] = column.IntValue(count)
+		}
 		rows[i] = append(row, nulls)
 	}
 	return table(fields, rows...), nil

@@ -1,0 +1,90 @@
+package function
+
+import (
+	"math"
+	"strconv"
+	"strings"
+)
+
+// These variants compute as DuckDB does. Only plans name them.
+var (
+	// RelativeSubstring is SUBSTRING with positions that may lie before the start. A negative length
+	// takes the characters before the position.
+	RelativeSubstring = strict("RELATIVE SUBSTRING", fn2(relativeTail), fn3(relativeSubstring))
+	// RoundedInt reads an INT that may have a fraction, an exponent, a base or underscores. It fails
+	// for other texts, for which TryRoundedInt returns NULL.
+	RoundedInt = strict("ROUNDED INT", try1(func(s string) (int64, error) {
+		if n, ok := roundedInt(s); ok {
+			return n, nil
+		}
+		return textToInt(s)
+	}))
+	TryRoundedInt = strict("ROUNDED INT OR NULL", try1(func(s string) (int64, error) {
+		if n, ok := roundedInt(s); ok {
+			return n, nil
+		}
+		return 0, errAbsent
+	}))
+	// Refuse fails with its second argument if the first is true, and else returns false.
+	Refuse = strict("REFUSAL", try2(func(refused bool, message string) (bool, error) {
+		if refused {
+			return false, refuse("22000", "%s", message)
+		}
+		return false, nil
+	}))
+)
+
+func init() { TryRoundedInt.Partial = true }
+
+func relativeTail(s string, from int64) string {
+	if from < 0 {
+		return takeLast(s, -max(from, -math.MaxInt64))
+	}
+	return skip(s, max(from, 1)-1)
+}
+
+func relativeSubstring(s string, from, n int64) string {
+	const most = 1 << 40 // more than any string has, and little enough to add
+	from, n = min(max(from, -most), most), min(max(n, -most), most)
+	start := from - 1
+	if from < 0 {
+		start = length(s) + from
+	}
+	start, end := max(min(start, start+n), 0), max(start, start+n, 0)
+	return take(skip(s, start), end-start)
+}
+
+func roundedInt(s string) (int64, bool) {
+	s = strings.TrimSpace(s)
+	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+		return n, true
+	}
+	if len(s) > 2 && s[0] == '0' && (s[1]|0x20 == 'x' || s[1]|0x20 == 'b') && s[2] != '_' {
+		n, err := strconv.ParseInt(s, 0, 64)
+		return n, err == nil
+	}
+	s = withoutUnderscores(s)
+	whole, fraction, _ := strings.Cut(s, ".")
+	if n, err := strconv.ParseInt(whole, 10, 64); err == nil && strings.Trim(fraction, "0123456789") == "" {
+		switch { // a FLOAT would lose digits
+		case fraction < "5":
+			return n, true
+		case whole[0] == '-':
+			return n - 1, n != math.MinInt64
+		}
+		return n + 1, n != math.MaxInt64
+	}
+	x, ok := ParseFloat(s)
+	return int64(math.Round(x)), ok && math.Abs(x) < 1<<63
+}
+
+// withoutUnderscores returns s without the underscores that stand between two digits.
+func withoutUnderscores(s string) string {
+	isDigit := func(i int) bool { return i >= 0 && i < len(s) && s[i]-'0' <= 9 }
+	for i := range len(s) {
+		if s[i] == '_' && !(isDigit(i-1) && isDigit(i+1)) {
+			return s
+		}
+	}
+	return strings.ReplaceAll(s, "_", "")
+}

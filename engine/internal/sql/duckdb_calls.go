@@ -1,0 +1,183 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// This file has the rules for calls and operators that the dialect DuckDB has brought.
+
+// addVariants adds the adjustments of these rules. They replace those of strictFunctions.
+func (t callTable) addVariants(rules *Rules) {
+	if rules.quietFloats {
+		t.result(asWritten, "/", "SQRT", "POW", "LN", "LOG", "LOG10", "LOG2", "ASIN", "ACOS")
+	}
+	if rules.relativeSubstrings {
+		t.result(relativeSubstring, "SUBSTRING")
+	}
+	if rules.canonicalText {
+		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
+	}
+	if rules.formulas {
+		for _, f := range formulas() {
+			name, _, _ := strings.Cut(f.call, "(")
+			t.update([]string{name}, func(to *binding) { to.formulas = append(to.formulas, f) })
+		}
+	}
+}
+
+// asWritten keeps a call from its strict variant.
+func asWritten(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) { return x, nil }
+
+func relativeSubstring(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if plain, _ := plainIfPositive(f, args, x); plain != nil {
+		return plain, nil
+	}
+	return plan.NewCallOf(function.RelativeSubstring, args...)
+}
+
+func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	for i, x := range args {
+		if t := plan.TypeOf(x); t.Of == column.Decimal || t.Shown().IsTime() {
+			args[i] = canonicalText(x)
+		}
+	}
+	return args, nil
+}
+
+// withoutEscape returns the operands of LIKE, with an empty escape under the rule likeHasNoEscape.
+func (b *binder) withoutEscape(args []plan.Expr) []plan.Expr {
+	pattern, constant := args[1].(*plan.Const)
+	if !b.dialect.Rules().likeHasNoEscape || len(args) > 2 || constant && !strings.Contains(pattern.Value.Str, `\`) {
+		return args
+	}
+	return append(args, stringConst(""))
+}
+
+// writtenRows compares rows such as (a, b). The operator is token at.
+func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, error) {
+	switch {
+	case !b.dialect.Rules().rowsAreValues:
+		return b.rows(name, l, r, at)
+	case name == "=" || name == "<>" || name == "<=>":
+		same, err := b.rows("<=>", l, r, at)
+		return negate(same, name == "<>", err)
+	case name[0] == '>':
+		l, r = r, l
+	}
+	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // of equal rows
+	for i := range slices.Backward(l) {
+		less, err := b.compare("<", l[i], r[i], at)
+		if err != nil {
+			return nil, err
+		}
+		same, err := b.compare("<=>", l[i], r[i], at)
+		if err != nil {
+			return nil, err
+		}
+		present := &plan.IsNull{X: l[i], Negate: true}
+		before = plan.Or(plan.And(present, plan.Or(&plan.IsNull{X: r[i]}, less)), plan.And(same, before))
+	}
+	return before, nil
+}
+
+// keepsNull reports whether f respects NULLs unless its call says otherwise.
+func (b *binder) keepsNull(f *function.Aggregate) bool {
+	return b.dialect.Rules().firstKeepsNull && (f == function.First || f == function.Last)
+}
+
+// aggregateVariant binds a call of an aggregate that a rule gives another meaning, or returns nil.
+func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	switch {
+	case e.Nulls == "" && len(e.Args) == 1 && b.keepsNull(f):
+		return b.respectNulls(f, e, sc)
+	case f == function.Quantile && e.Name == f.Name && b.dialect.Rules().discreteQuantile:
+		return b.ordered(function.QuantileDisc, e, sc)
+	}
+	return nil, nil
+}
+
+// scaled returns the result x of g, with the scale of the rule quantilesKeepScale.
+func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
+	if !b.dialect.Rules().quantilesKeepScale || g.Func != function.Quantile {
+		return x
+	}
+	t := plan.TypeOf(g.Args[0])
+	if t.Of != column.Decimal || t.AnyScale {
+		return x
+	}
+	// The further digits keep the error of a FLOAT from being cut to the number below.
+	exact := plan.ToDecimal(x, collate.Decimal(38, min(int(t.Scale)+4, 38)))
+	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, intConst(int64(t.Scale)))
+	return plan.ToDecimal(cut, t)
+}
+
+// smallPart returns a part of the time x under the rule secondsInSmallUnits. whole is the part
+// without that rule.
+func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr, error) {
+	name := map[string]string{"EPOCH": "UNIX_TIMESTAMP", "MICROSECOND": "MICROSECOND"}[unit]
+	if name == "" {
+		return whole, nil
+	}
+	return b.byFormula(name, &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: unit}, []plan.Expr{x}, &scope{})
+}
+
+// acrossZones binds x AT TIME ZONE zone under the rule zonesOfLocalTimes. An instant becomes a
+// local time, and a local time an instant.
+func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
+	from, to, kind := zone, plan.Expr(stringConst("UTC")), zonedType.Kind
+	if plan.SubtypeOf(x) == collate.WithZone || b.isNow(x) {
+		from, to, kind = to, from, collate.Kind{Of: column.Timestamp}
+	}
+	y, err := b.applyFunc(function.BuiltIn("CONVERT_TZ"), tok, []plan.Expr{x, from, to})
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(y, kind), nil
+}
+
+// isNow reports whether x is computed from NOW(), which is an instant.
+func (b *binder) isNow(x plan.Expr) bool {
+	return x == b.once[function.BuiltIn("NOW")] || plan.KindOf(x).Of == column.Timestamp && slices.ContainsFunc(plan.Children(x), b.isNow)
+}
+
+// canonicalName returns the name of a column without an alias under the rule canonicalNames. Rarer
+// forms keep their text.
+func (b *binder) canonicalName(e ast.Expr) string {
+	switch e := ast.Bare(e).(type) {
+	case *ast.Call:
+		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || b.kind(e.Hi) != closed {
+			break
+		}
+		if e.Name == "COUNT" && (len(e.Args) == 0 || isStar(e.Args[0])) {
+			return "count_star()"
+		}
+		args, distinct := make([]string, len(e.Args)), ""
+		for i, x := range e.Args {
+			args[i] = b.canonicalName(x)
+		}
+		if e.Distinct {
+			distinct = "DISTINCT "
+		}
+		name := strings.ToLower(e.Name)
+		if name == "coalesce" {
+			name = e.Name
+		}
+		return name + "(" + distinct + strings.Join(args, ", ") + ")"
+	case *ast.Binary:
+		if at := opAfter(e.Left); b.kind(at) == op {
+			return "(" + b.canonicalName(e.Left) + " " + b.raw(at) + " " + b.canonicalName(e.Right) + ")"
+		}
+	case *ast.Compare:
+		if comparison[e.Op] && !e.Not && e.Op != "<=>" {
+			return "(" + b.canonicalName(e.Left) + " " + strings.Replace(e.Op, "<>", "!=", 1) + " " + b.canonicalName(e.Right) + ")"
+		}
+	}
+	return b.textOf(ast.Bare(e))
+}

@@ -1,0 +1,180 @@
+package sql
+
+import (
+	"math"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// This file has the conversions of the rules sizedCasts, canonicalText and wholeIntervals.
+
+// intRange has the least and the greatest value of a type.
+type intRange struct{ least, greatest int64 }
+
+// intRanges has the types of integers with fewer values than INT has here.
+var intRanges = map[string]intRange{
+	"TINYINT": {math.MinInt8, math.MaxInt8}, "INT1": {math.MinInt8, math.MaxInt8},
+	"SMALLINT": {math.MinInt16, math.MaxInt16}, "INT2": {math.MinInt16, math.MaxInt16}, "INT16": {math.MinInt16, math.MaxInt16}, "SHORT": {math.MinInt16, math.MaxInt16},
+	"INTEGER": {math.MinInt32, math.MaxInt32}, "INT": {math.MinInt32, math.MaxInt32}, "INT4": {math.MinInt32, math.MaxInt32}, "INT32": {math.MinInt32, math.MaxInt32},
+	"UTINYINT": {0, math.MaxUint8}, "UINT8": {0, math.MaxUint8},
+	"USMALLINT": {0, math.MaxUint16}, "UINT16": {0, math.MaxUint16},
+	"UINTEGER": {0, math.MaxUint32}, "UINT32": {0, math.MaxUint32},
+}
+
+// typeSynonyms has further names of the types in castTypes.
+var typeSynonyms = map[string]string{"UINT64": "UBIGINT", "INT128": "HUGEINT", "UINT128": "UHUGEINT", "TIMESTAMP_US": "TIMESTAMP", "BINARY": "BLOB", "GUID": "UUID"}
+
+// sizedType returns a type that only the rule sizedCasts knows, by its name in upper case.
+func sizedType(name string) (castType, bool) {
+	if _, ok := intRanges[name]; ok {
+		return castType{t: intType}, true
+	}
+	c, ok := castTypes[typeSynonyms[name]]
+	return c, ok
+}
+
+// readText returns the strict cast of the text x to t, which is not STRING.
+func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
+	if t == column.Int && b.dialect.Rules().sizedCasts {
+		return plan.TypedCall(function.RoundedInt, intType, x)
+	}
+	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x)
+}
+
+// sizedCast binds CAST or TRY_CAST under the rule sizedCasts.
+func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
+	c, _, _ := b.parseCastType(e.Type)
+	from := x
+	switch whole := c.t == intType && !c.decimal; {
+	case plan.IsAlwaysNull(x):
+		return b.converted(x, e)
+	case c.t == stringType:
+		return b.converted(canonicalText(x), e)
+	case whole && isText(x) && try:
+		x = plan.TypedCall(function.TryRoundedInt, intType, x)
+	case whole && isText(x):
+		x = b.readText(x, column.Int)
+	case whole && x.Type() == column.Float && !try:
+		x = asInt(x)
+	case c.t.Of == column.Time && isText(x):
+		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
+	case c.t.Of == column.Interval && b.isQuoted(x):
+		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
+	case c.t.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
+		x = onlyIf(&plan.IsNull{X: b.readText(x, column.Float), Negate: true}, x)
+	}
+	limits, limited := intRanges[strings.ToUpper(b.value(e.Type))]
+	limited = limited && c.t == intType
+	if try || limited || c.t.Of == column.Decimal {
+		y, err = b.converted(x, e)
+	} else {
+		y, err = b.strictCast(x, e)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if try {
+		y = plan.Try(y, from)
+	}
+	if limited {
+		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
+	}
+	if c.t.Of == column.Decimal && c.size > 0 {
+		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
+		if c.size > 15 { // the nearest FLOAT of the greatest value may be the power itself
+			limit = math.Pow10(c.size - int(c.t.Scale))
+		}
+		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
+	}
+	return y, nil
+}
+
+// within returns x, which fails outside the limits, or with try is NULL there.
+func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
+	if k, ok := x.(*plan.Const); ok && k.Value.Type == lo.Type && k.Value.Compare(lo) >= 0 && k.Value.Compare(hi) <= 0 {
+		return x
+	}
+	least, greatest := &plan.Const{Value: lo}, &plan.Const{Value: hi}
+	if !try {
+		return plan.TypedCall(function.InRange, plan.TypeOf(x), x, least, greatest)
+	}
+	above, _ := plan.NewCall(">=", plan.Inexact(x), least)
+	below, _ := plan.NewCall("<=", plan.Inexact(x), greatest)
+	return onlyIf(plan.And(above, below), x)
+}
+
+// canonicalTime returns a date or a timestamp in ISO form, and any other x as it is.
+func canonicalTime(x plan.Expr) plan.Expr {
+	t := plan.TypeOf(x)
+	if !t.Shown().IsTime() || t.Unclear() || t.Local {
+		return x
+	}
+	name := "TIMESTAMP"
+	if t.Shown() == column.Date {
+		name = "DATE"
+	}
+	y, err := plan.Apply(function.BuiltIn(name), x)
+	if err != nil {
+		return x
+	}
+	if name == "TIMESTAMP" {
+		y = plan.TypedCall(function.ToText, stringType, y)
+	}
+	return plan.WithKind(y, collate.Kind{Of: t.Shown(), Sub: t.Sub})
+}
+
+// withCanonicalTimes returns the rows of n with canonicalTime of each column.
+func withCanonicalTimes(n plan.Node) plan.Node {
+	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
+	for i, x := range p.Exprs {
+		p.Exprs[i] = canonicalTime(x)
+		changed = changed || p.Exprs[i] != x
+	}
+	if !changed {
+		return n
+	}
+	return p
+}
+
+// canonicalText returns the text of x under the rule of that name.
+func canonicalText(x plan.Expr) plan.Expr {
+	switch t := plan.TypeOf(x); {
+	case plan.IsAlwaysNull(x):
+		return x
+	case t.Of == column.Decimal:
+		return asText(x)
+	case t.Sub == collate.WithZone:
+		y, _ := plan.NewCall("CONCAT", canonicalTime(x), stringConst("+00"))
+		return y
+	case t.Shown().IsTime():
+		return plan.WithKind(canonicalTime(x), collate.Kind{})
+	}
+	return plan.Convert(x, column.String)
+}
+
+// unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and
+// smaller units have a fraction.
+func (b *binder) unitCount(n plan.Expr, unit string) plan.Expr {
+	if !b.dialect.Rules().wholeIntervals || n.Type() != column.Float || strings.Contains(strings.ToUpper(unit), "SECOND") {
+		return n
+	}
+	whole, _ := plan.Apply(function.BuiltIn("TRUNCATE"), n)
+	return plan.Convert(whole, column.Int)
+}
+
+var unitBeforeDigit = match.Regexp(`([a-zA-Z])(\d)`)
+
+// signedParts returns the text of an interval. Under the rule wholeIntervals, its sign is only that
+// of the first part.
+func (b *binder) signedParts(s string) string {
+	if !b.dialect.Rules().wholeIntervals || !strings.HasPrefix(s, "-") || strings.HasPrefix(s, "-P") {
+		return s
+	}
+	return unitBeforeDigit().ReplaceAllString(s, "$1 $2")
+}
