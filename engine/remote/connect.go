@@ -227,10 +227,11 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	dialect := c.session.Settings().Dialect
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints, Digits: true}
 	switch dialect {
+	case sql.Standard, sql.MySQL:
 	case sql.Postgres:
 		q.Postgres = q.Text
-	case sql.DuckDB:
-		q.DuckDB = q.Text
+	default:
+		q.Dialect = dialect.String()
 	}
 	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
 		return nil, err

@@ -33,28 +33,28 @@ const (
 type query struct {
 	Text      []byte  `json:"text"`
 	Params    []param `json:"params,omitempty"`
-	Variables []param `json:"variables,omitempty"` // of the client's session
-	Progress  bool    `json:"progress,omitempty"`  // send the progress
-	MySQL     bool    `json:"mysql,omitempty"`     // the statement is in the dialect of MySQL
-	Postgres  []byte  `json:"postgres,omitempty"`  // Text, if it is in that dialect
-	DuckDB    []byte  `json:"duckdb,omitempty"`    // the same
-	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
-	File      []byte  `json:"file,omitempty"`      // name of the file
-	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
+	Variables []param `json:"variables,omitempty"`  // of the client's session
+	Progress  bool    `json:"progress,omitempty"`   // send the progress
+	MySQL     bool    `json:"mysql,omitempty"`      // the statement is in the dialect of MySQL
+	Postgres  []byte  `json:"postgres,omitempty"`   // Text, if it is in that dialect
+	Dialect   string  `json:"dialect,omitempty"`    // the name of any other dialect but the standard one
+	InDialect []byte  `json:"in_dialect,omitempty"` // Text, if there is such a name
+	Size      int64   `json:"size,omitempty"`       // of the file of a LOAD, or 0 if not known
+	File      []byte  `json:"file,omitempty"`       // name of the file
+	Sending   int     `json:"sending,omitempty"`    // firstUpload or secondUpload, or 0 if the file comes only once
 
 	Constraints bool   `json:"constraints,omitempty"` // the setting
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	suffix      string // of the name of the call; see Client.forward
 }
 
-// MarshalJSON leaves Text out in the dialects postgres and duckdb, which an older node would take
-// for the standard one.
+// MarshalJSON leaves Text out in the dialects that an older node would take for the standard one.
 func (q query) MarshalJSON() ([]byte, error) {
 	type plain query
 	if q.Postgres != nil {
 		q.Postgres, q.Text = q.Text, nil
-	} else if q.DuckDB != nil {
-		q.DuckDB, q.Text = q.Text, nil
+	} else if q.Dialect != "" {
+		q.InDialect, q.Text = q.Text, nil
 	}
 	return json.Marshal(plain(q))
 }

@@ -38,8 +38,8 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 		session.Defaults.Dialect = sql.MySQL
 	} else if q.Postgres != nil {
 		session.Defaults.Dialect, q.Text = sql.Postgres, q.Postgres
-	} else if q.DuckDB != nil {
-		session.Defaults.Dialect, q.Text = sql.DuckDB, q.DuckDB
+	} else if d, ok := sql.ParseDialect(q.Dialect); ok {
+		session.Defaults.Dialect, q.Text = d, q.InDialect
 	}
 	st, release, err = session.Parse(ctx, string(q.Text), params)
 	return q, st, params, release, err

@@ -473,6 +473,9 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 		return nil, err
 	}
 	*b.showsTypes = true
+	if b.dialect.Rules().sqlTypeNames {
+		return stringConst(b.sqlTypeOf(args[0], x)), nil
+	}
 	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
 }
 

@@ -32,6 +32,8 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.in(e, sc)
 	case "LIKE", "REGEXP":
 		return b.match(name, e, sc)
+	case "GLOB":
+		return b.glob(e, sc)
 	case "@>", "<@":
 		return b.containment(e, sc)
 	case "?", "?|", "?&":

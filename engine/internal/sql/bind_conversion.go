@@ -73,6 +73,8 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 		return nil
 	} else if err := b.arrayLiterals(at, xs); err != nil {
 		return err
+	} else if err := b.nestedLiterals(at, xs); err != nil {
+		return err
 	} else if err := b.byteaLiterals(at, xs); err != nil {
 		return err
 	}
@@ -224,7 +226,7 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asInt(x), nil
 	case t == blobType && b.isQuoted(x):
 		return b.toBytea(x)
-	case t.Coarse() == stringType && b.dialect.Rules().canonicalText:
+	case t == stringType && b.dialect.Rules().canonicalText:
 		return canonicalText(x), nil
 	case t.Coarse() == stringType && x.Type() != column.String:
 		return asText(x), nil

@@ -207,6 +207,10 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		p.Exprs = append(p.Exprs, merged...)
 		r.node = p
 	}
+	if b.dialect.Rules().usingKeepsPlace {
+		r.star = starInPlace(r, pairs, first)
+		return nil
+	}
 	isFirst := make([]bool, len(r.cols))
 	for _, i := range first {
 		isFirst[i] = true
@@ -218,4 +222,20 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 	}
 	r.star = first
 	return nil
+}
+
+// starInPlace returns the columns of * in r with merged[i] in place of the left one of pairs[i].
+func starInPlace(r *rel, pairs []pair, merged []int) (star []int) {
+	replaced := map[int]int{}
+	for i, p := range pairs {
+		replaced[p.left], replaced[p.right] = merged[i], -1
+	}
+	for _, col := range r.star {
+		if other, ok := replaced[col]; ok && other >= 0 {
+			star = append(star, other)
+		} else if !ok && !r.cols[col].hidden {
+			star = append(star, col)
+		}
+	}
+	return star
 }

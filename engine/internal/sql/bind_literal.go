@@ -124,6 +124,9 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 		if hour := strings.IndexByte(s, ':') - 1; hour == 0 || hour > 0 && !isDigit(s[hour-1]) {
 			s = s[:hour] + "0" + s[hour:] // 9:30 comes before 10:30, also as a string
 		}
+		if kind != "date" && l == time.DateOnly && b.dialect.Rules().canonicalText {
+			s += " 00:00:00"
+		}
 		return column.StringValue(s), nil
 	}
 	if strings.EqualFold(s, "epoch") && kind != "time" {

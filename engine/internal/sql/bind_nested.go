@@ -41,6 +41,9 @@ func (b *binder) nestedExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 
 func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	xs, err := b.exprs(e.Items, sc)
+	if err == nil && b.dialect.Rules().nestedLiterals {
+		err = b.typeLiterals(e.Lo, xs)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,10 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 		return nil, b.errorf(start(e.Order[0].X), "write 1 - p without DESC", "%s does not take DESC", f.Name)
 	case f.Param == function.Fraction:
 		call.Args = append([]ast.Expr{e.Order[0].X}, e.Args...)
+	case b.dialect.Rules().anyOrderedAggregate && !f.Ordered && f != function.Mode:
+		if _, err := b.innerOrder(e, sc); err != nil {
+			return nil, err
+		}
 	default:
 		return nil, b.errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -69,7 +70,7 @@ func (s *selectBinder) where() error {
 	}
 	sc := s.scope(inWhere)
 	sc.named = s.aliases()
-	cond, err := s.cond(s.stmt.Where, sc)
+	cond, err := s.whereCondition(sc)
 	if err != nil {
 		return err
 	}
@@ -229,6 +230,11 @@ func (s *selectBinder) having() error {
 	cond, err := s.cond(e, sc)
 	if err != nil {
 		return err
+	}
+	if !s.aggs.grouped && len(s.aggs.list) == 0 && s.dialect.Rules().havingGroups {
+		if _, err := s.addAggregate(plan.Agg{Func: function.Count}, start(e), sc); err != nil {
+			return err
+		}
 	}
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
 		return s.codedErrorf(sqlstate.GroupingError, start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")

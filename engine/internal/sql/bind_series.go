@@ -62,7 +62,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		return nil, values, err
 	}
 	for i, x := range plan.InISO(args) {
-		args[i] = plan.AsNumber(x)
+		args[i] = b.seriesBound(plan.AsNumber(x))
 	}
 	if step != nil {
 		args = append(args, step)

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -20,8 +21,8 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	if x, err := b.byFormula("CONCAT", &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: "CONCAT"}, xs, sc); x != nil || err != nil {
-		return x, err
+	if b.dialect.Rules().formulas && slices.ContainsFunc(xs, isList) {
+		return b.applyFunc(function.BuiltIn("LIST_CONCAT"), tok, xs)
 	}
 	if b.dialect.Rules().concatKeepsNull {
 		return b.apply(tok, "CONCAT", xs...)
@@ -32,6 +33,9 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 // decodeForm binds DECODE(x, a, b, …, otherwise) of Oracle, which is CASE x WHEN a THEN b … ELSE
 // otherwise END, but finds NULL, too.
 func decodeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if len(args) == 1 && b.dialect.Rules().formulas { // the text in a BLOB
+		return b.formulaCall(&ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: "DECODE", Args: args}, sc)
+	}
 	if err := b.wantArgs(tok, 3, 1<<20, args, "DECODE(x, value, result, …[, otherwise])"); err != nil {
 		return nil, err
 	}

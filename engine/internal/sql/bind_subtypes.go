@@ -40,6 +40,9 @@ func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
 		return toBlob(x), nil
 	}
 	call := plan.TypedCall(function.ToBytea, blobType, x)
+	if b.dialect.Rules().escapedBytes {
+		call = plan.TypedCall(function.UnescapeBytes.Strict, blobType, x)
+	}
 	if !b.isQuoted(x) {
 		return call, nil
 	}

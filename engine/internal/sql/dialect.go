@@ -19,6 +19,8 @@ const (
 	// DuckDB is written as Standard is, and means what DuckDB means: NULLs sort last in both
 	// directions, GREATEST skips them, and a cast that fails is an error.
 	DuckDB
+	// DuckDBNullsFirst is DuckDB after SET default_null_order = 'nulls_first'.
+	DuckDBNullsFirst
 )
 
 // Rules returns what is special about the dialect. The caller must not change them.

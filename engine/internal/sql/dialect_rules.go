@@ -25,6 +25,10 @@ type Rules struct {
 	commentOn        bool // COMMENT ON is accepted
 	createSchema     bool // CREATE SCHEMA is accepted
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
+	shorthands       bool // name: x in SELECT, FILTER (c), and a comma after the last row of INSERT
+	textKeywords     bool // s GLOB pattern, and OVERLAY(s PLACING t FROM i FOR n)
+	columnsInWhere   bool // a condition with COLUMNS(…) must hold for all of them
+	havingGroups     bool // HAVING makes one group, also without an aggregate
 
 	// Operators and order.
 	pipesMeanOr       bool // a || b is a OR b, and does not join strings
@@ -33,6 +37,8 @@ type Rules struct {
 	jsonOperators     bool // @>, <@, ?, ?|, ?& and || work on JSON
 	nullsAreLargest   bool // NULLs sort last in ascending order, and first in descending order
 	nullsComeLast     bool // NULLs sort last in both directions
+	nullsComeFirst    bool // NULLs sort first in both directions
+	usingKeepsPlace   bool // in *, a column of USING stays where the left side has it
 	flatBitOperators  bool // |, &, << and >> have one precedence, which is also that of ~x
 	rowsAreValues     bool // in comparisons of rows, NULL equals NULL and is the largest value
 	likeHasNoEscape   bool // a backslash in the pattern of LIKE is an ordinary character
@@ -52,6 +58,8 @@ type Rules struct {
 	sizedCasts         bool // casts know TINYINT to UINTEGER, round '1.5' to 2, and do not cut texts
 	canonicalText      bool // results and texts have times in ISO form; a DECIMAL's text has its scale
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
+	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
+	escapedBytes       bool // each \xFF in the text of a BLOB is one byte
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -69,6 +77,8 @@ type Rules struct {
 	quantilesKeepScale  bool // MEDIAN and QUANTILE_CONT of a DECIMAL have its scale
 	secondsInSmallUnits bool // EPOCH has a fraction, and MICROSECOND includes the seconds
 	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
+	anyOrderedAggregate bool // SUM(x ORDER BY y) is SUM(x), and no error
+	sqlTypeNames        bool // TYPEOF returns VARCHAR or DATE, and not STRING
 	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
 	SummaryCountsRows bool
 
@@ -78,7 +88,8 @@ type Rules struct {
 	valuesFromOne    bool // VALUES has column1, column2, …, and not col0, col1, …
 
 	// Sessions.
-	serverSettings bool // settings may have dots in their names, and errors list all settings
+	serverSettings   bool // settings may have dots in their names, and errors list all settings
+	nullOrderSetting bool // SET default_null_order chooses DuckDB or DuckDBNullsFirst
 	// TransactionalSettings makes settings part of a transaction, which any error aborts.
 	TransactionalSettings bool
 	// Constraints enforces constraints unless SET constraints says otherwise.
@@ -164,8 +175,14 @@ var dialects = [...]Rules{
 		UncheckedKeys:         true,
 	},
 
-	DuckDB: {
-		name: "duckdb",
+	DuckDB:           duckDB("duckdb", false),
+	DuckDBNullsFirst: duckDB("duckdb_nulls_first", true),
+}
+
+// duckDB returns the rules of DuckDB with one of its orders of NULLs.
+func duckDB(name string, nullsFirst bool) Rules {
+	return Rules{
+		name: name,
 
 		dollarStrings:  true,
 		backslash:      backslashPlain,
@@ -176,8 +193,14 @@ var dialects = [...]Rules{
 
 		keywordOperands:  true,
 		limitExpressions: true,
+		shorthands:       true,
+		textKeywords:     true,
+		columnsInWhere:   true,
+		havingGroups:     true,
 
-		nullsComeLast:     true,
+		nullsComeLast:     !nullsFirst,
+		nullsComeFirst:    nullsFirst,
+		usingKeepsPlace:   true,
 		flatBitOperators:  true,
 		rowsAreValues:     true,
 		likeHasNoEscape:   true,
@@ -191,6 +214,8 @@ var dialects = [...]Rules{
 		sizedCasts:      true,
 		canonicalText:   true,
 		wholeIntervals:  true,
+		nestedLiterals:  true,
+		escapedBytes:    true,
 
 		strictFunctions:     true,
 		formulas:            true,
@@ -200,15 +225,18 @@ var dialects = [...]Rules{
 		quantilesKeepScale:  true,
 		secondsInSmallUnits: true,
 		seriesIsList:        true,
+		anyOrderedAggregate: true,
+		sqlTypeNames:        true,
 		SummaryCountsRows:   true,
 
 		canonicalNames: true,
 
-		Constraints: true,
-	},
+		nullOrderSetting: true,
+		Constraints:      true,
+	}
 }
 
 // nullsFirst reports whether NULLs come first in a direction, if ORDER BY does not say.
 func (r *Rules) nullsFirst(descending bool) bool {
-	return !r.nullsComeLast && descending == r.nullsAreLargest
+	return r.nullsComeFirst || !r.nullsComeLast && descending == r.nullsAreLargest
 }

@@ -25,6 +25,7 @@ func (t callTable) addVariants(rules *Rules) {
 		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
 	}
 	if rules.formulas {
+		t.early(ofBuiltIn((*binder).reduceSome), withAliases("LIST_REDUCE")...)
 		for _, f := range formulas() {
 			name, _, _ := strings.Cut(f.call, "(")
 			t.update([]string{name}, func(to *binding) { to.formulas = append(to.formulas, f) })
@@ -44,7 +45,7 @@ func relativeSubstring(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Ex
 
 func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		if t := plan.TypeOf(x); t.Of == column.Decimal || t.Shown().IsTime() {
+		if t := plan.TypeOf(x); t.Of == column.Decimal || timeCasts[t.Shown()] != "" || t.IsNested() && t != collate.AnyJSON {
 			args[i] = canonicalText(x)
 		}
 	}
@@ -85,6 +86,53 @@ func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, 
 		before = plan.Or(plan.And(present, plan.Or(&plan.IsNull{X: r[i]}, less)), plan.And(same, before))
 	}
 	return before, nil
+}
+
+// reduceSome binds LIST_REDUCE, which fails for an empty list without an initial value.
+func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
+		return nil, nil
+	}
+	list, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	if isList(list) {
+		n, _ := plan.NewCallOf(function.Cardinality, list)
+		empty, _ := plan.NewCall("<=>", n, intConst(0))
+		list = unless(empty, "LIST_REDUCE of an empty list needs an initial value", list)
+	}
+	call := *e
+	call.Args = []ast.Expr{&bound{Span: e.Args[0].Place(), x: list}, e.Args[1]}
+	return b.listReduce(f, &call, sc)
+}
+
+// glob binds s GLOB pattern.
+func (b *binder) glob(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
+	if err != nil {
+		return nil, err
+	}
+	if e.Escape != nil {
+		return nil, b.errorf(start(e.Escape), "", "GLOB takes no ESCAPE")
+	}
+	return b.applyFunc(function.Glob, opAfter(e.Left), args)
+}
+
+// whereCondition binds WHERE. A condition with COLUMNS(…) must hold for each of the columns.
+func (s *selectBinder) whereCondition(sc *scope) (plan.Expr, error) {
+	if s.stmt.WhereColumns == nil {
+		return s.cond(s.stmt.Where, sc)
+	}
+	items, err := s.eachColumn(&ast.Item{X: s.stmt.Where, Columns: s.stmt.WhereColumns}, sc)
+	conds := make([]plan.Expr, len(items))
+	for i := 0; i < len(items) && err == nil; i++ {
+		conds[i], err = s.asCondition(items[i].expr, s.stmt.Where)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return plan.And(conds...), nil
 }
 
 // keepsNull reports whether f respects NULLs unless its call says otherwise.
@@ -166,6 +214,9 @@ func (b *binder) canonicalName(e ast.Expr) string {
 			distinct = "DISTINCT "
 		}
 		name := strings.ToLower(e.Name)
+		if b.kind(e.Lo+1) == open { // it may be a synonym
+			name = strings.ToLower(b.value(e.Lo))
+		}
 		if name == "coalesce" {
 			name = e.Name
 		}

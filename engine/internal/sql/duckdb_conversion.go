@@ -2,6 +2,7 @@ package sql
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -49,7 +50,7 @@ func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 
 // sizedCast binds CAST or TRY_CAST under the rule sizedCasts.
 func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
-	c, _, _ := b.parseCastType(e.Type)
+	c, next, _ := b.parseCastType(e.Type)
 	from := x
 	switch whole := c.t == intType && !c.decimal; {
 	case plan.IsAlwaysNull(x):
@@ -62,6 +63,12 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = b.readText(x, column.Int)
 	case whole && x.Type() == column.Float && !try:
 		x = asInt(x)
+	case whole && isDouble(x):
+		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
+	case c.t == blobType && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
+		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
+	case c.t == wideType && x.Type() == column.Int && b.is(e.Type, "ubigint", "uhugeint", "uint64", "uint128") && plan.TypeOf(x) == intType:
+		x = within(x, column.IntValue(0), column.IntValue(math.MaxInt64), try)
 	case c.t.Of == column.Time && isText(x):
 		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
 	case c.t.Of == column.Interval && b.isQuoted(x):
@@ -81,6 +88,9 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	}
 	if try {
 		y = plan.Try(y, from)
+	} else if (c.t.IsNested() || c.decimal && c.t.Of != column.Decimal) && isText(from) { // these have no strict variants
+		failed := plan.And(&plan.IsNull{X: plan.Try(y, from)}, &plan.IsNull{X: from, Negate: true})
+		y = unless(failed, "a text is not a value of the type "+b.tokens.between(e.Type, next), y)
 	}
 	if limited {
 		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
@@ -93,6 +103,31 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
 	}
 	return y, nil
+}
+
+// unless returns x, which fails with a message where the condition is true.
+func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
+	return onlyIf(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
+}
+
+// nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among them,
+// under the rule of that name. Errors refer to token at.
+func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
+	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
+	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
+		if b.isQuoted(xs[i]) {
+			xs[i], err = plan.ConvertNested(xs[i], plan.TypeOf(xs[nested]))
+		}
+	}
+	return b.at(at, err)
+}
+
+// seriesBound returns a bound of a series. Under the rule canonicalText, a date is its midnight.
+func (b *binder) seriesBound(x plan.Expr) plan.Expr {
+	if b.dialect.Rules().canonicalText && plan.KindOf(x).Of.IsTime() {
+		x, _ = plan.Apply(function.BuiltIn("TIMESTAMP"), x)
+	}
+	return x
 }
 
 // within returns x, which fails outside the limits, or with try is NULL there.
@@ -109,25 +144,26 @@ func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
 	return onlyIf(plan.And(above, below), x)
 }
 
-// canonicalTime returns a date or a timestamp in ISO form, and any other x as it is.
+// canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end of
+// its fraction. It returns any other x as it is.
 func canonicalTime(x plan.Expr) plan.Expr {
 	t := plan.TypeOf(x)
-	if !t.Shown().IsTime() || t.Unclear() || t.Local {
+	f := function.BuiltIn(timeCasts[t.Shown()])
+	if f == nil || t.Storage != column.String || t.Unclear() || t.Local {
 		return x
 	}
-	name := "TIMESTAMP"
-	if t.Shown() == column.Date {
-		name = "DATE"
-	}
-	y, err := plan.Apply(function.BuiltIn(name), x)
+	y, err := plan.Apply(f, x)
 	if err != nil {
 		return x
 	}
-	if name == "TIMESTAMP" {
+	if t.Shown() != column.Date {
 		y = plan.TypedCall(function.ToText, stringType, y)
 	}
-	return plan.WithKind(y, collate.Kind{Of: t.Shown(), Sub: t.Sub})
+	return plan.WithKind(y, collate.Kind{Of: t.Shown(), Sub: t.Sub, Days: t.Days})
 }
+
+// timeCasts has the function that writes each kind of times.
+var timeCasts = map[column.TextKind]string{column.Date: "DATE", column.Timestamp: "TIMESTAMP", column.Time: "TIME", column.Interval: "CAST AS INTERVAL"}
 
 // withCanonicalTimes returns the rows of n with canonicalTime of each column.
 func withCanonicalTimes(n plan.Node) plan.Node {
@@ -152,16 +188,26 @@ func canonicalText(x plan.Expr) plan.Expr {
 	case t.Sub == collate.WithZone:
 		y, _ := plan.NewCall("CONCAT", canonicalTime(x), stringConst("+00"))
 		return y
-	case t.Shown().IsTime():
+	case t.Sub == collate.Blob:
+		return plan.TypedCall(function.EscapeBytes, stringType, x)
+	case t.IsList() || t.IsStruct() || t.IsMap():
+		return plan.TypedCall(function.BareText, stringType, x, plan.TypeArg(t))
+	case timeCasts[t.Shown()] != "":
 		return plan.WithKind(canonicalTime(x), collate.Kind{})
 	}
 	return plan.Convert(x, column.String)
 }
 
 // unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and
-// smaller units have a fraction.
+// milliseconds have a fraction.
 func (b *binder) unitCount(n plan.Expr, unit string) plan.Expr {
-	if !b.dialect.Rules().wholeIntervals || n.Type() != column.Float || strings.Contains(strings.ToUpper(unit), "SECOND") {
+	if !b.dialect.Rules().wholeIntervals || keywordIn(unit, "second", "seconds", "millisecond", "milliseconds") {
+		return n
+	}
+	if s, _ := b.quoted(n); plainNumber().MatchString(s) {
+		n = plan.Convert(n, column.Float)
+	}
+	if n.Type() != column.Float {
 		return n
 	}
 	whole, _ := plan.Apply(function.BuiltIn("TRUNCATE"), n)

@@ -1,10 +1,10 @@
 package sql
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -21,22 +21,86 @@ type formula struct {
 
 // formulas returns the formulas of the rule of that name. The first that fits a call is used.
 func formulas() []formula {
-	return []formula{
+	all := []formula{
 		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
 		{"WEEKDAY(d)", "ISODOW(d) % 7", nil},
 		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
+		{"NANOSECOND(t)", "SECOND(t) * 1000000000 + MICROSECOND(t) * 1000", nil},
+		{"UNIX_TIMESTAMP(t)", "EPOCH(t) + MICROSECOND(t) / 1e6", ofInterval},
 		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
 		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
+		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
+		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
+		{"TO_QUARTERS(n)", "TO_MONTHS(3 * n)", nil},
+		{"TO_DECADES(n)", "TO_YEARS(10 * n)", nil},
+		{"TO_CENTURIES(n)", "TO_YEARS(100 * n)", nil},
+		{"TO_MILLENNIA(n)", "TO_YEARS(1000 * n)", nil},
+		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
+		{"MAKE_TIMESTAMP_MS(n)", "EPOCH_MS(n)", nil},
+		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
+		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRY_STRPTIME(s, f) IS NULL, s || ' does not have the format ' || f), NULL, STRPTIME(s, f)::TIMESTAMP)", nil},
+
+		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
+		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
+		{"CHR(n)", "IF(n IS NULL, NULL, CHR(n))", nil},
+		{"REGEXP_EXTRACT(s, p)", "COALESCE(REGEXP_EXTRACT(s, p), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_EXTRACT(s, p, n)", "COALESCE(REGEXP_EXTRACT(s, p, n), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_EXTRACT(s, p, n, flags)", "COALESCE(REGEXP_EXTRACT(s, p, n, flags), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(REGEXP_SPLIT_TO_ARRAY(s, p))", nil},
+		{"STRING_SPLIT(s, separator)", "IF(separator IS NULL AND s IS NOT NULL, [s], STRING_SPLIT(s, separator))", mayEndWithNull},
+		{"ARRAY_TO_STRING(l, separator)", "ARRAY_TO_STRING(l, COALESCE(separator, ','))", mayEndWithNull},
+		{"OVERLAY(s, t, i)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + LENGTH(t), 1))", nil},
+		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + n, 1))", nil},
+		{"ENCODE(s)", "s::BLOB", nil},
+		{"DECODE(b)", "b::STRING", nil},
+		{"FROM_BASE64(s)", "FROM_BASE64(s)::BLOB", nil},
+		{"UNHEX(s)", "UNHEX(s)::BLOB", nil},
+
+		{"GREATEST(x)", "x", nil},
+		{"LEAST(x)", "x", nil},
+		{"ADD(a, b)", "a + b", nil},
+		{"SUBTRACT(a, b)", "a - b", nil},
+		{"MULTIPLY(a, b)", "a * b", nil},
+		{"FDIV(a, b)", "FLOOR(a / b)", nil},
+		{"FMOD(a, b)", "a - b * FLOOR(a / b)", nil},
+		{"EVEN(x)", "SIGN(x) * CEIL(ABS(x) / 2) * 2e0", nil},
+		{"SEM(x)", "STDDEV_POP(x) / SQRT(COUNT(x))", nil},
+		{"ARG_MIN_NULL(x, y)", "ARG_MIN(x, y RESPECT NULLS)", nil},
+		{"ARG_MAX_NULL(x, y)", "ARG_MAX(x, y RESPECT NULLS)", nil},
 
 		{"LENGTH(l)", "LEN(l)", ofList},
 		{"CONTAINS(l, x)", "LIST_CONTAINS(l, x)", ofList},
-		{"CONCAT(a)", "a", ofLists},
-		{"CONCAT(a, b)", "LIST_CONCAT(a, b)", ofLists},
-		{"CONCAT(a, b, c)", "LIST_CONCAT(a, b, c)", ofLists},
+		{"CONTAINS(m, x)", "MAP_CONTAINS(m, x)", ofMap},
 		{"REPEAT(l, n)", "IF(l IS NULL, NULL, FLATTEN(LIST_TRANSFORM(RANGE(n), lambda i: l)))", ofList},
-		{"STRING_SPLIT(s, separator)", "IF(separator IS NULL AND s IS NOT NULL, [s], STRING_SPLIT(s, separator))", mayEndWithNull},
+		{"LIST_DISTANCE(a, b)", "IF(`STRICT REFUSAL`(LIST_COUNT(a) < LEN(a) OR LIST_COUNT(b) < LEN(b), 'a vector has a NULL element'), NULL, LIST_DISTANCE(a, b))", ofLists},
+		{"LIST_NEGATIVE_INNER_PRODUCT(a, b)", "-LIST_DOT_PRODUCT(a, b)", nil},
+		{"ARRAY_POP_BACK(l)", "l[1 : LEN(l) - 1]", nil},
+		{"ARRAY_POP_FRONT(l)", "l[2 : LEN(l)]", nil},
+		{"ARRAY_PUSH_FRONT(l, x)", "LIST_PREPEND(x, l)", nil},
+		{"LIST_SEM(l)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", nil},
+		{"MAP_EXTRACT_VALUE(m, k)", "MAP_EXTRACT(m, k)[1]", nil},
+		{"MAP_CONTAINS_VALUE(m, x)", "LIST_CONTAINS(MAP_VALUES(m), x)", nil},
+		{"MAP_CONTAINS_ENTRY(m, k, x)", "LIST_CONTAINS(MAP_EXTRACT(m, k), x)", nil},
+		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
+	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "ENTROPY", "KURTOSIS", "MAD", "SKEWNESS"} {
+		all = append(all, formula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
+	}
+	for _, call := range function.DuckDBCalls() {
+		name, params, _ := strings.Cut(call, "(")
+		all = append(all, formula{call, "`DUCKDB " + name + "`(" + params, nil})
+	}
+	return all
+}
+
+// functionSynonyms has the further names that functions have under the rule formulas.
+var functionSynonyms = map[string]string{
+	"ARBITRARY": "FIRST", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
+	"PREFIX": "STARTS_WITH", "SUFFIX": "ENDS_WITH", "EDITDIST3": "LEVENSHTEIN", "MISMATCHES": "HAMMING", "UUIDV4": "UUID",
+	"BASE64": "TO_BASE64", "TO_HEX": "HEX", "FROM_HEX": "UNHEX", "DATETRUNC": "DATE_TRUNC", "GET_CURRENT_TIMESTAMP": "NOW", "TRANSACTION_TIMESTAMP": "NOW",
+	"LIST_PACK": "LIST_VALUE", "AGGREGATE": "LIST_AGGREGATE", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON",
 }
 
 func calledAs(name string) func(*ast.Call, []plan.Expr) bool {
@@ -45,10 +109,16 @@ func calledAs(name string) func(*ast.Call, []plan.Expr) bool {
 
 func ofNumber(_ *ast.Call, args []plan.Expr) bool { return args[0].Type() != column.String }
 
-func ofList(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[0]).IsList() }
+func isList(x plan.Expr) bool { return plan.KindOf(x).IsList() }
 
-func ofLists(_ *ast.Call, args []plan.Expr) bool {
-	return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.KindOf(x).IsList() })
+func ofList(_ *ast.Call, args []plan.Expr) bool { return isList(args[0]) }
+
+func ofLists(_ *ast.Call, args []plan.Expr) bool { return isList(args[0]) && isList(args[1]) }
+
+func ofMap(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[0]).IsMap() }
+
+func ofInterval(e *ast.Call, args []plan.Expr) bool {
+	return e.Name == "EPOCH" && plan.KindOf(plan.AsInterval(args[0])).Of == column.Interval
 }
 
 func inWeeks(_ *ast.Call, args []plan.Expr) bool {

@@ -17,6 +17,8 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	c := &ast.Call{Name: p.upper(), Args: first}
 	if p.dialect.Rules().serverFunctions {
 		c.Name = postgresName(c.Name)
+	} else if p.dialect.Rules().formulas && !isOwn(c.Name) {
+		c.Name = cmp.Or(functionSynonyms[c.Name], c.Name)
 	}
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
@@ -48,8 +50,9 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if aggregate && c.Order == nil && p.kind(p.i+2) == open && p.acceptWords("within", "group") {
 		p.withinGroup(c, lo)
 	}
-	if p.kind(p.i+1) == open && p.is(p.i+2, "where") && p.acceptWords("filter") {
-		p.i += 2
+	if p.kind(p.i+1) == open && (p.is(p.i+2, "where") || p.dialect.Rules().shorthands) && p.acceptWords("filter") {
+		p.i++
+		p.accept("where")
 		p.expr(&c.Filter)
 		p.expectKind(closed)
 	}
@@ -110,6 +113,7 @@ func (p *queryParser) arguments(c *ast.Call) {
 		p.argument(c)
 		switch {
 		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
+		case c.Name == "OVERLAY" && p.dialect.Rules().textKeywords && p.accept("placing", "from", "for"):
 		case c.Name == "TRIM" && p.acceptWords("from"):
 			c.Side = cmp.Or(c.Side, "BOTH")
 		case !part || !p.acceptWords("for"):

@@ -83,7 +83,7 @@ func (p *queryParser) infix() bool {
 		}
 		if p.peekWord("not") {
 			p.operator("not", 1)
-			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") {
+			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") && !p.isGlob(p.i) {
 				p.unexpected("")
 			}
 		}
@@ -92,7 +92,7 @@ func (p *queryParser) infix() bool {
 			p.peekWord("escape") && (next == stringLit || next == doubleQuoted || next == param):
 			p.operator(p.raw(p.i), 1)
 			return true
-		case p.peekWord("ilike"):
+		case p.peekWord("ilike"), p.isGlob(p.i):
 			p.operator("like", 1)
 			return true
 		case p.peekWord("in"):

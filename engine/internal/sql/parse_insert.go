@@ -46,6 +46,9 @@ func (p *queryParser) byName() bool {
 func (p *queryParser) rows() (rows []ast.InsertedRow) {
 	for more := true; more; more = p.acceptKind(comma) {
 		if p.i >= p.end || p.kind(p.i) != open {
+			if rows != nil && p.dialect.Rules().shorthands {
+				break
+			}
 			p.check(p.expected("( before the values of a row", insertUsage))
 		}
 		r, end := ast.InsertedRow{At: p.i}, p.mate(p.i)

@@ -145,6 +145,9 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 	}
 	x.Op = cmp.Or(p.existenceSign(first), x.Op)
 	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
+	if p.isGlob(last) {
+		x.Op = "GLOB"
+	}
 	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")
 	if e.Escape != nil {
 		x.Escape = p.convert(e.Escape)

@@ -145,7 +145,7 @@ func (p *queryParser) selectBody() *ast.Select {
 	}
 	p.usingSample()
 	if p.acceptWords("where") {
-		p.expr(&s.Where)
+		p.where(s)
 	}
 	p.usingSample()
 	if p.acceptWords("group", "by") {
@@ -212,8 +212,12 @@ func (p *queryParser) items() (all []*ast.Item) {
 		all = append(all, it)
 		if !p.startsStar(p.i) {
 			p.columns = nil
+			it.Alias = p.prefixAlias()
 			p.expr(&it.X)
-			it.Alias, it.Columns = p.alias(), p.columns
+			if it.Alias == nil {
+				it.Alias = p.alias()
+			}
+			it.Columns = p.columns
 			return
 		}
 		star := p.star()

@@ -232,6 +232,8 @@ func (p *parser) set() (Statement, error) {
 	}
 	if p.accept("transaction") {
 		return p.transactionModes(SetTransaction)
+	} else if p.acceptNullOrder() {
+		return p.nullOrder()
 	}
 	s, err := p.setting()
 	if err != nil {
@@ -293,6 +295,8 @@ func (p *parser) reset() (Statement, error) {
 		return p.setVariable(true)
 	} else if p.accept("all") {
 		return p.finish(&Set{Kind: "RESET"}, usage)
+	} else if p.acceptNullOrder() {
+		return p.finish(setDialect(DuckDB), usage)
 	}
 	s, err := p.setting()
 	if err != nil {

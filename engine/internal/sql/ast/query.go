@@ -47,18 +47,19 @@ type SetOperand struct {
 // Select is a SELECT up to its ORDER BY.
 type Select struct {
 	Span
-	Distinct bool
-	On       []Expr // DISTINCT ON
-	Top      Expr
-	Items    []*Item
-	From     Node // *Source, *Join, *Values, or nil
-	Sample   *Sample
-	Where    Expr
-	Group    []Expr // ROLLUP, CUBE and GROUPING SETS are a *Call
-	GroupAll bool   // GROUP BY ALL
-	Having   Expr
-	Windows  []*Window
-	Qualify  Expr
+	Distinct     bool
+	On           []Expr // DISTINCT ON
+	Top          Expr
+	Items        []*Item
+	From         Node // *Source, *Join, *Values, or nil
+	Sample       *Sample
+	Where        Expr
+	WhereColumns *Call  // the first COLUMNS in Where, if the dialect allows it there
+	Group        []Expr // ROLLUP, CUBE and GROUPING SETS are a *Call
+	GroupAll     bool   // GROUP BY ALL
+	Having       Expr
+	Windows      []*Window
+	Qualify      Expr
 }
 
 // Item is an expression or a *Star, and its name.
