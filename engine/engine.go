@@ -116,6 +116,7 @@ func init() {
 	}
 	statement.Inside.Error = asError
 	collate.IsBlobColumn = func(rows any, col int) bool { return rows.(*Rows).inside().Kinds.At(col).Sub == collate.Blob }
+	collate.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}

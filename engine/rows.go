@@ -246,7 +246,7 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 			r.row = b.Len() - 1
 		}
 		left -= int64(b.Len())
-		return b, nil
+		return r.inside().InFormat(cmp.Or(strings.ToLower(o.Format), "csv"), b), nil
 	}
 	err = task.Read(func() error {
 		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Sheet: o.Sheet,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // session is what the shell needs from an engine. One goroutine calls its methods, but completion
@@ -107,13 +108,16 @@ func (s dbSession) Query(ctx context.Context, text string, args ...any) (result,
 	return shownRows{rows}, nil
 }
 
-// shownRows has the text of each BLOB in place of its bytes, as CSV has.
+// shownRows has the text of each BLOB in place of its bytes, and that of each DECIMAL, as CSV has.
 type shownRows struct{ *engine.Rows }
 
 func (r shownRows) Value(i int) engine.Value {
 	v := r.Rows.Value(i)
 	if v.Type == engine.String && collate.IsBlobColumn(r.Rows, i) {
 		v.Str = collate.BlobText(v.Str)
+	}
+	if scale := collate.ShownScale(r.Rows, i); scale >= 0 && v.Valid {
+		v.Str = decimal.WithScale(v.String(), scale)
 	}
 	return v
 }

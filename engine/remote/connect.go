@@ -305,6 +305,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
 	r.Typing = c.session.Settings().Typing
+	r.ShowsScales = c.session.Settings().Dialect.Rules().ShowsScales
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

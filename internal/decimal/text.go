@@ -140,6 +140,16 @@ func (n Number) AppendFixed(dst []byte, scale int) []byte {
 	return n.appendPlain(dst, scale)
 }
 
+// WithScale returns the text of a number with exactly scale digits after the point. It returns any
+// other text as it is.
+func WithScale(text string, scale int) string {
+	n, _, ok := Parse(text)
+	if !ok {
+		return text
+	}
+	return string(n.AppendFixed(nil, scale))
+}
+
 // appendPlain appends all digits of the coefficient, with at least scale digits after the point.
 func (n Number) appendPlain(dst []byte, scale int) []byte {
 	if n.negative {

@@ -25,6 +25,8 @@ var (
 		}
 		return 0, errAbsent
 	}))
+	// RegexpStructsWithNulls is RegexpStructs with NULL for a group that takes no part in a match.
+	RegexpStructsWithNulls = withKind("ALL REGEXP GROUPS OR NULL", regexpGroups(true, true))
 	// Refuse fails with its second argument if the first is true, and else returns false.
 	Refuse = strict("REFUSAL", try2(func(refused bool, message string) (bool, error) {
 		if refused {
@@ -34,7 +36,10 @@ var (
 	}))
 )
 
-func init() { TryRoundedInt.Partial = true }
+func init() {
+	TryRoundedInt.Partial = true
+	hide(RegexpStructsWithNulls)
+}
 
 func relativeTail(s string, from int64) string {
 	if from < 0 {

@@ -24,7 +24,7 @@ var (
 	// SplitElement is an element of STRING_SPLIT, at an index of a jsontext.Step.
 	SplitElement = withKind("ELEMENT OF SPLIT", try3(splitElement))
 	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
-	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false)), withKind("ALL REGEXP GROUPS", regexpGroups(true))
+	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false, false)), withKind("ALL REGEXP GROUPS", regexpGroups(true, false))
 )
 
 // Collect is LIST(x) for a group. Its arguments are a BOOL, which is NULL in the rows to leave out,

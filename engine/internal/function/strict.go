@@ -57,6 +57,9 @@ var (
 	notATime       = &strictError{"22007", "is not a date, time or interval"}
 )
 
+// StrictFails reports whether the strict variant of f differs only by its errors.
+func (f *Func) StrictFails() bool { return f.strictError != nil }
+
 // addFailing gives f the strict variant that fails with e.
 func addFailing(f *Func, e *strictError) {
 	var os []Overload

@@ -110,7 +110,8 @@ var noMatch [64]int
 
 // regexpGroups returns an overload that makes a struct of the groups of the first match, or a list
 // of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
-func regexpGroups(all bool) Overload {
+// With nulls, a group that takes no part in a match is NULL, and not empty.
+func regexpGroups(all, nulls bool) Overload {
 	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all], func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
 		names, b := args[3:], out.Tail()
 		if len(names) > e.Groups() {
@@ -125,6 +126,10 @@ func regexpGroups(all bool) Overload {
 			b = append(b, '{')
 			for k := 0; k < len(names) && len(b) <= maxString; k++ {
 				b = append(jsontext.AppendBytes(b, names[k].Text(i)), ':')
+				if nulls && at[2*k+2] < 0 {
+					b = append(b, "null,"...)
+					continue
+				}
 				b = append(jsontext.AppendBytes(b, s[max(at[2*k+2], 0):max(at[2*k+3], 0)]), ',')
 			}
 			b = append(b[:len(b)-1], "},"...)

@@ -144,6 +144,7 @@ type binder struct {
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound
+	trying      bool                         // within TRY(…)
 	varies      *bool                        // see Bound
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string

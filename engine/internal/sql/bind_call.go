@@ -210,7 +210,7 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	}
 	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
 	if b.dialect.Rules().sizedCasts {
-		return b.sizedCast(x, e, try)
+		return b.sizedCast(x, e, try || b.trying)
 	}
 	if b.dialect.Rules().strictCasts && !try {
 		return b.strictCast(x, e)

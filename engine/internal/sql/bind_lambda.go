@@ -71,6 +71,9 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 	groups, t := function.RegexpStruct, collate.StructOf(members...)
 	if f.Name == "REGEXP_EXTRACT_ALL" {
 		groups, t = function.RegexpStructs, collate.ListOf(t)
+		if b.dialect.Rules().absentGroupsAreNull {
+			groups = function.RegexpStructsWithNulls
+		}
 	}
 	x, err := plan.NewCallOf(groups, args...)
 	if err != nil {

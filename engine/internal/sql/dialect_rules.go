@@ -60,6 +60,8 @@ type Rules struct {
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
 	escapedBytes       bool // each \xFF in the text of a BLOB is one byte
+	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
+	ShowsScales bool
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -79,6 +81,7 @@ type Rules struct {
 	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
 	anyOrderedAggregate bool // SUM(x ORDER BY y) is SUM(x), and no error
 	sqlTypeNames        bool // TYPEOF returns VARCHAR or DATE, and not STRING
+	absentGroupsAreNull bool // in the structs of REGEXP_EXTRACT_ALL, and not empty
 	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
 	SummaryCountsRows bool
 
@@ -216,6 +219,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		wholeIntervals:  true,
 		nestedLiterals:  true,
 		escapedBytes:    true,
+		ShowsScales:     true,
 
 		strictFunctions:     true,
 		formulas:            true,
@@ -227,6 +231,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		seriesIsList:        true,
 		anyOrderedAggregate: true,
 		sqlTypeNames:        true,
+		absentGroupsAreNull: true,
 		SummaryCountsRows:   true,
 
 		canonicalNames: true,

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // This file has the rules for calls and operators that the dialect DuckDB has brought.
@@ -25,6 +26,9 @@ func (t callTable) addVariants(rules *Rules) {
 		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
 	}
 	if rules.formulas {
+		t.fallback((*binder).try, "TRY")
+		t.fallback((*binder).inStruct, "STRUCT_CONTAINS", "STRUCT_HAS", "STRUCT_POSITION", "STRUCT_INDEXOF")
+		t.fallback((*binder).structValues, "STRUCT_VALUES")
 		t.early(ofBuiltIn((*binder).reduceSome), withAliases("LIST_REDUCE")...)
 		for _, f := range formulas() {
 			name, _, _ := strings.Cut(f.call, "(")
@@ -105,6 +109,75 @@ func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	call := *e
 	call.Args = []ast.Expr{&bound{Span: e.Args[0].Place(), x: list}, e.Args[1]}
 	return b.listReduce(f, &call, sc)
+}
+
+// try binds TRY(x), in which casts, formats and divisions give NULL where they would fail.
+func (b *binder) try(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, 1, 1, e.Args, "TRY(x)"); err != nil {
+		return nil, err
+	}
+	defer func(around bool) { b.trying = around }(b.trying)
+	b.trying = true
+	return b.expr(e.Args[0], sc)
+}
+
+// structMembers binds the first of the n arguments of e, which is a struct, and returns its members.
+func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s plan.Expr, members []plan.Expr, err error) {
+	if err := b.wantArgs(e.Lo, n, n, e.Args, e.Name+usage); err != nil {
+		return nil, nil, err
+	}
+	if s, err = b.expr(e.Args[0], sc); err != nil {
+		return nil, nil, err
+	}
+	if !plan.KindOf(s).IsStruct() {
+		return nil, nil, b.errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
+	}
+	*b.allMembers = true
+	for _, m := range plan.KindOf(s).Members() {
+		members = append(members, newPath(s, jsontext.Step{Key: m.Name}, m.Type))
+	}
+	return s, members, nil
+}
+
+// structValues binds STRUCT_VALUES(s), the row of its members.
+func (b *binder) structValues(e *ast.Call, sc *scope) (plan.Expr, error) {
+	s, members, err := b.structMembers(e, 1, "(struct)", sc)
+	if err != nil {
+		return nil, err
+	}
+	names := make([]string, len(members))
+	for i := range names {
+		names[i] = collate.RowMember(i)
+	}
+	row, err := plan.StructLiteral(names, members)
+	if err != nil {
+		return nil, b.at(e.Lo, err)
+	}
+	return onlyIf(&plan.IsNull{X: s, Negate: true}, row), nil
+}
+
+// inStruct binds STRUCT_POSITION(s, x) and STRUCT_CONTAINS(s, x). Members of other types differ from x.
+func (b *binder) inStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
+	s, members, err := b.structMembers(e, 2, "(struct, x)", sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err := b.expr(e.Args[1], sc)
+	if err != nil {
+		return nil, err
+	}
+	none := &plan.Const{Value: column.Null(column.Int)}
+	position := &plan.Case{T: column.Int, Whens: []plan.When{{Cond: &plan.IsNull{X: s}, Then: none}}, Else: none}
+	for i, member := range members {
+		if same, err := b.compare("<=>", member, x, e.Lo); err == nil {
+			position.Whens = append(position.Whens, plan.When{Cond: same, Then: intConst(int64(i + 1))})
+		}
+	}
+	if e.Name == "STRUCT_POSITION" || e.Name == "STRUCT_INDEXOF" {
+		return position, nil
+	}
+	known := plan.And(&plan.IsNull{X: s, Negate: true}, &plan.IsNull{X: x, Negate: true})
+	return onlyIf(known, &plan.IsNull{X: position, Negate: true}), nil
 }
 
 // glob binds s GLOB pattern.

@@ -71,6 +71,8 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = within(x, column.IntValue(0), column.IntValue(math.MaxInt64), try)
 	case c.t.Of == column.Time && isText(x):
 		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
+	case c.t.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
+		x = stringConst("1970-01-01")
 	case c.t.Of == column.Interval && b.isQuoted(x):
 		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
 	case c.t.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
@@ -89,8 +91,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	if try {
 		y = plan.Try(y, from)
 	} else if (c.t.IsNested() || c.decimal && c.t.Of != column.Decimal) && isText(from) { // these have no strict variants
-		failed := plan.And(&plan.IsNull{X: plan.Try(y, from)}, &plan.IsNull{X: from, Negate: true})
-		y = unless(failed, "a text is not a value of the type "+b.tokens.between(e.Type, next), y)
+		y = orFailure(y, from, b.tokens.between(e.Type, next))
 	}
 	if limited {
 		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
@@ -105,6 +106,12 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	return y, nil
 }
 
+// orFailure returns y, the cast of a text to the type with a name. It fails where the cast is NULL.
+func orFailure(y, text plan.Expr, name string) plan.Expr {
+	failed := plan.And(&plan.IsNull{X: plan.Try(y, text)}, &plan.IsNull{X: text, Negate: true})
+	return unless(failed, "a text is not a value of the type "+name, y)
+}
+
 // unless returns x, which fails with a message where the condition is true.
 func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
 	return onlyIf(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
@@ -116,7 +123,10 @@ func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
 	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
 		if b.isQuoted(xs[i]) {
-			xs[i], err = plan.ConvertNested(xs[i], plan.TypeOf(xs[nested]))
+			text, t := xs[i], plan.TypeOf(xs[nested])
+			if xs[i], err = plan.ConvertNested(text, t); err == nil {
+				xs[i] = orFailure(xs[i], text, t.String())
+			}
 		}
 	}
 	return b.at(at, err)

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -21,12 +22,16 @@ type formula struct {
 
 // formulas returns the formulas of the rule of that name. The first that fits a call is used.
 func formulas() []formula {
+	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	all := []formula{
+		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
+		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
+		{"TIME_BUCKET(width, t, shift)", "TIME_BUCKET((width), t - shift) + shift", endsWithInterval},
 		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
 		{"WEEKDAY(d)", "ISODOW(d) % 7", nil},
 		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
 		{"NANOSECOND(t)", "SECOND(t) * 1000000000 + MICROSECOND(t) * 1000", nil},
-		{"UNIX_TIMESTAMP(t)", "EPOCH(t) + MICROSECOND(t) / 1e6", ofInterval},
+		{"UNIX_TIMESTAMP(t)", "EPOCH(t - TO_MICROSECONDS(MICROSECOND(t))) + MICROSECOND(t) / 1e6", ofInterval},
 		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
 		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
 		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
@@ -39,6 +44,9 @@ func formulas() []formula {
 		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
 		{"MAKE_TIMESTAMP_MS(n)", "EPOCH_MS(n)", nil},
 		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRUE, 'a format with a week needs a weekday, and no day'), NULL, s::TIMESTAMP)", inUnclearWeeks},
+		{"STRPTIME(s, f)", firstFormat, func(e *ast.Call, args []plan.Expr) bool { return e.Name == "TRY_STRPTIME" && isList(args[1]) }},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(" + firstFormat + " IS NULL, s || ' has none of the formats'), NULL, " + firstFormat + ")", endsWithList},
 		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
 		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRY_STRPTIME(s, f) IS NULL, s || ' does not have the format ' || f), NULL, STRPTIME(s, f)::TIMESTAMP)", nil},
 
@@ -52,7 +60,7 @@ func formulas() []formula {
 		{"STRING_SPLIT(s, separator)", "IF(separator IS NULL AND s IS NOT NULL, [s], STRING_SPLIT(s, separator))", mayEndWithNull},
 		{"ARRAY_TO_STRING(l, separator)", "ARRAY_TO_STRING(l, COALESCE(separator, ','))", mayEndWithNull},
 		{"OVERLAY(s, t, i)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + LENGTH(t), 1))", nil},
-		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + n, 1))", nil},
+		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + IF(n < 0, LENGTH(t), n), 1))", nil},
 		{"ENCODE(s)", "s::BLOB", nil},
 		{"DECODE(b)", "b::STRING", nil},
 		{"FROM_BASE64(s)", "FROM_BASE64(s)::BLOB", nil},
@@ -83,6 +91,8 @@ func formulas() []formula {
 		{"MAP_EXTRACT_VALUE(m, k)", "MAP_EXTRACT(m, k)[1]", nil},
 		{"MAP_CONTAINS_VALUE(m, x)", "LIST_CONTAINS(MAP_VALUES(m), x)", nil},
 		{"MAP_CONTAINS_ENTRY(m, k, x)", "LIST_CONTAINS(MAP_EXTRACT(m, k), x)", nil},
+		{"LIST_HAS_ANY(a, b)", "LIST_HAS_ANY(a::INT[], b::INT[])", ofBoolsAndInts},
+		{"LIST_HAS_ALL(a, b)", "LIST_HAS_ALL(a::INT[], b::INT[])", ofBoolsAndInts},
 		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
 	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "ENTROPY", "KURTOSIS", "MAD", "SKEWNESS"} {
@@ -121,6 +131,30 @@ func ofInterval(e *ast.Call, args []plan.Expr) bool {
 	return e.Name == "EPOCH" && plan.KindOf(plan.AsInterval(args[0])).Of == column.Interval
 }
 
+func endsWithList(_ *ast.Call, args []plan.Expr) bool { return isList(args[len(args)-1]) }
+
+func endsWithInterval(_ *ast.Call, args []plan.Expr) bool {
+	return plan.KindOf(args[len(args)-1]).Of == column.Interval
+}
+
+// ofTimeOfDay tells the calls whose arguments after the first are times of day.
+func ofTimeOfDay(_ *ast.Call, args []plan.Expr) bool {
+	return !slices.ContainsFunc(args[1:], func(x plan.Expr) bool { return plan.KindOf(x).Of != column.Time })
+}
+
+func ofBoolsAndInts(e *ast.Call, args []plan.Expr) bool {
+	return ofLists(e, args) && plan.TypeOf(args[0]).Elem().Storage+plan.TypeOf(args[1]).Elem().Storage == column.Bool+column.Int
+}
+
+// inUnclearWeeks tells the formats of STRPTIME in which it would ignore the week or the day.
+func inUnclearWeeks(_ *ast.Call, args []plan.Expr) bool {
+	format, ok := args[1].(*plan.Const)
+	has := func(codes ...string) bool {
+		return slices.ContainsFunc(codes, func(code string) bool { return strings.Contains(format.Value.Str, code) })
+	}
+	return ok && has("%U", "%W", "%V") && (!has("%w", "%u", "%a", "%A") || has("%d", "%j"))
+}
+
 func inWeeks(_ *ast.Call, args []plan.Expr) bool {
 	unit, ok := args[0].(*plan.Const)
 	return ok && keywordIn(unit.Value.Str, "week", "weeks", "w")
@@ -134,6 +168,9 @@ func mayEndWithNull(_ *ast.Call, args []plan.Expr) bool {
 // byFormula binds e, a call of the function with a name, by its formula. It returns nil if there is
 // none for these arguments.
 func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
+	if b.trying && e.Name == "STRPTIME" {
+		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
+	}
 	for _, f := range b.dialect.calls()[name].formulas {
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) && !isOwn(name) {
 			return b.builtInMacro("CREATE MACRO m"+f.call[len(name):]+" AS "+f.body, e, args, sc)

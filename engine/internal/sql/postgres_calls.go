@@ -42,7 +42,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 			return y, err
 		}
 	}
-	if f.StrictInCasts {
+	if f.StrictInCasts || b.trying && f.StrictFails() {
 		return x, nil
 	}
 	return strictly(f, x), nil

@@ -30,6 +30,8 @@ type Result struct {
 	Loaded   *sor.Report   // of a LOAD
 	Warnings []string      // about dropped rows and lost values; complete after the last row
 
+	ShowsScales bool // see ShownScale
+
 	LastInsertID int64 // the identity column of the last row that the statement inserted, or 0
 
 	Batches  Batches           // the rows; nil if there are no more
