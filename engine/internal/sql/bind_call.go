@@ -90,7 +90,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 		if f.Class == "date" {
 			args[i] = b.now(args[i])
 		} else if f.Class == "string" {
-			args[i] = b.revealed(args[i])
+			args[i] = b.asArgument(b.revealed(args[i]))
 		}
 	}
 	x, err := b.applyFunc(f, e.Lo, b.withMode(f, args))

@@ -272,6 +272,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	if name == "LIKE" {
 		args = b.withoutEscape(args)
 	}
+	args[0] = b.asArgument(args[0])
 	switch {
 	case e.Fold && name == "REGEXP":
 		if args[1], err = b.apply(at, "CONCAT", &plan.Const{Value: column.StringValue("(?i)")}, args[1]); err != nil {

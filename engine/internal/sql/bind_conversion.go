@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// This file has the conversions of the dialect Postgres: a literal in quotes takes the type of its
-// place, and a value that does not fit a type is an error.
+// This file has the conversions of the dialects Postgres and DuckDB: a literal in quotes takes the
+// type of its place, and a value that does not fit a type is an error.
 
 // numberConst returns the constant of a number that is written as digits. In the dialect Postgres,
 // one with a point is a DECIMAL. So is a whole number beyond INT, in all dialects.
@@ -230,6 +230,8 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return canonicalText(x), nil
 	case t.Coarse() == stringType && x.Type() != column.String:
 		return asText(x), nil
+	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
+		return plan.ConvertNested(x, t)
 	case t.IsList():
 		return b.arrayLiteral(x, t)
 	}

@@ -195,9 +195,12 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 			return nil, b.errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}
+	if f == function.GroupConcat && b.dialect.Rules().canonicalText {
+		args, _ = canonicalTexts(b, tok, args)
+	}
 	joined := args[0]
 	if f == function.ArrayAgg {
-		return b.collected(e, tok, args[0], inner, sc)
+		return b.collected(e, tok, b.asArgument(args[0]), inner, sc)
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}

@@ -40,6 +40,7 @@ type Rules struct {
 	nullsComeFirst    bool // NULLs sort first in both directions
 	usingKeepsPlace   bool // in *, a column of USING stays where the left side has it
 	flatBitOperators  bool // |, &, << and >> have one precedence, which is also that of ~x
+	checkedShifts     bool // a << n fails unless n is from 0 to 62
 	rowsAreValues     bool // in comparisons of rows, NULL equals NULL and is the largest value
 	likeHasNoEscape   bool // a backslash in the pattern of LIKE is an ordinary character
 	quietFloats       bool // 1 / 0 and LN(0) are NULL despite strictFunctions, and 7.5 // 2 is 3.75
@@ -205,6 +206,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		nullsComeFirst:    nullsFirst,
 		usingKeepsPlace:   true,
 		flatBitOperators:  true,
+		checkedShifts:     true,
 		rowsAreValues:     true,
 		likeHasNoEscape:   true,
 		quietFloats:       true,

@@ -22,6 +22,9 @@ func (t callTable) addVariants(rules *Rules) {
 	if rules.relativeSubstrings {
 		t.result(relativeSubstring, "SUBSTRING")
 	}
+	if rules.checkedShifts {
+		t.arguments(checkedShift, "<<")
+	}
 	if rules.canonicalText {
 		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
 	}
@@ -45,6 +48,13 @@ func relativeSubstring(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Ex
 		return plain, nil
 	}
 	return plan.NewCallOf(function.RelativeSubstring, args...)
+}
+
+func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if args[1].Type() == column.Int {
+		args[1] = within(args[1], column.IntValue(0), column.IntValue(62), false)
+	}
+	return args, nil
 }
 
 func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {

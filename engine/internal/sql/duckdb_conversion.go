@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/match"
 )
 
@@ -67,8 +68,6 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	case c.t == blobType && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
 		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
-	case c.t == wideType && x.Type() == column.Int && b.is(e.Type, "ubigint", "uhugeint", "uint64", "uint128") && plan.TypeOf(x) == intType:
-		x = within(x, column.IntValue(0), column.IntValue(math.MaxInt64), try)
 	case c.t.Of == column.Time && isText(x):
 		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
 	case c.t.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
@@ -96,14 +95,43 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	if limited {
 		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
 	}
-	if c.t.Of == column.Decimal && c.size > 0 {
+	if c.t.Of == column.Decimal && c.size > 0 && c.size <= 15 {
 		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
-		if c.size > 15 { // the nearest FLOAT of the greatest value may be the power itself
-			limit = math.Pow10(c.size - int(c.t.Scale))
-		}
 		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
 	}
+	if test := b.wideRange(c, e.Type, from, try); test != "" {
+		fits, err := b.builtInMacro("CREATE MACRO m(x) AS x "+test, &ast.Call{Span: e.Span, Name: "CAST"}, []plan.Expr{y}, &scope{})
+		if err != nil {
+			return nil, err
+		}
+		if try {
+			return onlyIf(fits, y), nil
+		}
+		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.tokens.between(e.Type, next), y), nil
+	}
 	return y, nil
+}
+
+// wideRange returns the test for the range of the type c at token at, if a FLOAT cannot tell it and
+// x may be outside. Otherwise it returns "".
+func (b *binder) wideRange(c castType, at int, x plan.Expr, try bool) string {
+	nines := func(n int) string { return strings.Repeat("9", n) }
+	switch scale := int(c.t.Scale); {
+	case c.t.IsNested():
+	case c.decimal && c.size > 15 && c.size <= decimal.MaxDigits:
+		if from := plan.TypeOf(x); from.Of == column.Decimal && !from.AnyScale && int(from.Precision)-int(from.Scale) < c.size-scale {
+			return ""
+		}
+		greatest := strings.TrimSuffix(nines(c.size-scale)+"."+nines(scale), ".")
+		return "BETWEEN -" + greatest + " AND " + greatest
+	case b.is(at, "ubigint", "uint64"):
+		return "BETWEEN 0 AND 18446744073709551615"
+	case b.is(at, "uhugeint", "uint128"):
+		return ">= 0"
+	case b.is(at, "hugeint", "int128") && isText(x) && !try: // calculations would round a 39th digit
+		return "BETWEEN -" + nines(decimal.MaxDigits) + " AND " + nines(decimal.MaxDigits)
+	}
+	return ""
 }
 
 // orFailure returns y, the cast of a text to the type with a name. It fails where the cast is NULL.
@@ -130,6 +158,15 @@ func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 		}
 	}
 	return b.at(at, err)
+}
+
+// hasRows reports whether x is a list of structs without names, whose members count by position.
+func hasRows(x plan.Expr) bool {
+	t := plan.TypeOf(x)
+	for t.IsList() {
+		t = t.Elem()
+	}
+	return isList(x) && t.IsStruct() && len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
 }
 
 // seriesBound returns a bound of a series. Under the rule canonicalText, a date is its midnight.
@@ -206,6 +243,15 @@ func canonicalText(x plan.Expr) plan.Expr {
 		return plan.WithKind(canonicalTime(x), collate.Kind{})
 	}
 	return plan.Convert(x, column.String)
+}
+
+// asArgument returns x for a function of texts, which under the rule canonicalText sees no other
+// spellings of times.
+func (b *binder) asArgument(x plan.Expr) plan.Expr {
+	if !b.dialect.Rules().canonicalText {
+		return x
+	}
+	return canonicalTime(x)
 }
 
 // unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -50,6 +51,7 @@ func formulas() []formula {
 		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
 		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRY_STRPTIME(s, f) IS NULL, s || ' does not have the format ' || f), NULL, STRPTIME(s, f)::TIMESTAMP)", nil},
 
+		{"CRC32(x)", "CRC32(COALESCE(x::STRING, 'NULL'))", calledAs("HASH")},
 		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
 		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
 		{"CHR(n)", "IF(n IS NULL, NULL, CHR(n))", nil},
@@ -142,8 +144,11 @@ func ofTimeOfDay(_ *ast.Call, args []plan.Expr) bool {
 	return !slices.ContainsFunc(args[1:], func(x plan.Expr) bool { return plan.KindOf(x).Of != column.Time })
 }
 
-func ofBoolsAndInts(e *ast.Call, args []plan.Expr) bool {
-	return ofLists(e, args) && plan.TypeOf(args[0]).Elem().Storage+plan.TypeOf(args[1]).Elem().Storage == column.Bool+column.Int
+func ofBoolsAndInts(_ *ast.Call, args []plan.Expr) bool {
+	has := func(elem collate.Type) bool {
+		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x) == collate.ListOf(elem) })
+	}
+	return has(boolType) && has(intType)
 }
 
 // inUnclearWeeks tells the formats of STRPTIME in which it would ignore the week or the day.

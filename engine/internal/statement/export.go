@@ -74,7 +74,7 @@ func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err erro
 	if err != nil {
 		return 0, err
 	}
-	if rows, err = write(f, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.Next(), r.err }); err != nil {
+	if rows, err = write(f, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.InFormat(st.Format.Name, r.Next()), r.err }); err != nil {
 		f.Abort()
 		return 0, err
 	}
@@ -132,7 +132,7 @@ func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (ro
 		rows, err = (&partitions{Result: r, copy: st, options: o, create: files.create}).write()
 	} else {
 		files.names = []string{""}
-		rows, err = write(temp, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.Next(), r.err })
+		rows, err = write(temp, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.InFormat(st.Format.Name, r.Next()), r.err })
 	}
 	for i := 0; i < len(files.names) && err == nil; i++ {
 		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))
