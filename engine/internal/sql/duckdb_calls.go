@@ -66,9 +66,17 @@ func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, nil
 }
 
+// isArg reports whether x is the value of a parameter, for which a cached plan may get another.
+func (b *binder) isArg(x plan.Expr) bool {
+	c, _ := x.(*plan.Const)
+	_, ok := b.fromArgs[c]
+	return ok
+}
+
 // withoutEscape returns the operands of LIKE, with an empty escape under the rule likeHasNoEscape.
 func (b *binder) withoutEscape(args []plan.Expr) []plan.Expr {
 	pattern, constant := args[1].(*plan.Const)
+	constant = constant && !b.isArg(pattern)
 	if !b.dialect.Rules().likeHasNoEscape || len(args) > 2 || constant && !strings.Contains(pattern.Value.Str, `\`) {
 		return args
 	}

@@ -53,6 +53,7 @@ func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
 	c, next, _ := b.parseCastType(e.Type)
 	from := x
+	*b.varies = *b.varies || b.isArg(x) // the check of its range depends on its value
 	switch whole := c.t == intType && !c.decimal; {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)

@@ -177,6 +177,7 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
 	}
 	for _, f := range b.dialect.calls()[name].formulas {
+		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) && !isOwn(name) {
 			return b.builtInMacro("CREATE MACRO m"+f.call[len(name):]+" AS "+f.body, e, args, sc)
 		}
