@@ -126,6 +126,7 @@ func (o *options) flags(c *cobra.Command) {
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
 	f.StringVar(&o.engine.Dialect, "dialect", "", "`NAME` of the dialect of SQL, standard, mysql, postgres or duckdb (default standard)")
+	_ = c.RegisterFlagCompletionFunc("dialect", cobra.FixedCompletions([]string{"standard", "mysql", "postgres", "duckdb"}, cobra.ShellCompDirectiveNoFileComp))
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
 	f.BoolVar(&o.keepOn, "keep-going", false, "go on after a statement that failed")
 	f.BoolVar(&o.noInit, "no-init", false, "do not run ~/.eau2shrc first")

@@ -20,6 +20,8 @@ func TestTheDialectDuckDBHoldsForClientsAndRepeatedStatements(t *testing.T) {
 			{text: "SELECT p FROM t ORDER BY p", want: "1.50"},
 			{text: "SET default_null_order = 'nulls_first'"},
 			{text: "SELECT s FROM t ORDER BY p DESC LIMIT 1", want: `5\x`},
+			{text: "RESET default_null_order"},
+			{text: "SELECT s FROM t ORDER BY p DESC LIMIT 1", want: "5%"},
 			{text: "SELECT s FROM t WHERE s LIKE ?", args: []any{"5_x"}, want: `5\x`},
 			{text: "SELECT s FROM t WHERE s LIKE ?", args: []any{`5\%`}, want: `5\x`},
 			{text: "SELECT s FROM t WHERE substring(s, ?) = '5%'", args: []any{1}, want: "5%"},

@@ -109,7 +109,7 @@ func formulas() []formula {
 
 // functionSynonyms has the further names that functions have under the rule formulas.
 var functionSynonyms = map[string]string{
-	"ARBITRARY": "FIRST", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
+	"ARBITRARY": "FIRST", "COUNT_STAR": "COUNT", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
 	"PREFIX": "STARTS_WITH", "SUFFIX": "ENDS_WITH", "EDITDIST3": "LEVENSHTEIN", "MISMATCHES": "HAMMING", "UUIDV4": "UUID",
 	"BASE64": "TO_BASE64", "TO_HEX": "HEX", "FROM_HEX": "UNHEX", "DATETRUNC": "DATE_TRUNC", "GET_CURRENT_TIMESTAMP": "NOW", "TRANSACTION_TIMESTAMP": "NOW",
 	"LIST_PACK": "LIST_VALUE", "AGGREGATE": "LIST_AGGREGATE", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON",
