@@ -28,7 +28,7 @@ type binding struct {
 	arguments adjustArguments
 	result    adjustResult
 
-	formulas []formula // stand for a scalar function, or for a name that nothing else has
+	formulas []sqlFormula // stand for a scalar function, or for a name that nothing else has
 
 	infer inferCall // in place of the types that the overloads ask for
 }

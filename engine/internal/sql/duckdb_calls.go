@@ -29,6 +29,7 @@ func (t callTable) addVariants(rules *Rules) {
 		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
 	}
 	if rules.formulas {
+		t.early((*binder).noBareUnit, "DATE_PART", "DATEPART")
 		t.fallback((*binder).try, "TRY")
 		t.fallback((*binder).inStruct, "STRUCT_CONTAINS", "STRUCT_HAS", "STRUCT_POSITION", "STRUCT_INDEXOF")
 		t.fallback((*binder).structValues, "STRUCT_VALUES")
@@ -127,6 +128,17 @@ func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	call := *e
 	call.Args = []ast.Expr{&bound{Span: e.Args[0].Place(), x: list}, e.Args[1]}
 	return b.listReduce(f, &call, sc)
+}
+
+// noBareUnit refuses DATE_PART(s, date). DuckDB reads the units from the column s, whose name would
+// pass for a unit here.
+func (b *binder) noBareUnit(e *ast.Call, _ *scope) (plan.Expr, error) {
+	if len(e.Args) == 2 {
+		if _, bare := e.Args[0].(*ast.Name); bare {
+			return nil, b.errorf(start(e.Args[0]), "", "the unit of %s must be a string in quotes", e.Name)
+		}
+	}
+	return nil, nil
 }
 
 // try binds TRY(x), in which casts, formats and divisions give NULL where they would fail.

@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// formula is a function of a dialect that is written with others. It stands for the calls of a
+// sqlFormula is a function of a dialect that is written with others. It stands for the calls of a
 // built-in function or, if neither a function nor a macro has its name, is a function of its own.
-type formula struct {
+type sqlFormula struct {
 	call string // the name of the function, and not an alias, with the parameters
 	body string // in the standard dialect
 	// applies is nil, or tells the calls that the formula stands for.
@@ -22,9 +22,9 @@ type formula struct {
 }
 
 // formulas returns the formulas of the rule of that name. The first that fits a call is used.
-func formulas() []formula {
+func formulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
-	all := []formula{
+	all := []sqlFormula{
 		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, shift)", "TIME_BUCKET((width), t - shift) + shift", endsWithInterval},
@@ -98,11 +98,11 @@ func formulas() []formula {
 		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
 	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "ENTROPY", "KURTOSIS", "MAD", "SKEWNESS"} {
-		all = append(all, formula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
+		all = append(all, sqlFormula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
 	}
 	for _, call := range function.DuckDBCalls() {
 		name, params, _ := strings.Cut(call, "(")
-		all = append(all, formula{call, "`DUCKDB " + name + "`(" + params, nil})
+		all = append(all, sqlFormula{call, "`DUCKDB " + name + "`(" + params, nil})
 	}
 	return all
 }
@@ -185,7 +185,7 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 	return nil, nil
 }
 
-func (f formula) arity() int {
+func (f sqlFormula) arity() int {
 	if strings.HasSuffix(f.call, "()") {
 		return 0
 	}
