@@ -230,8 +230,12 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if strict := c.session.Settings().Strict; strict || c.session.Changed("strict") {
 		q.Strict = &strict
 	}
-	if dialect == sql.Postgres {
+	switch dialect {
+	case sql.Standard, sql.MySQL:
+	case sql.Postgres:
 		q.Postgres = q.Text
+	default:
+		q.Dialect = dialect.String()
 	}
 	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
 		return nil, err
@@ -305,6 +309,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
 	r.Typing = c.session.Settings().Typing
+	r.ShowsScales = c.session.Settings().Dialect.Rules().ShowsScales
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

@@ -103,6 +103,9 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 			return nil, err
 		}
 	}
+	if b.dialect.Rules().canonicalText && q.change == nil && !q.uniqueNames {
+		r.node = withCanonicalTimes(r.node)
+	}
 	nulls := make([]bool, len(r.cols))
 	for i, c := range r.cols {
 		nulls[i] = c.null
@@ -147,6 +150,7 @@ type binder struct {
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound
+	trying      bool                         // within TRY(…)
 	varies      *bool                        // see Bound
 	enumCasts   map[plan.Expr]string         // the type of each cast to an enum; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become

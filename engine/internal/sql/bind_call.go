@@ -81,6 +81,9 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
+	if x, err := b.byFormula(f.Name, e, args, sc); x != nil || err != nil {
+		return x, err
+	}
 	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
 		return x, err
 	}
@@ -88,7 +91,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 		if f.Class == "date" {
 			args[i] = b.now(args[i])
 		} else if f.Class == "string" {
-			args[i] = b.revealed(args[i])
+			args[i] = b.asArgument(b.revealed(args[i]))
 		}
 	}
 	x, err := b.applyFunc(f, e.Lo, b.withMode(f, args))
@@ -210,6 +213,9 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if b.isUserType(e.Type) {
 		return b.enumCast(x, e)
 	}
+	if b.dialect.Rules().sizedCasts {
+		return b.sizedCast(x, e, try || b.trying)
+	}
 	if b.strictCasts() && !try {
 		return b.strictCast(x, e)
 	}
@@ -273,7 +279,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	switch {
 	case c.unsigned:
 		return b.apply(tok, "UNSIGNED", x)
-	case c.size > 0:
+	case c.size > 0 && !b.dialect.Rules().sizedCasts:
 		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.size))})
 	}
 	return x, nil
@@ -356,6 +362,9 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	}
 	if err == nil && b.dialect.Rules().fractionalSeconds && unit != "JULIAN" {
 		return b.numericPart(tok, unit, x, sum)
+	}
+	if err == nil && b.dialect.Rules().secondsInSmallUnits {
+		return b.smallPart(tok, unit, x, sum)
 	}
 	return sum, err
 }
@@ -471,6 +480,9 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 		return nil, err
 	}
 	*b.showsTypes = true
+	if b.dialect.Rules().sqlTypeNames {
+		return stringConst(b.sqlTypeOf(args[0], x)), nil
+	}
 	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
 }
 

@@ -32,6 +32,8 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.in(e, sc)
 	case "LIKE", "REGEXP", similarTo:
 		return b.match(name, e, sc)
+	case "GLOB":
+		return b.glob(e, sc)
 	case "@>", "<@":
 		return b.containment(e, sc)
 	case "?", "?|", "?&":
@@ -180,7 +182,7 @@ func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *s
 	if err != nil {
 		return nil, err
 	}
-	return b.rows(name, ls, rs, at)
+	return b.writtenRows(name, ls, rs, at)
 }
 
 const unequalRows = "both rows of a comparison need the same number of values"
@@ -273,6 +275,10 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 		}
 	}
 	at := opAfter(e.Left)
+	if name == "LIKE" {
+		args = b.withoutEscape(args)
+	}
+	args[0] = b.asArgument(args[0])
 	switch {
 	case name == similarTo:
 		return b.similar(at, args)
@@ -472,7 +478,7 @@ func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, e
 		if err != nil {
 			return nil, err
 		}
-		c, err := b.rows("=", ls, rs, start(e))
+		c, err := b.writtenRows("=", ls, rs, start(e))
 		if err != nil {
 			return nil, err
 		}

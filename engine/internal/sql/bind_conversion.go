@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// This file has the conversions of the dialect Postgres: a literal in quotes takes the type of its
-// place, and a value that does not fit a type is an error.
+// This file has the conversions of the dialects Postgres and DuckDB: a literal in quotes takes the
+// type of its place, and a value that does not fit a type is an error.
 
 // numberConst returns the constant of a number that is written as digits. In the dialect Postgres,
 // one with a point is a DECIMAL. So is a whole number beyond INT, in all dialects.
@@ -61,7 +61,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 	} else if t == column.Float && times.Infinity(s) != "" {
 		return plan.Convert(x, t), nil
 	}
-	v, err := eval.Constant(plan.TypedCall(function.FromText, collate.Type{Storage: t}, x))
+	v, err := eval.Constant(b.readText(x, t))
 	return b.numberConst(v, strings.TrimSpace(s)), err
 }
 
@@ -72,6 +72,8 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	if !b.dialect.Rules().untypedLiterals {
 		return nil
 	} else if err := b.arrayLiterals(at, xs); err != nil {
+		return err
+	} else if err := b.nestedLiterals(at, xs); err != nil {
 		return err
 	} else if err := b.byteaLiterals(at, xs); err != nil {
 		return err
@@ -126,7 +128,7 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 	if _, ok := b.quoted(x); ok {
 		return b.literalAs(x, t)
 	}
-	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x), nil
+	return b.readText(x, t), nil
 }
 
 // asText returns x as the text that PostgreSQL makes of it.
@@ -224,8 +226,12 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asInt(x), nil
 	case t == blobType && b.isQuoted(x):
 		return b.toBytea(x)
+	case t == stringType && b.dialect.Rules().canonicalText:
+		return canonicalText(x), nil
 	case t.Coarse() == stringType && x.Type() != column.String:
 		return asText(x), nil
+	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
+		return plan.ConvertNested(x, t)
 	case t.IsList():
 		return b.arrayLiteral(x, t)
 	}

@@ -10,6 +10,9 @@ import (
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
 func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if x, err := b.aggregateVariant(f, e, sc); x != nil || err != nil {
+		return x, err
+	}
 	if e.Nulls == "RESPECT" && !f.KeepsNulls {
 		return b.respectNulls(f, e, sc)
 	}
@@ -34,6 +37,10 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 		return nil, b.errorf(start(e.Order[0].X), "write 1 - p without DESC", "%s does not take DESC", f.Name)
 	case f.Param == function.Fraction:
 		call.Args = append([]ast.Expr{e.Order[0].X}, e.Args...)
+	case b.dialect.Rules().anyOrderedAggregate && !f.Ordered && f != function.Mode:
+		if _, err := b.innerOrder(e, sc); err != nil {
+			return nil, err
+		}
 	default:
 		return nil, b.errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
 	}
@@ -57,6 +64,9 @@ func (b *binder) noNulls(e *ast.Call) error {
 func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
 	call := *e
 	call.Nulls = ""
+	if b.keepsNull(f) {
+		call.Nulls = "IGNORE"
+	}
 	x, err := b.ordered(f, &call, sc)
 	if err != nil {
 		return nil, err
@@ -185,9 +195,12 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 			return nil, b.errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}
+	if f == function.GroupConcat && b.dialect.Rules().canonicalText {
+		args, _ = canonicalTexts(b, tok, args)
+	}
 	joined := args[0]
 	if f == function.ArrayAgg {
-		return b.collected(e, tok, args[0], inner, sc)
+		return b.collected(e, tok, b.asArgument(args[0]), inner, sc)
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}

@@ -106,7 +106,7 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 	case *sqlparser.BinaryExpr:
 		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
 		switch sign := p.raw(x.Left.Place().Hi + 1); {
-		case sign == "||":
+		case sign == "||", bitOperators[sign]:
 			x.Op = sign
 		case sign == "**", sign == "^" && !p.dialect.Rules().caretIsXor:
 			x.Op = "POWER"
@@ -148,6 +148,9 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 	}
 	x.Op = cmp.Or(p.existenceSign(first), x.Op)
 	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
+	if p.isGlob(last) {
+		x.Op = "GLOB"
+	}
 	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")
 	if e.Escape != nil {
 		x.Escape = p.convert(e.Escape)

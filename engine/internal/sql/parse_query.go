@@ -145,7 +145,7 @@ func (p *queryParser) selectBody() *ast.Select {
 	}
 	p.usingSample()
 	if p.acceptWords("where") {
-		p.expr(&s.Where)
+		p.where(s)
 	}
 	p.usingSample()
 	if p.acceptWords("group", "by") {
@@ -212,8 +212,12 @@ func (p *queryParser) items() (all []*ast.Item) {
 		all = append(all, it)
 		if !p.startsStar(p.i) {
 			p.columns = nil
+			it.Alias = p.prefixAlias()
 			p.expr(&it.X)
-			it.Alias, it.Columns = p.alias(), p.columns
+			if it.Alias == nil {
+				it.Alias = p.alias()
+			}
+			it.Columns = p.columns
 			return
 		}
 		star := p.star()
@@ -265,7 +269,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 		k := &ast.Key{}
 		p.expr(&k.X)
 		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
-		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && k.Desc == p.dialect.Rules().nullsAreLargest
+		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && p.dialect.Rules().nullsFirst(k.Desc)
 		keys = append(keys, k)
 	})
 	return keys

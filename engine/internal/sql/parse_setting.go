@@ -239,6 +239,8 @@ func (p *parser) set() (Statement, error) {
 	}
 	if p.accept("transaction") {
 		return p.transactionModes(SetTransaction)
+	} else if p.acceptNullOrder() {
+		return p.nullOrder()
 	}
 	s, err := p.setting()
 	if err != nil {
@@ -264,7 +266,7 @@ func (p *parser) set() (Statement, error) {
 		}
 		if a, err = s.Assign(strings.Join(values, ", ")); err != nil && s.Name == "dialect" {
 			p.i = at
-			return nil, p.expected("'standard', 'mysql' or 'postgres'", setUsage)
+			return nil, p.expected("'standard', 'mysql', 'postgres' or 'duckdb'", setUsage)
 		} else if err != nil {
 			return nil, p.wrap(at, "", err)
 		} else if values == nil {
@@ -304,6 +306,8 @@ func (p *parser) reset() (Statement, error) {
 		return p.setVariable(true)
 	} else if p.accept("all") {
 		return p.finish(&Set{Kind: "RESET"}, usage)
+	} else if p.acceptNullOrder() {
+		return p.finish(setDialect(DuckDB), usage)
 	}
 	s, err := p.setting()
 	if err != nil {

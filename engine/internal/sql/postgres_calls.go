@@ -42,16 +42,19 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 			return y, err
 		}
 	}
-	if f.StrictInCasts {
+	if f.StrictInCasts || b.trying && f.StrictFails() {
 		return x, nil
 	}
 	return strictly(f, x), nil
 }
 
-// division returns DIV if f divides two INTs in a dialect with integer division, and else f.
+// division returns the function that divides args in the dialect, or f if that is no division.
 func (b *binder) division(f *function.Func, args []plan.Expr) *function.Func {
 	if b.dialect.Rules().integerDivision && f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int {
 		return function.BuiltIn("DIV")
+	}
+	if b.dialect.Rules().quietFloats && f.Name == "DIV" && slices.ContainsFunc(args, func(x plan.Expr) bool { return x.Type() == column.Float }) {
+		return function.BuiltIn("/")
 	}
 	return f
 }
@@ -259,10 +262,7 @@ func (b *binder) typeName(i int) string {
 	if b.is(i+1, "varying") {
 		return "varchar"
 	}
-	name := b.value(i)
-	if b.kind(i) == word {
-		name = strings.ToLower(name)
-	}
+	name := folded(b.value(i))
 	if name == "int" && !b.dialect.Rules().catalogTypes { // eau2's own
 		return "int8"
 	}

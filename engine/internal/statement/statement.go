@@ -79,6 +79,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 		result.Declared = s.declared
 	}
 	result.Typing = session.Settings().Typing
+	result.ShowsScales = session.Settings().Dialect.Rules().ShowsScales
 	result.warnOf(&late.losses)
 	return result, nil
 }

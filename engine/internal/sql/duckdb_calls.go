@@ -1,0 +1,337 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// This file has the rules for calls and operators that the dialect DuckDB has brought.
+
+// addVariants adds the adjustments of these rules. They replace those of strictFunctions.
+func (t callTable) addVariants(rules *Rules) {
+	if rules.quietFloats {
+		t.result(asWritten, "/", "SQRT", "POW", "LN", "LOG", "LOG10", "LOG2", "ASIN", "ACOS")
+	}
+	if rules.relativeSubstrings {
+		t.result(relativeSubstring, "SUBSTRING")
+	}
+	if rules.checkedShifts {
+		t.arguments(checkedShift, "<<")
+	}
+	if rules.canonicalText {
+		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
+	}
+	if rules.formulas {
+		t.early((*binder).noBareUnit, "DATE_PART", "DATEPART")
+		t.fallback((*binder).try, "TRY")
+		t.fallback((*binder).inStruct, "STRUCT_CONTAINS", "STRUCT_HAS", "STRUCT_POSITION", "STRUCT_INDEXOF")
+		t.fallback((*binder).structValues, "STRUCT_VALUES")
+		t.early(ofBuiltIn((*binder).reduceSome), withAliases("LIST_REDUCE")...)
+		for _, f := range formulas() {
+			name, _, _ := strings.Cut(f.call, "(")
+			t.update([]string{name}, func(to *binding) { to.formulas = append(to.formulas, f) })
+		}
+	}
+}
+
+// asWritten keeps a call from its strict variant.
+func asWritten(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) { return x, nil }
+
+func relativeSubstring(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if plain, _ := plainIfPositive(f, args, x); plain != nil {
+		return plain, nil
+	}
+	return plan.NewCallOf(function.RelativeSubstring, args...)
+}
+
+func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if args[1].Type() == column.Int {
+		args[1] = within(args[1], column.IntValue(0), column.IntValue(62), false)
+	}
+	return args, nil
+}
+
+func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	for i, x := range args {
+		if t := plan.TypeOf(x); t.Of == column.Decimal || timeCasts[t.Shown()] != "" || t.IsNested() && t != collate.AnyJSON {
+			args[i] = canonicalText(x)
+		}
+	}
+	return args, nil
+}
+
+// isArg reports whether x is the value of a parameter, for which a cached plan may get another.
+func (b *binder) isArg(x plan.Expr) bool {
+	c, _ := x.(*plan.Const)
+	_, ok := b.fromArgs[c]
+	return ok
+}
+
+// withoutEscape returns the operands of LIKE, with an empty escape under the rule likeHasNoEscape.
+func (b *binder) withoutEscape(args []plan.Expr) []plan.Expr {
+	pattern, constant := args[1].(*plan.Const)
+	constant = constant && !b.isArg(pattern)
+	if !b.dialect.Rules().likeHasNoEscape || len(args) > 2 || constant && !strings.Contains(pattern.Value.Str, `\`) {
+		return args
+	}
+	return append(args, stringConst(""))
+}
+
+// writtenRows compares rows such as (a, b). The operator is token at.
+func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, error) {
+	switch {
+	case !b.dialect.Rules().rowsAreValues:
+		return b.rows(name, l, r, at)
+	case name == "=" || name == "<>" || name == "<=>":
+		same, err := b.rows("<=>", l, r, at)
+		return negate(same, name == "<>", err)
+	case name[0] == '>':
+		l, r = r, l
+	}
+	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // of equal rows
+	for i := range slices.Backward(l) {
+		less, err := b.compare("<", l[i], r[i], at)
+		if err != nil {
+			return nil, err
+		}
+		same, err := b.compare("<=>", l[i], r[i], at)
+		if err != nil {
+			return nil, err
+		}
+		present := &plan.IsNull{X: l[i], Negate: true}
+		before = plan.Or(plan.And(present, plan.Or(&plan.IsNull{X: r[i]}, less)), plan.And(same, before))
+	}
+	return before, nil
+}
+
+// reduceSome binds LIST_REDUCE, which fails for an empty list without an initial value.
+func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
+		return nil, nil
+	}
+	list, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	if isList(list) {
+		n, _ := plan.NewCallOf(function.Cardinality, list)
+		empty, _ := plan.NewCall("<=>", n, intConst(0))
+		list = unless(empty, "LIST_REDUCE of an empty list needs an initial value", list)
+	}
+	call := *e
+	call.Args = []ast.Expr{&bound{Span: e.Args[0].Place(), x: list}, e.Args[1]}
+	return b.listReduce(f, &call, sc)
+}
+
+// noBareUnit refuses DATE_PART(s, date). DuckDB reads the units from the column s, whose name would
+// pass for a unit here.
+func (b *binder) noBareUnit(e *ast.Call, _ *scope) (plan.Expr, error) {
+	if len(e.Args) == 2 {
+		if _, bare := e.Args[0].(*ast.Name); bare {
+			return nil, b.errorf(start(e.Args[0]), "", "the unit of %s must be a string in quotes", e.Name)
+		}
+	}
+	return nil, nil
+}
+
+// try binds TRY(x), in which casts, formats and divisions give NULL where they would fail.
+func (b *binder) try(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, 1, 1, e.Args, "TRY(x)"); err != nil {
+		return nil, err
+	}
+	defer func(around bool) { b.trying = around }(b.trying)
+	b.trying = true
+	return b.expr(e.Args[0], sc)
+}
+
+// structMembers binds the first of the n arguments of e, which is a struct, and returns its members.
+func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s plan.Expr, members []plan.Expr, err error) {
+	if err := b.wantArgs(e.Lo, n, n, e.Args, e.Name+usage); err != nil {
+		return nil, nil, err
+	}
+	if s, err = b.expr(e.Args[0], sc); err != nil {
+		return nil, nil, err
+	}
+	if !plan.KindOf(s).IsStruct() {
+		return nil, nil, b.errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
+	}
+	*b.allMembers = true
+	for _, m := range plan.KindOf(s).Members() {
+		members = append(members, newPath(s, jsontext.Step{Key: m.Name}, m.Type))
+	}
+	return s, members, nil
+}
+
+// structValues binds STRUCT_VALUES(s), the row of its members.
+func (b *binder) structValues(e *ast.Call, sc *scope) (plan.Expr, error) {
+	s, members, err := b.structMembers(e, 1, "(struct)", sc)
+	if err != nil {
+		return nil, err
+	}
+	names := make([]string, len(members))
+	for i := range names {
+		names[i] = collate.RowMember(i)
+	}
+	row, err := plan.StructLiteral(names, members)
+	if err != nil {
+		return nil, b.at(e.Lo, err)
+	}
+	return onlyIf(&plan.IsNull{X: s, Negate: true}, row), nil
+}
+
+// inStruct binds STRUCT_POSITION(s, x) and STRUCT_CONTAINS(s, x). Members of other types differ from x.
+func (b *binder) inStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
+	s, members, err := b.structMembers(e, 2, "(struct, x)", sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err := b.expr(e.Args[1], sc)
+	if err != nil {
+		return nil, err
+	}
+	none := &plan.Const{Value: column.Null(column.Int)}
+	position := &plan.Case{T: column.Int, Whens: []plan.When{{Cond: &plan.IsNull{X: s}, Then: none}}, Else: none}
+	for i, member := range members {
+		if same, err := b.compare("<=>", member, x, e.Lo); err == nil {
+			position.Whens = append(position.Whens, plan.When{Cond: same, Then: intConst(int64(i + 1))})
+		}
+	}
+	if e.Name == "STRUCT_POSITION" || e.Name == "STRUCT_INDEXOF" {
+		return position, nil
+	}
+	known := plan.And(&plan.IsNull{X: s, Negate: true}, &plan.IsNull{X: x, Negate: true})
+	return onlyIf(known, &plan.IsNull{X: position, Negate: true}), nil
+}
+
+// glob binds s GLOB pattern.
+func (b *binder) glob(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
+	if err != nil {
+		return nil, err
+	}
+	if e.Escape != nil {
+		return nil, b.errorf(start(e.Escape), "", "GLOB takes no ESCAPE")
+	}
+	return b.applyFunc(function.Glob, opAfter(e.Left), args)
+}
+
+// whereCondition binds WHERE. A condition with COLUMNS(…) must hold for each of the columns.
+func (s *selectBinder) whereCondition(sc *scope) (plan.Expr, error) {
+	if s.stmt.WhereColumns == nil {
+		return s.cond(s.stmt.Where, sc)
+	}
+	items, err := s.eachColumn(&ast.Item{X: s.stmt.Where, Columns: s.stmt.WhereColumns}, sc)
+	conds := make([]plan.Expr, len(items))
+	for i := 0; i < len(items) && err == nil; i++ {
+		conds[i], err = s.asCondition(items[i].expr, s.stmt.Where)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return plan.And(conds...), nil
+}
+
+// keepsNull reports whether f respects NULLs unless its call says otherwise.
+func (b *binder) keepsNull(f *function.Aggregate) bool {
+	return b.dialect.Rules().firstKeepsNull && (f == function.First || f == function.Last)
+}
+
+// aggregateVariant binds a call of an aggregate that a rule gives another meaning, or returns nil.
+func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	switch {
+	case e.Nulls == "" && len(e.Args) == 1 && b.keepsNull(f):
+		return b.respectNulls(f, e, sc)
+	case f == function.Quantile && e.Name == f.Name && b.dialect.Rules().discreteQuantile:
+		return b.ordered(function.QuantileDisc, e, sc)
+	}
+	return nil, nil
+}
+
+// scaled returns the result x of g, with the scale of the rule quantilesKeepScale.
+func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
+	if !b.dialect.Rules().quantilesKeepScale || g.Func != function.Quantile {
+		return x
+	}
+	t := plan.TypeOf(g.Args[0])
+	if t.Of != column.Decimal || t.AnyScale {
+		return x
+	}
+	// The further digits keep the error of a FLOAT from being cut to the number below.
+	exact := plan.ToDecimal(x, collate.Decimal(38, min(int(t.Scale)+4, 38)))
+	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, intConst(int64(t.Scale)))
+	return plan.ToDecimal(cut, t)
+}
+
+// smallPart returns a part of the time x under the rule secondsInSmallUnits. whole is the part
+// without that rule.
+func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr, error) {
+	name := map[string]string{"EPOCH": "UNIX_TIMESTAMP", "MICROSECOND": "MICROSECOND"}[unit]
+	if name == "" {
+		return whole, nil
+	}
+	return b.byFormula(name, &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: unit}, []plan.Expr{x}, &scope{})
+}
+
+// acrossZones binds x AT TIME ZONE zone under the rule zonesOfLocalTimes. An instant becomes a
+// local time, and a local time an instant.
+func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
+	from, to, kind := zone, plan.Expr(stringConst("UTC")), zonedType.Kind
+	if plan.SubtypeOf(x) == collate.WithZone || b.isNow(x) {
+		from, to, kind = to, from, collate.Kind{Of: column.Timestamp}
+	}
+	y, err := b.applyFunc(function.BuiltIn("CONVERT_TZ"), tok, []plan.Expr{x, from, to})
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(y, kind), nil
+}
+
+// isNow reports whether x is computed from NOW(), which is an instant.
+func (b *binder) isNow(x plan.Expr) bool {
+	return x == b.once[function.BuiltIn("NOW")] || plan.KindOf(x).Of == column.Timestamp && slices.ContainsFunc(plan.Children(x), b.isNow)
+}
+
+// canonicalName returns the name of a column without an alias under the rule canonicalNames. Rarer
+// forms keep their text.
+func (b *binder) canonicalName(e ast.Expr) string {
+	switch e := ast.Bare(e).(type) {
+	case *ast.Call:
+		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || b.kind(e.Hi) != closed {
+			break
+		}
+		if e.Name == "COUNT" && (len(e.Args) == 0 || isStar(e.Args[0])) {
+			return "count_star()"
+		}
+		args, distinct := make([]string, len(e.Args)), ""
+		for i, x := range e.Args {
+			args[i] = b.canonicalName(x)
+		}
+		if e.Distinct {
+			distinct = "DISTINCT "
+		}
+		name := strings.ToLower(e.Name)
+		if b.kind(e.Lo+1) == open { // it may be a synonym
+			name = strings.ToLower(b.value(e.Lo))
+		}
+		if name == "coalesce" {
+			name = e.Name
+		}
+		return name + "(" + distinct + strings.Join(args, ", ") + ")"
+	case *ast.Binary:
+		if at := opAfter(e.Left); b.kind(at) == op {
+			return "(" + b.canonicalName(e.Left) + " " + b.raw(at) + " " + b.canonicalName(e.Right) + ")"
+		}
+	case *ast.Compare:
+		if comparison[e.Op] && !e.Not && e.Op != "<=>" {
+			return "(" + b.canonicalName(e.Left) + " " + strings.Replace(e.Op, "<>", "!=", 1) + " " + b.canonicalName(e.Right) + ")"
+		}
+	}
+	return b.textOf(ast.Bare(e))
+}

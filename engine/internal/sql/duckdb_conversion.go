@@ -1,0 +1,283 @@
+package sql
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// This file has the conversions of the rules sizedCasts, canonicalText and wholeIntervals.
+
+// intRange has the least and the greatest value of a type.
+type intRange struct{ least, greatest int64 }
+
+// intRanges has the types of integers with fewer values than INT has here.
+var intRanges = map[string]intRange{
+	"TINYINT": {math.MinInt8, math.MaxInt8}, "INT1": {math.MinInt8, math.MaxInt8},
+	"SMALLINT": {math.MinInt16, math.MaxInt16}, "INT2": {math.MinInt16, math.MaxInt16}, "INT16": {math.MinInt16, math.MaxInt16}, "SHORT": {math.MinInt16, math.MaxInt16},
+	"INTEGER": {math.MinInt32, math.MaxInt32}, "INT": {math.MinInt32, math.MaxInt32}, "INT4": {math.MinInt32, math.MaxInt32}, "INT32": {math.MinInt32, math.MaxInt32},
+	"UTINYINT": {0, math.MaxUint8}, "UINT8": {0, math.MaxUint8},
+	"USMALLINT": {0, math.MaxUint16}, "UINT16": {0, math.MaxUint16},
+	"UINTEGER": {0, math.MaxUint32}, "UINT32": {0, math.MaxUint32},
+}
+
+// typeSynonyms has further names of the types in castTypes.
+var typeSynonyms = map[string]string{"UINT64": "UBIGINT", "INT128": "HUGEINT", "UINT128": "UHUGEINT", "TIMESTAMP_US": "TIMESTAMP", "BINARY": "BLOB", "GUID": "UUID"}
+
+// sizedType returns a type that only the rule sizedCasts knows, by its name in upper case.
+func sizedType(name string) (castType, bool) {
+	if _, ok := intRanges[name]; ok {
+		return castType{t: intType}, true
+	}
+	c, ok := castTypes[typeSynonyms[name]]
+	return c, ok
+}
+
+// readText returns the strict cast of the text x to t, which is not STRING.
+func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
+	if t == column.Int && b.dialect.Rules().sizedCasts {
+		return plan.TypedCall(function.RoundedInt, intType, x)
+	}
+	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x)
+}
+
+// sizedCast binds CAST or TRY_CAST under the rule sizedCasts.
+func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
+	c, next, _ := b.parseCastType(e.Type)
+	from := x
+	*b.varies = *b.varies || b.isArg(x) // the check of its range depends on its value
+	switch whole := c.t == intType && !c.decimal; {
+	case plan.IsAlwaysNull(x):
+		return b.converted(x, e)
+	case c.t == stringType:
+		return b.converted(canonicalText(x), e)
+	case whole && isText(x) && try:
+		x = plan.TypedCall(function.TryRoundedInt, intType, x)
+	case whole && isText(x):
+		x = b.readText(x, column.Int)
+	case whole && x.Type() == column.Float && !try:
+		x = asInt(x)
+	case whole && isDouble(x):
+		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
+	case c.t == blobType && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
+		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
+	case c.t.Of == column.Time && isText(x):
+		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
+	case c.t.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
+		x = stringConst("1970-01-01")
+	case c.t.Of == column.Interval && b.isQuoted(x):
+		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
+	case c.t.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
+		x = onlyIf(&plan.IsNull{X: b.readText(x, column.Float), Negate: true}, x)
+	}
+	limits, limited := intRanges[strings.ToUpper(b.value(e.Type))]
+	limited = limited && c.t == intType
+	if try || limited || c.t.Of == column.Decimal {
+		y, err = b.converted(x, e)
+	} else {
+		y, err = b.strictCast(x, e)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if try {
+		y = plan.Try(y, from)
+	} else if (c.t.IsNested() || c.decimal && c.t.Of != column.Decimal) && isText(from) { // these have no strict variants
+		y = orFailure(y, from, b.tokens.between(e.Type, next))
+	}
+	if limited {
+		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
+	}
+	if c.t.Of == column.Decimal && c.size > 0 && c.size <= 15 {
+		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
+		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
+	}
+	if test := b.wideRange(c, e.Type, from, try); test != "" {
+		fits, err := b.builtInMacro("CREATE MACRO m(x) AS x "+test, &ast.Call{Span: e.Span, Name: "CAST"}, []plan.Expr{y}, &scope{})
+		if err != nil {
+			return nil, err
+		}
+		if try {
+			return onlyIf(fits, y), nil
+		}
+		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.tokens.between(e.Type, next), y), nil
+	}
+	return y, nil
+}
+
+// wideRange returns the test for the range of the type c at token at, if a FLOAT cannot tell it and
+// x may be outside. Otherwise it returns "".
+func (b *binder) wideRange(c castType, at int, x plan.Expr, try bool) string {
+	nines := func(n int) string { return strings.Repeat("9", n) }
+	switch scale := int(c.t.Scale); {
+	case c.t.IsNested():
+	case c.decimal && c.size > 15 && c.size <= decimal.MaxDigits:
+		if from := plan.TypeOf(x); from.Of == column.Decimal && !from.AnyScale && int(from.Precision)-int(from.Scale) < c.size-scale {
+			return ""
+		}
+		greatest := strings.TrimSuffix(nines(c.size-scale)+"."+nines(scale), ".")
+		return "BETWEEN -" + greatest + " AND " + greatest
+	case b.is(at, "ubigint", "uint64"):
+		return "BETWEEN 0 AND 18446744073709551615"
+	case b.is(at, "uhugeint", "uint128"):
+		return ">= 0"
+	case b.is(at, "hugeint", "int128") && isText(x) && !try: // calculations would round a 39th digit
+		return "BETWEEN -" + nines(decimal.MaxDigits) + " AND " + nines(decimal.MaxDigits)
+	}
+	return ""
+}
+
+// orFailure returns y, the cast of a text to the type with a name. It fails where the cast is NULL.
+func orFailure(y, text plan.Expr, name string) plan.Expr {
+	failed := plan.And(&plan.IsNull{X: plan.Try(y, text)}, &plan.IsNull{X: text, Negate: true})
+	return unless(failed, "a text is not a value of the type "+name, y)
+}
+
+// unless returns x, which fails with a message where the condition is true.
+func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
+	return onlyIf(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
+}
+
+// nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among them,
+// under the rule of that name. Errors refer to token at.
+func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
+	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
+	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
+		if b.isQuoted(xs[i]) {
+			text, t := xs[i], plan.TypeOf(xs[nested])
+			if xs[i], err = plan.ConvertNested(text, t); err == nil {
+				xs[i] = orFailure(xs[i], text, t.String())
+			}
+		}
+	}
+	return b.at(at, err)
+}
+
+// hasRows reports whether x is a list of structs without names, whose members count by position.
+func hasRows(x plan.Expr) bool {
+	t := plan.TypeOf(x)
+	for t.IsList() {
+		t = t.Elem()
+	}
+	return isList(x) && t.IsStruct() && len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
+}
+
+// seriesBound returns a bound of a series. Under the rule canonicalText, a date is its midnight.
+func (b *binder) seriesBound(x plan.Expr) plan.Expr {
+	if b.dialect.Rules().canonicalText && plan.KindOf(x).Of.IsTime() {
+		x, _ = plan.Apply(function.BuiltIn("TIMESTAMP"), x)
+	}
+	return x
+}
+
+// within returns x, which fails outside the limits, or with try is NULL there.
+func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
+	if k, ok := x.(*plan.Const); ok && k.Value.Type == lo.Type && k.Value.Compare(lo) >= 0 && k.Value.Compare(hi) <= 0 {
+		return x
+	}
+	least, greatest := &plan.Const{Value: lo}, &plan.Const{Value: hi}
+	if !try {
+		return plan.TypedCall(function.InRange, plan.TypeOf(x), x, least, greatest)
+	}
+	above, _ := plan.NewCall(">=", plan.Inexact(x), least)
+	below, _ := plan.NewCall("<=", plan.Inexact(x), greatest)
+	return onlyIf(plan.And(above, below), x)
+}
+
+// canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end of
+// its fraction. It returns any other x as it is.
+func canonicalTime(x plan.Expr) plan.Expr {
+	t := plan.TypeOf(x)
+	f := function.BuiltIn(timeCasts[t.Shown()])
+	if f == nil || t.Storage != column.String || t.Unclear() || t.Local {
+		return x
+	}
+	y, err := plan.Apply(f, x)
+	if err != nil {
+		return x
+	}
+	if t.Shown() != column.Date {
+		y = plan.TypedCall(function.ToText, stringType, y)
+	}
+	return plan.WithKind(y, collate.Kind{Of: t.Shown(), Sub: t.Sub, Days: t.Days})
+}
+
+// timeCasts has the function that writes each kind of times.
+var timeCasts = map[column.TextKind]string{column.Date: "DATE", column.Timestamp: "TIMESTAMP", column.Time: "TIME", column.Interval: "CAST AS INTERVAL"}
+
+// withCanonicalTimes returns the rows of n with canonicalTime of each column.
+func withCanonicalTimes(n plan.Node) plan.Node {
+	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
+	for i, x := range p.Exprs {
+		p.Exprs[i] = canonicalTime(x)
+		changed = changed || p.Exprs[i] != x
+	}
+	if !changed {
+		return n
+	}
+	return p
+}
+
+// canonicalText returns the text of x under the rule of that name.
+func canonicalText(x plan.Expr) plan.Expr {
+	switch t := plan.TypeOf(x); {
+	case plan.IsAlwaysNull(x):
+		return x
+	case t.Of == column.Decimal:
+		return asText(x)
+	case t.Sub == collate.WithZone:
+		y, _ := plan.NewCall("CONCAT", canonicalTime(x), stringConst("+00"))
+		return y
+	case t.Sub == collate.Blob:
+		return plan.TypedCall(function.EscapeBytes, stringType, x)
+	case t.IsList() || t.IsStruct() || t.IsMap():
+		return plan.TypedCall(function.BareText, stringType, x, plan.TypeArg(t))
+	case timeCasts[t.Shown()] != "":
+		return plan.WithKind(canonicalTime(x), collate.Kind{})
+	}
+	return plan.Convert(x, column.String)
+}
+
+// asArgument returns x for a function of texts, which under the rule canonicalText sees no other
+// spellings of times.
+func (b *binder) asArgument(x plan.Expr) plan.Expr {
+	if !b.dialect.Rules().canonicalText {
+		return x
+	}
+	return canonicalTime(x)
+}
+
+// unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and
+// milliseconds have a fraction.
+func (b *binder) unitCount(n plan.Expr, unit string) plan.Expr {
+	if !b.dialect.Rules().wholeIntervals || keywordIn(unit, "second", "seconds", "millisecond", "milliseconds") {
+		return n
+	}
+	if s, _ := b.quoted(n); plainNumber().MatchString(s) {
+		n = plan.Convert(n, column.Float)
+	}
+	if n.Type() != column.Float {
+		return n
+	}
+	whole, _ := plan.Apply(function.BuiltIn("TRUNCATE"), n)
+	return plan.Convert(whole, column.Int)
+}
+
+var unitBeforeDigit = match.Regexp(`([a-zA-Z])(\d)`)
+
+// signedParts returns the text of an interval. Under the rule wholeIntervals, its sign is only that
+// of the first part.
+func (b *binder) signedParts(s string) string {
+	if !b.dialect.Rules().wholeIntervals || !strings.HasPrefix(s, "-") || strings.HasPrefix(s, "-P") {
+		return s
+	}
+	return unitBeforeDigit().ReplaceAllString(s, "$1 $2")
+}

@@ -1,0 +1,209 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// sqlFormula is a function of a dialect that is written with others. It stands for the calls of a
+// built-in function or, if neither a function nor a macro has its name, is a function of its own.
+type sqlFormula struct {
+	call string // the name of the function, and not an alias, with the parameters
+	body string // in the standard dialect
+	// applies is nil, or tells the calls that the formula stands for.
+	applies func(e *ast.Call, args []plan.Expr) bool
+}
+
+// formulas returns the formulas of the rule of that name. The first that fits a call is used.
+func formulas() []sqlFormula {
+	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
+	all := []sqlFormula{
+		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
+		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
+		{"TIME_BUCKET(width, t, shift)", "TIME_BUCKET((width), t - shift) + shift", endsWithInterval},
+		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
+		{"WEEKDAY(d)", "ISODOW(d) % 7", nil},
+		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
+		{"NANOSECOND(t)", "SECOND(t) * 1000000000 + MICROSECOND(t) * 1000", nil},
+		{"UNIX_TIMESTAMP(t)", "EPOCH(t - TO_MICROSECONDS(MICROSECOND(t))) + MICROSECOND(t) / 1e6", ofInterval},
+		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
+		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
+		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
+		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
+		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
+		{"TO_QUARTERS(n)", "TO_MONTHS(3 * n)", nil},
+		{"TO_DECADES(n)", "TO_YEARS(10 * n)", nil},
+		{"TO_CENTURIES(n)", "TO_YEARS(100 * n)", nil},
+		{"TO_MILLENNIA(n)", "TO_YEARS(1000 * n)", nil},
+		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
+		{"MAKE_TIMESTAMP_MS(n)", "EPOCH_MS(n)", nil},
+		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRUE, 'a format with a week needs a weekday, and no day'), NULL, s::TIMESTAMP)", inUnclearWeeks},
+		{"STRPTIME(s, f)", firstFormat, func(e *ast.Call, args []plan.Expr) bool { return e.Name == "TRY_STRPTIME" && isList(args[1]) }},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(" + firstFormat + " IS NULL, s || ' has none of the formats'), NULL, " + firstFormat + ")", endsWithList},
+		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
+		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRY_STRPTIME(s, f) IS NULL, s || ' does not have the format ' || f), NULL, STRPTIME(s, f)::TIMESTAMP)", nil},
+
+		{"CRC32(x)", "CRC32(COALESCE(x::STRING, 'NULL'))", calledAs("HASH")},
+		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
+		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
+		{"CHR(n)", "IF(n IS NULL, NULL, CHR(n))", nil},
+		{"REGEXP_EXTRACT(s, p)", "COALESCE(REGEXP_EXTRACT(s, p), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_EXTRACT(s, p, n)", "COALESCE(REGEXP_EXTRACT(s, p, n), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_EXTRACT(s, p, n, flags)", "COALESCE(REGEXP_EXTRACT(s, p, n, flags), LEFT(s, 0) || LEFT(p, 0))", nil},
+		{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(REGEXP_SPLIT_TO_ARRAY(s, p))", nil},
+		{"STRING_SPLIT(s, separator)", "IF(separator IS NULL AND s IS NOT NULL, [s], STRING_SPLIT(s, separator))", mayEndWithNull},
+		{"ARRAY_TO_STRING(l, separator)", "ARRAY_TO_STRING(l, COALESCE(separator, ','))", mayEndWithNull},
+		{"OVERLAY(s, t, i)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + LENGTH(t), 1))", nil},
+		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + IF(n < 0, LENGTH(t), n), 1))", nil},
+		{"ENCODE(s)", "s::BLOB", nil},
+		{"DECODE(b)", "b::STRING", nil},
+		{"FROM_BASE64(s)", "FROM_BASE64(s)::BLOB", nil},
+		{"UNHEX(s)", "UNHEX(s)::BLOB", nil},
+
+		{"GREATEST(x)", "x", nil},
+		{"LEAST(x)", "x", nil},
+		{"ADD(a, b)", "a + b", nil},
+		{"SUBTRACT(a, b)", "a - b", nil},
+		{"MULTIPLY(a, b)", "a * b", nil},
+		{"FDIV(a, b)", "FLOOR(a / b)", nil},
+		{"FMOD(a, b)", "a - b * FLOOR(a / b)", nil},
+		{"EVEN(x)", "SIGN(x) * CEIL(ABS(x) / 2) * 2e0", nil},
+		{"SEM(x)", "STDDEV_POP(x) / SQRT(COUNT(x))", nil},
+		{"ARG_MIN_NULL(x, y)", "ARG_MIN(x, y RESPECT NULLS)", nil},
+		{"ARG_MAX_NULL(x, y)", "ARG_MAX(x, y RESPECT NULLS)", nil},
+
+		{"LENGTH(l)", "LEN(l)", ofList},
+		{"CONTAINS(l, x)", "LIST_CONTAINS(l, x)", ofList},
+		{"CONTAINS(m, x)", "MAP_CONTAINS(m, x)", ofMap},
+		{"REPEAT(l, n)", "IF(l IS NULL, NULL, FLATTEN(LIST_TRANSFORM(RANGE(n), lambda i: l)))", ofList},
+		{"LIST_DISTANCE(a, b)", "IF(`STRICT REFUSAL`(LIST_COUNT(a) < LEN(a) OR LIST_COUNT(b) < LEN(b), 'a vector has a NULL element'), NULL, LIST_DISTANCE(a, b))", ofLists},
+		{"LIST_NEGATIVE_INNER_PRODUCT(a, b)", "-LIST_DOT_PRODUCT(a, b)", nil},
+		{"ARRAY_POP_BACK(l)", "l[1 : LEN(l) - 1]", nil},
+		{"ARRAY_POP_FRONT(l)", "l[2 : LEN(l)]", nil},
+		{"ARRAY_PUSH_FRONT(l, x)", "LIST_PREPEND(x, l)", nil},
+		{"LIST_SEM(l)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", nil},
+		{"MAP_EXTRACT_VALUE(m, k)", "MAP_EXTRACT(m, k)[1]", nil},
+		{"MAP_CONTAINS_VALUE(m, x)", "LIST_CONTAINS(MAP_VALUES(m), x)", nil},
+		{"MAP_CONTAINS_ENTRY(m, k, x)", "LIST_CONTAINS(MAP_EXTRACT(m, k), x)", nil},
+		{"LIST_HAS_ANY(a, b)", "LIST_HAS_ANY(a::INT[], b::INT[])", ofBoolsAndInts},
+		{"LIST_HAS_ALL(a, b)", "LIST_HAS_ALL(a::INT[], b::INT[])", ofBoolsAndInts},
+		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
+	}
+	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "ENTROPY", "KURTOSIS", "MAD", "SKEWNESS"} {
+		all = append(all, sqlFormula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
+	}
+	for _, call := range function.DuckDBCalls() {
+		name, params, _ := strings.Cut(call, "(")
+		all = append(all, sqlFormula{call, "`DUCKDB " + name + "`(" + params, nil})
+	}
+	return all
+}
+
+// functionSynonyms has the further names that functions have under the rule formulas.
+var functionSynonyms = map[string]string{
+	"ARBITRARY": "FIRST", "COUNT_STAR": "COUNT", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
+	"PREFIX": "STARTS_WITH", "SUFFIX": "ENDS_WITH", "EDITDIST3": "LEVENSHTEIN", "MISMATCHES": "HAMMING", "UUIDV4": "UUID",
+	"BASE64": "TO_BASE64", "TO_HEX": "HEX", "FROM_HEX": "UNHEX", "DATETRUNC": "DATE_TRUNC", "GET_CURRENT_TIMESTAMP": "NOW", "TRANSACTION_TIMESTAMP": "NOW",
+	"LIST_PACK": "LIST_VALUE", "AGGREGATE": "LIST_AGGREGATE", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON",
+}
+
+func calledAs(name string) func(*ast.Call, []plan.Expr) bool {
+	return func(e *ast.Call, _ []plan.Expr) bool { return e.Name == name }
+}
+
+func ofNumber(_ *ast.Call, args []plan.Expr) bool { return args[0].Type() != column.String }
+
+func isList(x plan.Expr) bool { return plan.KindOf(x).IsList() }
+
+func ofList(_ *ast.Call, args []plan.Expr) bool { return isList(args[0]) }
+
+func ofLists(_ *ast.Call, args []plan.Expr) bool { return isList(args[0]) && isList(args[1]) }
+
+func ofMap(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[0]).IsMap() }
+
+func ofInterval(e *ast.Call, args []plan.Expr) bool {
+	return e.Name == "EPOCH" && plan.KindOf(plan.AsInterval(args[0])).Of == column.Interval
+}
+
+func endsWithList(_ *ast.Call, args []plan.Expr) bool { return isList(args[len(args)-1]) }
+
+func endsWithInterval(_ *ast.Call, args []plan.Expr) bool {
+	return plan.KindOf(args[len(args)-1]).Of == column.Interval
+}
+
+// ofTimeOfDay tells the calls whose arguments after the first are times of day.
+func ofTimeOfDay(_ *ast.Call, args []plan.Expr) bool {
+	return !slices.ContainsFunc(args[1:], func(x plan.Expr) bool { return plan.KindOf(x).Of != column.Time })
+}
+
+func ofBoolsAndInts(_ *ast.Call, args []plan.Expr) bool {
+	has := func(elem collate.Type) bool {
+		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x) == collate.ListOf(elem) })
+	}
+	return has(boolType) && has(intType)
+}
+
+// inUnclearWeeks tells the formats of STRPTIME in which it would ignore the week or the day.
+func inUnclearWeeks(_ *ast.Call, args []plan.Expr) bool {
+	format, ok := args[1].(*plan.Const)
+	has := func(codes ...string) bool {
+		return slices.ContainsFunc(codes, func(code string) bool { return strings.Contains(format.Value.Str, code) })
+	}
+	return ok && has("%U", "%W", "%V") && (!has("%w", "%u", "%a", "%A") || has("%d", "%j"))
+}
+
+func inWeeks(_ *ast.Call, args []plan.Expr) bool {
+	unit, ok := args[0].(*plan.Const)
+	return ok && keywordIn(unit.Value.Str, "week", "weeks", "w")
+}
+
+func mayEndWithNull(_ *ast.Call, args []plan.Expr) bool {
+	c, ok := args[len(args)-1].(*plan.Const)
+	return !ok || !c.Value.Valid
+}
+
+// byFormula binds e, a call of the function with a name, by its formula. It returns nil if there is
+// none for these arguments.
+func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
+	if b.trying && e.Name == "STRPTIME" {
+		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
+	}
+	for _, f := range b.dialect.calls()[name].formulas {
+		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
+		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) && !isOwn(name) {
+			return b.builtInMacro("CREATE MACRO m"+f.call[len(name):]+" AS "+f.body, e, args, sc)
+		}
+	}
+	return nil, nil
+}
+
+func (f sqlFormula) arity() int {
+	if strings.HasSuffix(f.call, "()") {
+		return 0
+	}
+	return strings.Count(f.call, ",") + 1
+}
+
+// formulaCall binds a call whose name no function and no macro has.
+func (b *binder) formulaCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	known := b.dialect.calls()[e.Name].formulas
+	if known == nil {
+		return nil, b.unknownFunction(e.Name, e.Lo)
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	if x, err := b.byFormula(e.Name, e, args, sc); x != nil || err != nil {
+		return x, err
+	}
+	return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s does not take these arguments: %s", e.Name, known[0].call)
+}
