@@ -153,6 +153,7 @@ type binder struct {
 	trying      bool                         // within TRY(…)
 	varies      *bool                        // see Bound
 	enumCasts   map[plan.Expr]string         // the type of each cast to an enum; may be nil
+	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string
 	ctes        map[*ast.With]boundCTE // bound CTEs

@@ -19,6 +19,7 @@ func (b *binder) union(u *ast.Set, outer *scope) (*rel, error) {
 	for i := 0; i < len(u.Rest) && err == nil; i++ {
 		var right *rel
 		b.wantColumns(u.Rest[i].Body, left.cols)
+		b.keepOIDs(u.Rest[i].Body, left.cols)
 		if right, err = b.query(u.Rest[i].Body, outer); err == nil {
 			left, err = b.combine(left, right, u.Rest[i])
 		}

@@ -99,6 +99,8 @@ type Rules struct {
 	TransactionalSettings bool
 	// Constraints enforces constraints unless SET constraints says otherwise.
 	Constraints bool
+	// Strict makes a session strict unless SET strict says otherwise.
+	Strict bool
 	// UncheckedKeys lets a cluster accept a key that it cannot enforce, with a warning.
 	UncheckedKeys bool
 }
@@ -241,7 +243,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		canonicalNames: true,
 
 		nullOrderSetting: true,
-		Constraints:      true,
+		Strict:           true,
 	}
 }
 

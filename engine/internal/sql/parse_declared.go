@@ -9,7 +9,8 @@ import (
 
 // declaredNames has PostgreSQL's names of the types that a logical type does not tell from others.
 var declaredNames = map[string]string{
-	"TINYINT": "tinyint", "INET": "inet", "CIDR": "cidr",
+	"TINYINT": "tinyint", "UTINYINT": "utinyint", "USMALLINT": "usmallint", "UINTEGER": "uinteger",
+	"INET": "inet", "CIDR": "cidr",
 	"SMALLINT": "smallint", "INT2": "smallint", "SMALLSERIAL": "smallint",
 	"INTEGER": "integer", "INT4": "integer", "SERIAL": "integer", "SERIAL4": "integer",
 	"REAL": "real", "FLOAT4": "real", "JSONB": "jsonb",
@@ -28,7 +29,7 @@ func (p *parser) declaredName(lo int, t collate.Type) string {
 	switch {
 	case t.IsList() || t.Seen().Of == column.Decimal || p.is(p.i-1, "unsigned"):
 		return ""
-	case p.is(lo, "int") && p.dialect.Rules().catalogTypes: // in other dialects it is eau2's INT
+	case p.is(lo, "int") && (p.dialect.Rules().catalogTypes || p.dialect.Rules().sizedCasts): // in other dialects it is eau2's INT
 		name = "integer"
 	case name == "character" && p.is(lo+1, "varying"):
 		name = "character varying"

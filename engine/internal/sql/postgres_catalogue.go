@@ -228,11 +228,27 @@ func (b *binder) printedAll(es []ast.Expr, sc *scope) (all []ast.Expr, err error
 	return all, err
 }
 
+// keepOIDs keeps the casts to regclass and the like in an operand of UNION from being printed, where
+// the columns before it have numbers.
+func (b *binder) keepOIDs(operand ast.Node, before []scopeCol) {
+	s, ok := operand.(*ast.Select)
+	for i := 0; ok && b.hasCatalog() && i < min(len(s.Items), len(before)); i++ {
+		if before[i].t == intType && b.aliasType(s.Items[i].X) != "" {
+			if b.asOID == nil {
+				b.asOID = map[ast.Expr]bool{}
+			}
+			b.asOID[s.Items[i].X] = true
+		}
+	}
+}
+
 // shown returns an item of the SELECT list, which is written as e, as clients expect it.
 func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	switch {
 	case !s.hasCatalog() || s.outer != nil:
 		return x, nil
+	case s.asOID[e]:
+		return pgcatalog.Unwrap(x), nil
 	case s.depth == 1 && isVector(e) && plan.TypeOf(x) == collate.ListOf(intType):
 		return s.apply(start(e), "ARRAY_TO_STRING", x, &plan.Const{Value: column.StringValue(" ")})
 	}

@@ -142,6 +142,8 @@ func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) 
 		return name + " IS NOT NULL AND NOT LIST_CONTAINS(CAST(" + sql.QuoteString(string(list)) + " AS STRING[]), " + name + ")", sqlstate.InvalidTextRepresentation
 	case typeLimits[typ] > 0:
 		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, -typeLimits[typ]-1, typeLimits[typ]), sqlstate.NumericValueOutOfRange
+	case typeLimits[strings.TrimPrefix(typ, "u")] > 0:
+		return fmt.Sprintf("%s NOT BETWEEN 0 AND %d", name, 2*typeLimits[typ[1:]]+1), sqlstate.NumericValueOutOfRange
 	case typ == "numeric" && size > 0:
 		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
 	case strings.HasPrefix(typ, "character") && size > 0:

@@ -56,6 +56,8 @@ func (s *Session) Settings() Settings {
 	}
 	if on, ok := s.changed("strict"); ok {
 		now.Strict = on == "on"
+	} else if now.Dialect.Rules().Strict {
+		now.Strict = true
 	}
 	if path, ok := s.changed("search_path"); ok {
 		now.SearchPath = path

@@ -71,6 +71,9 @@ func (c *Core) newTables() *Tables {
 
 // Table returns a table of the engine.
 func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
+	if given := s.session.given; given != nil && name == givenTable {
+		return given, nil
+	}
 	t, err := s.table(ctx, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,9 +99,6 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
-	if given := s.session.given; given != nil && name == givenTable {
-		return given, nil
-	}
 	name, err := s.session.resolve(s.snapshot(), name)
 	if err == nil {
 		err = s.lock(ctx, name)
