@@ -143,6 +143,9 @@ func runScript(t *testing.T, path string, e Querier) {
 	datadriven.RunTest(t, path, s.run)
 }
 
+// forAllNodes matches the statements that the session of each node must get.
+var forAllNodes = regexp.MustCompile(`^\s*SET (dialect|strict|search_path)`)
+
 // suite is a running script.
 type suite struct {
 	engine Querier
@@ -165,7 +168,7 @@ func (s *suite) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		var outs []string
 		for _, stmt := range stmts {
-			for i := 0; i < 3 && strings.HasPrefix(strings.TrimSpace(stmt), "SET dialect"); i++ {
+			for i := 0; i < 3 && forAllNodes.MatchString(stmt); i++ {
 				Text(t, s.engine, stmt, false) // for each of the nodes that take turns
 			}
 			outs = append(outs, Text(t, s.engine, stmt, d.HasArg("rowsort")))

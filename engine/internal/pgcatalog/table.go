@@ -75,6 +75,11 @@ func (t *Table) Kinds() collate.Kinds    { return t.schema.Kinds }
 func (t *Table) Traits() contract.Traits { return contract.Traits{} }
 func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
 
+// Declaration says that the numbers of information_schema are of the type integer.
+func (t *Table) Declaration(col int) collate.Declaration {
+	return collate.Declaration{Name: choose(t.Fields()[col].Type == column.Int && strings.HasPrefix(t.name, information), "integer", "")}
+}
+
 func (t *Table) Rows() int64 {
 	t.once.Do(func() { t.all = t.c.rows(t.rows, t.only) })
 	return int64(len(t.all))

@@ -57,7 +57,8 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		}
 		return nil, nil
 	}
-	r := scanOf(b.catalog().Table(schema, n.Name))
+	t := b.catalog().Table(schema, n.Name)
+	r := scanOf(t).ofTable(t)
 	r.star = r.starIndexes()[:len(r.cols)-1] // the last is tableoid
 	return r.as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
 }

@@ -23,14 +23,13 @@ func (s *statement) drop(st *sql.Drop) (*Result, error) {
 			return s.dropInTurn(st, p)
 		}
 	}
-	run := func() (*Result, error) {
+	return s.atomically(st.Names[0], func() (*Result, error) {
 		p, err := s.planDrop(st)
 		if err != nil {
 			return nil, err
 		}
 		return s.dropInTurn(st, p)
-	}
-	return s.atomically(st.Names[0], run)
+	})
 }
 
 // dropPlan is what a DROP does.
@@ -39,6 +38,7 @@ type dropPlan struct {
 	named   map[string]bool    // those that the statement names
 	altered []dependent        // the parts that other tables lose
 	missing []string
+	warnings []string
 }
 
 func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
@@ -74,7 +74,7 @@ func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
 			p.objects[d.name] = p.objects[d.on]
 		}
 		if st.Of != names.Schema || !slices.Contains(all, names.Schema.Of(names.SchemaOf(d.name))) {
-			s.warnings = append(s.warnings, d.String()+" was dropped with "+d.on)
+			p.warnings = append(p.warnings, d.String()+" was dropped with "+d.on)
 		}
 	}
 	for name, q := range ownedSequences(now, all...) {
@@ -122,7 +122,7 @@ func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
 	if p.missing != nil {
 		parts = append(parts, "there was no "+strings.Join(p.missing, ", "))
 	}
-	return done("%s", strings.Join(parts, "; ")), nil
+	return &Result{Message: strings.Join(parts, "; "), Warnings: p.warnings}, nil
 }
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.

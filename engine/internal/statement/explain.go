@@ -70,11 +70,20 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.tables.strict && s.session.set.login != nil && !st.Analyze {
+		rows[0][0] = rows[0][0].(string) + postgresCost(p.root)
+	}
 	r := table(columns, rows...)
 	if st.Analyze {
 		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.core.Runner.Options(s.ctx).ThreadCount())
 	}
 	return r, nil
+}
+
+// postgresCost returns the end of the first line of a plan as PostgreSQL has it, where postgres_fdw
+// and some tools read the estimates. The unit is the cost of reading a hundred rows.
+func postgresCost(n plan.Node) string {
+	return fmt.Sprintf("  (cost=0.00..%.2f rows=%.0f width=%d)", float64(scanRows(n))/100, plan.Rows(n), 8*len(n.Fields()))
 }
 
 // analyzed are the columns of EXPLAIN ANALYZE. EXPLAIN has the first.

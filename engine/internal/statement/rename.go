@@ -21,14 +21,10 @@ func (s *statement) rename(st *sql.Rename) (*Result, error) {
 	}
 	run := func() (*Result, error) { return s.renameWithDependents(st, ref) }
 	from, _ := s.nameOf(ref.Name) // run reports the error
-	if dependentsOf(s.now(), []string{from}, s.tables.strict) == nil && len(ownedSequences(s.now(), from)) == 0 && !refersToItself(s.now(), from) {
+	if referringTo(s.now(), from) == nil && len(ownedSequences(s.now(), from)) == 0 && (!s.tables.strict || viewDependents(s.now())[from] == nil) {
 		return run()
 	}
 	return s.atomically(ref, run)
-}
-
-func refersToItself(now cluster.Snapshot, table string) bool {
-	return tableDependents(now, table) != nil
 }
 
 func (s *statement) renameWithDependents(st *sql.Rename, ref sql.Ref) (*Result, error) {
@@ -39,7 +35,7 @@ func (s *statement) renameWithDependents(st *sql.Rename, ref sql.Ref) (*Result, 
 	kind, _ := names.KindOf(from)
 	schema, own := names.Split(st.To.Name)
 	to, toRef, err := s.newName(kind, sql.Ref{Name: names.Qualified(cmp.Or(schema, names.SchemaOf(from)), cmp.Or(own, names.Own(from))), Pos: st.To.Pos}, false)
-	if own == "" && schema == "" {
+	if st.To.Name == "" {
 		to = "" // Rename refuses it
 	}
 	if err != nil && s.now().Has(from) {

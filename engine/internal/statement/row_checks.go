@@ -113,6 +113,9 @@ func typeViolations(now cluster.Snapshot, t *cluster.Table, schema cluster.Schem
 			continue
 		}
 		items, conditions = append(items, "IF("+condition+", "+name+", NULL)"), append(conditions, "("+condition+")")
+		if typ.Of == column.LongDigits {
+			c.Declared.Name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
+		}
 		errs = append(errs, func(value string) error {
 			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typeText(typ)))
 		})
@@ -148,7 +151,9 @@ func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) 
 		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
 	case strings.HasPrefix(typ, "character") && size > 0:
 		return fmt.Sprintf("LENGTH(%s) > %d", name, size), sqlstate.StringDataRightTruncation
-	case t.Of.IsTime() || t.Of == column.Time || t.Of == column.Interval:
+	case t.Of == column.Interval:
+		return name + " IS NOT NULL AND TRY_CAST(" + name + " || '' AS INTERVAL) IS NULL", sqlstate.InvalidDatetimeFormat
+	case t.Of.IsTime() || t.Of == column.Time:
 		return name + " IS NOT NULL AND TRY_CAST(" + name + " AS " + t.Of.String() + ") IS NULL", sqlstate.InvalidDatetimeFormat
 	case t.Sub == collate.UUID:
 		return name + " IS NOT NULL AND TRY_CAST(CAST(" + name + " AS STRING) AS UUID) IS NULL", sqlstate.InvalidTextRepresentation

@@ -1,0 +1,95 @@
+package pgwire_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/remote"
+)
+
+func strictNode(t *testing.T) *node {
+	return serve(t, enginetest.OpenEngine(t, engine.Options{Strict: true}), remote.ServeOptions{})
+}
+
+// wantRows compares the rows of a query, as Go prints them.
+func wantRows(t *testing.T, c *pgx.Conn, query, want string) {
+	t.Helper()
+	rows, _ := c.Query(t.Context(), query)
+	all, err := pgx.CollectRows(rows, func(r pgx.CollectableRow) ([]any, error) { return r.Values() })
+	if got := fmt.Sprint(all); err != nil || got != want {
+		t.Errorf("%s\ngot  %s, %v\nwant %s", query, got, err, want)
+	}
+}
+
+func TestAStrictNodeSendsDeclaredTypes(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE TABLE t (s smallint, i int, b bigint, v varchar(3), j jsonb, r real)")
+	_, err := c.CopyFrom(t.Context(), pgx.Identifier{"t"}, strings.Fields("s i b v j r"), pgx.CopyFromRows([][]any{{-1, 2, 3, "abc", []int{1}, 0.5}}))
+	must(t, err)
+	for query, want := range map[string][]uint32{
+		"SELECT * FROM (SELECT * FROM t) x":                    {21, 23, 20, 1043, 3802, 700},
+		"SELECT max(i), sum(i), count(*)::int, 1 FROM t":       {23, 20, 23, 23},
+		"UPDATE t SET i = i RETURNING i + 1, i + b, 1::bigint": {23, 20, 20},
+	} {
+		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeSimpleProtocol} {
+			rows, _ := c.Query(t.Context(), query, mode)
+			var got []uint32
+			for _, f := range rows.FieldDescriptions() {
+				got = append(got, f.DataTypeOID)
+			}
+			rows.Close()
+			if !slices.Equal(got, want) {
+				t.Errorf("%s: the types are %v, %v", query, got, rows.Err())
+			}
+		}
+	}
+	wantRows(t, c, "SELECT * FROM t", "[[-1 2 3 abc [1] 0.5]]")
+	wantRows(t, c, "SELECT atttypid FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum < 3", "[[21] [23]]")
+}
+
+func TestTemporaryTablesBelongToTheirConnection(t *testing.T) {
+	n := strictNode(t)
+	a, b := n.connect(t, "", "CREATE TEMP TABLE t AS SELECT 'a' AS x"), n.connect(t, "", "CREATE TEMP TABLE t AS SELECT 'b' AS x")
+	wantRows(t, a, "SELECT x, (SELECT count(*) FROM pg_class WHERE relname = 't') FROM t", "[[a 1]]")
+	wantRows(t, b, "SELECT x FROM t", "[[b]]")
+	_, err := a.Exec(t.Context(), "DISCARD ALL")
+	must(t, err)
+	wantRows(t, a, "SELECT to_regclass('t') IS NULL", "[[true]]")
+	n.stop()
+	if left := statement.Inside.Core(n.Engine).Stored(t.Context(), nil); left != nil {
+		t.Errorf("after the end of the connections: %v", left)
+	}
+}
+
+func TestOneConnectionEndsTheWorkOfAnother(t *testing.T) {
+	n := newNode(t)
+	worker, admin := n.connect(t, "", "SET application_name = 'worker'"), n.connect(t, "")
+	ended := make(chan error)
+	go func() {
+		_, err := worker.Exec(t.Context(), "SELECT count(*) FROM generate_series(1, 1000000000000) g WHERE g % 7 = 9")
+		ended <- err
+	}()
+	for canceled := int64(0); canceled == 0; {
+		tag, err := admin.Exec(t.Context(), "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE query LIKE '%g % 7%' AND pid <> pg_backend_pid()")
+		must(t, err)
+		canceled = tag.RowsAffected()
+	}
+	wantCode(t, <-ended, "57014")
+	wantRows(t, admin, "SELECT state, pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'worker'", "[[idle true]]")
+	if worker.Ping(t.Context()) == nil {
+		t.Error("the connection goes on")
+	}
+}
+
+func TestExecuteNeedsTheRightsOfItsStatement(t *testing.T) {
+	c := newNode(t).connect(t, "", "CREATE TABLE t (x int)", "PREPARE add AS INSERT INTO t VALUES ($1); PREPARE q(int) AS SELECT $1 + 1", "BEGIN READ ONLY")
+	wantRows(t, c, "EXECUTE q(2)", "[[3]]")
+	_, err := c.Exec(t.Context(), "EXECUTE add(1)")
+	wantCode(t, err, "25006")
+}
