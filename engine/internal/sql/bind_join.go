@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -29,9 +30,10 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range tablesOf(r.cols) {
-		if (&scope{cols: l.cols}).hasTable(name) {
-			return nil, b.errorf(start(e.Right), "give one of them another name: "+name+" AS x", "two tables in FROM are called %s", name)
+	for i, c := range r.cols {
+		isFirst := i == 0 || c.table != r.cols[i-1].table || c.schema != r.cols[i-1].schema
+		if isFirst && c.table != "" && (&scope{cols: l.cols}).hasTable(names.Qualified(c.schema, c.table)) {
+			return nil, b.errorf(start(e.Right), "give one of them another name: "+c.table+" AS x", "two tables in FROM are called %s", c.table)
 		}
 	}
 	tok, t := e.At, joinTypes[e.Kind]

@@ -56,6 +56,7 @@ type scopeCol struct {
 	t           collate.Type
 	literals    collate.Kind // see plan.Column.Literals
 	null        bool         // it is the constant NULL, which fits any type
+	system      bool         // table.* leaves it out
 	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
 }
 

@@ -165,7 +165,7 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	if table != "" {
 		cols = nil
 		for i, c := range s.cols {
-			if c.belongsTo(table) {
+			if c.belongsTo(table) && !c.system {
 				cols = append(cols, i)
 			}
 		}

@@ -59,7 +59,8 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	}
 	t := b.catalog().Table(schema, n.Name)
 	r := scanOf(t).ofTable(t)
-	r.star = r.starIndexes()[:len(r.cols)-1] // the last is tableoid
+	tableoid := len(r.cols) - 1
+	r.star, r.cols[tableoid].system = r.starIndexes()[:tableoid], true
 	return r.as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
 }
 
