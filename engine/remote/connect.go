@@ -249,9 +249,19 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
+	if set, ok := st.(*sql.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
+		if _, err := c.submit(ctx, st, q); err != nil {
+			return nil, err
+		}
+	}
 	if r, err := c.session.Set(st); r != nil || err != nil {
 		return r, err
 	}
+	return c.submit(ctx, st, q)
+}
+
+// submit runs a statement on the node.
+func (c *Client) submit(ctx context.Context, st sql.Statement, q query) (*statement.Result, error) {
 	return c.forward(ctx, st, func(ctx context.Context, suffix string) (*statement.Result, error) {
 		q.suffix = suffix
 		return c.run(ctx, st, q)

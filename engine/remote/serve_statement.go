@@ -44,6 +44,9 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 		session.Defaults.Dialect, q.Text = d, q.InDialect
 	}
 	st, release, err = session.Parse(ctx, string(q.Text), params)
+	if set, ok := st.(*sql.Set); ok && set.Uses.Name != "" { // the client keeps its search path
+		set.Assignments = nil
+	}
 	return q, st, params, release, err
 }
 

@@ -63,12 +63,17 @@ func (b *binder) declaredOf(x plan.Expr, cols []scopeCol) string {
 		} else if x.Func == function.InRange {
 			return "integer"
 		}
-		isWide := func(arg plan.Expr) bool { return !keywordIn(b.declaredOf(arg, cols), "integer", "smallint", "tinyint") }
+		isWide := func(arg plan.Expr) bool { return !b.isNarrow(arg, cols) }
 		if b.dialect.Rules().integerDivision && keywordIn(x.Func.Name, "+", "-", "*", "%", "DIV", "COALESCE") && !slices.ContainsFunc(x.Args, isWide) {
 			return "integer"
 		}
 	}
 	return ""
+}
+
+// isNarrow reports whether x is declared as an integer of at most 32 bits.
+func (b *binder) isNarrow(x plan.Expr, cols []scopeCol) bool {
+	return keywordIn(b.declaredOf(x, cols), "integer", "smallint", "tinyint")
 }
 
 // declare notes the declared types of the items, before aggregation rewrites them.

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -27,8 +26,8 @@ type Alteration struct {
 	Query    *Query
 	Parts    []Alteration
 
-	Check      *cluster.Check
-	Index      *cluster.Index
+	Check      *Check
+	Index      *Index
 	References *References
 }
 
@@ -226,7 +225,7 @@ func (p *parser) constraint(of Ref) Alteration {
 		}
 	case p.is(first, "check") && p.kind(first+1) == open:
 		a.Action, a.Columns = AddCheck, []Ref{of}
-		a.Check = &cluster.Check{Name: a.Name.Name, Dialect: p.dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
+		a.Check = &Check{Name: a.Name.Name, Dialect: p.dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
 	case p.is(first, "foreign", "references"):
 		if columns, to := (&parser{p.tokens, first, p.i}).foreignKey(of); to != nil {
 			a.Action, a.Columns, a.References = AddForeignKey, columns, to
@@ -234,6 +233,9 @@ func (p *parser) constraint(of Ref) Alteration {
 	}
 	return a
 }
+
+// Check is a CHECK constraint, with the fields of a cluster.Check.
+type Check struct{ Name, Dialect, Condition string }
 
 // References is what a foreign key refers to, and how.
 type References struct {

@@ -1,9 +1,14 @@
 package sql
 
-import (
-	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/names"
-)
+import "github.com/eau2db/eau2/internal/names"
+
+// Index is the definition of an index, with the fields of a cluster.Index.
+type Index struct {
+	Name, Dialect string
+	Keys          []string
+	Where         string
+	Unique        bool
+}
 
 // DropIndex is DROP INDEX [IF EXISTS] name [ON table].
 type DropIndex struct{ Name, Table Ref }
@@ -35,7 +40,7 @@ func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 	if p.i >= p.end || p.kind(p.i) != open {
 		return nil, p.expected("columns in parentheses", indexUsage)
 	}
-	a.Index = &cluster.Index{Name: a.Name.Name, Dialect: p.dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
+	a.Index = &Index{Name: a.Name.Name, Dialect: p.dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
 	if unique {
 		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
 	}

@@ -148,8 +148,10 @@ func asNumeric(x plan.Expr) plan.Expr {
 }
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
-func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
+func (b *binder) summed(g plan.Agg, x plan.Expr, sc *scope) plan.Expr {
 	if !b.dialect.Rules().numericSums || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
+		return x
+	} else if b.isStrict() && b.isNarrow(g.Args[0], sc.cols) {
 		return x
 	}
 	return plan.Numeric(x)

@@ -45,7 +45,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 	d.Strict = true
 	switch a.Action {
 	case sql.AddCheck:
-		c := *a.Check
+		c := cluster.Check(*a.Check)
 		columns := d.columnsIn(c.Dialect, c.Condition)
 		if len(columns) > 1 {
 			columns = nil
@@ -55,7 +55,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 	case sql.AddForeignKey:
 		err = d.addForeignKey(a)
 	default:
-		x := *a.Index
+		x := cluster.Index(*a.Index)
 		all := strings.Join(append(slices.Clip(x.Keys), cmp.Or(x.Where, "TRUE")), ", ")
 		x.Name = d.nameFor(a, d.columnsIn(x.Dialect, strings.Join(x.Keys, ", ")), "idx")
 		if x.Unique {

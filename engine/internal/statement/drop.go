@@ -34,10 +34,10 @@ func (s *statement) drop(st *sql.Drop) (*Result, error) {
 
 // dropPlan is what a DROP does.
 type dropPlan struct {
-	objects map[string]sql.Ref // by stored name; an implied one has the Ref of another
-	named   map[string]bool    // those that the statement names
-	altered []dependent        // the parts that other tables lose
-	missing []string
+	objects  map[string]sql.Ref // by stored name; an implied one has the Ref of another
+	named    map[string]bool    // those that the statement names
+	altered  []dependent        // the parts that other tables lose
+	missing  []string
 	warnings []string
 }
 
