@@ -176,7 +176,9 @@ func (b *binder) bindChange() (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	if list.node.Inputs()[0] != in.node {
+	if len(list.cols) == 0 {
+		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING has no column left")
+	} else if list.node.Inputs()[0] != in.node {
 		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
 	}
 	read := plan.ColumnsIn(plan.Exprs(list.node)...)

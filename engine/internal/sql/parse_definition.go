@@ -262,7 +262,8 @@ func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
 		return nil, nil
 	}
 	if p.i < p.end && p.kind(p.i) == open {
-		if to.Columns, p.i = p.keyColumns(p.i), p.skip(p.i); to.Columns == nil {
+		to.Columns, p.i = p.keyColumns(p.i), p.skip(p.i)
+		if to.Columns == nil {
 			return nil, nil
 		}
 	}

@@ -45,7 +45,8 @@ const (
 // statementName reads the name of a prepared statement, and the list that may follow it.
 func (p *parser) statementName() (name string, list [][2]int, err error) {
 	ref, err := p.plainName("a prepared statement", prepareUsage)
-	if name = strings.Clone(ref.Name); p.kind(p.i-1) == word {
+	name = strings.Clone(ref.Name)
+	if p.kind(p.i-1) == word {
 		name = strings.ToLower(name)
 	}
 	if err != nil || p.kind(p.i) != open {

@@ -48,7 +48,8 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 	for p.i < p.end && err == nil {
 		switch {
 		case p.accept("as"):
-			if st.Type = declaredNames[strings.ToUpper(p.value(p.i))]; p.is(p.i, "int") {
+			st.Type = declaredNames[strings.ToUpper(p.value(p.i))]
+			if p.is(p.i, "int") {
 				st.Type = "integer"
 			} else if p.is(p.i, "bigint", "int8") {
 				st.Type = "bigint"
@@ -74,7 +75,8 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 		case p.accept("cycle"), p.acceptWords("no", "cycle"):
 			st.Cycle = new(!p.is(p.i-2, "no"))
 		case st.Alters && p.accept("restart"):
-			if st.Restarts = true; p.is(p.i, "with") || p.kind(p.i) == number || p.isSign(p.i) {
+			st.Restarts = true
+			if p.is(p.i, "with") || p.kind(p.i) == number || p.isSign(p.i) {
 				st.RestartWith, err = p.sequenceNumber()
 			}
 		case p.acceptWords("owned", "by"):
@@ -105,7 +107,8 @@ func (p *parser) sequenceNumber() (*int64, error) {
 
 // sequenceOwner reads what follows OWNED BY.
 func (p *parser) sequenceOwner(st *DefineSequence) error {
-	if st.Owner = new(Ref); p.kind(p.i+1) != dot && p.accept("none") {
+	st.Owner = new(Ref)
+	if p.kind(p.i+1) != dot && p.accept("none") {
 		return nil
 	}
 	lo := p.i

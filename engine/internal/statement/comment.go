@@ -47,10 +47,10 @@ func commented(view *cluster.Table, col int, text string) string {
 	}
 	if col < 0 {
 		c.View = text
-	} else if name := view.Fields()[col].Name; text == "" {
-		delete(c.Columns, name)
+	} else if text == "" {
+		delete(c.Columns, view.Fields()[col].Name)
 	} else {
-		c.Columns[name] = text
+		c.Columns[view.Fields()[col].Name] = text
 	}
 	return objects.JoinView(query, c)
 }

@@ -100,7 +100,8 @@ func dependentsOf(now cluster.Snapshot, dropped []string, views bool) (all []dep
 			if gone[d.name] {
 				continue
 			}
-			if all = append(all, d); d.part == nil {
+			all = append(all, d)
+			if d.part == nil {
 				gone[d.name], queue = true, append(queue, d.name)
 			}
 		}

@@ -65,7 +65,7 @@ func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) 
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChunk int) error {
 	session := NewSession(c)
 	session.given = t
-	tables := session.newTables(context.WithValue(ctx, readOnlyKey{}, true))
+	tables := session.newTables(ReadOnly(ctx))
 	defer tables.release()
 	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
 	st, err := v.dialect.Parse(v.query)

@@ -82,7 +82,8 @@ func (s *statement) applyOptions(q *objects.Sequence, st *sql.DefineSequence) (e
 		q.Max = hi
 	}
 	q.Min, q.Max = *cmp.Or(st.Min, &q.Min), *cmp.Or(st.Max, &q.Max)
-	if q.Start = *cmp.Or(st.Start, &q.Start); isNew && st.Start == nil && q.Increment < 0 {
+	q.Start = *cmp.Or(st.Start, &q.Start)
+	if isNew && st.Start == nil && q.Increment < 0 {
 		q.Start = q.Max
 	} else if isNew && st.Start == nil {
 		q.Start = q.Min

@@ -56,7 +56,7 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
 		text := sql.Name(columns.Columns[i].Name) + " " + typeText(columns.Type(i))
-		if _, declared := names.KindOf(c.Declared.Name); s.Strict && names.Type.Has(c.Declared.Name) {
+		if kind, declared := names.KindOf(c.Declared.Name); kind == names.Type {
 			text = sql.Name(c.Name) + " " + sql.Name(declared)
 		} else if s.Strict && declared != "" && declared != "inet" && declared != "cidr" {
 			text = sql.Name(c.Name) + " " + strings.ToUpper(declared)

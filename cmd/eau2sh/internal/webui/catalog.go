@@ -28,12 +28,12 @@ func (s *Server) history(context.Context, nothing) (any, error) {
 // table describes a table or view.
 type table struct {
 	Name    string   `json:"name"`
-	Label   string   `json:"label"` // the name as people write it
 	SQL     string   `json:"sql"`
 	View    bool     `json:"view"`
 	Rows    int64    `json:"rows"`
 	Columns []string `json:"columns"` // their names, for searching
 	Problem string   `json:"problem"`
+	Label   string   `json:"label"` // the name as people write it
 }
 
 // tables lists the tables, and says whether a transaction is open.
@@ -44,7 +44,7 @@ func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 	}
 	tables := make([]table, len(infos))
 	for i, t := range infos {
-		tables[i] = table{t.Name, names.Show(t.Name), s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows, make([]string, len(t.Columns)), objstore.Redact(t.Problem)}
+		tables[i] = table{t.Name, s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows, make([]string, len(t.Columns)), objstore.Redact(t.Problem), names.Show(t.Name)}
 		for c := range t.Columns {
 			tables[i].Columns[c] = t.Columns[c].Name
 		}

@@ -52,14 +52,11 @@ func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 		return function.TwoSum(math.Float64frombits(p[0]), math.Float64frombits(p[1]))
 	}
 	hi, lo := s.wide(state, o)
-	if hi == int64(lo)>>63 {
-		x = float64(int64(lo))
-		if math.Abs(x) < 1<<62 {
-			rest = float64(int64(lo) - int64(x))
-		}
-		return x, rest
+	if x = float64(int64(lo)); hi == int64(lo)>>63 && math.Abs(x) < 1<<62 {
+		return x, float64(int64(lo) - int64(x))
 	}
-	return function.TwoSum(float64(hi)*(1<<64), float64(lo))
+	x, rest = function.TwoSum(float64(hi)*(1<<64), float64(lo>>32<<32)) // a FLOAT holds half of lo
+	return function.TwoSum(x, rest+float64(uint32(lo)))
 }
 
 type sumResult struct {
