@@ -80,6 +80,7 @@ var routines = []routine{
 	{"acldefault shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
 		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
 		"pg_tablespace_location", 1, 2, column.String, always(nil)},
+	{"pg_partition_ancestors", 1, 1, column.Int, always(nil)},
 	{"pg_stat_get_numscans pg_indexes_size", 1, 1, column.Int, always(0)},
 	{"pg_table_size pg_relation_size pg_total_relation_size", 1, 2, column.Int, ofRelation(0, func(r *relation) any { return r.definition().bytes })},
 	{"pg_database_size", 1, 1, column.Int, func(c *Catalog, _ arguments) any {

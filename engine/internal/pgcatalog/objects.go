@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -131,7 +132,24 @@ func (r *relation) appendDependencies(rows []row) []row {
 	} else if q := r.sequence(); q != nil && q.column > 0 {
 		add(classOID, q.oid, classOID, q.table.oid, q.column, choose(q.table == r, "i", "a"))
 	}
+	for i := 0; r.isTable() && i < len(r.definition().Columns); i++ {
+		for _, q := range r.c.sequencesIn(r.definition().Columns[i].Default) {
+			add(defaultOID, r.oid+int64(i)+1, classOID, q.oid, 0, "n")
+		}
+	}
 	return rows
+}
+
+// sequencesIn returns the sequences that a default calls. It has their names with their schemas.
+func (c *Catalog) sequencesIn(expr string) (all []*relation) {
+	for _, call := range strings.Split(expr, "nextval('")[1:] {
+		name, _, _ := strings.Cut(call, "')")
+		schema, own := splitName(strings.ReplaceAll(name, "''", "'"))
+		if q := c.lookUp(names.Sequence, schema, own); q != nil {
+			all = append(all, q)
+		}
+	}
+	return all
 }
 
 // appendComments appends the rows of pg_description for r.

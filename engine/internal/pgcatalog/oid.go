@@ -57,6 +57,6 @@ const (
 	heapOID    = 2
 	btreeOID   = 403
 
-	classOID, namespaceOID, rewriteOID = 1259, 2615, 2618
-	firstProcOID                       = 9000
+	classOID, namespaceOID, rewriteOID, defaultOID = 1259, 2615, 2618, 2604
+	firstProcOID                                   = 9000
 )

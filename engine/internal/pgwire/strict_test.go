@@ -1,7 +1,9 @@
 package pgwire_test
 
 import (
+	"bytes"
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -92,4 +94,34 @@ func TestExecuteNeedsTheRightsOfItsStatement(t *testing.T) {
 	wantRows(t, c, "EXECUTE q(2)", "[[3]]")
 	_, err := c.Exec(t.Context(), "EXECUTE add(1)")
 	wantCode(t, err, "25006")
+}
+
+// The default has a sequence that pg_dump would write later, and the first view uses the second.
+func TestWhatPgDumpWritesCanBeReadBack(t *testing.T) {
+	for _, program := range []string{"pg_dump", "psql"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(program + " is not installed")
+		}
+	}
+	from, to := strictNode(t), strictNode(t)
+	from.connect(t, "", `CREATE SCHEMA a; CREATE TYPE a.state AS ENUM ('open', 'done'); CREATE SEQUENCE z START 5;
+		CREATE TABLE p (id serial PRIMARY KEY, mail varchar(9)); CREATE UNIQUE INDEX ON p (lower(mail));
+		CREATE TABLE a.k (n bigint DEFAULT nextval('z'), p int REFERENCES p ON DELETE CASCADE, s a.state DEFAULT 'done' CHECK (n > 0));
+		CREATE VIEW y AS SELECT mail, n, s FROM p JOIN a.k ON k.p = p.id; CREATE VIEW x AS SELECT * FROM y; COMMENT ON VIEW x IS 'last';
+		INSERT INTO p (mail) VALUES ('ann'); INSERT INTO a.k (p) VALUES (1)`)
+	dump, err := exec.CommandContext(t.Context(), "pg_dump", from.url("")).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, dump)
+	}
+	restore := exec.CommandContext(t.Context(), "psql", "-Xq", "-v", "ON_ERROR_STOP=1", to.url(""))
+	restore.Stdin = bytes.NewReader(dump)
+	if out, err := restore.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	c := to.connect(t, "", "INSERT INTO p (mail) VALUES ('bo')", "INSERT INTO a.k (p, s) VALUES (2, 'open')")
+	wantRows(t, c, "SELECT *, obj_description('x'::regclass) FROM x ORDER BY s", "[[bo 6 open last] [ann 5 done last]]")
+	for st, code := range map[string]string{"INSERT INTO p (mail) VALUES ('ANN')": "23505", "UPDATE a.k SET p = 3": "23503", "UPDATE a.k SET n = 0": "23514"} {
+		_, err := c.Exec(t.Context(), st)
+		wantCode(t, err, code)
+	}
 }

@@ -26,9 +26,9 @@ type Alteration struct {
 	Query    *Query
 	Parts    []Alteration
 
-	Check      *Check
+	Check      Check
 	Index      *Index
-	References *References
+	References References
 }
 
 // Action says what an Alteration does.
@@ -225,10 +225,10 @@ func (p *parser) constraint(of Ref) Alteration {
 		}
 	case p.is(first, "check") && p.kind(first+1) == open:
 		a.Action, a.Columns = AddCheck, []Ref{of}
-		a.Check = &Check{Name: a.Name.Name, Dialect: p.dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
+		a.Check = Check{Name: a.Name.Name, Dialect: p.dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
 	case p.is(first, "foreign", "references"):
 		if columns, to := (&parser{p.tokens, first, p.i}).foreignKey(of); to != nil {
-			a.Action, a.Columns, a.References = AddForeignKey, columns, to
+			a.Action, a.Columns, a.References = AddForeignKey, columns, *to
 		}
 	}
 	return a

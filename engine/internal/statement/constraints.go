@@ -45,7 +45,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 	d.Strict = true
 	switch a.Action {
 	case sql.AddCheck:
-		c := cluster.Check(*a.Check)
+		c := cluster.Check(a.Check)
 		columns := d.columnsIn(c.Dialect, c.Condition)
 		if len(columns) > 1 {
 			columns = nil
