@@ -118,6 +118,10 @@ func TestWhatPgDumpWritesCanBeReadBack(t *testing.T) {
 	if out, err := restore.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	out, err := exec.CommandContext(t.Context(), "psql", "-Xc", `\d a.k`, to.url("")).CombinedOutput()
+	if err != nil || !bytes.Contains(out, []byte(`"k_p_fkey" FOREIGN KEY (p) REFERENCES p(id) ON DELETE CASCADE`)) {
+		t.Errorf("%v: %s", err, out)
+	}
 	c := to.connect(t, "", "INSERT INTO p (mail) VALUES ('bo')", "INSERT INTO a.k (p, s) VALUES (2, 'open')")
 	wantRows(t, c, "SELECT *, obj_description('x'::regclass) FROM x ORDER BY s", "[[bo 6 open last] [ann 5 done last]]")
 	for st, code := range map[string]string{"INSERT INTO p (mail) VALUES ('ANN')": "23505", "UPDATE a.k SET p = 3": "23503", "UPDATE a.k SET n = 0": "23514"} {

@@ -23,6 +23,13 @@ func (b *binder) catalog() *pgcatalog.Catalog {
 	return b.cat.Session().PGCatalog(b.ctx)
 }
 
+// emptyFunctions has the columns of the functions that return no rows, because nothing has options
+// or partitions.
+var emptyFunctions = map[string][]column.Field{
+	"PG_OPTIONS_TO_TABLE":    {{Name: "option_name", Type: column.String}, {Name: "option_value", Type: column.String}},
+	"PG_PARTITION_ANCESTORS": {{Name: "relid", Type: column.Int}},
+}
+
 // catalogTable binds a virtual table, or a function of the catalogue that returns rows. It returns
 // nil for all others.
 func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
@@ -35,11 +42,9 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 			v.Rows = append(v.Rows, []column.Value{column.StringValue(word), column.StringValue("R"), column.StringValue("reserved")})
 		}
 		return relOf(v).as(aliasOf(e, "pg_get_keywords")), nil
-	} else if ok && call.Name == "PG_OPTIONS_TO_TABLE" { // nothing has options
-		v := &plan.Values{}
-		v.Add("option_name", stringType)
-		v.Add("option_value", stringType)
-		return relOf(v).as(aliasOf(e, "pg_options_to_table")), nil
+	} else if ok && emptyFunctions[call.Name] != nil {
+		v := &plan.Values{Schema: collate.Schema{Columns: emptyFunctions[call.Name]}}
+		return relOf(v).as(aliasOf(e, strings.ToLower(call.Name))), nil
 	}
 	n, ok := e.Of.(*ast.Name)
 	if !ok || b.isFile(n.Hi) {
