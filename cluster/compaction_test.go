@@ -48,12 +48,20 @@ func TestQueryOfAnotherNodeKeepsTheSegmentsThatItHolds(t *testing.T) {
 		synctest.Wait()
 		for m.nodes[1].evictRetained() { // it holds them anyway
 		}
-		insert(3 * collectEvery)
-		synctest.Wait()
-		must(t, errors.Join(old.compare(held), held.Release()))
+		// A collection spares what a node may still open. So the other node must not fall behind by more
+		// than one merge, however the goroutines are scheduled.
+		for range 3 * collectEvery {
+			insert(1)
+			synctest.Wait()
+		}
 		if kept := len(m.nodes[0].prepared); kept >= collectEvery+compactionFanIn {
 			t.Errorf("%d merged segments are kept", kept)
 		}
+		must(t, m.nodes[0].collect())
+		if kept := len(m.nodes[0].prepared); kept != old.rows {
+			t.Errorf("%d merged segments are kept after a collection, and the query holds %d", kept, old.rows)
+		}
+		must(t, errors.Join(old.compare(held), held.Release()))
 	})
 }
 
