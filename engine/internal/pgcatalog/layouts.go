@@ -119,6 +119,7 @@ var layouts = []layout{
 	{"pg_stat_user_tables", 12161, noRows, `relid# schemaname relname seq_scan# seq_tup_read# idx_scan# idx_tup_fetch# n_tup_ins# n_tup_upd# n_tup_del#
 		n_tup_hot_upd# n_live_tup# n_dead_tup# n_mod_since_analyze# n_ins_since_vacuum# last_vacuum@ last_autovacuum@ last_analyze@ last_autoanalyze@
 		vacuum_count# autovacuum_count# analyze_count# autoanalyze_count#`},
+	{"pg_statio_all_tables", 12171, tableRows, "relid# schemaname relname"},
 	{"pg_statistic_ext", 3381, noRows, "oid# stxrelid# stxname stxnamespace# stxowner# stxstattarget# stxkeys{ stxkind[ stxexprs"},
 	{"pg_trigger", 2620, noRows, `oid# tgrelid# tgparentid# tgname tgfoid# tgtype# tgenabled tgisinternal? tgconstrrelid# tgconstrindid# tgconstraint#
 		tgdeferrable? tginitdeferred? tgnargs# tgattr{ tgargs tgqual tgoldtable tgnewtable`},

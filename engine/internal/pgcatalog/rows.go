@@ -174,7 +174,7 @@ func yesNo(yes bool) string { return choose(yes, "YES", "NO") }
 func (r *relation) get(column string) any {
 	table := r.View == ""
 	switch column {
-	case "oid", "indrelid", "conrelid", "attrelid", "adrelid":
+	case "oid", "relid", "indrelid", "conrelid", "attrelid", "adrelid":
 		return r.oid
 	case "relname", "tablename", "viewname", "table_name":
 		return r.own

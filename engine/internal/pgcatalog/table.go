@@ -75,11 +75,6 @@ func (t *Table) Kinds() collate.Kinds    { return t.schema.Kinds }
 func (t *Table) Traits() contract.Traits { return contract.Traits{} }
 func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
 
-// Declaration says that the numbers of information_schema are of the type integer.
-func (t *Table) Declaration(col int) collate.Declaration {
-	return collate.Declaration{Name: choose(t.Fields()[col].Type == column.Int && strings.HasPrefix(t.name, information), "integer", "")}
-}
-
 func (t *Table) Rows() int64 {
 	t.once.Do(func() { t.all = t.c.rows(t.rows, t.only) })
 	return int64(len(t.all))
@@ -120,4 +115,22 @@ func valueOf(x any, otherwise column.Value) column.Value {
 		return column.StringValue(v.String())
 	}
 	return v
+}
+
+// Declaration returns the type that a column has in PostgreSQL, where clients depend on it.
+func (t *Table) Declaration(col int) collate.Declaration {
+	field := t.schema.Columns[col]
+	endsIn := func(suffixes ...string) bool {
+		return slices.ContainsFunc(suffixes, func(s string) bool { return strings.HasSuffix(field.Name, s) })
+	}
+	switch {
+	case field.Type == column.String && endsIn("name", "enumlabel") && !endsIn("application_name", "hostname"):
+		return collate.Declaration{Name: "name"}
+	case field.Type != column.Int:
+	case endsIn("id", "namespace", "owner", "type", "typarray", "typelem", "collation", "class", "node") && field.Name != "pid" && !endsIn("_pid", "subid"):
+		return collate.Declaration{Name: "oid"}
+	case t.rows != sequenceRows || strings.HasPrefix(field.Name, "numeric_"): // the limits of sequences are bigints
+		return collate.Declaration{Name: "integer"}
+	}
+	return collate.Declaration{}
 }

@@ -85,8 +85,13 @@ func (d *Decoder) textArray(text string) (column.Value, error) {
 
 // binaryArray reads what writer.array writes.
 func (d *Decoder) binaryArray(data []byte) (column.Value, error) {
-	if len(data) < 12 || OID(be.Uint32(data[8:])) != d.typ.Elem {
+	if len(data) < 12 {
 		return d.malformed()
+	} else if elem := OID(be.Uint32(data[8:])); elem != d.elem.typ.OID { // such as int4 for int8: see Declared
+		if t, ok := Engine(elem); !ok || t != d.elem.engine {
+			return d.malformed()
+		}
+		d.elem = NewDecoder(elem, true, d.name, d.losses)
 	}
 	n := uint32(0)
 	switch dimensions := be.Uint32(data); {

@@ -39,7 +39,12 @@ func NewEncoder(s collate.Schema, binary []bool) *Encoder {
 // returns it. names may be nil.
 func (e *Encoder) Declare(names []string) *Encoder {
 	for i, name := range names {
-		e.columns[i].oid, _, _ = Declared(e.columns[i].typ, name)
+		w := &e.columns[i]
+		w.oid, _, _ = Declared(w.typ, name)
+		if w.elem != nil {
+			t, _ := ByOID(w.oid)
+			w.elem.oid = t.Elem
+		}
 	}
 	return e
 }
@@ -70,7 +75,7 @@ func (e *Encoder) Check(b *vector.Batch) error {
 	for i := range e.columns {
 		if w := &e.columns[i]; w.oid == Int8 && w.binary && b.Col(i).FirstDigits() != "" {
 			return &Error{"22003", "INT overflow: column " + w.name + " has " + b.Col(i).FirstDigits() + "; a cast to text keeps all digits"}
-		} else if w.binary && (w.oid == Int4 || w.oid == Int2) {
+		} else if w.binary && (w.oid == Int4 || w.oid == Int2 || w.oid == Oid) {
 			if err := w.checkWidth(b.Col(i)); err != nil {
 				return err
 			}
@@ -79,10 +84,23 @@ func (e *Encoder) Check(b *vector.Batch) error {
 	return nil
 }
 
-// checkWidth returns an error if v has a value beyond the integer or smallint of w.
+// holds reports whether the integer type of w has the value n.
+func (w *writer) holds(n int64) bool {
+	switch w.oid {
+	case Int2:
+		return n == int64(int16(n))
+	case Int4:
+		return n == int64(int32(n))
+	case Oid:
+		return n == int64(uint32(n))
+	}
+	return true
+}
+
+// checkWidth returns an error if v has a value beyond the integer type of w.
 func (w *writer) checkWidth(v *vector.Vec) error {
 	for row := range v.Len() {
-		if n := v.Int[row]; !v.IsNull(row) && (n != int64(int32(n)) || w.oid == Int2 && n != int64(int16(n))) {
+		if n := v.Int[row]; !v.IsNull(row) && !w.holds(n) {
 			return &Error{"22003", "column " + w.name + " has " + strconv.FormatInt(n, 10) + ", which is beyond its type; a cast to bigint holds it"}
 		}
 	}
@@ -173,12 +191,14 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 			return append(dst, forms[1]), true
 		}
 		return append(dst, forms[0]), true
-	case Int8, Int4, Int2:
+	case Int8, Int4, Int2, Oid:
 		switch {
 		case !w.binary:
+		case w.oid != Int8 && !w.holds(v.Int[row]): // in an array, which Check does not read
+			return w.null(dst, strconv.FormatInt(v.Int[row], 10))
 		case w.oid == Int2:
 			return be.AppendUint16(dst, uint16(v.Int[row])), true
-		case w.oid == Int4:
+		case w.oid != Int8:
 			return be.AppendUint32(dst, uint32(v.Int[row])), true
 		default:
 			return be.AppendUint64(dst, uint64(v.Int[row])), true
@@ -203,7 +223,7 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 			return dst, false
 		}
 		return appendNumeric(dst, view(w.scratch)), true
-	case Text, Varchar, Bpchar:
+	case Text, Varchar, Bpchar, Name:
 		return w.text(dst, v.Text(row)), true
 	case JSON, JSONB:
 		if w.oid == JSONB && w.binary {

@@ -135,6 +135,11 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 func Declared(t collate.Type, name string) (oid OID, modifier int32, ok bool) {
 	oid, modifier = Of(t)
 	name, size, _ := strings.Cut(strings.TrimSuffix(name, ")"), "(")
+	if elem, isArray := strings.CutSuffix(name, "[]"); isArray && t.IsList() && oid != JSON {
+		of, _, ok := Declared(t.Elem(), elem)
+		typ, _ := ByOID(of)
+		return typ.Array, modifier, ok
+	}
 	declared, ok := declaredTypes[name]
 	if !ok || declared[0] != oid {
 		return oid, modifier, false
@@ -148,7 +153,7 @@ func Declared(t collate.Type, name string) (oid OID, modifier int32, ok bool) {
 // declaredTypes has the type that Of gives for each declared one, and the declared one itself.
 var declaredTypes = map[string][2]OID{
 	"tinyint": {Int8, Int2}, "smallint": {Int8, Int2}, "integer": {Int8, Int4}, "real": {Float8, Float4}, "jsonb": {JSON, JSONB},
-	"character varying": {Text, Varchar}, "character": {Text, Bpchar},
+	"character varying": {Text, Varchar}, "character": {Text, Bpchar}, "name": {Text, Name}, "oid": {Int8, Oid},
 }
 
 var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timestamp, column.Time: Time, column.Interval: Interval, column.Nested: JSON}

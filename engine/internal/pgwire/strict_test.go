@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -35,9 +36,14 @@ func TestAStrictNodeSendsDeclaredTypes(t *testing.T) {
 	_, err := c.CopyFrom(t.Context(), pgx.Identifier{"t"}, strings.Fields("s i b v j r"), pgx.CopyFromRows([][]any{{-1, 2, 3, "abc", []int{1}, 0.5}}))
 	must(t, err)
 	for query, want := range map[string][]uint32{
-		"SELECT * FROM (SELECT * FROM t) x":                    {21, 23, 20, 1043, 3802, 700},
-		"SELECT max(i), sum(i), count(*)::int, 1 FROM t":       {23, 20, 23, 23},
-		"UPDATE t SET i = i RETURNING i + 1, i + b, 1::bigint": {23, 20, 20},
+		"SELECT * FROM (SELECT * FROM t) x":              {21, 23, 20, 1043, 3802, 700},
+		"SELECT max(i), sum(i), count(*)::int, 1 FROM t": {23, 20, 23, 23},
+		"SELECT now(), current_timestamp - interval '1h', localtimestamp, gen_random_uuid(), uuid_generate_v4()": {1184, 1184, 1114, 2950, 2950},
+		"SELECT j -> 0, jsonb_build_object('a', i), to_jsonb(i), '1'::jsonb, to_json(j), j ->> 0 FROM t":         {3802, 3802, 3802, 3802, 114, 25},
+		"SELECT jsonb_agg(i), json_agg(i) FROM t":                                                                {3802, 114},
+		"SELECT oid, typname, typarray, typlen FROM pg_type":                                                     {26, 19, 26, 23},
+		"SELECT array_agg(attname), array_agg(attnum ORDER BY attname) FROM pg_attribute":                        {1003, 1007},
+		"UPDATE t SET i = i RETURNING i + 1, i + b, 1::bigint":                                                   {23, 20, 20},
 	} {
 		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeSimpleProtocol} {
 			rows, _ := c.Query(t.Context(), query, mode)
@@ -127,5 +133,39 @@ func TestWhatPgDumpWritesCanBeReadBack(t *testing.T) {
 	for st, code := range map[string]string{"INSERT INTO p (mail) VALUES ('ANN')": "23505", "UPDATE a.k SET p = 3": "23503", "UPDATE a.k SET n = 0": "23514"} {
 		_, err := c.Exec(t.Context(), st)
 		wantCode(t, err, code)
+	}
+}
+
+func TestWhatORMsSendAroundTheirTables(t *testing.T) {
+	const enum = "DO 'BEGIN CREATE TYPE \"public\".\"role\" AS ENUM(''a;'', ''b''); EXCEPTION WHEN duplicate_object THEN null; END'"
+	c := strictNode(t).connect(t, "", "SET TIME ZONE INTERVAL '+00:00' HOUR TO MINUTE")
+	for _, st := range []string{
+		`CREATE EXTENSION IF NOT EXISTS "uuid-ossp"`, enum, enum,
+		"CREATE TABLE t (id uuid DEFAULT uuid_generate_v4(), r public.role, plain timestamp DEFAULT now(), zoned timestamptz DEFAULT now())",
+		"COMMENT ON COLUMN t.r IS 'who'", "INSERT INTO t (r) VALUES ('a;')", "INSERT INTO t VALUES (gen_random_uuid(), 'b', now(), now())",
+	} {
+		_, err := c.Exec(t.Context(), st)
+		must(t, err)
+	}
+	wantRows(t, c, "SELECT count(DISTINCT id), bool_and(plain <= now() AND zoned > now() - interval '1 hour') FROM t", "[[2 true]]")
+	wantRows(t, c, "SELECT relname, description FROM pg_statio_all_tables JOIN pg_description ON objoid = relid", "[[t who]]")
+	_, err := c.Exec(t.Context(), "CREATE TABLE l (i int[], v varchar(3)[])")
+	must(t, err)
+	_, err = c.CopyFrom(t.Context(), pgx.Identifier{"l"}, []string{"i", "v"}, pgx.CopyFromRows([][]any{{[]int{1, -2}, []string{"a"}}}))
+	must(t, err)
+	wantRows(t, c, "SELECT *, (SELECT array_agg(attname ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'l'::regclass) FROM l", "[[[1 -2] [a] [i v]]]")
+	before, now := time.Now().Truncate(time.Microsecond), time.Time{}
+	must(t, c.QueryRow(t.Context(), "SELECT now()").Scan(&now))
+	if now.Before(before) {
+		t.Errorf("now() is %v, and so before %v", now, before)
+	}
+	wantRows(t, c, "SELECT json_agg(r ORDER BY r)::text, json_agg(r) FILTER (WHERE false) FROM t", `[[["a;", "b"] <nil>]]`)
+	wantRows(t, c, "SELECT host('10.0.0.1/8')", "[[10.0.0.1]]")
+	wantRows(t, c, `SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY x DESC), percentile_cont(0.25) WITHIN GROUP (ORDER BY x DESC)
+		FROM generate_series(1, 4) x`, "[[3 3.25]]")
+	for _, st := range []string{"CREATE EXTENSION postgis", "DO $$ BEGIN DROP TABLE t; END $$"} {
+		if _, err := c.Exec(t.Context(), st); err == nil || !strings.Contains(err.Error(), "0A000") {
+			t.Errorf("%s: %v", st, err)
+		}
 	}
 }

@@ -152,7 +152,7 @@ type binder struct {
 	allMembers  *bool                        // see Bound
 	trying      bool                         // within TRY(…)
 	varies      *bool                        // see Bound
-	enumCasts   map[plan.Expr]string         // the type of each cast to an enum; may be nil
+	declared    map[plan.Expr]string         // see declareAs; may be nil
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
@@ -134,6 +135,8 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	v, err := eval.Constant(x)
 	if err != nil {
 		return nil, b.wrap(tok, "", err)
+	} else if f == function.BuiltIn("NOW") && b.isStrict() { // with microseconds
+		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}
 	if len(args) == 0 {

@@ -67,6 +67,7 @@ func newCallTable(rules *Rules) callTable {
 		t.early(unlessOwn((*binder).jsonbCall), slices.Collect(maps.Keys(jsonbOperators))...)
 		t.early(unlessOwn((*binder).pathOperator), "#>", "#>>")
 		t.early(unlessOwn((*binder).extractPath), "JSON_EXTRACT_PATH", "JSON_EXTRACT_PATH_TEXT")
+		t.early(unlessOwn((*binder).strictResult), slices.Collect(maps.Keys(strictResults))...)
 		t.early(unlessOwn((*binder).postgresTypeOf), "PG_TYPEOF")
 		t.early(unlessOwn((*binder).postgresMacroCall), postgresMacroNames()...)
 		t.early(unlessOwn((*binder).postgresFunction), function.PostgresNames()...)

@@ -39,7 +39,7 @@ func (r *rel) ofTable(t plan.Table) *rel {
 
 // declaredOf returns the declared type of an expression over cols, or "".
 func (b *binder) declaredOf(x plan.Expr, cols []scopeCol) string {
-	if name := b.enumCasts[x]; name != "" {
+	if name := b.declared[x]; name != "" {
 		return name
 	}
 	switch x := x.(type) {
@@ -56,7 +56,9 @@ func (b *binder) declaredOf(x plan.Expr, cols []scopeCol) string {
 			return b.declaredOf(x.agg.Args[0], cols)
 		}
 	case *plan.Call:
-		if x.Type() != column.Int {
+		if keywordIn(x.Func.Name, "JSON_EXTRACT", "JSONB_CONCAT", "COALESCE") && b.declaredOf(x.Args[0], cols) == "jsonb" {
+			return "jsonb"
+		} else if x.Type() != column.Int {
 			break
 		} else if x.Func == function.InRange && x.Args[2].(*plan.Const).Value.Int == math.MaxInt16 {
 			return "smallint"
@@ -146,11 +148,38 @@ func (b *binder) enumCast(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		f.Overloads = []function.Overload{{Args: []column.Type{column.String}, Result: column.String, NullSafe: true, Eval: eachValue(label)}}
 		x, *b.varies = &plan.Call{Func: f, Overload: &f.Overloads[0], Args: []plan.Expr{x}}, true
 	}
-	if b.enumCasts == nil {
-		b.enumCasts = map[plan.Expr]string{}
-	}
-	b.enumCasts[x] = name
+	b.declareAs(x, name)
 	return x, nil
+}
+
+// declareAs gives x a declared type.
+func (b *binder) declareAs(x plan.Expr, name string) {
+	if b.declared == nil {
+		b.declared = map[plan.Expr]string{}
+	}
+	b.declared[x] = name
+}
+
+// typedList gives x, the result of ARRAY_AGG under any of its names, the type that the clients of a
+// strict session expect. elem is the declared type of its argument.
+func (b *binder) typedList(e *ast.Call, x plan.Expr, elem string) (plan.Expr, error) {
+	if e.Name == "JSON_AGG" && b.dialect.Rules().serverFunctions && b.isStrict() {
+		return b.apply(e.Lo, "TO_JSON", x)
+	} else if keywordIn(elem, "name", "integer", "smallint") {
+		b.declareAs(x, elem+"[]")
+	}
+	return x, nil
+}
+
+// noteJSONB declares x as jsonb if token at says so: the type of a cast, or the name of a function.
+func (b *binder) noteJSONB(x plan.Expr, at int) {
+	if at < 0 || b.kind(at) != word || plan.TypeOf(x) != collate.AnyJSON {
+		return
+	}
+	name := folded(b.raw(at))
+	if name == "jsonb" || b.kind(at+1) == open && (name == "to_jsonb" || strings.HasPrefix(name, "jsonb_")) {
+		b.declareAs(x, "jsonb")
+	}
 }
 
 // eachValue returns the kernel of a function of one argument.

@@ -75,9 +75,17 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Case:
 		return b.caseExpr(e, sc)
 	case *ast.Cast:
-		return b.cast(e, sc)
+		x, err := b.cast(e, sc)
+		if err == nil {
+			b.noteJSONB(x, e.Type)
+		}
+		return x, err
 	case *ast.Call:
-		return b.call(e, sc)
+		x, err := b.call(e, sc)
+		if err == nil {
+			b.noteJSONB(x, e.Lo)
+		}
+		return x, err
 	case *ast.Subquery:
 		return b.subquery(e, sc)
 	case *ast.Quantified:

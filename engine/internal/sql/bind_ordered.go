@@ -34,7 +34,7 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	case f.Param == function.Fraction && len(e.Order) > 1:
 		return nil, b.errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
 	case f.Param == function.Fraction && e.Order[0].Desc:
-		return nil, b.errorf(start(e.Order[0].X), "write 1 - p without DESC", "%s does not take DESC", f.Name)
+		return b.descendingQuantile(f, e, sc)
 	case f.Param == function.Fraction:
 		call.Args = append([]ast.Expr{e.Order[0].X}, e.Args...)
 	case b.dialect.Rules().anyOrderedAggregate && !f.Ordered && f != function.Mode:
@@ -45,6 +45,30 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 		return nil, b.errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
 	}
 	return b.aggregate(f, &call, sc)
+}
+
+// descendingQuantile binds a quantile WITHIN GROUP (ORDER BY x DESC) as minus that of -x. For a
+// discrete one, 1 - p would choose another value at the border between two.
+func (b *binder) descendingQuantile(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	at := e.Order[0].X.Place()
+	inner, err := b.aggScope(sc, f.Name, e.Lo)
+	if err != nil {
+		return nil, err
+	}
+	x, err := b.expr(e.Order[0].X, inner)
+	if err != nil {
+		return nil, err
+	} else if x.Type() != column.Int && x.Type() != column.Float {
+		return nil, b.errorf(at.Lo, "", "%s takes DESC only for numbers", f.Name)
+	} else if x, err = b.apply(at.Lo, "-", intConst(0), x); err != nil {
+		return nil, err
+	}
+	call := *e
+	call.Args = append([]ast.Expr{&bound{Span: at, x: x}}, e.Args...)
+	if x, err = b.aggregate(f, &call, sc); err != nil {
+		return nil, err
+	}
+	return b.apply(at.Lo, "-", intConst(0), x)
 }
 
 // noNulls is for a call of a function that has no choice about NULLs. It refuses IGNORE NULLS, and
@@ -200,7 +224,11 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	}
 	joined := args[0]
 	if f == function.ArrayAgg {
-		return b.collected(e, tok, b.asArgument(args[0]), inner, sc)
+		x, err := b.collected(e, tok, b.asArgument(args[0]), inner, sc)
+		if err != nil {
+			return nil, err
+		}
+		return b.typedList(e, x, b.declaredOf(args[0], inner.cols))
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}

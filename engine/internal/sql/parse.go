@@ -256,6 +256,7 @@ var refused = map[string]struct{ why, hint string }{
 	"grant":   {"", readTokens},
 	"revoke":  {"", readTokens},
 	"call":    {"", "write the SELECT"},
+	"do":      {": there is no procedural language", ""},
 	"export":  {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
 	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
 }

@@ -39,6 +39,8 @@ func (p *parser) create() (Statement, error) {
 		return p.createSequence(st.Replace, st.Temporary)
 	case p.accept("type"):
 		return p.createType()
+	case p.accept("extension"):
+		return p.createExtension()
 	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
 		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))

@@ -50,6 +50,8 @@ func (p *parser) defaultText(usage string) (string, error) {
 			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
 		case p.differsFromStandard(i, raw):
 			return "", p.errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
+		case p.is(i, "uuid_generate_v4") && p.kind(i+1) == open:
+			raw = "gen_random_uuid"
 		case p.kind(i) == stringLit, p.kind(i) == doubleQuoted:
 			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
 				raw = fmt.Sprintf("x'%x'", p.value(i))

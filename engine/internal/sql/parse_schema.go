@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
@@ -136,6 +137,19 @@ func (s *DefineType) Properties() Properties {
 }
 
 const typeUsage = "CREATE TYPE name AS ENUM ('a', 'b'), or ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'c' [BEFORE 'b' | AFTER 'a']"
+
+// createExtension reads what follows CREATE EXTENSION. It accepts those that applications create
+// only for the sake of UUIDs, or because every PostgreSQL has it.
+func (p *parser) createExtension() (Statement, error) {
+	p.acceptWords("if", "not", "exists")
+	name, err := p.plainName("an extension", "")
+	if err != nil {
+		return nil, err
+	} else if !keywordIn(name.Name, "uuid-ossp", "pgcrypto", "plpgsql") {
+		return nil, p.codedErrorf(sqlstate.FeatureNotSupported, p.i-1, refused["install"].hint, "CREATE EXTENSION is not supported: there are no extensions")
+	}
+	return &NoOp{What: "CREATE EXTENSION", Why: "there are no extensions, but functions for random UUIDs are built in", Warns: true}, nil
+}
 
 // createType reads what follows CREATE TYPE.
 func (p *parser) createType() (_ Statement, err error) {

@@ -249,6 +249,7 @@ func (p *parser) set() (Statement, error) {
 	if p.isOp(p.i, "=") || p.is(p.i, "to") {
 		p.i++
 	}
+	interval := s.Name == "TimeZone" && p.isString(p.i+1) && p.accept("interval")
 	a, at := Assignment{Name: s.Name, Reset: true}, p.i
 	if !p.accept("default", "local") {
 		var values []string
@@ -272,6 +273,9 @@ func (p *parser) set() (Statement, error) {
 		} else if values == nil {
 			return nil, p.expected("a value for "+s.Name, "")
 		}
+	}
+	if interval {
+		p.acceptPhrase("hour to minute")
 	}
 	a.Local = local
 	st := &Set{Kind: "SET", Assignments: []Assignment{a}, Dialect: p.dialect}

@@ -1,6 +1,16 @@
 package sql
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+	"sync"
+)
+
+// guardedType matches the block of DO that stands for CREATE TYPE IF NOT EXISTS, which PostgreSQL
+// does not have.
+var guardedType = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTION\s+WHEN\s+duplicate_object\s+THEN\s+NULL\s*;\s*END[\s;]*$`)
+})
 
 // synonyms has statements of other databases, in lower case and with one space between two tokens,
 // and statements with the same meaning.
@@ -26,6 +36,11 @@ func (p *parser) rewritten() string {
 	}
 	if p.is(0, "table") { // TABLE t is FROM t
 		return "FROM " + p.rest(1)
+	}
+	if p.end == 2 && p.is(0, "do") && p.isString(1) && p.dialect.Rules().serverFunctions {
+		if m := guardedType().FindStringSubmatch(p.value(1)); m != nil {
+			return "CREATE TYPE IF NOT EXISTS " + m[1]
+		}
 	}
 	if p.selectsSeries() {
 		return "SELECT * FROM " + p.rest(1)

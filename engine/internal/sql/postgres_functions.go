@@ -59,7 +59,23 @@ var postgresMacros = map[string]string{
 	"REGEXP_SPLIT_TO_TABLE(a, b)": "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, b))",
 	"GENERATE_SERIES(a, b)":       "UNNEST(GENERATE_SERIES(a, b))",
 	"GENERATE_SERIES(a, b, c)":    "UNNEST(GENERATE_SERIES(a, b, c))",
+	"HOST(a)":                     "SPLIT_PART(a, '/', 1)",
+	"UUID_GENERATE_V4()":          "UUID()::UUID",
 	"VERSION()":                   "'PostgreSQL 15.0 (' || VERSION() || ')'",
+}
+
+// strictResults has the functions whose result has another type in a strict session of the dialect
+// Postgres. They take no arguments.
+var strictResults = map[string]string{
+	"NOW": "NOW()::TIMESTAMPTZ", "CURRENT_TIMESTAMP": "NOW()::TIMESTAMPTZ", "GEN_RANDOM_UUID": "UUID()::UUID",
+}
+
+// strictResult binds a call that strictResults has.
+func (b *binder) strictResult(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if !b.isStrict() || len(e.Args) > 0 {
+		return nil, nil
+	}
+	return b.builtInMacro("CREATE MACRO m() AS "+strictResults[e.Name], e, nil, sc)
 }
 
 // postgresMacro returns the statement that creates the macro for a call, or "" if there is none.
