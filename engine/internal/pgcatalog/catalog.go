@@ -43,6 +43,14 @@ type Source struct {
 	// whether there is one with that id.
 	Activity func() []Activity
 	Signal   func(pid int64, terminate bool) (bool, error)
+	Locks    AdvisoryLocks
+}
+
+// AdvisoryLocks are those of a session. If it takes one several times, it releases it as often.
+type AdvisoryLocks interface {
+	Lock(key string, wait bool) (taken bool, err error)
+	Unlock(key string) (held bool)
+	UnlockAll()
 }
 
 // Catalog is the catalogue of one statement. One goroutine binds with it, and then any number may

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // Programs that read a table in binary take its types from pg_attribute. So that has the declared
@@ -83,3 +85,20 @@ func formatType(oid pgtype.OID, modifier int64) string {
 }
 
 func numericName(size int64) string { return fmt.Sprintf("numeric(%d,%d)", size>>16, size&0xffff) }
+
+var stringLiteral = match.Regexp(`^'([^']|'')*'$`)
+
+// withType returns a default as a strict session sees it. Clients know a string by its cast.
+func (a *attribute) withType(text string) string {
+	if !a.c.Strict || !stringLiteral().MatchString(text) {
+		return text
+	}
+	switch oid := number(valueOf(a.get("atttypid"), column.Null(column.Int))); {
+	case oid >= firstOID:
+		return text + "::" + a.c.nameOf("regtype", oid)
+	case pgtype.OID(oid) == pgtype.Bpchar: // character would mean one of them
+		return text + "::bpchar"
+	default:
+		return text + "::" + formatType(pgtype.OID(oid), -1)
+	}
+}

@@ -69,6 +69,19 @@ var routines = []routine{
 	}},
 	{"pg_cancel_backend", 1, 1, column.Bool, signal(false)},
 	{"pg_terminate_backend", 1, 2, column.Bool, signal(true)},
+	{"pg_advisory_lock", 1, 2, column.String, func(c *Catalog, a arguments) any {
+		_, err := c.Locks.Lock(lockKey(a), true)
+		return choose[any](err == nil, "", err)
+	}},
+	{"pg_try_advisory_lock", 1, 2, column.Bool, func(c *Catalog, a arguments) any {
+		taken, err := c.Locks.Lock(lockKey(a), false)
+		return choose[any](err == nil, taken, err)
+	}},
+	{"pg_advisory_unlock", 1, 2, column.Bool, func(c *Catalog, a arguments) any { return c.Locks.Unlock(lockKey(a)) }},
+	{"pg_advisory_unlock_all", 0, 0, column.String, func(c *Catalog, _ arguments) any {
+		c.Locks.UnlockAll()
+		return nil
+	}},
 	{"pg_encoding_to_char", 1, 1, column.String, always("UTF8")},
 	{"pg_client_encoding getdatabaseencoding", 0, 0, column.String, always("UTF8")},
 	{"pg_is_in_recovery", 0, 0, column.Bool, always(false)},
@@ -92,7 +105,13 @@ var routines = []routine{
 	}},
 	{"pg_get_viewdef", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.isView(), r.get("definition"), nil) })},
 	{"pg_get_expr", 2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
-	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any { return c.constraintText(number(a[0])) }},
+	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any {
+		text, _ := c.constraintText(number(a[0])).(string)
+		if condition, ok := strings.CutPrefix(text, "CHECK "); ok && a[1] != column.BoolValue(true) && !strings.HasPrefix(condition, "((") {
+			return "CHECK (" + condition + ")" // unless it is to be pretty, the condition has its own
+		}
+		return choose[any](text == "", nil, text)
+	}},
 	{"pg_get_indexdef", 1, 3, column.String, func(c *Catalog, a arguments) any {
 		switch k, n := c.key(number(a[0])), number(a[1]); {
 		case k == nil:
@@ -132,7 +151,25 @@ func signal(terminate bool) func(*Catalog, arguments) any {
 }
 
 // hasEffect reports whether a function changes something, and so must run for each row.
-func hasEffect(name string) bool { return strings.HasSuffix(name, "_backend") }
+func hasEffect(name string) bool {
+	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_")
+}
+
+// lockKey returns the key of an advisory lock, which is one number or two.
+func lockKey(a arguments) string {
+	if a[1].Valid {
+		return a[0].String() + "," + a[1].String()
+	}
+	return a[0].String()
+}
+
+// Warning returns the warning for a call of a function, or "".
+func (c *Catalog) Warning(name string) string {
+	if strings.HasSuffix(strings.ToLower(name), "_advisory_lock") && c.Node.Clustered() {
+		return "an advisory lock excludes only the sessions of the same node"
+	}
+	return ""
+}
 
 // hasPrivilege answers for all objects alike. The last argument lists privileges, of which one is
 // enough.

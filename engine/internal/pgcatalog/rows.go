@@ -241,7 +241,7 @@ func (a *attribute) get(column string) any {
 	case "atthasdef":
 		return c.Default != "" && a.key == nil
 	case "adbin", "column_default":
-		return choose[any](c.Default == "", nil, c.Default)
+		return choose[any](c.Default == "", nil, a.withType(c.Default))
 	case "is_identity":
 		return yesNo(c.Identity != cluster.NoIdentity)
 	case "attidentity":

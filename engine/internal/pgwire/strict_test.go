@@ -38,12 +38,13 @@ func TestAStrictNodeSendsDeclaredTypes(t *testing.T) {
 	for query, want := range map[string][]uint32{
 		"SELECT * FROM (SELECT * FROM t) x":              {21, 23, 20, 1043, 3802, 700},
 		"SELECT max(i), sum(i), count(*)::int, 1 FROM t": {23, 20, 23, 23},
-		"SELECT now(), current_timestamp - interval '1h', localtimestamp, gen_random_uuid(), uuid_generate_v4()": {1184, 1184, 1114, 2950, 2950},
-		"SELECT j -> 0, jsonb_build_object('a', i), to_jsonb(i), '1'::jsonb, to_json(j), j ->> 0 FROM t":         {3802, 3802, 3802, 3802, 114, 25},
-		"SELECT jsonb_agg(i), json_agg(i) FROM t":                                                                {3802, 114},
-		"SELECT oid, typname, typarray, typlen FROM pg_type":                                                     {26, 19, 26, 23},
-		"SELECT array_agg(attname), array_agg(attnum ORDER BY attname) FROM pg_attribute":                        {1003, 1007},
-		"UPDATE t SET i = i RETURNING i + 1, i + b, 1::bigint":                                                   {23, 20, 20},
+		"SELECT now(), current_timestamp - interval '1h', localtimestamp, gen_random_uuid(), uuid_generate_v4()":            {1184, 1184, 1114, 2950, 2950},
+		"SELECT j -> 0, jsonb_build_object('a', i), to_jsonb(i), '1'::jsonb, to_json(j), j ->> 0 FROM t":                    {3802, 3802, 3802, 3802, 114, 25},
+		"SELECT jsonb_agg(i), json_agg(i) FROM t":                                                                           {3802, 114},
+		"SELECT date_trunc('day', z), z + interval '1d' * i, max(z) OVER (), z::date + 1 FROM (SELECT now() z, i FROM t) x": {1184, 1184, 1184, 1082},
+		"SELECT oid, typname, typarray, typlen FROM pg_type":                                                                {26, 19, 26, 23},
+		"SELECT array_agg(attname), array_agg(attnum ORDER BY attname) FROM pg_attribute":                                   {1003, 1007},
+		"UPDATE t SET i = i RETURNING i + 1, i + b, 1::bigint":                                                              {23, 20, 20},
 	} {
 		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeSimpleProtocol} {
 			rows, _ := c.Query(t.Context(), query, mode)
@@ -168,4 +169,41 @@ func TestWhatORMsSendAroundTheirTables(t *testing.T) {
 			t.Errorf("%s: %v", st, err)
 		}
 	}
+}
+
+func TestWhatActiveRecordReadsOfATable(t *testing.T) {
+	c := strictNode(t).connect(t, "", `CREATE TABLE t (a int, b int, v varchar(5) DEFAULT 'it''s', l text[] DEFAULT '{}'::text[],
+		PRIMARY KEY (b, a), CONSTRAINT c CHECK (a > 0))`)
+	for _, st := range []string{
+		"CREATE INDEX x ON t (v)", "ALTER INDEX x RENAME TO y", "ALTER INDEX t_pkey RENAME TO k", "ALTER INDEX IF EXISTS x RENAME TO z",
+		"ALTER TABLE t RENAME CONSTRAINT c TO d", "INSERT INTO t (a, b) VALUES (1, 2)",
+	} {
+		_, err := c.Exec(t.Context(), st)
+		must(t, err)
+	}
+	if _, err := c.Exec(t.Context(), "ALTER INDEX y RENAME TO k"); err == nil {
+		t.Error("two indexes have one name")
+	}
+	wantRows(t, c, "SELECT * FROM t", "[[1 2 it's []]]")
+	wantRows(t, c, "SELECT indexname FROM pg_indexes ORDER BY 1", "[[k] [y]]")
+	wantRows(t, c, "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'c'", "[[d CHECK ((a > 0))]]")
+	wantRows(t, c, "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adnum = 3", "[['it''s'::character varying]]")
+	wantRows(t, c, `SELECT attname FROM (SELECT indrelid, indkey, generate_subscripts(indkey, 1) n FROM pg_index WHERE indisprimary) i
+		JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[n] ORDER BY n`, "[[b] [a]]")
+}
+
+func TestAdvisoryLocksExcludeOtherSessions(t *testing.T) {
+	n := strictNode(t)
+	a, b := n.connect(t, "", "SELECT pg_advisory_lock(1)"), n.connect(t, "", "SET statement_timeout = '50ms'")
+	wantRows(t, a, "SELECT pg_try_advisory_lock(1)", "[[true]]")
+	wantRows(t, a, "SELECT pg_advisory_unlock(1)", "[[true]]") // it is still held once
+	if _, err := b.Exec(t.Context(), "SELECT pg_advisory_lock(1)"); err == nil || !strings.Contains(err.Error(), "57014") {
+		t.Errorf("the wait for a lock has ended with %v", err)
+	}
+	b = n.connect(t, "", "SELECT 1")
+	wantRows(t, b, "SELECT pg_try_advisory_lock(1), pg_advisory_unlock(1), pg_try_advisory_lock(1, 1)", "[[false false true]]")
+	wantRows(t, b, "SELECT pg_advisory_unlock_all()", "[[<nil>]]")
+	wantRows(t, a, "SELECT pg_try_advisory_lock(1, 1)", "[[true]]")
+	must(t, a.Close(t.Context()))
+	wantRows(t, b, "SELECT pg_advisory_lock(1), pg_advisory_lock(1, 1)", "[[ ]]")
 }

@@ -62,6 +62,7 @@ func (c *Conn) Close() {
 		t.Abort(errLost)
 	}
 	c.DropTemporary()
+	c.ReleaseAdvisoryLocks()
 }
 
 // register counts the transaction of c as open, before its BEGIN.

@@ -14,10 +14,9 @@ var sessionFunctions = map[string]struct {
 	flag        int // the position of a last argument that is a BOOL, from 1, or 0
 	usage       string
 }{
-	"CURRENT_SETTING":        {1, 2, 2, "CURRENT_SETTING(name[, missing_ok])"},
-	"SET_CONFIG":             {3, 3, 3, "SET_CONFIG(name, value, is_local)"},
-	"PG_BACKEND_PID":         {0, 0, 0, "PG_BACKEND_PID()"},
-	"PG_ADVISORY_UNLOCK_ALL": {0, 0, 0, "PG_ADVISORY_UNLOCK_ALL()"},
+	"CURRENT_SETTING": {1, 2, 2, "CURRENT_SETTING(name[, missing_ok])"},
+	"SET_CONFIG":      {3, 3, 3, "SET_CONFIG(name, value, is_local)"},
+	"PG_BACKEND_PID":  {0, 0, 0, "PG_BACKEND_PID()"},
 }
 
 // sessionCall binds a call of one of sessionFunctions, if the statement has a session.

@@ -96,7 +96,10 @@ func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err e
 	if x, err = b.asList(x, e.Args[0]); err != nil {
 		return nil, 0, err
 	}
-	if e.Name == subscriptsFunc.Name {
+	if e.Name == subscriptsFunc.Name && b.hasCatalog() && isVector(e.Args[0]) {
+		x, err = b.apply(e.Lo, "-", plan.TypedCall(subscriptsFunc, intType, x), intConst(1))
+		return x, 0, err
+	} else if e.Name == subscriptsFunc.Name {
 		return plan.TypedCall(subscriptsFunc, intType, x), 0, nil
 	}
 	for more := true; more; more = depth > 0 && plan.TypeOf(x).IsList() {

@@ -60,6 +60,9 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("type") {
 		return p.alterType()
 	}
+	if p.accept("index") {
+		return p.renameIndex()
+	}
 	sequence, view := p.accept("sequence"), p.accept("view")
 	if !sequence && !view && !p.accept("table") {
 		return nil, p.expected("TABLE", alterUsage)
@@ -76,7 +79,7 @@ func (p *parser) alter() (_ Statement, err error) {
 		rename.Of = names.Sequence
 	}
 	switch {
-	case p.is(p.i, "rename") && !p.is(p.i+1, "column") && (!p.is(p.i+2, "to") || p.is(p.i+1, "to")):
+	case p.is(p.i, "rename") && !p.is(p.i+1, "column") && !p.is(p.i+3, "to") && (!p.is(p.i+2, "to") || p.is(p.i+1, "to")):
 		p.i++
 		p.accept("to", "as")
 		if rename.To, err = p.table(alterUsage); err != nil {
@@ -135,11 +138,16 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		a.Name, err = p.columnRef(alterUsage)
 		p.accept("cascade", "restrict")
 	case p.accept("rename"):
-		p.accept("column")
+		a.Action = RenameColumn
+		if !p.is(p.i+1, "to") && p.accept("constraint") {
+			a.Action = RenameKey
+		} else {
+			p.accept("column")
+		}
 		if a.Name, err = p.columnRef(alterUsage); err == nil && !p.accept("to") {
 			err = p.expected("TO", alterUsage)
 		} else if err == nil {
-			a.Action, a.Text = RenameColumn, p.value(p.i)
+			a.Text = p.value(p.i)
 			_, err = p.columnRef(alterUsage)
 		}
 	case p.accept("alter"):

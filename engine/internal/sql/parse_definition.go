@@ -53,6 +53,7 @@ const (
 	AddIndex      // Index
 	ValidateConstraint
 	DropIdentity
+	RenameKey // or another constraint or index; Text is the new name
 )
 
 // columnTypes has the names of types that only a column can have.

@@ -90,3 +90,29 @@ func (p *parser) dropIndex() (_ Statement, err error) {
 	p.cascade()
 	return p.finish(st, indexUsage)
 }
+
+// RenameIndex is ALTER INDEX name RENAME TO other.
+type RenameIndex struct {
+	Name, To Ref
+	IfExists bool
+}
+
+// Properties implements Statement.
+func (*RenameIndex) Properties() Properties {
+	return Properties{Kind: "ALTER INDEX", RetryOnConflict: true}
+}
+
+// renameIndex reads what follows ALTER INDEX.
+func (p *parser) renameIndex() (_ Statement, err error) {
+	const usage = "ALTER INDEX [IF EXISTS] name RENAME TO other"
+	st := &RenameIndex{IfExists: p.acceptWords("if", "exists")}
+	if st.Name, err = p.object("an index", usage); err != nil {
+		return nil, err
+	} else if !p.acceptWords("rename", "to") {
+		return nil, p.expected("RENAME TO", usage)
+	}
+	if st.To, err = p.plainName("an index", usage); err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}

@@ -111,10 +111,15 @@ func plainIfGlobal(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, 
 	return nil, nil
 }
 
-// asTimestamp makes a timestamp of a date that is truncated, or moved by an interval.
+// asTimestamp makes a timestamp of a date that is truncated, or moved by an interval. A
+// timestamptz stays one.
 func asTimestamp(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
 	if plan.KindOf(x).Of.IsTime() && (f.Class == "date" || slices.ContainsFunc(args, plan.IsLength)) {
-		return plan.ApplyNamed("TIMESTAMP", x)
+		y, err := plan.ApplyNamed("TIMESTAMP", x)
+		if err == nil && slices.ContainsFunc(args, func(arg plan.Expr) bool { return plan.SubtypeOf(arg) == collate.WithZone }) {
+			y = plan.WithKind(y, zonedType.Kind)
+		}
+		return y, err
 	}
 	return nil, nil
 }

@@ -172,6 +172,9 @@ func (b *binder) toAlias(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // catalogCall binds a call of a function of the catalogue.
 func (b *binder) catalogCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if w := b.catalog().Warning(e.Name); w != "" {
+		b.warn(w)
+	}
 	if e.Over != nil {
 		return nil, nil
 	}

@@ -248,11 +248,42 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 // dropIndex drops the key or index with a name, in whichever table has it. A name with a schema
 // means only the tables of that. Otherwise those in the search path come first.
 func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
-	var tables []string
-	schema, index := names.Split(st.Name.Name)
-	only, _ := s.nameOf(st.Table.Name)
+	tables := s.tablesWithIndex(st.Name, st.Table)
+	if len(tables) == 0 {
+		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
+	} else if len(tables) > 1 {
+		return nil, s.at(st.Name, fmt.Errorf("%s have a key %s: add ON and the table", strings.Join(tables, " and "), st.Name.Name))
+	}
+	return s.alterIndex(tables[0], st.Name, sql.Alteration{Action: sql.DropKey})
+}
+
+func (s *statement) renameIndex(st *sql.RenameIndex) (*Result, error) {
+	switch tables := s.tablesWithIndex(st.Name, sql.Ref{}); {
+	case len(tables) == 0 && st.IfExists:
+		return done("nothing to do: no index is called %s", st.Name.Name), s.ctx.Err()
+	case len(tables) == 0:
+		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.UndefinedObject, "no index is called %s", st.Name.Name))
+	case len(tables) > 1:
+		return nil, s.at(st.Name, fmt.Errorf("%s have an index %s: use RENAME CONSTRAINT of ALTER TABLE", strings.Join(tables, " and "), st.Name.Name))
+	default:
+		return s.alterIndex(tables[0], st.Name, sql.Alteration{Action: sql.RenameKey, Text: st.To.Name})
+	}
+}
+
+// alterIndex applies a to an index of the table with a stored name.
+func (s *statement) alterIndex(table string, index sql.Ref, a sql.Alteration) (*Result, error) {
+	_, own := names.Split(index.Name)
+	a.Name = sql.Ref{Name: own, Pos: index.Pos}
+	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(table), Pos: index.Pos}, Parts: []sql.Alteration{a}})
+}
+
+// tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it is
+// the only one that is searched.
+func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string) {
+	schema, index := names.Split(ref.Name)
+	only, _ := s.nameOf(on.Name)
 	for _, name := range s.tables.Names() {
-		if st.Table.Name != "" && name != only || schema != "" && !names.SameSchema(schema, names.SchemaOf(name)) {
+		if on.Name != "" && name != only || schema != "" && !names.SameSchema(schema, names.SchemaOf(name)) {
 			continue
 		}
 		t, err := s.core.Node.Table(s.ctx, name)
@@ -273,10 +304,5 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 			tables = there
 		}
 	}
-	if len(tables) == 0 {
-		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
-	} else if len(tables) > 1 {
-		return nil, s.at(st.Name, fmt.Errorf("%s have a key %s: add ON and the table", strings.Join(tables, " and "), st.Name.Name))
-	}
-	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(tables[0]), Pos: st.Name.Pos}, Parts: []sql.Alteration{{Action: sql.DropKey, Name: sql.Ref{Name: index, Pos: st.Name.Pos}}}})
+	return tables
 }

@@ -27,6 +27,34 @@ func hasName(s cluster.Schema, table, name string) bool {
 		slices.ContainsFunc(s.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, name) })
 }
 
+// renameKey renames a key, another constraint or an index.
+func (d *definition) renameKey(a sql.Alteration) error {
+	if !hasName(d.Schema, d.table, a.Name.Name) {
+		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "SHOW CREATE TABLE lists them", "%s has no such constraint", d.table)
+	} else if hasName(d.Schema, d.table, a.Text) {
+		return d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has a constraint or an index %s already", d.table, a.Text)
+	}
+	d.Keys, d.Checks, d.ForeignKeys, d.Indexes = slices.Clone(d.Keys), slices.Clone(d.Checks), slices.Clone(d.ForeignKeys), slices.Clone(d.Indexes)
+	if i := keyCalled(d.Schema, d.table, a.Name.Name); i >= 0 {
+		d.Keys[i].Name = a.Text
+	}
+	rename := func(name *string) {
+		if strings.EqualFold(*name, a.Name.Name) {
+			*name = a.Text
+		}
+	}
+	for i := range d.Checks {
+		rename(&d.Checks[i].Name)
+	}
+	for i := range d.ForeignKeys {
+		rename(&d.ForeignKeys[i].Name)
+	}
+	for i := range d.Indexes {
+		rename(&d.Indexes[i].Name)
+	}
+	return nil
+}
+
 // addStrict adds a CHECK, a foreign key or an index.
 func (d *definition) addStrict(a sql.Alteration) (err error) {
 	switch taken := a.Name.Name != "" && hasName(d.Schema, d.table, a.Name.Name); {

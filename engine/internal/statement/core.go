@@ -58,6 +58,7 @@ type Core struct {
 	connections  sync.Map // its keys are *Connection
 	temporary    sync.Map // its keys are the temporary schemas of the sessions that have not ended
 	sequences    blocks
+	advisory     advisoryLocks
 
 	mu          sync.Mutex
 	closed      bool

@@ -241,6 +241,8 @@ func (d *definition) apply(parts ...sql.Alteration) (err error) {
 			err = d.addKey(a)
 		case sql.DropKey:
 			err = d.dropKey(a)
+		case sql.RenameKey:
+			err = d.renameKey(a)
 		case sql.AddUnchecked:
 			d.unchecked = append(d.unchecked, a.Text)
 		case sql.SetOption:

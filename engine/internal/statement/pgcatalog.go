@@ -44,6 +44,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return s.core.sequences.state(name, q)
 		},
+		Locks:    sessionLocks{ctx, s.session, s.dry},
 		Activity: func() []pgcatalog.Activity { return s.core.activity(ctx) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if s.dry {

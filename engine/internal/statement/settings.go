@@ -173,10 +173,11 @@ func (s *Session) Changed(name string) bool {
 	return ok
 }
 
-// Reset gives all settings their first values, and removes the variables, the statements of PREPARE
-// and the temporary tables.
+// Reset gives all settings their first values, and removes the variables, the statements of
+// PREPARE, the temporary tables and the advisory locks.
 func (s *Session) Reset() {
 	s.DropTemporary()
+	s.ReleaseAdvisoryLocks()
 	s.set.named.remove("")
 	s.set.sequences.Clear()
 	s.set.values.Store(nil)

@@ -264,6 +264,8 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.alter(st)
 	case *sql.DropIndex:
 		return s.dropIndex(st)
+	case *sql.RenameIndex:
+		return s.renameIndex(st)
 	case *sql.Vacuum:
 		return s.vacuum(st)
 	case *sql.Describe:
