@@ -96,7 +96,7 @@ func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err e
 	if x, err = b.asList(x, e.Args[0]); err != nil {
 		return nil, 0, err
 	}
-	if e.Name == subscriptsFunc.Name && b.hasCatalog() && isVector(e.Args[0]) {
+	if e.Name == subscriptsFunc.Name && len(e.Args) == 2 && b.hasCatalog() && isVector(e.Args[0]) { // not of expandArray
 		x, err = b.apply(e.Lo, "-", plan.TypedCall(subscriptsFunc, intType, x), intConst(1))
 		return x, 0, err
 	} else if e.Name == subscriptsFunc.Name {
