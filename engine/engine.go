@@ -46,7 +46,8 @@ type Options struct {
 
 	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
 	// and PostgreSQL; "mysql" is that of MySQL; "postgres" also computes as PostgreSQL does, where
-	// 7 / 2 is 3, and "duckdb" as DuckDB does. SET dialect = 'mysql' changes it for all later statements.
+	// 7 / 2 is 3, and "duckdb" as DuckDB does. SET dialect = 'mysql' changes it for all later
+	// statements.
 	Dialect string
 	// Typed makes Rows.Arrow return dates, times, intervals, decimals, lists, structs and maps, and
 	// not strings and doubles. SET typed = true does the same.

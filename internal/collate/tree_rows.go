@@ -106,9 +106,9 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 	return k.t.appendKey(dst, string(k.text), k.depth)
 }
 
-// Spelling appends what decides the texts of the rows, apart from their values: the names of members
-// and the templates. If ok is true, rows with equal keys have equal texts, in all arrays with the
-// same spelling.
+// Spelling appends what decides the texts of the rows, apart from their values: the names of
+// members and the templates. If ok is true, rows with equal keys have equal texts, in all arrays
+// with the same spelling.
 func (k *RowKeyer) Spelling(dst []byte) (_ []byte, ok bool) {
 	a := k.a
 	if !a.Layout.IsNested() { // -0.0 equals 0.0

@@ -115,7 +115,8 @@ func jaccard(a, b string) (float64, error) {
 	return float64(both) / float64(either), nil
 }
 
-// ofPath returns the overloads of a function of a path, with and without the name of its separators.
+// ofPath returns the overloads of a function of a path, with and without the name of its
+// separators.
 func ofPath(part func(path, separators string) string) []Overload {
 	named := func(path, name string) string {
 		switch name {

@@ -13,8 +13,8 @@ import (
 
 // These conversions have the texts of DuckDB. Only plans name them.
 var (
-	// BareText takes a list, struct or map and its type. It returns a text such as [a, 'b,c'], in which
-	// strings have quotes only where they need them.
+	// BareText takes a list, struct or map and its type. It returns a text such as [a, 'b,c'], in
+	// which strings have quotes only where they need them.
 	BareText = strict("BARE TEXT", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
 		w := newBareWriter(t)
 		return func(args []*vector.Vec, out *vector.Vec) error {

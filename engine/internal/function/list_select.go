@@ -68,7 +68,7 @@ func listResize(m *mover) error {
 	if err != nil {
 		return err
 	}
-	size := func(row int) int { return int(max(0, min(sizes[row], math.MaxInt32))) } // Reserve refuses so many
+	size := func(row int) int { return int(max(0, min(sizes[row], math.MaxInt32))) } // Reserve refuses that size
 	err = m.eachList(size, func(row int) error {
 		if sizes[row] < 0 {
 			return errNegativeSize

@@ -179,8 +179,8 @@ func modInts(args []*vector.Vec, out *vector.Vec) bool {
 	return true
 }
 
-// randomFloats is RAND. It seeds a SplitMix64 generator for each vector, which is faster than a call
-// of the global generator for each number.
+// randomFloats is RAND. It seeds a SplitMix64 generator for each vector, which is faster than a
+// call of the global generator for each number.
 func randomFloats(_ []*vector.Vec, out *vector.Vec) error {
 	fillRandom(out.Float, rand.Uint64())
 	return nil

@@ -91,9 +91,9 @@ func (j *jaro) match(a, b string) (matches, misplaced int) {
 // damerau has the memory for DAMERAU_LEVENSHTEIN.
 type damerau struct{ cells []int32 }
 
-// between returns the number of insertions, removals, replacements and swaps of neighbours that make
-// b from a. Swapped bytes may be edited again. That is the cheapest way only if they are neighbours
-// in a or in b, so four rows of distances suffice.
+// between returns the number of insertions, removals, replacements and swaps of neighbours that
+// make b from a. Swapped bytes may be edited again. That is the cheapest way only if they are
+// neighbours in a or in b, so four rows of distances suffice.
 func (d *damerau) between(a, b string) (int64, error) {
 	if len(a) < len(b) {
 		a, b = b, a

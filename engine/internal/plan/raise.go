@@ -5,7 +5,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// Raise returns ERROR(message). Like NULL, it is a BOOL that takes the type of the values beside it.
+// Raise returns ERROR(message). Like NULL, it is a BOOL that takes the type of the values beside
+// it.
 func Raise(message Expr) Expr {
 	return TypedCall(function.Raise, boolType, Convert(message, column.String))
 }

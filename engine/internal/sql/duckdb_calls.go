@@ -151,7 +151,8 @@ func (b *binder) try(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return b.expr(e.Args[0], sc)
 }
 
-// structMembers binds the first of the n arguments of e, which is a struct, and returns its members.
+// structMembers binds the first of the n arguments of e, which is a struct, and returns its
+// members.
 func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s plan.Expr, members []plan.Expr, err error) {
 	if err := b.wantArgs(e.Lo, n, n, e.Args, e.Name+usage); err != nil {
 		return nil, nil, err
@@ -186,7 +187,8 @@ func (b *binder) structValues(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return onlyIf(&plan.IsNull{X: s, Negate: true}, row), nil
 }
 
-// inStruct binds STRUCT_POSITION(s, x) and STRUCT_CONTAINS(s, x). Members of other types differ from x.
+// inStruct binds STRUCT_POSITION(s, x) and STRUCT_CONTAINS(s, x). Members of other types differ
+// from x.
 func (b *binder) inStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 	s, members, err := b.structMembers(e, 2, "(struct, x)", sc)
 	if err != nil {

@@ -146,8 +146,8 @@ func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
 	return onlyIf(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
 }
 
-// nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among them,
-// under the rule of that name. Errors refer to token at.
+// nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among
+// them, under the rule of that name. Errors refer to token at.
 func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
 	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
@@ -192,8 +192,8 @@ func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
 	return onlyIf(plan.And(above, below), x)
 }
 
-// canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end of
-// its fraction. It returns any other x as it is.
+// canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end
+// of its fraction. It returns any other x as it is.
 func canonicalTime(x plan.Expr) plan.Expr {
 	t := plan.TypeOf(x)
 	f := function.BuiltIn(timeCasts[t.Shown()])

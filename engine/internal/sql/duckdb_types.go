@@ -17,8 +17,8 @@ var sqlTypeNames = map[string]string{
 	"LONG_DIGITS": "HUGEINT", "FLOAT32": "FLOAT", "TIMESTAMPTZ": "TIMESTAMP WITH TIME ZONE",
 }
 
-// sqlTypeOf returns TYPEOF(e), where x is e as it is bound. Only a cast or a literal tells the width
-// of an integer.
+// sqlTypeOf returns TYPEOF(e), where x is e as it is bound. Only a cast or a literal tells the
+// width of an integer.
 func (b *binder) sqlTypeOf(e ast.Expr, x plan.Expr) string {
 	switch e := ast.Bare(e).(type) {
 	case *ast.Cast:

@@ -238,8 +238,8 @@ func (b *binder) printedAll(es []ast.Expr, sc *scope) (all []ast.Expr, err error
 	return all, err
 }
 
-// keepOIDs keeps the casts to regclass and the like in an operand of UNION from being printed, where
-// the columns before it have numbers.
+// keepOIDs keeps the casts to regclass and the like in an operand of UNION from being printed,
+// where the columns before it have numbers.
 func (b *binder) keepOIDs(operand ast.Node, before []scopeCol) {
 	s, ok := operand.(*ast.Select)
 	for i := 0; ok && b.hasCatalog() && i < min(len(s.Items), len(before)); i++ {

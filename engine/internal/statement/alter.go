@@ -277,8 +277,8 @@ func (s *statement) alterIndex(table string, index sql.Ref, a sql.Alteration) (*
 	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(table), Pos: index.Pos}, Parts: []sql.Alteration{a}})
 }
 
-// tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it is
-// the only one that is searched.
+// tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it
+// is the only one that is searched.
 func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string) {
 	schema, index := names.Split(ref.Name)
 	only, _ := s.nameOf(on.Name)

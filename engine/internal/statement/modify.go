@@ -97,7 +97,7 @@ func (s *statement) truncate(st *sql.Truncate, action func(childKey) (string, bo
 	})
 }
 
-// empty deletes the rows of t. With restart, its identity column and its sequences begin again.
+// empty deletes the rows of t. With restart, its identity column and its sequences restart.
 func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err error) {
 	if t.Rows() > 0 {
 		_, err = tx.Truncate(s.ctx, t.Name())

@@ -98,8 +98,8 @@ func (p *Pipeline) Retain(b *vector.Batch) Piece {
 	return piece
 }
 
-// rows returns the rows from lo up to hi, perhaps in the memory of buffer. It returns nil for a call
-// without arguments.
+// rows returns the rows from lo up to hi, perhaps in the memory of buffer. It returns nil for a
+// call without arguments.
 func (a *argument) rows(buffer *vector.Vec, lo, hi int) *vector.Vec {
 	if a.constant != nil {
 		buffer.Fill(a.constant.Value, hi-lo)
