@@ -1,16 +1,14 @@
 package sql
 
 import (
-	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // guardedType matches the block of DO that stands for CREATE TYPE IF NOT EXISTS, which PostgreSQL
 // does not have.
-var guardedType = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTION\s+WHEN\s+duplicate_object\s+THEN\s+NULL\s*;\s*END[\s;]*$`)
-})
+var guardedType = match.Regexp(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTION\s+WHEN\s+duplicate_object\s+THEN\s+NULL\s*;\s*END[\s;]*$`)
 
 // synonyms has statements of other databases, in lower case and with one space between two tokens,
 // and statements with the same meaning.
