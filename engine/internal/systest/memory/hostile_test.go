@@ -140,8 +140,6 @@ func TestLongStringsInExtremesStayWithinTheBudget(t *testing.T) {
 
 // checkLongStrings runs queries, and watches the memory that they hold.
 func checkLongStrings(t *testing.T, cases []longStrings) {
-	// What is allocated while the collector marks counts as held. On a busy machine that can be
-	// 15 MB, so the budgets must not be smaller.
 	scale := testsize.Of(4, 4, 1)
 	tables := map[tableSize]*Engine{}
 	for _, size := range []tableSize{smallTable, largeTable} {
