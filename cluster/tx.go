@@ -30,6 +30,7 @@ type Tx struct {
 	committing map[string]*stored // those that Commit has taken
 	collected  int                // pending pieces after the last collection
 	retained   map[string]*stored // the pieces of the snapshot that have left the catalogue since
+	pinned     map[string]bool    // the pieces whose rows must keep their addresses
 }
 
 // changes has each table that a Tx has changed, by name, and nil for a name that it has freed. A Tx

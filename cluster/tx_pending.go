@@ -149,7 +149,7 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 		return nil
 	}
 	return tx.rewrite(ctx, name, true, func(g *tableVersion) []chunkRange {
-		return g.smallRun(len(g.state.Chunks), tx.node.mergeLimit(), func(p *Table) bool { return tx.isPending(p.stored.id) })
+		return g.smallRun(len(g.state.Chunks), tx.node.mergeLimit(), func(p *Table) bool { return tx.isPending(p.stored.id) && !tx.isPinned(p.stored.id) })
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 
 // A column whose numbers may not fit a FLOAT stores their digits as LONG_DIGITS with SeenAs. They
 // are canonical: they have no exponent, no plus, and no zero that could be left out. So equal
-// numbers have equal texts.
+// numbers have equal texts. Only with AnyScale do they keep the zeros of their display scale.
 
 // DigitDictLimit is the largest dictionary of a column that StoresDigits. Queries seldom read its
 // strings, so a dictionary pays only while it makes writing faster.
@@ -97,9 +97,15 @@ func (k *Kind) TrimDigits(s string) (digits string, ok bool) {
 	for end > point && (s[end-1] == '0' || s[end-1] == '.') {
 		end--
 	}
+	if s[:end] == "-0" {
+		return "", false
+	}
+	if k.AnyScale && point < len(s)-1 {
+		end = len(s)
+	}
 	fraction := max(0, end-point-1)
 	fits := (k.AnyScale || fraction <= int(k.Scale)) && point-first+fraction <= decimal.MaxDigits
-	return s[:end], fits && s[:end] != "-0"
+	return s[:end], fits
 }
 
 // Fit returns what a column of a kind that RoundsDigits stores for s. exact is false if that is
@@ -114,6 +120,9 @@ func (k Kind) Fit(s string) (digits string, exact, ok bool) {
 	n, whole, ok := decimal.Parse(strings.TrimSpace(s))
 	if !ok || math.IsInf(n.Nearest(), 0) {
 		return s, true, false
+	}
+	if k.AnyScale {
+		return string(decimal.Pad(n.Append(nil), 0, decimal.DisplayScale(s))), whole, true
 	}
 	n, exact = k.Rounded(n)
 	return n.String(), exact && whole, true
@@ -183,6 +192,9 @@ func (k Kind) NumberOf(digits string) (v column.Value, fits bool) {
 	v, fits = column.FloatValue(x), ok && whole && exact && k.SeenAs == column.Float
 	if !fits {
 		v.Str = digits
+		if ok && k.AnyScale {
+			v.Str = n.String()
+		}
 	}
 	return v, fits
 }

@@ -61,6 +61,13 @@ type LeafTable interface {
 	Leaves() []shapes.Leaf // always the same; it is called often
 }
 
+// AddressTable is a Table whose rows have addresses of 48 bits, which changes of other rows keep.
+type AddressTable interface {
+	Table
+	// WithAddresses returns the table with the addresses as a last INT column.
+	WithAddresses(ctx context.Context) (Table, error)
+}
+
 // CursorTable is a Table whose columns cost something to read, such as a file or a directory.
 type CursorTable interface {
 	Table

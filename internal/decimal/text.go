@@ -1,8 +1,10 @@
 package decimal
 
 import (
+	"bytes"
 	"encoding/binary"
 	"strconv"
+	"strings"
 )
 
 // maxExponent limits the numbers that Parse reads. It is far beyond the range of a float64.
@@ -148,6 +150,39 @@ func WithScale(text string, scale int) string {
 		return text
 	}
 	return string(n.AppendFixed(nil, scale))
+}
+
+// DisplayScale returns the digits after the point that the text of a number has, zeros at the end
+// included, but at most MaxDigits. An exponent moves the point.
+func DisplayScale(text string) int {
+	point := strings.IndexByte(text, '.')
+	if point < 0 {
+		return 0
+	}
+	end := point + 1
+	for end < len(text) && text[end]-'0' <= 9 {
+		end++
+	}
+	scale := end - point - 1
+	if end < len(text) && text[end]|0x20 == 'e' {
+		exp, _ := strconv.ParseInt(strings.TrimSpace(text[end+1:]), 10, 16)
+		scale -= int(exp)
+	}
+	return max(0, min(scale, MaxDigits))
+}
+
+// AppendPadded appends digits, which have no exponent, and zeros up to a display scale.
+func AppendPadded(dst []byte, digits string, scale int) []byte {
+	return Pad(append(dst, digits...), len(dst), scale)
+}
+
+// Pad is AppendPadded for the digits that dst has from an offset on.
+func Pad(dst []byte, from, scale int) []byte {
+	_, fraction, hasPoint := bytes.Cut(dst[from:], []byte("."))
+	if !hasPoint && scale > 0 {
+		dst = append(dst, '.')
+	}
+	return appendZeros(dst, min(scale, MaxDigits)-len(fraction))
 }
 
 // appendPlain appends all digits of the coefficient, with at least scale digits after the point.

@@ -57,6 +57,14 @@ var (
 
 	// WideOfText reads a number as CAST to FLOAT does, with all its digits.
 	WideOfText = partial(hiddenWide("OF TEXT", Overload{Args: []column.Type{column.String}, Result: column.String, Prepare: wideOfText}))
+	// WidePad appends zeros to the digits of a number, up to a display scale.
+	WidePad = hiddenWide("PAD", text2(func(dst []byte, digits string, scale int64) ([]byte, error) {
+		return decimal.AppendPadded(dst, digits, int(scale)), nil
+	}))
+	// ScaleOfText returns the display scale of the text of a number.
+	ScaleOfText = hiddenWide("SCALE OF TEXT", fn1(func(s string) int64 { return int64(decimal.DisplayScale(s)) }))
+	// DisplayScale stands for the display scale of a NUMERIC, until plan.UseWideDecimals replaces it.
+	DisplayScale = hiddenWide("SCALE", fn1(func(float64) int64 { return 0 }))
 	// WholeInt returns the result of Units as an INT.
 	WholeInt = hiddenWide("WHOLE", Overload{Args: []column.Type{column.Float}, Result: column.Int, Eval: wholeInt})
 )

@@ -33,12 +33,15 @@ func appendPlain(dst []byte, x float64) []byte {
 // decimal appends the text of a numeric, from a FLOAT or from LONG_DIGITS. ok is false if the value
 // becomes NULL.
 func (w *writer) decimal(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
-	digits := v.DigitsAt(row)
+	digits, shown := v.DigitsAt(row), 0
+	if v.Scales != nil {
+		shown = int(min(v.Scales[row], decimal.MaxDigits))
+	}
 	switch {
 	case v.Type == column.String:
 		digits = v.Text(row)
 	case digits == "" && w.typ.AnyScale:
-		return appendPlain(dst, v.Float[row]+0), true // no -0
+		return decimal.Pad(appendPlain(dst, v.Float[row]+0), len(dst), shown), true // no -0
 	case digits == "":
 		return appendDecimal(dst, v.Float[row], int(w.typ.Scale)), true
 	}
@@ -49,7 +52,7 @@ func (w *writer) decimal(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool)
 	if !exact {
 		w.lose(beyondDecimal, digits, asText)
 	}
-	return n.AppendFixed(dst, max(int(w.typ.Scale), n.Scale())), true
+	return n.AppendFixed(dst, max(int(w.typ.Scale), n.Scale(), shown)), true
 }
 
 const beyondDecimal = "digits beyond the 38th were rounded in"
@@ -160,6 +163,31 @@ func (d *Decoder) float(s string) (column.Value, error) {
 		d.lose(roundedToFloat, s, "a text keeps all digits")
 	}
 	return d.finite(x)
+}
+
+// WithDisplayScale returns v, the value of data for a numeric. If its display scale adds zeros, the
+// result has that text as its digits.
+func WithDisplayScale(v column.Value, binary bool, data []byte) column.Value {
+	if !v.Valid {
+		return v
+	}
+	scale := decimal.DisplayScale(view(data))
+	if binary {
+		scale = int(be.Uint16(data[6:]))
+	}
+	if n, _, ok := decimal.Parse(v.String()); ok && scale > n.Scale() {
+		v.Str = string(decimal.Pad(n.Append(nil), 0, scale))
+	}
+	return v
+}
+
+// Spelled is Value with the display scale of a numeric.
+func (d *Decoder) Spelled(data []byte) (column.Value, error) {
+	v, err := d.Value(data)
+	if err != nil || d.typ.OID != Numeric {
+		return v, err
+	}
+	return WithDisplayScale(v, d.binary, data), nil
 }
 
 const roundedToFloat = "the nearest double was taken for"

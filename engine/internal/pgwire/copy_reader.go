@@ -187,7 +187,11 @@ func (r *copyReader) set(col, row int, data []byte) error {
 
 // setDigits is Decoder.Set for a column that stores the digits of its numbers.
 func (c *copyColumn) setDigits(v *vector.Vec, row int, data []byte) error {
-	x, err := c.Value(data)
+	decode := c.Value
+	if c.stored.AnyScale {
+		decode = c.Spelled
+	}
+	x, err := decode(data)
 	if err == nil {
 		x, err = c.stored.Convert(x)
 	}

@@ -149,6 +149,9 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 		if err != nil {
 			return errorf("", "parameter $%d: %w", i+1, err)
 		}
+		if pgtype.OID(st.oids[i]) == pgtype.Numeric {
+			v = pgtype.WithDisplayScale(v, binary[i], m.Parameters[i])
+		}
 		p.args = append(p.args, st.Arg(i, v))
 	}
 	if err := c.addPortal(m.DestinationPortal, p); err != nil {

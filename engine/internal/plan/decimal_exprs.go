@@ -262,6 +262,9 @@ func (s rowScope) call(e *Call) number {
 	if op, ok := operationOf(e); ok {
 		return s.operation(e, op)
 	}
+	if e.Func == function.DisplayScale { // no column has one here
+		return s.number(displayScales{}.of(e.Args[0]))
+	}
 	args, f := s.numbers(e.Args), e.Func
 	someWide := slices.ContainsFunc(args, number.isWide)
 	switch {

@@ -51,10 +51,10 @@ func WideColumns(n Node) []bool {
 //
 // Its result, and any part of that, may pass through it again.
 func UseWideDecimals(n Node, keys bool) (_ Node, wide []bool) {
-	if !hasDecimals(n, map[Node]bool{}) {
+	if !hasDecimals(n) {
 		return n, nil
 	}
-	r := (&widener{done: map[Node]relation{}}).node(n)
+	r := (&widener{done: map[Node]relation{}}).node(useDisplayScales(n))
 	if !slices.ContainsFunc(r.cols, number.isWide) {
 		return r.node, nil
 	}
@@ -112,18 +112,28 @@ func isDecimal(e Expr) bool {
 }
 
 // hasDecimals reports whether UseWideDecimals has anything to look at.
-func hasDecimals(n Node, seen map[Node]bool) bool {
+func hasDecimals(n Node) bool {
+	isDecimalValues := func(n Node) bool {
+		v, ok := n.(*Values)
+		return ok && slices.ContainsFunc(v.Kinds, func(k collate.Kind) bool { return k.Of == column.Decimal })
+	}
+	return anyBound(n, map[Node]bool{}, isDecimalValues, isDecimal)
+}
+
+// anyBound reports whether leaf is true for a leaf of a bound plan, or expr for an expression above
+// the leaves. It also looks into subqueries.
+func anyBound(n Node, seen map[Node]bool, leaf func(Node) bool, expr func(Expr) bool) bool {
 	ins := n.Inputs()
-	if v, ok := n.(*Values); ok {
-		return slices.ContainsFunc(v.Kinds, func(k collate.Kind) bool { return k.Of == column.Decimal })
-	} else if len(ins) == 0 || seen[n] {
+	if len(ins) == 0 {
+		return leaf(n)
+	} else if seen[n] {
 		return false
 	}
 	seen[n] = true
 	found := func(e Expr) bool {
 		q, ok := e.(*Subquery)
-		return isDecimal(e) || ok && (hasDecimals(q.Plan, seen) || q.Test != nil && anySubexpr(q.Test, isDecimal))
+		return expr(e) || ok && (anyBound(q.Plan, seen, leaf, expr) || q.Test != nil && anySubexpr(q.Test, expr))
 	}
 	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, found) }) ||
-		slices.ContainsFunc(ins, func(in Node) bool { return hasDecimals(in, seen) })
+		slices.ContainsFunc(ins, func(in Node) bool { return anyBound(in, seen, leaf, expr) })
 }

@@ -75,7 +75,15 @@ func AsStored(x Expr, t collate.Type) Expr {
 	if !t.StoresDigits() || x.Type() == column.String {
 		return x
 	}
-	return WithKind(DigitsOf(x), t.Kind)
+	return WithKind(digitsFor(x, t), t.Kind)
+}
+
+// digitsFor returns the text of the number x for a column that stores digits.
+func digitsFor(x Expr, t collate.Type) Expr {
+	if t.AnyScale {
+		return Spelled(x)
+	}
+	return DigitsOf(x)
 }
 
 // assignDigits is Assign for a column that stores digits. It takes what the type that is seen
@@ -88,7 +96,7 @@ func assignDigits(x Expr, to collate.Type) (Expr, error) {
 	case from.Of == column.LongDigits:
 		return x, nil
 	case from.Storage == column.Int, from.Storage == column.Float, from.Of == column.Digits:
-		return DigitsOf(CodeAsNumber(x)), nil
+		return digitsFor(CodeAsNumber(x), to), nil
 	}
 	number, err := Assign(x, to.Seen())
 	switch {

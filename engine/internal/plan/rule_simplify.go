@@ -268,6 +268,11 @@ func simplifyComparison(c *Call) Expr {
 	}
 	cast, ok := c.Args[0].(*Cast)
 	k, isConst := c.Args[1].(*Const)
+	if tid := callOf(function.TID, c.Args[0]); tid != nil && isConst && c.Func.Name == "=" {
+		if address, ok := function.ParseTID(k.Value.Str); ok {
+			return operator("=", tid[0], integer(address))
+		}
+	}
 	if !ok || !isConst || !k.Value.Valid || c.Func.Name == "<=>" {
 		return c
 	}

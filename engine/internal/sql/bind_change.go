@@ -212,8 +212,11 @@ func (b *binder) bindChange() (*rel, error) {
 }
 
 // targetRows returns the rows of the table. No name refers to the last column, which has their ids.
-func (b *binder) targetRows() *rel {
-	r, id := scanOf(b.target.Rows).as(b.change.alias), len(b.target.Columns)
+func (b *binder) targetRows() *rel { return b.asTarget(scanOf(b.target.Rows)) }
+
+// asTarget is targetRows for a scan, which may have system columns after the ids.
+func (b *binder) asTarget(scan *rel) *rel {
+	r, id := scan.as(b.change.alias), len(b.target.Columns)
 	(&rel{cols: r.cols[:id]}).ofTable(b.target.Rows)
 	r.star = r.starIndexes()[:id]
 	r.cols[id] = scopeCol{name: "rowid", t: intType, hidden: true}
@@ -295,6 +298,10 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	if err != nil {
 		return nil, err
 	}
+	if c, ok := x.(*plan.Const); ok && literal && t.AnyScale && plan.TypeOf(c) == floatType {
+		v, err := t.Convert(c.Value) // outside the dialect postgres, the constant has no scale
+		return &plan.Const{Value: b.withWrittenScale(v, t, start(ast.Bare(e))), Kind: t.Kind}, err
+	}
 	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
 		if x, err = plan.ConvertNested(x, t); err != nil {
 			return nil, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
@@ -310,7 +317,7 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	if err != nil {
 		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
-	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
+	if y, err := plan.Assign(x, t); err == nil && (plan.KindOf(x).Of != column.NoKind || t.AnyScale && isDecimal(x)) { // else Convert says what is wrong
 		x = y
 	}
 	v, err := eval.Cell(x, name, b.losses)

@@ -155,6 +155,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 				if *v, err = t.Convert(*v); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
+				*v = b.withWrittenScale(*v, t, b.afterConstant(at)-1)
 			}
 		}
 		at = b.afterConstant(at)

@@ -135,7 +135,7 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 func asText(x plan.Expr) plan.Expr {
 	switch t := plan.TypeOf(x); {
 	case t.Of == column.Decimal && t.AnyScale:
-		return plan.DigitsOf(x)
+		return plan.Spelled(x)
 	case t.Of == column.Decimal:
 		return plan.TypedCall(function.ToText, stringType, x, intConst(int64(t.Scale)))
 	case t.Storage == column.Float:

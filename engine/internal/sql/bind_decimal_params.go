@@ -20,8 +20,9 @@ func (a Arg) isDecimal() bool {
 func decimalConst(v column.Value) *plan.Const {
 	n, _, _ := decimal.Parse(v.String())
 	c := &plan.Const{Value: nested.DecimalValue(n), Kind: collate.Numeric.Kind}
-	if precision := max(0, n.Magnitude()) + n.Scale(); precision <= decimal.MaxDigits {
-		c.Kind = collate.Decimal(max(1, precision), n.Scale()).Kind
+	scale := max(n.Scale(), decimal.DisplayScale(v.Str))
+	if precision := max(0, n.Magnitude()) + scale; precision <= decimal.MaxDigits {
+		c.Kind = collate.Decimal(max(1, precision), scale).Kind
 	}
 	return c
 }

@@ -30,7 +30,7 @@ func (r *rel) ofTable(t plan.Table) *rel {
 	})
 	for i := range r.cols {
 		r.cols[i].schema = names.SchemaOf(t.Name())
-		if ok && t.Traits().View == "" {
+		if ok && t.Traits().View == "" && !r.cols[i].system {
 			r.cols[i].declared = stored.Declaration(i).Name
 		}
 	}

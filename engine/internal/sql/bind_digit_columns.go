@@ -42,6 +42,15 @@ func (b *binder) storedDigits(x plan.Expr) (plan.Expr, error) {
 	return number, nil
 }
 
+// withWrittenScale returns v, which a column of the type t stores for the constant that ends with
+// token at. If the column has display scales, it adds the zeros that the constant ends with.
+func (b *binder) withWrittenScale(v column.Value, t collate.Type, at int) column.Value {
+	if t.AnyScale && t.StoresDigits() && v.Valid && b.kind(at) == number {
+		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(b.value(at))))
+	}
+	return v
+}
+
 // digitsAsStored is asStored for a column that stores digits.
 func digitsAsStored(x plan.Expr, t collate.Type) plan.Expr {
 	number := plan.OfDigits(plan.WithKind(x, collate.Kind{}), collate.Numeric)

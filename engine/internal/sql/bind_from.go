@@ -130,8 +130,11 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 		return r.as(aliasOf(e, name)).ofTable(t), nil
 	}
-	r := scanOf(t)
-	for i := range r.cols {
+	r, err := b.scanWithCTID(t, len(t.Fields()))
+	if err != nil {
+		return nil, b.wrap(at, "", err)
+	}
+	for i := range t.Fields() {
 		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
 	}
 	return r.as(aliasOf(e, name)).ofTable(t), b.charge(at, len(t.Fields()))

@@ -76,6 +76,9 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 		a = TypedArg(a.Value, b.inference.types[a.index])
 	}
 	c := &plan.Const{Value: a.Value, Kind: a.Kind}
+	if a.Kind.AnyScale && a.Value.Str != "" { // its digits may only state a display scale
+		c = decimalConst(a.Value)
+	}
 	b.fromArgs[c] = i
 	switch {
 	case b.isOpenAt(i):
@@ -83,7 +86,7 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 	case a.Value.Valid && (sc.clause == inWhere || sc.clause == inOn):
 		return c
 	}
-	return &plan.Cast{X: c, To: c.Type(), Kind: c.Kind}
+	return &plan.Cast{X: c, To: c.Type(), Kind: a.Kind}
 }
 
 // revealed returns x as a constant if it is a typed parameter with a value, for places where no
@@ -91,7 +94,7 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 func (b *binder) revealed(x plan.Expr) plan.Expr {
 	if cast, ok := x.(*plan.Cast); ok {
 		c, _ := cast.X.(*plan.Const)
-		if _, ok := b.fromArgs[c]; ok && c.Value.Valid && plan.TypeOf(c) == plan.TypeOf(x) {
+		if _, ok := b.fromArgs[c]; ok && c.Value.Valid && (plan.TypeOf(c) == plan.TypeOf(x) || isDecimal(c) && cast.Kind.AnyScale) {
 			return c
 		}
 	}

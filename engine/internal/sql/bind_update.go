@@ -24,11 +24,16 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 }
 
 func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
-	r, width := b.targetRows(), len(b.target.Columns)
+	width := len(b.target.Columns)
+	r, err := b.scanWithCTID(b.target.Rows, width)
+	if err != nil {
+		return nil, err
+	}
+	r = b.asTarget(r)
 	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.Set == nil, repeats: u.Set == nil && u.Join != nil}
-	if u.Join == nil {
+	if u.Join == nil && len(r.cols) == width+1 {
 		r.cols = r.cols[:width] // so that messages name columns without their table
-	} else {
+	} else if u.Join != nil {
 		join := *u.Join
 		join.Left = boundFrom{rel: r}
 		if r, err = b.join(&join, nil); err != nil {

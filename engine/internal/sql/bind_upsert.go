@@ -101,7 +101,7 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 		exprs := slices.Clone(k.Exprs)
 		for i, c := range k.Columns {
 			if t := b.target.Type(c.(*plan.Column).Index); t.StoresDigits() {
-				exprs[i] = plan.AsStored(c, t)
+				exprs[i] = plan.DigitsOf(c)
 			}
 		}
 		rows.keys, rows.candidate = append(rows.keys, exprs), plan.Or(rows.candidate, shared)

@@ -64,6 +64,8 @@ type Rules struct {
 	escapedBytes       bool // each \xFF in the text of a BLOB is one byte
 	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
 	ShowsScales bool
+	// DisplayScales gives results the zeros at the end of each NUMERIC without a declared scale.
+	DisplayScales bool
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -136,6 +138,8 @@ var dialects = [...]Rules{
 
 	Postgres: {
 		name: "postgres",
+
+		DisplayScales: true,
 
 		foldsNames:     true,
 		dollarStrings:  true,

@@ -29,7 +29,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 	kinds := added.Kinds
 	added.Kinds = slices.Clone(kinds)
 	for col, k := range kinds {
-		if k.StoresDigits() { // equal numbers have equal digits
+		if k.StoresDigits() && !k.AnyScale { // equal numbers have equal digits
 			added.Kinds[col] = collate.Kind{}
 		}
 	}

@@ -162,10 +162,14 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 		if s.needsDigitsOfArgs(b.Plan) {
 			break
 		}
-		if n := plan.WithParams(b.Plan, b.Args); n != nil {
+		p, _ = s.withDisplayScales(b.Plan, func(bound plan.Node) (resultPlan, error) {
+			n := plan.WithParams(bound, b.Args)
+			if n == nil {
+				return resultPlan{}, nil
+			}
 			n, wide := plan.UseWideDecimals(n, true)
-			p = newResultPlan(b.Plan, plan.Optimize(fold(s.ctx, plan.AddChecks(n))), wide)
-		}
+			return newResultPlan(bound, plan.Optimize(fold(s.ctx, plan.AddChecks(n))), wide), nil
+		})
 	}
 	if p.root == nil || s.ctx.Err() != nil {
 		return s.rowsOf(b.Plan, s.end)

@@ -16,6 +16,8 @@ type resultPlan struct {
 	root   plan.Node
 	schema collate.Schema // as users see it
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
+	// numerics are the columns whose display scales root has as further columns.
+	numerics []int
 }
 
 // newResultPlan returns the resultPlan for root, which is the optimized form of bound.
@@ -31,10 +33,26 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 	return p
 }
 
+// withDisplayScales returns the resultPlan that optimize makes of a bound plan. If the dialect shows
+// display scales, its vectors have them.
+func (s *statement) withDisplayScales(bound plan.Node, optimize func(plan.Node) (resultPlan, error)) (resultPlan, error) {
+	var numerics []int
+	if s.session.Settings().Dialect.Rules().DisplayScales {
+		bound, numerics = plan.WithDisplayScales(bound)
+	}
+	p, err := optimize(bound)
+	if p.root != nil && numerics != nil {
+		width := len(p.schema.Columns) - len(numerics)
+		p.numerics, p.schema.Columns = numerics, p.schema.Columns[:width]
+		p.schema.Kinds = p.schema.Kinds[:min(width, len(p.schema.Kinds))]
+	}
+	return p, err
+}
+
 // result returns a Result with the rows that p.root has computed.
 func (p resultPlan) result(rows Batches) *Result {
-	if p.wide != nil {
-		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide}
+	if p.wide != nil || p.numerics != nil {
+		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide, numerics: p.numerics}
 	}
 	return &Result{Schema: collate.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
 }
@@ -42,23 +60,29 @@ func (p resultPlan) result(rows Batches) *Result {
 // wideBatches turns the keys of wide decimals into the types that their columns have for users.
 type wideBatches struct {
 	Batches
-	columns []column.Field
-	wide    []bool
+	columns  []column.Field
+	wide     []bool
+	numerics []int
 }
 
-// Next returns the next batch, whose vectors may have Digits.
+// Next returns the next batch, whose vectors may have Digits and Scales.
 func (w *wideBatches) Next() (*vector.Batch, error) {
 	b, err := w.Batches.Next()
 	if err != nil {
 		return nil, err
 	}
-	cols := make([]*vector.Vec, b.Width())
+	cols := make([]*vector.Vec, len(w.columns))
 	err = task.Read(func() error {
 		for i := range cols {
 			cols[i] = b.Native(i)
-			if w.wide[i] {
+			if w.wide != nil && w.wide[i] {
 				cols[i] = vector.OfKeys(cols[i], w.columns[i].Type)
 			}
+		}
+		for k, i := range w.numerics {
+			scaled := *cols[i]
+			scaled.Scales = b.Col(len(cols) + k).Int
+			cols[i] = &scaled
 		}
 		return nil
 	})

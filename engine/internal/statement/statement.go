@@ -339,7 +339,7 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 
 // optimizedResult is optimized for a plan whose rows go to a user or a file.
 func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
-	p, err := s.core.optimizeResult(s.ctx, bound, s.tables)
+	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.core.optimizeResult(s.ctx, n, s.tables) })
 	if err == nil {
 		s.warnOfCrossJoins(p.root)
 	}
@@ -363,8 +363,8 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
-	isTime := func(k collate.Kind) bool { return k.Of.IsTime() }
-	if _, whole := bound.(*plan.Scan); whole && !slices.ContainsFunc(plan.Kinds(bound), isTime) { // the optimizer would change nothing
+	isRewritten := func(k collate.Kind) bool { return k.Of.IsTime() || k.AnyScale }
+	if _, whole := bound.(*plan.Scan); whole && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
 		return s.core.start(s.ctx, newResultPlan(bound, bound, nil), s.tables, end), nil
 	}
 	p, err := s.optimizedResult(bound)

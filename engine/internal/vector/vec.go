@@ -29,6 +29,8 @@ type Vec struct {
 	// Digits has all digits of the numbers that Float or Int holds only the nearest value of, and ""
 	// for other rows. It is nil if there are none. Only the vectors of a statement's result have it.
 	Digits []string
+	// Scales is nil, or has the display scale of each NUMERIC. Only results have them.
+	Scales []int64
 
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
@@ -64,7 +66,7 @@ func Make(t column.Type, n int) *Vec {
 // memory.
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
-	v.Code, v.Lost, v.Times, v.Digits = v.Code[:0], v.Lost[:0], nil, nil
+	v.Code, v.Lost, v.Times, v.Digits, v.Scales = v.Code[:0], v.Lost[:0], nil, nil, nil
 	v.Nested.Array, v.Nested.Formatted, v.owned = nil, nil, false
 	if len(v.pooled) > 0 { // their strings may be in use
 		v.recycles, v.pooled = false, nil
@@ -309,6 +311,10 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 		v.Digits = make([]string, len(sel))
 		kernel.Gather(v.Digits, src.Digits, sel)
 	}
+	if src.Scales != nil {
+		v.Scales = make([]int64, len(sel))
+		kernel.Gather(v.Scales, src.Scales, sel)
+	}
 	if src.Null != nil {
 		v.nulls = resize(v.nulls, len(sel))
 		kernel.Gather(v.nulls, src.Null, sel)
@@ -320,6 +326,7 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 func (v *Vec) Clone() *Vec {
 	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict, Borrowed: v.Borrowed}
 	w.Null, w.Digits = append([]bool(nil), v.Null...), append([]string(nil), v.Digits...)
+	w.Scales = append([]int64(nil), v.Scales...)
 	if v.Times != nil {
 		w.Times = v.Times.withCodes(v.Times.Codes) // codes never change
 	}
@@ -362,6 +369,9 @@ func (v *Vec) Slice(src *Vec, lo, hi int) {
 	}
 	if src.Digits != nil {
 		v.Digits = src.Digits[lo:hi]
+	}
+	if src.Scales != nil {
+		v.Scales = src.Scales[lo:hi]
 	}
 	switch {
 	case src.Type == column.Bool:

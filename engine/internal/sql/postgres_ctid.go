@@ -1,0 +1,43 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
+)
+
+// ctid is PostgreSQL's system column with the address of a row.
+const ctid = "ctid"
+
+// scanWithCTID is scanOf for a stored table whose first width columns are its own. If the statement
+// may use ctid, that is a last column, which * leaves out.
+func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
+	stored, ok := t.(contract.AddressTable)
+	isCTID := func(f column.Field) bool { return f.Name == ctid }
+	if !ok || !b.hasCatalog() || !b.mentionsCTID() || slices.ContainsFunc(t.Fields(), isCTID) {
+		return scanOf(t), nil
+	}
+	addressed, err := stored.WithAddresses(b.ctx)
+	if err != nil {
+		return nil, err
+	}
+	*b.varies = true // the plan cache knows only stored tables
+	in, last := plan.Seen(plan.NewScan(addressed)), len(t.Fields())
+	p := &plan.Project{Input: in, Exprs: plan.ColumnsOf(in), Names: plan.NamesOf(in)}
+	p.Exprs[last] = plan.TypedCall(function.TID, stringType, p.Exprs[last])
+	r := relOf(p)
+	r.star, r.cols[last].system = r.starIndexes()[:width], true
+	return r, nil
+}
+
+func (b *binder) mentionsCTID() bool {
+	for i := range b.toks {
+		if b.is(i, ctid) || b.kind(i) == doubleQuoted && b.value(i) == ctid {
+			return true
+		}
+	}
+	return false
+}
