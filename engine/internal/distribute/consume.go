@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -99,9 +98,10 @@ func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.
 	if !slices.EqualFunc(s.Plan.Fields(), fields, func(a, b column.Field) bool { return a.Type == b.Type }) {
 		return cluster.ErrGarbled
 	}
+	cuts, _ := s.Routing.(fragment.ByPosition)
 	q.consume = func(ctx context.Context, o exec.Options) error {
 		o.GlobalSeq = s.Ordered
-		return exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cutOf(s, b)), b) })
+		return exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cuts.Of(b.Seq)), b) })
 	}
 	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
 	rows.close()
@@ -110,9 +110,4 @@ func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.
 		return fmt.Errorf("%w: %v", cluster.ErrUnavailable, err)
 	}
 	return err
-}
-
-// cutOf returns the number of the Cuts of a stage that come before a batch.
-func cutOf(s *fragment.Stage, b *vector.Batch) int {
-	return sort.Search(len(s.Cuts), func(i int) bool { return s.Cuts[i] > b.Seq })
 }

@@ -131,7 +131,7 @@ func (s *stageRun) outcome() string {
 		}
 	}
 	most := ""
-	if s.Keys != nil && s.Parts != nil {
+	if s.HasKeys() && s.Parts != nil {
 		most = fmt.Sprintf(", %d for one node", slices.Max(s.Parts))
 	}
 	text := fmt.Sprintf("; stage %d: %s%s, %d bytes sent, %.1f ms on the busiest of %s, %.1f ms on all", s.Number,

@@ -229,7 +229,7 @@ func (r *Runner) partition(ctx context.Context, q shareRequest, to *output) erro
 		return err
 	}
 	fields := n.Fields()
-	s := &fragment.Stage{Plan: n, Width: len(fields), Keys: q.Keys}
+	s := &fragment.Stage{Plan: n, Width: len(fields), Routing: fragment.ByHash{Keys: q.Keys}}
 	if len(q.Keys) == 0 || slices.Min(q.Keys) < 0 || slices.Max(q.Keys) >= len(fields) {
 		return cluster.ErrGarbled
 	}
@@ -237,7 +237,7 @@ func (r *Runner) partition(ctx context.Context, q shareRequest, to *output) erro
 		if fields[q.Keys[0]].Type != column.Int || len(by.Parts) != len(by.From)+1 || !slices.IsSorted(by.From) || slices.Min(by.Parts) < 0 || slices.Max(by.Parts) >= q.Parts {
 			return cluster.ErrGarbled
 		}
-		s.Placement = &plan.Placement{From: by.From, Nodes: slices.Collect(slices.Chunk(by.Parts, 1))}
+		s.Routing = fragment.ByRanges{Keys: q.Keys, Placement: &plan.Placement{From: by.From, Nodes: slices.Collect(slices.Chunk(by.Parts, 1))}}
 	}
 	dicts, err := tableDicts(ctx, leaf(n))
 	if err != nil {

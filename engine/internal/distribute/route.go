@@ -19,27 +19,16 @@ const scatterRows = 128 << 10
 // numbers of the dictionaries that readers have.
 func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
 	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.GlobalSeq()
-	var ranges *key.Ranges
-	if s.Placement != nil {
-		ranges = key.NewRanges(s.Placement.From)
-	}
 	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
 	for w := range routers {
-		r := &router{stage: s, node: o.Node, ranges: ranges, hasher: key.NewHasher(o.Memory, outputRows)}
+		r := newRouter(s, o)
 		defer r.hasher.Release()
-		var keys []plan.SortKey
-		for i, desc := range s.Desc {
-			keys = append(keys, plan.SortKey{Expr: plan.ColumnsOf(s.Plan)[s.Keys[i]], Desc: desc})
-		}
-		if keys != nil {
-			r.sorts = exec.RangeRouter(keys, s.Splitters)
-		}
 		for part := range to.parts {
 			writer := newBatchWriter(fields, dicts, func(data []byte) error {
 				_, err := to.add(part, data)
 				return err
 			})
-			if s.Keys != nil {
+			if s.HasKeys() {
 				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
 			}
 			r.parts = append(r.parts, writer)
@@ -59,7 +48,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 type router struct {
 	stage  *fragment.Stage
 	node   int
-	ranges *key.Ranges                        // nil if the stage has no placement
+	ranges *key.Ranges                        // nil unless the stage routes by ranges
 	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
 	parts  []*batchWriter
@@ -76,25 +65,108 @@ type router struct {
 // rowList is longer than a batch, so that the ends of the lists fall into different cache sets.
 type rowList [vector.Size + 80]int32
 
+// newRouter returns a router without partitions.
+func newRouter(s *fragment.Stage, o exec.Options) *router {
+	r := &router{stage: s, node: o.Node, hasher: key.NewHasher(o.Memory, outputRows)}
+	switch to := s.Routing.(type) {
+	case fragment.ByRanges:
+		r.ranges = key.NewRanges(to.Placement.From)
+	case fragment.BySplitters:
+		var keys []plan.SortKey
+		for i, desc := range to.Desc {
+			keys = append(keys, plan.SortKey{Expr: plan.ColumnsOf(s.Plan)[to.Keys[i]], Desc: desc})
+		}
+		r.sorts = exec.RangeRouter(keys, to.Splitters)
+	}
+	return r
+}
+
 // push keeps nothing of b.
 func (r *router) push(b *vector.Batch) error {
 	if !r.stage.Ordered {
 		b.Seq = 0
 	}
-	if r.stage.Cuts != nil {
-		return r.parts[min(cutOf(r.stage, b), len(r.parts)-1)].write(b)
+	switch to := r.stage.Routing.(type) {
+	case fragment.ByPosition:
+		return r.parts[min(to.Of(b.Seq), len(r.parts)-1)].write(b)
+	case fragment.ByHash:
+		return r.byHash(b, to)
+	case fragment.ByRanges:
+		return r.byRanges(b, to)
+	case fragment.BySplitters:
+		return r.bySplitters(b, to)
 	}
-	if r.stage.Keys == nil {
-		return r.parts[r.node].write(b)
+	return r.parts[r.node].write(b)
+}
+
+func (r *router) keysOf(b *vector.Batch, keys []int) []*vector.Vec {
+	r.vecs = r.vecs[:0]
+	for _, k := range keys {
+		r.vecs = append(r.vecs, b.Col(k))
 	}
-	if r.ranges != nil && r.byValue(b) {
-		if i, same := r.ranges.Same(b.Col(r.stage.Keys[0])); same && len(r.stage.Placement.Nodes[i]) == 1 {
-			return r.parts[r.stage.Placement.Nodes[i][0]].write(b)
-		}
+	return r.vecs
+}
+
+// lists returns the empty lists of the rows for each partition, and their lengths.
+func (r *router) lists() ([]rowList, []uint32) {
+	if r.rows == nil {
+		r.rows, r.counts = make([]rowList, len(r.parts)), make([]uint32, len(r.parts))
 	}
-	if err := r.route(b); err != nil {
+	return r.rows, r.counts
+}
+
+func (r *router) byHash(b *vector.Batch, to fragment.ByHash) error {
+	rows, counts := r.lists()
+	for row, h := range r.hasher.Of(r.keysOf(b, to.Keys), b.Len()) {
+		part, _ := bits.Mul64(h, uint64(len(rows)))
+		rows[part][counts[part]%vector.Size] = int32(row)
+		counts[part]++
+	}
+	return r.writeLists(b)
+}
+
+func (r *router) bySplitters(b *vector.Batch, to fragment.BySplitters) error {
+	var parts [vector.Size]uint8
+	if err := r.sorts(r.keysOf(b, to.Keys), parts[:b.Len()]); err != nil {
 		return err
 	}
+	rows, counts := r.lists()
+	for row, twice := range parts[:b.Len()] {
+		rows[twice/2][counts[twice/2]%vector.Size] = int32(row)
+		counts[twice/2]++
+	}
+	return r.writeLists(b)
+}
+
+func (r *router) byRanges(b *vector.Batch, to fragment.ByRanges) error {
+	keys, nodes := r.keysOf(b, to.Keys), to.Placement.Nodes
+	v := keys[0]
+	if len(keys) > 1 || v.Type != column.Int {
+		v = &r.hashes
+		v.Int = v.Int[:0]
+		for _, h := range r.hasher.Of(keys, b.Len()) {
+			v.Int = append(v.Int, int64(h))
+		}
+	} else if i, same := r.ranges.Same(v); same && len(nodes[i]) == 1 {
+		return r.parts[nodes[i][0]].write(b)
+	}
+	rows, counts := r.lists()
+	r.of, r.turn = r.ranges.Find(r.of, v), r.turn+1
+	for row, i := range r.of {
+		parts := nodes[i]
+		if to.AnyOne && len(parts) > 1 { // each node gets the rows of some batches
+			parts = parts[(r.node+r.turn)%len(parts):][:1]
+		}
+		for _, part := range parts {
+			rows[part][counts[part]%vector.Size] = int32(row)
+			counts[part]++
+		}
+	}
+	return r.writeLists(b)
+}
+
+// writeLists writes the listed rows of b, and empties the lists.
+func (r *router) writeLists(b *vector.Batch) error {
 	for part, n := range r.counts {
 		r.counts[part] = 0
 		if n == 0 {
@@ -106,67 +178,4 @@ func (r *router) push(b *vector.Batch) error {
 		}
 	}
 	return nil
-}
-
-// route lists the rows of b for each partition.
-func (r *router) route(b *vector.Batch) error {
-	if r.rows == nil {
-		r.rows, r.counts = make([]rowList, len(r.parts)), make([]uint32, len(r.parts))
-	}
-	rows, counts := r.rows, r.counts
-	add := func(part, row int) {
-		rows[part][counts[part]%vector.Size] = int32(row)
-		counts[part]++
-	}
-	if r.ranges != nil && r.byValue(b) {
-		r.place(b.Col(r.stage.Keys[0]))
-		return nil
-	}
-	r.vecs = r.vecs[:0]
-	for _, k := range r.stage.Keys {
-		r.vecs = append(r.vecs, b.Col(k))
-	}
-	if r.sorts != nil {
-		var parts [vector.Size]uint8
-		err := r.sorts(r.vecs, parts[:b.Len()])
-		for row, part := range parts[:b.Len()] {
-			add(int(part/2), row)
-		}
-		return err
-	}
-	hashes := r.hasher.Of(r.vecs, b.Len())
-	if r.ranges != nil {
-		r.hashes.Int = r.hashes.Int[:0]
-		for _, h := range hashes {
-			r.hashes.Int = append(r.hashes.Int, int64(h))
-		}
-		r.place(&r.hashes)
-		return nil
-	}
-	for row, h := range hashes {
-		part, _ := bits.Mul64(h, uint64(len(rows)))
-		add(int(part), row)
-	}
-	return nil
-}
-
-// byValue reports whether the placement is one of the key, and not of its hash.
-func (r *router) byValue(b *vector.Batch) bool {
-	return len(r.stage.Keys) == 1 && b.Col(r.stage.Keys[0]).Type == column.Int
-}
-
-// place lists the rows for each node that the placement gives to their values in v.
-func (r *router) place(v *vector.Vec) {
-	rows, counts, nodes, one := r.rows, r.counts, r.stage.Placement.Nodes, r.stage.AnyOne
-	r.of, r.turn = r.ranges.Find(r.of, v), r.turn+1
-	for row, i := range r.of {
-		to := nodes[i]
-		if one && len(to) > 1 { // each node gets the rows of some batches
-			to = to[(r.node+r.turn)%len(to):][:1]
-		}
-		for _, part := range to {
-			rows[part][counts[part]%vector.Size] = int32(row)
-			counts[part]++
-		}
-	}
 }

@@ -35,7 +35,7 @@ func TestMessagesBetweenNodes(t *testing.T) {
 		case "colocated":
 			write(colocatedStage().Encode())
 		case "stage":
-			s := &Stage{Plan: optimised(t, d.Input), Width: 1, Keys: []int{0}, Desc: []bool{true}, Splitters: [][]column.Value{{column.IntValue(5)}}}
+			s := &Stage{Plan: optimised(t, d.Input), Width: 1, Routing: BySplitters{[]int{0}, []bool{true}, [][]column.Value{{column.IntValue(5)}}}}
 			write(s.Encode())
 		default:
 			n, err := Split(optimised(t, d.Input), everywhere)

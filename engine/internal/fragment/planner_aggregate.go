@@ -141,24 +141,25 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 		}
 	}
 	var states pending
+	var placement *plan.Placement
 	s := &Stage{Ordered: e.Order && in.ordered, Deliver: keys == nil} // positions need the global Seq
 	if keys == nil {
 		states = p.run(in, s, need{}, "")
 	} else {
 		if len(n.Keys) == 1 && keys[0].Type() == n.Keys[0].Type() {
-			s.Placement = p.denseRanges(n.Input, n.Keys)
+			placement = p.denseRanges(n.Input, n.Keys)
 		}
-		states = p.balance(p.route(in, s, keys, need{}), keys, need{})
-		if s.Placement != nil {
-			s.Placement = states.by.placement
+		states = p.balance(p.route(in, s, keys, ByRanges{Placement: placement}, need{}), keys, need{})
+		if placement != nil {
+			placement = states.by.placement
 		}
 	}
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
 	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
-	if f.spread && s.Placement != nil {
-		f.by = &partitioning{[][]int{{0}}, s.Placement}
+	if f.spread && placement != nil {
+		f.by = &partitioning{[][]int{{0}}, placement}
 	}
 	return f
 }

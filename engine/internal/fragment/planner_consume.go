@@ -19,19 +19,20 @@ func (p *planner) consume(f pending, want need) pending {
 	s := &Stage{Consume: true}
 	if f.ordered && !ranged {
 		chunks, first := scan.ChunkList(), exec.FirstSeqs(scan)
+		var cuts []uint64
 		if p.prefer(f.rows() >= float64(len(chunks))*chunk/4) { // the rows of each chunk stay where they are
 			reader := p.readerOf(scan)
 			for i := 1; i < len(chunks); i++ {
 				if reader[chunks[i]] != reader[chunks[i-1]] {
-					s.Cuts = append(s.Cuts, first[i])
+					cuts = append(cuts, first[i])
 				}
 			}
+			s.Routing = ByPosition{cuts}
 		} else {
-			move := &Stage{}
 			for node := 1; node < int(p.nodes); node++ {
-				move.Cuts = append(move.Cuts, first[node*len(chunks)/int(p.nodes)])
+				cuts = append(cuts, first[node*len(chunks)/int(p.nodes)])
 			}
-			f = p.run(f, move, want, "Exchange by position")
+			f = p.run(f, &Stage{Routing: ByPosition{cuts}}, want, "Exchange by position")
 		}
 	}
 	p.run(f, s, want, "")

@@ -157,26 +157,28 @@ func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
 // partition returns the rows of f on the nodes that a placement, or else the hash, gives their
 // keys.
 func (p *planner) partition(f pending, keys []plan.Expr, placement *plan.Placement, want need) pending {
-	return p.route(f, &Stage{Placement: placement}, keys, want)
+	return p.route(f, &Stage{}, keys, ByRanges{Placement: placement}, want)
 }
 
-// route is partition for a stage of which something is set already.
-func (p *planner) route(f pending, s *Stage, keys []plan.Expr, want need) pending {
+// route is partition for a stage of which something is set already. to lacks its Keys, and without
+// a Placement it stands for the hash.
+func (p *planner) route(f pending, s *Stage, keys []plan.Expr, to ByRanges, want need) pending {
 	all := &plan.Project{Input: f.node, Exprs: plan.ColumnsOf(f.node), Names: plan.NamesOf(f.node)}
 	s.Width = len(all.Exprs)
-	by, names := &partitioning{placement: s.Placement}, make([]string, len(keys))
+	by, names := &partitioning{placement: to.Placement}, make([]string, len(keys))
 	for i, k := range keys {
 		if c, ok := k.(*plan.Column); ok {
-			s.Keys, names[i] = append(s.Keys, c.Index), all.Names[c.Index]
+			to.Keys, names[i] = append(to.Keys, c.Index), all.Names[c.Index]
 		} else {
-			s.Keys, names[i] = append(s.Keys, len(all.Exprs)), k.String()
+			to.Keys, names[i] = append(to.Keys, len(all.Exprs)), k.String()
 			all.Exprs, all.Names, f.node = append(all.Exprs, k), append(all.Names, names[i]), all
 		}
-		by.keys = append(by.keys, s.Keys[i:i+1])
+		by.keys = append(by.keys, to.Keys[i:i+1])
 	}
 	how := "Exchange by hash of "
-	if s.Placement != nil {
-		how = "Exchange by ranges of "
+	s.Routing = ByHash{to.Keys}
+	if to.Placement != nil {
+		s.Routing, how = to, "Exchange by ranges of "
 	}
 	out := p.run(f, s, want, how+strings.Join(names, ", "))
 	if f.node != all {

@@ -1,38 +1,12 @@
 package fragment
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
-
-// Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
-const (
-	costPerStage   = 1e6
-	costPerByte    = 1.5      // that is encoded, sent and received
-	costPerRoute   = 10       // to find the partition of a row
-	costPerBuild   = 10       // of a row in a hash table
-	costPerRow     = 20       // of the operators that a row still passes
-	costPerSpill   = 200      // of a row that goes to disk and back
-	costPerKey     = 3        // in a runtime filter
-	costPerStray   = 0.5      // to look for strays, for each row of the scan
-	maxCachedBytes = 16 << 20 // of a broadcast side
-	maxStreamRows  = 1 << 20  // of a build side that the coordinator takes, so that the probe rows stream
-)
-
-// moveCost returns the cost of sending a row of n.
-func moveCost(n plan.Node) (cost float64) {
-	for _, f := range n.Fields() {
-		cost += costPerByte * [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[f.Type]
-	}
-	return cost
-}
-
-// buildBytes returns roughly the memory of a row of n in a hash table.
-func buildBytes(n plan.Node) float64 { return 16 + 3*moveCost(n)/costPerByte }
 
 // joiner places one join, of which the build side has run, unless each node can run all of it.
 type joiner struct {
@@ -44,12 +18,6 @@ type joiner struct {
 	nullSafe             []bool
 	buildNeed, probeNeed need
 	inPlace              bool // the probe rows must stay on their nodes, to keep their order
-}
-
-// strategy is a way to bring the rows of a join together.
-type strategy struct {
-	cost float64
-	run  func() pending
 }
 
 // join runs the build side of n, and then chooses which rows should move.
@@ -170,79 +138,6 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 func (j *joiner) looksUp() bool {
 	return j.build.rows() < j.nodes && j.streams(j.probe.node) && j.flow(j.probe) < minExchangeRows &&
 		slices.ContainsFunc(j.probeKeys, func(k plan.Expr) bool { return plan.Ranges(j.probe.node, k) != nil })
-}
-
-// cheapest returns the best of the valid strategies.
-func (j *joiner) cheapest(filters []*keyFilter) strategy {
-	buildRows, probeRows := j.build.rows(), 2*j.flow(j.probe) // which is more often too low than too high
-	build, moveBuild, moveProbe := buildRows*costPerBuild, buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
-	routeBuild := costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
-	routeProbe, rest := moveProbe+probeRows*costPerRoute, probeRows*costPerRow
-	leaving := costPerStage // for any stage that the probe rows leave before the join
-	for _, k := range filters {
-		if !k.applied {
-			leaving += buildRows * (costPerKey + 4*costPerByte)
-		}
-	}
-	if j.probe.spread {
-		routeProbe, moveProbe = routeProbe/j.nodes+leaving, moveProbe+leaving
-	} else {
-		routeProbe, moveProbe = routeProbe+costPerStage, 0
-	}
-	local := (build + rest) / j.nodes
-	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
-		build += (buildRows + probeRows) * costPerSpill
-	}
-	if moveBuild > maxCachedBytes*costPerByte { // there, each column of a match is a cache miss
-		rest += probeRows * moveCost(j.build.node) / 3
-	}
-	all := []strategy{{build + moveBuild + moveProbe + rest, j.onCoordinator}}
-	add := func(valid bool, cost float64, run func() pending) {
-		if valid {
-			all = append(all, strategy{cost, run})
-		}
-	}
-	// A join whose rows keep their order cannot spill on a worker.
-	stays := j.probe.spread && !(j.opt.Frugal && j.probe.ordered && j.probeNeed.order != anyOrder)
-	add(stays && !j.node.EmitsBuild(), costPerStage/4+build+moveBuild+rest/j.nodes, j.broadcast)
-	if !j.replicated && j.canPartition(j.buildKeys) {
-		if at := j.probe.by.among(j.probeKeys); at != nil && !j.inPlace {
-			cost := local
-			if !j.isPartitioned(j.build, pick(j.buildKeys, at), j.probe.by.placement) {
-				cost += routeBuild
-			}
-			add(true, cost, func() pending { return j.partitioned(at, j.probe.by.placement) })
-		}
-		if at := j.build.by.among(j.buildKeys); at != nil {
-			add(!j.inPlace, routeProbe+local, func() pending { return j.partitioned(at, j.build.by.placement) })
-		}
-		add(!j.inPlace, routeBuild+routeProbe+local, func() pending {
-			at := spreadingKeys(j.probe.node, j.probeKeys)
-			return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at), plan.BoundsOf(j.probe.node, j.probeKeys[at[0]])))
-		})
-		for i, k := range j.probeKeys {
-			c := j.clustered(j.probe, k)
-			if c == nil || j.buildKeys[i].Type() != column.Int {
-				continue
-			}
-			cost, ok := j.colocateCost(j.probe, c, false)
-			if !j.isPartitioned(j.build, j.buildKeys[i:i+1], c.owners) {
-				cost += routeBuild
-			}
-			add(ok && !j.inPlace, cost+local, func() pending {
-				j.probe = j.colocate(j.probe, k, c)
-				return j.partitioned([]int{i}, c.owners)
-			})
-			if stays && !j.node.EmitsBuild() && !j.nullSafe[i] && (c.strays || j.probeNeed.order != anyOrder) {
-				placement, copies := j.readers(j.probe.driver, c.column)
-				add(placement != nil, routeBuild+local+(copies-1)*(build+moveBuild)/j.nodes-1, func() pending { return j.multicast(i, placement) })
-			}
-		}
-	}
-	if j.random != nil {
-		return all[j.random.IntN(len(all))]
-	}
-	return slices.MinFunc(all, func(a, b strategy) int { return cmp.Compare(a.cost, b.cost) })
 }
 
 // over returns the join of two sides.

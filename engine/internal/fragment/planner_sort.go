@@ -43,7 +43,7 @@ func (p *planner) maybeMany(f pending) bool {
 // for each node. Rows with equal keys go to one node, which reads them by their Seq, so the sort is
 // stable.
 func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
-	want, s, keys := need{order: required}, &Stage{}, slices.Clone(by)
+	want, to, keys := need{order: required}, BySplitters{}, slices.Clone(by)
 	result := &plan.Project{Input: f.node, Exprs: plan.ColumnsOf(f.node), Names: plan.NamesOf(f.node)}
 	all := &plan.Project{Input: f.node, Exprs: slices.Clone(result.Exprs), Names: slices.Clone(result.Names)}
 	for i, k := range keys {
@@ -51,11 +51,11 @@ func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
 			keys[i].Expr = plan.ColumnFor(k.Expr, len(all.Exprs), k.Expr.String())
 			all.Exprs, all.Names, f.node = append(all.Exprs, k.Expr), append(all.Names, k.Expr.String()), all
 		}
-		s.Keys, s.Desc = append(s.Keys, keys[i].Expr.(*plan.Column).Index), append(s.Desc, k.Desc)
+		to.Keys, to.Desc = append(to.Keys, keys[i].Expr.(*plan.Column).Index), append(to.Desc, k.Desc)
 	}
 	if f = p.materialize(f, want); p.prefer(f.rows() >= minSortRows) {
-		s.Splitters = exec.Splitters(p.sample(f, keys), keys, int(p.nodes))
-		f = p.run(f, s, want, "Exchange by sampled ranges")
+		to.Splitters = exec.Splitters(p.sample(f, keys), keys, int(p.nodes))
+		f = p.run(f, &Stage{Routing: to}, want, "Exchange by sampled ranges")
 	} else {
 		f = p.gather(f, want)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -27,26 +26,17 @@ type Cluster interface {
 // Stage is a fragment whose output stays, immutable, on the nodes that made it, until the stage
 // that reads it has ended.
 type Stage struct {
-	Plan  plan.Node
-	Width int // the columns of the output; further columns of Plan are only for Keys
-
-	// Keys are the columns that choose the partition of a row: by Placement, by the Splitters of a
-	// sort, or else by their hash. Without Keys, the number of Cuts up to its Seq is the partition.
-	// Without these too, all rows of a node are in its own partition.
-	Keys      []int
-	Placement *plan.Placement // of the key if that is one INT, and otherwise of the hash
-	AnyOne    bool            // a row goes to one of the nodes of its range, and not to all
-	Desc      []bool          // of each key of a sort
-	Splitters [][]column.Value
-	Cuts      []uint64
-	Ordered   bool // the rows keep their global Seq
+	Plan    plan.Node
+	Width   int     // the columns of the output; further columns of Plan are only for its Routing
+	Routing Routing // nil leaves all rows of a node in its own partition
+	Ordered bool    // the rows keep their global Seq
 
 	// These are not encoded.
 	Number  int                    // from 1
 	Chunks  map[*plan.Scan][][]int // by node; every node reads all chunks of the other scans
 	Local   bool                   // only the coordinator runs it, so it need not be portable
 	Deliver bool                   // only the coordinator reads the output
-	Consume bool                   // it has no output: the nodes write its rows, in the order that Cuts give
+	Consume bool                   // it has no output: the nodes write its rows, in the order that a ByPosition gives
 	Rows    int64                  // of the output; an estimate until the stage has run
 	Parts   []int64                // the rows of each partition, or nil until the stage has run
 }
@@ -84,26 +74,7 @@ func (s *Stage) Encode() ([]byte, *Marks, error) {
 		e.staged = true
 		e.node(s.Plan)
 		e.count(s.Width)
-		e.columns(s.Keys)
-		e.flag(s.Placement != nil)
-		if s.Placement != nil {
-			e.placement(s.Placement)
-			e.flag(s.AnyOne)
-		}
-		e.flag(s.Desc != nil)
-		if s.Desc != nil {
-			for _, desc := range s.Desc {
-				e.flag(desc)
-			}
-			e.count(len(s.Splitters))
-			for _, v := range slices.Concat(s.Splitters...) {
-				e.value(v)
-			}
-		}
-		e.count(len(s.Cuts))
-		for _, seq := range s.Cuts {
-			e.number(int64(seq))
-		}
+		e.routing(s.Routing)
 		e.flag(s.Ordered)
 	})
 }
@@ -115,28 +86,7 @@ func DecodeStage(b []byte, marks *Marks, nodes int, resolve Resolve) (*Stage, er
 	d.nodes = nodes
 	s := &Stage{Plan: d.node()}
 	fields := s.Plan.Fields()
-	s.Width, s.Keys = d.Count(len(fields)), d.columns(len(fields))
-	if d.Flag() && d.Err == nil {
-		s.Placement, s.AnyOne = d.placement(), d.Flag()
-		if len(s.Keys) == 0 {
-			d.Failf("ranges without keys")
-		}
-	}
-	if d.Flag() && d.Err == nil && len(s.Keys) > 0 {
-		for range s.Keys {
-			s.Desc = append(s.Desc, d.Flag())
-		}
-		s.Splitters = make([][]column.Value, d.Count(min(nodes-1, exec.MaxSplitters)))
-		for i := range s.Splitters {
-			for _, k := range s.Keys {
-				s.Splitters[i] = append(s.Splitters[i], d.value(fields[k].Type))
-			}
-		}
-	}
-	for n := d.count(); n > 0 && d.Err == nil; n-- {
-		s.Cuts = append(s.Cuts, uint64(d.Varint()))
-	}
-	s.Ordered = d.Flag()
+	s.Width, s.Routing, s.Ordered = d.Count(len(fields)), d.routing(fields), d.Flag()
 	if err := d.End(); err != nil {
 		return nil, fmt.Errorf("decode a stage: %w", err)
 	}

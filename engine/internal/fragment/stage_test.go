@@ -19,7 +19,7 @@ func colocatedStage() *Stage {
 			Input: &plan.Join{Kind: plan.Semi, Left: scan(storedT), Right: keys, On: on, OnlyFilters: true},
 			Moved: moved, Owners: &plan.Placement{From: []int64{-5, 300}, Nodes: [][]int{{0}, {2}, {1}}},
 		},
-		Width: 3, Keys: []int{0}, Placement: &plan.Placement{From: []int64{7, 9}, Nodes: [][]int{nil, {0, 2}, {1}}}, Ordered: true,
+		Width: 3, Routing: ByRanges{Keys: []int{0}, Placement: &plan.Placement{From: []int64{7, 9}, Nodes: [][]int{nil, {0, 2}, {1}}}}, Ordered: true,
 	}
 }
 
@@ -30,10 +30,10 @@ func TestBadStagesAreRefused(t *testing.T) {
 		spoil func(*Stage, *plan.Colocated)
 	}{
 		{"", func(s *Stage, _ *plan.Colocated) { s.Width = 5 }},
-		{"number 4 of 4", func(s *Stage, _ *plan.Colocated) { s.Keys[0] = 4 }},
-		{"ranges without keys", func(s *Stage, _ *plan.Colocated) { s.Keys = nil }},
-		{"number 3 of 3", func(s *Stage, _ *plan.Colocated) { s.Placement.Nodes[2][0] = 3 }},
-		{"do not ascend", func(s *Stage, _ *plan.Colocated) { s.Placement.From[1] = 6 }},
+		{"number 4 of 4", func(s *Stage, _ *plan.Colocated) { s.Routing.(ByRanges).Keys[0] = 4 }},
+		{"ranges without keys", func(s *Stage, _ *plan.Colocated) { s.Routing = ByRanges{Placement: s.Routing.(ByRanges).Placement} }},
+		{"number 3 of 3", func(s *Stage, _ *plan.Colocated) { s.Routing.(ByRanges).Placement.Nodes[2][0] = 3 }},
+		{"do not ascend", func(s *Stage, _ *plan.Colocated) { s.Routing.(ByRanges).Placement.From[1] = 6 }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Column = 1 }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Moved = nil }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Owners.Nodes[1] = nil }},

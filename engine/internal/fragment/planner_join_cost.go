@@ -1,0 +1,150 @@
+package fragment
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
+const (
+	costPerStage   = 1e6
+	costPerByte    = 1.5      // that is encoded, sent and received
+	costPerRoute   = 10       // to find the partition of a row
+	costPerBuild   = 10       // of a row in a hash table
+	costPerRow     = 20       // of the operators that a row still passes
+	costPerSpill   = 200      // of a row that goes to disk and back
+	costPerKey     = 3        // in a runtime filter
+	costPerStray   = 0.5      // to look for strays, for each row of the scan
+	maxCachedBytes = 16 << 20 // of a broadcast side
+	maxStreamRows  = 1 << 20  // of a build side that the coordinator takes, so that the probe rows stream
+)
+
+// moveCost returns the cost of sending a row of n.
+func moveCost(n plan.Node) (cost float64) {
+	for _, f := range n.Fields() {
+		cost += costPerByte * [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[f.Type]
+	}
+	return cost
+}
+
+// buildBytes returns roughly the memory of a row of n in a hash table.
+func buildBytes(n plan.Node) float64 { return 16 + 3*moveCost(n)/costPerByte }
+
+// strategy is a way to bring the rows of a join together.
+type strategy struct {
+	cost float64
+	run  func() pending
+}
+
+// joinCosts are the parts of which the costs of the strategies consist.
+type joinCosts struct {
+	wholeBuild float64 // a node gets all build rows, and indexes them
+	wholeProbe float64 // all probe rows pass such an index, and the operators above
+	gather     float64 // the probe rows go to the coordinator
+	routeBuild float64 // the build rows are partitioned
+	routeProbe float64 // the probe rows are
+	local      float64 // each node joins its partitions
+}
+
+// costs returns the costs of the join, whose build side has some key filters.
+func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
+	buildRows, probeRows := j.build.rows(), 2*j.flow(j.probe) // which is more often too low than too high
+	moveBuild, moveProbe := buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
+	c.wholeBuild, c.wholeProbe = buildRows*costPerBuild+moveBuild, probeRows*costPerRow
+	c.local = (buildRows*costPerBuild + c.wholeProbe) / j.nodes
+	c.routeBuild = costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
+	c.routeProbe = costPerStage + moveProbe + probeRows*costPerRoute
+	if j.probe.spread {
+		leaving := costPerStage // for any stage that the probe rows leave before the join
+		for _, k := range filters {
+			if !k.applied {
+				leaving += buildRows * (costPerKey + 4*costPerByte)
+			}
+		}
+		c.routeProbe, c.gather = leaving+(moveProbe+probeRows*costPerRoute)/j.nodes, leaving+moveProbe
+	}
+	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
+		c.wholeBuild += (buildRows + probeRows) * costPerSpill
+	}
+	if moveBuild > maxCachedBytes*costPerByte { // there, each column of a match is a cache miss
+		c.wholeProbe += probeRows * moveCost(j.build.node) / 3
+	}
+	return c
+}
+
+// cheapest returns the best of the valid strategies.
+func (j *joiner) cheapest(filters []*keyFilter) strategy {
+	c := j.costs(filters)
+	all := []strategy{{c.wholeBuild + c.gather + c.wholeProbe, j.onCoordinator}}
+	if j.copiesBuild() {
+		all = append(all, strategy{costPerStage/4 + c.wholeBuild + c.wholeProbe/j.nodes, j.broadcast})
+	}
+	if !j.replicated && j.canPartition(j.buildKeys) {
+		all = slices.Concat(all, j.partitionedStrategies(c), j.clusteredStrategies(c))
+	}
+	if j.random != nil {
+		return all[j.random.IntN(len(all))]
+	}
+	return slices.MinFunc(all, func(a, b strategy) int { return cmp.Compare(a.cost, b.cost) })
+}
+
+// copiesBuild reports whether the probe rows can stay on their nodes while a build row goes to
+// several.
+func (j *joiner) copiesBuild() bool {
+	// A join whose rows keep their order cannot spill on a worker.
+	return j.probe.spread && !j.node.EmitsBuild() && !(j.opt.Frugal && j.probe.ordered && j.probeNeed.order != anyOrder)
+}
+
+// placingBuild returns the cost of bringing the build rows to where a placement gives some keys.
+func (j *joiner) placingBuild(c joinCosts, at []int, placement *plan.Placement) float64 {
+	if j.isPartitioned(j.build, pick(j.buildKeys, at), placement) {
+		return 0
+	}
+	return c.routeBuild
+}
+
+// partitionedStrategies returns the strategies in which one side follows the partitioning of the
+// other, or both get a new one.
+func (j *joiner) partitionedStrategies(c joinCosts) (all []strategy) {
+	if j.inPlace {
+		return nil
+	}
+	if at := j.probe.by.among(j.probeKeys); at != nil {
+		placement := j.probe.by.placement
+		all = append(all, strategy{j.placingBuild(c, at, placement) + c.local, func() pending { return j.partitioned(at, placement) }})
+	}
+	if at := j.build.by.among(j.buildKeys); at != nil {
+		all = append(all, strategy{c.routeProbe + c.local, func() pending { return j.partitioned(at, j.build.by.placement) }})
+	}
+	return append(all, strategy{c.routeBuild + c.routeProbe + c.local, func() pending {
+		at := spreadingKeys(j.probe.node, j.probeKeys)
+		return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at), plan.BoundsOf(j.probe.node, j.probeKeys[at[0]])))
+	}})
+}
+
+// clusteredStrategies returns the strategies in which the build rows go to the chunks that the
+// probe side scans.
+func (j *joiner) clusteredStrategies(c joinCosts) (all []strategy) {
+	for i, k := range j.probeKeys {
+		by := j.clustered(j.probe, k)
+		if by == nil || j.buildKeys[i].Type() != column.Int {
+			continue
+		}
+		if cost, ok := j.colocateCost(j.probe, by, false); ok && !j.inPlace {
+			all = append(all, strategy{cost + j.placingBuild(c, []int{i}, by.owners) + c.local, func() pending {
+				j.probe = j.colocate(j.probe, k, by)
+				return j.partitioned([]int{i}, by.owners)
+			}})
+		}
+		if !j.copiesBuild() || j.nullSafe[i] || !by.strays && j.probeNeed.order == anyOrder {
+			continue
+		}
+		if placement, copies := j.readers(j.probe.driver, by.column); placement != nil {
+			all = append(all, strategy{c.routeBuild + c.local + (copies-1)*c.wholeBuild/j.nodes - 1, func() pending { return j.multicast(i, placement) }})
+		}
+	}
+	return all
+}
