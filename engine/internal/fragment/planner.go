@@ -221,64 +221,21 @@ func (p *planner) limit(n *plan.Limit, want need) pending {
 	return onCoordinator(p.gather(in, want).with(n).node)
 }
 
-// byPositions returns n so that the partitioned windows below it can run on all nodes, although
-// that loses the order of their rows. It returns nil if n does not need that.
-func (p *planner) byPositions(n plan.Node, want need) plan.Node {
-	_, sorts := n.(*plan.Sort)
-	w, _ := n.(*plan.Window)
-	if want.numbered || p.opt.Cluster == nil || !sorts && (w == nil || want.order == required || !w.OrdersPeers()) {
-		return nil
-	}
-	large := func(s *plan.Scan) bool { return s.Rows() >= minExchangeRows }
-	if numbered := plan.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large) || plan.Has[*plan.Exchange](n)) {
-		return numbered
-	}
-	return nil
-}
-
-func (p *planner) window(n *plan.Window, above need) pending {
-	want := need{numbered: above.numbered && !n.Positions}
-	if above.order == required || n.OrdersPeers() && !want.numbered {
-		want.order = required
-	}
-	in := p.place(n.Input, want)
-	for i := 0; i < len(n.Partition) && !in.by.within(n.Partition); i++ {
-		if c := p.clustered(in, n.Partition[i]); c != nil && !c.strays {
-			in = p.colocate(in, n.Partition[i], c)
-		}
-	}
-	in = p.topOnEachNode(n, in)
-	below, _ := n.Input.(*plan.Window)
-	switch {
-	case !in.spread || n.Positions:
-		return in.with(n)
-	case above.order == required && in.ordered: // the rows of a window lose their global Seq
-		in = p.gather(in, want)
-	case in.by.within(n.Partition):
-		if below != nil && below.Positions { // which need that Seq
-			in = p.materialize(in, want)
-		}
-	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
-		in = p.partitionBy(in, n.Partition, want)
-	default:
-		in = p.gather(in, want)
-	}
-	f := in.with(n)
-	f.ordered, f.driver = !f.spread, nil
-	return f
-}
-
 // union keeps the rows of all inputs on their nodes, unless their order matters.
 func (p *planner) union(n *plan.Union, want need) pending {
 	if n.Tied && !want.limited {
 		want = need{}
 	}
 	var fs []pending
-	spread, rows := false, 0.0
 	for _, in := range n.Ins {
-		f := p.place(in, want)
-		fs, spread = append(fs, f), spread || f.spread && want.order == anyOrder
+		fs = append(fs, p.place(in, want))
 	}
+	return p.unite(n, fs, want)
+}
+
+// unite returns n over some fragments.
+func (p *planner) unite(n *plan.Union, fs []pending, want need) pending {
+	spread, rows := want.order == anyOrder && slices.ContainsFunc(fs, func(f pending) bool { return f.spread }), 0.0
 	ins := make([]plan.Node, len(fs))
 	for i, f := range fs {
 		if !spread {
@@ -300,6 +257,13 @@ func (p *planner) prefer(first bool) bool {
 }
 
 func (p *planner) fail(err error) { p.err = cmp.Or(p.err, err) }
+
+// call returns a call of a function that every node has.
+func (p *planner) call(name string, args ...plan.Expr) plan.Expr {
+	x, err := plan.NewCall(name, args...)
+	p.fail(err)
+	return x
+}
 
 // readsRemote reports whether a scan in n reads chunks on other nodes.
 func (p *planner) readsRemote(n plan.Node) bool {

@@ -37,6 +37,9 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	if !in.spread || !p.portable(n) || p.opt.Frugal && (len(n.Keys) > 0 || e.Grows) && !p.canPartition(n.Keys) {
 		return onCoordinator(p.gather(in, want).with(n).node)
 	}
+	if e.Groups < 2*p.nodes && p.selectsQuantiles(n, in) {
+		return p.withHotQuantiles(n, in)
+	}
 	if !p.canPartition(n.Keys) {
 		return p.merge(n, in, false)
 	}
@@ -62,6 +65,9 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		n = narrow
 		if !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
 			return p.merge(n, unrouted(in), true)
+		}
+		if p.selectsQuantiles(n, in) && p.skewed(in) {
+			return p.withHotQuantiles(n, unrouted(in))
 		}
 	}
 	f := in.with(n)

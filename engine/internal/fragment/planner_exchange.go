@@ -110,6 +110,34 @@ func (p *planner) materialize(f pending, want need) pending {
 	return p.runInPlace(f, want, "Materialize")
 }
 
+// materializeColumns is materialize for a projection of f, which may have the columns as they are.
+func (p *planner) materializeColumns(f pending, columns *plan.Project, want need) pending {
+	if !slices.EqualFunc(columns.Exprs, plan.ColumnsOf(f.node), plan.Equal) {
+		f = f.with(columns)
+		f.by = f.by.through(columns.Exprs)
+	}
+	return p.materialize(f, want)
+}
+
+// again returns a reader of f, which is materialized, after which the rows stay for others.
+func again(f pending) pending {
+	x := *f.node.(*plan.Exchange)
+	x.Again, x.First, f.node = true, false, &x
+	return f
+}
+
+// read returns the rows of f. If it fails, it returns none, and the next stage finds out why.
+func (p *planner) read(f pending) [][]column.Value {
+	n := p.gather(f, need{}).node
+	if p.err != nil || p.opt.Read == nil {
+		return nil
+	}
+	if rows, ok := p.opt.Read(n); ok {
+		return rows
+	}
+	return nil
+}
+
 // runInPlace runs f as a stage whose rows stay on their nodes, and so keep their partitioning.
 func (p *planner) runInPlace(f pending, want need, title string) pending {
 	out := p.run(f, &Stage{}, want, title)

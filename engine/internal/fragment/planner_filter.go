@@ -76,13 +76,11 @@ func (k *keyFilter) allKeys() plan.Node {
 	project := func(in plan.Node) plan.Node {
 		return &plan.Project{Input: in, Exprs: []plan.Expr{k.key}, Names: []string{k.key.Name}}
 	}
-	again := func(x *plan.Exchange) plan.Node { x.Again = true; return x }
 	switch {
 	case j.replicated:
 		return project(j.replicate(j.build.node).node)
 	case !j.prefer(j.build.rows()*(moveCost(j.build.node)-moveCost(project(j.build.node))) > costPerStage):
-		return project(again(readAll(j.build, "Broadcast")))
+		return project(readAll(again(j.build), "Broadcast"))
 	}
-	own := *j.build.node.(*plan.Exchange)
-	return readAll(j.materialize(pending{node: project(again(&own)), spread: true, rows: j.build.rows}, need{}), "Broadcast")
+	return readAll(j.materialize(pending{node: project(again(j.build).node), spread: true, rows: j.build.rows}, need{}), "Broadcast")
 }

@@ -67,24 +67,22 @@ func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
 	return f
 }
 
-// sample returns the keys of random rows of f, which is materialized. If it fails, it returns none,
-// and the next stage finds out why.
-func (p *planner) sample(f pending, keys []plan.SortKey) (rows [][]column.Value) {
+func ascending(exprs []plan.Expr) []plan.SortKey {
+	keys := make([]plan.SortKey, len(exprs))
+	for i, e := range exprs {
+		keys[i].Expr = e
+	}
+	return keys
+}
+
+// sample is read for the keys of random rows of f, which is materialized.
+func (p *planner) sample(f pending, keys []plan.SortKey) [][]column.Value {
 	const perNode = 1 << 10 // the size of a range then has a standard deviation of 3%
-	x := *f.node.(*plan.Exchange)
-	x.Again = true
 	size := min(perNode*p.nodes, max(f.rows()/256, 32*p.nodes), 1<<15)
-	random, err := plan.NewCall("RAND")
-	p.fail(err)
-	chosen, err := plan.NewCall("<", random, &plan.Const{Value: column.FloatValue(size / max(f.rows(), 1))})
-	p.fail(err)
-	some := &plan.Project{Input: &plan.Filter{Input: &x, Cond: chosen}}
+	chosen := p.call("<", p.call("RAND"), floatConst(size/max(f.rows(), 1)))
+	some := &plan.Project{Input: &plan.Filter{Input: again(f).node, Cond: chosen}}
 	for _, k := range keys {
 		some.Exprs, some.Names = append(some.Exprs, k.Expr), append(some.Names, k.Expr.String())
 	}
-	n := p.gather(pending{node: some, spread: true, rows: known(size)}, need{}).node
-	if p.err == nil && p.opt.Read != nil {
-		rows, _ = p.opt.Read(n)
-	}
-	return rows
+	return p.read(pending{node: some, spread: true, rows: known(size)})
 }
