@@ -42,6 +42,10 @@ func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < types
 // LacksNativeParsers reports whether the node runs a release whose STRPTIME returns only strings.
 func (m Member) LacksNativeParsers() bool { return lacksLog(m) }
 
+// LacksBlockDicts reports whether the node runs a release in whose stages strings travel as codes
+// only if they are those of a table.
+func (m Member) LacksBlockDicts() bool { return lacksLog(m) }
+
 // LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
 func (m Member) LacksNativeTimes() bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }
 

@@ -11,14 +11,22 @@ import (
 
 // AppendBytes appends d to dst as a frame of KindDict. The payload is an Arrow IPC stream of one
 // record batch: the strings by code, and their ranks.
-func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
+func (d *Dict) AppendBytes(dst []byte) ([]byte, error) { return d.appendBytes(dst, d.Rank()) }
+
+// AppendUnranked is AppendBytes for a reader that needs only the strings. It saves their sort, and
+// all ranks are 0.
+func (d *Dict) AppendUnranked(dst []byte) ([]byte, error) {
+	return d.appendBytes(dst, make([]uint32, d.n))
+}
+
+func (d *Dict) appendBytes(dst []byte, ranks []uint32) ([]byte, error) {
 	_, text := d.Text()
 	t := textType(text)
 	schema := arrow.NewSchema([]arrow.Field{
 		{Name: "value", Type: t},
 		{Name: "rank", Type: arrow.PrimitiveTypes.Uint32},
 	}, nil)
-	rank := &Array{Type: String, Layout: Code32, N: d.Len(), C32: d.Rank()}
+	rank := &Array{Type: String, Layout: Code32, N: d.Len(), C32: ranks}
 	dst, at := beginFrame(dst)
 	dst, err := arrowipc.AppendStream(dst, schema, d.arrow(t), rank.arrow(arrow.PrimitiveTypes.Uint32))
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -191,6 +192,38 @@ func (r *nodesReport) ceilings(ctx context.Context) error {
 		r.mean(above, heavy)
 		r.result("lowest %s **%.2f**", above, slices.Min(heavy))
 	}
+	return err
+}
+
+// crowded reports how much more CPU time the same work takes if its process shares the cores and
+// their caches with many others, as each node of the cluster does.
+func (r *nodesReport) crowded(ctx context.Context) error {
+	if err := r.start(ctx, r.options.nodes, nodeSetup{}); err != nil {
+		return err
+	}
+	var all []float64
+	t := newTable(r.out, 0, "CPU ms", "alone", "crowded", "inflation")
+	err := r.each(ctx, func(q query, alone, _ usage) error {
+		var measured atomic.Bool
+		crowd := make(chan error)
+		go func() {
+			var err error
+			for err == nil && !measured.Load() {
+				err = r.many.Run(ctx, q.SQL)
+			}
+			crowd <- err
+		}()
+		beside, err := r.one.measure(ctx, q, r.options.runs, 0)
+		measured.Store(true)
+		if err := errors.Join(err, <-crowd); err != nil {
+			return err
+		}
+		all = append(all, float64(beside.busiest)/float64(alone.busiest))
+		t.row(q.Name, milliseconds(alone.busiest), milliseconds(beside.busiest), fmt.Sprintf("%.2f", all[len(all)-1]))
+		return nil
+	})
+	fmt.Fprintln(r.out)
+	r.mean("inflation of its CPU time", all)
 	return err
 }
 

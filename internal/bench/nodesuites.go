@@ -37,11 +37,13 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 	tpcds, err := tpcdsQueries(ctx)
 	return []nodeSuite{
 		{"tpch", scale("TPC-H", o.scale), o.tpch(), decisions, ceilings, 0},
+		{"crowded", scale("One node beside the busy cluster, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).crowded, 0},
 		{"shuffled", scale("TPC-H", small) + " with rows in random order", inParquet("shuffled", small, tpchTables),
 			tpchQueries(small, parametersOf(o.parameters)), ceilings, o.heavy() * 3 / 10},
 		{"tpcds", scale("TPC-DS", small), inParquet("dsdgen", small, tpcdsTables), tpcds, ceilings, o.heavy()},
 		{"groups", rows("Large groupings"), x, largeGroupings, ceilings, 0},
 		{"windows", rows("Partitioned windows"), x, partitionedWindows, ceilings, 0},
+		{"hot", rows("Hot keys"), x, hotKeys, ceilings, 0},
 		{"writes", rows("CREATE TABLE AS"), x, writes, ceilings, 0},
 		{"parquet", scale("Parquet files of TPC-H in place", o.scale), source{tables: o.tpch().tables}, parquetScans, ceilings, 0},
 		{"csv", rows("A CSV file in place"), xFromCSV, csvScans, ceilings, 0},
@@ -86,6 +88,11 @@ var (
 		{Name: "running_sum", SQL: "SELECT SUM(s) FROM (SELECT SUM(v1) OVER (PARTITION BY id4 ORDER BY v3) s FROM x)"},
 		{Name: "lag", SQL: "SELECT SUM(d * d) FROM (SELECT v3 - LAG(v3) OVER (PARTITION BY id3 ORDER BY v3) d FROM x)"},
 		{Name: "first_3", SQL: "SELECT COUNT(*), SUM(v3) FROM (SELECT v3 FROM x QUALIFY ROW_NUMBER() OVER (PARTITION BY id6 ORDER BY v3 DESC) <= 3)"},
+	}
+	hotKeys = []query{ // four in five rows have the same key
+		{Name: "median", SQL: "SELECT COUNT(*), SUM(m) FROM (SELECT MEDIAN(v3) m FROM x GROUP BY IF(v1 > 1, 0, id6))"},
+		{Name: "rank", SQL: "SELECT SUM(r * v1) FROM (SELECT v1, RANK() OVER (PARTITION BY IF(v1 > 1, 0, id6) ORDER BY v3) r FROM x)"},
+		{Name: "lag", SQL: "SELECT SUM(d * d) FROM (SELECT v3 - LAG(v3) OVER (PARTITION BY v1 > 1 ORDER BY v3) d FROM x)"},
 	}
 	writes = []query{
 		{Name: "filtered", SQL: "CREATE TABLE made AS SELECT * FROM x WHERE v1 < 4", Check: sumsOfMade},

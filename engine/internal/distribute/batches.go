@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -25,16 +26,21 @@ import (
 //	for each STRING column: 0, or 1 + the number of the dictionary that has the codes
 //	runs            rows with the same Seq: their number, Seq
 //
+// In a block of kind 'd', block dictionaries follow the columns. Its description has, after the rows,
+// the length of the columns, and for each STRING column that of its block dictionary or 0.
+//
 // The last block has kind 'e' and the number of blocks before it. Only losses may follow it.
 type batchWriter struct {
 	fields []column.Field
 	dicts  map[*column.Dict]int // the numbers of the dictionaries that the reader has
 	out    func(block []byte) error
 	rows   int // at which a block is full
+	// compactor is nil if the reader may not know block dictionaries.
+	compactor *dictCompactor
 
 	n       int // rows buffered for the next block
 	text    int // bytes of text in them
-	columns []columnWriter
+	columns []*columnWriter
 	runs    []seqRun
 	blocks  uint64
 }
@@ -46,6 +52,7 @@ type seqRun struct {
 
 const (
 	blockBatch = 'b'
+	blockDicts = 'd'
 	blockEnd   = 'e'
 )
 
@@ -89,13 +96,19 @@ func (w *batchWriter) write(b *vector.Batch) error {
 	if b.Len() == 0 {
 		return nil
 	}
-	text := 0
+	for _, f := range w.fields[len(w.columns):] {
+		w.columns = append(w.columns, newColumnWriter(f.Type))
+	}
+	text, changed := 0, false
 	for i, f := range w.fields {
-		if f.Type == column.String && w.dict(b, i) == nil {
-			for _, s := range b.Col(i).Strings() {
-				text += len(s)
-			}
+		if f.Type != column.String {
+			continue
 		}
+		c := w.columns[i]
+		if c.next = w.dict(b, i); c.next == nil {
+			text += textBytes(b, i)
+		}
+		changed = changed || c.next != c.Dict
 	}
 	if n := b.Len(); text > blockText && n > 1 { // two blocks, because offsets have 32 bits
 		if err := w.write(b.Part(0, n/2)); err != nil {
@@ -103,19 +116,13 @@ func (w *batchWriter) write(b *vector.Batch) error {
 		}
 		return w.write(b.Part(n/2, n))
 	}
-	if w.columns == nil {
-		w.columns = make([]columnWriter, len(w.fields))
-	}
-	for i, f := range w.fields {
-		if f.Type == column.String && w.n > 0 && w.dict(b, i) != w.columns[i].Dict {
-			if err := w.flush(); err != nil {
-				return err
-			}
-			break
+	if changed {
+		if err := w.flush(); err != nil {
+			return err
 		}
 	}
 	for i := range w.fields {
-		w.columns[i].add(b, i, w.dict(b, i))
+		w.columns[i].add(b, i, w.columns[i].next)
 	}
 	w.text += text
 	if k := len(w.runs); k > 0 && w.runs[k-1].seq == b.Seq {
@@ -129,16 +136,75 @@ func (w *batchWriter) write(b *vector.Batch) error {
 	return nil
 }
 
-// dict returns the dictionary of column i of b, or nil if the reader does not have it.
+// maxDictChanges is the number of short blocks after which a column gets no more block dictionaries.
+const maxDictChanges = 2
+
+// dict returns the dictionary of the STRING column i of b, or nil if its strings must be written.
 func (w *batchWriter) dict(b *vector.Batch, i int) *column.Dict {
-	if w.fields[i].Type != column.String {
-		return nil
+	d, c := dictOf(b, i), w.columns[i]
+	if w.n > 0 && d == c.Dict {
+		return d
 	}
-	d := dictOf(b, i)
-	if _, ok := w.dicts[d]; !ok {
+	if _, shared := w.dicts[d]; shared {
+		return d
+	}
+	if w.n > 0 && w.n < w.rows/2 {
+		c.changes++
+	}
+	if w.compactor == nil || c.changes > maxDictChanges || !isSmallDict(d) {
 		return nil
 	}
 	return d
+}
+
+// encode returns the buffered columns, and their description without the runs.
+func (w *batchWriter) encode() (block, tail []byte, err error) {
+	arrays := make([]*column.Array, len(w.fields))
+	var dicts []*column.Array // by STRING column
+	var numbers, sizes []byte
+	for i, f := range w.fields {
+		arrays[i] = w.columns[i].array()
+		if f.Type != column.String {
+			continue
+		}
+		var own *column.Array
+		number, shared := w.dicts[arrays[i].Dict]
+		if shared {
+			number++
+		} else if arrays[i].Dict != nil {
+			arrays[i], own = w.compactor.compact(arrays[i])
+		}
+		dicts, numbers = append(dicts, own), binary.AppendUvarint(numbers, uint64(number))
+	}
+	kind := byte(blockBatch)
+	if slices.ContainsFunc(dicts, func(d *column.Array) bool { return d != nil }) {
+		kind, block = blockDicts, make([]byte, 0, framesSize(arrays)+framesSize(dicts))
+	}
+	if len(arrays) > 0 {
+		block, err = column.AppendRows(block, arrays)
+	}
+	if kind == blockDicts {
+		sizes = binary.AppendUvarint(nil, uint64(len(block)))
+		for _, d := range dicts {
+			block = aligned(block)
+			at := len(block)
+			if d != nil && err == nil {
+				block, err = column.AppendRows(block, []*column.Array{d})
+			}
+			sizes = binary.AppendUvarint(sizes, uint64(len(block)-at))
+		}
+	}
+	return block, slices.Concat(binary.AppendUvarint([]byte{kind}, uint64(w.n)), sizes, numbers), err
+}
+
+// framesSize returns enough bytes for a frame of each of some arrays, which may be nil.
+func framesSize(arrays []*column.Array) (size int64) {
+	for _, a := range arrays {
+		if a != nil {
+			size += a.Size() + 1<<10
+		}
+	}
+	return size
 }
 
 // flush writes the buffered rows as a block.
@@ -146,28 +212,13 @@ func (w *batchWriter) flush() error {
 	if w.n == 0 {
 		return nil
 	}
-	tail := binary.AppendUvarint([]byte{blockBatch}, uint64(w.n))
-	arrays := make([]*column.Array, len(w.fields))
-	for i, f := range w.fields {
-		arrays[i] = w.columns[i].array()
-		if f.Type == column.String {
-			coded := 0
-			if d := w.columns[i].Dict; d != nil {
-				coded = w.dicts[d] + 1
-			}
-			tail = binary.AppendUvarint(tail, uint64(coded))
-		}
+	block, tail, err := w.encode()
+	if err != nil {
+		return err
 	}
 	for _, r := range w.runs {
 		tail = binary.AppendUvarint(tail, uint64(r.rows))
 		tail = binary.AppendUvarint(tail, r.seq)
-	}
-	var block []byte
-	if len(arrays) > 0 {
-		var err error
-		if block, err = column.AppendRows(nil, arrays); err != nil {
-			return err
-		}
 	}
 	for i := range w.columns {
 		w.columns[i].reset()
@@ -175,6 +226,14 @@ func (w *batchWriter) flush() error {
 	w.n, w.text, w.runs = 0, 0, w.runs[:0]
 	w.blocks++
 	return w.out(withTail(block, tail))
+}
+
+// release gives the buffers of w to other writers.
+func (w *batchWriter) release() {
+	for i, c := range w.columns {
+		c.release(w.fields[i].Type)
+	}
+	w.columns = nil
 }
 
 func withTail(block, tail []byte) []byte {
@@ -228,11 +287,15 @@ func (r *batchReader) read(block []byte) ([]exec.Run, error) {
 	case kind == blockEnd && number == r.blocks && in.End() == nil:
 		r.ended = true
 		return nil, nil
-	case in.Err != nil || kind != blockBatch || number > math.MaxInt32:
+	case in.Err != nil || kind != blockBatch && kind != blockDicts || number > math.MaxInt32:
 		return nil, cluster.ErrGarbled
 	}
 	r.blocks++
-	arrays, err := r.arrays(block, in)
+	var dicts [][]byte
+	if kind == blockDicts {
+		block, dicts = r.cutDicts(block, in)
+	}
+	arrays, err := r.arrays(block, dicts, in)
 	if err != nil {
 		return nil, err
 	}
@@ -260,14 +323,31 @@ func cutTail(block []byte) (rows, tail []byte, ok bool) {
 // rowsIn returns the number of rows that a block claims to have.
 func rowsIn(block []byte) int64 {
 	_, tail, ok := cutTail(block)
-	if !ok || tail[0] != blockBatch {
+	if !ok || tail[0] != blockBatch && tail[0] != blockDicts {
 		return 0
 	}
 	return (&codec.Reader{B: tail[1:]}).Size()
 }
 
-// arrays reads the columns, whose layouts the tail describes.
-func (r *batchReader) arrays(block []byte, tail *codec.Reader) ([]*column.Array, error) {
+// cutDicts returns the frames of a block of kind blockDicts: that of the rows, and that of each
+// column's block dictionary, which may be empty.
+func (r *batchReader) cutDicts(block []byte, tail *codec.Reader) (rows []byte, dicts [][]byte) {
+	next := func() []byte {
+		frame := block[:tail.Count(len(block))]
+		block = block[min((len(frame)+7)&^7, len(block)):]
+		return frame
+	}
+	rows, dicts = next(), make([][]byte, len(r.fields))
+	for i, f := range r.fields {
+		if f.Type == column.String {
+			dicts[i] = next()
+		}
+	}
+	return rows, dicts
+}
+
+// arrays reads the columns, whose layouts the tail describes. dicts may be nil.
+func (r *batchReader) arrays(block []byte, dicts [][]byte, tail *codec.Reader) ([]*column.Array, error) {
 	types, coded := make([]column.Type, len(r.fields)), make([]int, len(r.fields))
 	for i, f := range r.fields {
 		types[i] = f.Type
@@ -282,6 +362,9 @@ func (r *batchReader) arrays(block []byte, tail *codec.Reader) ([]*column.Array,
 		return nil, nil
 	}
 	arrays, err := column.ReadRows(block, types, func(i int) (*column.Dict, error) {
+		if dicts != nil && len(dicts[i]) > 0 {
+			return readBlockDict(dicts[i])
+		}
 		if coded[i] == 0 {
 			return nil, cluster.ErrGarbled
 		}

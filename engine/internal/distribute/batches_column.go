@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -16,6 +17,29 @@ type columnWriter struct {
 	column.Array        // only its layout, dictionary and values; not Bits
 	bools        []bool // the values of a BOOL
 	null         []bool // rows beyond its end are not NULL
+
+	next    *column.Dict // of the batch that is being written
+	changes int          // of the dictionary, in blocks that were not half full
+}
+
+// idleColumns has writers without rows, by the type of their last column. Each stage needs one for
+// each partition and column, and growing them anew would cost more than many stages write.
+var idleColumns [column.String + 1]sync.Pool
+
+func newColumnWriter(t column.Type) *columnWriter {
+	if c, ok := idleColumns[t].Get().(*columnWriter); ok {
+		return c
+	}
+	return &columnWriter{}
+}
+
+// release lets another batchWriter use c.
+func (c *columnWriter) release(t column.Type) {
+	c.reset()
+	c.Dict, c.next, c.changes = nil, nil, 0
+	if cap(c.Data) <= 2*blockText {
+		idleColumns[t].Put(c)
+	}
 }
 
 // dictOf returns the dictionary of column i of b, or nil if it has none. It loads no rows.
@@ -62,6 +86,8 @@ func (c *columnWriter) addArray(a *column.Array, lo, n int, sel []int32) bool {
 		c.C16 = appendRows(c.C16, a.C16[lo:], n, sel)
 	case column.Code32:
 		c.C32 = appendRows(c.C32, a.C32[lo:], n, sel)
+	case column.Plain:
+		c.addPlain(a, lo, n, sel)
 	default:
 		return false
 	}
@@ -113,12 +139,16 @@ func (c *columnWriter) addVec(v *vector.Vec) {
 		if c.N == 0 {
 			c.Off = append(c.Off, 0)
 		}
+		var ends []int32
+		c.Off, ends = extend(c.Off, v.Len())
+		data := c.Data
 		for i, s := range v.Strings() {
 			if !v.IsNull(i) {
-				c.Data = append(c.Data, s...)
+				data = append(data, s...)
 			}
-			c.Off = append(c.Off, int32(len(c.Data)))
+			ends[i] = int32(len(data))
 		}
+		c.Data = data
 	}
 	if v.Null != nil {
 		copy(c.nulls(len(v.Null)), v.Null)
@@ -195,7 +225,7 @@ func (c *columnWriter) array() *column.Array {
 	if a.Layout == column.Bits {
 		a.Bits = column.Bools(c.bools, nil).Bits
 	}
-	if c.null == nil {
+	if len(c.null) == 0 {
 		return &a
 	}
 	c.nulls(0)
@@ -214,7 +244,7 @@ func (c *columnWriter) array() *column.Array {
 }
 
 func (c *columnWriter) reset() {
-	c.N, c.null, c.bools = 0, nil, c.bools[:0]
+	c.N, c.null, c.bools = 0, c.null[:0], c.bools[:0]
 	c.I8, c.I16, c.I32, c.I64, c.F64 = c.I8[:0], c.I16[:0], c.I32[:0], c.I64[:0], c.F64[:0]
 	c.C8, c.C16, c.C32, c.Off, c.Data = c.C8[:0], c.C16[:0], c.C32[:0], c.Off[:0], c.Data[:0]
 }

@@ -43,12 +43,38 @@ type dictRef struct {
 
 // dictsOf returns the dictionaries that the first columns of n may have.
 func dictsOf(n plan.Node, width int) (refs []dictRef) {
-	for _, c := range plan.ColumnsOf(n)[:width] {
-		if scan, col := plan.ScanOf(n, c); scan != nil && c.Type() == column.String {
-			if t, ok := scan.Table.(*cluster.Table); ok && t.Shared() {
-				refs = append(refs, dictRef{t.ID(), scan.Cols[col], t})
-			}
+	type place struct {
+		node   plan.Node
+		column int
+	}
+	seen := map[place]bool{}
+	var follow func(n plan.Node, e plan.Expr)
+	follow = func(n plan.Node, e plan.Expr) {
+		c, ok := e.(*plan.Column)
+		if !ok || n == nil || c.T != column.String || seen[place{n, c.Index}] {
+			return
 		}
+		seen[place{n, c.Index}] = true
+		switch n := n.(type) {
+		case *plan.Scan:
+			if t, ok := n.Table.(*cluster.Table); ok && t.Shared() && !slices.Contains(refs, dictRef{t.ID(), n.Cols[c.Index], t}) {
+				refs = append(refs, dictRef{t.ID(), n.Cols[c.Index], t})
+			}
+		case *plan.Union:
+			for _, in := range n.Ins {
+				follow(in, c)
+			}
+		case *plan.Partial:
+			for _, k := range n.Aggregate.Keys {
+				follow(n.Aggregate.Input, k)
+			}
+		default:
+			from := plan.Origin(n, c)
+			follow(from.Input, from.Expr)
+		}
+	}
+	for _, c := range plan.ColumnsOf(n)[:width] {
+		follow(n, c)
 	}
 	return refs
 }

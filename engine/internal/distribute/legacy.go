@@ -243,5 +243,5 @@ func (r *Runner) partition(ctx context.Context, q shareRequest, to *output) erro
 	if err != nil {
 		return err
 	}
-	return scatter(ctx, s, o, dicts, to)
+	return scatter(ctx, s, o, dicts, false, to)
 }

@@ -134,6 +134,7 @@ func (s *stageRun) failure(node int, err error) error {
 // request returns the request for a node's part of a stage, or nil if it has no rows to read.
 func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
+	r.BlockDicts = !slices.ContainsFunc(q.nodes, cluster.Member.LacksBlockDicts)
 	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
 		from := q.stages[x.Stage-1]
 		return !x.All && from.Parts[node] > 0 || x.Own && from.replies[node].Held
@@ -145,6 +146,7 @@ func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 		}
 		r.Chunks, works = append(r.Chunks, chunks), works || len(chunks) > 0
 	}
+	works = works || readsOwnRanges(s.Plan, s.Chunks)
 	if s.Local {
 		works = node == q.self
 	}
@@ -155,6 +157,16 @@ func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 		return nil, err
 	}
 	return r, nil
+}
+
+// readsOwnRanges reports whether each node gets rows of its own from a table that all of them read.
+func readsOwnRanges(n plan.Node, assigned map[*plan.Scan][][]int) bool {
+	if c, ok := n.(*plan.Colocated); ok {
+		if scan, ok := c.Input.(*plan.Scan); ok && assigned[scan] == nil {
+			return true
+		}
+	}
+	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return readsOwnRanges(in, assigned) })
 }
 
 // inputsOf says where a node finds the rows for the Exchanges of n. local means that they

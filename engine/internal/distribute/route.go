@@ -16,8 +16,9 @@ import (
 const scatterRows = 128 << 10
 
 // scatter runs the plan of a stage, and adds each row to its partitions of an output. dicts has the
-// numbers of the dictionaries that readers have.
-func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
+// numbers of the dictionaries that readers have, and blockDicts says that they read block
+// dictionaries.
+func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, blockDicts bool, to *output) error {
 	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.GlobalSeq()
 	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
 	for w := range routers {
@@ -31,6 +32,9 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 			if s.HasKeys() {
 				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
 			}
+			if blockDicts {
+				writer.compactor = &r.compactor
+			}
 			r.parts = append(r.parts, writer)
 		}
 		routers[w] = r
@@ -39,6 +43,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 	for _, r := range routers {
 		for i := 0; i < len(r.parts) && err == nil; i++ {
 			err = r.parts[i].flush()
+			r.parts[i].release()
 		}
 	}
 	return err
@@ -49,17 +54,19 @@ type router struct {
 	stage  *fragment.Stage
 	node   int
 	ranges *key.Ranges                        // nil unless the stage routes by ranges
+	owners []int32                            // by range: its only node, or -1
 	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
 	parts  []*batchWriter
 
-	vecs   []*vector.Vec
-	hashes vector.Vec
-	turn   int // counts the batches
-	of     []uint32
-	rows   []rowList // of the batch, by partition
-	counts []uint32  // of rows
-	batch  vector.Batch
+	compactor dictCompactor
+	vecs      []*vector.Vec
+	hashes    vector.Vec
+	turn      int // counts the batches
+	of        []uint32
+	rows      []rowList // of the batch, by partition
+	counts    []uint32  // of rows
+	batch     vector.Batch
 }
 
 // rowList is longer than a batch, so that the ends of the lists fall into different cache sets.
@@ -71,6 +78,13 @@ func newRouter(s *fragment.Stage, o exec.Options) *router {
 	switch to := s.Routing.(type) {
 	case fragment.ByRanges:
 		r.ranges = key.NewRanges(to.Placement.From)
+		for _, nodes := range to.Placement.Nodes {
+			owner := int32(-1)
+			if len(nodes) == 1 {
+				owner = int32(nodes[0])
+			}
+			r.owners = append(r.owners, owner)
+		}
 	case fragment.BySplitters:
 		var keys []plan.SortKey
 		for i, desc := range to.Desc {
@@ -152,7 +166,13 @@ func (r *router) byRanges(b *vector.Batch, to fragment.ByRanges) error {
 	}
 	rows, counts := r.lists()
 	r.of, r.turn = r.ranges.Find(r.of, v), r.turn+1
+	owners := r.owners
 	for row, i := range r.of {
+		if part := owners[i]; part >= 0 {
+			rows[part][counts[part]%vector.Size] = int32(row)
+			counts[part]++
+			continue
+		}
 		parts := nodes[i]
 		if to.AnyOne && len(parts) > 1 { // each node gets the rows of some batches
 			parts = parts[(r.node+r.turn)%len(parts):][:1]

@@ -36,6 +36,7 @@ type stageRequest struct {
 	Dicts       []dictRef       `json:",omitempty"`
 	Marks       *fragment.Marks `json:",omitempty"`
 	Deliver     bool            `json:",omitempty"`
+	BlockDicts  bool            `json:",omitempty"` // all nodes read block dictionaries
 	Analyze     bool            `json:",omitempty"`
 
 	consume func(context.Context, exec.Options) error // runs the plan if it has no output
@@ -152,7 +153,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.consume != nil {
 		err = q.consume(counting, o)
 	} else {
-		err = scatter(counting, s, o, dicts, rows)
+		err = scatter(counting, s, o, dicts, q.BlockDicts, rows)
 	}
 	if err != nil {
 		return rows, reply, err

@@ -122,11 +122,11 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 			limits[i] = math.MaxUint64
 		}
 	}
-	words := make([]uint64, vector.Size)
+	words, firstStep := make([]uint64, vector.Size), uint64(1)<<bits.Len(uint(len(splitters)))/2
 	return func(values []*vector.Vec, parts []uint8) error {
 		for i, word := range key.OrderedWords(words[:len(parts)], values[0], nil) {
 			at := uint64(0)
-			for step := uint64(maxPartitions / 2); step > 0; step /= 2 {
+			for step := firstStep; step > 0; step /= 2 {
 				_, below := bits.Sub64(limits[(at+step-1)%maxPartitions], word^flip, 0)
 				at += step & -below
 			}

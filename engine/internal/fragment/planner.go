@@ -78,7 +78,8 @@ type planner struct {
 	filters  map[*plan.Scan][]*keyFilter
 	deferred map[*plan.Deferred]pending // see runDeferred
 	kept     map[*plan.Exchange]pending
-	random   *rand.Rand // nil unless choices are forced
+	ranges   []equalRanges // see rangesOf
+	random   *rand.Rand    // nil unless choices are forced
 }
 
 func newPlanner(o Options) *planner {
@@ -236,16 +237,16 @@ func (p *planner) union(n *plan.Union, want need) pending {
 // unite returns n over some fragments.
 func (p *planner) unite(n *plan.Union, fs []pending, want need) pending {
 	spread, rows := want.order == anyOrder && slices.ContainsFunc(fs, func(f pending) bool { return f.spread }), 0.0
-	ins := make([]plan.Node, len(fs))
+	ins, by := make([]plan.Node, len(fs)), fs[0].by
 	for i, f := range fs {
 		if !spread {
 			f = p.gather(f, want)
 		} else if !f.spread {
 			f = p.materialize(f, want)
 		}
-		ins[i], rows = f.node, rows+f.rows()
+		ins[i], rows, by = f.node, rows+f.rows(), by.common(f.by)
 	}
-	return pending{node: n.WithInputs(ins), spread: spread, ordered: !spread, rows: known(rows)}
+	return pending{node: n.WithInputs(ins), spread: spread, ordered: !spread, rows: known(rows), by: by}
 }
 
 // prefer returns its argument, which says whether the first of two valid plans is the better one.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -57,12 +59,12 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	case in.by.within(n.Keys):
 	case p.prefer(few) && !p.opt.Frugal: // an estimate that may be far too low, as beside a hot key
 		return p.merge(n, in, plan.MaxRows(in.node) >= 8*minExchangeRows && groupsOf(n.Input, n.Keys) >= 64*p.nodes)
-	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && p.measuresFew(n, in, rows)):
+	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && (p.measuresFew(n, in, rows) || p.firstRowsRepeat(n, in, rows))):
 		return p.merge(n, in, true)
 	default:
 		narrow, columns := withoutUnused(n)
 		in = p.partitionBy(in.with(columns), narrow.Keys, want)
-		n = narrow
+		n, groups = narrow, min(e.Groups, in.rows())
 		if !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
 			return p.merge(n, unrouted(in), true)
 		}
@@ -125,6 +127,38 @@ func (p *planner) measuresFew(n *plan.Aggregate, in pending, rows float64) bool 
 	return ok && high*float64(in.driver.Rows())*minReduction < rows/p.nodes
 }
 
+// trialRows is the number of its first rows that each node groups on trial.
+const trialRows = 1 << 13
+
+// firstRowsRepeat reports whether the first rows of the nodes have far fewer groups than rows. That
+// finds equal keys that come in runs, and correlated keys after joins with small tables.
+func (p *planner) firstRowsRepeat(n *plan.Aggregate, in pending, rows float64) bool {
+	groups := &plan.Aggregate{
+		Input: &plan.Limit{Input: in.node, Limit: trialRows}, Keys: n.Keys,
+		Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clip(n.Names[:len(n.Keys)]), "rows"),
+	}
+	if p.opt.Read == nil || !startsQuickly(in.node) || !isRepeatable(groups) || !p.prefer(rows >= minMeasuredRows/2) {
+		return false
+	}
+	in.node = &plan.Aggregate{Input: groups, Names: []string{"groups", "rows"}, Aggs: []plan.Agg{
+		{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: plan.ColumnsOf(groups)[len(n.Keys):], T: column.Int},
+	}}
+	var found, tried int64
+	for _, row := range p.read(in) {
+		found, tried = found+row[0].Int, tried+row[1].Int
+	}
+	return found*minReduction < tried
+}
+
+// startsQuickly reports whether n has its first rows without a long computation.
+func startsQuickly(n plan.Node) bool {
+	switch n.(type) {
+	case *plan.Scan, *plan.Filter, *plan.Project, *plan.Join: // a large build side is an Exchange
+		return !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !startsQuickly(in) })
+	}
+	return false
+}
+
 // merge runs the partial half of n on the nodes of in. The states of the groups are merged on the
 // coordinator, or on all nodes if they may be many, and turn out to be.
 func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
@@ -147,27 +181,35 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 		}
 	}
 	var states pending
-	var placement *plan.Placement
 	s := &Stage{Ordered: e.Order && in.ordered, Deliver: keys == nil} // positions need the global Seq
 	if keys == nil {
 		states = p.run(in, s, need{}, "")
 	} else {
-		if len(n.Keys) == 1 && keys[0].Type() == n.Keys[0].Type() {
-			placement = p.denseRanges(n.Input, n.Keys)
-		}
-		states = p.balance(p.route(in, s, keys, ByRanges{Placement: placement}, need{}), keys, need{})
-		if placement != nil {
-			placement = states.by.placement
-		}
+		states = p.routeStates(n, in, s, keys)
 	}
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
 	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
-	if f.spread && placement != nil {
-		f.by = &partitioning{[][]int{{0}}, placement}
+	if areKeysOf(n, keys) {
+		f.by = states.by.through(keys)
 	}
 	return f
+}
+
+// areKeysOf reports whether the keys of the states of n have the values of its own.
+func areKeysOf(n *plan.Aggregate, keys []plan.Expr) bool {
+	return slices.EqualFunc(n.Keys, keys, func(a, b plan.Expr) bool { return a.Type() == b.Type() })
+}
+
+// routeStates runs the partial half of n as the stage s, and partitions its states by their keys.
+func (p *planner) routeStates(n *plan.Aggregate, partial pending, s *Stage, keys []plan.Expr) pending {
+	some, to := keys, ByRanges{}
+	if areKeysOf(n, keys) {
+		at := p.spreadingKeys(n.Input, n.Keys)
+		some, to.Placement = pick(keys, at), p.denseRanges(n.Input, pick(n.Keys, at))
+	}
+	return p.balanceBy(p.route(partial, s, some, to, need{}), some, keys, need{})
 }
 
 // splitsDistinct reports whether the DISTINCT aggregates of n should be aggregations of their own,

@@ -40,6 +40,14 @@ func isOneOf(e plan.Expr, cols []int) bool {
 // within reports whether rows with equal values of exprs are on the same node.
 func (b *partitioning) within(exprs []plan.Expr) bool { return b.among(exprs) != nil }
 
+// common returns the partitioning of the rows of b and o together, or nil. Both may be nil.
+func (b *partitioning) common(o *partitioning) *partitioning {
+	if b == nil || o == nil || !b.placement.Equal(o.placement) || !slices.EqualFunc(b.keys, o.keys, slices.Equal) {
+		return nil
+	}
+	return b
+}
+
 // through returns the partitioning of rows that begin with the columns exprs, or nil.
 func (b *partitioning) through(exprs []plan.Expr) *partitioning {
 	if !b.within(exprs) {
@@ -119,15 +127,21 @@ func (p *planner) materializeColumns(f pending, columns *plan.Project, want need
 	return p.materialize(f, want)
 }
 
-// again returns a reader of f, which is materialized, after which the rows stay for others.
+// again returns a reader of f, which is materialized or counted, after which the rows stay for
+// others.
 func again(f pending) pending {
-	x := *f.node.(*plan.Exchange)
-	x.Again, x.First, f.node = true, false, &x
+	if x, ok := f.node.(*plan.Exchange); ok {
+		other := *x
+		other.Again, other.First, f.node = true, false, &other
+	}
 	return f
 }
 
 // read returns the rows of f. If it fails, it returns none, and the next stage finds out why.
 func (p *planner) read(f pending) [][]column.Value {
+	if _, done := f.node.(*plan.Exchange); !done {
+		f = p.run(f, &Stage{Deliver: true}, need{}, "")
+	}
 	n := p.gather(f, need{}).node
 	if p.err != nil || p.opt.Read == nil {
 		return nil
@@ -178,14 +192,37 @@ func (p *planner) canPartition(keys []plan.Expr) bool {
 
 // partitionBy returns the rows of f so that those with equal keys are on the same node.
 func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
-	keys = pick(keys, spreadingKeys(f.node, keys))
-	return p.balance(p.partition(f, keys, p.denseRanges(f.node, keys), want), keys, want)
+	some := pick(keys, p.spreadingKeys(f.node, keys))
+	return p.balanceBy(p.partition(f, some, p.denseRanges(f.node, some), want), some, keys, want)
 }
 
 // partition returns the rows of f on the nodes that a placement, or else the hash, gives their
 // keys.
 func (p *planner) partition(f pending, keys []plan.Expr, placement *plan.Placement, want need) pending {
+	if placement != nil && want.order != required && p.isSmallTable(f, keys) && !slices.ContainsFunc(placement.Nodes, func(to []int) bool { return len(to) != 1 }) {
+		return p.ownRanges(f, keys[0].(*plan.Column).Index, placement)
+	}
 	return p.route(f, &Stage{}, keys, ByRanges{Placement: placement}, want)
+}
+
+// maxSmallChunks is the number of chunks up to which all nodes cache a table to partition it.
+const maxSmallChunks = 4
+
+// isSmallTable reports whether f has all rows of a table with so few chunks that most nodes would
+// wait while it is routed by keys, and whether these are one INT column.
+func (p *planner) isSmallTable(f pending, keys []plan.Expr) bool {
+	scan, isScan := f.node.(*plan.Scan)
+	_, isColumn := keys[0].(*plan.Column)
+	return isScan && f.spread && isColumn && isOneInt(keys) && scan.Filter == nil && p.isCheapScan(scan) &&
+		p.prefer(scan.Table.Chunks() <= min(maxSmallChunks, int(p.nodes)/2))
+}
+
+// ownRanges partitions a small table without a stage that moves rows: each node reads all of it, and
+// keeps its own ranges of a column.
+func (p *planner) ownRanges(f pending, col int, owners *plan.Placement) pending {
+	none := p.runInPlace(onCoordinator(plan.NewValues(f.node.Fields())), need{}, "Nothing moves").node.(*plan.Exchange)
+	own := &plan.Colocated{Input: p.replicate(f.node).node, Moved: none, Column: col, Owners: owners}
+	return pending{node: own, spread: true, rows: f.rows, by: &partitioning{[][]int{{col}}, owners}}
 }
 
 // route is partition for a stage of which something is set already. to lacks its Keys, and without
@@ -213,50 +250,6 @@ func (p *planner) route(f pending, s *Stage, keys []plan.Expr, to ByRanges, want
 		out.by = by
 	}
 	return out
-}
-
-// spreadingKeys returns the indexes of those keys by which the rows of n should be partitioned. Any
-// of them keeps equal rows together, and one is enough if it spreads the rows evenly.
-func spreadingKeys(n plan.Node, keys []plan.Expr) (at []int) {
-	for i, k := range keys {
-		if len(keys) > 1 && plan.MostlyUnique(n, k) {
-			return []int{i}
-		}
-		at = append(at, i)
-	}
-	return at
-}
-
-func pick(exprs []plan.Expr, at []int) (some []plan.Expr) {
-	for _, i := range at {
-		some = append(some, exprs[i])
-	}
-	return some
-}
-
-// denseRanges returns equal ranges if keys are one INT that has most values of its range in n, and
-// otherwise nil. A hash would make the keys of each node sparse, so that it needs a hash table
-// instead of an array. The ranges also cover the bounds of other rows, unless these are far wider.
-func (p *planner) denseRanges(n plan.Node, keys []plan.Expr, others ...plan.Bounds) *plan.Placement {
-	if len(keys) > 1 || keys[0].Type() != column.Int {
-		return nil
-	}
-	b := plan.BoundsOf(n, keys[0])
-	span := float64(b.Max.Int) - float64(b.Min.Int) + 1
-	if !b.Min.Valid || span > math.MaxInt64/2 || !p.prefer(span >= 64*p.nodes && span <= 4*plan.Distinct(n, keys[0])) {
-		return nil
-	}
-	for _, o := range others {
-		lo, hi := min(b.Min.Int, o.Min.Int), max(b.Max.Int, o.Max.Int)
-		if both := float64(hi) - float64(lo) + 1; o.Min.Valid && both < 1.5*span {
-			b.Min.Int, span = lo, both
-		}
-	}
-	all := &plan.Placement{}
-	for node := range int(p.nodes) {
-		all.Add(b.Min.Int+int64((span-1)*float64(node)/p.nodes), node)
-	}
-	return all
 }
 
 // clustering says that nearly each chunk of a scan has its own range of a column. Each node owns

@@ -29,14 +29,21 @@ func (j *joiner) addKeyFilters(probe plan.Node) (added []*keyFilter) {
 			continue
 		}
 		plan.PushRuntimeFilter(probe, to.Index, func(s *plan.Scan, col int) {
-			values := max(min(j.build.rows(), plan.Distinct(j.build.node, key)), 1)
-			k := &keyFilter{scan: s, column: col, join: j, key: key, selectivity: min(values/plan.Distinct(s, plan.ColumnsOf(s)[col]), 1)}
+			k := &keyFilter{scan: s, column: col, join: j, key: key}
+			k.estimate()
 			if j.prefer(k.selectivity <= maxSelectivity && j.build.rows()*costPerKey < float64(s.Rows())/j.nodes*(1-k.selectivity)*costPerRow) {
 				j.filters[s], added = append(j.filters[s], k), append(added, k)
 			}
 		})
 	}
 	return added
+}
+
+// estimate sets the selectivity of k from what is known of the build rows.
+func (k *keyFilter) estimate() {
+	build := k.join.build
+	values := max(min(build.rows(), plan.Distinct(build.node, k.key)), 1)
+	k.selectivity = min(values/plan.Distinct(k.scan, plan.ColumnsOf(k.scan)[k.column]), 1)
 }
 
 // flow estimates the rows that f returns if it runs now, with its key filters.
@@ -73,6 +80,7 @@ func (p *planner) withKeyFilters(f pending) plan.Node {
 // allKeys returns a plan that has the keys on each node.
 func (k *keyFilter) allKeys() plan.Node {
 	j := k.join
+	j.measureBuild()
 	project := func(in plan.Node) plan.Node {
 		return &plan.Project{Input: in, Exprs: []plan.Expr{k.key}, Names: []string{k.key.Name}}
 	}

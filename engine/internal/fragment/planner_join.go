@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// joiner places one join, of which the build side has run, unless each node can run all of it.
+// joiner places one join, whose build side runs first, unless each node can run all of it.
 type joiner struct {
 	*planner
 	node                 *plan.Join
@@ -44,7 +44,10 @@ func (p *planner) join(n *plan.Join, want need) pending {
 	case p.replicable(build) && !n.EmitsBuild() && p.prefer(true):
 		j.build, j.replicated = p.replicate(build), true
 	default:
-		j.build = p.materialize(p.place(build, j.buildNeed), j.buildNeed)
+		j.build = p.place(build, j.buildNeed)
+		if !j.mayRouteAtOnce(probe) {
+			j.measureBuild()
+		}
 	}
 	filters := j.addKeyFilters(probe)
 	j.probe = p.place(probe, j.probeNeed)
@@ -58,7 +61,8 @@ func (p *planner) join(n *plan.Join, want need) pending {
 		j.probeNeed.streams = true
 		f = j.onCoordinator()
 	default:
-		f = j.cheapest(filters).run()
+		f = j.choose(filters).run()
+		rows = j.estimate(build, probe, filters) // the sides that have moved were counted
 	}
 	for _, k := range filters {
 		p.filters[k.scan] = slices.DeleteFunc(p.filters[k.scan], func(o *keyFilter) bool { return o == k })
@@ -66,6 +70,59 @@ func (p *planner) join(n *plan.Join, want need) pending {
 	// The matches of a group have an order, although groups have none.
 	f.rows, f.ordered = known(rows), f.ordered || want.order == required && n.Kind == plan.Inner
 	return f
+}
+
+// minRoutedRows is the estimate below which a build side may well need only a few nodes.
+const minRoutedRows = 1 << 10
+
+// mayRouteAtOnce reports whether the choice of a strategy can do without the exact size of the build
+// side. Its rows may then be routed as they are computed, without a copy.
+func (j *joiner) mayRouteAtOnce(probe plan.Node) bool {
+	return j.build.spread && !j.probeNeed.streams && (j.knowsBuild() || j.streams(probe) && j.prefer(j.flow(j.build) >= minRoutedRows))
+}
+
+// knowsBuild reports whether the number of build rows is more than an estimate.
+func (j *joiner) knowsBuild() bool {
+	return j.replicated || knowsRows(j.build.node) && j.flow(j.build) == j.build.rows()
+}
+
+// buildOrder returns what the stage of the build side must keep. Rows that come in the order of
+// their key need no hash table, so that order is worth keeping.
+func (j *joiner) buildOrder() need {
+	want := j.buildNeed
+	if !j.opt.Frugal && len(j.buildKeys) == 1 && plan.Ranges(j.build.node, j.buildKeys[0]) != nil {
+		want.order = max(want.order, wanted)
+	}
+	return want
+}
+
+// measureBuild runs the build side, unless it has run. Its rows stay on their nodes.
+func (j *joiner) measureBuild() {
+	if !j.replicated {
+		j.build = j.materialize(j.build, j.buildOrder())
+	}
+}
+
+// choose returns the best strategy. One that only routes the build rows is good for any number of
+// them. For the others it first measures that number.
+func (j *joiner) choose(filters []*keyFilter) strategy {
+	best := j.cheapest(filters)
+	if best.onlyRoutesBuild || j.knowsBuild() {
+		return best
+	}
+	j.measureBuild()
+	for _, k := range filters {
+		k.estimate()
+	}
+	return j.cheapest(filters)
+}
+
+// isRepeatable reports whether n may run several times: it has the same rows each time, and neither
+// warnings nor functions of the user notice.
+func isRepeatable(n plan.Node) bool {
+	exprs := plan.Exprs(n)
+	return plan.Reporters(exprs...) == 0 && !slices.ContainsFunc(exprs, plan.VariesPerRow) && !slices.ContainsFunc(exprs, plan.CallsUser) &&
+		!slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !isRepeatable(in) })
 }
 
 // replicable reports whether each node should run all of n: its tables are so small that the nodes
@@ -84,9 +141,7 @@ func (p *planner) replicable(n plan.Node) bool {
 	default:
 		return false
 	}
-	exprs := plan.Exprs(n)
-	return p.portable(n) && plan.Reporters(exprs...) == 0 && !slices.ContainsFunc(exprs, plan.VariesPerRow) && !slices.ContainsFunc(exprs, plan.CallsUser) &&
-		!slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
+	return p.portable(n) && isRepeatable(n) && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
 }
 
 // replicate returns a copy of n that each node runs over all chunks.
@@ -158,14 +213,26 @@ func (j *joiner) broadcast() pending {
 	if j.replicated {
 		return j.besideProbe(j.build.node)
 	}
+	j.measureBuild()
 	return j.besideProbe(readAll(j.build, "Broadcast"))
 }
 
-// multicast sends each build row to the nodes that read the chunks in which a key may match.
-func (j *joiner) multicast(key int, readers *plan.Placement) pending {
-	f := j.besideProbe(j.partition(j.build, j.buildKeys[key:key+1], readers, j.buildNeed).node)
+// toProbe sends each build row to the nodes where a placement of some keys has the probe rows. These
+// keep their order.
+func (j *joiner) toProbe(at []int, placement *plan.Placement) pending {
+	j.placeBuild(at, placement)
+	f := j.besideProbe(j.build.node)
 	f.pinned = true
 	return f
+}
+
+// placeBuild brings the build rows to where a placement gives some of their keys.
+func (j *joiner) placeBuild(at []int, placement *plan.Placement) {
+	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
+		j.build = j.partition(j.build, keys, placement, j.buildOrder())
+	} else {
+		j.measureBuild()
+	}
 }
 
 // besideProbe returns the join on the nodes that have the probe rows.
@@ -185,9 +252,7 @@ func (j *joiner) partitioned(at []int, placement *plan.Placement) pending {
 	if keys := pick(j.probeKeys, at); !j.isPartitioned(j.probe, keys, placement) {
 		j.probe = j.partition(j.probe, keys, placement, need{})
 	}
-	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
-		j.build = j.partition(j.build, keys, placement, j.buildNeed)
-	}
+	j.placeBuild(at, placement)
 	j.balance(at)
 	f := pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
 	if !j.node.EmitsBuild() {

@@ -35,8 +35,9 @@ func buildBytes(n plan.Node) float64 { return 16 + 3*moveCost(n)/costPerByte }
 
 // strategy is a way to bring the rows of a join together.
 type strategy struct {
-	cost float64
-	run  func() pending
+	cost            float64
+	onlyRoutesBuild bool
+	run             func() pending
 }
 
 // joinCosts are the parts of which the costs of the strategies consist.
@@ -55,7 +56,10 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 	moveBuild, moveProbe := buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
 	c.wholeBuild, c.wholeProbe = buildRows*costPerBuild+moveBuild, probeRows*costPerRow
 	c.local = (buildRows*costPerBuild + c.wholeProbe) / j.nodes
-	c.routeBuild = costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
+	c.routeBuild = (moveBuild + buildRows*costPerRoute) / j.nodes
+	if _, done := j.build.node.(*plan.Exchange); done { // else it takes a stage in any case
+		c.routeBuild += costPerStage
+	}
 	c.routeProbe = costPerStage + moveProbe + probeRows*costPerRoute
 	if j.probe.spread {
 		leaving := costPerStage // for any stage that the probe rows leave before the join
@@ -66,6 +70,9 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 		}
 		c.routeProbe, c.gather = leaving+(moveProbe+probeRows*costPerRoute)/j.nodes, leaving+moveProbe
 	}
+	if len(j.probeKeys) > 0 && j.isSmallTable(j.probe, j.probeKeys) {
+		c.routeProbe = costPerStage/4 + probeRows*costPerStray
+	}
 	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
 		c.wholeBuild += (buildRows + probeRows) * costPerSpill
 	}
@@ -75,12 +82,20 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 	return c
 }
 
+// holders returns about the number of nodes that have rows of f.
+func (p *planner) holders(f pending) float64 {
+	if f.driver == nil {
+		return p.nodes
+	}
+	return min(p.nodes, max(float64(len(f.driver.ChunkList())), 1))
+}
+
 // cheapest returns the best of the valid strategies.
 func (j *joiner) cheapest(filters []*keyFilter) strategy {
 	c := j.costs(filters)
-	all := []strategy{{c.wholeBuild + c.gather + c.wholeProbe, j.onCoordinator}}
+	all := []strategy{{c.wholeBuild + c.gather + c.wholeProbe, false, j.onCoordinator}}
 	if j.copiesBuild() {
-		all = append(all, strategy{costPerStage/4 + c.wholeBuild + c.wholeProbe/j.nodes, j.broadcast})
+		all = append(all, strategy{costPerStage/4 + c.wholeBuild + c.wholeProbe/j.holders(j.probe), false, j.broadcast})
 	}
 	if !j.replicated && j.canPartition(j.buildKeys) {
 		all = slices.Concat(all, j.partitionedStrategies(c), j.clusteredStrategies(c))
@@ -109,18 +124,21 @@ func (j *joiner) placingBuild(c joinCosts, at []int, placement *plan.Placement) 
 // partitionedStrategies returns the strategies in which one side follows the partitioning of the
 // other, or both get a new one.
 func (j *joiner) partitionedStrategies(c joinCosts) (all []strategy) {
-	if j.inPlace {
-		return nil
+	if at := j.probe.by.among(j.probeKeys); at != nil && (!j.inPlace || j.copiesBuild()) {
+		placement, run := j.probe.by.placement, j.partitioned
+		if j.inPlace {
+			run = j.toProbe
+		}
+		all = append(all, strategy{j.placingBuild(c, at, placement) + c.local, true, func() pending { return run(at, placement) }})
 	}
-	if at := j.probe.by.among(j.probeKeys); at != nil {
-		placement := j.probe.by.placement
-		all = append(all, strategy{j.placingBuild(c, at, placement) + c.local, func() pending { return j.partitioned(at, placement) }})
+	if j.inPlace {
+		return all
 	}
 	if at := j.build.by.among(j.buildKeys); at != nil {
-		all = append(all, strategy{c.routeProbe + c.local, func() pending { return j.partitioned(at, j.build.by.placement) }})
+		all = append(all, strategy{c.routeProbe + c.local, false, func() pending { return j.partitioned(at, j.build.by.placement) }})
 	}
-	return append(all, strategy{c.routeBuild + c.routeProbe + c.local, func() pending {
-		at := spreadingKeys(j.probe.node, j.probeKeys)
+	return append(all, strategy{c.routeBuild + c.routeProbe + c.local, false, func() pending {
+		at := j.spreadingKeys(j.probe.node, j.probeKeys)
 		return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at), plan.BoundsOf(j.probe.node, j.probeKeys[at[0]])))
 	}})
 }
@@ -134,7 +152,7 @@ func (j *joiner) clusteredStrategies(c joinCosts) (all []strategy) {
 			continue
 		}
 		if cost, ok := j.colocateCost(j.probe, by, false); ok && !j.inPlace {
-			all = append(all, strategy{cost + j.placingBuild(c, []int{i}, by.owners) + c.local, func() pending {
+			all = append(all, strategy{cost + j.placingBuild(c, []int{i}, by.owners) + c.local, true, func() pending {
 				j.probe = j.colocate(j.probe, k, by)
 				return j.partitioned([]int{i}, by.owners)
 			}})
@@ -143,7 +161,7 @@ func (j *joiner) clusteredStrategies(c joinCosts) (all []strategy) {
 			continue
 		}
 		if placement, copies := j.readers(j.probe.driver, by.column); placement != nil {
-			all = append(all, strategy{c.routeBuild + c.local + (copies-1)*c.wholeBuild/j.nodes - 1, func() pending { return j.multicast(i, placement) }})
+			all = append(all, strategy{c.routeBuild + c.local + (copies-1)*c.wholeBuild/j.nodes - 1, copies < 2, func() pending { return j.toProbe([]int{i}, placement) }})
 		}
 	}
 	return all

@@ -53,7 +53,7 @@ func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
 		}
 		to.Keys, to.Desc = append(to.Keys, keys[i].Expr.(*plan.Column).Index), append(to.Desc, k.Desc)
 	}
-	if f = p.materialize(f, want); p.prefer(f.rows() >= minSortRows) {
+	if f = p.counted(f, want); p.prefer(f.rows() >= minSortRows) {
 		to.Splitters = exec.Splitters(p.sample(f, keys), keys, int(p.nodes))
 		f = p.run(f, &Stage{Routing: to}, want, "Exchange by sampled ranges")
 	} else {
@@ -75,7 +75,7 @@ func ascending(exprs []plan.Expr) []plan.SortKey {
 	return keys
 }
 
-// sample is read for the keys of random rows of f, which is materialized.
+// sample is read for the keys of random rows of f, which is materialized or counted.
 func (p *planner) sample(f pending, keys []plan.SortKey) [][]column.Value {
 	const perNode = 1 << 10 // the size of a range then has a standard deviation of 3%
 	size := min(perNode*p.nodes, max(f.rows()/256, 32*p.nodes), 1<<15)

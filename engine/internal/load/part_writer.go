@@ -117,7 +117,7 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 	err := out(cluster.Encode(partNote{Read: result}))
 	for i := 0; err == nil && i < len(result.Dicts); i++ {
 		var b []byte
-		if b, err = dicts[result.Dicts[i]].AppendBytes(nil); err == nil {
+		if b, err = dicts[result.Dicts[i]].AppendUnranked(nil); err == nil {
 			err = out(b)
 		}
 	}

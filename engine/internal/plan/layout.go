@@ -39,18 +39,3 @@ func Ranges(n Node, e Expr) (ranges []ChunkRange) {
 	}
 	return ranges
 }
-
-// MostlyUnique reports whether e is a column of numbers in which no value is frequent, nor NULL. A
-// chunk estimates its distinct count from a sample. It finds a quarter as many as it has rows only
-// if more than nine in ten rows of the sample have a unique value.
-func MostlyUnique(n Node, e Expr) bool {
-	scan, col := ScanOf(n, e)
-	if scan == nil || e.Type() == column.String {
-		return false
-	}
-	values := int64(0)
-	for _, chunk := range scan.ChunkList() {
-		values += scan.Stats(chunk, col).Distinct
-	}
-	return 4*values >= scan.Rows()
-}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -326,6 +327,9 @@ func compareInt(c *Call, n Expr, f float64) Expr {
 
 // simplifyIn compares an INT column as INT if the FLOATs of the list allow it.
 func simplifyIn(in *In) Expr {
+	if c, ok := in.X.(*Const); ok && c.Value.Valid && slices.Contains(in.List, c.Value) { // as a pushdown into a UNION makes it
+		return boolean(true)
+	}
 	if t, ok := scaledOf(in.X); ok && t.Ordered() {
 		return inScaled(in, t)
 	}

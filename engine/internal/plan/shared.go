@@ -31,6 +31,16 @@ func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 	return nil, false
 }
 
+// OnlyGroups reports whether all rows of n are groups of aggregates.
+func OnlyGroups(n Node) bool {
+	switch n.(type) {
+	case *Filter, *Project, *Window, *Sort, *Union:
+		return !slices.ContainsFunc(n.Inputs(), func(in Node) bool { return !OnlyGroups(in) })
+	}
+	_, groups := n.(*Aggregate)
+	return groups
+}
+
 // use describes an operator and all below it.
 type use struct {
 	readers                  int

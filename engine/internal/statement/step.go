@@ -86,6 +86,7 @@ func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value
 }
 
 // maxSharedRows is the number of rows up to which a subplan is materialized only to save time.
+// Groups have no limit: to compute them again takes at least as much memory.
 const maxSharedRows = 1 << 20
 
 // runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
@@ -102,7 +103,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 			continue
 		}
 		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
-		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
+		if !must && !plan.OnlyGroups(part) && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
 			continue
 		}
 		if rows, err := c.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part), tables); err == nil {
