@@ -148,6 +148,9 @@ func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) 
 	case typeLimits[strings.TrimPrefix(typ, "u")] > 0:
 		return fmt.Sprintf("%s NOT BETWEEN 0 AND %d", name, 2*typeLimits[typ[1:]]+1), sqlstate.NumericValueOutOfRange
 	case typ == "numeric" && size > 0:
+		if size-scale >= 38 { // no literal has more digits
+			return "LENGTH(SPLIT_PART(LTRIM(" + name + "::STRING, '-'), '.', 1)) > " + strconv.Itoa(size-scale), sqlstate.NumericValueOutOfRange
+		}
 		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
 	case strings.HasPrefix(typ, "character") && size > 0:
 		return fmt.Sprintf("LENGTH(%s) > %d", name, size), sqlstate.StringDataRightTruncation
