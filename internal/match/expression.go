@@ -116,6 +116,9 @@ func requiredLiteral(re *syntax.Regexp) (lit string) {
 // Groups returns the number of groups in parentheses.
 func (e *Expression) Groups() int { return e.full.NumSubexp() }
 
+// MatchesEmpty is Match of the empty string, but keeps the result of Find valid.
+func (e *Expression) MatchesEmpty() bool { return e.full.MatchString("") }
+
 // Prefilter sets candidates[i] to false if strs[i] lacks a literal that every match contains, and
 // to true otherwise.
 func (e *Expression) Prefilter(candidates []bool, strs []string) {

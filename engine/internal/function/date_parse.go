@@ -11,7 +11,7 @@ import (
 // date returns the day, or false if it does not exist or parts of it are missing.
 func (p *dateParts) date() (days int, ok bool) {
 	switch {
-	case p.weekCode != 0 && p.weekday != 0:
+	case p.weekCode != 0 && p.weekday != 0 && !p.ignoresWeek:
 		return p.weekDate()
 	case !p.hasYear:
 		return 0, false
@@ -35,6 +35,7 @@ type dateParts struct {
 	zone                      string // its name, if it has that in place of an offset
 	hour12, pm                bool
 	hasYear, hasOffset        bool
+	ignoresWeek               bool
 }
 
 // weekDate returns the date of a weekday in a week. The codes %V and %v need the year of %X and %x.

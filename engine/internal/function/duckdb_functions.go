@@ -1,12 +1,18 @@
 package function
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"math/bits"
+	"path"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // duckDBFunctions has the functions that only the dialect of DuckDB has, so that their names stay
@@ -31,12 +37,22 @@ var duckDBFunctions = []struct {
 	{"JACCARD(a, b)", overloads(try2(jaccard))},
 	{"PARSE_DIRNAME(path);PARSE_DIRNAME(path, separator)", ofPath(firstDirectory)},
 	{"PARSE_DIRPATH(path);PARSE_DIRPATH(path, separator)", ofPath(parentDirectory)},
+	{"PARSE_PATH(path, separator)", overloads(text2(pathParts))},
+	{"PATH_JOIN(a, b)", overloads(try2(joinPaths))},
+	{"BINOM(n, k)", overloads(try2(binomial))},
+	{"TRY_PARSE_FORMATTED_BYTES(s)", overloads(try1(parseBytes))},
+	{"LENGTH_GRAPHEME(s)", overloads(fn1(countGraphemes))},
+	{"LEFT_GRAPHEME(s, n)", overloads(fn2(leftGraphemes))},
+	{"RIGHT_GRAPHEME(s, n)", overloads(fn2(rightGraphemes))},
+	{"SUBSTRING_GRAPHEME(s, i);SUBSTRING_GRAPHEME(s, i, n)", overloads(fn2(func(s string, i int64) string { return substringGraphemes(s, i, math.MaxInt64) }), fn3(substringGraphemes))},
+	{"REVERSE(s)", overloads(text1(reverseGraphemes))},
 }
 
 // Glob is s GLOB pattern.
 var Glob = strict("GLOB", fn2(glob))
 
 func init() {
+	WeekTime.Partial = true
 	for _, f := range duckDBFunctions {
 		name, _, _ := strings.Cut(f.calls, "(")
 		class := classString
@@ -118,15 +134,7 @@ func jaccard(a, b string) (float64, error) {
 // ofPath returns the overloads of a function of a path, with and without the name of its
 // separators.
 func ofPath(part func(path, separators string) string) []Overload {
-	named := func(path, name string) string {
-		switch name {
-		case "system", "forward_slash":
-			return part(path, "/")
-		case "backslash":
-			return part(path, `\`)
-		}
-		return part(path, `/\`)
-	}
+	named := func(path, name string) string { return part(path, pathSeparators(name)) }
 	return overloads(fn1(func(path string) string { return named(path, "") }), fn2(named))
 }
 
@@ -202,4 +210,161 @@ func globStep(c rune, pattern string) (rest string, ok bool) {
 		ok = ok || lo <= c && c <= hi
 	}
 	return pattern, ok != negated
+}
+
+func pathSeparators(name string) string {
+	switch name {
+	case "system", "forward_slash":
+		return "/"
+	case "backslash":
+		return `\`
+	}
+	return `/\`
+}
+
+// pathParts appends the list of the names in a path, after its root if it has one.
+func pathParts(dst []byte, s, separator string) ([]byte, error) {
+	separators := pathSeparators(separator)
+	dst = append(dst, '[')
+	if strings.IndexAny(s, separators) == 0 {
+		dst = append(jsontext.AppendBytes(dst, s[:1]), ',')
+	}
+	for name := range strings.FieldsFuncSeq(s, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
+		dst = append(jsontext.AppendBytes(dst, name), ',')
+	}
+	return closeList(dst), nil
+}
+
+// joinPaths returns the shortest path for b within a. The scheme and the host of a URL stay.
+func joinPaths(a, b string) (string, error) {
+	if a == "" {
+		a, b = b, ""
+	}
+	if strings.HasPrefix(b, "/") || strings.Contains(b, "://") {
+		return "", errors.New("only the first path can be absolute")
+	}
+	if scheme, rest, ok := strings.Cut(a, "://"); ok {
+		host, rest, _ := strings.Cut(rest, "/")
+		return scheme + "://" + host + path.Join("/", rest, b), nil
+	}
+	return cmp.Or(path.Join(a, b), "."), nil
+}
+
+func binomial(n, k int64) (int64, error) {
+	if n < 0 || k < 0 {
+		return 0, errors.New("the arguments must not be negative")
+	} else if k > n {
+		return 0, nil
+	}
+	ways := uint64(1)
+	for i := range uint64(min(k, n-k)) {
+		hi, lo := bits.Mul64(ways, uint64(n)-i)
+		if hi <= i {
+			ways, _ = bits.Div64(hi, lo, i+1)
+		}
+		if hi > i || ways > math.MaxInt64 {
+			return 0, refuse("22003", "the result is outside the range of INT")
+		}
+	}
+	return int64(ways), nil
+}
+
+var byteUnits = [...]struct {
+	name string
+	size float64
+}{{"b", 1}, {"byte", 1}, {"bytes", 1}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"kib", 1 << 10}, {"mib", 1 << 20}, {"gib", 1 << 30}, {"tib", 1 << 40}}
+
+// parseBytes reads a size such as 1.5 MiB.
+func parseBytes(s string) (int64, error) {
+	end := strings.LastIndexAny(s, "0123456789.") + 1
+	n, ok := ParseFloat(strings.TrimSpace(s[:end]))
+	for _, unit := range byteUnits {
+		if ok && strings.EqualFold(strings.TrimSpace(s[end:]), unit.name) && n >= 0 && n*unit.size < 1<<63 {
+			return int64(n * unit.size), nil
+		}
+	}
+	return 0, errAbsent
+}
+
+// SliceBytes is blob[from:to].
+var SliceBytes = strict("SLICE BYTES", fn3(func(s string, from, to int64) string {
+	n := int64(len(s))
+	if from == OpenEnd {
+		from = 1
+	} else if from < 0 {
+		from += n + 1
+	}
+	if to == OpenEnd {
+		to = n
+	} else if to < 0 {
+		to += n + 1
+	}
+	from = min(max(from, 1)-1, n)
+	return s[from:max(from, min(to, n))]
+}))
+
+// FirstMode returns the position of the first of the most frequent elements of a list.
+var FirstMode = strict("FIRST MODE", prepared(func() Overload {
+	counts := map[string]int{}
+	return fn1(func(list string) (position int64) {
+		defer clear(counts)
+		most := 0
+		for _, element := range jsontext.Members(list) {
+			if element != "null" {
+				counts[element]++
+				most = max(most, counts[element])
+			}
+		}
+		for _, element := range jsontext.Members(list) {
+			position++
+			if counts[element] == most {
+				break
+			}
+		}
+		return position
+	})
+}))
+
+// WeekTime is TRY_STRPTIME for formats with weeks. See weekReader.
+var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
+	readers := formatCache[*dateReader]{compile: weekReader}
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		texts, formats := args[0].Strings(), args[1].Strings()
+		return eachRow(out, func(i int) error {
+			r, err := readers.get(formats[i])
+			if err != nil {
+				return err
+			}
+			text, err := r.append(out.Tail(), texts[i])
+			if err != nil {
+				return errAbsent
+			}
+			return setText(out, i, text)
+		})
+	}
+}})
+
+// weekReader returns a reader for which a week without a weekday is its first day, and a day of the
+// month comes before a week. It reads no string if the format mixes two ways to count.
+func weekReader(format string) (*dateReader, error) {
+	r, err := BuiltIn("STRPTIME").format.reader(format)
+	if err != nil {
+		return nil, err
+	}
+	r.missing.weekday = 1
+	if hasCode(format, "V") {
+		r.missing.weekYear, r.missing.weekYearCode = r.missing.year, 'x'
+	}
+	if hasCode(format, "U") {
+		r.missing.weekday = 7
+	}
+	r.missing.ignoresWeek = hasCode(format, "d")
+	ways := 0
+	for _, codes := range []string{"U", "W", "VG", "j"} {
+		ways += int(boolByte(hasCode(format, codes)))
+	}
+	if !r.missing.ignoresWeek && (ways > 1 || hasCode(format, "V") && hasCode(format, "Yy") && !hasCode(format, "G")) {
+		return &dateReader{ignores: r.ignores}, nil
+	}
+	return r, nil
 }

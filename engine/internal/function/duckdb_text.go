@@ -2,6 +2,7 @@ package function
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,69 +36,105 @@ func init() {
 
 // bareWriter writes the JSON values of one type for BareText.
 type bareWriter struct {
-	t       collate.Type
-	elem    *bareWriter            // of a list or a map
-	members map[string]*bareWriter // of a struct
-	unnamed bool                   // the struct is a row
+	t         collate.Type
+	key, elem *bareWriter // of a map; of a list or a map
+	names     []string    // of the members of a struct
+	members   []*bareWriter
+	values    []string // of the members, while a struct is written
+	unnamed   bool     // the struct is a row
 }
 
 func newBareWriter(t collate.Type) *bareWriter {
 	w := &bareWriter{t: t}
-	switch {
-	case t.IsList(), t.IsMap():
-		w.elem = newBareWriter(t.Elem())
-	case t.IsStruct():
-		w.members = map[string]*bareWriter{}
-		for i, m := range t.Members() {
-			w.members[m.Name] = newBareWriter(m.Type)
-			w.unnamed = w.unnamed || i == 0 && m.Name == collate.RowMember(0)
-		}
+	if t.IsList() || t.IsMap() {
+		w.key, w.elem = newBareWriter(t.KeyType()), newBareWriter(t.Elem())
 	}
+	for _, m := range t.Members() {
+		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type))
+	}
+	w.values = make([]string, len(w.names))
+	w.unnamed = len(w.names) > 0 && w.names[0] == collate.RowMember(0)
 	return w
 }
 
 func (w *bareWriter) append(dst []byte, value string) []byte {
 	switch first := jsontext.First(value); {
-	case value == "null":
+	case value == "null" || value == "":
 		return append(dst, "NULL"...)
 	case first == '"':
-		return appendBare(dst, jsontext.Text(value), false)
-	case w != nil && w.t.Of == column.Decimal && !w.t.AnyScale:
+		return appendBare(dst, w.text(jsontext.Text(value)), false)
+	case w.t.Of == column.Decimal && !w.t.AnyScale:
 		if x, ok := ParseFloat(value); ok {
 			dst, _ = floatToText(dst, x, int64(w.t.Scale))
 			return dst
 		}
-	case w != nil && (w.elem != nil || w.members != nil) && (first == '[' || first == '{'):
-		return w.appendParts(dst, value)
+	case w.t.Storage == column.Float && w.t.Of == column.NoKind && strings.Trim(value, "-0123456789") == "":
+		return append(append(dst, value...), ".0"...)
+	case w.members != nil && first == '{':
+		return w.appendStruct(dst, value)
+	case w.elem != nil && (first == '[' || first == '{'):
+		return w.appendElements(dst, value, first)
 	}
 	return append(dst, value...)
 }
 
-func (w *bareWriter) appendParts(dst []byte, value string) []byte {
-	marks, n := "{}", 0
-	if w.t.IsList() {
-		marks = "[]"
-	} else if w.unnamed {
+// text returns the text for a string of JSON.
+func (w *bareWriter) text(s string) string {
+	if (w.t.Of == column.Time || w.t.Of == column.Timestamp) && len(s) > 9 && s[len(s)-7] == '.' && s[len(s)-10] == ':' {
+		s = strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
+	}
+	switch {
+	case w.t.Sub == collate.Blob:
+		escaped, _ := escapeBytes(nil, collate.BlobOfText(s))
+		return stringOf(escaped)
+	case w.t.Sub == collate.WithZone && len(s) > 10 && !strings.ContainsAny(s[10:], "+-Z"):
+		return s + "+00"
+	}
+	return s
+}
+
+// appendElements appends a list or a map, which begins with mark.
+func (w *bareWriter) appendElements(dst []byte, value string, mark byte) []byte {
+	dst = append(dst, mark)
+	start := len(dst)
+	for key, part := range jsontext.Members(value) {
+		if len(dst) > start {
+			dst = append(dst, ", "...)
+		}
+		if key != "" {
+			if w.key.t.Storage != column.String || w.key.elem != nil || w.key.members != nil {
+				key = jsontext.Text(key)
+			}
+			dst = append(w.key.append(dst, key), '=')
+		}
+		dst = w.elem.append(dst, part)
+	}
+	return append(dst, mark+2) // ] or }
+}
+
+// appendStruct appends the members in the order of the type. One that the value lacks is NULL.
+func (w *bareWriter) appendStruct(dst []byte, value string) []byte {
+	clear(w.values)
+	for key, part := range jsontext.Members(value) {
+		if i := slices.Index(w.names, jsontext.Text(key)); i >= 0 {
+			w.values[i] = part
+		}
+	}
+	marks := "{}"
+	if w.unnamed {
 		marks = "()"
 	}
 	dst = append(dst, marks[0])
-	for key, part := range jsontext.Members(value) {
-		if n++; n > 1 {
+	for i, member := range w.members {
+		if i > 0 {
 			dst = append(dst, ", "...)
 		}
-		of := w.elem
-		switch {
-		case w.members != nil:
-			of = w.members[jsontext.Text(key)]
-			if !w.unnamed {
-				dst = append(appendBare(dst, jsontext.Text(key), true), ": "...)
-			}
-		case key != "":
-			dst = append(appendBare(dst, jsontext.Text(key), false), '=')
+		if !w.unnamed {
+			dst = append(appendBare(dst, w.names[i], true), ": "...)
 		}
-		dst = of.append(dst, part)
+		dst = member.append(dst, w.values[i])
 	}
-	if w.unnamed && n == 1 {
+	if w.unnamed && len(w.members) == 1 {
 		dst = append(dst, ',')
 	}
 	return append(dst, marks[1])

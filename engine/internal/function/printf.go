@@ -18,7 +18,7 @@ func compilePrintf(t *template, format string, n int, directives *formatCache[*d
 		}
 		t.text = append(t.text, format[:start]...)
 		end := start + 1
-		for end < len(format) && strings.IndexByte("-+ #.0123456789", format[end]) >= 0 {
+		for end < len(format) && strings.IndexByte("-+ #,.0123456789", format[end]) >= 0 {
 			end++
 		}
 		switch {
@@ -53,11 +53,13 @@ func parseDirective(text string) (*directive, error) {
 	if strings.IndexByte("sdxXofeEgG", d.verb) < 0 {
 		return nil, fmt.Errorf("unknown format %s", text)
 	}
-	rest := strings.TrimLeft(text[1:], "-+ 0")
+	rest := strings.TrimLeft(text[1:], "-+ 0,")
 	for _, flag := range text[1 : len(text)-len(rest)] {
 		switch flag {
 		case '-':
 			d.align = '<'
+		case ',':
+			d.thousands = ","
 		case '0':
 			d.zeros = true
 		default:
@@ -72,6 +74,9 @@ func parseDirective(text string) (*directive, error) {
 		d.precision = 6
 	}
 	d.unusual = len(rest) > 1 || d.takesInt() && d.precision >= 0 || d.verb == 's' && d.zeros
+	if strings.Contains(text, ",") && (d.unusual || d.verb != 'd' && d.verb != 'f') {
+		return nil, fmt.Errorf("unknown format %s", text)
+	}
 	return d, nil
 }
 

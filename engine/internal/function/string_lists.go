@@ -105,17 +105,50 @@ func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, mat
 	return setText(out, i, closeList(b))
 }
 
+// withEmptyMatches returns matches with those of no characters that directly follow another. It
+// finds none for a pattern that may look at the text before a match.
+func withEmptyMatches(e *match.Expression, pattern, s string, matches []int) []int {
+	if len(matches) == 0 || !e.MatchesEmpty() || strings.Count(pattern, "^") > strings.Count(pattern, "[^") || strings.Contains(pattern, `\b`) || strings.Contains(pattern, `\B`) || strings.Contains(pattern, `\A`) {
+		return matches
+	}
+	var all []int
+	for at := range slices.Chunk(slices.Clone(matches), 2+2*e.Groups()) { // Find reuses its result
+		all = append(all, at...)
+		if at[0] == at[1] {
+			continue
+		}
+		if next := e.Find(s[at[1]:], 1); len(next) > 0 && next[1] == 0 {
+			for _, offset := range next {
+				if offset == 0 {
+					offset = at[1]
+				}
+				all = append(all, offset)
+			}
+		}
+	}
+	return all
+}
+
+// AllRegexpMatches is REGEXP_EXTRACT_ALL in which all empty matches count.
+var AllRegexpMatches = strict("ALL REGEXP MATCHES", regexpOverload(column.String, []column.Type{column.Int, column.String}, 2, 3, -1,
+	func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
+		return regexpExtractAll(out, i, e, s, withEmptyMatches(e, args[1].Text(i), s, matches), args)
+	}))
+
 // noMatch is a match in which all groups are empty.
 var noMatch [64]int
 
 // regexpGroups returns an overload that makes a struct of the groups of the first match, or a list
 // of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
-// With nulls, a group that takes no part in a match is NULL, and not empty.
+// With nulls, a group that takes no part in a match is NULL, and all empty matches count.
 func regexpGroups(all, nulls bool) Overload {
 	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all], func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
 		names, b := args[3:], out.Tail()
 		if len(names) > e.Groups() {
 			return fmt.Errorf("the pattern has no group %d", len(names))
+		}
+		if all && nulls {
+			matches = withEmptyMatches(e, args[1].Text(i), s, matches)
 		}
 		if all {
 			b = append(b, '[')

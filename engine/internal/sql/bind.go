@@ -105,6 +105,9 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	}
 	if b.dialect.Rules().canonicalText && q.change == nil && !q.uniqueNames {
 		r.node = withCanonicalTimes(r.node)
+		if b.infinite {
+			r.node = withFiniteFloats(r.node)
+		}
 	}
 	nulls := make([]bool, len(r.cols))
 	for i, c := range r.cols {
@@ -151,6 +154,7 @@ type binder struct {
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound
 	trying      bool                         // within TRY(…)
+	infinite    bool                         // the query has an infinite FLOAT, under the rule finiteResults
 	varies      *bool                        // see Bound
 	declared    map[plan.Expr]string         // see declareAs; may be nil
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil

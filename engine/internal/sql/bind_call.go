@@ -213,6 +213,9 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
+	if unit := timestampUnits[strings.ToUpper(b.raw(e.Type))]; unit > 0 && b.dialect.Rules().sizedCasts {
+		return b.timestampCast(x, e, unit, try || b.trying)
+	}
 	if b.isUserType(e.Type) {
 		return b.enumCast(x, e)
 	}

@@ -22,6 +22,7 @@ type binding struct {
 	form     bindForm   // a program cannot register the name of a form
 	scalar   bindScalar // under the name of the function, and not under its aliases
 	fallback bindCall   // only if no function has the name, so a program may register it
+	last     bindCall   // only if no macro has the name either; it never returns nil
 
 	// These two adjust the calls of a built-in function or operator to the dialect. They stand under
 	// its name, and not under its aliases.
@@ -146,6 +147,10 @@ func (t callTable) scalar(bind bindScalar, names ...string) {
 
 func (t callTable) fallback(bind bindCall, names ...string) {
 	t.update(names, func(to *binding) { to.fallback = bind })
+}
+
+func (t callTable) last(bind bindCall, names ...string) {
+	t.update(names, func(to *binding) { to.last = bind })
 }
 
 func (t callTable) arguments(adjust adjustArguments, names ...string) {

@@ -84,6 +84,10 @@ func expandAlias(alias, name string, pattern *regexp.Regexp) string {
 // matchedColumns returns the columns that a call of COLUMNS stands for, in the order of the table.
 // If a regular expression has chosen them, it returns that, too.
 func (s *selectBinder) matchedColumns(call *ast.Call, sc *scope) ([]item, *regexp.Regexp, error) {
+	if len(call.Args) == 2 && start(call.Args[0]) == call.Lo { // see starFilter
+		items, err := s.filteredStar(call, sc)
+		return items, nil, err
+	}
 	if len(call.Args) != 1 {
 		return nil, nil, s.wrongColumns(call)
 	}

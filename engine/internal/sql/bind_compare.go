@@ -34,6 +34,8 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.match(name, e, sc)
 	case "GLOB":
 		return b.glob(e, sc)
+	case "^@":
+		return b.call(&ast.Call{Span: e.Span, Name: "STARTS_WITH", Args: []ast.Expr{e.Left, e.Right}}, sc)
 	case "@>", "<@":
 		return b.containment(e, sc)
 	case "?", "?|", "?&":

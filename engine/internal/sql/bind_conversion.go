@@ -59,6 +59,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 	if !ok || t == column.String {
 		return x, nil
 	} else if t == column.Float && times.Infinity(s) != "" {
+		b.infinite = b.dialect.Rules().finiteResults
 		return plan.Convert(x, t), nil
 	}
 	v, err := eval.Constant(b.readText(x, t))
@@ -232,6 +233,9 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asText(x), nil
 	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
 		return plan.ConvertNested(x, t)
+	case t.IsStruct() && plan.KindOf(x).IsStruct() && b.dialect.Rules().nestedLiterals:
+		_, err := plan.ConvertNested(x, t) // structs without a common member do not fit
+		return x, err
 	case t.IsList():
 		return b.arrayLiteral(x, t)
 	}

@@ -16,6 +16,8 @@ type boundCTE struct {
 	rel   *rel
 	size  int
 	outer *scope // the scope that its Params belong to, or nil if it has none
+
+	recurring *rel // within a recursion with USING KEY, its result so far
 }
 
 // enter records the enclosing scope of q for its CTEs, which are bound when they are used.
@@ -82,7 +84,7 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 	if outer != nil && !plan.HasParams(r.node) {
 		outer = nil
 	}
-	b.ctes[w] = boundCTE{r, before - b.budget, outer}
+	b.ctes[w] = boundCTE{rel: r, size: before - b.budget, outer: outer}
 	return b.ctes[w], nil
 }
 
@@ -90,6 +92,9 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	u, ok := w.Query.Body.(*ast.Set)
 	if !ok || !w.Recursive || len(u.Rest) == 0 || u.Rest[len(u.Rest)-1].Op != "UNION" {
+		if w.Key != nil {
+			return nil, b.errorf(w.Name.Lo, "", "USING KEY needs WITH RECURSIVE and a UNION")
+		}
 		return b.query(w.Query, outer)
 	}
 	b.enter(w.Query, outer)
@@ -97,6 +102,9 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	first, err := b.query(&ast.Set{Span: u.Span, First: u.First, Rest: u.Rest[:len(u.Rest)-1]}, outer)
 	if err != nil {
 		return nil, err
+	}
+	if w.Key != nil {
+		return b.keyedRecursion(w, first, last, outer)
 	}
 	known := maps.Clone(b.ctes)
 	for all := first; ; b.ctes = maps.Clone(known) { // until the types of the columns stay the same
@@ -149,7 +157,7 @@ func (b *binder) rename(r *rel, name *ast.Name, columns []*ast.Name) (*rel, erro
 	if len(columns) == 0 {
 		return r, nil
 	}
-	if len(columns) != len(r.cols) {
+	if len(columns) > len(r.cols) || len(columns) < len(r.cols) && !b.dialect.Rules().fewerNames {
 		return nil, b.codedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, count(len(columns), "column name"), count(len(r.cols), "column"))
 	}
 	n := *r

@@ -42,6 +42,10 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 			return x, err
 		}
 	}
+	e, err := b.unpacked(e, sc)
+	if err != nil {
+		return nil, err
+	}
 	switch e := e.(type) {
 	case *ast.Literal:
 		if b.isTyped(e.Lo) {
@@ -49,7 +53,14 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 		}
 		return b.literal(e)
 	case *ast.Name:
+		if x, err := b.reference(e, sc); x != nil || err != nil {
+			return x, err
+		}
 		return b.dotted(sc, e)
+	case *ast.Position:
+		return b.columnAt(e, sc)
+	case *ast.Unpack:
+		return nil, b.errorf(e.Lo, "", "unpacked columns can only be arguments, elements of a list, or follow IN")
 	case *ast.Value:
 		return &plan.Const{Value: e.Value}, nil
 	case *bound:

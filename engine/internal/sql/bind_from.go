@@ -50,6 +50,9 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 			return r, err
 		}
 	}
+	if r, err := b.formulaTable(e); r != nil || err != nil {
+		return r, err
+	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
 		return b.tableName(e, of, outer)
@@ -99,6 +102,9 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
+	}
+	if r := b.recurring(e.With, n); r != nil {
+		return r.as(aliasOf(e, name)), nil
 	}
 	if n.Qualifiers == nil && !b.isFile(at) { // main.t is never a CTE
 		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
@@ -200,6 +206,9 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	schema, name := names.Split(written)
 	if strings.EqualFold(name, "dual") && names.IsPublic(schema) {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
+	}
+	if b.catalogView(name) != "" && names.IsPublic(schema) {
+		return b.catalogViewTable(e, name)
 	}
 	if pgcatalog.IsTableList(name) && names.IsPublic(schema) {
 		return b.tableList(name).as(aliasOf(e, name)), nil

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -23,7 +24,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 		around = left
 	}
 	r, err := b.from(e.Right, around)
-	if err != nil && around == outer && lacksFrom(e.Right) { // only now, so that its own names come first
+	if err != nil && around == outer && (lacksFrom(e.Right) || b.missesLeft(err)) { // only now, so that its own names come first
 		around = left
 		r, err = b.from(e.Right, around)
 	}
@@ -58,7 +59,9 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	lateral := around != outer && around.args != nil
 	switch {
 	case err != nil:
-	case lateral && (t.keepRight || t.asOf):
+	case t.positional && !lateral:
+		both.node = byPosition(l.node, r.node)
+	case lateral && (t.keepRight || t.asOf || t.positional):
 		err = b.errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
 	case lateral:
 		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.wrap(tok, "", err) })
@@ -240,4 +243,26 @@ func starInPlace(r *rel, pairs []pair, merged []int) (star []int) {
 		}
 	}
 	return star
+}
+
+// missesLeft reports whether the right side of a join, which failed with err, may see the left.
+func (b *binder) missesLeft(err error) bool {
+	code := sqlstate.Of(err)
+	return b.dialect.Rules().implicitLateral && (code == sqlstate.UndefinedColumn || code == sqlstate.UndefinedTable)
+}
+
+// byPosition returns the rows of left and right side by side. NULLs fill the shorter one.
+func byPosition(left, right plan.Node) plan.Node {
+	numbered := func(n plan.Node) plan.Node {
+		w := &plan.Window{Input: n}
+		w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}, Frame: plan.DefaultFrame}, w.Result)
+		return w
+	}
+	j := &plan.Join{KeepLeft: true, KeepRight: true, Left: numbered(left), Right: numbered(right)}
+	cols := plan.ColumnsOf(j)
+	l, r := len(left.Fields()), len(cols)-1
+	j.On, _ = plan.NewCall("=", cols[l], cols[r])
+	number, _ := plan.NewCall("COALESCE", cols[l], cols[r])
+	sorted := &plan.Sort{Input: j, Keys: []plan.SortKey{{Expr: number}}, Limit: -1}
+	return &plan.Project{Input: sorted, Exprs: slices.Concat(cols[:l], cols[l+1:r]), Names: slices.Concat(plan.NamesOf(left), plan.NamesOf(right))}
 }

@@ -51,7 +51,7 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 		return -1, nil
 	}
 	b.want(intType, e)
-	c, err := b.constant(e, &scope{clause: clause})
+	c, err := b.countValue(e, clause)
 	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
 		c = n.(*plan.Const).Value
 	}
@@ -62,4 +62,22 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 		err = b.codedErrorf(rowCountCodes[clause], start(e), "", needsNumber, clause)
 	}
 	return c.Int, err
+}
+
+// countValue computes a number of rows. A subquery runs at once, as one of PIVOT does.
+func (b *binder) countValue(e ast.Expr, clause clause) (column.Value, error) {
+	sc := &scope{clause: clause}
+	if _, ok := ast.Bare(e).(*ast.Subquery); !ok || !b.dialect.Rules().limitExpressions {
+		return b.constant(e, sc)
+	}
+	x, err := b.expr(e, sc)
+	if err != nil || b.noValues {
+		return column.IntValue(1), err
+	}
+	*b.varies = true
+	values, err := b.cat.Values(b.ctx, &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: []plan.Expr{x}, Names: []string{"rows"}})
+	if err != nil {
+		return column.Value{}, b.at(start(e), err)
+	}
+	return values[0], nil
 }

@@ -34,6 +34,9 @@ func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
 	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText(e)) {
 		return err
 	}
+	if m.next != nil {
+		return m.next.Check(ctx, cat)
+	}
 	return ctx.Err()
 }
 
@@ -92,6 +95,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	case table != (m.expr == nil):
 		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).because(errMacroCall)
 	}
+	m = m.overload(len(e.Args))
 	v := b.nested(m.Query, key)
 	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.params))}, b.sizes, b.depth
 	for i, arg := range e.Args {
@@ -114,6 +118,10 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).because(errMacroCall)
 		} else if v.macro.args[i] == nil && err == nil {
 			v.macro.args[i], err = v.expr(p.X, &scope{clause: inMacroDefault})
+		}
+		if at, typed := m.types[i]; typed && err == nil {
+			span := ast.Span{Lo: at, Hi: at}
+			v.macro.args[i], err = v.cast(&ast.Cast{Span: span, X: &bound{span, v.macro.args[i]}, Type: at}, sc)
 		}
 	}
 	if err == nil {

@@ -36,9 +36,16 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	l, r := args[0], args[1]
+	if b.isInfinite(l) && (name == "%" || b.isInfinite(r)) {
+		return nil, b.codedErrorf(sqlstate.NumericValueOutOfRange, opAfter(e.Left), "", "the result is infinite or not a number, which a FLOAT cannot be")
+	}
 	switch name {
 	case "POWER":
 		return b.apply(opAfter(e.Left), name, l, r)
+	case "+":
+		if isList(l) && isList(r) && b.dialect.Rules().formulas {
+			return b.apply(opAfter(e.Left), "LIST_CONCAT", l, r)
+		}
 	case "||":
 		return b.concat(opAfter(e.Left), l, r)
 	}

@@ -38,19 +38,27 @@ func (b *binder) sortExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 // isAll reports whether e is the word ALL of ORDER BY ALL.
 func (b *binder) isAll(e ast.Expr) bool {
 	c, ok := e.(*ast.Name)
-	return ok && c.Qualifiers == nil && b.is(c.Lo, "all")
+	return ok && c.Qualifiers == nil && (b.is(c.Lo, "all") || b.isBareStar(c.Lo))
 }
 
 // orderBy binds DISTINCT ON and ORDER BY.
 func (s *selectBinder) orderBy() error {
 	sc := s.scope(inOrderBy)
 	sc.aggs, sc.windows, sc.aliases, sc.order = &s.aggs, &s.windows, s.items, aliasFirst
-	for _, e := range s.stmt.On {
+	on, err := s.distinctKeys(sc)
+	if err != nil {
+		return err
+	}
+	order, err := s.expandedKeys(s.enclosing.Order, sc)
+	if err != nil {
+		return err
+	}
+	for _, e := range on {
 		if err := s.orderKey(orderKey{tok: start(e)}, e, inDistinctOn, sc); err != nil {
 			return err
 		}
 	}
-	for _, o := range s.enclosing.Order {
+	for _, o := range order {
 		k := orderKey{by: o, tok: start(o.X)}
 		if s.isAll(o.X) {
 			for k.item = range s.visible {

@@ -222,6 +222,7 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 	case !t.IsNested():
 		f, t = function.TextSlice, stringType
 	}
+	bytes := plan.SubtypeOf(x) == collate.Blob && e.Step == nil && b.dialect.Rules().escapedBytes
 	args := []plan.Expr{plan.Convert(x, column.String), intConst(function.OpenEnd), intConst(function.OpenEnd), intConst(1)}
 	for i, bound := range []ast.Expr{e.From, e.To, e.Step} {
 		if bound == nil {
@@ -233,6 +234,9 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if bytes {
+		return plan.TypedCall(function.SliceBytes, blobType, args[:3]...), nil
 	}
 	return plan.TypedCall(f, t, args...), nil
 }

@@ -198,6 +198,9 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 			s.warn("ORDER BY " + u.Op + s.raw(v.Hi) + " does not sort: write DESC after the column")
 		}
 	}
+	if p, ok := e.(*ast.Position); ok && clause != inGroupBy {
+		e = &ast.Literal{Span: p.Span}
+	}
 	v, ok := e.(*ast.Literal)
 	if !ok {
 		return -1, nil

@@ -105,6 +105,11 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if err != nil {
 		return nil, err
 	}
+	if row, ok := ast.Bare(left).(*ast.Call); ok && row.Name == "ROW" && len(r.cols) > 1 {
+		if xs, err = b.exprs(row.Args, around); err != nil {
+			return nil, err
+		}
+	}
 	if len(r.cols) != len(xs) {
 		want := "one column"
 		if len(xs) > 1 {

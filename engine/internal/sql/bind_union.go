@@ -236,7 +236,11 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 	s := &selectBinder{binder: b, items: make([]item, visible)}
 	exprs, names := plan.ColumnsOf(r.node), plan.NamesOf(r.node)
 	var keys []plan.SortKey
-	for _, o := range u.Order {
+	order, err := b.expandedKeys(u.Order, sc)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range order {
 		if b.isAll(o.X) {
 			for _, x := range exprs[:visible] {
 				keys = append(keys, sortKeys(o, x)...)
@@ -248,7 +252,7 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 			return nil, err
 		}
 		if at < 0 {
-			e, err := b.expr(o.X, sc)
+			e, err := b.unionKey(o.X, u.Body, sc)
 			if err != nil {
 				return nil, err
 			}
@@ -269,7 +273,6 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 	if len(keys) > 0 {
 		r.node = &plan.Sort{Input: r.node, Keys: keys, Limit: -1}
 	}
-	var err error
 	if r.node, err = b.limit(r.node, u.Limit, outer); err != nil {
 		return nil, err
 	}

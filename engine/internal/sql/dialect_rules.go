@@ -24,10 +24,15 @@ type Rules struct {
 	scalarsInFrom    bool // a scalar function in FROM is a table
 	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are accepted, and do nothing
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
-	shorthands       bool // name: x in SELECT, FILTER (c), and a comma after the last row of INSERT
+	shorthands       bool // name: x, FILTER (c), TABLE t, more final commas, and richer macros
 	textKeywords     bool // s GLOB pattern, and OVERLAY(s PLACING t FROM i FOR n)
 	columnsInWhere   bool // a condition with COLUMNS(…) must hold for all of them
 	havingGroups     bool // HAVING makes one group, also without an aggregate
+	fewerNames       bool // a CTE may have fewer names than columns
+	positionalJoins  bool // POSITIONAL before JOIN is no alias
+	implicitLateral  bool // any derived table sees the tables before it
+	moreReferences   bool // #1, alias.x, and names of any operand in ORDER BY of a UNION
+	starExpressions  bool // ORDER BY * or COLUMNS(…), GROUP BY *, * LIKE 'a%' and f(*COLUMNS(…))
 
 	// Operators and order.
 	pipesMeanOr       bool // a || b is a OR b, and does not join strings
@@ -62,6 +67,7 @@ type Rules struct {
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
 	escapedBytes       bool // each \xFF in the text of a BLOB is one byte
+	finiteResults      bool // 'infinity'::FLOAT may be a bound, but a result of that size is an error
 	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
 	ShowsScales bool
 
@@ -205,6 +211,11 @@ func duckDB(name string, nullsFirst bool) Rules {
 		textKeywords:     true,
 		columnsInWhere:   true,
 		havingGroups:     true,
+		fewerNames:       true,
+		positionalJoins:  true,
+		implicitLateral:  true,
+		moreReferences:   true,
+		starExpressions:  true,
 
 		nullsComeLast:     !nullsFirst,
 		nullsComeFirst:    nullsFirst,
@@ -225,6 +236,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		wholeIntervals:  true,
 		nestedLiterals:  true,
 		escapedBytes:    true,
+		finiteResults:   true,
 		ShowsScales:     true,
 
 		strictFunctions:     true,

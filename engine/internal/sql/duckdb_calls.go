@@ -29,7 +29,7 @@ func (t callTable) addVariants(rules *Rules) {
 		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
 	}
 	if rules.formulas {
-		t.early((*binder).noBareUnit, "DATE_PART", "DATEPART")
+		t.addForms()
 		t.fallback((*binder).try, "TRY")
 		t.fallback((*binder).inStruct, "STRUCT_CONTAINS", "STRUCT_HAS", "STRUCT_POSITION", "STRUCT_INDEXOF")
 		t.fallback((*binder).structValues, "STRUCT_VALUES")
@@ -128,17 +128,6 @@ func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	call := *e
 	call.Args = []ast.Expr{&bound{Span: e.Args[0].Place(), x: list}, e.Args[1]}
 	return b.listReduce(f, &call, sc)
-}
-
-// noBareUnit refuses DATE_PART(s, date). DuckDB reads the units from the column s, whose name would
-// pass for a unit here.
-func (b *binder) noBareUnit(e *ast.Call, _ *scope) (plan.Expr, error) {
-	if len(e.Args) == 2 {
-		if _, bare := e.Args[0].(*ast.Name); bare {
-			return nil, b.errorf(start(e.Args[0]), "", "the unit of %s must be a string in quotes", e.Name)
-		}
-	}
-	return nil, nil
 }
 
 // try binds TRY(x), in which casts, formats and divisions give NULL where they would fail.
@@ -250,14 +239,22 @@ func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope)
 	switch {
 	case e.Nulls == "" && len(e.Args) == 1 && b.keepsNull(f):
 		return b.respectNulls(f, e, sc)
+	case f == function.Mode && e.Order != nil && b.dialect.Rules().anyOrderedAggregate:
+		return b.orderedMode(e, sc)
+	case e.Name == "MEDIAN" && !f.User && len(e.Args) == 1 && f != function.QuantileDisc && b.dialect.Rules().discreteQuantile:
+		return b.discreteMedian(e, sc)
 	case f == function.Quantile && e.Name == f.Name && b.dialect.Rules().discreteQuantile:
 		return b.ordered(function.QuantileDisc, e, sc)
 	}
 	return nil, nil
 }
 
-// scaled returns the result x of g, with the scale of the rule quantilesKeepScale.
+// scaled returns the result x of g, with the scale of the rule quantilesKeepScale, or the zone of
+// the rule canonicalText.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
+	if b.dialect.Rules().canonicalText && (g.Func == function.Quantile || g.Func == function.Avg) && plan.SubtypeOf(g.Args[0]) == collate.WithZone {
+		return plan.WithKind(x, zonedType.Kind)
+	}
 	if !b.dialect.Rules().quantilesKeepScale || g.Func != function.Quantile {
 		return x
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -57,12 +58,34 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	switch whole := c.t == intType && !c.decimal; {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
+	case c.t == stringType && b.isInfinite(x):
+		return b.formula("IF(a < 0, '-inf', 'inf')", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
+	case c.t == collate.ListOf(stringType) && isList(x) && plan.TypeOf(x).Elem().Depth() > 0:
+		l := plan.NewLambda(plan.TypeOf(x).Elem(), true)
+		if x, err = l.Transform(x, canonicalText(l.Element("x"))); err != nil {
+			return nil, b.at(e.Lo, err)
+		}
 	case c.t == stringType:
 		return b.converted(canonicalText(x), e)
+	case c.t.Depth() > 0 && isText(x):
+		x = plan.TypedCall(function.ReadBareText, stringType, x, plan.TypeArg(c.t))
+	case c.t == blobType && plan.SubtypeOf(x) == collate.UUID:
+		return b.formula("UNHEX(REPLACE(a::STRING, '-', ''))::BLOB", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
+	case c.t == uuidType && plan.SubtypeOf(x) == collate.Blob:
+		x, _ = plan.NewCallOf(function.BuiltIn("HEX"), x)
+	case c.t.Of == column.Interval && try && isText(x):
+		if s, ok := b.quoted(x); ok {
+			x = stringConst(b.signedParts(s))
+		}
+		return plan.Try(plan.TypedCall(function.ToInterval, c.t, x), x), nil
+	case c.t == floatType && b.isQuoted(x):
+		x = stringConst(groupedDigits().ReplaceAllStringFunc(x.(*plan.Const).Value.Str, func(s string) string { return strings.ReplaceAll(s, "_", "") }))
 	case whole && isText(x) && try:
 		x = plan.TypedCall(function.TryRoundedInt, intType, x)
 	case whole && isText(x):
 		x = b.readText(x, column.Int)
+	case whole && isQuotient(x):
+		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	case whole && x.Type() == column.Float && !try:
 		x = asInt(x)
 	case whole && isDouble(x):
@@ -92,6 +115,9 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		y = plan.Try(y, from)
 	} else if (c.t.IsNested() || c.decimal && c.t.Of != column.Decimal) && isText(from) { // these have no strict variants
 		y = orFailure(y, from, b.tokens.between(e.Type, next))
+	}
+	if c.t.IsList() {
+		return b.withLengths(y, e, next, try)
 	}
 	if limited {
 		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
@@ -127,6 +153,10 @@ func (b *binder) wideRange(c castType, at int, x plan.Expr, try bool) string {
 		return "BETWEEN -" + greatest + " AND " + greatest
 	case b.is(at, "ubigint", "uint64"):
 		return "BETWEEN 0 AND 18446744073709551615"
+	case b.is(at, "uhugeint", "uint128") && isText(x):
+		return digitsBetween("0", "340282366920938463463374607431768211455")
+	case b.is(at, "hugeint", "int128") && isText(x) && try:
+		return digitsBetween("-170141183460469231731687303715884105728", "170141183460469231731687303715884105727")
 	case b.is(at, "uhugeint", "uint128"):
 		return ">= 0"
 	case b.is(at, "hugeint", "int128") && isText(x) && !try: // calculations would round a 39th digit
@@ -147,15 +177,18 @@ func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
 }
 
 // nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among
-// them, under the rule of that name. Errors refer to token at.
+// them, under the rule of that name. Rows get the names of a struct. Errors refer to token at.
 func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
+	named := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && !isRow(plan.TypeOf(x)) && !hasRows(x) })
 	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
 		if b.isQuoted(xs[i]) {
 			text, t := xs[i], plan.TypeOf(xs[nested])
-			if xs[i], err = plan.ConvertNested(text, t); err == nil {
+			if xs[i], err = plan.ConvertNested(plan.TypedCall(function.ReadBareText, stringType, text, plan.TypeArg(t)), t); err == nil {
 				xs[i] = orFailure(xs[i], text, t.String())
 			}
+		} else if named >= 0 && (isRow(plan.TypeOf(xs[i])) || hasRows(xs[i])) {
+			xs[i], err = plan.ConvertNested(xs[i], withNamesOf(plan.TypeOf(xs[i]), plan.TypeOf(xs[named])))
 		}
 	}
 	return b.at(at, err)
@@ -167,7 +200,12 @@ func hasRows(x plan.Expr) bool {
 	for t.IsList() {
 		t = t.Elem()
 	}
-	return isList(x) && t.IsStruct() && len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
+	return isList(x) && isRow(t)
+}
+
+// isRow reports whether t is a struct without names.
+func isRow(t collate.Type) bool {
+	return len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
 }
 
 // seriesBound returns a bound of a series. Under the rule canonicalText, a date is its midnight.
@@ -235,6 +273,7 @@ func canonicalText(x plan.Expr) plan.Expr {
 		return asText(x)
 	case t.Sub == collate.WithZone:
 		y, _ := plan.NewCall("CONCAT", canonicalTime(x), stringConst("+00"))
+		y, _ = plan.NewCall("REPLACE", y, stringConst("infinity+00"), stringConst("infinity"))
 		return y
 	case t.Sub == collate.Blob:
 		return plan.TypedCall(function.EscapeBytes, stringType, x)
@@ -271,7 +310,10 @@ func (b *binder) unitCount(n plan.Expr, unit string) plan.Expr {
 	return plan.Convert(whole, column.Int)
 }
 
-var unitBeforeDigit = match.Regexp(`([a-zA-Z])(\d)`)
+var (
+	unitBeforeDigit = match.Regexp(`([a-zA-Z])(\d)`)
+	groupedDigits   = match.Regexp(`\d+(_\d+)+`)
+)
 
 // signedParts returns the text of an interval. Under the rule wholeIntervals, its sign is only that
 // of the first part.
@@ -280,4 +322,100 @@ func (b *binder) signedParts(s string) string {
 		return s
 	}
 	return unitBeforeDigit().ReplaceAllString(s, "$1 $2")
+}
+
+// withNamesOf returns t with names for its rows, where other has a struct of as many members.
+func withNamesOf(t, other collate.Type) collate.Type {
+	if t.IsList() && other.IsList() {
+		return collate.ListOf(withNamesOf(t.Elem(), other.Elem()))
+	}
+	members, named := t.Members(), other.Members()
+	if !isRow(t) || len(members) != len(named) {
+		return t
+	}
+	for i, m := range named {
+		members[i] = collate.Member{Name: m.Name, Type: withNamesOf(members[i].Type, m.Type)}
+	}
+	return collate.StructOf(members...)
+}
+
+func digitsBetween(least, greatest string) string {
+	return "::STRING::LONG_DIGITS BETWEEN '" + least + "'::LONG_DIGITS AND '" + greatest + "'::LONG_DIGITS"
+}
+
+// isQuotient reports whether x is a / b as a FLOAT, whose halves a cast rounds to even numbers.
+func isQuotient(x plan.Expr) bool {
+	c, ok := x.(*plan.Call)
+	return ok && c.Func.Name == "/" && plan.TypeOf(x) == floatType
+}
+
+// withLengths checks the list x against the lengths in a type such as INT[3][2], which ends before
+// token next. With try, a list of another length becomes NULL.
+func (b *binder) withLengths(x plan.Expr, e *ast.Cast, next int, try bool) (plan.Expr, error) {
+	first := next
+	for b.kind(first-1) == closed && b.kind(b.mate(first-1)) == bracket {
+		first = b.mate(first - 1)
+	}
+	body := "a"
+	for i := first; i < next; i = b.skip(i) {
+		if body != "a" {
+			body = "LIST_TRANSFORM(a, lambda a: " + body + ")"
+		}
+		if b.kind(i+1) != number {
+			continue
+		}
+		differs := "LEN(a) <> " + b.raw(i+1)
+		if !try {
+			differs = "`STRICT REFUSAL`(" + differs + ", 'an array needs " + b.raw(i+1) + " elements')"
+		}
+		body = "IF(" + differs + ", NULL, " + body + ")"
+	}
+	if body == "a" {
+		return x, nil
+	}
+	return b.formula(body, &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
+}
+
+// timestampUnits has the types that only casts know, with their unit in microseconds.
+var timestampUnits = map[string]int64{"TIMESTAMP_S": 1e6, "TIMESTAMP_MS": 1e3, "TIMESTAMP_NS": 1}
+
+// timestampCast binds a cast to one of timestampUnits. It rounds, but refuses to lose nanoseconds.
+func (b *binder) timestampCast(x plan.Expr, e *ast.Cast, unit int64, try bool) (plan.Expr, error) {
+	call, cast := &ast.Call{Span: e.Span, Name: "CAST"}, "TRY_CAST(a AS TIMESTAMP)"
+	if !try {
+		cast = orRefusal(cast, "a::STRING || ' is not a timestamp'")
+	}
+	if unit == 1 {
+		const finer = "REGEXP_LIKE(a::STRING, '[.][0-9]{6}0*[1-9]')"
+		return b.formula("IF(`STRICT REFUSAL`("+finer+", 'a timestamp has no nanoseconds'), NULL, "+cast+")", call, &scope{}, x)
+	}
+	t, err := b.formula(cast, call, &scope{}, x)
+	if err != nil {
+		return nil, err
+	}
+	const rounded = "a + TO_MICROSECONDS(b DIV 2 - (MICROSECOND(a) + b DIV 2) % b)"
+	return b.formula("IF(ISFINITE(a), "+rounded+", a)", call, &scope{}, t, intConst(unit))
+}
+
+// withFiniteFloats returns the rows of n, which fail for a FLOAT that is near the greatest one.
+// That stands for infinity, so such a result was computed from it.
+func withFiniteFloats(n plan.Node) plan.Node {
+	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
+	for i, x := range p.Exprs {
+		if plan.TypeOf(x) == floatType {
+			size, _ := plan.NewCall("ABS", x)
+			huge, _ := plan.NewCall(">", size, &plan.Const{Value: column.FloatValue(1e290)})
+			p.Exprs[i] = unless(huge, "a result is infinite, which a FLOAT cannot be", x)
+		}
+	}
+	return p
+}
+
+// isInfinite reports whether x is a constant infinity under the rule finiteResults.
+func (b *binder) isInfinite(x plan.Expr) bool {
+	if !b.infinite || x.Type() != column.Float || !isConstant(x) {
+		return false
+	}
+	v, err := eval.Constant(x)
+	return err == nil && math.Abs(v.Float) == math.MaxFloat64
 }

@@ -24,6 +24,7 @@ type sqlFormula struct {
 // formulas returns the formulas of the rule of that name. The first that fits a call is used.
 func formulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
+	const otherFormat = "s || ' does not have the format ' || f"
 	all := []sqlFormula{
 		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
@@ -43,14 +44,20 @@ func formulas() []sqlFormula {
 		{"TO_CENTURIES(n)", "TO_YEARS(100 * n)", nil},
 		{"TO_MILLENNIA(n)", "TO_YEARS(1000 * n)", nil},
 		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
+		{"MAKE_DATE(s)", "MAKE_DATE(s['year'], s['month'], s['day'])", ofStruct},
+		{"TIMEZONE(t)", "TIMEZONE_HOUR(t) * 3600", nil},
 		{"MAKE_TIMESTAMP_MS(n)", "EPOCH_MS(n)", nil},
 		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
-		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRUE, 'a format with a week needs a weekday, and no day'), NULL, s::TIMESTAMP)", inUnclearWeeks},
+		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMP", both(calledAs("TRY_STRPTIME"), hasCodes("UWVG"))},
+		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMP", otherFormat), hasCodes("UWVG")},
+		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMPTZ", both(calledAs("TRY_STRPTIME"), hasCodes("z"))},
+		{"STRPTIME(s, f)", orRefusal("TRY_STRPTIME(s, f)::TIMESTAMPTZ", otherFormat), hasCodes("z")},
 		{"STRPTIME(s, f)", firstFormat, func(e *ast.Call, args []plan.Expr) bool { return e.Name == "TRY_STRPTIME" && isList(args[1]) }},
 		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(" + firstFormat + " IS NULL, s || ' has none of the formats'), NULL, " + firstFormat + ")", endsWithList},
 		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
 		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(TRY_STRPTIME(s, f) IS NULL, s || ' does not have the format ' || f), NULL, STRPTIME(s, f)::TIMESTAMP)", nil},
 
+		{"CURRENT_SCHEMA()", "'memory'", calledAs("CURRENT_DATABASE")},
 		{"CRC32(x)", "CRC32(COALESCE(x::STRING, 'NULL'))", calledAs("HASH")},
 		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
 		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
@@ -67,6 +74,14 @@ func formulas() []sqlFormula {
 		{"DECODE(b)", "b::STRING", nil},
 		{"FROM_BASE64(s)", "FROM_BASE64(s)::BLOB", nil},
 		{"UNHEX(s)", "UNHEX(s)::BLOB", nil},
+		{"SPLIT_PART(s, separator, n)", "IF(separator = '', s[n], SPLIT_PART(s, separator, n))", maySplitCharacters},
+		{"PARSE_PATH(path)", "`DUCKDB PARSE_PATH`(path, '')::STRING[]", nil},
+		{"PARSE_PATH(path, separator)", "`DUCKDB PARSE_PATH`(path, COALESCE(separator, ''))::STRING[]", nil},
+		{"PARSE_DIRNAME(path, separator)", "`DUCKDB PARSE_DIRNAME`(path)", endsWithNull},
+		{"PARSE_DIRPATH(path, separator)", "`DUCKDB PARSE_DIRPATH`(path)", endsWithNull},
+		{"PARSE_FILENAME(path, separator)", "PARSE_FILENAME(path)", endsWithNull},
+		{"PARSE_FILENAME(path, cut, separator)", "PARSE_FILENAME(path, COALESCE(cut, FALSE))", endsWithNull},
+		{"PARSE_FORMATTED_BYTES(s)", orRefusal("`DUCKDB TRY_PARSE_FORMATTED_BYTES`(s)", "s || ' is not a size such as 1.5 MiB'"), nil},
 
 		{"GREATEST(x)", "x", nil},
 		{"LEAST(x)", "x", nil},
@@ -76,6 +91,11 @@ func formulas() []sqlFormula {
 		{"FDIV(a, b)", "FLOOR(a / b)", nil},
 		{"FMOD(a, b)", "a - b * FLOOR(a / b)", nil},
 		{"EVEN(x)", "SIGN(x) * CEIL(ABS(x) / 2) * 2e0", nil},
+		{"EQUI_WIDTH_BINS(lo, hi, n, nice)", "`STRICT EQUAL BINS`(lo, hi, n, nice)::INT[]", ofInts},
+		{"EQUI_WIDTH_BINS(lo, hi, n, nice)", "`STRICT EQUAL BINS`(lo::FLOAT, hi::FLOAT, n, nice)::FLOAT[]", ofNumber},
+		{"SWITCH(x, cases)", "MAP_EXTRACT(cases, x)[1]", nil},
+		{"SWITCH(x, cases, other)", "IF(MAP_CONTAINS(cases, x), MAP_EXTRACT(cases, x)[1], other)", nil},
+		{"CONSTANT_OR_NULL(c, x)", "IF(x IS NULL, NULL, c)", nil},
 		{"SEM(x)", "STDDEV_POP(x) / SQRT(COUNT(x))", nil},
 		{"ARG_MIN_NULL(x, y)", "ARG_MIN(x, y RESPECT NULLS)", nil},
 		{"ARG_MAX_NULL(x, y)", "ARG_MAX(x, y RESPECT NULLS)", nil},
@@ -89,6 +109,15 @@ func formulas() []sqlFormula {
 		{"ARRAY_POP_BACK(l)", "l[1 : LEN(l) - 1]", nil},
 		{"ARRAY_POP_FRONT(l)", "l[2 : LEN(l)]", nil},
 		{"ARRAY_PUSH_FRONT(l, x)", "LIST_PREPEND(x, l)", nil},
+		{"ARRAY_CROSS_PRODUCT(a, b)", "IF(`STRICT REFUSAL`(LEN(a) <> 3 OR LEN(b) <> 3, 'a vector needs three elements') IS NULL, NULL, " +
+			"[a[2] * b[3] - a[3] * b[2], a[3] * b[1] - a[1] * b[3], a[1] * b[2] - a[2] * b[1]])", ofLists},
+		{"LIST_AGGREGATE(l, f)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", ofAggregate("sem")},
+		{"LIST_AGGREGATE(l, f)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", ofAggregate("entropy")},
+		{"LIST_AGGREGATE(l, f)", "IF(LEN(l) > 0, l, NULL)", ofAggregate("list", "array_agg")},
+		{"LIST_AGGREGATE(l, f, p)", "LIST_AGGREGATE(l, 'quantile_disc', p)", ofAggregate("quantile")},
+		{"LIST_ENTROPY(l)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", nil},
+		{"LIST_CONCAT(a)", "NULL", ofNulls},
+		{"LIST_CONCAT(a, b)", "NULL", ofNulls},
 		{"LIST_SEM(l)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", nil},
 		{"MAP_EXTRACT_VALUE(m, k)", "MAP_EXTRACT(m, k)[1]", nil},
 		{"MAP_CONTAINS_VALUE(m, x)", "LIST_CONTAINS(MAP_VALUES(m), x)", nil},
@@ -97,7 +126,7 @@ func formulas() []sqlFormula {
 		{"LIST_HAS_ALL(a, b)", "LIST_HAS_ALL(a::INT[], b::INT[])", ofBoolsAndInts},
 		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
-	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "ENTROPY", "KURTOSIS", "MAD", "SKEWNESS"} {
+	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "KURTOSIS", "MAD", "SKEWNESS"} {
 		all = append(all, sqlFormula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
 	}
 	for _, call := range function.DuckDBCalls() {
@@ -112,6 +141,7 @@ var functionSynonyms = map[string]string{
 	"ARBITRARY": "FIRST", "COUNT_STAR": "COUNT", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
 	"PREFIX": "STARTS_WITH", "SUFFIX": "ENDS_WITH", "EDITDIST3": "LEVENSHTEIN", "MISMATCHES": "HAMMING", "UUIDV4": "UUID",
 	"BASE64": "TO_BASE64", "TO_HEX": "HEX", "FROM_HEX": "UNHEX", "DATETRUNC": "DATE_TRUNC", "GET_CURRENT_TIMESTAMP": "NOW", "TRANSACTION_TIMESTAMP": "NOW",
+	"FORMATREADABLESIZE": "FORMAT_BYTES", "RESERVOIR_QUANTILE": "QUANTILE_DISC",
 	"LIST_PACK": "LIST_VALUE", "AGGREGATE": "LIST_AGGREGATE", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON",
 }
 
@@ -151,13 +181,37 @@ func ofBoolsAndInts(_ *ast.Call, args []plan.Expr) bool {
 	return has(boolType) && has(intType)
 }
 
-// inUnclearWeeks tells the formats of STRPTIME in which it would ignore the week or the day.
-func inUnclearWeeks(_ *ast.Call, args []plan.Expr) bool {
-	format, ok := args[1].(*plan.Const)
-	has := func(codes ...string) bool {
-		return slices.ContainsFunc(codes, func(code string) bool { return strings.Contains(format.Value.Str, code) })
+// hasCodes tells the calls of STRPTIME whose format has one of some codes.
+func hasCodes(codes string) func(*ast.Call, []plan.Expr) bool {
+	return func(_ *ast.Call, args []plan.Expr) bool {
+		format, ok := args[1].(*plan.Const)
+		return ok && !isList(format) && strings.ContainsFunc(codes, func(code rune) bool { return strings.Contains(format.Value.Str, "%"+string(code)) })
 	}
-	return ok && has("%U", "%W", "%V") && (!has("%w", "%u", "%a", "%A") || has("%d", "%j"))
+}
+
+func both(a, b func(*ast.Call, []plan.Expr) bool) func(*ast.Call, []plan.Expr) bool {
+	return func(e *ast.Call, args []plan.Expr) bool { return a(e, args) && b(e, args) }
+}
+
+// orRefusal returns the formula x, which fails where it is NULL and the message is not.
+func orRefusal(x, message string) string {
+	return "IF(`STRICT REFUSAL`(" + x + " IS NULL, " + message + "), NULL, " + x + ")"
+}
+
+func ofInts(_ *ast.Call, args []plan.Expr) bool {
+	return args[0].Type() == column.Int && args[1].Type() == column.Int
+}
+
+func ofStruct(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[0]).IsStruct() }
+
+func endsWithNull(_ *ast.Call, args []plan.Expr) bool { return plan.IsAlwaysNull(args[len(args)-1]) }
+
+// ofAggregate tells the calls of LIST_AGGREGATE with one of some aggregates.
+func ofAggregate(names ...string) func(*ast.Call, []plan.Expr) bool {
+	return func(_ *ast.Call, args []plan.Expr) bool {
+		name, ok := args[1].(*plan.Const)
+		return ok && keywordIn(name.Value.Str, names...)
+	}
 }
 
 func inWeeks(_ *ast.Call, args []plan.Expr) bool {
@@ -175,6 +229,9 @@ func mayEndWithNull(_ *ast.Call, args []plan.Expr) bool {
 func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
 	if b.trying && e.Name == "STRPTIME" {
 		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
+	}
+	if b.trying && b.dialect.calls()["TRY_"+name].formulas != nil {
+		name = "TRY_" + name
 	}
 	for _, f := range b.dialect.calls()[name].formulas {
 		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
@@ -194,6 +251,9 @@ func (f sqlFormula) arity() int {
 
 // formulaCall binds a call whose name no function and no macro has.
 func (b *binder) formulaCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if bind := b.dialect.calls()[e.Name].last; bind != nil {
+		return bind(b, e, sc)
+	}
 	known := b.dialect.calls()[e.Name].formulas
 	if known == nil {
 		return nil, b.unknownFunction(e.Name, e.Lo)
@@ -206,4 +266,13 @@ func (b *binder) formulaCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return x, err
 	}
 	return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s does not take these arguments: %s", e.Name, known[0].call)
+}
+
+func maySplitCharacters(_ *ast.Call, args []plan.Expr) bool {
+	separator, ok := args[1].(*plan.Const)
+	return isText(args[0]) && isText(args[1]) && args[2].Type() == column.Int && (!ok || separator.Value.Str == "")
+}
+
+func ofNulls(_ *ast.Call, args []plan.Expr) bool {
+	return !slices.ContainsFunc(args, func(x plan.Expr) bool { return !plan.IsAlwaysNull(x) || isList(x) })
 }

@@ -1,11 +1,15 @@
 package sql
 
-import "github.com/eau2db/eau2/engine/internal/sql/ast"
+import (
+	"cmp"
 
-// This file reads the syntax of the rules shorthands, textKeywords, columnsInWhere and
-// nullOrderSetting.
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
 
-// prefixAlias reads the name: before an item of a SELECT list, or returns nil.
+// This file reads the syntax of the rules shorthands, textKeywords, columnsInWhere,
+// starExpressions, moreReferences and nullOrderSetting.
+
+// prefixAlias reads the name: before an item of a SELECT list or a table, or returns nil.
 func (p *queryParser) prefixAlias() *ast.Name {
 	if !p.dialect.Rules().shorthands || p.kind(p.i+1) != colon || !p.isName(p.i) && p.kind(p.i) != stringLit {
 		return nil
@@ -55,4 +59,57 @@ func (p *parser) nullOrder() (Statement, error) {
 
 func setDialect(d Dialect) *Set {
 	return &Set{Kind: "SET", Assignments: []Assignment{{Name: "dialect", Value: d.String()}}, Dialect: d}
+}
+
+// isBareStar reports whether token i is a * that may stand for ALL.
+func (s *tokens) isBareStar(i int) bool { return s.dialect.Rules().starExpressions && s.isOp(i, "*") }
+
+// sortKey reads the expression of k.
+func (p *queryParser) sortKey(k *ast.Key) {
+	switch {
+	case !p.dialect.Rules().starExpressions:
+		p.expr(&k.X)
+	case p.isBareStar(p.i):
+		k.X = p.anyName()
+	default:
+		around := p.columns
+		p.columns = nil
+		p.expr(&k.X)
+		k.Columns, p.columns = p.columns, cmp.Or(around, p.columns)
+	}
+}
+
+// starFilter reads the rest of * LIKE 'a%' as COLUMNS(*, lambda name: name LIKE 'a%'). It returns
+// nil if no pattern follows the star.
+func (p *queryParser) starFilter(star *ast.Star) *ast.Call {
+	if !p.dialect.Rules().starExpressions || !p.peekWord("not", "like", "ilike") && !p.isSimilarTo(p.i) && !p.isGlob(p.i) {
+		return nil
+	}
+	name, first := &ast.Name{Span: star.Span, Name: "*"}, len(p.parts)
+	keep := &ast.Lambda{Params: []*ast.Name{name}}
+	p.parts = append(p.parts, part{":n", star.Lo, name})
+	for p.infix() {
+		p.signedOperand()
+	}
+	p.complete(first, slot{one: &keep.Body})
+	keep.Span = p.span(star.Lo)
+	return &ast.Call{Span: keep.Span, Name: "COLUMNS", Args: []ast.Expr{star, keep}}
+}
+
+// startsUnpack reports whether *COLUMNS(…) or UNPACK(…) starts at token i.
+func (s *tokens) startsUnpack(i int) bool {
+	return s.dialect.Rules().starExpressions && (s.isOp(i, "*") && s.is(i+1, "columns") && s.kind(i+2) == open || s.is(i, "unpack") && s.kind(i+1) == open)
+}
+
+func (p *queryParser) unpack() *ast.Unpack {
+	lo, around := p.i, p.columns
+	p.columns = nil
+	p.i++
+	x := p.primary()
+	if p.columns == nil {
+		p.fail(lo, "", "UNPACK needs an expression with COLUMNS(…)")
+	}
+	u := &ast.Unpack{Span: p.span(lo), Item: &ast.Item{X: x, Columns: p.columns}}
+	p.columns = around
+	return u
 }

@@ -65,6 +65,9 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if !aggregate && keywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
 		p.fail(lo, "", "%s takes no DISTINCT, FILTER, OVER, IGNORE NULLS or RESPECT NULLS", c.Name)
 	}
+	if aggregate && p.dialect.Rules().formulas && p.peekWord("export_state") { // it would pass for an alias
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "EXPORT_STATE is not supported")
+	}
 	c.Span = p.span(lo)
 	return c
 }

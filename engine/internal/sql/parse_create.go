@@ -151,6 +151,9 @@ func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 		if !p.acceptKind(comma) {
 			return nil, p.expected(", or ) in the list of columns", createUsage)
 		}
+		if p.dialect.Rules().shorthands && p.acceptKind(closed) {
+			break
+		}
 	}
 	if p.accept("with") {
 		if options, err = p.tableOptions(false, createUsage); err != nil {

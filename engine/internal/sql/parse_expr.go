@@ -89,7 +89,7 @@ func (p *queryParser) infix() bool {
 		}
 		switch next := p.kind(p.i + 1); {
 		case p.peekWord("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
-			p.peekWord("escape") && (next == stringLit || next == doubleQuoted || next == param):
+			p.peekWord("escape") && (next == stringLit || next == doubleQuoted || next == param || next == word && p.dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
 			p.operator(p.raw(p.i), 1)
 			return true
 		case p.peekWord("ilike"), p.isGlob(p.i):
@@ -111,6 +111,10 @@ func (p *queryParser) infix() bool {
 				p.operator("<=>", n+2)
 				return true
 			}
+			if p.is(p.i+n, "unknown") {
+				p.operator(text+"null", n+1)
+				continue
+			}
 			p.operator(text+p.raw(p.i+n), n)
 			if !p.accept("null", "true", "false") {
 				p.unexpected("")
@@ -123,7 +127,7 @@ func (p *queryParser) infix() bool {
 }
 
 // signs has the operators that sqlparser lacks, with one of the same precedence.
-var signs = map[string]string{"==": "=", "//": "div", "**": "^", "@>": ">", "<@": "<"}
+var signs = map[string]string{"==": "=", "//": "div", "**": "^", "@>": ">", "<@": "<", "^@": "<"}
 
 // sign reads an operator that is a symbol.
 func (p *queryParser) sign() {
@@ -254,6 +258,11 @@ func (p *queryParser) primary() ast.Expr {
 		return p.literal()
 	case p.isQuery(lo, false):
 		return p.subquery()
+	case p.startsUnpack(lo):
+		return p.unpack()
+	case p.isOp(lo, "#") && p.kind(lo+1) == number:
+		p.i += 2
+		return &ast.Position{Span: p.span(lo)}
 	case k == open:
 		return p.parens()
 	case k == bracket:

@@ -48,7 +48,7 @@ func (p *queryParser) joined() ast.Node {
 			j.Right = p.table()
 		}
 		switch {
-		case t.natural:
+		case t.natural, t.positional:
 		case p.acceptWords("on"):
 			p.expr(&j.On)
 		case p.i < p.end && p.isCondition(p.i):
@@ -83,6 +83,7 @@ func (p *queryParser) joinKind() string {
 // table reads an operand of JOIN.
 func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
+	t.Alias = p.prefixAlias()
 	t.Lateral = (p.kind(lo+1) == open || p.kind(lo+1) == word && p.kind(lo+2) == open && !p.is(lo+1, "as", "on", "using", "where", "join", "pivot", "unpivot")) && p.acceptWords("lateral")
 	switch {
 	case p.i >= p.end || p.isReserved(p.i):
@@ -92,10 +93,14 @@ func (p *queryParser) table() ast.Node {
 	case p.acceptKind(open):
 		inner := p.from()
 		p.expectKind(closed)
-		if !p.isPivot(p.i) {
+		switch {
+		case p.isPivot(p.i):
+			t.Of = p.pivotOf(inner)
+		case t.Alias != nil, p.dialect.Rules().shorthands && p.peekWord("as"):
+			t.Of = selectAll(inner)
+		default:
 			return inner
 		}
-		t.Of = p.pivotOf(inner)
 	case p.isFile(p.i):
 		t.Of = p.anyName()
 	case p.is(p.i, "values") && p.kind(p.i+1) == open:
@@ -151,7 +156,7 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case pgcatalog.IsTableList(name) && p.kind(lo+2) == closed: // duckdb_tables()
+	case pgcatalog.IsTableList(name) && p.kind(lo+2) == closed && p.catalogView(name) == "": // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:

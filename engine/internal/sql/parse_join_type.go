@@ -9,6 +9,7 @@ type joinType struct {
 	kind                plan.JoinKind
 	keepLeft, keepRight bool
 	natural, asOf       bool
+	positional          bool
 }
 
 // joinTypes has the words before JOIN, without OUTER.
@@ -20,6 +21,8 @@ var joinTypes = map[string]joinType{
 	"asof": {asOf: true}, "asof inner": {asOf: true}, "asof left": {asOf: true, keepLeft: true}, "left asof": {asOf: true, keepLeft: true},
 	"asof right": {asOf: true, keepRight: true}, "right asof": {asOf: true, keepRight: true},
 	"asof full": {asOf: true, keepLeft: true, keepRight: true}, "full asof": {asOf: true, keepLeft: true, keepRight: true},
+	"positional":   {positional: true},
+	"natural semi": {natural: true, kind: plan.Semi}, "natural anti": {natural: true, kind: plan.Anti},
 	"semi": {kind: plan.Semi}, "left semi": {kind: plan.Semi},
 	"anti": {kind: plan.Anti}, "left anti": {kind: plan.Anti},
 }
@@ -42,6 +45,9 @@ func (s *tokens) isCondition(i int) bool {
 func (s *tokens) joinWord(i int) int {
 	if s.is(i, "straight_join") {
 		return i
+	}
+	if s.is(i, "positional") && s.dialect.Rules().positionalJoins {
+		i++
 	}
 	for s.is(i, "natural", "inner", "cross", "left", "right", "full", "outer", "semi", "anti", "asof") {
 		i++

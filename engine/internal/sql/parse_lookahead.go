@@ -9,7 +9,13 @@ import (
 
 // startsQuery reports whether a query without parentheses starts at token i.
 func (s *tokens) startsQuery(i int) bool {
-	return s.is(i, "select", "with", "from") || s.is(i, "values") && s.kind(i+1) == open || s.startsPivot(i)
+	return s.is(i, "select", "with", "from") || s.is(i, "values") && s.kind(i+1) == open || s.startsPivot(i) || s.startsTable(i)
+}
+
+// startsTable reports whether TABLE t, which is SELECT * FROM t, starts at token i, within a query.
+func (s *tokens) startsTable(i int) bool {
+	return s.dialect.Rules().shorthands && s.is(i, "table") && s.isName(i+1) && !s.isReserved(i+1) &&
+		(s.kind(i-1) == open || s.kind(i-1) == closed || s.is(i-1, "union", "all", "except", "intersect"))
 }
 
 // startsClause reports whether token i ends a SELECT list or FROM clause.
@@ -102,7 +108,7 @@ func (s *tokens) startsTop(i int) bool {
 // isStarChange reports whether token i, which follows *, changes its columns.
 func (s *tokens) isStarChange(i int) bool {
 	if s.is(i, "replace", "rename") {
-		return s.kind(i+1) == open
+		return s.kind(i+1) == open || s.dialect.Rules().starExpressions && s.startsOperand(i+1) && !s.startsClause(i+1)
 	}
 	return s.is(i, "exclude", "except") && (s.kind(i+1) == open || s.isName(i+1)) && !s.isSetOperator(i)
 }
@@ -234,7 +240,7 @@ func (s *tokens) startsStar(i int) bool {
 	for s.isName(i) && s.kind(i+1) == dot {
 		i += 2
 	}
-	return s.isOp(i, "*")
+	return s.isOp(i, "*") && !s.startsUnpack(i)
 }
 
 // isQuery reports whether token i opens the parentheses of a query. In ((SELECT 1) + 2), only the

@@ -17,7 +17,9 @@ type CreateMacro struct {
 	Query                           *Query // all of the statement; it has a body if the macro is a table
 
 	params []*ast.Named // X is the default, or nil
+	types  map[int]int  // the token of the type of each parameter that has one
 	expr   ast.Expr
+	next   *CreateMacro // an overload with another number of parameters, or nil
 }
 
 // Properties implements Statement.
@@ -38,6 +40,33 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	if name := p.upper(); !yieldsToMacro(name) && (p.dialect.isFunction(name) || function.Overridable(name) || isTableFunction(name) || Standard.calls()[name].fallback != nil || FreeName(name) != nil) {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
+	p.macroOverload(m)
+	counts := map[int]bool{len(m.params): true}
+	for last := m; p.dialect.Rules().shorthands && p.kind(p.i+1) == open && p.acceptKind(comma); last = last.next {
+		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{tokens: p.tokens, hi: p.end}}
+		p.macroOverload(o)
+		if counts[len(o.params)] || (o.expr == nil) != (m.expr == nil) {
+			p.fail(at, "", "the overloads of a macro need different numbers of parameters, and all or none are tables")
+		}
+		counts[len(o.params)], last.next = true, o
+	}
+	return m
+}
+
+// overload returns the one with the fewest parameters that takes n arguments, or else m.
+func (m *CreateMacro) overload(n int) *CreateMacro {
+	best := m
+	for o := m.next; o != nil; o = o.next {
+		if len(o.params) >= n && (len(best.params) < n || len(o.params) < len(best.params)) {
+			best = o
+		}
+	}
+	return best
+}
+
+// macroOverload reads parameters and a body.
+func (p *queryParser) macroOverload(m *CreateMacro) {
+	m.types = map[int]int{}
 	for p.i++; !p.acceptKind(closed); {
 		if m.params != nil {
 			p.expectKind(comma)
@@ -47,6 +76,11 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 			p.fail(name.Lo, "", "two parameters are called %s", name.Name)
 		}
 		m.params = append(m.params, &ast.Named{Name: name.Name})
+		if p.kind(p.i) == word && p.dialect.Rules().shorthands {
+			m.types[len(m.params)-1] = p.i
+			p.i-- // castType skips a token
+			p.castType()
+		}
 		if p.acceptKind(assign) {
 			p.expr(&m.params[len(m.params)-1].X)
 		}
@@ -60,7 +94,6 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	} else {
 		p.expr(&m.expr)
 	}
-	return m
 }
 
 func (m *CreateMacro) param(name string) int {

@@ -23,8 +23,9 @@ func (s *tokens) separates(up int, next string, l *lexer) bool {
 	switch s.kind(up) {
 	case bracket, brace:
 		key := s.kind(up) == brace && (last-1 == up || s.kind(last-1) == comma)
-		call := l.at(0) == '(' // x[:len(x) - 1]
-		return key || call || s.kind(last-1) == dot || s.isOperandEnd(last) && !s.is(last, beforeOperand...)
+		call := l.at(0) == '('                                                                // x[:len(x) - 1]
+		slice := s.dialect.Rules().shorthands && s.isOp(last, "-") && s.kind(last-1) == colon // x[1:-:step]
+		return key || call || slice || s.kind(last-1) == dot || s.isOperandEnd(last) && !s.is(last, beforeOperand...)
 	case open:
 		for s.isName(last) && s.kind(last-1) == comma {
 			last -= 2

@@ -140,7 +140,7 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 		x.Op = "<>"
 	}
 	first, last := x.Left.Place().Hi+1, x.Right.Place().Lo-1
-	if p.isOp(first, "@>") || p.isOp(first, "<@") {
+	if p.isOp(first, "@>") || p.isOp(first, "<@") || p.isOp(first, "^@") {
 		x.Op = p.raw(first)
 	}
 	if p.isSimilarTo(last - 1) {

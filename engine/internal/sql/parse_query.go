@@ -49,6 +49,11 @@ func (p *queryParser) withClause() (all []*ast.With) {
 			p.fail(w.Name.Lo, "", "WITH defines %s twice", w.Name.Name)
 		}
 		names[strings.ToLower(w.Name.Name)] = true
+		if p.acceptWords("using", "key") {
+			p.expectKind(open)
+			w.Key = p.items()
+			p.expectKind(closed)
+		}
 		at := p.i
 		as := p.acceptWords("as")
 		for p.accept("not", "materialized") { // this changes no result
@@ -132,7 +137,7 @@ func (p *queryParser) selectBody() *ast.Select {
 		v := &ast.Values{}
 		p.exprs(&v.Rows)
 		v.Span, s.From = p.span(lo), v
-	} else if p.accept("from") {
+	} else if p.accept("from", "table") {
 		s.From = p.from()
 	}
 	if p.accept("select") {
@@ -186,8 +191,9 @@ func (p *queryParser) selectList(s *ast.Select) {
 
 func (p *queryParser) groupBy(s *ast.Select) {
 	lo, keys := p.i, &s.Group
-	if k := p.kind(lo + 1); p.peekWord("all") && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
-		s.GroupAll = p.acceptWords("all")
+	if k := p.kind(lo + 1); (p.peekWord("all") || p.isBareStar(lo)) && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
+		s.GroupAll = true
+		p.i++
 		return
 	}
 	end := lo
@@ -222,6 +228,10 @@ func (p *queryParser) items() (all []*ast.Item) {
 		}
 		star := p.star()
 		it.X = star
+		if it.Columns = p.starFilter(star); it.Columns != nil {
+			it.X, it.Alias = it.Columns, p.alias()
+			return
+		}
 		if star.Changes != nil && p.alias() != nil {
 			p.fail(p.i-1, "write * RENAME (a AS b)", "%s cannot be the name of several columns", p.value(p.i-1))
 		}
@@ -248,7 +258,14 @@ func (p *queryParser) starOf(of ast.Expr, lo int) *ast.Star {
 	for p.i++; p.i < p.end && p.isStarChange(p.i); {
 		op := p.upper()
 		if !p.acceptKind(open) { // EXCLUDE a
-			s.Changes = append(s.Changes, ast.Change{Op: op, Item: &ast.Item{X: p.qualified()}})
+			it := &ast.Item{}
+			if op == "REPLACE" || op == "RENAME" {
+				p.expr(&it.X)
+				it.Alias = p.alias()
+			} else {
+				it.X = p.qualified()
+			}
+			s.Changes = append(s.Changes, ast.Change{Op: op, Item: it})
 			continue
 		}
 		for _, it := range p.items() {
@@ -267,7 +284,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 	}
 	p.each(func() {
 		k := &ast.Key{}
-		p.expr(&k.X)
+		p.sortKey(k)
 		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
 		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && p.dialect.Rules().nullsFirst(k.Desc)
 		keys = append(keys, k)

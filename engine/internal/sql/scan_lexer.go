@@ -133,6 +133,15 @@ func (l *lexer) next() (token, *errAt) {
 		return token{}, unsupportedAt(start, "variables (@name) are not supported", "use a parameter, ? or :name")
 	case ':':
 		return l.colon(start), nil
+	case '#':
+		if l.dialect.Rules().moreReferences && isDigit(l.at(0)) {
+			return l.tok(op, start), nil
+		}
+	case '^':
+		if l.at(0) == '@' {
+			l.pos++
+			return l.tok(op, start), nil
+		}
 	}
 	return l.operator(start)
 }

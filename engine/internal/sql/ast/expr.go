@@ -157,3 +157,12 @@ func Bare(e Expr) Expr {
 	}
 	return e
 }
+
+// Unpack is *COLUMNS(…) or UNPACK(…), which stands for several arguments or elements.
+type Unpack struct {
+	Span
+	Item *Item
+}
+
+// Position is #1: a column by its number, which is the last token.
+type Position struct{ Span }

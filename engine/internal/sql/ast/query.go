@@ -25,6 +25,7 @@ type Query struct {
 type With struct {
 	Name      *Name
 	Columns   []*Name
+	Key       []*Item // USING KEY: columns of the key, and aggregates of others
 	Query     *Query
 	Recursive bool  // Query sees this With
 	Before    *With // the next one to look at for a name, or nil
@@ -137,6 +138,7 @@ type Key struct {
 	X          Expr
 	Desc       bool
 	NullsFirst bool
+	Columns    *Call // the COLUMNS(…) in X, or nil
 }
 
 // Limit is LIMIT, OFFSET and FETCH FIRST. Rows and Offset may be nil.

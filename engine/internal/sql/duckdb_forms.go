@@ -1,0 +1,291 @@
+package sql
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// addForms adds the functions of the rule formulas that a line of SQL cannot express.
+func (t callTable) addForms() {
+	t.early(ifPlain((*binder).dateParts), "DATE_PART", "DATEPART")
+	t.early(ifPlain((*binder).emptyStruct), "STRUCT_PACK")
+	t.early(ifPlain((*binder).currentSchema), "CURRENT_SCHEMA")
+	t.arguments(regexpFlags(2), "REGEXP_LIKE", "REGEXP_FULL_MATCH")
+	t.arguments(regexpFlags(3), "REGEXP_REPLACE", "REGEXP_EXTRACT_ALL")
+	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")
+	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
+	t.arguments(escapedBlobs, "FORMAT", "PRINTF")
+	t.result(zippedRows, "LIST_ZIP")
+	t.result(allMatches, "REGEXP_EXTRACT_ALL")
+	t.arguments(timeCodes, "STRFTIME")
+	t.last((*binder).invoke, "INVOKE")
+	t.last((*binder).joinedPaths, "PATH_JOIN")
+	t.last((*binder).structConcat, "STRUCT_CONCAT")
+	t.last((*binder).isOtherBin, "IS_HISTOGRAM_OTHER_BIN")
+	t.last((*binder).enumCall, slices.Collect(maps.Keys(enumFormulas))...)
+}
+
+// ifPlain returns a binding for the calls that have nothing but arguments.
+func ifPlain(bind bindCall) bindCall {
+	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		if e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil || isOwn(e.Name) {
+			return nil, nil
+		}
+		return bind(b, e, sc)
+	}
+}
+
+// formula binds a body in the standard dialect for the call e. It calls the arguments a, b and c.
+func (b *binder) formula(body string, e *ast.Call, sc *scope, args ...plan.Expr) (plan.Expr, error) {
+	params := strings.Join([]string{"a", "b", "c"}[:len(args)], ", ")
+	return b.builtInMacro("CREATE MACRO m("+params+") AS "+body, e, args, sc)
+}
+
+// computedUnits are the units that DATE_PART knows if they differ from row to row.
+var computedUnits = []string{"year", "quarter", "month", "week", "day", "hour", "minute", "second", "millisecond", "microsecond",
+	"decade", "century", "millennium", "era", "dow", "isodow", "doy", "isoyear", "yearweek", "epoch"}
+
+// dateParts binds DATE_PART with a unit that is no literal, or a list of units for a struct.
+func (b *binder) dateParts(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
+		return nil, nil
+	}
+	if l, ok := e.Args[0].(*ast.Literal); ok && !b.is(l.Lo, "null") {
+		return nil, nil
+	}
+	xs, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	*b.varies = *b.varies || len(b.params) > 0
+	part := func(unit string) (plan.Expr, error) {
+		return b.partOf(e.Lo, unit, []ast.Expr{e.Args[0], &bound{e.Args[1].Place(), xs[1]}}, sc)
+	}
+	if !isConstant(xs[0]) {
+		return b.partByRow(e, xs[0], part, sc)
+	}
+	unit, err := eval.Constant(xs[0])
+	var units []string
+	switch {
+	case err != nil || !unit.Valid:
+		return &plan.Const{Value: column.Null(column.Int)}, b.at(e.Lo, err)
+	case json.Unmarshal([]byte(unit.Str), &units) != nil || len(units) == 0:
+		return part(unit.Str)
+	}
+	parts := make([]plan.Expr, len(units))
+	for i, unit := range units {
+		if parts[i], err = part(unit); err != nil {
+			return nil, err
+		}
+	}
+	all, err := plan.StructLiteral(units, parts)
+	if err != nil {
+		return nil, b.at(e.Lo, err)
+	}
+	return onlyIf(&plan.IsNull{X: xs[1], Negate: true}, all), nil
+}
+
+// partByRow returns a CASE over the computedUnits for which part succeeds.
+func (b *binder) partByRow(e *ast.Call, unit plan.Expr, part func(string) (plan.Expr, error), sc *scope) (plan.Expr, error) {
+	singular, err := b.formula("RTRIM(LOWER(a), 's')", e, sc, unit)
+	if err != nil {
+		return nil, err
+	}
+	c := &plan.Case{T: column.Float}
+	for _, name := range computedUnits {
+		var x plan.Expr
+		if x, err = part(name); err == nil {
+			same, _ := plan.NewCall("=", singular, stringConst(name))
+			c.Whens = append(c.Whens, plan.When{Cond: same, Then: plan.Convert(x, column.Float)})
+		}
+	}
+	if c.Whens == nil {
+		return nil, err
+	}
+	c.Else, err = b.formula("IF(`STRICT REFUSAL`(TRUE, 'unknown unit ' || a), 0e0, NULL)", e, sc, unit)
+	return c, err
+}
+
+func (b *binder) emptyStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) > 0 {
+		return nil, nil
+	}
+	return b.structLiteral(&ast.Struct{Span: e.Span}, nil, nil, sc)
+}
+
+func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if len(args) > 1 {
+		if name, ok := b.quoted(args[1]); ok {
+			args[1] = stringConst(cmp.Or(functionSynonyms[strings.ToUpper(name)], name))
+		}
+	}
+	return args, nil
+}
+
+func escapedBlobs(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	for i, x := range args {
+		if plan.SubtypeOf(x) == collate.Blob {
+			args[i] = canonicalText(x)
+		}
+	}
+	return args, nil
+}
+
+// zippedRows returns the result x of LIST_ZIP with rows in place of structs.
+func zippedRows(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	elem := plan.TypeOf(x).Elem()
+	l := plan.NewLambda(elem, true)
+	var keys []string
+	var values []plan.Expr
+	for i, m := range elem.Members() {
+		keys = append(keys, collate.RowMember(i))
+		values = append(values, newPath(l.Element("x"), jsontext.Step{Key: m.Name}, m.Type))
+	}
+	row, err := plan.StructLiteral(keys, values)
+	if err != nil {
+		return nil, err
+	}
+	return l.Transform(x, row)
+}
+
+// invoke binds INVOKE(lambda, arguments…).
+func (b *binder) invoke(e *ast.Call, sc *scope) (plan.Expr, error) {
+	var f *ast.Lambda
+	if len(e.Args) > 0 {
+		f, _ = e.Args[0].(*ast.Lambda)
+	}
+	if f == nil || len(f.Params) != len(e.Args)-1 {
+		return nil, b.errorf(e.Lo, "", "INVOKE takes a lambda, and an argument for each of its parameters")
+	}
+	args, err := b.exprs(e.Args[1:], sc)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(args, plan.VariesPerRow) {
+		return nil, b.errorf(e.Lo, "use a derived table", "an argument of INVOKE would have another value each time that it is used")
+	}
+	defer func(around []item) { sc.lambdaParams = around }(sc.lambdaParams)
+	for i, p := range f.Params {
+		sc.lambdaParams = append(slices.Clip(sc.lambdaParams), item{name: p.Name, expr: args[i]})
+	}
+	return b.expr(f.Body, sc)
+}
+
+func (b *binder) joinedPaths(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, 1, maxDepth, e.Args, "PATH_JOIN(path, …)"); err != nil {
+		return nil, err
+	}
+	args, err := b.exprs(e.Args, sc)
+	var joined plan.Expr = stringConst("")
+	for i := 0; i < len(args) && err == nil; i++ {
+		joined, err = b.byFormula(e.Name, e, []plan.Expr{joined, args[i]}, sc)
+	}
+	return joined, err
+}
+
+func (b *binder) structConcat(e *ast.Call, sc *scope) (plan.Expr, error) {
+	var keys []string
+	var values []plan.Expr
+	for _, arg := range e.Args {
+		s, members, err := b.structMembers(&ast.Call{Span: e.Span, Name: e.Name, Args: []ast.Expr{arg}}, 1, "", sc)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range plan.KindOf(s).Members() {
+			if isRow(plan.TypeOf(s)) {
+				m.Name = collate.RowMember(len(keys))
+			}
+			keys = append(keys, m.Name)
+		}
+		values = append(values, members...)
+	}
+	x, err := plan.StructLiteral(keys, values)
+	return x, b.at(e.Lo, err)
+}
+
+// enumFormulas has the functions of enums. a is the list of the labels, before the arguments.
+var enumFormulas = map[string]struct {
+	args int
+	body string
+}{
+	"ENUM_FIRST":          {1, "a[1]"},
+	"ENUM_LAST":           {1, "a[-1]"},
+	"ENUM_RANGE":          {1, "a"},
+	"ENUM_CODE":           {1, "LIST_POSITION(a, b) - 1"},
+	"ENUM_RANGE_BOUNDARY": {2, "a[COALESCE(LIST_POSITION(a, b), 1) : COALESCE(LIST_POSITION(a, c), -1)]"},
+}
+
+func (b *binder) enumCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	f := enumFormulas[e.Name]
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(args, func(x plan.Expr) bool { return names.Type.Has(b.declaredOf(x, sc.cols)) })
+	if at < 0 || len(args) != f.args {
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes %s of an enum type", e.Name, count(f.args, "value"))
+	}
+	_, labels, err := b.enum(names.Absolute(b.declaredOf(args[at], sc.cols)))
+	if err != nil {
+		return nil, b.at(e.Lo, err)
+	}
+	text, _ := json.Marshal(append([]string{}, labels...))
+	list := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
+	return b.formula(f.body, e, sc, append([]plan.Expr{list}, args...)...)
+}
+
+func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	y, err := plan.NewCallOf(function.AllRegexpMatches, args...)
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(y, plan.KindOf(x)), nil
+}
+
+// timeCodes rewrites the format of STRFTIME: %n is nanoseconds, and a local time has no %Z.
+func timeCodes(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	zone := ""
+	if slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.WithZone || b.isNow(x) }) {
+		zone = "%Z"
+	}
+	for i, x := range args {
+		if format, ok := b.quoted(x); ok && strings.ContainsAny(format, "nZ") {
+			args[i] = stringConst(strings.NewReplacer("%%", "%%", "%n", "%f000", "%Z", zone).Replace(format))
+		}
+	}
+	return args, nil
+}
+
+// regexpFlags removes the flags n and p from the argument at an index. They say that a dot matches
+// no line end, which is the default.
+func regexpFlags(at int) adjustArguments {
+	return func(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+		if at < len(args) {
+			if flags, ok := b.quoted(args[at]); ok && strings.ContainsAny(flags, "np ") {
+				args[at] = stringConst(strings.NewReplacer("n", "", "p", "", " ", "").Replace(flags))
+			}
+		}
+		return args, nil
+	}
+}
+
+// currentSchema binds CURRENT_SCHEMA(), which follows the search path.
+func (b *binder) currentSchema(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) > 0 || b.cat.Session() == nil {
+		return nil, nil
+	}
+	return b.builtInMacro(Postgres.String()+" CREATE MACRO m() AS COALESCE(NULLIF(current_schema(), 'public'), 'main')", e, nil, sc)
+}
