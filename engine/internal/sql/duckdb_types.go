@@ -131,8 +131,8 @@ func (b *binder) fitsBits(e ast.Expr, bits int) bool {
 	return err == nil && c.Value.Type == column.Int && c.Value.Valid && max(c.Value.Int, ^c.Value.Int)>>bits == 0
 }
 
-// commonWidth returns the narrowest type for all of es. With adapts, a literal takes the type before
-// it if it fits.
+// commonWidth returns the narrowest type for all of es. With adapts, a literal takes the type
+// before it if it fits.
 func (b *binder) commonWidth(adapts bool, es ...ast.Expr) (all intWidth) {
 	for _, e := range es {
 		if adapts && b.fitsBits(e, all.bits) {
