@@ -1,16 +1,12 @@
 package exec
 
 import (
-	"math"
-	"math/bits"
 	"math/rand/v2"
 	"slices"
-	"sort"
 	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -101,50 +97,4 @@ func Splitters(sample [][]column.Value, keys []plan.SortKey, n int) (splitters [
 		splitters = append(splitters, sample[i*len(sample)/n])
 	}
 	return slices.CompactFunc(splitters, slices.Equal)
-}
-
-// RangeRouter returns a function that sets the partition of each row from the values of its keys:
-// twice the number of splitters before it, plus 1 if it equals the next. The word of the first key
-// decides for most rows. Only one goroutine may use it.
-func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []*vector.Vec, parts []uint8) error {
-	flip, first := uint64(0), vector.Make(keys[0].Expr.Type(), len(splitters))
-	if keys[0].Desc {
-		flip = math.MaxUint64
-	}
-	for i, b := range splitters {
-		first.Set(i, b[0])
-	}
-	var limits [maxPartitions]uint64
-	key.OrderedWords(limits[:len(splitters)], first, nil)
-	for i := range limits {
-		limits[i] ^= flip
-		if i >= len(splitters) {
-			limits[i] = math.MaxUint64
-		}
-	}
-	words, firstStep := make([]uint64, vector.Size), uint64(1)<<bits.Len(uint(len(splitters)))/2
-	return func(values []*vector.Vec, parts []uint8) error {
-		for i, word := range key.OrderedWords(words[:len(parts)], values[0], nil) {
-			at := uint64(0)
-			for step := firstStep; step > 0; step /= 2 {
-				_, below := bits.Sub64(limits[(at+step-1)%maxPartitions], word^flip, 0)
-				at += step & -below
-			}
-			parts[i] = uint8(2 * at)
-			if limits[at] != word^flip {
-				continue
-			}
-			more, equal := sort.Find(len(splitters)-int(at), func(k int) int {
-				if limits[int(at)+k] != word^flip {
-					return -1
-				}
-				return compareKeys(keys, func(k int) column.Value { return values[k].Value(i) }, splitters[int(at)+k])
-			})
-			parts[i] += uint8(2 * more)
-			if equal {
-				parts[i]++
-			}
-		}
-		return nil
-	}
 }

@@ -197,11 +197,15 @@ func IndexAmong(keys []Expr, rows [][]column.Value) Expr {
 	return simplifyCase(c)
 }
 
-// HasValues returns the condition that keys have the first values of row. It is never NULL.
+// HasValues returns the condition that keys have the first values of row.
 func HasValues(keys []Expr, row []column.Value) Expr {
 	all := boolean(true)
 	for i, k := range keys {
-		all = And(all, operator("<=>", k, &Const{Value: row[i]}))
+		if row[i].Valid {
+			all = And(all, operator("=", k, &Const{Value: row[i]}))
+		} else {
+			all = And(all, &IsNull{X: k})
+		}
 	}
 	return Simplify(all)
 }
