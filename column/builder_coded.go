@@ -38,6 +38,28 @@ func (b *Builder) ExtendCoded(d *Dict, codes []uint32, null []bool) {
 	}
 }
 
+// Seed gives the empty dictionary of a STRING column all strings of d, with their codes. ExtendCoded
+// then looks none of them up, but the dictionary may have strings that no row has. Seed does nothing,
+// and returns false, if d is so large that the dictionary might give up.
+func (b *Builder) Seed(d *Dict) bool {
+	dict, r := b.dictEncoder.dict, &b.recoder
+	if dict == nil || dict.Len() > 0 || d.Len() >= min(firstCheck, dict.limit) {
+		return false
+	}
+	codes := make([]uint32, d.Len())
+	for i := range codes {
+		codes[i] = uint32(i)
+	}
+	r.from, r.rows, r.known = d, 0, r.known[:0]
+	text := r.locate(codes)
+	if dict.Codes(codes, text, r.start, r.end, 0) {
+		for _, code := range codes {
+			r.known = append(r.known, code+1)
+		}
+	}
+	return true
+}
+
 // locate sets start and end to the places of strings in the text that it returns.
 func (r *recoder) locate(codes []uint32) []byte {
 	r.start, r.end = extend(r.start[:0], len(codes)), extend(r.end[:0], len(codes))

@@ -34,9 +34,9 @@ func TestNodesAreMeasuredInPieces(t *testing.T) {
 	if !regexp.MustCompile(want).MatchString(report) || strings.Contains(report, "medians") || strings.Count(report, "\n## ") != 6 {
 		t.Error(report)
 	}
-	o.only = regexp.MustCompile("^changes/")
+	o.only = regexp.MustCompile("^changes/|^crowded/tpch6$")
 	report, err := o.benchNodes(t.Context(), io.Discard, "")
-	if err != nil || !regexp.MustCompile(`(?s)slowdown.*\| transfer .*\| load `).MatchString(report) {
+	if err != nil || !regexp.MustCompile(`(?s)inflation.*slowdown.*\| transfer .*\| load `).MatchString(report) {
 		t.Error(err, "\n", report)
 	}
 }

@@ -181,6 +181,10 @@ func FuzzBatches(f *testing.F) {
 	if err := errors.Join(w.write(randomBatch(rand.New(rand.NewPCG(1, 2)), 5, d)), w.end()); err != nil {
 		f.Fatal(err)
 	}
+	w.dicts, w.compactor = nil, &dictCompactor{}
+	if err := errors.Join(w.write(randomBatch(rand.New(rand.NewPCG(1, 2)), 20, d)), w.flush()); err != nil {
+		f.Fatal(err)
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		in := &batchReader{fields: batchFields, dict: func(int) (*column.Dict, error) { return d, nil }}
 		runs, err := in.read(b)

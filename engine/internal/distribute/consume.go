@@ -31,6 +31,7 @@ type Consumer interface {
 type Share struct {
 	Node    cluster.Member
 	Request []byte
+	Rows    int64 // an estimate
 }
 
 // OptionsFor is Options for a plan whose result may go to c. The plan then returns no rows.
@@ -66,7 +67,7 @@ func (q *query) consume(s *stageRun) error {
 		}
 		if r != nil {
 			r.Marks = marks
-			shares = append(shares, Share{m, r.bytes(text)})
+			shares = append(shares, Share{m, r.bytes(text), s.Rows / int64(len(q.nodes))})
 		}
 	}
 	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares)

@@ -60,8 +60,9 @@ type partResult struct {
 	Dicts  []int         `json:"dicts,omitempty"`  // columns whose dictionaries follow
 
 	// For the rows of a query:
-	Losses    []loss.Loss `json:"losses,omitempty"`
-	Conformed *conformed  `json:"conformed,omitempty"`
+	Unused    map[int][]byte `json:"unused,omitempty"` // by column: a bit for each code that no row has
+	Losses    []loss.Loss    `json:"losses,omitempty"`
+	Conformed *conformed     `json:"conformed,omitempty"`
 
 	// For a range of a file:
 	Report *sor.Report  `json:"report,omitempty"`

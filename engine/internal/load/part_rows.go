@@ -22,6 +22,8 @@ type rowsRequest struct {
 	Types     [][]byte // of the columns, and then of the new rows; see Writer.From
 	Details   []string // of each of the Types; older nodes send none
 	ChunkText int
+	// Expected is about the number of rows. It is 0 if the coordinator ignores partResult.Unused.
+	Expected int64 `json:",omitempty"`
 }
 
 // ChunkRows implements distribute.Consumer.
@@ -58,7 +60,7 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share) error {
 	g, gctx := task.WithContext(ctx)
 	for i, share := range shares {
 		q := q
-		q.Index, q.Rows = i, share.Request
+		q.Index, q.Rows, q.Expected = i, share.Request, share.Rows
 		g.Go(func() error { return s.receive(gctx, i, share.Node, kindRows, q, func(partNote) error { return nil }) })
 	}
 	if err := g.Wait(); err != nil {
@@ -114,6 +116,9 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 		return err
 	}
 	err = l.Runner.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
+		if result.Runs == nil {
+			p.seed(t, b, q.Expected)
+		}
 		if last := len(result.Runs) - 1; last < 0 || result.Runs[last].Position != position {
 			if err := endRun(); err != nil {
 				return err

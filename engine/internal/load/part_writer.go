@@ -29,6 +29,7 @@ type partWriter struct {
 	bytes  int64                   // of all chunks
 	held   map[int][]*column.Array // the chunks that memory counts
 	plain  map[int]bool            // by column: the latest chunk has plain strings
+	used   map[int][]bool          // by column and code of a seeded dictionary: a row has it
 }
 
 // newPartWriter begins a part. The caller must call close.
@@ -55,6 +56,7 @@ func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	for col, a := range arrays {
 		p.plain[col] = a.Layout == column.Plain && len(a.Data) > 0
 	}
+	p.noteUsed(arrays)
 	p.chunks, p.bytes = p.chunks+1, p.bytes+sizeOf(arrays)
 	var refusal error
 	onDisk := p.loader.Dir != ""
@@ -103,7 +105,7 @@ const largeDict = 1 << 16
 // the fields and of the leaves. A large one is dropped if it has given up, or its strings hardly
 // repeat: it would cost the coordinator and every node time, and serve few rows.
 func (p *partWriter) finish(ctx context.Context, result *partResult, fields []column.Field, dicts []*column.Dict, out func([]byte) error) error {
-	result.Chunks = p.chunks
+	result.Chunks, result.Unused = p.chunks, p.unusedCodes()
 	codes := make([][]uint32, len(dicts))
 	for col, d := range dicts {
 		switch {

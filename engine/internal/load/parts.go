@@ -35,6 +35,7 @@ type parts struct {
 	// The part whose turn it is uses these. They are nil for columns without strings.
 	dicts     []*column.DictBuilder
 	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
+	seeded    map[int]mergedDict                  // by column
 }
 
 // part is what the coordinator knows of a part.
@@ -51,7 +52,7 @@ func (l *Loader) newParts(ctx context.Context, w *cluster.Writer, n int, dicts [
 	if err != nil {
 		return nil, err
 	}
-	s := &parts{loader: l, w: w, dicts: dicts, placed: make(chan struct{})}
+	s := &parts{loader: l, w: w, dicts: dicts, seeded: map[int]mergedDict{}, placed: make(chan struct{})}
 	s.request = partRequest{codesRequest: codesRequest{Load: w.ID()}, Share: share, From: l.Runner.Node.ID(), ChunkRows: l.ChunkRows}
 	for range n {
 		s.all = append(s.all, &part{merged: make(chan struct{})})
@@ -182,41 +183,6 @@ func (s *parts) chooseLeaves() {
 func used(l shapes.Leaf) shapes.Leaf {
 	l.Unused = false
 	return l
-}
-
-// merge adds the next dictionary of a part to that of the table.
-func (s *parts) merge(p *part, block []byte) error {
-	var into *column.DictBuilder // nil for a leaf that the table does not get
-	switch col := p.result.Dicts[len(p.codes)]; {
-	case col >= 0 && col < len(s.dicts) && s.dicts[col] != nil:
-		into = s.dicts[col]
-	case col >= len(s.dicts) && col-len(s.dicts) < len(p.result.Leaves):
-		into = s.leafDicts[used(p.result.Leaves[col-len(s.dicts)])]
-	default:
-		return cluster.ErrGarbled
-	}
-	d, err := column.ReadDict(block)
-	if err != nil {
-		return err
-	}
-	const step = 1 << 12 // strings; into watches how many rows bring new ones
-	off, text := d.Text()
-	bounds, codes, done := make([]uint32, len(off)), make([]uint32, d.Len()), 0
-	for i, at := range off {
-		bounds[i] = uint32(at)
-	}
-	for rows := p.result.Rows; into != nil && done < len(codes); {
-		end := min(done+step, len(codes))
-		if !into.Codes(codes[done:end], text, bounds[done:end], bounds[done+1:end+1], int(rows*int64(end-done)/int64(len(codes)))) {
-			break
-		}
-		done = end
-	}
-	for i := range codes[done:] {
-		codes[done+i] = column.NoCode
-	}
-	p.codes = append(p.codes, codes)
-	return nil
 }
 
 // serveCodes answers the node that writes a part. The first block has varints: the number of the
