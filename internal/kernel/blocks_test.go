@@ -21,7 +21,7 @@ func agree(t *testing.T, name string, f func(r *rand.Rand, n int) []any) {
 	for seed, n := range append(slices.Repeat([]int{1, 63, 64, 65, 128, 191, 512, 2051}, 12), longest+70) {
 		fast = false
 		want := f(rand.New(rand.NewSource(int64(seed))), n)
-		for _, width = range []int{0, widest} {
+		for _, width = range slices.Compact([]int{0, widest}) {
 			fast = true
 			if !reflect.DeepEqual(f(rand.New(rand.NewSource(int64(seed))), n), want) {
 				t.Fatalf("%s of %d values differs in %s, with seed %d", name, n, Instructions(), seed)
@@ -119,6 +119,20 @@ func TestFloatsAgree(t *testing.T) {
 		s, c := SumFloat(v) // integers, so nothing is lost
 		kept, below := Between(v, v, from, to)
 		return []any{m, lo, hi, s + c, v[:kept], below}
+	})
+}
+
+func TestSpecialFloatsAgree(t *testing.T) {
+	special := []float64{0, math.Copysign(0, -1), 5e-324, math.Inf(1), math.Inf(-1), math.NaN(), -math.NaN()}
+	agree(t, "special floats", func(r *rand.Rand, n int) []any {
+		m, v := randomBitmap(r, n), make([]float64, n)
+		for range 3 {
+			v[r.Intn(n)] = special[r.Intn(len(special))]
+		}
+		WithinFloats(m, v, 0, 1, r.Intn(2) == 0)
+		lo, hi := MinMax(v)
+		kept, below := Between(v, v, 0, 1)
+		return []any{m, math.Float64bits(lo), math.Float64bits(hi), v[:kept], below}
 	})
 }
 

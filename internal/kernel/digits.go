@@ -55,7 +55,7 @@ func (d *Decimals) Read(out []float64) {
 	for i := done; i < len(out); i++ {
 		whole, ok1 := EightDigits(d.Whole[i], d.WholeDigits[i])
 		fraction, ok2 := EightDigits(d.Fraction[i], d.FractDigits[i])
-		all := float64(whole)*math.Abs(d.Scale[i]) + float64(fraction)
+		all := float64(float64(whole)*math.Abs(d.Scale[i])) + float64(fraction)
 		if !ok1 || !ok2 || all >= 1<<53 {
 			d.Bad[i>>3] |= 1 << (i & 7)
 		}

@@ -150,7 +150,7 @@ func Member[T int8 | int16 | int32 | int64](m []uint64, vals []T, words []uint64
 	for _, w := range m {
 		left += bits.OnesCount64(w)
 	}
-	if n := blocks(len(vals)); n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && first >= math.MinInt32 && first <= math.MaxInt32-size && left > n/8 {
+	if n := blocks(len(vals)); !neon && n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && first >= math.MinInt32 && first <= math.MaxInt32-size && left > n/8 {
 		memberBlocks(variantOf[T](), n, start(m), start(vals), start(words), base, uint64(size-1))
 		m, vals = m[n/64:], vals[n:]
 	}

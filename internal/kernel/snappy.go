@@ -26,7 +26,7 @@ var snappyTables = func() (t struct {
 
 // Snappy decompresses a block of the format Snappy into dst, which has the length of its content:
 // the first bytes that are wanted, and maybe more. Both slices must have Padding. It returns false
-// if the block is damaged, or if assembly does not run.
+// if the block is damaged, or if the assembly for amd64 does not run.
 //
 // An element begins where the last one ends, so a plain decoder waits for a load and a branch at
 // each. This one takes a window of the input, notes with vector instructions what an element at

@@ -29,8 +29,8 @@ func repetitive(r *rand.Rand, n int) (b []byte) {
 }
 
 func TestSnappyGivesWhatWasCompressed(t *testing.T) {
-	if !fast {
-		t.Skip("there is only plain Go")
+	if !fast || neon {
+		t.Skip("the decoder is only for amd64")
 	}
 	r := rand.New(rand.NewSource(1))
 	for _, n := range append(slices.Repeat([]int{0, 1, 70, 300, 5000}, 40), 3*longest) {
@@ -74,7 +74,7 @@ func TestSnappyEndsAnywhereInAWindow(t *testing.T) {
 	for i := range 1000 {
 		block, want = append(block, 1<<2, byte(i), 'x'), append(want, byte(i), 'x')
 		got := padded(make([]byte, len(want)))
-		if ok := Snappy(got, padded(append(binary.AppendUvarint(nil, uint64(len(want))), block...)), len(want)); fast && !(ok && bytes.Equal(got, want)) {
+		if ok := Snappy(got, padded(append(binary.AppendUvarint(nil, uint64(len(want))), block...)), len(want)); fast && !neon && !(ok && bytes.Equal(got, want)) {
 			t.Fatalf("%d bytes differ", len(want))
 		}
 	}

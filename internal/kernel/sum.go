@@ -95,10 +95,10 @@ func SumSquares(v []float64, mean float64) float64 {
 	n := float64(len(v))
 	for ; len(v) >= 4; v = v[4:] {
 		x0, x1, x2, x3 := v[0]-mean, v[1]-mean, v[2]-mean, v[3]-mean
-		q[0] += x0 * x0
-		q[1] += x1 * x1
-		q[2] += x2 * x2
-		q[3] += x3 * x3
+		q[0] += float64(x0 * x0)
+		q[1] += float64(x1 * x1)
+		q[2] += float64(x2 * x2)
+		q[3] += float64(x3 * x3)
 		d[0] += x0
 		d[1] += x1
 		d[2] += x2
@@ -106,7 +106,7 @@ func SumSquares(v []float64, mean float64) float64 {
 	}
 	for _, x := range v {
 		x -= mean
-		q[0] += x * x
+		q[0] += float64(x * x)
 		d[0] += x
 	}
 	e := d[0] + d[1] + d[2] + d[3]

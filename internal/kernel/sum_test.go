@@ -24,3 +24,26 @@ func TestScatterSumsAgree(t *testing.T) {
 		return all
 	})
 }
+
+// The nodes of a cluster may have different processors. The bits are those of amd64.
+func TestFloatSumsHaveTheSameBitsOnAllProcessors(t *testing.T) {
+	if !fast {
+		t.Skip("the plain loop of SumFloat has fewer lanes")
+	}
+	r := rand.New(rand.NewSource(1))
+	var digest uint64
+	for _, n := range lengths[1:] {
+		v := make([]float64, n+1)
+		for i := range v {
+			v[i] = math.Ldexp(float64(int64(r.Uint64())), -r.Intn(80))
+		}
+		s, c := SumFloat(v)
+		p := SumProducts(v[1:], v)
+		for _, x := range []float64{s, c, SumSquares(v, s/float64(len(v))), p.AB, p.AA, p.BB, p.Distance} {
+			digest = 31*digest + math.Float64bits(x)
+		}
+	}
+	if want := uint64(0x305c11dc70d71c98); digest != want {
+		t.Errorf("the digest is %#x in %s, want %#x", digest, Instructions(), want)
+	}
+}

@@ -24,7 +24,7 @@ func Unpack(dst []uint32, src []byte, bit, size int) {
 			unpackBlocks(n, start(dst), &src[bit/8], start(unpackTables[size][:]), size, size/2, mask)
 		} else {
 			n = len(dst)
-			if fast {
+			if fast && size < len(unpackTables) { // assembly can go on at the next whole byte
 				n = 1
 			}
 			for i := range dst[:n] {

@@ -3,6 +3,7 @@ package kernel
 import (
 	"bytes"
 	"math/rand"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -13,7 +14,7 @@ func TestValidUTF8(t *testing.T) {
 	const borders = "\x7f\x80\x8f\x90\x9f\xa0\xbf\xc0\xc1\xc2\xdf\xe0\xe1\xed\xef\xf0\xf1\xf4\xf5\xff"
 	has, widest := detect()
 	defer func() { width = widest }()
-	for _, width = range []int{0, widest} {
+	for _, width = range slices.Compact([]int{0, widest}) {
 		text := bytes.Repeat([]byte{'a'}, 75)
 		for i := 0; has && i < 20*20*20*20; i++ {
 			place := text[rand.Intn(len(text)-3):][:4]

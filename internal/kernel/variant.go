@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"runtime"
 	"unsafe"
 
 	"golang.org/x/sys/cpu"
@@ -16,6 +17,9 @@ const (
 // longest is the number of values that assembly gets at most.
 const longest = 1 << 17
 
+// neon says whether the assembly is that of arm64. Every such processor can run it.
+const neon = hasAssembly && runtime.GOARCH == "arm64"
+
 // fast says whether assembly runs. width is avx512 or 0.
 var fast, width = detect()
 
@@ -24,7 +28,7 @@ func detect() (fast bool, width int) {
 	if x.HasAVX512F && x.HasAVX512BW && x.HasAVX512DQ && x.HasAVX512VL {
 		width = avx512
 	}
-	return hasAssembly && x.HasAVX2 && x.HasPOPCNT, width
+	return neon || hasAssembly && x.HasAVX2 && x.HasPOPCNT, width
 }
 
 // Instructions names the instructions that the kernels use in this process.
@@ -32,6 +36,8 @@ func Instructions() string {
 	switch {
 	case !fast:
 		return "plain Go"
+	case neon:
+		return "NEON"
 	case width == avx512:
 		return "AVX-512"
 	}
