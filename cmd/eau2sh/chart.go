@@ -361,6 +361,9 @@ func (c *chart) drawBars(b []byte) []byte {
 // appendBar appends a bar for n on a scale from least to most, which is room columns wide.
 func (c *chart) appendBar(b []byte, n, least, most float64, room int) []byte {
 	scale := most - least
+	if math.IsInf(scale, 0) {
+		n, least, scale = n/2, least/2, most/2-least/2
+	}
 	if math.IsNaN(n) || scale == 0 {
 		return b
 	}

@@ -99,7 +99,10 @@ func (c *chart) mark(series int) rune {
 
 // plot draws a series with height rows, and connects the ends of steep steps.
 func plot(columns []float64, height int, least, most float64, draw func(x, y int)) {
-	before := -1
+	before, unit := -1, 1.0
+	if math.IsInf(most-least, 0) {
+		unit = 2
+	}
 	for x, n := range columns {
 		if math.IsNaN(n) {
 			before = -1
@@ -107,7 +110,7 @@ func plot(columns []float64, height int, least, most float64, draw func(x, y int
 		}
 		row := height / 2
 		if most > least {
-			row = int(math.Round((most - n) / (most - least) * float64(height-1)))
+			row = int(math.Round((most/unit - n/unit) / (most/unit - least/unit) * float64(height-1)))
 		}
 		if before >= 0 {
 			for y := min(before, row) + 1; y < max(before, row); y++ {

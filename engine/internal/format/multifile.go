@@ -200,7 +200,7 @@ func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *colum
 		if v.Valid && b.Type() == column.String {
 			v = column.StringValue(v.String())
 		}
-		if v.Valid && v.Type == column.Float && b.Type() == column.Int { // see widen
+		if v.Valid && v.Type == column.Float && b.Type() == column.Int && v.Float >= -1<<63 && v.Float < 1<<63 { // see widen
 			v = column.IntValue(int64(v.Float))
 		}
 		v, err := v.As(b.Type())

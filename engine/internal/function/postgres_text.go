@@ -3,6 +3,7 @@ package function
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -144,6 +145,9 @@ func lowerASCII(r rune) rune {
 func sizePretty(n float64) string {
 	if -10240 < n && n < 10240 {
 		return fmt.Sprint(n, " bytes")
+	}
+	if math.Abs(n) >= 512<<63 { // its halves of a kB are no INT
+		return fmt.Sprintf("%.0f PB", math.Round(n/(1<<50)))
 	}
 	halves, unit := int64(n/512), 0
 	for ; unit < 4 && max(halves, -halves) >= 2*10240-1; unit++ {

@@ -81,6 +81,9 @@ func BoundsOf(n Node, e Expr) Bounds {
 	}
 	if args := callOf(function.WholeInt, e); args != nil {
 		b := BoundsOf(n, args[0])
+		if max(-b.Min.Float, b.Max.Float) >= 1<<63 {
+			return Bounds{NonNull: b.NonNull}
+		}
 		if b.Min.Valid {
 			b.Min, b.Max = column.IntValue(int64(b.Min.Float)), column.IntValue(int64(b.Max.Float))
 		}
