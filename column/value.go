@@ -144,7 +144,7 @@ func AppendFloat(b []byte, f float64) []byte {
 		return strconv.AppendFloat(b, f, 'e', -1, 64)
 	}
 	// At most one decimal of up to 15 digits reads back to f. So if there is one, no text is shorter.
-	if n := uint64(a*1e6 + 0.5); a != 0 && a < 1e9 && float64(n)/1e6 == a {
+	if n := uint64(float64(a*1e6) + 0.5); a != 0 && a < 1e9 && float64(n)/1e6 == a {
 		if f < 0 {
 			b = append(b, '-')
 		}

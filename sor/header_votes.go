@@ -221,7 +221,7 @@ func (c *columnValues) mostly(n int) bool { return 2*n > c.all }
 
 // spans reports whether a number is of the same magnitude as those of the column.
 func (c *columnValues) spans(n float64) bool {
-	margin := 2*(c.greatest-c.least) + max(c.greatest, -c.least, 1)
+	margin := float64(2*(c.greatest-c.least)) + max(c.greatest, -c.least, 1)
 	return c.numbers > 0 && n >= c.least-margin && n <= c.greatest+margin
 }
 

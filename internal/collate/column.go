@@ -51,11 +51,11 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	for s := range first {
 		n := cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
 		part := min(1, (times.SampleSize-seen)/float64(max(n.Seen, 1)))
-		seen, clear, needOrder = seen+part*float64(n.Seen), clear+part*float64(n.Clear), needOrder+part*float64(n.NeedOrder)
-		ofDay += part * float64(n.OfDay)
+		seen, clear, needOrder = seen+float64(part*float64(n.Seen)), clear+float64(part*float64(n.Clear)), needOrder+float64(part*float64(n.NeedOrder))
+		ofDay += float64(part * float64(n.OfDay))
 		// Some codes look like dates with short years, so nearly all values must be such.
 		if k.Order&times.ShortYears != 0 || n.Orders&times.ShortYears != 0 && 10*(n.Clear+n.NeedOrder+n.Short) >= 9*n.Seen {
-			needOrder += part * float64(n.Short)
+			needOrder += float64(part * float64(n.Short))
 		}
 		if !d.Given && seen >= times.SampleSize && 2*(clear+needOrder) <= seen {
 			break

@@ -63,7 +63,7 @@ func OfFloat(x float64) Number {
 // OfWhole returns all digits of a whole x, which must be below 10^38.
 func OfWhole(x float64) Number {
 	hi := math.Floor(math.Abs(x) * 0x1p-64)
-	return signed(uint128{uint64(hi), uint64(math.Abs(x) - hi*0x1p64)}, 0, x < 0)
+	return signed(uint128{uint64(hi), uint64(math.Abs(x) - float64(hi*0x1p64))}, 0, x < 0)
 }
 
 // floatPowers has the powers of ten that a float64 holds.
@@ -188,7 +188,7 @@ func (n Number) Nearest() float64 {
 		x = float64(int64(n.coef.lo)) / floatPowers[-n.exp]
 	case n.coef.hi < 1<<42 && uint32(-n.exp) < uint32(len(floatPowers)):
 		// The coefficient is the sum of two floats. The remainder of the first quotient is exact.
-		upper, lower := float64(int64(n.coef.hi<<11|n.coef.lo>>53))*0x1p53, float64(int64(n.coef.lo&(1<<53-1)))
+		upper, lower := float64(float64(int64(n.coef.hi<<11|n.coef.lo>>53))*0x1p53), float64(int64(n.coef.lo&(1<<53-1)))
 		sum, p := upper+lower, floatPowers[-n.exp]
 		q := sum / p
 		x = q + (math.FMA(-q, p, sum)+(lower-(sum-upper)))/p

@@ -23,7 +23,7 @@ func (iv Interval) Length() (days, micros int64) {
 
 // InDays returns the length of iv in days. It is what an interval counts as a number.
 func (iv Interval) InDays() float64 {
-	return float64(iv.Months)*30 + float64(iv.Days) + float64(iv.Micros)/DayMicros
+	return float64(float64(iv.Months)*30) + float64(iv.Days) + float64(iv.Micros)/DayMicros
 }
 
 // Plus returns the sum. ok is false if a part overflows.
@@ -37,9 +37,9 @@ func (iv Interval) Plus(o Interval) (sum Interval, ok bool) {
 func (iv Interval) Times(x float64) (product Interval, ok bool) {
 	months, ofMonth := split(float64(iv.Months) * x)
 	days, ofDay := split(float64(iv.Days) * x)
-	more, ofDay := split(ofMonth*30 + ofDay)
+	more, ofDay := split(float64(ofMonth*30) + ofDay)
 	days += more
-	micros := math.RoundToEven(float64(iv.Micros)*x + ofDay*DayMicros)
+	micros := math.RoundToEven(float64(float64(iv.Micros)*x) + float64(ofDay*DayMicros))
 	product = Interval{int32(months), int32(days), int64(micros)}
 	if x == math.Trunc(x) {
 		product.Micros = iv.Micros * int64(x) // exact beyond 53 bits
@@ -50,7 +50,7 @@ func (iv Interval) Times(x float64) (product Interval, ok bool) {
 // split is math.Modf for a number that may have missed a whole one by a rounding error.
 func split(x float64) (whole, fraction float64) {
 	whole = math.Trunc(x * (1 + 1e-14))
-	return whole, x - whole
+	return whole, float64(x) - whole // x may be a product, and must not fuse
 }
 
 // Append appends iv as 1 year 2 months 3 days 04:05:06.7, without the parts that are zero.
@@ -154,7 +154,7 @@ func (p *parser) intervalPart(iso, isoDate bool) (part Interval, ok bool) {
 		if p.eat(':') {
 			seconds = p.decimal()
 		}
-		part.Micros = int64(sign) * (int64(n)*3600e6 + int64(minutes)*60e6 + int64(seconds*1e6+1e-4))
+		part.Micros = int64(sign) * (int64(n)*3600e6 + int64(minutes)*60e6 + int64(float64(seconds*1e6)+1e-4))
 		return part, minutes < 60 && seconds < 60 && n == math.Trunc(n) && n < math.MaxInt64/3600e6-1
 	}
 	p.blanks()
@@ -187,7 +187,7 @@ func (p *parser) decimal() float64 {
 	for point := false; ; p.s = p.s[1:] {
 		switch {
 		case p.atDigit():
-			n, digits = n*10+float64(p.s[0]-'0'), digits+1
+			n, digits = float64(n*10)+float64(p.s[0]-'0'), digits+1
 			if point {
 				unit *= 10
 			}

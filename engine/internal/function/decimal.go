@@ -122,7 +122,7 @@ func truncateFloats(args []*vector.Vec, out *vector.Vec) bool {
 	r, p := out.Float, float64(powersOf10[args[1].Int[0]])
 	for i, x := range args[0].Float[:len(r)] {
 		rounded := math.Abs(r[i])
-		units := int64(rounded*p+0.5) - int64(boolByte(rounded > math.Abs(x)))
+		units := int64(float64(rounded*p)+0.5) - int64(boolByte(rounded > math.Abs(x)))
 		r[i] = math.Copysign(float64(units)/p, x) + 0
 	}
 	return true
@@ -146,6 +146,6 @@ func scaled(x float64, digits int64) (y, p float64, ok bool) {
 		return 0, 0, false
 	}
 	p = float64(powersOf10[digits])
-	y = x * p
+	y = float64(x * p)
 	return y, p, math.Abs(y) < 1e9
 }

@@ -84,7 +84,7 @@ func lengthText(args []*vector.Vec, out *vector.Vec) error {
 // intervalOfParts carries fractions down, and drops that of a microsecond.
 func intervalOfParts(dst []byte, months, days, micros float64) ([]byte, error) {
 	months, fraction := math.Modf(months)
-	iv, ok := times.Interval{Days: 1}.Times(days + fraction*30)
+	iv, ok := times.Interval{Days: 1}.Times(days + float64(fraction*30))
 	micros += float64(iv.Micros)
 	iv.Months, iv.Micros = int32(months), int64(micros)
 	return intervalText(dst, iv, ok && math.Abs(months) <= math.MaxInt32 && math.Abs(micros) < math.MaxInt64)

@@ -35,7 +35,7 @@ func (s *frequencies) entropy() (column.Value, error) {
 	}
 	var sum FloatSum
 	for _, f := range s.counts {
-		sum = sum.Plus(FloatSum{Sum: float64(f.rows) / all * math.Log2(all/float64(f.rows))})
+		sum = sum.Plus(FloatSum{Sum: float64(float64(f.rows) / all * math.Log2(all/float64(f.rows)))})
 	}
 	return column.CheckedFloat(sum.Sum + sum.Lost)
 }

@@ -48,21 +48,23 @@ func (s *higherMoments) add(o *higherMoments) {
 	n := s.n + o.n
 	a, b := s.n/n, o.n/n // the shares of both
 	d := o.first - s.first + (o.mean - s.mean)
-	between := d * d * n * a * b
-	s.m4 += o.m4 + between*d*d*(a*a-a*b+b*b) + 6*d*d*(a*a*o.m2+b*b*s.m2) + 4*d*(a*o.m3-b*s.m3)
-	s.m3 += o.m3 + between*d*(a-b) + 3*d*(a*o.m2-b*s.m2)
+	between := float64(d * d * n * a * b)
+	s.m4 += o.m4 + float64(between*d*d*(float64(a*a)-float64(a*b)+float64(b*b))) +
+		float64(6*d*d*(float64(a*a*o.m2)+float64(b*b*s.m2))) +
+		float64(4*d*(float64(a*o.m3)-float64(b*s.m3)))
+	s.m3 += o.m3 + float64(between*d*(a-b)) + float64(3*d*(float64(a*o.m2)-float64(b*s.m2)))
 	s.m2 += o.m2 + between
-	s.n, s.mean = n, s.mean+d*b
+	s.n, s.mean = n, s.mean+float64(d*b)
 }
 
 func (s *higherMoments) skewness() float64 {
 	return s.m3 / s.m2 / math.Sqrt(s.m2) * s.n * math.Sqrt(s.n-1) / (s.n - 2)
 }
 
-func (s *higherMoments) kurtosis() float64 { return s.m4/s.m2/s.m2*s.n - 3 }
+func (s *higherMoments) kurtosis() float64 { return float64(s.m4/s.m2/s.m2*s.n) - 3 }
 
 func (s *higherMoments) sampleKurtosis() float64 {
-	return ((s.n+1)*s.kurtosis() + 6) * (s.n - 1) / ((s.n - 2) * (s.n - 3))
+	return (float64((s.n+1)*s.kurtosis()) + 6) * (s.n - 1) / ((s.n - 2) * (s.n - 3))
 }
 
 func (s *higherMoments) Result(out *vector.Vec, i int) error {

@@ -46,7 +46,7 @@ func nearestEvens(r, a []float64) {
 // Round is math.Round without branches.
 func Round(x float64) float64 {
 	const belowHalf = 0.5 - 0x1p-54
-	return math.Trunc(x + math.Copysign(belowHalf, x))
+	return math.Trunc(float64(x) + math.Copysign(belowHalf, x)) // x may be a product, and must not fuse
 }
 
 func absFloats(r, a []float64) {
@@ -228,7 +228,7 @@ func binaryLogarithms(r, a []float64) {
 		case w&mantissa == 0 || w <= mantissa:
 			r[i] = math.Log2(x)
 		default:
-			r[i] = r[i]*(1/math.Ln2) + float64(int(w>>52)-ofHalf)
+			r[i] = r[i]*(1/math.Ln2) + float64(int(w>>52)-ofHalf) // may fuse, as in math.Log2
 		}
 	}
 }

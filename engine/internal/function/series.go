@@ -29,7 +29,7 @@ func init() {
 func seriesBytes(args []*vector.Vec, out *vector.Vec) (bytes float64) {
 	for i := range out.Len() {
 		if step := args[2].Int[i]; step != 0 && !out.IsNull(i) {
-			bytes += 8 * max(0, (float64(args[1].Int[i])-float64(args[0].Int[i]))/float64(step))
+			bytes += float64(8 * max(0, (float64(args[1].Int[i])-float64(args[0].Int[i]))/float64(step)))
 		}
 	}
 	return bytes

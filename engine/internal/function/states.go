@@ -141,10 +141,10 @@ func (s Moments) Plus(o Moments) Moments {
 		return s
 	}
 	dx, dy, part := o.x0-s.x0+(o.x-s.x), o.y0-s.y0+(o.y-s.y), o.n/(s.n+o.n)
-	s.xx += o.xx + dx*dx*s.n*part
-	s.yy += o.yy + dy*dy*s.n*part
-	s.xy += o.xy + dx*dy*s.n*part
-	s.n, s.x, s.y = s.n+o.n, s.x+dx*part, s.y+dy*part
+	s.xx += o.xx + float64(dx*dx*s.n*part)
+	s.yy += o.yy + float64(dy*dy*s.n*part)
+	s.xy += o.xy + float64(dx*dy*s.n*part)
+	s.n, s.x, s.y = s.n+o.n, s.x+float64(dx*part), s.y+float64(dy*part)
 	return s
 }
 
@@ -186,7 +186,7 @@ func (s *quantile) Result(out *vector.Vec, i int) error {
 // QuantileOf returns the quantile p of n values, of which nth returns the one at index k of their
 // order.
 func QuantileOf(p float64, n int, nth func(k int) float64) float64 {
-	k, part := math.Modf(p * float64(n-1))
+	k, part := math.Modf(float64(p * float64(n-1)))
 	if part == 0 {
 		return nth(int(k))
 	}

@@ -40,9 +40,9 @@ func Interpolate(lo, hi, f float64) float64 {
 		return lo
 	}
 	if d := hi - lo; !math.IsInf(d, 0) {
-		return lo + d*f
+		return lo + float64(d*f)
 	}
-	return lo*(1-f) + hi*f
+	return float64(lo*(1-f)) + float64(hi*f)
 }
 
 // TwoSum returns the rounded sum of a and b, and the exact rounding error.
@@ -85,7 +85,7 @@ func (a IntSum) Float() float64 {
 	if x, ok := a.Int(); ok {
 		return float64(x)
 	}
-	return float64(a.high)*(1<<64) + float64(a.low)
+	return float64(float64(a.high)*(1<<64)) + float64(a.low)
 }
 
 // RangeError is the error of an aggregate whose result is out of the range of type t.

@@ -90,7 +90,7 @@ func (v *values) intervals() {
 
 // half returns the value of a half-precision float.
 func half(h uint16) float64 {
-	sign, exp, frac := 1-2*float64(h>>15), int(h>>10&31), float64(h&1023)
+	sign, exp, frac := 1-float64(2*float64(h>>15)), int(h>>10&31), float64(h&1023)
 	switch exp {
 	case 0:
 		return sign * math.Ldexp(frac, -24)

@@ -187,7 +187,7 @@ func boundOfCall(e *Call, args []number) func() float64 {
 	case "NEG", "ABS", "TRUNCATE":
 		return a.most
 	case "ROUND", "FLOOR", "CEIL": // to tens, 5 becomes 10
-		return once(func() float64 { return a.most()*float64(len(args)) + 1 })
+		return once(func() float64 { return float64(a.most()*float64(len(args))) + 1 })
 	case "/", "DIV":
 		if c, ok := b.x.(*Const); ok && !b.wide && c.Value.Valid {
 			return once(func() float64 { return a.most() / b.most() })

@@ -309,7 +309,7 @@ func addUnits(p []uint64, off []uint32, v []float64, unit float64) {
 	const rounds = 3 << 51 // a sum with it has no fraction
 	v = v[:len(off)]
 	for i, o := range off {
-		p[o] = math.Float64bits(math.Float64frombits(p[o]) + (v[i]*unit + rounds - rounds))
+		p[o] = math.Float64bits(math.Float64frombits(p[o]) + (float64(v[i]*unit) + rounds - rounds))
 	}
 }
 

@@ -20,7 +20,7 @@ func (s *selector) quantile(v []float64, p float64) float64 {
 // rankOf returns where the p-quantile of n sorted values is: at k, and the fraction f of the way to
 // the next.
 func rankOf(p float64, n int) (k int, f float64) {
-	at := p * float64(n-1)
+	at := float64(p * float64(n-1))
 	k = min(int(at), n-1)
 	return k, at - float64(k)
 }

@@ -55,7 +55,7 @@ func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 	if x = float64(int64(lo)); hi == int64(lo)>>63 && math.Abs(x) < 1<<62 {
 		return x, float64(int64(lo) - int64(x))
 	}
-	x, rest = function.TwoSum(float64(hi)*(1<<64), float64(lo>>32<<32)) // a FLOAT holds half of lo
+	x, rest = function.TwoSum(float64(float64(hi)*(1<<64)), float64(lo>>32<<32)) // a FLOAT holds half of lo
 	return function.TwoSum(x, rest+float64(uint32(lo)))
 }
 

@@ -43,7 +43,7 @@ func centeredInts(xy, x, y int64, n float64) float64 {
 		lo, borrow = bits.Sub64(0, lo, 0)
 		hi, _ = bits.Sub64(0, hi, borrow)
 	}
-	f := (float64(hi)*(1<<64) + float64(lo)) / n
+	f := (float64(float64(hi)*(1<<64)) + float64(lo)) / n
 	if negative {
 		return -f
 	}

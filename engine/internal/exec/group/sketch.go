@@ -251,11 +251,11 @@ func cardinality(regs []uint64) float64 {
 			count[w>>shift&0xff]++
 		}
 	}
-	z := registers * tau(1-count[q+1]/registers)
+	z := registers * tau(1-float64(count[q+1]/registers))
 	for k := q; k >= 1; k-- {
 		z = 0.5 * (z + count[k])
 	}
-	z += registers * sigma(count[0]/registers)
+	z += float64(registers * sigma(count[0]/registers))
 	return registers * registers / (2 * math.Ln2) / z
 }
 
@@ -267,7 +267,7 @@ func sigma(x float64) float64 {
 	for {
 		x *= x
 		old := z
-		z += x * y
+		z += float64(x * y)
 		y += y
 		if z == old {
 			return z
@@ -284,7 +284,7 @@ func tau(x float64) float64 {
 		x = math.Sqrt(x)
 		old := z
 		y *= 0.5
-		z -= (1 - x) * (1 - x) * y
+		z -= float64((1 - x) * (1 - x) * y)
 		if z == old {
 			return z / 3
 		}
