@@ -40,8 +40,8 @@ EXCEPT = $$($(GO) list $(PACKAGES) | grep -Ev "/($$(echo $(1) | tr ' ' '|'))$$")
 # Tests of real processes often wait. On a small machine, one more package at a time keeps the cores busy.
 TEST = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
 
-# NO_RACE are the packages that start no goroutines, and three that test programs which they build themselves.
-NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos history
+# NO_RACE are the packages that start no goroutines, and four that test programs which they build themselves.
+NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos history arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -51,13 +51,21 @@ CGO      = CGO_ENABLED=1 $(GO)
 # shell that ends with the status of a missing command.
 BROWSER_TOOLS = $(shell command -v npm >/dev/null && for b in "$$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$$b" || :; done)
 
+# The tests for arm64 need qemu-user; without it they are left out. A Cortex-A53 has only ARMv8.0.
+EMULATOR = $(shell command -v qemu-aarch64)
+ARM_TEST = GOARCH=arm64 $(GO) test -short -vet off -timeout 1h -exec 'qemu-aarch64 -cpu cortex-a53'
+EMULATED = $(if $(EMULATOR),stage $(1),echo "== $(1) needs qemu-aarch64")
+# ARM_SHORT import little, so they compile quickly. ARM_LONG start no programs, which the emulator cannot follow.
+ARM_SHORT = $(addprefix ./internal/,kernel times)
+ARM_LONG  = $(KERNELS) $(addprefix ./internal/,bloom collate decimal match shapes) $(addprefix ./engine/internal/,parquet systest/oracles)
+
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind
 FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race race-packages processors stress long modules web chaos history bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress long modules web chaos history bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -108,21 +116,22 @@ TIMED = stage chaos SEED=1 WITHIN=30s MINUTES=1 && stage history SEED=1 MINUTES=
 
 # COMPILING are the stages that run no tests. With a low priority, they take the time that TIMED leave.
 NICE      = GO="nice -n 19 $(GO)"
-COMPILING = stage lint $(NICE) && stage wasm $(NICE) $(if $(COMPILER),&& stage race-packages $(NICE))
+COMPILING = stage lint $(NICE) && stage wasm $(NICE) $(if $(EMULATOR),&& stage arm-packages $(NICE)) \
+	$(if $(COMPILER),&& stage race-packages $(NICE))
 
 # ONE_CORE are the stages that seldom keep more than one core busy.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-ONE_CORE = stage modules && stage fuzz FUZZTIME=100x GUIDED= && stage processors
+ONE_CORE = stage modules && stage fuzz FUZZTIME=100x GUIDED= && stage processors && $(call EMULATED,arm)
 
-check: ## check what `make test` leaves out: lint, wasm, race, processors, stress, modules, web, chaos, history, fuzz
+check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, stress, modules, web, chaos, history, fuzz
 	@$(call BESIDE,$(TIMED),$(COMPILING))
 	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
 
 # The tests of chaos and history have time limits, so they do not run beside the others.
-long: ## run all tests at their long sizes, and the full forms of processors, stress, chaos and history
+long: ## run all tests at their long sizes, and the full forms of processors, arm, stress, chaos and history
 	$(GO) $(TEST) -timeout 1h $(call EXCEPT,chaos history)
 	$(GO) test -short -vet off ./internal/systest/chaos ./internal/systest/history
-	@$(STAGE); stage processors SIZES= && stage stress && stage chaos && stage history
+	@$(STAGE); stage processors SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
 
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
@@ -141,6 +150,19 @@ processors: ## run the kernels for processors with less than this one
 	for off in $$([ -r /proc/cpuinfo ] && ! grep -q avx512f /proc/cpuinfo || echo avx512f) avx2; do export GODEBUG=cpu.$$off=off; \
 		$(GO) test $(SIZES) -vet off $(KERNELS) && $(GO) test $(SIZES) -vet off $(ENGINE) -run '$(ANSWERS)' || exit 1; \
 	done
+
+arm: ## test the kernels for arm64 in an emulator
+	$(ARM_TEST) $(ARM_SHORT)
+
+# This compiles what `make arm` needs, and neither links nor runs it.
+arm-packages:
+	GOARCH=arm64 $(GO) list -test -export $(ARM_SHORT) >/dev/null
+
+arm-long: arm ## also test their callers and the SQL suite, count instructions, and look for fused multiply-add
+	GOARCH=arm64 $(GO) vet ./internal/kernel
+	$(GO) test -vet off -count 1 -timeout 1h ./internal/systest/arm -arm
+	$(ARM_TEST) $(ARM_LONG)
+	$(ARM_TEST) ./engine -run 'Suite$$|SuiteOnNodes'
 
 stress: ## attack a node, insert for a day, and simulate clusters for hours, with SEEDS (12) seeds
 	$(GO) test -vet off ./cmd/eau2sh -run UnderAttack
@@ -167,7 +189,7 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 	$(STATICCHECK) ./...
 	$(GO) mod tidy -diff
 	$(GO) vet -tags purego ./internal/kernel
-	$(GO) vet -C internal/kernel/gen .
+	$(GO) vet -C internal/kernel/gen ./...
 
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
 	$(GO) test -v -vet off -timeout 0 ./internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
