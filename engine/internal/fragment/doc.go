@@ -3,8 +3,8 @@
 // [Split] walks an optimised plan from its leaves up, while the query runs. Each operator joins the
 // pending fragment of its input, if the rows are on the nodes where it needs them. If not, that
 // fragment runs as a [Stage], and a plan.Exchange reads its output. So the exact size of a join's
-// build side is known before the planner chooses which rows move. What is left at the end runs on
-// the coordinator:
+// build side can be known before the planner chooses which rows move. What is left at the end runs
+// on the coordinator:
 //
 //	Sort                      Sort
 //	  Aggregate                 Merge
@@ -32,7 +32,8 @@
 // A stage reports the rows of each partition. Only if one is far too large, the planner samples the
 // keys, and the nodes that made the rows partition them again, by ranges cut from the sample. In
 // a join, the many rows of a hot key go to any node, and their matches to all. An aggregate with a
-// hot key exchanges the states of its groups instead.
+// hot key exchanges the states of its groups instead, and finds its quantiles by selection. A window
+// cuts a hot partition into slices: see plan.SlicedWindow.
 //
 // # Order
 //
