@@ -21,8 +21,8 @@ const addressBases = 1 << 47
 var _ contract.AddressTable = (*Table)(nil)
 
 // WithAddresses returns t with a last INT column that has the address of each row. It is valid as
-// long as t. If the transaction of ctx has locked t, and t is not the target of its change, the rows
-// keep their addresses until that transaction changes them or ends.
+// long as t. If the transaction of ctx has locked t, and t is not the target of its change, the
+// rows keep their addresses until that transaction changes them or ends.
 func (t *Table) WithAddresses(ctx context.Context) (contract.Table, error) {
 	g := t.asVersion()
 	a := &addressedTable{Table: t, version: g, firsts: g.firstAddresses()}

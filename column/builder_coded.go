@@ -38,9 +38,9 @@ func (b *Builder) ExtendCoded(d *Dict, codes []uint32, null []bool) {
 	}
 }
 
-// Seed gives the empty dictionary of a STRING column all strings of d, with their codes. ExtendCoded
-// then looks none of them up, but the dictionary may have strings that no row has. Seed does nothing,
-// and returns false, if d is so large that the dictionary might give up.
+// Seed gives the empty dictionary of a STRING column all strings of d, with their codes.
+// ExtendCoded then looks none of them up, but the dictionary may have strings that no row has. Seed
+// does nothing, and returns false, if d is so large that the dictionary might give up.
 func (b *Builder) Seed(d *Dict) bool {
 	dict, r := b.dictEncoder.dict, &b.recoder
 	if dict == nil || dict.Len() > 0 || d.Len() >= min(firstCheck, dict.limit) {

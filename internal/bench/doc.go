@@ -118,8 +118,8 @@
 // separate machines. It hides that a stage waits for the one before it; the sum of the stages'
 // longest times, from EXPLAIN ANALYZE, does not. The bytes sent are all traffic on loopback, so
 // other programs should be quiet. The suite clock pins two nodes to cores 0 and 1 with taskset. The
-// suite crowded measures the single node again while the cluster runs the same query. A ceiling times
-// that inflation estimates what it would be if each node had a machine of its own.
+// suite crowded measures the single node again while the cluster runs the same query. A ceiling
+// times that inflation estimates what it would be if each node had a machine of its own.
 //
 // Each figure is the least of a first run and -runs more, or twenty times as many for a short
 // query. The first answer must be that of the single node. A query is heavy if it takes one node

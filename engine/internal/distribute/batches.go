@@ -26,8 +26,8 @@ import (
 //	for each STRING column: 0, or 1 + the number of the dictionary that has the codes
 //	runs            rows with the same Seq: their number, Seq
 //
-// In a block of kind 'd', block dictionaries follow the columns. Its description has, after the rows,
-// the length of the columns, and for each STRING column that of its block dictionary or 0.
+// In a block of kind 'd', block dictionaries follow the columns. Its description has, after the
+// rows, the length of the columns, and for each STRING column that of its block dictionary or 0.
 //
 // The last block has kind 'e' and the number of blocks before it. Only losses may follow it.
 type batchWriter struct {
@@ -136,7 +136,8 @@ func (w *batchWriter) write(b *vector.Batch) error {
 	return nil
 }
 
-// maxDictChanges is the number of short blocks after which a column gets no more block dictionaries.
+// maxDictChanges is the number of short blocks after which a column gets no more block
+// dictionaries.
 const maxDictChanges = 2
 
 // dict returns the dictionary of the STRING column i of b, or nil if its strings must be written.

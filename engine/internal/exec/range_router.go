@@ -23,8 +23,8 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 	return r.route
 }
 
-// rangeRouter compares one key after the other, by its normalized words. The next key is needed only
-// for the rows that tie with some splitters.
+// rangeRouter compares one key after the other, by its normalized words. The next key is needed
+// only for the rows that tie with some splitters.
 type rangeRouter struct {
 	keys      []splitterKey
 	splitters [][]column.Value

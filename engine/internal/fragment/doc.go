@@ -32,8 +32,8 @@
 // A stage reports the rows of each partition. Only if one is far too large, the planner samples the
 // keys, and the nodes that made the rows partition them again, by ranges cut from the sample. In
 // a join, the many rows of a hot key go to any node, and their matches to all. An aggregate with a
-// hot key exchanges the states of its groups instead, and finds its quantiles by selection. A window
-// cuts a hot partition into slices: see plan.SlicedWindow.
+// hot key exchanges the states of its groups instead, and finds its quantiles by selection. A
+// window cuts a hot partition into slices: see plan.SlicedWindow.
 //
 // # Order
 //

@@ -217,8 +217,8 @@ func (p *planner) isSmallTable(f pending, keys []plan.Expr) bool {
 		p.prefer(scan.Table.Chunks() <= min(maxSmallChunks, int(p.nodes)/2))
 }
 
-// ownRanges partitions a small table without a stage that moves rows: each node reads all of it, and
-// keeps its own ranges of a column.
+// ownRanges partitions a small table without a stage that moves rows: each node reads all of it,
+// and keeps its own ranges of a column.
 func (p *planner) ownRanges(f pending, col int, owners *plan.Placement) pending {
 	none := p.runInPlace(onCoordinator(plan.NewValues(f.node.Fields())), need{}, "Nothing moves").node.(*plan.Exchange)
 	own := &plan.Colocated{Input: p.replicate(f.node).node, Moved: none, Column: col, Owners: owners}

@@ -75,8 +75,8 @@ func (p *planner) join(n *plan.Join, want need) pending {
 // minRoutedRows is the estimate below which a build side may well need only a few nodes.
 const minRoutedRows = 1 << 10
 
-// mayRouteAtOnce reports whether the choice of a strategy can do without the exact size of the build
-// side. Its rows may then be routed as they are computed, without a copy.
+// mayRouteAtOnce reports whether the choice of a strategy can do without the exact size of the
+// build side. Its rows may then be routed as they are computed, without a copy.
 func (j *joiner) mayRouteAtOnce(probe plan.Node) bool {
 	return j.build.spread && !j.probeNeed.streams && (j.knowsBuild() || j.streams(probe) && j.prefer(j.flow(j.build) >= minRoutedRows))
 }
@@ -217,8 +217,8 @@ func (j *joiner) broadcast() pending {
 	return j.besideProbe(readAll(j.build, "Broadcast"))
 }
 
-// toProbe sends each build row to the nodes where a placement of some keys has the probe rows. These
-// keep their order.
+// toProbe sends each build row to the nodes where a placement of some keys has the probe rows.
+// These keep their order.
 func (j *joiner) toProbe(at []int, placement *plan.Placement) pending {
 	j.placeBuild(at, placement)
 	f := j.besideProbe(j.build.node)

@@ -12,9 +12,9 @@ import (
 const minKeyValues = 1 << 10
 
 // spreadingKeys returns the indexes of those keys by which the rows of n should be partitioned. Any
-// of them keeps equal rows together. One is cheaper than all, and more operators above have it among
-// their own keys. It is one that an earlier stage seems to have had, or else the first of those that
-// have about the most values.
+// of them keeps equal rows together. One is cheaper than all, and more operators above have it
+// among their own keys. It is one that an earlier stage seems to have had, or else the first of
+// those that have about the most values.
 func (p *planner) spreadingKeys(n plan.Node, keys []plan.Expr) (at []int) {
 	best, most := -1, 0.0
 	for i, k := range keys {

@@ -114,7 +114,8 @@ func (p *planner) quantilesOf(n *plan.Aggregate, in pending, key []column.Value)
 		values := p.materialize(rows.with(&plan.Project{Exprs: []plan.Expr{plan.Convert(g.Args[0], column.Float)}, Names: []string{"value"}}), need{})
 		positions, byRank := map[int]float64{}, map[int64]float64{}
 		for i, o := range n.Aggs {
-			if at := float64(o.Param * (values.rows() - 1)); sameValues(o) && values.rows() > 0 {
+			if sameValues(o) && values.rows() > 0 {
+				at := float64(o.Param * (values.rows() - 1))
 				positions[i], byRank[int64(at)], byRank[int64(math.Ceil(at))] = at, 0, 0
 			}
 		}
@@ -183,8 +184,8 @@ func sortedFloats(rows [][]column.Value) []float64 {
 	return values
 }
 
-// pivotsAround returns ascending values of a sorted sample of n values, between which the ranks very
-// probably lie.
+// pivotsAround returns ascending values of a sorted sample of n values, between which the ranks
+// very probably lie.
 func pivotsAround(ranks []int64, first int64, n float64, sample []float64) (pivots []float64) {
 	size, end := float64(len(sample)), -1
 	margin := 1.5 * math.Sqrt(size) // three standard deviations

@@ -97,7 +97,8 @@ func (p *planner) slicedShare(n *plan.Window) float64 {
 	return slicingCost / p.nodes
 }
 
-// sliced places n so that its partitions may span nodes. ok is false if its calls do not allow that.
+// sliced places n so that its partitions may span nodes. ok is false if its calls do not allow
+// that.
 func (p *planner) sliced(n *plan.Window, in pending, want need) (_ pending, ok bool) {
 	over, columns := plan.OverColumns(n, plan.ColumnsOf(n.Input))
 	w := over.(*plan.Window)

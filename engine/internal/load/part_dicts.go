@@ -9,10 +9,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// If the strings of a column come from the dictionary of a table, each part seeds its own with that.
-// Its codes then stay as they are, and all parts send the same dictionary, so the coordinator looks
-// each string up only once. Each part also says which codes it uses, because the new table must not
-// keep the strings of rows that it does not have.
+// If the strings of a column come from the dictionary of a table, each part seeds its own with
+// that. Its codes then stay as they are, and all parts send the same dictionary, so the coordinator
+// looks each string up only once. Each part also says which codes it uses, because the new table
+// must not keep the strings of rows that it does not have.
 
 const (
 	minSeedStrings = 1 << 8 // below this, building a dictionary costs nothing

@@ -33,8 +33,8 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 	return p
 }
 
-// withDisplayScales returns the resultPlan that optimize makes of a bound plan. If the dialect shows
-// display scales, its vectors have them.
+// withDisplayScales returns the resultPlan that optimize makes of a bound plan. If the dialect
+// shows display scales, its vectors have them.
 func (s *statement) withDisplayScales(bound plan.Node, optimize func(plan.Node) (resultPlan, error)) (resultPlan, error) {
 	var numerics []int
 	if s.session.Settings().Dialect.Rules().DisplayScales {

@@ -56,7 +56,8 @@ func TestANewTableKeepsOnlyTheStringsOfItsRows(t *testing.T) {
 	}
 }
 
-// Sums of wide decimals do not depend on the order of their rows, so nothing forces them to be shared.
+// Sums of wide decimals do not depend on the order of their rows, so nothing forces them to be
+// shared.
 func TestManyGroupsWithSeveralReadersAreComputedOnce(t *testing.T) {
 	plan := Text(t, OpenEngine(t, Options{}), `EXPLAIN SELECT i, i % 7, SUM(i::DECIMAL(30, 2)) FROM range(100000000) r (i) GROUP BY ROLLUP (i, i % 7)`, false)
 	if n := strings.Count(plan, "FlatMap series"); n != 1 {

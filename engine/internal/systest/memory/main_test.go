@@ -13,8 +13,8 @@ import (
 
 var seed = flag.Uint64("seed", 1, "seed of the random queries")
 
-// exactHeap stops all goroutines during a collection. A concurrent collector counts as live all that
-// is allocated while it marks, which on a busy machine exceeds a small budget.
+// exactHeap stops all goroutines during a collection. A concurrent collector counts as live all
+// that is allocated while it marks, which on a busy machine exceeds a small budget.
 const exactHeap = "gcstoptheworld=1"
 
 // TestMain runs the tests in a process with exactHeap, which the runtime reads only at its start.
