@@ -207,6 +207,16 @@ func (q *query) union(n *plan.Union, s sink, observed bool) error {
 // time. The query owns the batches, and they are valid until f returns. w is the number of the
 // worker, from 0 up.
 func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) error {
+	for {
+		begun, err := each(ctx, n, o, f)
+		if begun || !errors.Is(err, ErrOutOfMemory) || o.Remote == nil || o.Inputs != nil || !o.Remote.SaveMemory() {
+			return err
+		}
+	}
+}
+
+// each is one attempt of Each. begun is false if it has failed before this node's part of n.
+func each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) (begun bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	q := newQuery(ctx, cancel, o)
 	defer q.end()
@@ -214,7 +224,11 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 	if o.AnyOrder {
 		s = anyOrder{s}
 	}
-	return q.start(n, func(n plan.Node) sink { return q.observe(n, nil, s) })
+	err = q.start(n, func(n plan.Node) sink {
+		begun = true
+		return q.observe(n, nil, s)
+	})
+	return begun, err
 }
 
 // eachSink calls a function for every batch.

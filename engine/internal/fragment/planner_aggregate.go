@@ -80,22 +80,25 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 // groupsStayTogether reports whether the keys with many values all come from one small, partitioned
 // side of a join. Each of its rows then has its few groups on one node.
 func groupsStayTogether(n plan.Node, keys []plan.Expr, rows float64) bool {
-	var side *plan.Exchange
+	isPartition := func(n plan.Node) bool {
+		_, colocated := n.(*plan.Colocated)
+		return colocated || plan.IsPartition(n)
+	}
+	var side plan.Node
 	for _, k := range keys {
 		if plan.Distinct(n, k) <= 256 {
 			continue
 		}
 		from := plan.Source{Input: n, Expr: k}
-		for from.Column() >= 0 && len(from.Input.Inputs()) > 0 {
+		for from.Column() >= 0 && len(from.Input.Inputs()) > 0 && !isPartition(from.Input) {
 			from = plan.Origin(from.Input, from.Expr.(*plan.Column))
 		}
-		x, _ := from.Input.(*plan.Exchange)
-		if x == nil || x.All || side != nil && x != side {
+		if !isPartition(from.Input) || side != nil && from.Input != side {
 			return false
 		}
-		side = x
+		side = from.Input
 	}
-	return side != nil && float64(side.Most)*2*minReduction < rows
+	return side != nil && float64(plan.MaxRows(side))*2*minReduction < rows
 }
 
 // withoutUnused returns n over a projection that has only its keys and the columns that its

@@ -186,6 +186,24 @@ func TestEveryDistributedPlanGivesTheAnswerOfOneNode(t *testing.T) {
 	}
 }
 
+func TestASubqueryStartsAgainIfAStageRunsOutOfMemory(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 2, 1, Options{}), OpenEngine(t, Options{})
+	createStageTables(t, 200, nodes[0], one)
+	var refused atomic.Bool
+	stage := Handlers(nodes[1])["stage"]
+	Core(nodes[1]).Node.Handle("stage", func(ctx context.Context, request []byte, out func([]byte) error) error {
+		if !refused.Swap(true) {
+			return &exec.ErrMemory{What: "a test"}
+		}
+		return stage(ctx, request, out)
+	})
+	SameAnswer(t, nodes[0], one, "SELECT COUNT(*) FROM sorted WHERE a NOT IN (SELECT MIN(id) FROM mixed GROUP BY f)")
+	if !refused.Load() {
+		t.Error("no stage has run")
+	}
+}
+
 // Only few plans of these queries could lose the order, so they try more.
 func TestOrderSurvivesExchanges(t *testing.T) {
 	t.Parallel()
