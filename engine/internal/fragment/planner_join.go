@@ -161,6 +161,9 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 	n, rows, matches := j.node, j.probe.rows(), j.build.rows()
 	if len(j.buildKeys) > 0 {
 		values := min(groupsOf(build, j.buildKeys), float64(plan.MaxRows(build)))
+		if len(j.buildKeys) > 1 { // they are usually the key of one table, and not independent
+			values = min(values, max(largestTable(build), matches))
+		}
 		if b := plan.BoundsOf(probe, j.probeKeys[0]); len(j.buildKeys) == 1 && b.Min.Valid && b.Min.Type == column.Int {
 			// Conditions usually choose among the keys that can match, as the years of a calendar.
 			values = min(values, max(float64(b.Max.Int)-float64(b.Min.Int)+1, matches))
@@ -186,6 +189,14 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 		return max(rows*matches, j.build.rows())
 	}
 	return rows * matches
+}
+
+// largestTable returns the rows of the largest table that n reads.
+func largestTable(n plan.Node) (rows float64) {
+	for _, scan := range plan.Leaves[*plan.Scan](n) {
+		rows = max(rows, float64(scan.Table.Rows()))
+	}
+	return rows
 }
 
 // looksUp reports whether the join needs a few rows from a few chunks, so that most nodes need not

@@ -185,3 +185,21 @@ func (n hiding) Call(ctx context.Context, node, kind string, request []byte) ([]
 	}
 	return n.Network.Call(ctx, node, kind, request)
 }
+
+func TestTheRowsOfAJoinOnTwoKeysAreRoutedWithoutACopy(t *testing.T) {
+	t.Parallel()
+	nodes := OpenNodes(t, 3, 1, Options{Threads: 1})
+	for _, q := range []string{
+		"CREATE TABLE parts AS SELECT i part, i % 3 color FROM range(2000) r (i)",
+		"CREATE TABLE offers AS SELECT i // 2 part, i * 7 % 2003 seller, i price FROM range(4000) r (i)",
+		"CREATE TABLE items AS SELECT i id, i % 4000 // 2 part, i % 4000 * 7 % 2003 seller FROM range(150000) r (i)",
+		"CREATE TABLE orders AS SELECT i id, i % 5 priority FROM range(300000) r (i)",
+	} {
+		CreateOn(t, q, 10_000, nodes[0])
+	}
+	plan := Text(t, nodes[0], `EXPLAIN SELECT SUM(price * priority)
+		FROM items JOIN offers USING (part, seller) JOIN parts USING (part) JOIN orders USING (id) WHERE color = 0`, false)
+	if strings.Contains(plan, "Materialize") || !strings.Contains(plan, "Exchange by ranges of") {
+		t.Errorf("the items do not go straight to their orders:\n%s", plan)
+	}
+}
