@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -22,6 +23,9 @@ func (e *Const) String() string { return cmp.Or(e.Shown, literal(e.Value)) }
 
 func literal(v column.Value) string {
 	if v.Valid && v.Type == column.String {
+		if !utf8.ValidString(v.Str) { // such as the key of a wide decimal
+			return fmt.Sprintf("x'%x'", v.Str)
+		}
 		return "'" + strings.ReplaceAll(v.Str, "'", "''") + "'"
 	}
 	return v.String()
