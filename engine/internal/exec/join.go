@@ -36,6 +36,19 @@ func (q *query) join(n *plan.Join, s sink) error {
 		}
 	}
 	j.Interleave = ordered
+	return q.probe(n, j, s, stays, memory)
+}
+
+// probe runs the probe side of n through j, and then adds the build rows that are part of the
+// result. stays says that j serves other rounds of a recursion, too.
+func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Memory) error {
+	build, probe := join.Sides(n)
+	nextRows := func() {}
+	if n.EmitsBuild() {
+		next, done := q.sumLosses()
+		defer done()
+		nextRows = next
+	}
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	if !j.NeedsNoProbe() {
 		if !stays {
@@ -53,6 +66,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 		}
 		u.base = c.morsels.Load()
 	}
+	nextRows()
 	morsels, err := j.Morsels()
 	if err != nil {
 		return err

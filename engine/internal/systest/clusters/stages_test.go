@@ -229,3 +229,11 @@ func TestOrderSurvivesExchanges(t *testing.T) {
 		}
 	}
 }
+
+func TestAWarningCountsTheMatchedAndUnmatchedRowsOfAnOuterJoin(t *testing.T) {
+	got := Text(t, OpenEngine(t, Options{}), `SELECT COUNT(CAST('x' || COALESCE(i, j) AS INT))
+		FROM range(3) a (i) FULL JOIN range(2, 7) b (j) ON i = j`, false)
+	if !strings.Contains(got, "gave NULL for 7 values") {
+		t.Errorf("got %s, want a warning about 7 values", got)
+	}
+}
