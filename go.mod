@@ -3,11 +3,11 @@ module github.com/eau2db/eau2
 go 1.26.0
 
 require (
-	github.com/clipperhouse/uax29/v2 v2.7.0
 	github.com/RoaringBitmap/roaring/v2 v2.30.0
 	github.com/apache/arrow-go/v18 v18.8.0
 	github.com/aperturerobotics/go-brotli-decoder v1.3.0
 	github.com/chzyer/readline v1.5.1
+	github.com/clipperhouse/uax29/v2 v2.7.0
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/creack/pty v1.1.24
 	github.com/google/flatbuffers v25.12.19+incompatible
