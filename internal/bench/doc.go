@@ -122,10 +122,11 @@
 // times that inflation estimates what it would be if each node had a machine of its own.
 //
 // Each figure is the least of a first run and -runs more, or twenty times as many for a short
-// query. The first answer must be that of the single node. A query is heavy if it takes one node
-// more than 0.5 s at scale 10, or in proportion at another scale. TPC-DS, whose data and queries
-// come from DuckDB, and TPC-H in random order have 0.3 times -scale. The nodes' directories stay in
-// -data, in nodes_1, nodes_2 and so on: remove them after a change of how tables are stored.
+// query, in which the single node and the cluster take turns. The first answer must be that of the
+// single node. A query is heavy if it takes one node more than 0.5 s at scale 10, or in proportion
+// at another scale. TPC-DS, whose data and queries come from DuckDB, and TPC-H in random order have
+// 0.3 times -scale. The nodes' directories stay in -data, in nodes_1, nodes_2 and so on: remove
+// them after a change of how tables are stored.
 //
 // # Changes on three nodes
 //

@@ -224,9 +224,9 @@ func (w *writers) change(ctx context.Context, o options, c nodeChange) (changeCo
 	if c.name != deleteFew {
 		return w.cost(ctx, o.patience, c.turns...)
 	}
-	before, errBefore := w.measure(ctx, query{SQL: changedGroups}, 3*o.runs, 0)
+	before, errBefore := w.measure(ctx, query{SQL: changedGroups}, 3*o.runs)
 	cost, err := w.cost(ctx, o.patience, c.turns...)
-	after, errAfter := w.measure(ctx, query{SQL: changedGroups}, 3*o.runs, 0)
+	after, errAfter := w.measure(ctx, query{SQL: changedGroups}, 3*o.runs)
 	cost.slowdown = float64(after.all) / float64(before.all)
 	return cost, errors.Join(errBefore, err, errAfter)
 }

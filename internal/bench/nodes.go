@@ -129,12 +129,10 @@ func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usa
 		for _, d := range r.one.files {
 			q.SQL = strings.ReplaceAll(q.SQL, "$"+d.Table, d.File)
 		}
-		var many usage
-		one, err := r.one.measure(ctx, q, r.options.runs, r.above)
+		best, err := measureInTurns(ctx, q, r.options.runs, r.above, r.one, r.many)
+		one, many := best[0], best[1]
 		if err == nil && one.busiest < r.above {
 			continue
-		} else if err == nil {
-			many, err = r.many.measure(ctx, q, r.options.runs, 0)
 		}
 		if err == nil {
 			if err = one.answer.differs(many.answer, 0); err == nil {
@@ -213,7 +211,7 @@ func (r *nodesReport) crowded(ctx context.Context) error {
 			}
 			crowd <- err
 		}()
-		beside, err := r.one.measure(ctx, q, r.options.runs, 0)
+		beside, err := r.one.measure(ctx, q, r.options.runs)
 		measured.Store(true)
 		if err := errors.Join(err, <-crowd); err != nil {
 			return err

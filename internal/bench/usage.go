@@ -60,33 +60,53 @@ func loopbackBytes() int64 {
 }
 
 // measure returns the answer of a first run of q, and the least of each figure in that and further
-// runs, until no node takes the time above. A q with a Check makes the table "made".
-func (n *nodes) measure(ctx context.Context, q query, runs int, above time.Duration) (best usage, err error) {
-	undo := func() error {
-		if q.Check == "" {
-			return nil
+// runs. A q with a Check makes the table "made".
+func (n *nodes) measure(ctx context.Context, q query, runs int) (usage, error) {
+	best, err := measureInTurns(ctx, q, runs, 0, n)
+	return best[0], err
+}
+
+// measureInTurns is measure for several groups of nodes. They take turns, so that a machine whose
+// speed drifts is as fast for each. It stops when the first group takes less than the time above.
+func measureInTurns(ctx context.Context, q query, runs int, above time.Duration, groups ...*nodes) ([]usage, error) {
+	best := make([]usage, len(groups))
+	for run := 0; run <= runs; run++ {
+		for i, n := range groups {
+			u, err := n.runOnce(ctx, q, run == 0)
+			if b := best[i]; run > 0 {
+				u = usage{min(b.took, u.took), min(b.busiest, u.busiest), min(b.all, u.all), min(b.sent, u.sent), b.answer}
+			}
+			best[i] = u
+			if err != nil || best[0].busiest < above {
+				return best, err
+			}
 		}
-		return n.Run(ctx, "DROP TABLE IF EXISTS made")
+		if run == 0 && best[0].all < 20*time.Millisecond {
+			runs *= 20 // so that one of them is undisturbed
+		}
+	}
+	return best, nil
+}
+
+// runOnce measures one run of q. Only the first run reads the answer.
+func (n *nodes) runOnce(ctx context.Context, q query, first bool) (u usage, err error) {
+	if q.Check != "" {
+		const undo = "DROP TABLE IF EXISTS made"
+		if err := n.Run(ctx, undo); err != nil { // an interrupt may have left the table
+			return u, err
+		}
+		defer func() { err = errors.Join(err, n.Run(ctx, undo)) }()
+	}
+	if !first {
+		return n.use(func() error { return n.Run(ctx, q.SQL) })
 	}
 	var a *answer
-	if err = undo(); err == nil { // an interrupt may have left the table
-		best, err = n.use(func() (err error) { a, err = read(ctx, n, q.SQL, false); return err })
-	}
+	u, err = n.use(func() (err error) { a, err = read(ctx, n, q.SQL, false); return err })
 	if err == nil && q.Check != "" {
 		a, err = read(ctx, n, q.Check, true)
 	}
-	best.answer = a
-	if best.all < 20*time.Millisecond {
-		runs *= 20 // so that one of them is undisturbed
-	}
-	for ; err == nil && runs > 0 && best.busiest >= above; runs-- {
-		var u usage
-		if err = undo(); err == nil {
-			u, err = n.use(func() error { return n.Run(ctx, q.SQL) })
-		}
-		best = usage{min(best.took, u.took), min(best.busiest, u.busiest), min(best.all, u.all), min(best.sent, u.sent), a}
-	}
-	return best, errors.Join(err, undo())
+	u.answer = a
+	return u, err
 }
 
 // An analysis sums up EXPLAIN ANALYZE.
