@@ -27,9 +27,9 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
 	address := objstore.Parse(st.Path.Name)
-	delta, warnings, err := lakehouse.Find(finding, address)
-	if delta != nil && err == nil {
-		err = errors.New("it is a Delta table, and only one file can be sent: COPY its rows to a Parquet file without a connection, and load that")
+	table, warnings, err := lakehouse.Find(finding, address, st.Options.SQL.Table)
+	if table != nil {
+		err = fmt.Errorf("it is %s, and only one file can be sent: COPY its rows to a Parquet file without a connection, and load that", table.Format.What)
 	}
 	if err != nil {
 		return nil, at(err)

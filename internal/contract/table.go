@@ -40,6 +40,8 @@ type Traits struct {
 
 	// Sample means that the table has only the first rows of its files.
 	Sample bool
+	// Typed means that a schema gives files their types, also in columns without values.
+	Typed bool
 	// ReadsFile means that a chunk is decoded from a file when it is read, so estimates should read
 	// only one.
 	ReadsFile bool

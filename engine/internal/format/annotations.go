@@ -118,7 +118,7 @@ func unknownExtension(f arrow.Field) string {
 }
 
 // Warnings returns what a user should know about the types of the columns of a Reader from Open or
-// OpenAs.
+// OpenTable.
 func Warnings(r Reader) []string {
 	t, ok := r.(*multiFile)
 	if !ok {
@@ -136,7 +136,7 @@ func Warnings(r Reader) []string {
 	return append(all, t.warnings...)
 }
 
-// DurationUnits returns the unit of each column of durations in a Reader from Open or OpenAs, by
+// DurationUnits returns the unit of each column of durations in a Reader from Open or OpenTable, by
 // the name of the column.
 func DurationUnits(r Reader) map[string]string {
 	files := []Reader{r}

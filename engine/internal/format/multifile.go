@@ -23,8 +23,9 @@ type multiFile struct {
 	leaves        []shapes.Leaf
 	leafColumns   [][]int // by leaf: its number in each file, or -1
 	chunks        []fileChunk
-	constants     map[int][]column.Value // by column: the value in all rows of each file
-	constantKinds collate.Kinds          // of the columns that come from directories or from a Schema
+	constants     map[int][]column.Value // by column: the value in all rows of each file that lacks it
+	constantKinds collate.Kinds          // of the columns that come from directories or from a table
+	pruned        int                    // the number of files of a table that were not opened
 
 	aligned  map[int]map[int]alignedColumn // by column and file
 	warnings []string                      // about columns whose values mean different things
@@ -79,12 +80,15 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 			if f.Type == column.String {
 				t.constantKinds.Set(at, collate.Kind{Of: p.Kind(f.Name)})
 			}
-			for _, file := range names {
+			for n, file := range names {
+				if ok {
+					t.columns[n][at] = -1
+				}
 				t.constants[at] = append(t.constants[at], p.Values(file)[i])
 			}
 		}
 	}
-	t.align(nil)
+	t.align()
 	t.widen()
 	t.findLeaves()
 	t.addFileColumn(fileColumn)
@@ -108,7 +112,7 @@ func (t *multiFile) Files(chunks []int) (some, all int) {
 	for _, c := range chunks {
 		files[t.chunks[c].file] = true
 	}
-	return len(files), len(t.readers)
+	return len(files), len(t.readers) + t.pruned
 }
 
 // hasCaseVariants reports whether names of columns differ only in case.
@@ -159,7 +163,7 @@ func (t *multiFile) locate(file, col int) (from int, constant column.Value) {
 	if leaf := col - len(t.fields); leaf >= 0 {
 		return t.leafColumns[leaf][file], column.Null(TypeOf(t, col))
 	}
-	if values := t.constants[col]; values != nil {
+	if values := t.constants[col]; values != nil && (col >= len(t.columns[file]) || t.columns[file][col] < 0) {
 		return -1, values[file]
 	}
 	return t.columns[file][col], column.Null(TypeOf(t, col))

@@ -15,16 +15,14 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// Files may differ in how they write the same column: in the case of the members of structs, in
-// members that the schema of a table no longer has, and in the unit of durations. The values of
-// such a file are rewritten while they are read.
+// Files may differ in how they write the same column: in the case of the members of structs, and in
+// the unit of durations. The values of such a file are rewritten while they are read.
 
 // columnForm is how the values of a column are written in all files together. Its maps have places
 // in lower case.
 type columnForm struct {
 	names     map[place]string // of members, as first seen
 	ambiguous map[place]bool   // members whose names differ only in case within one struct
-	declared  map[place]bool   // structs that have only the members in names
 	units     units            // the finest
 
 	scaled   bool // some file has a coarser unit
@@ -34,27 +32,24 @@ type columnForm struct {
 
 func folded(p place) place { return place(strings.ToLower(string(p))) }
 
-// add notes the members in t. declared says that t is the type in the schema of a table.
-func (f *columnForm) add(at place, t collate.Type, declared bool) {
+// add notes the members in t.
+func (f *columnForm) add(at place, t collate.Type) {
 	if t.IsList() || t.IsMap() {
-		f.add(at.element(), t.Elem(), declared)
+		f.add(at.element(), t.Elem())
 	}
 	if !t.IsStruct() {
 		return
 	}
-	closed, own := f.declared[at], map[place]bool{}
+	own := map[place]bool{}
 	for _, m := range t.Members() {
 		inner := folded(at.member(m.Name))
-		if _, known := f.names[inner]; !known && closed {
-			continue
-		} else if !known {
+		if _, known := f.names[inner]; !known {
 			f.names[inner] = m.Name
 		}
 		f.ambiguous[inner] = f.ambiguous[inner] || own[inner]
 		own[inner] = true
-		f.add(inner, m.Type, declared)
+		f.add(inner, m.Type)
 	}
-	f.declared[at] = closed || declared
 }
 
 // rewrite turns a part of the values of one file into its columnForm. A nil rewrite changes
@@ -103,11 +98,7 @@ func (f *columnForm) rewriteOfStruct(at place, t collate.Type, own units) (colla
 	var members []collate.Member
 	for _, m := range t.Members() {
 		inner := at.member(m.Name)
-		name, known := f.names[folded(inner)]
-		if !known {
-			changed = true
-			continue
-		}
+		name := f.names[folded(inner)]
 		if f.ambiguous[folded(inner)] {
 			name = m.Name
 		}
@@ -172,10 +163,9 @@ type alignedColumn struct {
 	rewrite *rewrite
 }
 
-// align finds the columns of files that must be rewritten. declared has the kinds in the schema of
-// a table, or is nil.
-func (t *multiFile) align(declared collate.Kinds) {
-	if len(t.readers) < 2 && declared == nil {
+// align finds the columns of files that must be rewritten.
+func (t *multiFile) align() {
+	if len(t.readers) < 2 {
 		return
 	}
 	files := make([]fileTypes, len(t.readers))
@@ -184,7 +174,7 @@ func (t *multiFile) align(declared collate.Kinds) {
 	}
 	t.aligned = map[int]map[int]alignedColumn{}
 	for col := range t.fields {
-		t.alignColumn(col, declared.At(col), files)
+		t.alignColumn(col, files)
 		t.warnOfNumbersAmongTimes(col, files)
 	}
 }
@@ -221,16 +211,15 @@ func (f fileTypes) at(col int) (collate.Type, units) {
 	return collate.NewType(f.fields[col].Type, f.kinds.At(col)), f.durations[f.fields[col].Name]
 }
 
-func (t *multiFile) alignColumn(col int, declared collate.Kind, files []fileTypes) {
-	form := &columnForm{names: map[place]string{}, ambiguous: map[place]bool{}, declared: map[place]bool{}, units: units{}}
-	form.add("", declared.Type(), true)
+func (t *multiFile) alignColumn(col int, files []fileTypes) {
+	form := &columnForm{names: map[place]string{}, ambiguous: map[place]bool{}, units: units{}}
 	seen := map[collate.Type]bool{} // most files have the same
 	for file, f := range files {
 		if from, _ := t.locate(file, col); from >= 0 {
 			typ, own := f.at(from)
 			if typ.IsNested() && !seen[typ] {
 				seen[typ] = true
-				form.add("", typ, false)
+				form.add("", typ)
 			}
 			for at, unit := range own {
 				form.units[folded(at)] = max(form.units[folded(at)], unit)

@@ -26,7 +26,7 @@ func HasNanos(r Reader) bool {
 	return false
 }
 
-// ColumnsPerRead returns the greatest number of columns that a Reader from Open or OpenAs reads
+// ColumnsPerRead returns the greatest number of columns that a Reader from Open or OpenTable reads
 // when it is asked for one.
 func ColumnsPerRead(r Reader) int {
 	switch r := r.(type) {

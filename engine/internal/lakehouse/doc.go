@@ -1,10 +1,16 @@
-// Package lakehouse finds tables that are directories of Parquet files with metadata, on a disk or
-// on S3. It replays the log of a Delta table to a Snapshot of its current version, and refuses
-// other table formats: their directories also hold deleted rows. It never writes.
+// Package lakehouse reads tables that are directories of Parquet files with metadata, on a disk or
+// on S3. It never writes.
 //
-// The source is the Delta Transaction Log Protocol, PROTOCOL.md in github.com/delta-io/delta.
+// Each table format makes a [Snapshot]: columns with field ids, and manifests of files with
+// constants, bounds and deletes. A query selects files by these bounds, before any is opened. All
+// deletes of a file then become one bitmap, and a format.Reader returns the live rows.
 //
-//	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"))
-//	in, err := snapshot.Open() // if snapshot is not nil
-//	r, size, err := format.OpenAs(ctx, in, &snapshot.Schema, "", "")
+// The package has Delta, after PROTOCOL.md in github.com/delta-io/delta. Package engine/iceberg adds
+// Iceberg. Other formats are refused, because their directories also hold deleted rows. Every path
+// from metadata must pass [Below].
+//
+//	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"), options)
+//	files, err := snapshot.Select(ctx, nil) // if snapshot is not nil
+//	in, err := files.Open()
+//	r, size, err := files.Reader(ctx, in, "", memory)
 package lakehouse

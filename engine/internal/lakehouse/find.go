@@ -1,6 +1,7 @@
 package lakehouse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,17 +15,65 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
-// Find does what objstore.Find does, and returns the current version if the path is the directory
-// of a Delta table. For plain files it returns nil, with a warning if they are a part of a table.
-// ctx must end.
-func Find(ctx context.Context, address objstore.Address) (s *Snapshot, warnings []string, err error) {
+// ReadIceberg returns a snapshot of the table in root, given its metadata files. Package
+// engine/iceberg sets it when the program starts.
+var ReadIceberg func(ctx context.Context, root string, metadata []string, o readoptions.Table) (*Snapshot, error)
+
+// Find does what objstore.Find does, and returns a snapshot if the path is the directory of a table,
+// or a metadata file of Iceberg that o asks for. For plain files it returns nil, with a warning if
+// they are a part of a table. ctx must end.
+func Find(ctx context.Context, address objstore.Address, o readoptions.Table) (s *Snapshot, warnings []string, err error) {
+	if o.Format != "" {
+		s, err = findAs(ctx, address.Path(), o)
+	} else {
+		s, warnings, err = findAny(ctx, address, o)
+	}
+	if s != nil {
+		warnings = s.Warnings
+	} else if err == nil && o != (readoptions.Table{}) {
+		err = fmt.Errorf("open %s: AT is for Iceberg and Delta tables", address)
+	}
+	return s, warnings, err
+}
+
+func isHTTP(name string) bool { return strings.HasPrefix(name, "http") && objstore.Is(name) }
+
+// findAs is Find for a table of a known format. It lists no data files.
+func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, error) {
+	format, root := fileformat.Delta, strings.TrimSuffix(name, "/")
+	if o.Format == fileformat.Iceberg.Name {
+		format = fileformat.Iceberg
+	}
+	if isHTTP(name) {
+		return nil, errReading(format, root, errors.New("HTTP has no directories: it must be on a disk or on S3"))
+	}
+	if dir, file := path.Split(filepath.ToSlash(name)); format == fileformat.Iceberg && strings.HasSuffix(strings.TrimSuffix(file, ".gz"), ".json") {
+		if path.Base(dir) == format.Metadata {
+			dir = strings.TrimSuffix(dir, format.Metadata+"/")
+		}
+		o.Metadata = cmp.Or(o.Metadata, file)
+		return read(ctx, format, strings.TrimSuffix(cmp.Or(dir, "."), "/"), []string{name}, o)
+	}
+	metadata, err := List(ctx, root+"/"+format.Metadata, format.Mark)
+	if err == nil && metadata == nil {
+		err = fmt.Errorf("it has no directory %s with the files of such a table: %w", format.Metadata, fs.ErrNotExist)
+	}
+	if err != nil {
+		return nil, errReading(format, root, err)
+	}
+	return read(ctx, format, root, metadata, o)
+}
+
+// findAny is Find for a path that may be anything.
+func findAny(ctx context.Context, address objstore.Address, o readoptions.Table) (*Snapshot, []string, error) {
 	name := address.Path()
 	_, missing := objstore.Find(ctx, address)
-	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || strings.HasPrefix(name, "http") && objstore.Is(name) {
+	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || isHTTP(name) {
 		return nil, nil, missing // HTTP has no directories
 	}
 	files := sor.Files(name)
@@ -39,20 +88,54 @@ func Find(ctx context.Context, address objstore.Address) (s *Snapshot, warnings 
 		case err != nil && missing != nil: // what may not be listed counts as missing
 		case err != nil:
 			return nil, nil, err
-		case format == fileformat.Delta:
-			if s, err = readDelta(ctx, root, metadata, files); err != nil {
-				err = fmt.Errorf("read the Delta table %s: %w", objstore.Name(name), err)
+		case format != nil:
+			s, err := read(ctx, format, root, metadata, o)
+			if err == nil {
+				slices.Sort(files)
+				s.found = files
 			}
 			return s, nil, err
-		case format != nil:
-			return nil, nil, fmt.Errorf("open %s: it is %s, which eau2 does not read: export it as plain Parquet with a program that does",
-				objstore.Name(name), format.What)
 		}
 	}
 	if missing != nil {
 		return nil, nil, missing
 	}
 	return nil, partOfTable(ctx, name, root, files), nil
+}
+
+// IsTable reports whether an address is the directory of a table. ctx must end.
+func IsTable(ctx context.Context, address objstore.Address) bool {
+	name := address.Path()
+	if isHTTP(name) || !mayBeTable(name, nil) {
+		return false
+	}
+	format, _, _ := formatOf(ctx, strings.TrimSuffix(name, "/")) // Find reports the error
+	return format != nil
+}
+
+// read returns a snapshot of the table in root, given the files that show its format.
+func read(ctx context.Context, format *fileformat.TableFormat, root string, metadata []string, o readoptions.Table) (s *Snapshot, err error) {
+	switch {
+	case format == fileformat.Delta:
+		s, err = readDelta(ctx, root, metadata, o)
+	case format != fileformat.Iceberg:
+		return nil, fmt.Errorf("open %s: it is %s, which eau2 does not read: export it as plain Parquet with a program that does",
+			objstore.Name(root), format.What)
+	case ReadIceberg == nil:
+		return nil, fmt.Errorf("open %s: it is %s, and a program must import github.com/eau2db/eau2/engine/iceberg to read it",
+			objstore.Name(root), format.What)
+	default:
+		s, err = ReadIceberg(ctx, root, metadata, o)
+	}
+	if err != nil {
+		return nil, errReading(format, root, err)
+	}
+	s.Format, s.Root = format, root
+	return s, nil
+}
+
+func errReading(format *fileformat.TableFormat, root string, err error) error {
+	return fmt.Errorf("read the %s table %s: %w", format.Name, objstore.Name(root), err)
 }
 
 // mayBeTable reports whether a path with these files is a directory in which to look for metadata.
@@ -90,7 +173,7 @@ func partOfTable(ctx context.Context, name, checked string, files []string) []st
 				continue
 			}
 			warning := fmt.Sprintf("%s: these are files of %s, and may have rows that were deleted or replaced", objstore.Name(name), format.What)
-			if format == fileformat.Delta {
+			if format == fileformat.Delta || format == fileformat.Iceberg {
 				warning += fmt.Sprintf("; '%s' is its current version", strings.ReplaceAll(objstore.Name(dir), "'", "''"))
 			}
 			return []string{warning}
@@ -131,7 +214,7 @@ func formatOf(ctx context.Context, root string) (*fileformat.TableFormat, []stri
 	g, _ := task.WithContext(ctx)
 	for i, f := range formats {
 		g.Go(func() error {
-			found[i], errs[i] = list(ctx, root+"/"+f.Metadata, f.Mark)
+			found[i], errs[i] = List(ctx, root+"/"+f.Metadata, f.Mark)
 			return nil
 		})
 	}
@@ -144,29 +227,4 @@ func formatOf(ctx context.Context, root string) (*fileformat.TableFormat, []stri
 		}
 	}
 	return nil, nil, errs[0] // only the log of Delta has a name that nothing else has
-}
-
-// escape makes a pattern that matches only the string itself.
-var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
-
-// list returns the files in a directory whose names match a pattern. The directory need not exist.
-func list(ctx context.Context, dir, pattern string) (files []string, err error) {
-	if objstore.Is(dir) {
-		var found string
-		if found, err = objstore.Find(ctx, objstore.Parse(escape.Replace(dir)+"/"+pattern)); err == nil {
-			files = sor.Files(found)
-		}
-	} else {
-		var entries []os.DirEntry
-		entries, err = os.ReadDir(dir)
-		for _, e := range entries {
-			if ok, _ := path.Match(pattern, e.Name()); ok && !e.IsDir() {
-				files = append(files, dir+"/"+e.Name())
-			}
-		}
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	}
-	return files, err
 }

@@ -12,7 +12,7 @@ import (
 // unpack makes in stand for the files in its archives, and reports whether its files have a format
 // with a Reader. Directories of the form name=value in an archive become the Partitions of from.
 func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Options) (columns bool, err error) {
-	if from.Schema != nil {
+	if from.Table != nil {
 		return true, nil
 	}
 	name, first := in.Name(), in.Files()[0].Name()

@@ -25,6 +25,7 @@ type ColumnFile struct {
 	Incomplete *atomic.Bool
 
 	name        string
+	typed       bool // see contract.Traits
 	in          *sor.Input
 	rows        int64
 	memory      *exec.Memory                 // for the cache
@@ -71,8 +72,8 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	if err != nil {
 		return nil, err
 	}
-	f := &ColumnFile{name: from.Name, in: in, memory: memory}
-	if f.Reader, _, err = from.reader(ctx, in, ""); err != nil {
+	f := &ColumnFile{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
+	if f.Reader, _, err = from.reader(ctx, in, "", memory); err != nil {
 		return nil, errors.Join(fmt.Errorf("read %s: %w", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
@@ -86,18 +87,18 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 }
 
 // reader returns a Reader of the open files of the input, as format.Open does.
-func (from Input) reader(ctx context.Context, in *sor.Input, temp string) (format.Reader, int64, error) {
+func (from Input) reader(ctx context.Context, in *sor.Input, temp string, memory *exec.Memory) (format.Reader, int64, error) {
 	o := cmp.Or(from.how, &sor.Options{})
 	if err := CheckColumnOptions(o); err != nil {
 		return nil, 0, err
 	}
-	if from.Schema == nil {
+	if from.Table == nil {
 		return format.Open(ctx, in, format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp})
 	}
 	if o.SQL.Partitions == readoptions.No {
-		return nil, 0, errors.New("the log of a Delta table gives its partition columns: leave out hive_partitioning")
+		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")
 	}
-	return format.OpenAs(ctx, in, from.Schema, o.FileColumn, temp)
+	return from.Table.Reader(ctx, in, o.FileColumn, memory)
 }
 
 // CheckColumnOptions returns an error for options that Parquet and Arrow files would not follow.
@@ -121,7 +122,7 @@ func (f *ColumnFile) Name() string { return f.name }
 
 // Traits says that chunks are decoded when they are read.
 func (f *ColumnFile) Traits() contract.Traits {
-	return contract.Traits{ReadsFile: true, Files: f.files}
+	return contract.Traits{ReadsFile: true, Typed: f.typed, Files: f.files}
 }
 
 // files returns the number of files that have some of the chunks, and that of all files.

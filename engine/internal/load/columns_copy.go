@@ -31,7 +31,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(errors.New("only text can be loaded in part, with from and len"))
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
-	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir)
+	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir, l.Runner.Memory)
 	if err != nil {
 		return fail(err)
 	}

@@ -68,8 +68,8 @@ type Input struct {
 	Open func() (*sor.Input, error)
 	// Partitions are the columns that come from the directories of the files, or nil.
 	Partitions *format.Partitions
-	// Schema has the columns of a Delta table. It is nil for plain files.
-	Schema *format.Schema
+	// Table has the files of an Iceberg or Delta table. It is nil for plain files.
+	Table *lakehouse.Selection
 
 	warnings []string     // about the choice of the files
 	path     string       // of the files, if they have been looked up
@@ -80,7 +80,7 @@ type Input struct {
 func (in Input) With(o *sor.Options) Input {
 	in.how = o
 	switch {
-	case o == nil || in.Schema != nil:
+	case o == nil || in.Table != nil:
 	case o.SQL.Partitions == readoptions.No:
 		in.Partitions = nil
 	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil && in.path == "":
@@ -94,19 +94,23 @@ func (in Input) With(o *sor.Options) Input {
 // File returns a local file, or one at a URL, as an Input.
 func File(ctx context.Context, written string) (Input, error) {
 	address := objstore.Parse(written)
-	delta, warnings, err := lakehouse.Find(ctx, address)
+	snapshot, warnings, err := lakehouse.Find(ctx, address, readoptions.Table{})
+	var table *lakehouse.Selection
+	if snapshot != nil {
+		table, err = snapshot.Select(ctx, nil)
+	}
 	if err != nil {
 		return Input{}, err
 	}
-	in := Found(address.Path(), delta)
+	in := Found(address.Path(), table)
 	in.warnings = warnings
 	return in, nil
 }
 
-// Found is File for a path that lakehouse.Find has looked up. delta is its result, and may be nil.
-func Found(path string, delta *lakehouse.Snapshot) Input {
-	if delta != nil {
-		return Input{Name: objstore.Name(path), Schema: &delta.Schema, Open: delta.Open}
+// Found is File for a path that lakehouse.Find has looked up. table is nil for plain files.
+func Found(path string, table *lakehouse.Selection) Input {
+	if table != nil {
+		return Input{Name: objstore.Name(path), Table: table, Open: table.Open}
 	}
 	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), path: path, Open: func() (*sor.Input, error) { return sor.Open(path) }}
 }
@@ -138,7 +142,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	o.conformer.fromFile = true
 	switch {
-	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
+	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
 		warnings = []string{in.Name + " was read by one node, because another runs an older release"}

@@ -6,10 +6,14 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // convert turns the stored values of a column into those of its type in eau2.
 func (n *node) convert(v *values) error {
+	for i := 0; n.promoted && n.logical == timestamp && i < len(v.ints); i++ {
+		v.ints[i] *= int64(times.Day / times.Milli)
+	}
 	switch {
 	case n.temporal():
 		t := typetext.Times{Digits: n.unit}

@@ -22,6 +22,9 @@ type Decoder struct {
 	// strings. The Dict of such an array is left to the caller.
 	Shared   *column.DictBuilder
 	ShareAll bool
+	// Sieve and Rows are memory for a caller that leaves out deleted rows.
+	Sieve column.Sieve
+	Rows  []int32
 
 	reader
 	place    place

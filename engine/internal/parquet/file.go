@@ -38,6 +38,15 @@ const magic, encrypted = "PAR1", "PARE"
 
 // Open reads the footer of a file of size bytes.
 func Open(r io.ReaderAt, size int64) (*File, error) {
+	f, err := openFooter(r, size)
+	if err == nil {
+		f.findFields()
+	}
+	return f, err
+}
+
+// openFooter returns a File that has no fields yet.
+func openFooter(r io.ReaderAt, size int64) (*File, error) {
 	const tail = 8                                             // the length of the footer, and the magic
 	b := make([]byte, min(size, max(size/256, 4<<10), 64<<10)) // probably has the footer
 	if _, err := r.ReadAt(b, size-int64(len(b))); err != nil && !errors.Is(err, io.EOF) {
@@ -81,7 +90,12 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	if err := f.cut(size); err != nil {
 		return nil, err
 	}
-	for _, n := range f.leaves {
+	return f, nil
+}
+
+// findFields sets the types of the columns, and adds their leaves.
+func (f *File) findFields() {
+	for _, n := range (&node{leaf: -1, children: f.columns}).appendLeaves(nil) {
 		for g := 0; n.mayBeWide() && g < len(f.groups); g++ {
 			f.widen(n, g)
 		}
@@ -92,7 +106,6 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 			f.addLeaves(col, "$", c.part(), access{})
 		}
 	}
-	return f, nil
 }
 
 var errEncrypted = errors.New("it is encrypted, and eau2 has no key")

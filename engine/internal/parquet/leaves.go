@@ -50,7 +50,7 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 		f.columns, f.parts = append(f.columns, n), append(f.parts, l)
 	}
 	switch {
-	case len(f.parts) >= maxLeaves || len(f.groups) == 0 || p.variant != nil:
+	case len(f.parts) >= maxLeaves || len(f.groups) == 0 || p.variant != nil || p.hidden:
 	case p.members != nil:
 		seen := map[string]bool{} // a path finds the first of equal names
 		for _, m := range p.members {

@@ -64,6 +64,8 @@ const (
 // element is a SchemaElement: a column, or a group of some.
 type element struct {
 	name       string
+	id         int32 // the field id, if hasID is set
+	hasID      bool
 	kind       physical
 	group      bool // it has no values itself
 	length     int  // of fixedArrays
@@ -102,6 +104,8 @@ func (t *thrift) element() (e element) {
 			scale = t.small()
 		case 8:
 			e.precision = t.small()
+		case 9:
+			e.id, e.hasID = int32(t.int()), true
 		case 10:
 			t.logical(&e)
 		default:

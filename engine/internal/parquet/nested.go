@@ -84,7 +84,12 @@ func (r *nestedReader) structs(ctx context.Context, p *part, in slots) (*column.
 			return nil, errRows
 		}
 	}
-	return checkNulls(column.NewStruct(members[0].N, r.validity(members[0].N, p, in), names, members))
+	n := members[0].N
+	valid := r.validity(n, p, in)
+	if p.wanted != nil {
+		names, members = p.wantedArrays(members, valid)
+	}
+	return checkNulls(column.NewStruct(n, valid, names, members))
 }
 
 // validity returns which of the n rows of p are not NULL, or nil if all are.

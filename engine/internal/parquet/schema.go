@@ -27,6 +27,7 @@ type node struct {
 	bytesAs   bytesForm
 
 	access
+	projection
 }
 
 // bytesForm says how a stream keeps binary values.

@@ -24,7 +24,7 @@ func (n *node) leafType() collate.Type {
 	switch {
 	case n.logical == date:
 		k = collate.Date
-	case n.logical == timestamp && n.inUTC:
+	case (n.logical == timestamp || n.kind == int96s) && n.inUTC:
 		k = collate.WithZone.Type().Kind
 	case n.logical == timestamp, n.kind == int96s:
 		k = collate.Timestamp
@@ -34,14 +34,14 @@ func (n *node) leafType() collate.Type {
 		k.Of = column.Interval
 	case n.logical == uuid:
 		k.Sub = collate.UUID
-	case n.logical == noLogical && n.kind == floats:
+	case n.logical == noLogical && n.kind == floats && !n.promoted:
 		k.Sub = collate.Float32
 	case n.logical == noLogical && n.kind >= byteArrays && !n.isText:
 		k.Sub = collate.Blob
 	case n.logical == jsonType:
 		k = collate.AnyJSON.Kind
 	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:
-		k = collate.Decimal(n.precision, n.scale).Kind
+		k = collate.Decimal(max(n.precision, n.promotedPrecision), n.scale).Kind
 	}
 	switch {
 	case n.width == typetext.Narrow:
@@ -130,5 +130,5 @@ func (p *part) shape(depth int) collate.Type {
 	for i, m := range p.members {
 		members[i] = collate.Member{Name: m.name, Type: m.shape(depth - 1)}
 	}
-	return collate.StructOf(members...)
+	return collate.StructOf(p.wantedTypes(members)...)
 }

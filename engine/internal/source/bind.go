@@ -81,14 +81,20 @@ func (s *Files) Describe(look func() error) (estimated bool, err error) {
 	return s.Provisional(), err
 }
 
-// prune finds out which files of partitioned directories a plan needs. n is nil if the query could
-// not be bound. prune reports whether it must be bound again.
+// prune finds out which files of partitioned directories and snapshots a plan needs. n is nil if
+// the query could not be bound. prune reports whether it must be bound again.
 func (s *Files) prune(n plan.Node) (again bool) {
 	for _, f := range s.files {
-		if t, ok := f.table.(*pruningTable); ok {
-			f.fileSet, again = t.needed(n), true
-			f.replace(nil, nil)
+		switch t := f.table.(type) {
+		case *pruningTable:
+			f.fileSet = t.needed(n)
+		case *summaryTable:
+			f.snapshot.plan(n, t)
+		default:
+			continue
 		}
+		f.replace(nil, nil)
+		again = true
 	}
 	return again
 }

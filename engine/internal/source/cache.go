@@ -214,19 +214,23 @@ func (c *Cache) inMemory(ctx context.Context) (_ *cluster.Node, err error) {
 	return c.node, err
 }
 
-// columnFile returns a Parquet or Arrow file, which the caller must release. delta is the version
-// of a Delta table at the path, or nil. how is the result of fileSet.columnOptions.
-func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, delta *lakehouse.Snapshot) (*load.ColumnFile, error) {
+// selections is the number of sets of files of one table that may be cached.
+const selections = 8
+
+// columnFile returns a Parquet or Arrow file, which the caller must release. table has the files
+// of a snapshot at the path, or is nil. how is the result of fileSet.columnOptions.
+func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, table *lakehouse.Selection) (*load.ColumnFile, error) {
 	set, stamped := fileSet{path: path, how: how}, path
-	if delta != nil {
-		stamped = delta.Commit
-	}
 	key, err := set.key()
 	if err != nil {
 		return nil, err
 	}
+	if table != nil {
+		stamped, set.selection = table.Commit, table.Digest()
+		key = fmt.Sprint(key, "\n", set.selection%selections)
+	}
 	stamp, err := sor.StampOf(stamped)
-	k := &cached{stamp: stamp, settled: err == nil && stamp.Regular && stamp.Settled()}
+	k := &cached{set: set, stamp: stamp, settled: err == nil && stamp.Regular && stamp.Settled()}
 	if k.settled {
 		if t, _, err := c.find(ctx, key, set, stamp, false); err != nil {
 			return nil, err
@@ -234,7 +238,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, d
 			return t.(*load.ColumnFile), nil
 		}
 	}
-	if k.columns, err = load.OpenColumns(ctx, load.Found(path, delta).With(how), c.budget); err != nil {
+	if k.columns, err = load.OpenColumns(ctx, load.Found(path, table).With(how), c.budget); err != nil {
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil
@@ -275,7 +279,7 @@ func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp
 		return nil, nil, nil
 	}
 	switch k := f.cached; {
-	case now.Regular && (k.stamp != now || !k.settled), !k.stamp.SameFile(now):
+	case now.Regular && (k.stamp != now || !k.settled), !k.stamp.SameFile(now), k.set.selection != set.selection:
 		return nil, nil, f.release()
 	case k.some != nil && !some:
 		return nil, nil, nil

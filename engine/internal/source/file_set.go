@@ -22,6 +22,7 @@ type fileSet struct {
 	all        int          // the number of files, if it is known
 	how        *sor.Options // to read them with; may be nil
 	sheet      *sheetText   // nil unless a statement has unpacked the file
+	selection  uint64       // the digest of the files of a snapshot, in the cache
 }
 
 // fileSetTable is the table that was made from a fileSet.

@@ -44,10 +44,11 @@ const largeText = 16 << 20
 // file is a path with options.
 type file struct {
 	fileSet
-	written         string   // the path that the statement has
-	table           Table    // nil until the binder asks for it, or asks again
-	found, warnings []string // about the choice of the files, and about their rows
-	state           state    // how it may still be read
+	written         string    // the path that the statement has
+	table           Table     // nil until the binder asks for it, or asks again
+	found, warnings []string  // about the choice of the files, and about their rows
+	state           state     // how it may still be read
+	snapshot        *snapshot // nil for plain files
 }
 
 // openFor sets the purpose of the files that are opened from now on. Those that are only partly
@@ -55,6 +56,9 @@ type file struct {
 func (s *Files) openFor(p purpose) {
 	s.purpose = p
 	for _, f := range s.files {
+		if f.snapshot != nil {
+			f.forgetPlan()
+		}
 		if f.provisional() {
 			f.replace(nil, nil)
 		}
@@ -66,7 +70,7 @@ func (s *Files) ReadWhole() { s.openFor(forAllRows) }
 
 func (f *file) provisional() bool {
 	switch f.table.(type) {
-	case *pruningTable, *sample, partial:
+	case *pruningTable, *summaryTable, *sample, partial:
 		return true
 	}
 	return false
@@ -88,13 +92,13 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
 		folders, shares := s.Folders, s.Cache.mayShare(address)
-		if folders == nil && shares && s.Cache.inFolders(ctx, address) {
+		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders
 		}
 		if folders != nil {
 			ctx, address = folders.Confine(ctx, address)
 		}
-		delta, warnings, err := lakehouse.Find(ctx, address)
+		table, warnings, err := lakehouse.Find(ctx, address, set.loadOptions().SQL.Table)
 		if err != nil {
 			return nil, err
 		}
@@ -103,13 +107,15 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 		if !shares || folders == nil {
 			f.note(notShareable)
 		}
-		if delta == nil && !format.HasColumns(f.path) {
+		if table != nil {
+			f.snapshot = &snapshot{Snapshot: table, ctx: ctx}
+		} else if !format.HasColumns(f.path) {
 			f.partitions = f.findPartitions()
 			if f.state.allows(asShared) && f.needsOneReader() {
 				f.note(notShareable)
 			}
 		} else {
-			if f.table, err = s.Cache.columnTable(ctx, f, delta); err != nil {
+			if f.table, err = s.Cache.columnTable(ctx, f, nil); err != nil {
 				return nil, err
 			}
 			f.warnings = columnsOf(f.table).Warnings()
@@ -123,8 +129,11 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 	return f.table, err
 }
 
-// open returns as little of a text file as the purpose needs at first.
+// open returns as little of a text file or a snapshot as the purpose needs at first.
 func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
+	if f.snapshot != nil {
+		return s.openSnapshot(f)
+	}
 	c, size := s.Cache, 0
 	stamp, err := sor.StampOf(f.path)
 	switch {
@@ -174,6 +183,9 @@ func (s *Files) Release() {
 	for _, f := range s.files {
 		f.replace(nil, nil)
 		f.sheet.release()
+		for i := 0; f.snapshot != nil && i < len(f.snapshot.earlier); i++ {
+			_ = f.snapshot.earlier[i].Release()
+		}
 	}
 	s.files = nil
 }

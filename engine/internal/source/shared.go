@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 	"github.com/zeebo/xxh3"
@@ -43,6 +44,9 @@ type description struct {
 	Path    string // which the node looks for below its own folders
 	Version uint64 // see versionOf and markOf
 	Text    *textDescription
+	// These are for a snapshot. Older releases find another Version for it, and so refuse.
+	Table readoptions.Table `json:",omitzero"`
+	Files lakehouse.Choice  `json:",omitzero"`
 }
 
 func newID() string { return distribute.FilePrefix + rand.Text() }
@@ -55,11 +59,12 @@ type sharedTable interface {
 
 // versionOf returns a digest of the files that a running statement has found for a path. It is the
 // same on all nodes that see the same files.
-func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
-	if delta != nil {
-		path = delta.Commit
-	}
+func versionOf(path string, table *lakehouse.Selection) uint64 {
 	h := xxh3.New()
+	if table != nil {
+		path = table.Commit
+		fmt.Fprintln(h, table.Digest())
+	}
 	for _, o := range objstore.Found(path) {
 		fmt.Fprintln(h, objstore.Name(o.Address), o.Size, o.Version)
 	}
@@ -95,17 +100,21 @@ func (c *Cache) mayShare(a objstore.Address) bool {
 func (c *Cache) isLarge(size int64) bool { return size >= minSharedBytes || c.ShareAlways }
 
 // inFolders reports whether an address that is not confined to the folders of the node stands for
-// large files below them.
-func (c *Cache) inFolders(ctx context.Context, a objstore.Address) bool {
+// large files or a table below them. isTable says that the query takes it for one.
+func (c *Cache) inFolders(ctx context.Context, a objstore.Address, isTable bool) bool {
 	if !objstore.Is(a.String()) && !filepath.IsAbs(a.String()) {
 		return false
 	}
-	path, err := objstore.Find(c.loader.Folders.Confine(ctx, a))
-	if err != nil {
-		return false
+	ctx, a = c.loader.Folders.Confine(ctx, a)
+	if isTable && lakehouse.IsTable(ctx, a) {
+		return true
+	}
+	path, err := objstore.Find(ctx, a)
+	if err != nil { // the files of a table may all be in its subdirectories
+		return lakehouse.IsTable(ctx, a)
 	}
 	stamp, err := sor.StampOf(path)
-	return err == nil && c.isLarge(stamp.Size())
+	return err == nil && (isTable || c.isLarge(stamp.Size()))
 }
 
 var errOtherFiles = errors.New("not all nodes see the same files")
@@ -150,23 +159,27 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 		return err
 	}
 	ctx, address := c.loader.Folders.Confine(ctx, objstore.Parse(d.Path))
-	delta, _, err := lakehouse.Find(ctx, address)
+	snapshot, _, err := lakehouse.Find(ctx, address, d.Table)
+	var table *lakehouse.Selection
+	if snapshot != nil {
+		table, err = snapshot.Select(ctx, d.Files)
+	}
 	if err != nil {
 		return err
-	} else if versionOf(address.Path(), delta)|releaseMark != d.Version|releaseMark {
+	} else if versionOf(address.Path(), table)|releaseMark != d.Version|releaseMark {
 		return errOtherFiles
 	}
 	var t sharedTable
 	if d.Text != nil {
 		t, err = c.newTextTable(ctx, address.Path(), d)
 	} else {
-		t, err = c.columnFile(ctx, address.Path(), nil, delta)
+		t, err = c.columnFile(ctx, address.Path(), nil, table)
 	}
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	if versionOf(address.Path(), delta)^markOf(t) != d.Version { // another statement may have found newer files
+	if versionOf(address.Path(), table)^markOf(t) != d.Version { // another statement may have found newer files
 		return errOtherFiles
 	}
 	c.shared.Store(d.ID, t)
@@ -201,18 +214,21 @@ var (
 )
 
 // columnTable is columnFile for a statement, which shares it if f allows that.
-func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snapshot) (Table, error) {
+func (c *Cache) columnTable(ctx context.Context, f *file, table *lakehouse.Selection) (Table, error) {
 	if err := load.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.name(), err)
 	}
-	version, how := versionOf(f.path, delta), f.columnOptions()
-	t, err := c.columnFile(ctx, f.path, how, delta)
+	version, how := versionOf(f.path, table), f.columnOptions()
+	t, err := c.columnFile(ctx, f.path, how, table)
 	if err != nil {
 		return nil, err
-	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, delta) != version {
+	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, table) != version {
 		return t, nil
 	}
 	d := description{ID: newID(), Path: f.name(), Version: version ^ markOf(t)}
+	if table != nil {
+		d.Table, d.Files = f.loadOptions().SQL.Table, table.Choice
+	}
 	return &sharedColumns{t, ctx, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
 }
 

@@ -85,7 +85,7 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 		known.Store(l)
 		d, step := describeText(s.fileSet, cols), min(rangeBytes, c.loader.Runner.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
 		d.Schema, d.Fields, d.Size, d.Ranges = l.schema, l.report.Fields, l.size, int(l.size/(step*rangeUnit+1)+1)*rangeUnit
-		switch t, err := c.survey(ctx, s.path, description{newID(), s.name(), version, d}); {
+		switch t, err := c.survey(ctx, s.path, description{ID: newID(), Path: s.name(), Version: version, Text: d}); {
 		case err == nil:
 			t.decideKinds(s, l.report)
 			return t, load.Warnings(s.name(), l.report)

@@ -173,7 +173,7 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	r := scanOf(t)
 	sample := t.Traits().Sample // later rows may have values
 	for i := range r.cols {     // a column without values has no declared type
-		r.cols[i].null = !sample && isEmpty(t, i)
+		r.cols[i].null = !sample && !t.Traits().Typed && isEmpty(t, i)
 	}
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)

@@ -195,12 +195,15 @@ func isFromNode(name string) bool {
 // parenthesis.
 func (s *tokens) readOptions(t *ast.Source, function string, lo, end int) error {
 	p := &parser{tokens: s, i: lo, end: end + 1}
-	all := fileOptions{&sor.Options{}, map[string]option{}}
+	all := fileOptions{cmp.Or(t.Options, &sor.Options{}), map[string]option{}}
 	err := p.options("read_csv('file', option = value, …)", func(given option) error {
 		if isFromNode(given.name) {
 			set, err := p.flag(given, "")
 			t.FromNode = t.FromNode || set
 			return err
+		}
+		if tableFormatOf(function) != "" && given.name != "filename" {
+			return p.tableOption(&all.SQL.Table, function, given)
 		}
 		if strings.Contains(function, "PARQUET") && !keywordIn(given.name, "filename", "union_by_name", "hive_partitioning") {
 			return p.errorf(given.at, parquetOptionsHint, "%s has no option %s", function, p.value(given.at))

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
@@ -132,6 +133,10 @@ func (p *queryParser) bareValues() *ast.Values {
 // afterTable reads the alias and the sample of t, which begins at token lo.
 func (p *queryParser) afterTable(t *ast.Source, lo int) {
 	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
+		if p.isAt() {
+			p.atSnapshot(t)
+			continue
+		}
 		if p.acceptWords("tablesample") {
 			t.Sample = p.sample(t.Sample)
 			continue
@@ -165,12 +170,17 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 }
 
 // readers has the functions of DuckDB that read a file in FROM.
-var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx")
+var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx",
+	"iceberg_scan", "delta_scan")
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
 func (p *queryParser) reader(t *ast.Source) {
 	end, name := p.mate(p.i+1), p.upper()
 	p.i++
+	if format := tableFormatOf(name); format != "" {
+		t.Options = &sor.Options{}
+		t.Options.SQL.Table.Format = format
+	}
 	files, next := p.isFile(p.i) || p.kind(p.i) == bracket, p.skip(p.i)
 	switch more := p.kind(next) == comma; {
 	case p.kind(p.i) == word && p.kind(p.i+1) != dot: // a parameter of a macro, or a function

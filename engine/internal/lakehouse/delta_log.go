@@ -22,8 +22,8 @@ import (
 type deltaLog struct {
 	commits     map[int64]string
 	checkpoints map[checkpoint][]string // the parts that exist
-	version     int64                   // the latest; -1 if there is none
-	newest      string                  // a file of this version
+	version     int64                   // to read, at first the latest; -1 if there is none
+	newest      string                  // a file of the latest version
 	pointer     string                  // _last_checkpoint, or ""
 	v2          bool                    // it has a checkpoint that is named by a UUID
 }
@@ -81,7 +81,7 @@ func (l *deltaLog) replay(ctx context.Context) (*state, error) {
 	starts := slices.SortedFunc(maps.Keys(l.checkpoints), func(a, b checkpoint) int { return cmp.Compare(b.version, a.version) })
 	var failed error
 	for _, c := range append(starts, checkpoint{version: -1}) {
-		if c.version < missing || len(l.checkpoints[c]) != c.parts {
+		if c.version < missing || c.version > l.version || len(l.checkpoints[c]) != c.parts {
 			continue
 		}
 		s := &state{files: map[fileKey]*addFile{}}

@@ -1,6 +1,7 @@
 package lakehouse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -18,13 +19,14 @@ type addFile struct {
 	Path            string
 	PartitionValues map[string]string // "" is NULL
 	DeletionVector  *deletionVector
+	Stats           string // JSON
 
 	order int // among all files that were added
 }
 
 type deletionVector struct {
-	StorageType, PathOrInlineDv string
-	Offset, Cardinality         int64
+	StorageType, PathOrInlineDv      string
+	Offset, SizeInBytes, Cardinality int64
 }
 
 type metadata struct {
@@ -54,9 +56,6 @@ type fileKey struct {
 	vector deletionVector
 }
 
-// maxFiles limits the memory that a log takes.
-const maxFiles = 1 << 20
-
 func (s *state) apply(a *action) error {
 	if a.MetaData != nil {
 		s.metadata = a.MetaData
@@ -73,21 +72,31 @@ func (s *state) apply(a *action) error {
 	if a.Add != nil {
 		s.files[a.Add.key()], a.Add.order = a.Add, s.added
 		s.added++
-		if len(s.files) > maxFiles {
-			return fmt.Errorf("it has more than %d files", maxFiles)
+		if len(s.files) > MaxFiles {
+			return fmt.Errorf("it has more than %d files", MaxFiles)
 		}
 	}
 	return nil
 }
 
-func (f *addFile) key() fileKey {
-	k := fileKey{path: f.Path}
-	if decoded, err := url.PathUnescape(f.Path); err == nil { // some writers do not encode
-		k.path = decoded
+// unescaped returns a path of the log without its percent escapes.
+func unescaped(path string) string {
+	if decoded, err := url.PathUnescape(path); err == nil { // some writers do not encode
+		return decoded
 	}
+	return path
+}
+
+// mappingMode returns how the columns are found in the files: "none", "name" or "id".
+func (s *state) mappingMode() string {
+	return cmp.Or(strings.ToLower(s.metadata.Configuration["delta.columnMapping.mode"]), "none")
+}
+
+func (f *addFile) key() fileKey {
+	k := fileKey{path: unescaped(f.Path)}
 	if f.DeletionVector != nil {
 		k.vector = *f.DeletionVector
-		k.vector.Cardinality = 0 // it is not part of the id
+		k.vector.SizeInBytes, k.vector.Cardinality = 0, 0 // these are not part of the id
 	}
 	return k
 }
@@ -98,33 +107,24 @@ func (s *state) check() error {
 	case s.protocol == nil || s.metadata == nil:
 		return errors.New("its log has no protocol or no schema")
 	case s.protocol.MinReaderVersion > 3:
-		return errFeature(fmt.Sprintf("version %d of the protocol for readers", s.protocol.MinReaderVersion))
+		return Unsupported(fmt.Sprintf("version %d of the protocol for readers", s.protocol.MinReaderVersion))
 	case s.metadata.Format.Provider != "" && s.metadata.Format.Provider != "parquet":
-		return errFeature(fmt.Sprintf("files of the format %q", s.metadata.Format.Provider))
+		return Unsupported(fmt.Sprintf("files of the format %q", s.metadata.Format.Provider))
 	}
-	if mode := s.metadata.Configuration["delta.columnMapping.mode"]; mode != "" && !strings.EqualFold(mode, "none") {
-		return errFeature("column mapping (columnMapping)")
+	if mode := s.mappingMode(); mode != "none" && mode != "name" && mode != "id" {
+		return Unsupported(fmt.Sprintf("column mapping of the mode %q", mode))
 	}
 	for _, feature := range s.protocol.ReaderFeatures {
 		switch strings.TrimSuffix(feature, "-preview") {
-		case "timestampNtz", "vacuumProtocolCheck":
-		case "columnMapping", "deletionVectors", "typeWidening", "variantType", "variantShredding": // refused where they are used
+		case "timestampNtz", "vacuumProtocolCheck", "columnMapping", "deletionVectors":
+		case "typeWidening", "variantType", "variantShredding": // refused where they are used
 		case "v2Checkpoint":
 			return errV2
 		default:
-			return errFeature(fmt.Sprintf("the feature %q", feature))
-		}
-	}
-	for _, f := range s.files {
-		if f.DeletionVector != nil {
-			return errFeature("deletion vectors (deletionVectors)")
+			return Unsupported(fmt.Sprintf("the feature %q", feature))
 		}
 	}
 	return nil
 }
 
-var errV2 = errFeature("v2 checkpoints (v2Checkpoint)")
-
-func errFeature(what string) error {
-	return fmt.Errorf("it uses %s, which eau2 does not implement: export it as plain Parquet with a program that does", what)
-}
+var errV2 = Unsupported("v2 checkpoints (v2Checkpoint)")

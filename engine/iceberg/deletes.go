@@ -1,0 +1,222 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/sor"
+)
+
+// target is a data file to which deletes may apply.
+type target struct {
+	*entry
+	open      *lakehouse.OpenFile
+	scope     string // the key of its partition
+	hasVector bool   // which replaces its position deletes
+}
+
+// deleter marks the deleted rows in the data files of a query, by the rules of "Scan Planning" in
+// the specification. It reads no delete file that cannot apply to them.
+type deleter struct {
+	*table
+	reserve     func(bytes int64) error
+	byPath      map[string]*target   // as the metadata has it
+	byPartition map[string][]*target // all are also in allPartitions
+	older       []*columns           // the other schemas, as far as they were needed
+}
+
+const allPartitions = ""
+
+// delete is lakehouse.Snapshot.Delete.
+func (t *table) delete(ctx context.Context, files []*lakehouse.OpenFile, reserve func(int64) error) error {
+	if t.deletes == nil {
+		return nil
+	}
+	d := &deleter{table: t, reserve: reserve, byPath: map[string]*target{}, byPartition: map[string][]*target{}}
+	oldest := int64(math.MaxInt64)
+	for _, f := range files {
+		to := &target{entry: f.Summary.(*entry), open: f}
+		if d.byPath[to.File.Path] != nil {
+			return lakehouse.InFile(f.Path, errors.New("the snapshot has it twice"))
+		}
+		d.byPath[to.File.Path], oldest = to, min(oldest, *to.Sequence)
+		to.scope = d.partitionKey(to.entry)
+		for _, key := range []string{allPartitions, to.scope} {
+			d.byPartition[key] = append(d.byPartition[key], to)
+		}
+	}
+	entries := make([][]*entry, len(t.deletes))
+	err := lakehouse.InParallel(ctx, len(entries), func(i int) (err error) {
+		entries[i], err = t.deletes[i].readEntries(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return d.apply(ctx, slices.DeleteFunc(slices.Concat(entries...), func(e *entry) bool { return *e.Sequence < oldest }))
+}
+
+func (d *deleter) apply(ctx context.Context, entries []*entry) error {
+	for _, e := range entries {
+		if e.isVector() && e.File.Referenced == "" {
+			return lakehouse.InFile(e.File.Path, errors.New("a deletion vector does not name its data file"))
+		}
+		if to := d.targetOf(e, e.File.Referenced); to != nil && e.isVector() {
+			to.hasVector = true
+		}
+	}
+	entries = slices.DeleteFunc(entries, func(e *entry) bool { return !d.mayApply(e) })
+	err := lakehouse.InParallel(ctx, len(entries), func(i int) error {
+		switch e := entries[i]; {
+		case e.isVector():
+			return d.deleteVector(ctx, &e.File)
+		case e.File.Content == positionDeletes:
+			return d.withFile(ctx, e.File.Path, func(s sor.Source) error { return d.deletePositions(ctx, e, s) })
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return d.deleteEqual(ctx, slices.DeleteFunc(entries, func(e *entry) bool { return e.File.Content != equalityDeletes }))
+}
+
+// targetOf returns the data file with a path if the positions in e apply to it, and else nil.
+func (d *deleter) targetOf(e *entry, path string) *target {
+	to := d.byPath[path]
+	if to == nil || *to.Sequence > *e.Sequence || to.hasVector && !e.isVector() || e.File.Referenced != "" && e.File.Referenced != path {
+		return nil
+	}
+	return to
+}
+
+// mayApply reports whether a delete file must be read.
+func (d *deleter) mayApply(e *entry) bool {
+	if e.File.Content == equalityDeletes {
+		return slices.ContainsFunc(d.byPartition[d.scopeOf(e)], func(to *target) bool { return *to.Sequence < *e.Sequence })
+	}
+	if e.File.Referenced != "" {
+		return d.targetOf(e, e.File.Referenced) != nil
+	}
+	if lo, hi := optional(e.File.Lower.of(pathID)), optional(e.File.Upper.of(pathID)); len(lo) > 0 && string(lo) == string(hi) {
+		return d.targetOf(e, string(lo)) != nil
+	}
+	return d.byPartition[d.scopeOf(e)] != nil
+}
+
+// scopeOf returns the key of the partition to which a delete file applies.
+func (d *deleter) scopeOf(e *entry) string {
+	if e.spec.isUnpartitioned() {
+		return allPartitions
+	}
+	return d.partitionKey(e)
+}
+
+// partitionKey is the same for the files of one partition, also if a column has been promoted
+// between them.
+func (d *deleter) partitionKey(e *entry) string {
+	key := fmt.Append(nil, e.spec.ID)
+	for i, p := range e.spec.Fields {
+		value := column.StringValue(string(e.partition[i]))
+		value.Valid = e.partition[i] != nil
+		if p.Source != nil && (p.Transform.name == "identity" || p.Transform.name == "truncate") {
+			if path, _ := d.findField(*p.Source); path != nil {
+				if v, err := e.partition[i].constant(path[len(path)-1]); err == nil && v.Valid {
+					value = v
+				}
+			}
+		}
+		key = appendKey(key, value)
+	}
+	return string(key)
+}
+
+// findField returns the path to a field, and the latest schema that has it. Both are nil if none has.
+func (d *deleter) findField(id int32) ([]*parquet.Field, *columns) {
+	if path := d.paths[id]; path != nil {
+		return path, d.columns
+	}
+	for i := range d.Schemas {
+		if i == len(d.older) {
+			c, _ := d.Schemas[len(d.Schemas)-1-i].parse(d.names) // another may have the field
+			d.older = append(d.older, c)
+		}
+		if c := d.older[i]; c != nil && c.paths[id] != nil {
+			return c.paths[id], c
+		}
+	}
+	return nil, nil
+}
+
+func (d *deleter) deleteVector(ctx context.Context, f *dataFile) error {
+	file, err := d.resolve(f.Path)
+	if err != nil {
+		return err
+	}
+	return d.byPath[f.Referenced].open.DeleteVector(ctx, lakehouse.Vector{Path: file, Offset: f.Offset, Size: f.Size, Cardinality: f.Rows})
+}
+
+// The field ids of the columns of position deletes.
+const pathID, positionID = 2147483546, 2147483545
+
+func (d *deleter) deletePositions(ctx context.Context, e *entry, s sor.Source) error {
+	f, _, err := parquet.OpenAs(s, s.Size(), []*parquet.Field{
+		{Name: "file_path", ID: pathID, HasID: true, Stored: []string{"file_path"}, Type: collate.Type{Storage: column.String}},
+		{Name: "pos", ID: positionID, HasID: true, Stored: []string{"pos"}, Type: collate.Type{Storage: column.Int}},
+	})
+	if err != nil {
+		return err
+	}
+	if fields := f.Fields(); len(fields) != 2 || fields[0].Type != column.String || fields[1].Type != column.Int {
+		return errors.New("it lacks the columns of position deletes")
+	}
+	var paths, positions vector.Vec
+	return eachChunk(ctx, f, func(n int, arrays []*column.Array) error {
+		if arrays[0].Stats.Nulls+arrays[1].Stats.Nulls > 0 {
+			return errors.New("a position delete is NULL")
+		}
+		vector.Load(&paths, arrays[0].Texts(), 0, n, nil)
+		vector.Load(&positions, arrays[1], 0, n, nil)
+		for lo, hi := 0, 0; lo < n; lo = hi {
+			path := paths.Text(lo)
+			for hi < n && paths.Text(hi) == path {
+				hi++
+			}
+			if to := d.targetOf(e, path); to != nil {
+				if err := to.open.Delete(positions.Int[lo:hi]); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// eachChunk calls use with the number of rows and the columns of each chunk of a file.
+func eachChunk(ctx context.Context, f *parquet.File, use func(rows int, arrays []*column.Array) error) (err error) {
+	arrays, decoders := make([]*column.Array, len(f.Fields())), make([]*parquet.Decoder, len(f.Fields()))
+	for col := range decoders {
+		decoders[col] = parquet.NewDecoder()
+		defer decoders[col].Close()
+	}
+	for chunk := range f.Chunks() {
+		for col, decoder := range decoders {
+			if arrays[col], err = f.Decode(ctx, decoder, chunk, col, nil); err != nil {
+				return err
+			}
+		}
+		if err := cmp.Or(ctx.Err(), use(f.ChunkRows(chunk), arrays)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
