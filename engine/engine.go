@@ -201,7 +201,7 @@ var errNoEngine = errors.New("an empty Engine: Open makes one")
 type TableInfo struct {
 	Name    string
 	Columns []Column
-	Rows    int64
+	Rows    int64 // -1 in an attached database, whose rows are not counted
 	Chunks  int
 	Bytes   int64  // of its chunks and dictionaries, as stored
 	View    string // the query, if it is a view, which has no rows of its own; else ""
@@ -215,7 +215,7 @@ func Name(schema, table string) string { return names.Join(schema, table) }
 // SplitName undoes Name. The schema of a name without one is "public".
 func SplitName(name string) (schema, table string) { return names.SchemaOf(name), names.Own(name) }
 
-// Tables lists the tables of all schemas by name.
+// Tables lists the tables of all schemas by name, and then those of attached databases.
 func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 	ctx, end, err := e.begin(ctx)
 	if err != nil {

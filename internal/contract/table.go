@@ -37,6 +37,8 @@ type Traits struct {
 	BaseID string
 	// View is the text of a view or macro.
 	View string
+	// Database is the name of the attached directory that has the table, or "".
+	Database string
 
 	// Sample means that the table has only the first rows of its files.
 	Sample bool

@@ -37,12 +37,32 @@ func Join(schema, own string) string {
 	return Qualified(schema, own)
 }
 
-// Split returns the schema of a name, or "" if it has none, and the rest.
+// Split returns the schema of a name, or "" if it has none, and the rest. It drops a database.
 func Split(name string) (schema, own string) {
+	name = WithoutDatabase(name)
 	if schema, own, ok := strings.Cut(name, separator); ok {
 		return schema, own
 	}
 	return "", name
+}
+
+// InDatabase returns a name as it is written with a database, which replaces any other.
+func InDatabase(database, name string) string {
+	kind, _ := KindOf(name)
+	return kind.Of(Qualified(database, Qualified(SchemaOf(name), Own(name))))
+}
+
+// Database returns the first part of a name that is written with three, and otherwise "".
+func Database(name string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(name, WithoutDatabase(name)), separator)
+}
+
+// WithoutDatabase returns a name without its Database.
+func WithoutDatabase(name string) string {
+	if _, rest, _ := strings.Cut(name, separator); strings.Contains(rest, separator) {
+		return rest
+	}
+	return name
 }
 
 // SchemaOf returns the schema of a stored name.
@@ -75,6 +95,9 @@ func Quote(name string, quote func(string) string) string {
 	schema, own := Split(name)
 	if schema == "" {
 		return quote(own)
+	}
+	if database := Database(name); database != "" {
+		return quote(database) + "." + quote(schema) + "." + quote(own)
 	}
 	return quote(schema) + "." + quote(own)
 }

@@ -2,8 +2,8 @@ package objstore
 
 import "strings"
 
-// Redact returns a string, such as a statement or a message, with *** for the secrets of the URLs
-// in it.
+// Redact returns a string, such as a statement or a message, with *** for the secrets of the URLs,
+// connection strings and options of ATTACH in it.
 func Redact(text string) string {
 	text, _ = RedactAt(text, 0)
 	return text
@@ -11,9 +11,24 @@ func Redact(text string) string {
 
 // RedactAt is like Redact, and also returns the offset that byte pos has in the result.
 func RedactAt(text string, pos int) (string, int) {
+	if mayHaveLogin(text) {
+		for _, find := range []finder{findInOptions, findInConnectionStrings, findInDatabaseURLs} {
+			text, pos = find.redact(text, pos)
+		}
+	}
+	if !strings.Contains(text, "://") {
+		return text, pos
+	}
+	return finder(findInURLs).redact(text, pos)
+}
+
+// finder calls hide for the secrets of one sort in a text, in their order.
+type finder func(text string, hide func(from, to int))
+
+func (find finder) redact(text string, pos int) (string, int) {
 	var out []byte
 	copied, moved := 0, pos
-	hide := func(from, to int) {
+	find(text, func(from, to int) {
 		if from >= to {
 			return
 		}
@@ -25,7 +40,14 @@ func RedactAt(text string, pos int) (string, int) {
 		if pos >= to {
 			moved = len(out) + pos - to
 		}
+	})
+	if out == nil {
+		return text, pos
 	}
+	return string(append(out, text[copied:]...)), moved
+}
+
+func findInURLs(text string, hide func(from, to int)) {
 	for at := 0; ; {
 		i := strings.Index(text[at:], "://")
 		if i < 0 {
@@ -41,10 +63,6 @@ func RedactAt(text string, pos int) (string, int) {
 		hide(start+query+1, end)
 		at = end
 	}
-	if out == nil {
-		return text, pos
-	}
-	return string(append(out, text[copied:]...)), moved
 }
 
 // endOfAddress returns the end of the URL that begins at start and has its scheme before at. In

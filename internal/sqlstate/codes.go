@@ -46,4 +46,5 @@ const (
 	ObjectNotInPrerequisiteState = "55000"
 	CannotConnectNow             = "57P03"
 	StatementTooComplex          = "54001"
+	ForeignDataError             = "HV000"
 )

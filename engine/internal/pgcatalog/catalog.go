@@ -37,6 +37,10 @@ type Source struct {
 	// Query returns the query of a stored view, and Uses the stored names of its tables.
 	Query func(stored string) string
 	Uses  func(stored string) []string
+	// Attached returns the names of the tables of attached databases, and AttachedColumns the columns
+	// of one.
+	Attached        func() []string
+	AttachedColumns func(name string) collate.Schema
 	// Sequence returns the sequence with a stored name.
 	Sequence func(name string) objects.Sequence
 	// Activity returns the connections. Signal ends the statement of one, or all of it, and reports
@@ -80,6 +84,7 @@ type relation struct {
 	oid         int64
 	kind        names.Kind
 	schema, own string // the parts of its name
+	attached    bool
 
 	once    sync.Once
 	defined *definition
@@ -113,10 +118,24 @@ func (c *Catalog) list() []*relation {
 			}
 			c.schemas[r.schema] = cmp.Or(c.schemas[r.schema], oidOf(names.Schema.Of(r.schema), 0))
 		}
+		c.listAttached()
 		c.byOID = assignOIDs(slices.Concat(c.relations, c.types))
 		c.Cache.prune(c.relations)
 	})
 	return c.relations
+}
+
+// listAttached adds the tables of attached databases.
+func (c *Catalog) listAttached() {
+	attached := c.Attached()
+	for _, name := range attached {
+		r := &relation{Listed: cluster.Listed{Name: name, BaseID: name}, c: c, schema: names.SchemaOf(name), own: names.Own(name), attached: true}
+		c.relations = append(c.relations, r)
+		c.schemas[r.schema] = oidOf(names.Schema.Of(r.schema), 0)
+	}
+	if attached != nil {
+		slices.SortFunc(c.relations, func(a, b *relation) int { return cmp.Compare(a.Name, b.Name) })
+	}
 }
 
 // isVisible reports whether the search path finds r by its own name.
@@ -205,6 +224,11 @@ func (r *relation) definition() *definition {
 		k, version := r.c.Cache, r.ID
 		if r.kind != names.Table {
 			r.defined = &definition{}
+			return
+		}
+		if r.attached { // it has no version, and so is not cached
+			r.defined = &definition{columns: r.c.AttachedColumns(r.Name), rows: -1}
+			r.defined.Columns = make([]cluster.Column, len(r.defined.columns.Columns))
 			return
 		}
 		if r.View != "" { // its types follow those of other tables

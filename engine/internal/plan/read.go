@@ -2,13 +2,15 @@ package plan
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/names"
 )
 
-// Read returns the rows of a text file while it is read. Nothing is known of them before, not even
-// their number. So rules take only estimates from its sample, and no facts.
+// Read returns the rows of a text file or a Foreign table while it is read. Nothing is known of
+// them before, not even their number. So rules take only estimates from its sample, and no facts.
 type Read struct {
 	File     Streamer
 	Sample   *Scan // of File, without a filter; it has the columns of the Read
@@ -35,7 +37,11 @@ func (n *Read) WithInputs([]Node) Node { return n }
 
 // String names the file and the columns.
 func (n *Read) String() string {
-	return "Read " + n.Sample.Table.Name() + " (" + strings.Join(NamesOf(n), ", ") + ")"
+	line := "Read " + names.Show(n.Sample.Table.Name()) + " (" + strings.Join(NamesOf(n), ", ") + ")"
+	if f, ok := n.File.(Foreign); ok && f.Pushed() != "" {
+		line += fmt.Sprintf(", pushed down:%.1000s", f.Pushed())
+	}
+	return line
 }
 
 // with returns n with the columns of another Scan of its sample.

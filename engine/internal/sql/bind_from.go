@@ -98,7 +98,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 		return r.as(aliasOf(e, name)), nil
 	case !strings.EqualFold(schema, "pg_catalog"):
-		written = writtenName(n)
+		written = b.writtenName(n)
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		return nil, b.wrap(at, "", err)
 	}
 	if view := t.Traits().View; view != "" {
-		r, err := b.view(at, t.Name(), view)
+		r, err := b.view(at, t.Traits().Database, t.Name(), view)
 		if err != nil {
 			return nil, err
 		}
@@ -219,7 +219,7 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	if r := b.sequenceTable(written); r != nil {
 		return r.as(aliasOf(e, name)), nil
 	}
-	all := b.cat.Names()
+	all := append(b.cat.AttachedNames(b.ctx, written), b.cat.Names()...)
 	for w := e.With; w != nil; w = w.Before {
 		all = append(all, w.Name.Name)
 	}
@@ -254,7 +254,7 @@ func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, e
 }
 
 // scanOf returns a scan of all columns of a table.
-func scanOf(t plan.Table) *rel { return relOf(plan.Seen(plan.NewScan(t))) }
+func scanOf(t plan.Table) *rel { return relOf(plan.AllOf(t)) }
 
 // isEmpty reports whether t has no value in column i that shows its type. A file without rows may
 // have types of its own, other than STRING.

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
@@ -12,7 +13,7 @@ import (
 
 // tableList returns a list of the tables that pgcatalog.IsTableList reports.
 func (b *binder) tableList(name string) *rel {
-	return relOf(pgcatalog.TableList(name, b.cat.Names()))
+	return relOf(pgcatalog.TableList(name, b.allNames()))
 }
 
 // schemaTable returns information_schema.tables or information_schema.columns. The name is token
@@ -29,10 +30,14 @@ func (b *binder) schemaTable(at int) (*rel, error) {
 
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
-	v, err := pgcatalog.ColumnList(b.cat.Names(), func(name string) (plan.Table, error) {
+	v, err := pgcatalog.ColumnList(b.allNames(), func(name string) (plan.Table, error) {
 		t, err := b.findTable(names.Absolute(name))
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
+		}
+		if err != nil && b.ctx.Err() == nil && !slices.Contains(b.cat.Names(), name) { // it is attached
+			b.warnings = append(b.warnings, "the columns of "+name+" cannot be listed: "+err.Error())
+			return nil, nil
 		}
 		return t, err
 	})

@@ -79,8 +79,17 @@ func (sc *scope) withSchema(n *ast.Name) *ast.Name {
 		}
 	}
 	for i := 1; i < min(len(q), 3); i++ {
-		if table := names.Qualified(q[i-1], q[i]); sc.has(table, "") {
-			return &ast.Name{Span: ast.Span{Lo: n.Lo + 2*i, Hi: n.Hi}, Qualifiers: append([]string{table}, q[i+1:]...), Name: n.Name}
+		schemas := []string{q[i-1]}
+		if i == 2 { // the database may be attached: see foreign.Name.In
+			schemas = []string{q[0] + "." + q[1], q[1], q[0]}
+			if names.IsPublic(q[1]) {
+				schemas[1], schemas[2] = q[0], q[1]
+			}
+		}
+		for _, schema := range schemas {
+			if table := names.Qualified(schema, q[i]); sc.has(table, "") {
+				return &ast.Name{Span: ast.Span{Lo: n.Lo + 2*i, Hi: n.Hi}, Qualifiers: append([]string{table}, q[i+1:]...), Name: n.Name}
+			}
 		}
 	}
 	return n

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -38,8 +39,9 @@ func parseStored[S Statement](text string) (s S, err error) {
 // maxViews is how many views may be between a query and a table.
 const maxViews = 200
 
-// view binds the query of a view, whose name is at token at.
-func (b *binder) view(at int, name, text string) (*rel, error) {
+// view binds the query of a view, whose name is at token at. database is the attached one that has
+// it, or "".
+func (b *binder) view(at int, database, name, text string) (*rel, error) {
 	if slices.Contains(b.views, name) {
 		return nil, b.errorf(at, "", "view %s uses itself", name).because(errUsesItself)
 	}
@@ -51,6 +53,9 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 		return nil, b.within(at, "view", name, err)
 	}
 	v := b.nested(q, name)
+	if database != "" {
+		v.cat, v.tables = Within(b.cat, database), map[string]plan.Table{}
+	}
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.within(at, "view", name, err)
 	}

@@ -22,6 +22,9 @@ type Catalogue interface {
 	Table(ctx context.Context, name string) (plan.Table, error)
 	// Names returns the names of all tables, for suggestions.
 	Names() []string
+	// AttachedNames returns those of the attached database to which a written name belongs, or of all
+	// attached databases if it is "".
+	AttachedNames(ctx context.Context, near string) []string
 
 	// File returns a table with the rows of a file, as for SELECT … FROM 'commits.sor'. The options
 	// say how to read it, and may be nil.
@@ -89,6 +92,7 @@ var (
 
 func (EmptyCatalogue) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
 func (EmptyCatalogue) Names() []string                                   { return nil }
+func (EmptyCatalogue) AttachedNames(context.Context, string) []string    { return nil }
 func (EmptyCatalogue) HasPartitionColumn(string) bool                    { return false }
 func (EmptyCatalogue) Session() Session                                  { return nil }
 

@@ -41,7 +41,7 @@ func (s *tokens) catalogView(name string) string {
 }
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
-	r, err := b.view(e.Lo, name, Postgres.String()+" "+b.catalogView(name))
+	r, err := b.view(e.Lo, "", name, Postgres.String()+" "+b.catalogView(name))
 	if err != nil {
 		return nil, err
 	}

@@ -103,18 +103,27 @@ func (p *parser) finish(st Statement, usage string) (Statement, error) {
 	return st, nil
 }
 
-// table reads the name of a table, which may follow those of its database and its schema. There is
-// only one database, whatever it is called.
+// table reads the name of a table, which may follow those of its database and its schema. A database
+// that is not attached is the engine's own, whatever it is called.
 func (p *parser) table(usage string) (Ref, error) { return p.object("a table", usage) }
 
 // object is table for anything that belongs to a schema.
 func (p *parser) object(what, usage string) (Ref, error) {
 	r, err := p.plainName(what, usage)
 	for dots := 0; err == nil && dots < 2 && p.kind(p.i) == dot && p.isName(p.i+1); dots++ {
-		r = Ref{Name: names.Qualified(p.value(p.i-1), p.value(p.i+1)), Pos: p.pos(p.i + 1)}
+		r = Ref{Name: names.Qualified(r.Name, p.value(p.i+1)), Pos: p.pos(p.i + 1)}
 		p.i += 2
 	}
 	return r, err
+}
+
+// tableEndingAt returns the name of a table whose last part is token i.
+func (p *parser) tableEndingAt(i int) Ref {
+	r := Ref{Name: p.value(i), Pos: p.pos(i)}
+	for at := i; at > i-4 && p.kind(at-1) == dot; at -= 2 {
+		r.Name = names.Qualified(p.value(at-2), r.Name)
+	}
+	return r
 }
 
 // plainName reads a name that has no schema.
@@ -169,12 +178,19 @@ func (p *parser) statement() (Statement, error) {
 	if p.kind(0) != word {
 		return nil, p.errorf(0, "", "a statement starts with one of %s", strings.Join(firstWords, ", "))
 	}
+	if st := p.builtIn(); st != nil {
+		return st, nil
+	}
 	p.i = 1
 	switch first := strings.ToLower(p.raw(0)); first {
 	case "load":
 		return p.load()
 	case "copy":
 		return p.copy()
+	case "attach":
+		return p.attach()
+	case "detach":
+		return p.detach()
 	case "backup":
 		return p.backup()
 	case "explain":
@@ -251,8 +267,6 @@ var noOps = map[string]string{
 // refused has the first words of statements that eau2 does not have, why not, and what to do
 // instead.
 var refused = map[string]struct{ why, hint string }{
-	"attach":  {noDatabases, directories},
-	"detach":  {noDatabases, directories},
 	"grant":   {"", readTokens},
 	"revoke":  {"", readTokens},
 	"call":    {"", "write the SELECT"},
@@ -262,7 +276,6 @@ var refused = map[string]struct{ why, hint string }{
 }
 
 const (
-	noDatabases  = ": there are no databases"
 	directories  = "an engine has the tables of one directory"
 	readTokens   = "a node takes tokens of clients, which may be for reading only"
 	noPrivileges = "there are no roles or privileges, only tokens, which may be for reading only"
@@ -295,11 +308,9 @@ func (p *parser) show() (Statement, error) {
 	}
 	switch {
 	case p.accept("tables"):
-		like, err := p.like()
-		if err != nil {
-			return nil, err
-		}
-		return p.finish(&ShowTables{Like: like}, showUsage)
+		return p.showTables()
+	case p.accept("databases"):
+		return p.finish(&ShowDatabases{}, showUsage)
 	case p.accept("schemas"):
 		return p.finish(&ShowSchemas{}, showUsage)
 	case p.accept("functions"):
@@ -340,6 +351,19 @@ func (p *parser) show() (Statement, error) {
 		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
+}
+
+func (p *parser) showTables() (_ Statement, err error) {
+	st := &ShowTables{}
+	if p.accept("from", "in") {
+		if st.From, err = p.object("a schema or database", showUsage); err != nil {
+			return nil, err
+		}
+	}
+	if st.Like, err = p.like(); err != nil {
+		return nil, err
+	}
+	return p.finish(st, showUsage)
 }
 
 func (p *parser) like() (string, error) {
@@ -400,6 +424,7 @@ func (p *parser) drop() (Statement, error) {
 			return nil, err
 		}
 		if !st.Of.HasSchema() {
+			st.Qualified = append(st.Qualified, name)
 			name.Name = names.Own(name.Name)
 		}
 		st.Names = append(st.Names, name)

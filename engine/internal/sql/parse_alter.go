@@ -215,11 +215,7 @@ func (p *parser) vacuum() Statement {
 			return &NoOp{What: "VACUUM", Why: backupUsage + " copies all tables"}
 		}
 		if p.isName(p.i) && p.kind(p.i+1) != dot && !p.is(p.i, "full", "freeze", "verbose", "analyze", "analyse") {
-			table := Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-			if p.kind(p.i-1) == dot {
-				table.Name = names.Qualified(p.value(p.i-2), table.Name)
-			}
-			st.Tables = append(st.Tables, table)
+			st.Tables = append(st.Tables, p.tableEndingAt(p.i))
 		}
 	}
 	return st

@@ -56,7 +56,7 @@ const atStart = "memory and threads are given when the engine is opened"
 var options = map[string]config.Option{
 	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
 	"grant": "TokenFile", "revoke": "TokenFile",
-	"attach": "Dir", "detach": "Dir", "database": "Dir",
+	"database": "Dir",
 }
 
 // withOption returns e with the option for a word, if there is one, as its cause.

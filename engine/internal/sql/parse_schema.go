@@ -12,6 +12,7 @@ import (
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
 type CreateSchema struct {
 	Name        Ref
+	Qualified   Ref // the Name with what is written before it
 	IfNotExists bool
 }
 
@@ -29,6 +30,7 @@ func (p *parser) createSchema() (_ Statement, err error) {
 	if p.dialect.Rules().ownersAndGrants && p.accept("authorization") {
 		p.i++
 	}
+	st.Qualified = st.Name
 	if st.Name.Name = names.Own(st.Name.Name); names.IsPublic(st.Name.Name) && st.Name.Name != "" {
 		return p.finish(&NoOp{What: "CREATE SCHEMA", Why: "the schema " + st.Name.Name + " always exists"}, schemaUsage)
 	}
@@ -42,9 +44,15 @@ func (p *parser) use() (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	schema.Name = names.Own(schema.Name)
-	a := Assignment{Name: "search_path", Value: function.QuoteIdent(strings.Clone(schema.Name))}
-	return p.finish(&Set{Kind: "SET", Assignments: []Assignment{a}, Dialect: p.dialect, Uses: schema}, usage)
+	st := &Set{Kind: "SET", Dialect: p.dialect, Uses: schema}
+	return p.finish(st.Using(names.Own(schema.Name)), usage)
+}
+
+// Using returns a copy of s that sets the search path to one schema.
+func (s *Set) Using(schema string) *Set {
+	st := *s
+	st.Assignments = []Assignment{{Name: "search_path", Value: function.QuoteIdent(strings.Clone(schema))}}
+	return &st
 }
 
 // DefaultSearchPath is the first value of the setting search_path.
@@ -91,10 +99,7 @@ func (p *parser) comment() (_ Statement, err error) {
 	switch {
 	case p.accept("column") && p.kind(is-2) == dot && p.isName(is-1):
 		p.i = is - 3 // the table
-		st.Table, st.Column = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}, Ref{Name: p.value(is - 1), Pos: p.pos(is - 1)}
-		if p.kind(p.i-1) == dot {
-			st.Table.Name = names.Qualified(p.value(p.i-2), st.Table.Name)
-		}
+		st.Table, st.Column = p.tableEndingAt(p.i), Ref{Name: p.value(is - 1), Pos: p.pos(is - 1)}
 		p.i = is
 	case p.is(p.i-1, "column"):
 		return nil, p.expected("table.column", commentUsage)

@@ -3,8 +3,6 @@ package sql
 import (
 	"strconv"
 	"strings"
-
-	"github.com/eau2db/eau2/internal/names"
 )
 
 // DefineSequence is CREATE SEQUENCE or ALTER SEQUENCE. An option that is nil was not given.
@@ -118,10 +116,7 @@ func (p *parser) sequenceOwner(st *DefineSequence) error {
 	if p.i == lo || !p.isName(p.i) {
 		return p.expected("table.column", sequenceUsage)
 	}
-	*st.Owner, st.OwnerColumn = Ref{Name: p.value(p.i - 2), Pos: p.pos(p.i - 2)}, p.value(p.i)
-	if p.i-lo > 2 {
-		st.Owner.Name = names.Qualified(p.value(p.i-4), st.Owner.Name)
-	}
+	*st.Owner, st.OwnerColumn = p.tableEndingAt(p.i-2), p.value(p.i)
 	p.i++
 	return nil
 }

@@ -13,10 +13,8 @@ var guardedType = match.Regexp(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTIO
 // synonyms has statements of other databases, in lower case and with one space between two tokens,
 // and statements with the same meaning.
 var synonyms = map[string]string{
-	"show databases":          "SELECT 'main' AS database",
 	"show all tables":         "SHOW TABLES",
 	"show full tables":        "SHOW TABLES",
-	"show tables from main":   "SHOW TABLES",
 	"show table status":       "SHOW TABLES",
 	"pragma show_tables":      "SHOW TABLES",
 	"pragma table_list":       "SHOW TABLES",

@@ -17,7 +17,7 @@ const ctid = "ctid"
 func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 	stored, ok := t.(contract.AddressTable)
 	isCTID := func(f column.Field) bool { return f.Name == ctid }
-	if !ok || !b.hasCatalog() || !b.mentionsCTID() || slices.ContainsFunc(t.Fields(), isCTID) {
+	if !ok || t.Traits().Database != "" || !b.hasCatalog() || !b.mentionsCTID() || slices.ContainsFunc(t.Fields(), isCTID) {
 		return scanOf(t), nil
 	}
 	addressed, err := stored.WithAddresses(b.ctx)

@@ -138,8 +138,11 @@ type Summarize struct {
 // Properties implements Statement.
 func (*Summarize) Properties() Properties { return reader("SUMMARIZE") }
 
-// ShowTables is SHOW TABLES [LIKE 'pattern'].
-type ShowTables struct{ Like string }
+// ShowTables is SHOW TABLES [FROM schema or database] [LIKE 'pattern'].
+type ShowTables struct {
+	From Ref
+	Like string
+}
 
 // Properties implements Statement.
 func (*ShowTables) Properties() Properties { return reader("SHOW TABLES") }
@@ -238,11 +241,12 @@ func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
 // Drop is DROP TABLE [IF EXISTS] name, … [CASCADE], or the same for another kind of object.
 type Drop struct {
-	Names    []Ref
-	Of       names.Kind
-	View     bool // Of is names.Table then
-	IfExists bool
-	Cascade  bool
+	Names     []Ref
+	Qualified []Ref // the Names of schemas or macros, with what is written before them
+	Of        names.Kind
+	View      bool // Of is names.Table then
+	IfExists  bool
+	Cascade   bool
 }
 
 // Properties implements Statement.

@@ -26,10 +26,14 @@ func (d Dialect) quoteName(name string) string {
 	return function.QuoteIdent(name)
 }
 
-// writtenName returns the name of a table as a Ref has it.
-func writtenName(n *ast.Name) string {
+// writtenName returns the name of a table as a Ref has it. In a stored view, a database is always
+// the engine's own: an attached one is written as a part of the schema, "database.schema".
+func (q *Query) writtenName(n *ast.Name) string {
 	if n.Qualifiers == nil {
 		return n.Name
+	}
+	if len(n.Qualifiers) == 2 && !q.isView {
+		return names.InDatabase(n.Qualifiers[0], names.Qualified(n.Qualifiers[1], n.Name))
 	}
 	return names.Qualified(n.Qualifiers[len(n.Qualifiers)-1], n.Name)
 }
@@ -52,7 +56,7 @@ func (q *Query) tableSources() (all []*ast.Source) {
 // Tables returns the names by which q may refer to tables and views, as they are written.
 func (q *Query) Tables() (written []string) {
 	for _, t := range q.tableSources() {
-		written = append(written, writtenName(t.Of.(*ast.Name)))
+		written = append(written, q.writtenName(t.Of.(*ast.Name)))
 	}
 	return written
 }
@@ -64,7 +68,7 @@ func (q *Query) TextWith(rename func(written string) string) string {
 	from := q.pos(q.lo)
 	for _, t := range q.tableSources() {
 		n := t.Of.(*ast.Name)
-		name := rename(writtenName(n))
+		name := rename(q.writtenName(n))
 		if name == "" {
 			continue
 		}

@@ -248,6 +248,9 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 // dropIndex drops the key or index with a name, in whichever table has it. A name with a schema
 // means only the tables of that. Otherwise those in the search path come first.
 func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
+	if err := s.refuseAttached(st.Name, st.Table); err != nil {
+		return nil, err
+	}
 	tables := s.tablesWithIndex(st.Name, st.Table)
 	if len(tables) == 0 {
 		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
@@ -258,6 +261,9 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 }
 
 func (s *statement) renameIndex(st *sql.RenameIndex) (*Result, error) {
+	if err := s.refuseAttached(st.Name); err != nil {
+		return nil, err
+	}
 	switch tables := s.tablesWithIndex(st.Name, sql.Ref{}); {
 	case len(tables) == 0 && st.IfExists:
 		return done("nothing to do: no index is called %s", st.Name.Name), s.ctx.Err()

@@ -166,6 +166,9 @@ func (d *definition) addForeignKey(a sql.Alteration) (err error) {
 
 // parent returns the definition of the table that a foreign key names, which may be d.
 func (d *definition) parent(ref sql.Ref) (*definition, error) {
+	if err := d.s.refuseAttached(ref); err != nil {
+		return nil, err
+	}
 	if schema, own := names.Split(ref.Name); strings.EqualFold(own, names.Own(d.table)) && (schema == "" || names.SameSchema(schema, names.SchemaOf(d.table))) {
 		return d, nil
 	}

@@ -59,6 +59,7 @@ type Core struct {
 	temporary    sync.Map // its keys are the temporary schemas of the sessions that have not ended
 	sequences    blocks
 	advisory     advisoryLocks
+	attached     attachments
 
 	mu          sync.Mutex
 	closed      bool
@@ -103,8 +104,9 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	}
 	c.files = source.NewCache(c.Loader, c.temp)
 	c.Runner.File = c.files.Shared
-	tables.SetEvict(node.Evict)
-	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
+	c.attached.memory = tables
+	tables.SetEvict(func() bool { return c.attached.evict() || node.Evict() })
+	memory.SetEvict(func() bool { return c.files.Evict() || c.attached.evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)
 	node.SetRowCheck(c.checkRows)
 	c.Runner.Serve()
@@ -143,6 +145,9 @@ func (c *Core) Close() error {
 	}
 	c.local.DropTemporary()
 	c.closeSequences()
+	for _, name := range c.attached.names() {
+		c.attached.remove(name)
+	}
 	err := errors.Join(c.files.Close(), c.Node.Close())
 	for _, f := range c.closing {
 		f()

@@ -144,6 +144,9 @@ func (s *Tables) bindStatement(ctx context.Context, st sql.Statement, text strin
 	q, change := sql.QueryIn(st)
 	err = s.lookUp(func() error {
 		if change != nil {
+			if _, err := s.session.resolve(s.snapshot(), change.Table.Name); err != nil {
+				return err
+			}
 			t, err := s.Table(ctx, change.Table.Name)
 			target, ok := t.(*cluster.Table)
 			if err == nil && (!ok || target.View() != "") {

@@ -44,8 +44,10 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return s.core.sequences.state(name, q)
 		},
-		Locks:    sessionLocks{ctx, s.session, s.dry},
-		Activity: func() []pgcatalog.Activity { return s.core.activity(ctx) },
+		Attached:        func() []string { return s.AttachedNames(ctx, "") },
+		AttachedColumns: func(name string) collate.Schema { return s.describeAttached(ctx, name) },
+		Locks:           sessionLocks{ctx, s.session, s.dry},
+		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if s.dry {
 				return false, nil

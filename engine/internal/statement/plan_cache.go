@@ -223,7 +223,7 @@ func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
 	tables := make([]plan.Table, len(of))
 	for i, v := range of {
 		table, err := s.Table(ctx, v.name)
-		if err != nil || versionOf(v.name, table.(*cluster.Table)) != v {
+		if stored, ok := table.(*cluster.Table); err != nil || !ok || versionOf(v.name, stored) != v {
 			return nil
 		}
 		tables[i] = table

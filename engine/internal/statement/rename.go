@@ -15,6 +15,9 @@ import (
 // rename gives a table, view or sequence another name or schema. Foreign keys and sequences follow
 // it, and in a strict session so do the views that use it.
 func (s *statement) rename(st *sql.Rename) (*Result, error) {
+	if err := s.refuseAttached(st.To); err != nil {
+		return nil, err
+	}
 	ref := sql.Ref{Name: st.Of.Of(st.From.Name), Pos: st.From.Pos}
 	if st.Of == names.Table && !s.exists(ref.Name) && s.exists(names.Sequence.Of(ref.Name)) {
 		ref.Name = names.Sequence.Of(ref.Name)

@@ -167,6 +167,9 @@ func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 	if timed := c.withFileTimes(ctx, n, optimized); timed != nil {
 		optimized = plan.OptimizeWith(timed, sample)
 	}
+	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
+		return c.readOnce(ctx, plan.PushToForeign(optimized), false, tables)
+	}
 	return optimized, ctx.Err()
 }
 

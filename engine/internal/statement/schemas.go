@@ -45,6 +45,11 @@ func (s *statement) createSchema(st *sql.CreateSchema) (*Result, error) {
 	if lower := strings.ToLower(name); name == "" || !names.IsValid(name) || strings.Contains(name, "@") || strings.HasPrefix(lower, "pg_") || lower == "information_schema" {
 		return nil, s.at(st.Name, errors.New("the name of a schema cannot be empty or information_schema, begin with pg_, or have an @"))
 	}
+	if err := s.refuseAttached(st.Qualified); err != nil {
+		return nil, err
+	} else if s.core.isAttached(s.now(), name) {
+		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateSchema, "the name %s belongs to an attached database", name))
+	}
 	err := cluster.ErrTableExists
 	if findSchema(s.now(), name) == "" {
 		err = s.core.Node.CreateView(s.ctx, names.Schema.Of(name), "{}", objects.Fields, false)

@@ -39,8 +39,16 @@ func (s *Session) lookupPath() []string {
 }
 
 // resolve returns the stored name for a name of any kind as it is written. If there is no such
-// object, now does not have the result.
+// object, now does not have the result. It fails if the name may be that of an attached table.
 func (s *Session) resolve(now cluster.Snapshot, written string) (string, error) {
+	if meant := s.inAttached(now, written); meant != nil {
+		return "", errAttached(meant[0].database, meant[0].Table)
+	}
+	return s.resolveOwn(now, written)
+}
+
+// resolveOwn is resolve as if no database were attached.
+func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, error) {
 	kind, name := names.KindOf(written)
 	schema, own := names.Split(name)
 	if temp := s.set.temp.Load(); schema == names.Temp && temp != nil {
@@ -109,6 +117,9 @@ func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (store
 	if !names.IsValid(own) {
 		return "", ref, sql.NewError(s.text, ref.Pos, "a name cannot have the control character 0x1F", "", nil)
 	}
+	if database := names.Database(ref.Name); s.core.attached.has(database) {
+		return "", ref, s.at(ref, errAttached(database, own))
+	}
 	path := []string{schema}
 	if schema == names.Temp || temporary && schema == "" && s.tables.strict {
 		return s.temporaryName(kind, ref)
@@ -116,6 +127,9 @@ func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (store
 		path = s.session.creationPath()
 	}
 	for _, candidate := range path {
+		if s.core.isAttached(s.now(), candidate) {
+			return "", ref, s.at(ref, errAttached(candidate, own))
+		}
 		if found := findSchema(s.now(), candidate); found != "" {
 			stored = kind.Of(names.Join(found, own))
 			return stored, sql.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil

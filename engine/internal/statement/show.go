@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
@@ -151,19 +152,23 @@ func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.
 func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 	var rows [][]any
 	var warnings []string
-	for _, t := range s.session.Tables(s.ctx) {
+	tables, err := s.tablesFrom(st.From)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range tables {
 		own := names.Own(t.Name)
 		t.Name = names.Show(t.Name)
 		if !match.Name(st.Like, t.Name) && !match.Name(st.Like, own) {
 			continue
 		}
 		row := []any{t.Name, t.Rows, len(t.Columns), t.Chunks, t.Bytes}
-		if t.View != "" {
+		if t.View != "" || t.Rows < 0 {
 			row = []any{t.Name, nil, len(t.Columns), nil, nil}
 		}
-		if t.Problem != "" && t.Columns == nil {
+		if t.Columns == nil {
 			row = []any{t.Name, nil, nil, nil, nil}
-			if s.core.Node.Self().Name == "" { // other nodes may have all of it
+			if s.core.Node.Self().Name == "" && t.Problem != "" && t.Rows >= 0 { // other nodes may have all of it
 				t.Problem += "; DROP TABLE removes it"
 			}
 		}
@@ -177,7 +182,32 @@ func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 	return r, nil
 }
 
+// tablesFrom returns the tables of a schema or database, or all if it has no name.
+func (s *statement) tablesFrom(from sql.Ref) ([]TableInfo, error) {
+	database, schema := names.Split(from.Name)
+	switch {
+	case from.Name == "":
+		return s.session.Tables(s.ctx), nil
+	case s.core.attached.has(from.Name):
+		return s.tables.listAttached(s.ctx, []string{from.Name}), nil
+	case s.core.attached.has(database):
+		return slices.DeleteFunc(s.tables.listAttached(s.ctx, []string{database}), func(t TableInfo) bool {
+			_, own, _ := strings.Cut(names.SchemaOf(t.Name), ".")
+			return t.Problem == "" && !names.SameSchema(own, schema)
+		}), nil
+	case findSchema(s.now(), schema) == "":
+		return nil, s.noSchema(from)
+	}
+	all := strings.EqualFold(from.Name, names.Main) // it is also the name of the database
+	return s.core.Stored(s.ctx, func(name string) bool {
+		return s.session.lists(name) && (all || names.SameSchema(names.SchemaOf(name), schema))
+	}), nil
+}
+
 func (s *statement) showChunks(st *sql.ShowChunks) (*Result, error) {
+	if _, err := s.nameOf(st.Table.Name); err != nil {
+		return nil, s.at(st.Table, err)
+	}
 	t, _, err := s.scan(st.Table)
 	if err != nil {
 		return nil, err
@@ -319,15 +349,24 @@ func (s *statement) showReplicas() (*Result, error) {
 type TableInfo struct {
 	Name    string
 	Columns []column.Field
-	Rows    int64
+	Rows    int64 // -1 in an attached database
 	Chunks  int
 	Bytes   int64
 	View    string // the query of a view
 	Problem string
 }
 
-// Tables returns all tables that s sees, ordered by their stored names.
-func (s *Session) Tables(ctx context.Context) []TableInfo { return s.core.Stored(ctx, s.lists) }
+// Tables returns all tables that s sees, ordered by their stored names, and then those of attached
+// databases.
+func (s *Session) Tables(ctx context.Context) []TableInfo {
+	own := s.core.Stored(ctx, s.lists)
+	if task.SkipsAttached(ctx) {
+		return own
+	}
+	tables := s.core.newTables()
+	defer tables.release()
+	return append(own, tables.listAttached(ctx, s.core.attached.names())...)
+}
 
 // Stored is Tables for the names in the catalogue that keep accepts. If it is nil, these are all,
 // with those of other kinds of objects.

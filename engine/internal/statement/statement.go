@@ -235,6 +235,9 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		s.tables.dry = !st.Analyze
 		return s.explain(st)
 	case *sql.Drop:
+		if err := s.refuseAttached(st.Qualified...); err != nil {
+			return nil, err
+		}
 		return s.drop(st)
 	case *sql.Rename:
 		return s.rename(st)
@@ -257,9 +260,15 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 			return orError(done("deallocated"), s.session.Deallocate(st.Name))
 		}
 	case *sql.Set:
-		if st.Uses.Name != "" && findSchema(s.now(), st.Uses.Name) == "" {
-			return nil, s.noSchema(st.Uses)
+		if st.Uses.Name != "" {
+			return s.use(st)
 		}
+	case *sql.Attach:
+		return s.attach(st)
+	case *sql.Detach:
+		return s.detach(st)
+	case *sql.ShowDatabases:
+		return s.showDatabases(), nil
 	case *sql.AlterTable:
 		return s.alter(st)
 	case *sql.DropIndex:
@@ -498,7 +507,7 @@ func (s *statement) at(ref sql.Ref, err error) error {
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
 		code, hint := map[names.Kind]string{names.Schema: sqlstate.InvalidSchemaName, names.Type: sqlstate.UndefinedObject}[kind], ""
 		if kind == names.Table {
-			hint = sql.NoTableHint(ref.Name, s.tables.Names())
+			hint = sql.NoTableHint(ref.Name, append(s.tables.AttachedNames(s.ctx, ref.Name), s.tables.Names()...))
 		} else if kind == names.Macro {
 			hint = "SHOW FUNCTIONS lists the macros, too"
 		}

@@ -31,6 +31,9 @@ type Tables struct {
 	named  map[string]source.Table
 	held   []source.Table
 
+	attachedMu sync.Mutex
+	attached   []openCatalog
+
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
 
@@ -69,10 +72,13 @@ func (c *Core) newTables() *Tables {
 	return &Tables{core: c, session: c.local, named: map[string]source.Table{}, texts: map[string]string{}, files: source.Files{Cache: c.files}}
 }
 
-// Table returns a table of the engine.
+// Table returns a table of the engine, or of an attached database.
 func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	if given := s.session.given; given != nil && name == givenTable {
 		return given, nil
+	}
+	if t, _, err := s.attachedTable(ctx, name); t != nil || err != nil {
+		return t, err
 	}
 	t, err := s.table(ctx, name)
 	s.mu.Lock()
@@ -99,7 +105,7 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
-	name, err := s.session.resolve(s.snapshot(), name)
+	name, err := s.session.resolveOwn(s.snapshot(), name)
 	if err == nil {
 		err = s.lock(ctx, name)
 	}
@@ -152,6 +158,7 @@ func (s *Tables) lookUp(f func() error) error {
 		clear(s.named)
 		s.taken, s.stale, s.asked = nil, false, nil
 		s.mu.Unlock()
+		s.closeAttached()
 	}
 }
 
@@ -169,15 +176,14 @@ func (s *Tables) bind(ctx context.Context, q *sql.Query, args []sql.Arg) (b *sql
 
 // Scan returns a plan that reads t: the query of a view, or a scan.
 func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
-	v, ok := t.(*cluster.Table)
-	if !ok || v.View() == "" {
-		return plan.Seen(plan.NewScan(t)), nil
+	if t.Traits().View == "" {
+		return plan.AllOf(t), nil
 	}
-	q, err := sql.ParseView(v.View())
+	q, err := sql.ParseView(t.Traits().View)
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
-	b, err := sql.Bind(ctx, q, s, nil)
+	b, err := sql.Bind(ctx, q, sql.Within(s, t.Traits().Database), nil)
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
@@ -252,6 +258,7 @@ func (s *Tables) Session() sql.Session { return s }
 func (s *Tables) Variables() []sql.Arg { return s.variables }
 
 func (s *Tables) release() {
+	defer s.closeAttached()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, t := range s.held {

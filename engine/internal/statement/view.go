@@ -58,7 +58,10 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 // also reports whether one of them is temporary.
 func (s *statement) viewText(q *sql.Query) (text string, temporary bool) {
 	text = q.ViewTextWith(func(written string) string {
-		name, _ := s.session.resolve(s.tables.snapshot(), written) // the query is bound
+		if t, absolute, _ := s.tables.attachedTable(s.ctx, written); t != nil {
+			return absolute
+		}
+		name, _ := s.session.resolveOwn(s.tables.snapshot(), written) // the query is bound
 		if schema := names.SchemaOf(name); schema != names.Public && s.tables.snapshot().Has(name) {
 			temporary = temporary || names.IsTemp(schema)
 			return name

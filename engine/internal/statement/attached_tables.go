@@ -1,0 +1,174 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// openCatalog is an attached database as one statement sees it.
+type openCatalog struct {
+	foreign.Catalog
+	of *attachment
+}
+
+// attachedCatalog returns the statement's catalogue of a database. It needs attachedMu.
+func (s *Tables) attachedCatalog(ctx context.Context, database string) (foreign.Catalog, error) {
+	for _, c := range s.attached {
+		if strings.EqualFold(c.of.name, database) {
+			return c.Catalog, nil
+		}
+	}
+	a := s.core.attached.acquire(database)
+	if a == nil {
+		return nil, errors.New("it was detached meanwhile")
+	}
+	c, err := a.Begin(ctx)
+	if err != nil {
+		a.release()
+		return nil, err
+	}
+	s.attached = append(s.attached, openCatalog{c, a})
+	return c, nil
+}
+
+func (s *Tables) closeAttached() {
+	s.attachedMu.Lock()
+	defer s.attachedMu.Unlock()
+	for _, c := range s.attached {
+		c.Close()
+		c.of.release()
+	}
+	s.attached = nil
+}
+
+// attachedTable returns the table of an attached database that a written name means, and its name
+// with a schema. It returns nil if the name can only be that of an object of the engine.
+func (s *Tables) attachedTable(ctx context.Context, written string) (_ plan.Table, absolute string, _ error) {
+	for _, name := range s.session.inAttached(s.snapshot(), written) {
+		s.uncacheable = true
+		t, err := s.openAttached(ctx, name)
+		switch {
+		case err == nil:
+			return t, name.In(name.database), nil
+		case !errors.Is(err, foreign.ErrNoTable):
+			s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
+			return nil, "", fmt.Errorf("%s: %w", name.database, err)
+		case written != name.Table:
+			return nil, "", fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
+		}
+	}
+	return nil, "", nil
+}
+
+func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Table, error) {
+	s.attachedMu.Lock()
+	defer s.attachedMu.Unlock()
+	c, err := s.attachedCatalog(ctx, name.database)
+	if err != nil {
+		return nil, err
+	}
+	t, err := foreign.Table{}, foreign.ErrNoTable
+	if name.kind == names.Table {
+		t, err = c.Table(ctx, name.Name)
+	} else if objects, ok := c.(foreign.ObjectCatalog); ok {
+		t, err = objects.Object(ctx, name.kind, name.Name)
+	}
+	if err != nil || t.Rows != nil {
+		return t.Rows, err
+	}
+	if t.Context != nil {
+		ctx = t.Context(ctx)
+	}
+	folders := s.files.Folders
+	defer func() { s.files.Folders = folders }()
+	s.files.Folders = nil // they confine only the paths that clients choose
+	return s.files.Table(ctx, t.Location, nil)
+}
+
+// listAttached returns the tables of some attached databases. A database that cannot be read has
+// one entry with a Problem.
+func (s *Tables) listAttached(ctx context.Context, databases []string) (all []TableInfo) {
+	s.attachedMu.Lock()
+	defer s.attachedMu.Unlock()
+	for _, database := range databases {
+		var tables []foreign.Listed
+		c, err := s.attachedCatalog(ctx, database)
+		if err == nil {
+			tables, err = c.List(ctx)
+		}
+		if err != nil {
+			all = append(all, TableInfo{Name: names.Qualified(database, "*"), Rows: -1, Problem: fmt.Sprintf("the tables of %s cannot be listed: %v", database, err)})
+		}
+		for _, t := range tables {
+			all = append(all, TableInfo{Name: t.In(database), Columns: t.Columns, Rows: -1})
+		}
+	}
+	return all
+}
+
+// AttachedNames implements sql.Catalogue.
+func (s *Tables) AttachedNames(ctx context.Context, near string) (all []string) {
+	var databases []string
+	if near == "" {
+		databases = s.core.attached.names()
+	} else if meant := s.session.inAttached(s.snapshot(), near); meant != nil {
+		databases = []string{meant[0].database}
+	}
+	for _, t := range s.listAttached(ctx, databases) {
+		if t.Problem != "" {
+			Warn(ctx, t.Problem)
+		} else {
+			all = append(all, t.Name)
+		}
+	}
+	return all
+}
+
+// describeAttached returns the columns of one of AttachedNames. Any goroutine may call it.
+func (s *Tables) describeAttached(ctx context.Context, listed string) collate.Schema {
+	for _, name := range s.session.inAttached(s.snapshot(), listed) {
+		t, err := s.openAttached(ctx, name)
+		if err == nil {
+			return collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
+		}
+		Warn(ctx, fmt.Sprintf("the columns of %s cannot be listed: %v", listed, err))
+	}
+	return collate.Schema{}
+}
+
+// readOnce makes steps of the Reads in the recursions of an optimized plan, so that no iteration
+// asks another system again. repeated says that n is in one.
+func (c *Core) readOnce(ctx context.Context, n plan.Node, repeated bool, tables *Tables) (_ plan.Node, err error) {
+	switch n := n.(type) {
+	case *plan.Recursion:
+		repeated = true
+	case *plan.Read:
+		if !repeated || tables.planOnly || len(n.Fields()) == 0 {
+			return n, nil
+		}
+		t, err := c.fill(ctx, tables.addStep(n), tables)
+		if err != nil {
+			return nil, err
+		}
+		return plan.NewScan(materializedResult{t, plan.Kinds(n)}), nil
+	}
+	if !plan.Has[*plan.Read](n) {
+		return n, nil
+	}
+	inputs := make([]plan.Node, len(n.Inputs()))
+	for i, in := range n.Inputs() {
+		if inputs[i], err = c.readOnce(ctx, in, repeated, tables); err != nil {
+			return nil, err
+		}
+	}
+	return n.WithInputs(inputs), nil
+}
