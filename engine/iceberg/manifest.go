@@ -103,7 +103,7 @@ func (t *table) readManifestList(ctx context.Context, s *snapshot) (all []*manif
 	case s.KeyID != "":
 		return nil, errEncrypted
 	case s.ManifestList == "" && s.Manifests == nil:
-		return nil, fmt.Errorf("its snapshot %d has no manifest list", s.ID)
+		return nil, fmt.Errorf("its snapshot %s has no manifest list", s.ID)
 	case s.ManifestList == "":
 		for i := 0; i < len(s.Manifests) && err == nil; i++ {
 			all, err = append(all, &manifest{Path: s.Manifests[i], table: t}), t.charge(0)
@@ -243,9 +243,7 @@ func (m *manifest) readFiles(ctx context.Context) ([]*lakehouse.File, error) {
 	files := make([]*lakehouse.File, len(entries))
 	for i, e := range entries {
 		f := &lakehouse.File{Summary: e, Constants: make(map[int]column.Value, len(constants))}
-		if f.Path, err = m.table.resolve(e.File.Path); err != nil {
-			return nil, err
-		}
+		f.Path, f.Refusal = m.table.resolve(e.File.Path)
 		for _, col := range constants {
 			if f.Constants[col], err = e.constant(m.table.fields[col], m.table.columns); err != nil {
 				return nil, lakehouse.InFile(m.Path, err)

@@ -40,24 +40,24 @@ type metadata struct {
 	Schema *schema
 	Spec   []partitionField `json:"partition-spec"`
 
-	Current   *int64 `json:"current-snapshot-id"`
+	Current   json.Number `json:"current-snapshot-id"`
 	Snapshots []snapshot
 	Log       []struct {
-		ID     int64 `json:"snapshot-id"`
-		Millis int64 `json:"timestamp-ms"`
+		ID     json.Number `json:"snapshot-id"`
+		Millis int64       `json:"timestamp-ms"`
 	} `json:"snapshot-log"`
 	Refs map[string]struct {
-		ID   int64 `json:"snapshot-id"`
+		ID   json.Number `json:"snapshot-id"`
 		Type string
 	}
 }
 
 type snapshot struct {
-	ID           int64    `json:"snapshot-id"`
-	Schema       *int     `json:"schema-id"`
-	ManifestList string   `json:"manifest-list"`
-	Manifests    []string // in place of the list, in version 1
-	KeyID        string   `json:"key-id"`
+	ID           json.Number `json:"snapshot-id"`
+	Schema       *int        `json:"schema-id"`
+	ManifestList string      `json:"manifest-list"`
+	Manifests    []string    // in place of the list, in version 1
+	KeyID        string      `json:"key-id"`
 }
 
 // Limits of a metadata file: for its uncompressed bytes, and for its JSON values, each of which may
@@ -106,7 +106,7 @@ func readMetadata(s sor.Source) (_ *metadata, err error) {
 // choose returns the snapshot that the options ask for, and the id of its schema. The snapshot is
 // nil if the table has never had rows.
 func (m *metadata) choose(o readoptions.Table) (_ *snapshot, schemaID int, err error) {
-	id, notNumber := strconv.ParseInt(o.Snapshot, 10, 64)
+	id := json.Number(o.Snapshot)
 	ref, isRef := m.Refs[o.Snapshot]
 	past := true // it has the columns of its time
 	switch {
@@ -114,18 +114,18 @@ func (m *metadata) choose(o readoptions.Table) (_ *snapshot, schemaID int, err e
 		if id, err = m.currentAt(o.Time); err != nil {
 			return nil, 0, err
 		}
-	case o.Snapshot == "" && (m.Current == nil || *m.Current == -1):
+	case o.Snapshot == "" && (m.Current == "" || m.Current == "-1"):
 		return nil, m.CurrentSchema, nil
 	case o.Snapshot == "":
-		id, past = *m.Current, false
+		id, past = m.Current, false
 	case isRef:
 		id, past = ref.ID, ref.Type != "branch"
-	case notNumber != nil:
+	case strings.Trim(o.Snapshot, "-0123456789") != "":
 		return nil, 0, fmt.Errorf("it has no branch or tag %q", o.Snapshot)
 	}
 	i := slices.IndexFunc(m.Snapshots, func(s snapshot) bool { return s.ID == id })
 	if i < 0 {
-		return nil, 0, fmt.Errorf("it has no snapshot with the id %d%s", id, m.latest())
+		return nil, 0, fmt.Errorf("it has no snapshot with the id %s%s", id, m.latest())
 	}
 	s := &m.Snapshots[i]
 	if past && s.Schema != nil {
@@ -138,7 +138,7 @@ func (m *metadata) choose(o readoptions.Table) (_ *snapshot, schemaID int, err e
 func (m *metadata) latest() string {
 	var names []string
 	for _, e := range slices.Backward(m.Log[max(len(m.Log)-3, 0):]) {
-		names = append(names, fmt.Sprintf("%d (%s)", e.ID, timeText(e.Millis)))
+		names = append(names, fmt.Sprintf("%s (%s)", e.ID, timeText(e.Millis)))
 	}
 	if names == nil {
 		return ""
@@ -151,7 +151,7 @@ func timeText(millis int64) string {
 }
 
 // currentAt returns the id of the snapshot that was the current one at a time.
-func (m *metadata) currentAt(text string) (int64, error) {
+func (m *metadata) currentAt(text string) (json.Number, error) {
 	at, _ := collate.Timestamp.Time(text) // the parser has checked it
 	for _, e := range slices.Backward(m.Log) {
 		if e.Millis <= time.Unix(at.Sec, int64(at.Nano)).UnixMilli() {
@@ -159,9 +159,9 @@ func (m *metadata) currentAt(text string) (int64, error) {
 		}
 	}
 	if len(m.Log) == 0 {
-		return 0, errors.New("it has no log of its snapshots, so none can be found by time")
+		return "", errors.New("it has no log of its snapshots, so none can be found by time")
 	}
-	return 0, fmt.Errorf("it has no snapshot as old as %s; its log begins at %s UTC", text, timeText(m.Log[0].Millis))
+	return "", fmt.Errorf("it has no snapshot as old as %s; its log begins at %s UTC", text, timeText(m.Log[0].Millis))
 }
 
 // chooseFile returns the metadata file that is named, else that of version-hint.text, else the one
@@ -183,6 +183,9 @@ func chooseFile(ctx context.Context, root string, files []string, name string) (
 		for ; versions.byName["v"+strconv.Itoa(n+1)] != nil; n++ {
 			name = "v" + strconv.Itoa(n+1)
 		}
+	}
+	if name == "" && len(files) == 1 {
+		return files[0], nil, nil
 	}
 	file, err = versions.find(cmp.Or(name, strconv.Itoa(versions.highest)))
 	if err == nil && name == "" && !strings.HasPrefix(path.Base(file), "v") {

@@ -15,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -169,10 +168,7 @@ func (t transform) mayHave(f *parquet.Field, lo, hi datum, v column.Value) bool 
 func hashOf(f *parquet.Field, v column.Value) (hash uint32, ok bool) {
 	var b []byte
 	switch t := f.Type; {
-	case v.Type == column.Int && (t.Storage == column.Int || f.Unit != 0):
-		if f.Unit == times.Nano {
-			v.Int, _ = calendar.Divide(v.Int, 1000)
-		}
+	case v.Type == column.Int && (t.Storage == column.Int || f.Unit >= times.Micro):
 		b, ok = binary.LittleEndian.AppendUint64(nil, uint64(v.Int)), true
 	case v.Type == column.Float && t.Of == column.Decimal:
 		units := math.Round(v.Float * math.Pow10(int(t.Scale)))
@@ -241,7 +237,9 @@ func (e *entry) Bounds(col int) (b lakehouse.Bounds) {
 		return b
 	}
 	b.Min, b.Max = transform{name: "identity"}.bounds(f, optional(e.File.Lower.of(f.ID)), optional(e.File.Upper.of(f.ID)))
-	if nulls := e.File.Nulls.of(f.ID); nulls != nil {
+	if f.Stored != nil && len(f.Stored) == 0 { // the name mapping may hide what the metrics describe
+		b = lakehouse.Bounds{}
+	} else if nulls := e.File.Nulls.of(f.ID); nulls != nil {
 		b.NoNulls, b.AllNulls = *nulls == 0, *nulls == e.File.Rows && *nulls > 0 && !b.Min.Valid
 	}
 	for i, p := range e.spec.Fields {

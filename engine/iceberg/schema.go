@@ -47,10 +47,13 @@ type mappedField struct {
 	Fields []mappedField
 }
 
-// parseNameMapping returns the names that each field has in files without ids.
+// parseNameMapping returns the names that each field has in files without ids, or nil.
 func parseNameMapping(text string) (map[int32][]string, error) {
 	var fields []mappedField
-	if text != "" && json.Unmarshal([]byte(text), &fields) != nil {
+	if text == "" {
+		return nil, nil
+	}
+	if json.Unmarshal([]byte(text), &fields) != nil {
 		return nil, errors.New("its name mapping is damaged")
 	}
 	names := map[int32][]string{}
@@ -99,6 +102,9 @@ func (c *columns) members(tree []any, depth int) (fields []*parquet.Field, _ err
 			return nil, err
 		}
 		f.ID, f.HasID, f.Stored = int32(id), true, c.names[int32(id)]
+		if c.names != nil && f.Stored == nil {
+			f.Stored = []string{} // such files lack it
+		}
 		if err := c.setDefault(f, m["initial-default"]); err != nil {
 			return nil, fmt.Errorf("the default of column %s: %w", name, err)
 		}

@@ -49,7 +49,7 @@ func read(ctx context.Context, root string, files []string, o readoptions.Table)
 	if chosen == nil {
 		return s, nil
 	}
-	s.ID = fmt.Sprint(chosen.ID, schemaID, o.MovedPaths)
+	s.ID = fmt.Sprint(chosen.ID, " ", schemaID, o.MovedPaths)
 	manifests, err := t.readManifestList(ctx, chosen)
 	for _, m := range slices.Backward(manifests) { // writers put the latest first
 		if m.Content != dataContent {

@@ -77,6 +77,8 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		switch {
 		case e.StatusCode == 0:
 			return err
+		case b.vended != "": // the server's text could repeat them
+			err = fmt.Errorf("the server answers %d %s, with the keys from the catalogue", e.StatusCode, http.StatusText(e.StatusCode))
 		case e.StatusCode == http.StatusForbidden, e.Code == "ExpiredToken":
 			err = fmt.Errorf("%w (%s; the credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE)", err, b.source)
 		case e.StatusCode/100 == 3:

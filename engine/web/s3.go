@@ -121,7 +121,11 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 			return read(h, body)
 		})
 	}
-	return f.object("s3://" + b.name + "/" + key)
+	o := f.object("s3://" + b.name + "/" + key)
+	if o.Version != "" {
+		o.Version += b.vended // an open file keeps its keys, which expire
+	}
+	return o
 }
 
 // HasFiles ignores markers such as _SUCCESS.

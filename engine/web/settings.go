@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,6 +14,8 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"gopkg.in/ini.v1"
+
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // settings say how to reach S3. They are found as the AWS tools find them.
@@ -22,6 +25,7 @@ type settings struct {
 	lookup   minio.BucketLookupType
 	keys     *credentials.Credentials
 	source   string // where the keys are from, for messages
+	vended   string // a digest of the credentials of a table; "" for those of the process
 }
 
 // profile has the settings of a section. One that is nested in s3 is called s3.name.
@@ -42,6 +46,9 @@ func (e *environment) settings(ctx context.Context) (s settings, err error) {
 	}
 	s.region = cmp.Or(e.getenv("AWS_REGION"), e.getenv("AWS_DEFAULT_REGION"), p["region"])
 	s.lookup = map[string]minio.BucketLookupType{"path": minio.BucketLookupPath, "virtual": minio.BucketLookupDNS}[p["s3.addressing_style"]]
+	if table := objstore.CredentialsOf(ctx); table != nil {
+		return s.ofTable(table)
+	}
 	if s.keys, s.source, err = e.findKeys(name, p, s.endpoint.Hostname()); err != nil {
 		return s, err
 	}
@@ -50,6 +57,23 @@ func (e *environment) settings(ctx context.Context) (s settings, err error) {
 		s.source = "no credentials were found"
 	}
 	return s, err
+}
+
+// ofTable returns s with the keys that a catalogue has given for a table. Only these go to an
+// endpoint that the catalogue names.
+func (s settings) ofTable(p properties) (settings, error) {
+	if endpoint := p["s3.endpoint"]; isPlainURL(endpoint) {
+		s.endpoint, _ = url.Parse(endpoint)
+	} else if endpoint != "" {
+		return s, errors.New("the s3.endpoint of the catalogue is no plain URL")
+	}
+	if p["s3.path-style-access"] == "true" {
+		s.lookup = minio.BucketLookupPath
+	}
+	s.region = cmp.Or(p["s3.region"], p["client.region"], s.region)
+	s.keys = credentials.NewStaticV4(p["s3.access-key-id"], p["s3.secret-access-key"], p["s3.session-token"])
+	s.vended = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, p)))
+	return s, nil
 }
 
 // readProfile returns a profile from the config file and the credentials file. Only the default

@@ -38,7 +38,7 @@ func TestDeltaTableInABucket(t *testing.T) {
 	ask("FROM '@/t/'", "STRING\n7 | NULL\n") // from the files that the last query has opened
 	ask("LOAD '@/t' INTO t", "1 row")
 	ask("FROM '@/t/k=*/*.parquet'", "'s3://data/t' is its current version")
-	ask("FROM '@/ice'", "it is an Iceberg table")
+	ask("FROM '@/ice'", "read the Iceberg table s3://data/ice: 00001-a.metadata.json: it is not the metadata")
 	ask("FROM '@/ice/data/'", "files of an Iceberg table")
 	ask("FROM '@/hudi/'", "it is a Hudi table")
 }

@@ -82,6 +82,7 @@ type Table struct {
 
 	// Location is read like a file in FROM, but needs no right to read files.
 	Location objstore.Address
+	Format   string // of the table there: see readoptions.Table
 	// Context, unless it is nil, adds what opening the Location needs, such as its credentials.
 	Context func(context.Context) context.Context
 }

@@ -27,12 +27,12 @@ func TestStructsHaveTheMembersOfTheSchema(t *testing.T) {
 		{"name": "tags", "type": {"type": "array", "elementType": {"type": "struct", "fields": [{"name": "k", "type": "string"}]}}}]}}]}`)
 	d.commit(0, plain, `{"metaData": {"schemaString": `+string(schema)+`}}`,
 		`{"add": {"path": "0.parquet"}}`, `{"add": {"path": "1.parquet"}}`, `{"add": {"path": "2.parquet"}}`)
-	d.is("FROM '@'", `s STRING; {"id":1,"tags":[{"k":"x"}]}; {"id":2,"tags":[{"k":"y"}]}; {}`)
+	d.is("FROM '@'", `s STRING; {"id":1,"tags":[{"k":"x"}]}; {"id":2,"tags":[{"k":"y"}]}; {"id":null,"tags":null}`)
 	d.is("SELECT SUM(s.id) n, MIN(s.tags[1].k) k, COUNT(s->>'gone') gone FROM '@'", "n INT | k STRING | gone INT; 3 | x | 0")
 	d.has("DESCRIBE FROM '@'", "STRUCT(id INT, tags STRUCT(k STRING)[])")
 	d.has("LOAD '@' INTO loaded", "3 rows")
 	d.is("SELECT SUM(s.id) n FROM loaded", "n INT; 3")
-	d.has("FROM read_parquet('@', filename = true)", "{} | @/2.parquet")
+	d.has("FROM read_parquet('@', filename = true)", "null} | @/2.parquet")
 	d.has("FROM read_parquet('@', hive_partitioning = false)", "leave out hive_partitioning")
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -209,18 +210,18 @@ func TestFeaturesAreRefusedByName(test *testing.T) {
 	t.commit(0, features(`"deletionVectors", "columnMapping", "vacuumProtocolCheck", "typeWidening"`), columns("n long"), add("a.parquet"))
 	with := func(old, replacement string) string { return strings.Replace(columns("n long"), old, replacement, 1) }
 	for want, actions := range map[string][]string{
-		"n INT; 1":                  {`{"txn": {}}`},
-		"deletion vectors":          {add("a.parquet", vector), remove("a.parquet")},
-		"column mapping":            {with(`"partitionColumns"`, `"configuration": {"delta.columnMapping.mode": "name"}, "partitionColumns"`)},
-		"typeWidening":              {with(`\"name\"`, `\"metadata\": {\"delta.typeChanges\": []}, \"name\"`)},
-		"variantType":               {columns("n variant")},
-		"v2 checkpoints":            {features(`"v2Checkpoint"`)},
-		`the feature "timeMachine"`: {features(`"timeMachine"`)},
-		"version 4 of the protocol": {`{"protocol": {"minReaderVersion": 4}}`},
-		"outside of its folder":     {add("x/../../t2/a.parquet")},
-		"(a shallow clone)":         {add("s3://bucket/a.parquet")},
-		"no such file":              {add("vacuumed.parquet")},
-		"01.json: unexpected EOF":   {`{"remove": {"pa`},
+		"n INT; 1":                   {`{"txn": {}}`},
+		"vector is damaged":          {add("a.parquet", vector), remove("a.parquet")},
+		`mapping of the mode "hash"`: {with(`"partitionColumns"`, `"configuration": {"delta.columnMapping.mode": "hash"}, "partitionColumns"`)},
+		"typeWidening":               {with(`\"name\"`, `\"metadata\": {\"delta.typeChanges\": []}, \"name\"`)},
+		"variantType":                {columns("n variant")},
+		"v2 checkpoints":             {features(`"v2Checkpoint"`)},
+		`the feature "timeMachine"`:  {features(`"timeMachine"`)},
+		"version 4 of the protocol":  {`{"protocol": {"minReaderVersion": 4}}`},
+		"outside of its folder":      {add("x/../../t2/a.parquet")},
+		"(a shallow clone)":          {add("s3://bucket/a.parquet")},
+		"no such file":               {add("vacuumed.parquet")},
+		"01.json: unexpected EOF":    {`{"remove": {"pa`},
 	} {
 		t.commit(1, actions...)
 		t.has("FROM '@'", want)
@@ -245,7 +246,7 @@ func TestFilesOfATableAreNotReadSilently(test *testing.T) {
 		t.is("SELECT n FROM '@'", "n INT; 1")
 		t.write(metadata, plain+"\n"+columns("n long"))
 		if what != "a Delta table" {
-			t.has("FROM '@'", "it is "+what+", which eau2 does not read")
+			t.has("FROM '@'", "it is "+what+map[string]string{"an Iceberg table": ", and a program must import", "a Hudi table": ", which eau2 does not read"}[what])
 			t.has("LOAD '@' INTO t", "it is "+what)
 		}
 		for _, statement := range []string{"FROM '@/*.parquet'", "FROM '@/data'", "FROM '@/../**/a.parquet'", "LOAD '@/data/*/*' INTO t"} {
@@ -266,11 +267,23 @@ func TestClientSendsNoFileOfATable(test *testing.T) {
 
 func FuzzLog(f *testing.F) {
 	f.Add(plain + columns("n long", "ts timestamp!") + add("a%20b", `"partitionValues": {"ts": "2024-01-01 00:00:00"}`) + remove("c"))
+	f.Add(plain + columns("s string") + add("a", `"stats": "{\"minValues\": {\"s\": \"a\"}, \"maxValues\": {\"s\": \"b\"}}"`))
 	dir := f.TempDir()
 	f.Fuzz(func(t *testing.T, commit string) {
 		table{TB: t, dir: dir}.commit(0, commit)
-		if s, _, err := lakehouse.Find(t.Context(), objstore.Parse(dir)); err == nil && (s == nil || len(s.Schema.Fields) == 0) {
-			t.Errorf("no table and no error: %v", s)
+		s, _, err := lakehouse.Find(t.Context(), objstore.Parse(dir), readoptions.Table{})
+		if err != nil {
+			return
+		} else if s == nil || len(s.Fields) == 0 {
+			t.Fatalf("no table and no error: %v", s)
+		}
+		files, _ := s.Manifests[0].Read(t.Context())
+		for _, file := range files {
+			for col, field := range s.Fields {
+				if stats := file.Summary.Bounds(col).Stats(field); stats.Min.Type != field.Type.Storage {
+					t.Errorf("%v has the bounds %v", field, stats)
+				}
+			}
 		}
 	})
 }

@@ -40,11 +40,12 @@ func IsAbsolute(file string) bool {
 // Relative returns what follows a directory in the path of a file, however the two spell their
 // scheme. The result may still have dots.
 func Relative(dir, file string) (rest string, ok bool) {
-	rest, ok = strings.CutPrefix(usualSpelling(file), strings.TrimRight(usualSpelling(dir), "/")+"/")
+	rest, ok = strings.CutPrefix(UsualSpelling(file), strings.TrimRight(UsualSpelling(dir), "/")+"/")
 	return strings.TrimLeft(rest, "/"), ok
 }
 
-func usualSpelling(file string) string {
+// UsualSpelling returns a path without file:, and with s3: for the schemes that Hadoop has for it.
+func UsualSpelling(file string) string {
 	switch scheme, rest, _ := strings.Cut(file, ":"); scheme {
 	case "file":
 		file = strings.TrimPrefix(rest, "//")

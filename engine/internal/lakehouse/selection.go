@@ -80,6 +80,9 @@ func (s *Snapshot) Select(ctx context.Context, filter Filter) (*Selection, error
 	for _, files := range chosen {
 		sel.files = append(sel.files, files...)
 	}
+	for _, f := range sel.files {
+		err = cmp.Or(err, f.Refusal)
+	}
 	if err == nil && objstore.Is(s.Root) {
 		err = InParallel(ctx, len(sel.files), func(i int) error {
 			if _, ok := slices.BinarySearch(s.found, sel.files[i].Path); ok {

@@ -44,6 +44,8 @@ type File struct {
 	Summary Summary
 	// Constants has partition values and defaults: see format.TableFile.
 	Constants map[int]column.Value
+	// Refusal, unless it is nil, is the error of the queries that need the file.
+	Refusal error
 }
 
 // Summary is what metadata says about the rows of a file or a manifest, also about deleted ones.

@@ -94,7 +94,9 @@ func (p *part) project(f *Field) error {
 	switch t := f.Type; {
 	case p.items == nil && p.members == nil && (!t.IsNested() || p.kind == byteArrays || p.logical == nullType):
 		p.adapt(t)
-		return nil
+		if p.canBe(t) {
+			return nil
+		}
 	case t == collate.AnyJSON && p.variant == nil && p.members != nil: // not all writers mark variants
 		p.logical = variantType
 		p.findVariants()
@@ -142,6 +144,13 @@ func (n *node) adapt(t collate.Type) {
 	case t == collate.Type{Storage: column.Float}:
 		n.promoted = n.kind == floats
 	}
+}
+
+// canBe reports whether the values of a leaf keep their meaning in the type t. Plain numbers are
+// no times, since they have no unit.
+func (n *node) canBe(t collate.Type) bool {
+	isTime := t.Of.IsTime() || t.Of == column.Time
+	return !isTime || n.logical == nullType || n.scalar() == column.String
 }
 
 // wantedTypes returns the members that the table has for a struct, given those of the file.

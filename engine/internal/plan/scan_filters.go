@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Condition is a part of the filter of a scan, to be tried on the chunks of other tables with the
@@ -59,7 +60,9 @@ func (c Condition) Candidates(t Table, chunks []int, mayHave func(chunk, col int
 		if slices.ContainsFunc(c.times, func(col int) bool { return t.ChunkStats(chunk, col).Times == nil }) {
 			s = &plain
 		}
-		if mayPass(s.Filter, func(i int, v column.Value) bool { return s.view(i).Codes || mayHave(chunk, s.Cols[i], v) }) {
+		if mayPass(scaled.Filter, func(i int, v column.Value) bool {
+			return !scaled.view(i).hasAllLiterals() || mayHave(chunk, scaled.Cols[i], v)
+		}) {
 			s.Chunks = append(s.Chunks, chunk)
 		}
 	}
@@ -67,6 +70,9 @@ func (c Condition) Candidates(t Table, chunks []int, mayHave func(chunk, col int
 	more, _ := Candidates(&scaled)
 	return append(kept, more...)
 }
+
+// hasAllLiterals reports whether v has a value for each literal. Nanoseconds lack most years.
+func (v View) hasAllLiterals() bool { return v.Scale == nil || !v.Codes && v.Scale.Unit >= times.Micro }
 
 func needsOtherQuery(e Expr) (needs bool) {
 	Walk(e, func(e Expr) bool {

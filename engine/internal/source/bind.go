@@ -24,6 +24,8 @@ type Runner struct {
 	// Materialize runs a plan that streams a file, and returns a scan of its rows. So nobody has
 	// seen a row if later ones show that the types were wrong. If it is nil, Bind returns such a plan.
 	Materialize func(plan.Node) (plan.Node, error)
+	// Fold replaces the constant expressions of a plan by their values, so that they prune files.
+	Fold func(plan.Node) plan.Node
 	// Restarts means that the statement takes any number of rows, and can discard them.
 	// It calls Ended when the plan has run.
 	Restarts bool
@@ -39,12 +41,12 @@ func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runn
 			return b.Plan, err
 		}
 		if err != nil { // later rows may have what is missing
-			if !s.prune(nil) {
+			if !s.prune(nil, run) {
 				s.ReadWhole()
 			}
 			continue
 		}
-		if s.prune(b.Plan) {
+		if s.prune(b.Plan, run) {
 			continue
 		}
 		suffices, early := run.SampleSuffices(b.Plan)
@@ -83,13 +85,13 @@ func (s *Files) Describe(look func() error) (estimated bool, err error) {
 
 // prune finds out which files of partitioned directories and snapshots a plan needs. n is nil if
 // the query could not be bound. prune reports whether it must be bound again.
-func (s *Files) prune(n plan.Node) (again bool) {
+func (s *Files) prune(n plan.Node, run Runner) (again bool) {
 	for _, f := range s.files {
 		switch t := f.table.(type) {
 		case *pruningTable:
 			f.fileSet = t.needed(n)
 		case *summaryTable:
-			f.snapshot.plan(n, t)
+			f.snapshot.plan(n, t, run)
 		default:
 			continue
 		}

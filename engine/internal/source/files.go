@@ -91,7 +91,7 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 	set, written := fileSet{how: o}, address.Path()
 	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
-		folders, shares := s.Folders, s.Cache.mayShare(address)
+		folders, shares := s.Folders, s.Cache.mayShare(address) && objstore.CredentialsOf(ctx) == nil
 		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders
 		}

@@ -56,10 +56,10 @@ func (s *Files) openSelection(f *file, filter lakehouse.Filter) (Table, []string
 }
 
 // plan notes what n needs of t. n is nil if the query could not be bound.
-func (s *snapshot) plan(n plan.Node, t *summaryTable) {
+func (s *snapshot) plan(n plan.Node, t *summaryTable, run Runner) {
 	s.planned = true
 	if n != nil {
-		s.filter, s.limit = scanFilter{t, plan.ConditionsOf(n, t)}, rowsNeeded(n)
+		s.filter, s.limit = scanFilter{t, plan.ConditionsOf(run.Fold(n), t)}, rowsNeeded(n)
 	}
 }
 

@@ -103,6 +103,9 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
+	if e.Options != nil && !b.isFile(at) {
+		return b.tableAt(e, written, at)
+	}
 	if r := b.recurring(e.With, n); r != nil {
 		return r.as(aliasOf(e, name)), nil
 	}

@@ -101,7 +101,7 @@ func (p *parser) detach() (_ Statement, err error) {
 // builtIn reads the rest of INSTALL or LOAD if it names an extension that DuckDB needs for ATTACH.
 // It returns nil for all other statements.
 func (p *parser) builtIn() Statement {
-	if p.end != 2 || !p.is(0, "install", "load") || !keywordIn(p.value(1), "sqlite", "sqlite_scanner", "postgres", "postgres_scanner") {
+	if p.end != 2 || !p.is(0, "install", "load") || !keywordIn(p.value(1), "sqlite", "sqlite_scanner", "postgres", "postgres_scanner", "iceberg", "delta") {
 		return nil
 	}
 	return &NoOp{What: strings.ToUpper(p.raw(0)), Why: "ATTACH needs no extension"}

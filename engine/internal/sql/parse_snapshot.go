@@ -24,6 +24,7 @@ func tableFormatOf(function string) string {
 const (
 	icebergOptionsHint = "the options are snapshot_from_id=id, snapshot_from_timestamp=time, version=name of the metadata, allow_moved_paths=true|false and filename=true|false|name"
 	deltaOptionsHint   = "the options are version=number and filename=true|false|name"
+	onlyLakehouse      = "AT is for Iceberg and Delta tables"
 	atHint             = "write AT (VERSION => 12) or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
@@ -86,7 +87,7 @@ func (p *queryParser) atSnapshot(t *ast.Source) {
 		p.fail(given.at, atHint, "unexpected %s", p.raw(given.at))
 	}
 	if !p.hasSnapshots(t) {
-		p.fail(p.i, "", "AT is for Iceberg and Delta tables")
+		p.fail(p.i, "", onlyLakehouse)
 	}
 	t.Options = cmp.Or(t.Options, &sor.Options{})
 	p.i = given.of + 1
@@ -100,7 +101,7 @@ func (p *queryParser) atSnapshot(t *ast.Source) {
 func (p *queryParser) hasSnapshots(t *ast.Source) bool {
 	switch of := t.Of.(type) {
 	case *ast.Name:
-		return p.isFile(of.Lo)
+		return !p.is(of.Hi-2, "information_schema")
 	case *ast.Call:
 		return readers[strings.ToLower(of.Name)]
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/sor"
 )
 
 // openCatalog is an attached database as one statement sees it.
@@ -91,7 +93,9 @@ func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Tabl
 	folders := s.files.Folders
 	defer func() { s.files.Folders = folders }()
 	s.files.Folders = nil // they confine only the paths that clients choose
-	return s.files.Table(ctx, t.Location, nil)
+	o := &sor.Options{SQL: readoptions.Options{Table: readoptions.TableOf(ctx)}}
+	o.SQL.Table.Format = t.Format
+	return s.files.Table(ctx, t.Location, o)
 }
 
 // listAttached returns the tables of some attached databases. A database that cannot be read has

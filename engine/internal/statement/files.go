@@ -32,6 +32,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 	var b *sql.Bound
 	run := source.Runner{
 		SampleSuffices: func(n plan.Node) (bool, bool) { return s.sampleSuffices(n, len(b.Warnings) > 0) },
+		Fold:           func(n plan.Node) plan.Node { return fold(s.ctx, n) },
 		Restarts:       s.restarts,
 	}
 	if !s.restarts && !s.planOnly {

@@ -1,0 +1,23 @@
+package sql
+
+import (
+	"errors"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/readoptions"
+)
+
+// tableAt binds a table with AT (…), which must be one of an attached catalogue. Its own name is at
+// token at.
+func (b *binder) tableAt(e *ast.Source, written string, at int) (*rel, error) {
+	t, err := b.cat.Table(readoptions.WithTable(b.ctx, e.Options.SQL.Table), b.inPath(written))
+	switch {
+	case errors.Is(err, ErrNoTable):
+		return nil, b.wrap(at, onlyLakehouse, err)
+	case err != nil:
+		return nil, b.wrap(at, "", err)
+	case !t.Traits().Typed:
+		return nil, b.errorf(at, "", onlyLakehouse)
+	}
+	return scanOf(t).as(aliasOf(e, b.value(at))), b.charge(at, len(t.Fields()))
+}

@@ -1,0 +1,236 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+func init() {
+	foreign.Drivers["iceberg"] = foreign.Driver{Open: openWarehouse, Options: []string{"endpoint", "uri", "token", "client_id", "client_secret",
+		"oauth2_server_uri", "oauth2_scope", "authorization_type", "access_delegation_mode"}}
+}
+
+// warehouse is an attached REST catalogue of Iceberg. It tells the current metadata file of each
+// table. The source is open-api/rest-catalog-open-api.yaml in github.com/apache/iceberg.
+type warehouse struct {
+	*restClient
+	config     properties
+	namespaces string // their path
+	separator  string // of the levels of a namespace
+}
+
+// properties are settings that a catalogue sends. They may have secrets.
+type properties map[string]string
+
+// with returns p overridden by others.
+func (p properties) with(others properties) properties {
+	all := properties{}
+	maps.Copy(all, p)
+	maps.Copy(all, others)
+	return all
+}
+
+func openWarehouse(ctx context.Context, c foreign.Config) (foreign.Database, error) {
+	client, err := newRESTClient(c.Options)
+	if err != nil {
+		return nil, err
+	}
+	path := "/v1/config"
+	if c.Location != "" {
+		path += "?warehouse=" + url.QueryEscape(c.Location)
+	}
+	var answer struct{ Defaults, Overrides properties }
+	if err := client.get(ctx, path, &answer); statusOf(err) == http.StatusNotFound {
+		return nil, errors.New("the ENDPOINT has no catalogue with this warehouse: it is the part of the URL before /v1/config")
+	} else if err != nil {
+		return nil, err
+	}
+	w := &warehouse{restClient: client, config: answer.Defaults.with(answer.Overrides)}
+	w.namespaces = strings.TrimSuffix("/v1/"+strings.Trim(w.config["prefix"], "/"), "/") + "/namespaces"
+	w.separator, _ = url.PathUnescape(w.config["namespace-separator"])
+	w.separator = cmp.Or(w.separator, "\x1f") // which all servers know
+	return w, nil
+}
+
+func (w *warehouse) Close() {}
+
+func (w *warehouse) Begin(context.Context) (foreign.Catalog, error) {
+	return &restCatalog{warehouse: w, tables: map[foreign.Name]foreign.Table{}}, nil
+}
+
+// restCatalog is a warehouse for one statement, which sees one version of each table.
+type restCatalog struct {
+	*warehouse
+	tables        map[foreign.Name]foreign.Table
+	listed, pages int // so far
+}
+
+// Limits of the lists of one statement.
+const maxListed, maxPages = 100_000, 10_000
+
+// segment returns a name as one part of a path.
+func segment(name string) string {
+	return strings.NewReplacer("+", "%20", ".", "%2E").Replace(url.QueryEscape(name))
+}
+
+// tablesOf returns the path of the tables of a schema, whose levels have dots between them.
+func (w *warehouse) tablesOf(schema string) string {
+	return w.namespaces + "/" + segment(strings.ReplaceAll(schema, ".", w.separator)) + "/tables"
+}
+
+// list returns the namespaces or the tables at a path, which ends in ? or &. It returns none of
+// those that the user may not see.
+func (c *restCatalog) list(ctx context.Context, path string) (names []string, _ error) {
+	for next := strings.TrimRight(path, "?&"); ; {
+		var page struct {
+			Namespaces  [][]string
+			Identifiers []struct{ Name string }
+			Next        string `json:"next-page-token"`
+		}
+		if err := c.get(ctx, next, &page); statusOf(err) == http.StatusNotFound || statusOf(err) == http.StatusForbidden {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		c.listed, c.pages = c.listed+len(page.Namespaces)+len(page.Identifiers), c.pages+1
+		if c.listed > maxListed || c.pages > maxPages {
+			return nil, fmt.Errorf("its lists have more than %d names or %d pages", maxListed, maxPages)
+		}
+		for _, levels := range page.Namespaces {
+			names = append(names, strings.Join(levels, "."))
+		}
+		for _, table := range page.Identifiers {
+			names = append(names, table.Name)
+		}
+		if page.Next == "" {
+			return names, nil
+		}
+		next = path + "pageToken=" + url.QueryEscape(page.Next)
+	}
+}
+
+// schemas returns the namespaces of all levels.
+func (c *restCatalog) schemas(ctx context.Context) ([]string, error) {
+	all, err := c.list(ctx, c.namespaces+"?")
+	for i := 0; i < len(all) && err == nil; i++ {
+		var inner []string
+		inner, err = c.list(ctx, c.namespaces+"?parent="+segment(strings.ReplaceAll(all[i], ".", c.separator))+"&")
+		if statusOf(err) == http.StatusBadRequest { // servers with one level refuse the parent, or ignore it
+			return all, nil
+		}
+		all = append(all, slices.DeleteFunc(inner, func(name string) bool { return !strings.HasPrefix(name, all[i]+".") })...)
+	}
+	return all, err
+}
+
+func (c *restCatalog) List(ctx context.Context) ([]foreign.Listed, error) {
+	return c.listTables(ctx, func(string) bool { return true })
+}
+
+func (c *restCatalog) listTables(ctx context.Context, wanted func(schema string) bool) (all []foreign.Listed, _ error) {
+	schemas, err := c.schemas(ctx)
+	for i := 0; i < len(schemas) && err == nil; i++ {
+		var tables []string
+		if wanted(schemas[i]) {
+			tables, err = c.list(ctx, c.tablesOf(schemas[i])+"?")
+		}
+		for _, table := range tables {
+			all = append(all, foreign.Listed{Name: foreign.Name{Schema: schemas[i], Table: table}})
+		}
+	}
+	return all, err
+}
+
+func (c *restCatalog) Table(ctx context.Context, name foreign.Name) (foreign.Table, error) {
+	name.Schema = cmp.Or(name.Schema, "default")
+	t, err := c.load(ctx, name)
+	if !errors.Is(err, foreign.ErrNoTable) {
+		return t, err
+	}
+	all, err := c.listTables(ctx, func(schema string) bool { return strings.EqualFold(schema, name.Schema) })
+	all = slices.DeleteFunc(all, func(t foreign.Listed) bool { return !strings.EqualFold(t.Table, name.Table) })
+	if err != nil || len(all) != 1 {
+		return t, cmp.Or(err, foreign.ErrNoTable)
+	}
+	if t, err = c.load(ctx, all[0].Name); err == nil {
+		c.tables[name] = t
+	}
+	return t, err
+}
+
+// load returns the table with exactly this name.
+func (c *restCatalog) load(ctx context.Context, name foreign.Name) (t foreign.Table, err error) {
+	if t, ok := c.tables[name]; ok {
+		return t, nil
+	}
+	// A proxy may resolve such a path, and send the token to another service.
+	if strings.Trim(name.Table, ".") == "" || strings.Contains(name.Schema+"/"+name.Table, "..") {
+		return t, foreign.ErrNoTable
+	}
+	var answer loadedTable
+	switch err = c.get(ctx, c.tablesOf(name.Schema)+"/"+segment(name.Table), &answer); {
+	case statusOf(err) == http.StatusNotFound:
+		return t, foreign.ErrNoTable
+	case err != nil:
+		return t, err
+	}
+	if t, err = c.tableOf(&answer); err == nil {
+		c.tables[name] = t
+	}
+	return t, err
+}
+
+// loadedTable is a LoadTableResult.
+type loadedTable struct {
+	Location    string `json:"metadata-location"`
+	Config      properties
+	Credentials []struct {
+		Prefix string
+		Config properties
+	} `json:"storage-credentials"`
+}
+
+func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
+	location, longest, own := lakehouse.UsualSpelling(answer.Location), -1, properties(nil)
+	for _, c := range answer.Credentials {
+		if prefix := lakehouse.UsualSpelling(c.Prefix); strings.HasPrefix(location, prefix) && len(prefix) > longest {
+			longest, own = len(prefix), c.Config
+		}
+	}
+	config := w.config.with(answer.Config).with(own)
+	hasKeys := w.vended && config["s3.access-key-id"] != ""
+	t = foreign.Table{Location: objstore.Parse(location), Format: fileformat.Iceberg.Name}
+	switch scheme, _, _ := strings.Cut(location, "://"); {
+	case config["scan-planning-mode"] == "server":
+		err = errors.New("the table needs scan planning on the server, which eau2 does not implement")
+	case !strings.HasSuffix(strings.TrimSuffix(location, ".gz"), ".json"):
+		err = errors.New("the catalogue names no metadata file for the table")
+	case !objstore.Is(location) && !w.isLocal():
+		err = errors.New("the table is on a disk, which only a catalogue on this machine may name")
+	case objstore.Is(location) && scheme != "s3":
+		err = fmt.Errorf("the table is at %s://, and eau2 reads tables only on S3 and on disks", scheme)
+	case w.vended && !hasKeys && config["s3.remote-signing-enabled"] == "true":
+		err = errors.New("the table needs remote signing, which eau2 does not implement; ACCESS_DELEGATION_MODE none uses your own keys")
+	case hasKeys:
+		t.Context = func(ctx context.Context) context.Context { return objstore.WithCredentials(ctx, config) }
+	}
+	return t, err
+}
+
+func (w *warehouse) isLocal() bool {
+	u, err := url.Parse(w.endpoint)
+	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
+}
