@@ -101,6 +101,9 @@ $(SAMPLE):
 
 test: ## run all tests at their short sizes, and the commands of the pages
 	$(GO) $(TEST) -short $(PACKAGES)
+	@command -v pg_ctl >/dev/null || ls /usr/lib/postgresql/*/bin/pg_ctl >/dev/null 2>&1 || \
+		echo "== SKIPPED: the tests of an attached PostgreSQL need its server (pg_ctl)"
+	@command -v sqlite3 >/dev/null || echo "== SKIPPED: the test of SQLite beside a writer needs the program sqlite3"
 
 # STAGE defines a shell function that makes a target and prints how long that took.
 STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && echo "== $$1 took $$(($$(date +%s) - began)) s"; }

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // Cond is a condition on one column.
@@ -17,9 +17,9 @@ type Cond struct {
 	Op string
 	// Values have the column's type, and are not NULL. Strings are compared by their bytes.
 	Values []column.Value
-	// AsTime means that the Values are keys of times, and compared with those of the column: see
-	// times.Key.
-	AsTime bool
+	// Typed means that the Values are the texts of times in UTC or of wide decimals, and are compared
+	// as such.
+	Typed bool
 }
 
 // The operators without values.
@@ -156,29 +156,63 @@ func (p *pushdown) prefix(x plan.Expr, pattern string) string {
 }
 
 func (p *pushdown) compare(x plan.Expr, op string, not bool, values ...column.Value) (sql string, exact bool) {
-	c := Cond{Op: op, Values: values}
+	col, text := p.operand(x)
+	if col == nil || p.conditions == maxConditions {
+		return "", false
+	}
+	c := Cond{Col: p.scan.Cols[col.Index], Op: op, Typed: text != nil}
 	if not {
 		c.Op = opposite[op]
 	}
-	if call, ok := x.(*plan.Call); ok && call.Func == function.Key {
-		if kind, ok := call.Args[1].(*plan.Const); ok && collate.OfArg(kind.Value).Of.IsTime() {
-			x, c.AsTime = call.Args[0], true
-		}
-	}
-	col, ok := x.(*plan.Column)
-	if !ok || p.conditions == maxConditions {
-		return "", false
-	}
 	for _, v := range values {
-		if !v.Valid || v.Type != col.T {
+		if !v.Valid || v.Type != x.Type() {
 			return "", false
 		}
+		if c.Typed {
+			if v = column.StringValue(text(v)); v.Str == "" {
+				return "", false
+			}
+		}
+		c.Values = append(c.Values, v)
 	}
-	c.Col = p.scan.Cols[col.Index]
 	if sql, exact = p.scanner.Condition(c); sql == "" || p.bytes+len(sql) > maxBytes {
 		return "", false
 	}
 	p.conditions++
 	p.bytes += len(sql)
 	return sql, exact
+}
+
+// operand returns the column that x is, or nil. If x has the numbers of its times or the keys of
+// its decimals, text returns what one of these stands for, or "".
+func (p *pushdown) operand(x plan.Expr) (col *plan.Column, text func(column.Value) string) {
+	if col := keyedColumn(x); col != nil && p.scan.Kinds.At(p.scan.Cols[col.Index]).StoresDigits() {
+		return col, func(key column.Value) string { return decimal.OfKey(key.Str).String() }
+	}
+	col, ok := x.(*plan.Column)
+	if !ok || p.scan.Views == nil || p.scan.Views[col.Index].Scale == nil {
+		return col, nil
+	}
+	scale := p.scan.Views[col.Index].Scale // it has one form, and so no codes
+	return col, func(n column.Value) string {
+		if n.Int < scale.First() || n.Int > scale.Last() {
+			return ""
+		}
+		return scale.Text(n.Int)
+	}
+}
+
+// keyedColumn returns the column of whose text x is the key of a wide decimal, or nil.
+func keyedColumn(x plan.Expr) *plan.Column {
+	key, ok := x.(*plan.Call)
+	if !ok || key.Func != function.WideKey {
+		return nil
+	}
+	number, isCall := key.Args[0].(*plan.Call)
+	shift, isConst := key.Args[1].(*plan.Const)
+	if !isCall || number.Func != function.WideOfText || !isConst || shift.Value.Int != 0 {
+		return nil
+	}
+	col, _ := number.Args[0].(*plan.Column)
+	return col
 }

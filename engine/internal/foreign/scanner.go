@@ -8,9 +8,11 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Scanner reads a table of a system that answers SQL. Several scans may run at once, and one must
@@ -18,6 +20,9 @@ import (
 type Scanner interface {
 	// Schema returns the columns, and an estimate of the rows.
 	Schema() (_ collate.Schema, rows int64)
+	// TimeUnit returns 0, or what a column of dates or timestamps counts. Its arrays must then come
+	// from typetext.TimeArray.
+	TimeUnit(col int) times.Unit
 	// Condition returns SQL that is true at least in all rows for whose scanned values c is, or "".
 	// exact says that it is true in no others.
 	Condition(c Cond) (sql string, exact bool)
@@ -82,6 +87,18 @@ var _ plan.Foreign = (*scanned)(nil)
 func (t *scanned) Kinds() collate.Kinds { return t.kinds }
 func (t *scanned) Pushed() string       { return t.request.Clauses() }
 
+// ChunkStats promises only that times are numbers, so that plans need not format and parse them.
+func (t *scanned) ChunkStats(_, col int) column.Stats {
+	unit := t.scanner.TimeUnit(col)
+	if unit == 0 {
+		return column.Stats{}
+	}
+	first, last := unit.Bounds()
+	notes := typetext.TimeNotes(unit, first, last, 1)
+	notes.Forms = append(notes.Forms, times.Form{Tail: "-infinity"}, times.Form{Tail: "infinity"})
+	return column.Stats{Times: notes}
+}
+
 func (t *scanned) Push(s *plan.Scan, filter plan.Expr, limit int64) plan.Foreign {
 	narrow, exact := *t, true
 	narrow.request = Request{Limit: -1}
@@ -99,7 +116,7 @@ func (t *scanned) Stream(ctx context.Context, s *plan.Scan, emit Emit) (err erro
 	r, losses := t.request, new(loss.Tally)
 	if r.Cols = s.Cols; len(r.Cols) == 0 {
 		err = t.count(ctx, emit)
-	} else if err = t.scanner.Scan(loss.With(ctx, losses), r, emit); err != nil {
+	} else if err = t.scanner.Scan(loss.With(ctx, losses), r, viewed(s, emit)); err != nil {
 		losses.SetPartial()
 	}
 	loss.From(ctx).Merge(losses.Take()...) // another scan may have seen the same rows
@@ -109,6 +126,19 @@ func (t *scanned) Stream(ctx context.Context, s *plan.Scan, emit Emit) (err erro
 		return ctx.Err()
 	}
 	return nil
+}
+
+// viewed returns an Emit that passes on the arrays as s reads them.
+func viewed(s *plan.Scan, emit Emit) Emit {
+	return func(number, rows int, arrays []*column.Array) (err error) {
+		for i, a := range arrays {
+			a.Transient = true
+			if arrays[i], err = s.Viewed(i, a); err != nil {
+				return err
+			}
+		}
+		return emit(number, rows, arrays)
+	}
 }
 
 // count emits the rows of a scan without columns, which can have no condition.

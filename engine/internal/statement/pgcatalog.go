@@ -44,7 +44,12 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return s.core.sequences.state(name, q)
 		},
-		Attached:        func() []string { return s.AttachedNames(ctx, "") },
+		Attached: func() []string {
+			if login["application_name"] == "pg_dump" { // a dump is of this database alone
+				return nil
+			}
+			return s.AttachedNames(ctx, "")
+		},
 		AttachedColumns: func(name string) collate.Schema { return s.describeAttached(ctx, name) },
 		Locks:           sessionLocks{ctx, s.session, s.dry},
 		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx) },
