@@ -119,7 +119,7 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 	if quote == '\'' || quote == '"' {
 		word = text[start:]
 		switch previous := previousWord(text[:start-1]); previous {
-		case "LOAD", "FROM", "JOIN", "TO", ",":
+		case "ATTACH", "LOAD", "FROM", "JOIN", "TO", ",":
 			found = fileCandidates(word, string(quote), sh.env.getenv)
 		}
 		if quote == '\'' || sh.dialect == "mysql" { // it begins a string
@@ -155,9 +155,7 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	case qualifier != "":
 		c.addColumns(mentioned(append(files, tables...), qualifier, text+word+after))
 		for _, t := range tables {
-			if names.SameSchema(names.SchemaOf(t.Name), qualifier) {
-				c.addName(names.Own(t.Name), " ")
-			}
+			c.addBelow(t, qualifier)
 		}
 	case slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM":
 		c.addTables(tables)
@@ -233,11 +231,30 @@ func (c *collector) addName(name, after string) {
 
 func (c *collector) addTables(tables []engine.TableInfo) {
 	for _, t := range tables {
-		if schema := names.SchemaOf(t.Name); schema != names.Public && !names.IsTemp(schema) {
+		if schema := schemaPath(t)[0]; schema != names.Public && !names.IsTemp(schema) {
 			c.addName(schema, ".")
 		} else {
 			c.addName(names.Own(t.Name), " ")
 		}
+	}
+}
+
+// schemaPath returns the names before that of a table: its schema or its attached database, or both.
+func schemaPath(t engine.TableInfo) []string {
+	if t.Rows < 0 {
+		return strings.SplitN(names.SchemaOf(t.Name), ".", 2)
+	}
+	return []string{names.SchemaOf(t.Name)}
+}
+
+// addBelow adds the part of the name of t that follows a qualifier.
+func (c *collector) addBelow(t engine.TableInfo, qualifier string) {
+	switch path := schemaPath(t); {
+	case t.Rows < 0 && t.Problem != "":
+	case names.SameSchema(path[len(path)-1], qualifier):
+		c.addName(names.Own(t.Name), " ")
+	case len(path) == 2 && strings.EqualFold(path[0], qualifier):
+		c.addName(path[1], ".")
 	}
 }
 

@@ -40,7 +40,7 @@ func TestCompletion(t *testing.T) {
 		{"", "sel|", "select |", ""},
 		{"", "SEL|", "SELECT |", ""},
 		{"", "Sel|", "SELECT |", ""},
-		{"", "|", "|", "ALTER     COPY      DESCRIBE  EXPLAIN   LOAD      SHOW\nBACKUP    CREATE    DROP      KILL      SELECT    WITH\n"},
+		{"", "|", "|", "ALTER     BACKUP    CREATE    DETACH    EXPLAIN   LOAD      SHOW\nATTACH    COPY      DESCRIBE  DROP      KILL      SELECT    WITH\n"},
 		{"", "ALTER CL|", "ALTER CLUSTER |", ""},
 		{"", "ALTER CLUSTER F|", "ALTER CLUSTER FORGET |", ""},
 		{"", "SELECT cluster F|", "SELECT cluster FROM |", ""},

@@ -11,7 +11,7 @@ var beforeTables = []string{"FROM", "JOIN", "INTO", "TABLE", "DESCRIBE", "COPY"}
 // following maps a word to the keywords that can follow it, where nothing else can. "" is the
 // beginning of a statement.
 var following = map[string]string{
-	"":        "ALTER BACKUP COPY CREATE DESCRIBE DROP EXPLAIN KILL LOAD SELECT SHOW WITH",
+	"":        "ALTER ATTACH BACKUP COPY CREATE DESCRIBE DETACH DROP EXPLAIN KILL LOAD SELECT SHOW WITH",
 	"ALTER":   "CLUSTER TABLE",
 	"CREATE":  "TABLE",
 	"CROSS":   "JOIN",

@@ -21,12 +21,14 @@ func (sh *shell) dotTables(ctx context.Context, pattern string) error {
 		if t.Problem != "" {
 			sh.note("warning: " + t.Problem)
 		}
-		if t.Problem != "" && t.Columns == nil {
-			null := engine.Value{Type: engine.Int}
-			list.add(stringOf(names.Show(t.Name)), null, null, null)
-			continue
+		switch name, null := stringOf(names.Show(t.Name)), (engine.Value{Type: engine.Int}); {
+		case t.Problem != "" && t.Columns == nil:
+			list.add(name, null, null, null)
+		case t.Rows < 0:
+			list.add(name, null, intOf(int64(len(t.Columns))), null)
+		default:
+			list.add(name, intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
 		}
-		list.add(stringOf(names.Show(t.Name)), intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
 	}
 	if len(list.rows) == 0 && sh.interactive {
 		sh.note("no tables; LOAD 'file.sor' INTO t makes one")
@@ -53,6 +55,8 @@ func (sh *shell) overview(ctx context.Context, tables []engine.TableInfo) *list 
 			rows, size = "view", ""
 		} else if t.Problem != "" && t.Columns == nil {
 			rows, size = "?", "?"
+		} else if t.Rows < 0 {
+			rows, size = "attached", ""
 		}
 		columns := sh.columnTypes(ctx, t)
 		for i, c := range t.Columns {

@@ -22,6 +22,7 @@ var version = ""
 // options are the flags and arguments of the command line.
 type options struct {
 	files  []string
+	attach attachments
 	loads  []string
 	params []string
 	steps  []step
@@ -116,6 +117,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.BoolVar(&o.web, "web", false, "open a page in the browser instead of the prompt")
 	f.IntVar(&o.webPort, "web-port", 0, "with --web: the `PORT` of the page on 127.0.0.1 (default a free one)")
 	f.StringArrayVar(&o.loads, "load", nil, "load a table: `NAME=FILE[:column,column,…]`")
+	o.attach.flag(f)
 	f.StringArrayVar(&o.params, "param", nil, "give :NAME in statements a value: `NAME=VALUE`; may be repeated")
 	modeFlag(c, &o.mode, "`MODE` of results: "+modeNames())
 	f.BoolVar(&o.noHeader, "no-header", false, "leave out the line with the names of columns")
@@ -143,6 +145,9 @@ func modeFlag(c *cobra.Command, to *string, usage string) {
 
 // check finds what the flags' own types do not.
 func (o *options) check() error {
+	if err := o.attach.check(); err != nil {
+		return usageError{err}
+	}
 	switch {
 	case o.engine.Threads < 0:
 		return usageError{errors.New("--threads must not be negative")}

@@ -4,8 +4,10 @@ import (
 	"io"
 	"os"
 
-	_ "github.com/eau2db/eau2/engine/web"  // files at https:// and s3://
-	_ "github.com/eau2db/eau2/engine/xlsx" // Excel workbooks
+	_ "github.com/eau2db/eau2/engine/postgres" // ATTACH
+	_ "github.com/eau2db/eau2/engine/sqlite"   // ATTACH
+	_ "github.com/eau2db/eau2/engine/web"      // files at https:// and s3://
+	_ "github.com/eau2db/eau2/engine/xlsx"     // Excel workbooks
 
 	"golang.org/x/term"
 )

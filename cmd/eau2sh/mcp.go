@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,6 +47,7 @@ themselves. The model can list the tables and query them. It can change nothing,
 	f := c.Flags()
 	f.StringVar(&o.engine.Dir, "dir", "", "offer the tables in `DIR`, even while another process has it open")
 	f.StringArrayVar(&o.loads, "load", nil, "load a table: `NAME=FILE[:column,column,…]`")
+	o.attach.flag(f)
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory")
 	tempFlags(f, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", time.Minute, "end a query after `TIME`")
@@ -73,6 +75,9 @@ func (o *options) serveMCP(env environment, open opener) error {
 		return err
 	}
 	defer s.Close()
+	if err := attachAll(ctx, o.attach, s.Query); err != nil {
+		return err
+	}
 	quiet := env
 	quiet.stdout = env.stderr // standard output is for the protocol
 	sh := newShell(quiet, s, settings{header: true})
@@ -119,7 +124,11 @@ func (m mcpServer) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{
 	}
 	var b strings.Builder
 	for _, t := range tables {
-		fmt.Fprintf(&b, "%s (%d rows):", quoteTable(t.Name), t.Rows)
+		size := fmt.Sprint(t.Rows, " rows")
+		if t.Rows < 0 {
+			size = cmp.Or(t.Problem, "attached")
+		}
+		fmt.Fprintf(&b, "%s (%s):", quoteTable(t.Name), size)
 		for i, c := range t.Columns {
 			if i > 0 {
 				b.WriteByte(',')

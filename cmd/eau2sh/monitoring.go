@@ -23,6 +23,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // web is the HTTP server for monitoring a node.
@@ -177,7 +178,7 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 	gauge("memory_used_bytes", "Memory that statements and tables in memory use now.", func() int64 { used, _ := e.MemoryUsed(); return used })
 	gauge("memory_limit_bytes", "Memory that they may use.", func() int64 { _, limit := e.MemoryUsed(); return limit })
 	gauge("tables", "Tables.", func() int64 {
-		tables, err := e.Tables(context.Background())
+		tables, err := e.Tables(task.SkipAttached(context.Background()))
 		if err != nil {
 			return -1
 		}

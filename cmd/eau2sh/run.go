@@ -121,6 +121,11 @@ func start(o options, env environment, open opener) (err error) {
 			err = closed
 		}
 	}()
+	if err := attachAll(ctx, o.attach, sh.session.Query); err != nil {
+		done()
+		sh.report(err)
+		return err
+	}
 	if !o.noInit {
 		sh.runInit(ctx)
 		if err := o.apply(&sh.settings); err != nil {

@@ -52,6 +52,7 @@ type serveOptions struct {
 	caFile    string
 	tokenFile string
 	files     []string
+	attach    attachments
 	insecure  bool
 }
 
@@ -115,6 +116,7 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.StringVar(&o.advertise, "advertise", "", "`HOST`, a name or IP address, where other nodes reach this one (default that of --listen and --bind)")
 	f.StringSliceVar(&o.files, "files", nil,
 		"let clients and other nodes read files below `DIR`,… (LOAD … WITH (from_node=true) or (from_all=true))")
+	o.attach.flag(f)
 	f.IntVar(&o.cluster.Replicas, "replicas", 0, "`N` nodes keep each chunk of a table (default 2)")
 	f.StringVar(&o.keyPath, "gossip-key-file", "", "`FILE` with the secret that all nodes share; eau2sh keygen makes one")
 	f.StringVar(&o.http, "http", "", "serve /healthz, /readyz, /replicatedz and /metrics at `HOST:PORT`")
@@ -151,7 +153,7 @@ func (o *serveOptions) check() error {
 	case o.caFile != "" && o.certFile == "":
 		return errors.New("--tls-ca goes with --tls-cert and --tls-key")
 	}
-	return nil
+	return o.attach.check()
 }
 
 // run runs the node until ctx ends, and then shuts it down gracefully.
@@ -187,6 +189,9 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		err = errors.Join(err, e.Close())
 		log.Info("closed")
 	}()
+	if err := attachAll(ctx, o.attach, e.Query); err != nil {
+		return errors.Join(err, cluster.Listener.Close())
+	}
 	node, err := remote.Join(ctx, e, cluster)
 	if err != nil {
 		return err

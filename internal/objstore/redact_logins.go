@@ -10,7 +10,7 @@ import (
 // shown most often, so it does not count on their quotes being right, and rather hides too much.
 
 var (
-	attaches = match.Regexp(`(?i)\battach\s*(e?['"$]|/\*|--|database\s|if\s|or\s)|-attach[=\s\x00]|\bcreate\s+(\w+\s+){0,3}secret\b`)
+	attaches = match.Regexp(`(?im)(^|;|\*/|\bexplain)\s*attach\b|-+attach[=\s\x00]|\bcreate\s+(\w+\s+){0,3}secret\b`)
 	// loginKeyword tells a connection string outside of ATTACH from a column that is called password.
 	loginKeyword = match.Regexp(`(?i)\b(dbname|host|hostaddr|sslmode)=[^\s']+('|\s+\w+=)`)
 	passwordKey  = match.Regexp(`(?i)(password|passwd|pwd)\s*=\s*`)

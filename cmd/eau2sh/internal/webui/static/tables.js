@@ -29,12 +29,12 @@ function line({ table, column }, i) {
     return html('li', { ...common, 'aria-level': 2, title: `${column.name}\n${column.type}\nClick for its profile` },
       html('span', { class: 'clip' }, column.name), html('small', { class: 'clip' }, column.type));
   }
-  const rows = table.view ? details?.rows : table.rows;
+  const rows = table.view || table.rows < 0 ? details?.rows : table.rows;
   const problem = table.problem || details?.problem;
   const title = [table.label, table.view && 'a view', rows !== undefined && plural(rows, 'row'), problem].filter(Boolean).join('\n');
   return html('li', { ...common, 'aria-level': 1, 'aria-expanded': Boolean(details), title },
     html('i', { class: 'twisty' }), html('b', { class: 'clip' }, table.label),
-    problem ? html('small', { class: 'bad' }, 'unreadable') : html('small', {}, rows === undefined ? 'view' : `${compact(rows)} row${rows === 1 ? '' : 's'}`));
+    problem ? html('small', { class: 'bad' }, 'unreadable') : html('small', {}, rows === undefined ? (table.view ? 'view' : 'attached') : `${compact(rows)} row${rows === 1 ? '' : 's'}`));
 }
 
 /** @param {string} name */
