@@ -145,5 +145,5 @@ func (c *catalog) Table(ctx context.Context, name foreign.Name) (foreign.Table, 
 		}
 		t = found[max(exact, 0)]
 	}
-	return foreign.Scanned(c.short(t.name).In(c.name), t), nil
+	return foreign.Scanned(ctx, c.short(t.name).In(c.name), t), nil
 }

@@ -17,7 +17,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/pgtest"
+	"github.com/eau2db/eau2/internal/proctest/pgtest"
 	"github.com/eau2db/eau2/internal/testsize"
 )
 

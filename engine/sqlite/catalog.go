@@ -148,5 +148,5 @@ func (c *catalog) Table(ctx context.Context, name foreign.Name) (foreign.Table, 
 	if err := c.do(ctx, found.open); err != nil {
 		return foreign.Table{}, err
 	}
-	return foreign.Scanned(foreign.Name{Table: found.name}.In(c.name), found), nil
+	return foreign.Scanned(ctx, foreign.Name{Table: found.name}.In(c.name), found), nil
 }

@@ -49,6 +49,7 @@ func TestTypes(t *testing.T) {
 	enginetest.Expect(t, e, `
 		SELECT i, f, ok, hour(at), epoch + 1, length("a""b"), hex(b) || '.' FROM lite.t ORDER BY at => 1 0.5 true 3 1700000001 3 00FF.; NULL NULL false 4 NULL 0 .
 		SELECT i FROM lite.t => warning: i: NULL was taken for
+		SUMMARIZE lite.t => warning: i: NULL was taken for
 		SELECT f FROM lite.t => warning: f: NULL was taken for
 		SELECT n FROM lite.t => warning: the nearest double
 		SELECT anything FROM lite.main.T => 0.30000000000000004; x

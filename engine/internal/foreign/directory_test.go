@@ -121,7 +121,10 @@ func TestOnlyTheOperatorAttaches(t *testing.T) {
 	attach := "ATTACH '" + t.TempDir() + "' AS p"
 	enginetest.Expect(t, enginetest.ServeTo(t, e, remote.ServeOptions{}), attach+` => error: only the operator
 		DETACH o => error: only the operator
-		SELECT COUNT(*) FROM o.t => 3`)
+		SELECT COUNT(*) FROM o.t => 3
+		USE o.s => error: over a connection
+		USE "o.s"
+		SELECT st.a FROM t => 5`)
 	for _, text := range []string{attach, "DETACH o"} {
 		if _, err := e.Query(engine.ReadOnly(t.Context()), text); err == nil || !strings.Contains(err.Error(), "not allowed") {
 			t.Errorf("%s under ReadOnly: %v", text, err)

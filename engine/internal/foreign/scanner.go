@@ -65,12 +65,12 @@ func Lose(losses *loss.Tally, column, effect, example, advice string) {
 // View returns b as a string that shares its memory, for a column.Builder to copy.
 func View(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// Scanned returns the table that s reads. name is the result of Name.In.
-func Scanned(name string, s Scanner) Table {
+// Scanned returns the table that s reads for the statement of ctx. name comes from Name.In.
+func Scanned(ctx context.Context, name string, s Scanner) Table {
 	schema, rows := s.Schema()
 	return Table{Rows: &scanned{
 		Pending: plan.Pending{Title: name, Schema: schema.Columns, Estimate: min(max(rows, 1), 1<<40)},
-		scanner: s, kinds: schema.Kinds, request: Request{Limit: -1},
+		scanner: s, kinds: schema.Kinds, request: Request{Limit: -1}, losses: loss.From(ctx),
 	}}
 }
 
@@ -79,7 +79,8 @@ type scanned struct {
 	plan.Pending
 	scanner Scanner
 	kinds   collate.Kinds
-	request Request // without columns
+	request Request     // without columns
+	losses  *loss.Tally // of the statement; some of its plans run without one
 }
 
 var _ plan.Foreign = (*scanned)(nil)
@@ -119,7 +120,7 @@ func (t *scanned) Stream(ctx context.Context, s *plan.Scan, emit Emit) (err erro
 	} else if err = t.scanner.Scan(loss.With(ctx, losses), r, viewed(s, emit)); err != nil {
 		losses.SetPartial()
 	}
-	loss.From(ctx).Merge(losses.Take()...) // another scan may have seen the same rows
+	t.losses.Merge(losses.Take()...) // another scan may have seen the same rows
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%s: %w", names.Show(t.Title), err)
 	} else if err != nil {

@@ -219,16 +219,26 @@ func (k *Cache) prune(live []*relation) {
 	}
 }
 
+// definition returns that of r. An attached table has no constraints or comments, so here it has no
+// columns either, which may be costly to find.
 func (r *relation) definition() *definition {
+	if r.attached {
+		return &definition{rows: -1}
+	}
+	return r.withColumns()
+}
+
+// withColumns is definition, but also has the columns of an attached table.
+func (r *relation) withColumns() *definition {
 	r.once.Do(func() {
+		if r.attached { // it has no version, and so is not cached
+			r.defined = &definition{columns: r.c.AttachedColumns(r.Name)}
+			r.defined.Columns = make([]cluster.Column, len(r.defined.columns.Columns))
+			return
+		}
 		k, version := r.c.Cache, r.ID
 		if r.kind != names.Table {
 			r.defined = &definition{}
-			return
-		}
-		if r.attached { // it has no version, and so is not cached
-			r.defined = &definition{columns: r.c.AttachedColumns(r.Name), rows: -1}
-			r.defined.Columns = make([]cluster.Column, len(r.defined.columns.Columns))
 			return
 		}
 		if r.View != "" { // its types follow those of other tables

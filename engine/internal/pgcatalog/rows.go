@@ -109,7 +109,7 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 		rows = append(rows, r)
 	}
 	if kind == columnRows || kind == defaultRows || kind == attributeRows {
-		for i, c := range r.definition().Columns {
+		for i, c := range r.withColumns().Columns {
 			if kind != defaultRows || c.Default != "" {
 				rows = append(rows, &attribute{r, nil, i, i + 1})
 			}
@@ -199,7 +199,7 @@ func (r *relation) get(column string) any {
 	case "relhasindex", "hasindexes":
 		return r.keys() != nil
 	case "relnatts":
-		return len(r.definition().Columns)
+		return len(r.withColumns().Columns)
 	case "reltuples":
 		return float64(choose(table, r.definition().rows, -1))
 	case "relpages":
@@ -220,7 +220,7 @@ type attribute struct {
 var enumColumns = []string{"atttypid", "atttypmod", "attcollation", "attstorage", "data_type", "udt_name", "udt_schema"}
 
 func (a *attribute) get(column string) any {
-	d := a.definition()
+	d := a.withColumns()
 	c := &d.Columns[a.index]
 	if names.Type.Has(c.Declared.Name) && slices.Contains(enumColumns, column) {
 		if t := stored(a.c.types, c.Declared.Name); t != nil {

@@ -220,6 +220,9 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 		return r.as(aliasOf(e, name)), nil
 	}
 	all := append(b.cat.AttachedNames(b.ctx, written), b.cat.Names()...)
+	if schema == "" && NoTableHint(written, all) == "" { // the database may have been forgotten
+		all = b.allNames()
+	}
 	for w := e.With; w != nil; w = w.Before {
 		all = append(all, w.Name.Name)
 	}

@@ -32,6 +32,7 @@ func (a *attachment) release() {
 // attachments are the attached databases of an engine.
 type attachments struct {
 	memory column.Budget
+	used   atomic.Bool // there has been one; until then, names are resolved without the lock
 
 	mu  sync.RWMutex
 	all []*attachment
@@ -48,7 +49,7 @@ func (l *attachments) index(name string) int {
 }
 
 func (l *attachments) has(name string) bool {
-	if names.IsPublic(name) { // most statements take no lock
+	if !l.used.Load() {
 		return false
 	}
 	l.mu.RLock()
@@ -84,6 +85,7 @@ func (l *attachments) add(a *attachment, replace bool) *attachment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	a.users.Store(1)
+	l.used.Store(true)
 	i := l.index(a.name)
 	if i < 0 {
 		l.all = append(l.all, a)
@@ -119,7 +121,7 @@ func (l *attachments) evict() (freed bool) {
 	return freed
 }
 
-var errClientAttaches = fmt.Errorf("%w: only the operator of a server attaches databases, with serve --attach NAME=LOCATION", access.ErrDenied)
+var errClientAttaches = fmt.Errorf("%w: only the operator of a server attaches databases, when it starts", access.ErrDenied)
 
 // reservedDatabases are names by which SQL may mean the engine's own tables.
 var reservedDatabases = []string{"", names.Main, names.Public, "eau2", "memory", "temp", names.Temp, "pg_catalog", "information_schema"}

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -27,6 +28,9 @@ func (c *Core) isAttached(now cluster.Snapshot, schema string) bool {
 // inAttached returns the objects of attached databases that a written name may mean, in the order
 // of the search path, and up to the first object of the engine.
 func (s *Session) inAttached(now cluster.Snapshot, written string) (all []attachedName) {
+	if !s.core.attached.used.Load() {
+		return nil
+	}
 	kind, name := names.KindOf(written)
 	schema, own := names.Split(name)
 	if database := names.Database(name); s.core.attached.has(database) {
@@ -71,6 +75,9 @@ func (s *statement) use(st *sql.Set) (*Result, error) {
 	database, schema := names.Split(st.Uses.Name)
 	if s.core.attached.has(database) {
 		schema = database + "." + schema
+		if st.Assignments == nil { // the client keeps the search path, and would drop the database
+			return nil, s.at(st.Uses, errors.New("over a connection, write USE "+sql.Name(schema)))
+		}
 		st = st.Using(schema)
 	}
 	if findSchema(s.now(), schema) == "" && !s.core.isAttached(s.now(), schema) {
