@@ -8,9 +8,11 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Scanner reads a table of a system that answers SQL. Several scans may run at once, and one must
@@ -18,6 +20,9 @@ import (
 type Scanner interface {
 	// Schema returns the columns, and an estimate of the rows.
 	Schema() (_ collate.Schema, rows int64)
+	// TimeUnit returns 0, or what a column of dates or timestamps counts. Its arrays must then come
+	// from typetext.TimeArray.
+	TimeUnit(col int) times.Unit
 	// Condition returns SQL that is true at least in all rows for whose scanned values c is, or "".
 	// exact says that it is true in no others.
 	Condition(c Cond) (sql string, exact bool)
@@ -60,12 +65,12 @@ func Lose(losses *loss.Tally, column, effect, example, advice string) {
 // View returns b as a string that shares its memory, for a column.Builder to copy.
 func View(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// Scanned returns the table that s reads. name is the result of Name.In.
-func Scanned(name string, s Scanner) Table {
+// Scanned returns the table that s reads for the statement of ctx. name comes from Name.In.
+func Scanned(ctx context.Context, name string, s Scanner) Table {
 	schema, rows := s.Schema()
 	return Table{Rows: &scanned{
 		Pending: plan.Pending{Title: name, Schema: schema.Columns, Estimate: min(max(rows, 1), 1<<40)},
-		scanner: s, kinds: schema.Kinds, request: Request{Limit: -1},
+		scanner: s, kinds: schema.Kinds, request: Request{Limit: -1}, losses: loss.From(ctx),
 	}}
 }
 
@@ -74,13 +79,26 @@ type scanned struct {
 	plan.Pending
 	scanner Scanner
 	kinds   collate.Kinds
-	request Request // without columns
+	request Request     // without columns
+	losses  *loss.Tally // of the statement; some of its plans run without one
 }
 
 var _ plan.Foreign = (*scanned)(nil)
 
 func (t *scanned) Kinds() collate.Kinds { return t.kinds }
 func (t *scanned) Pushed() string       { return t.request.Clauses() }
+
+// ChunkStats promises only that times are numbers, so that plans need not format and parse them.
+func (t *scanned) ChunkStats(_, col int) column.Stats {
+	unit := t.scanner.TimeUnit(col)
+	if unit == 0 {
+		return column.Stats{}
+	}
+	first, last := unit.Bounds()
+	notes := typetext.TimeNotes(unit, first, last, 1)
+	notes.Forms = append(notes.Forms, times.Form{Tail: "-infinity"}, times.Form{Tail: "infinity"})
+	return column.Stats{Times: notes}
+}
 
 func (t *scanned) Push(s *plan.Scan, filter plan.Expr, limit int64) plan.Foreign {
 	narrow, exact := *t, true
@@ -99,16 +117,29 @@ func (t *scanned) Stream(ctx context.Context, s *plan.Scan, emit Emit) (err erro
 	r, losses := t.request, new(loss.Tally)
 	if r.Cols = s.Cols; len(r.Cols) == 0 {
 		err = t.count(ctx, emit)
-	} else if err = t.scanner.Scan(loss.With(ctx, losses), r, emit); err != nil {
+	} else if err = t.scanner.Scan(loss.With(ctx, losses), r, viewed(s, emit)); err != nil {
 		losses.SetPartial()
 	}
-	loss.From(ctx).Merge(losses.Take()...) // another scan may have seen the same rows
+	t.losses.Merge(losses.Take()...) // another scan may have seen the same rows
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%s: %w", names.Show(t.Title), err)
 	} else if err != nil {
 		return ctx.Err()
 	}
 	return nil
+}
+
+// viewed returns an Emit that passes on the arrays as s reads them.
+func viewed(s *plan.Scan, emit Emit) Emit {
+	return func(number, rows int, arrays []*column.Array) (err error) {
+		for i, a := range arrays {
+			a.Transient = true
+			if arrays[i], err = s.Viewed(i, a); err != nil {
+				return err
+			}
+		}
+		return emit(number, rows, arrays)
+	}
 }
 
 // count emits the rows of a scan without columns, which can have no condition.
