@@ -6,12 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/bits"
 	"slices"
 	"sync"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/sor"
@@ -24,8 +28,10 @@ type keySet struct {
 	fields  []*parquet.Field // to read them: the structs have only the members that lead to them
 	latest  int64            // the highest sequence number
 
-	mu   sync.Mutex       // guards keys while they are added
-	keys map[string]int64 // the highest sequence number that deletes each
+	mu     sync.Mutex       // guards keys and hashes while they are added
+	keys   map[string]int64 // the highest sequence number that deletes each
+	hashes []uint64         // of the keys
+	filter []uint64         // a Bloom filter of them, which spares most rows their keys
 }
 
 // keyColumn is a column or a member that equality deletes compare. It may have been dropped.
@@ -37,7 +43,8 @@ type keyColumn struct {
 
 const (
 	maxKeyColumns = 1024
-	keyBytes      = 64 // about the memory of an entry of keySet.keys, without its bytes
+	maxKeyText    = 64 << 20 // of a default in all rows of a chunk
+	keyBytes      = 80       // about the memory of an entry of keySet.keys, without its bytes
 )
 
 // deleteEqual applies files of equality deletes.
@@ -62,6 +69,7 @@ func (d *deleter) deleteEqual(ctx context.Context, entries []*entry) (err error)
 	}
 	byScope, all := map[string][]*keySet{}, d.byPartition[allPartitions]
 	for _, set := range byName {
+		set.makeFilter()
 		byScope[set.scope] = append(byScope[set.scope], set)
 	}
 	return lakehouse.InParallel(ctx, len(all), func(i int) error {
@@ -108,16 +116,34 @@ func (d *deleter) newKeySet(scope string, ids []int32) (*keySet, error) {
 
 // add adds the rows of a delete file.
 func (s *keySet) add(ctx context.Context, e *entry, content sor.Source, reserve func(int64) error) error {
-	return s.eachKey(ctx, e, content, func(_ int64, key []byte) error {
+	return s.eachBatch(ctx, e, content, func(b *keyBatch) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		before, known := s.keys[string(key)]
-		s.keys[string(key)] = max(before, *e.Sequence)
-		if known {
-			return nil
+		size := 0
+		for i, hash := range b.hashes {
+			key := b.key(i)
+			before, known := s.keys[string(key)]
+			s.keys[string(key)] = max(before, *e.Sequence)
+			if !known {
+				s.hashes, size = append(s.hashes, hash), size+keyBytes+len(key)
+			}
 		}
-		return reserve(int64(keyBytes + len(key)))
+		return reserve(int64(size))
 	})
+}
+
+func (s *keySet) makeFilter() {
+	s.filter = make([]uint64, len(s.hashes)/4+1)
+	for _, hash := range s.hashes {
+		word, mask := s.bitsOf(hash)
+		*word |= mask
+	}
+}
+
+// bitsOf returns the two bits that a hash has in the filter.
+func (s *keySet) bitsOf(hash uint64) (word *uint64, mask uint64) {
+	i, _ := bits.Mul64(hash, uint64(len(s.filter)))
+	return &s.filter[i], 1<<(hash&63) | 1<<(hash>>6&63)
 }
 
 // apply marks the rows of a data file that later deletes have.
@@ -125,16 +151,63 @@ func (s *keySet) apply(ctx context.Context, to *target) error {
 	if *to.Sequence >= s.latest {
 		return nil
 	}
-	return s.eachKey(ctx, to.entry, to.open.Content, func(row int64, key []byte) error {
-		if sequence, ok := s.keys[string(key)]; ok && sequence > *to.Sequence {
-			return to.open.Delete([]int64{row})
+	var deleted []int64
+	return s.eachBatch(ctx, to.entry, to.open.Content, func(b *keyBatch) error {
+		deleted = deleted[:0]
+		for i, hash := range b.hashes {
+			if word, mask := s.bitsOf(hash); *word&mask != mask {
+				continue
+			}
+			if sequence, ok := s.keys[string(b.key(i))]; ok && sequence > *to.Sequence {
+				deleted = append(deleted, b.first+int64(i))
+			}
 		}
-		return nil
+		return to.open.Delete(deleted)
 	})
 }
 
-// eachKey calls use with the key of each row of a data file or a delete file.
-func (s *keySet) eachKey(ctx context.Context, e *entry, content sor.Source, use func(row int64, key []byte) error) error {
+// keyBatch has the compared columns of some rows.
+type keyBatch struct {
+	first   int64 // the position of the first row in its file
+	columns []vector.Vec
+	hashes  []uint64
+	buffer  []byte
+}
+
+const batchRows = 2048
+
+// key returns the key of a row. It is valid until the next call.
+func (b *keyBatch) key(row int) []byte {
+	b.buffer = b.buffer[:0]
+	for i := range b.columns {
+		b.buffer = appendKey(b.buffer, b.columns[i].Value(row))
+	}
+	return b.buffer
+}
+
+// load makes n rows of some arrays from lo on the next batch.
+func (b *keyBatch) load(arrays []*column.Array, lo, n int) {
+	b.first, b.hashes = b.first+int64(len(b.hashes)), b.hashes[:n]
+	clear(b.hashes)
+	for col, a := range arrays {
+		v := &b.columns[col]
+		vector.Load(v, a, lo, n, nil)
+		for i, hash := range b.hashes {
+			switch {
+			case v.IsNull(i):
+			case v.Type == column.Int:
+				hash ^= uint64(v.Int[i])
+			case v.Type == column.String:
+				hash ^= xxh3.HashString(v.Text(i))
+			}
+			high, low := bits.Mul64(hash, 0x9e3779b97f4a7c15)
+			b.hashes[i] = high ^ low
+		}
+	}
+}
+
+// eachBatch calls use with the rows of a data file or a delete file.
+func (s *keySet) eachBatch(ctx context.Context, e *entry, content sor.Source, use func(*keyBatch) error) error {
 	f, found, err := parquet.OpenAs(content, content.Size(), s.fields)
 	if err != nil {
 		return err
@@ -142,55 +215,81 @@ func (s *keySet) eachKey(ctx context.Context, e *entry, content sor.Source, use 
 	if e.File.Content == equalityDeletes && slices.Contains(found, -1) {
 		return errors.New("it lacks a column that its deletes compare")
 	}
-	row, key := int64(0), []byte(nil)
-	values := make([]func(row int) column.Value, len(s.columns))
+	b := &keyBatch{columns: make([]vector.Vec, len(s.columns)), hashes: make([]uint64, 0, batchRows)}
+	keys := make([]*column.Array, len(s.columns))
 	return eachChunk(ctx, f, func(n int, arrays []*column.Array) (err error) {
 		for i, c := range s.columns {
-			if values[i], err = c.values(e, arrays, found[c.indexes[0]]); err != nil {
+			if col := found[c.indexes[0]]; col >= 0 {
+				keys[i], err = c.stored(arrays[col])
+			} else {
+				keys[i], err = c.absent(e, n)
+			}
+			if err != nil {
 				return err
 			}
 		}
-		for i := 0; i < n && err == nil; i++ {
-			key = key[:0]
-			for col, value := range values {
-				key = appendKey(key, s.columns[col].canonical(value(i)))
-			}
-			err = use(row, key)
-			row++
+		for lo := 0; lo < n && err == nil; lo += batchRows {
+			b.load(keys, lo, min(batchRows, n-lo))
+			err = use(b)
 		}
 		return err
 	})
 }
 
-// values returns the rows of c in a chunk. col is the array that has it, or -1.
-func (c keyColumn) values(e *entry, arrays []*column.Array, col int) (func(row int) column.Value, error) {
-	if col < 0 && len(c.indexes) > 1 {
-		return func(int) column.Value { return column.Value{} }, nil
-	} else if col < 0 {
-		v, err := e.constant(c.Field, c.schema)
-		return func(int) column.Value { return v }, err
+// absent returns n rows of c in a file that lacks its column.
+func (c keyColumn) absent(e *entry, n int) (*column.Array, error) {
+	v, err := e.constant(c.Field, c.schema)
+	if err != nil || !v.Valid || len(c.indexes) > 1 {
+		return column.NewNulls(n), err
 	}
-	a := arrays[col]
+	return c.arrayOf(n, func(int) column.Value { return v })
+}
+
+// stored returns the rows of c, given those of its column.
+func (c keyColumn) stored(a *column.Array) (*column.Array, error) {
 	for _, i := range c.indexes[1:] {
 		if a.Layout == column.Struct { // else it is all NULL
 			a = a.Children[i]
 		}
 	}
-	if !a.JSON {
-		return a.Value, nil
+	if !a.JSON && a.Type == c.Type.Storage && c.Type.Of != column.Decimal {
+		return a.Texts(), nil
 	}
-	return func(row int) column.Value { // the default of a member, or a wide decimal
+	return c.arrayOf(a.N, func(row int) column.Value {
 		v := a.Value(row)
-		if v.Valid {
+		if v.Valid && a.JSON { // the default of a member, or a wide decimal
 			v, _ = lakehouse.ParseValue(jsontext.Text(v.Str), c.Type) // eau2 has written it
 		}
 		return v
-	}, nil
+	})
+}
+
+// arrayOf returns n canonical values.
+func (c keyColumn) arrayOf(n int, value func(row int) column.Value) (*column.Array, error) {
+	typ := c.Type.Storage
+	if c.Type.Of == column.Decimal {
+		typ = column.String
+	}
+	b, size := column.NewBuilder(typ, nil), 0
+	for row := range n {
+		v := c.canonical(value(row))
+		size += len(v.Str)
+		switch {
+		case !v.Valid:
+			v = column.Null(typ)
+		case v.Type != typ:
+			return nil, fmt.Errorf("its column %s does not have the type that the table has for it", c.Name)
+		case size > maxKeyText:
+			return nil, column.ErrTooMuchText
+		}
+		b.Append(v)
+	}
+	return b.Finish().Texts(), nil
 }
 
 // canonical returns a value as it is in all files. The storage of a decimal depends on the others
 // in its file.
-func (c *keyColumn) canonical(v column.Value) column.Value {
+func (c keyColumn) canonical(v column.Value) column.Value {
 	if c.Type.Of != column.Decimal || !v.Valid {
 		return v
 	}

@@ -86,3 +86,11 @@ func TestEachUseOfATableGetsItsFiles(test *testing.T) {
 	t.is("SELECT n FROM loaded WHERE tag < 'y' ORDER BY tag", "20; -1")
 	t.has("INSERT INTO loaded FROM '@' WHERE n = 19 RETURNING (SELECT COUNT(*) FROM '@') AS c", "c INT; 4")
 }
+
+func TestNowIsTheSameForPruningAndForTheRows(test *testing.T) {
+	t := ofPyIceberg(test, "ranges")
+	t.has("SET strict = on", "strict") // so that NOW() has microseconds
+	for range 20 {
+		t.is("SELECT COUNT(*) FROM '@' WHERE n = 19 + EPOCH_US(NOW()) % 2", "1")
+	}
+}

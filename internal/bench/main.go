@@ -137,5 +137,8 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
+	if err := o.lakehouse(ctx, out); err != nil {
+		r.failures = append(r.failures, err.Error())
+	}
 	return r.summary(ctx, head)
 }

@@ -3,9 +3,11 @@ package format
 import (
 	"context"
 	"math/bits"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // liveRows is a Reader without the deleted rows of its file. Its counts are exact, so no operator
@@ -43,13 +45,14 @@ func withoutDeleted(r Reader, deleted []uint64) Reader {
 // cutBits returns a copy of n bits from lo on, and how many of them are set.
 func cutBits(all []uint64, lo, n int) (part []uint64, set int) {
 	all, part = all[lo/64:], make([]uint64, (n+63)/64)
-	for i := range part {
-		w := all[i] >> (lo % 64)
-		if i+1 < len(all) {
-			w |= all[i+1] << (64 - lo%64)
-		}
-		part[i] = w & (1<<min(64, n-64*i) - 1)
-		set += bits.OnesCount64(part[i])
+	shift, last := uint(lo)%64, len(part)-1
+	part[last] = all[last] >> shift
+	for i, next := range all[1:min(len(part)+1, len(all))] {
+		part[i] = all[i]>>shift | next<<1<<(63-shift)
+	}
+	part[last] &= 1<<(n-64*last) - 1
+	for _, w := range part {
+		set += bits.OnesCount64(w)
 	}
 	return part, set
 }
@@ -129,6 +132,27 @@ func (c liveChunk) sift(d *parquet.Decoder, a *column.Array) *column.Array {
 		return a
 	case !a.Reused || a.Forms != nil: // callers expect new memory for these
 		return a.Without(c.deleted)
+	case a.Valid != nil || a.Layout == column.Plain || a.Layout == column.Bits || a.N-c.rows > a.N/16:
+		return d.Sieve.Without(a, int(a.Layout), c.deleted)
 	}
-	return d.Sieve.Without(a, int(a.Layout), c.deleted)
+	room := 64*len(c.deleted) + kernel.RowsSlack
+	d.Rows = slices.Grow(d.Rows[:0], room)[:room]
+	gaps := d.Rows[:kernel.Rows(d.Rows, c.deleted)]
+	a.I8, a.I16, a.I32, a.I64 = closeGaps(a.I8, gaps), closeGaps(a.I16, gaps), closeGaps(a.I32, gaps), closeGaps(a.I64, gaps)
+	a.C8, a.C16, a.C32, a.F64 = closeGaps(a.C8, gaps), closeGaps(a.C16, gaps), closeGaps(a.C32, gaps), closeGaps(a.F64, gaps)
+	a.N, a.Stats.Rows, a.Stats.Loose = c.rows, int64(c.rows), true
+	return a
+}
+
+// closeGaps removes a few rows from values, which may be nil. In place that costs less than a
+// Sieve.
+func closeGaps[T any](values []T, gaps []int32) []T {
+	if values == nil {
+		return nil
+	}
+	n := int(gaps[0])
+	for i, next := range gaps[1:] {
+		n += copy(values[n:], values[gaps[i]+1:next])
+	}
+	return append(values[:n], values[gaps[len(gaps)-1]+1:]...)
 }

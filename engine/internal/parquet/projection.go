@@ -186,17 +186,7 @@ func (f *Field) defaults(n int, valid []byte) *column.Array {
 	if f.Default == "" {
 		return column.NewNulls(n)
 	}
-	if n*len(f.Default) > maxText {
-		panic(column.ErrTooMuchText) // see recovering
-	}
-	off, text := make([]int32, n+1), make([]byte, 0, n*len(f.Default))
-	for i := range n {
-		if valid == nil || valid[i>>3]>>(i&7)&1 != 0 {
-			text = append(text, f.Default...)
-		}
-		off[i+1] = int32(len(text))
-	}
-	a := column.Texts(off, text, valid)
+	a := column.NarrowCodes(make([]uint32, n), valid, column.NewTextDict([]int32{0, int32(len(f.Default))}, []byte(f.Default)))
 	a.JSON, a.Transient = true, true
 	return a
 }

@@ -138,6 +138,9 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	} else if f == function.BuiltIn("NOW") && b.isStrict() { // with microseconds
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
+	if r, ok := b.cat.(rebinder); ok {
+		v = r.FirstValue(x.String(), v)
+	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}
 	if len(args) == 0 {
 		b.once[f] = c

@@ -3,9 +3,16 @@ package sql
 import (
 	"errors"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/readoptions"
 )
+
+// rebinder is a Catalogue that chooses the files of a table by one binding of a query, and runs the
+// next. Calls such as NOW() must have the same value in both.
+type rebinder interface {
+	FirstValue(call string, v column.Value) column.Value
+}
 
 // tableAt binds a table with AT (…), which must be one of an attached catalogue. Its own name is at
 // token at.

@@ -3,6 +3,7 @@ package statement
 import (
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
@@ -48,6 +49,21 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 		b.Plan = n
 	}
 	return b, err
+}
+
+// FirstValue returns the value that a call such as NOW() has had first in the statement. That is v,
+// unless the statement is bound again.
+func (s *Tables) FirstValue(call string, v column.Value) column.Value {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if first, ok := s.calls[call]; ok {
+		return first
+	}
+	if s.calls == nil {
+		s.calls = map[string]column.Value{}
+	}
+	s.calls[call] = v
+	return v
 }
 
 // restarting runs a statement that changes nothing unless it succeeds, and so can take the rows of

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -30,6 +31,7 @@ type Tables struct {
 	stale  bool              // a table was dropped after the snapshot was taken; see lookUp
 	named  map[string]source.Table
 	held   []source.Table
+	calls  map[string]column.Value // see FirstValue
 
 	attachedMu sync.Mutex
 	attached   []openCatalog
