@@ -104,6 +104,9 @@
 // A node and the installed PostgreSQL run in a temporary directory. The table has a tenth of -n
 // rows, and a column of each basic type. Of PostgreSQL only the connection's process counts.
 //
+// The suite attach/postgres reads -n such rows through ATTACH, and compares that with psql by the
+// clock. Its answers are compared with PostgreSQL's.
+//
 // # Many nodes
 //
 //	go run . -nodes 8 -scale 10                       eight nodes beside one: make bench-cluster

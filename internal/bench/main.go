@@ -134,7 +134,7 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 			return ctx.Err()
 		}
 	}
-	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out)); err != nil {
+	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out), o.attach(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
 	return r.summary(ctx, head)

@@ -9,15 +9,15 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"os/user"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/eau2db/eau2/internal/proctest/pgtest"
 )
 
 const (
@@ -47,47 +47,26 @@ func startPG(ctx context.Context, start func(port string) error) (s *pgServer, e
 	return s, err
 }
 
-// asOwner runs a program in dir. For root, which PostgreSQL refuses, both become those of nobody.
-func asOwner(dir, program string, args ...string) error {
-	c := exec.Command(program, args...)
-	if u, err := user.Lookup("nobody"); err == nil && os.Getuid() == 0 {
-		uid, _ := strconv.Atoi(u.Uid)
-		gid, _ := strconv.Atoi(u.Gid)
-		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
-		if err := os.Chown(dir, uid, gid); err != nil {
-			return err
-		}
-	}
-	c.Dir = dir
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w: %s", program, err, out)
-	}
-	return nil
-}
-
 // postgres measures PostgreSQL's protocol, beside a PostgreSQL that it starts.
 func (o options) postgres(ctx context.Context, out io.Writer) (err error) {
 	if !exists(o.eau2sh) || !o.only.MatchString(postgresName+"/") {
 		return nil
 	}
-	control, err := exec.LookPath("pg_ctl")
-	if debian, _ := filepath.Glob("/usr/lib/postgresql/*/bin/pg_ctl"); err != nil && len(debian) > 0 {
-		control = debian[len(debian)-1]
-	} else if err != nil {
+	server, err := pgtest.Start("-c max_parallel_workers=0")
+	if errors.Is(err, pgtest.ErrNotInstalled) {
 		fmt.Fprintf(out, "\n## PostgreSQL's protocol (%s)\n\nNot measured: PostgreSQL is not installed.\n", postgresName)
 		return nil
+	} else if err != nil {
+		return err
 	}
+	defer server.Stop()
 	dir, err := os.MkdirTemp("", "eau2-bench")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	defer asOwner(dir, control, "stop", "-D", "pg", "-m", "immediate") // if it has started
-	theirs, err := startPG(ctx, func(port string) error {
-		return errors.Join(asOwner(dir, control, "init", "-D", "pg", "-o", "-U postgres -A trust -E UTF8 --no-locale --no-sync"),
-			asOwner(dir, control, "start", "-D", "pg", "-l", "log", "-o", "-h 127.0.0.1 -k '' -c max_parallel_workers=0 -p "+port))
-	})
-	if err != nil {
+	theirs := &pgServer{url: server.URL("postgres")}
+	if theirs.PgConn, err = pgconn.Connect(ctx, theirs.url); err != nil {
 		return err
 	}
 	var node *process

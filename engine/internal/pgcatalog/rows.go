@@ -108,7 +108,7 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 	if r.kind == names.Table && (kind == relationRows || kind == classRows || kind == choose(r.isTable(), tableRows, viewRows)) {
 		rows = append(rows, r)
 	}
-	if kind == columnRows || kind == defaultRows || kind == attributeRows {
+	if kind == columnRows || kind == defaultRows && !r.attached || kind == attributeRows {
 		for i, c := range r.withColumns().Columns {
 			if kind != defaultRows || c.Default != "" {
 				rows = append(rows, &attribute{r, nil, i, i + 1})
