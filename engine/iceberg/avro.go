@@ -41,7 +41,8 @@ func readAvro[T any](ctx context.Context, s sor.Source, begin func(*ocf.Reader) 
 	return errors.Join(err, ctx.Err())
 }
 
-// fieldIDs returns the field ids of the record at a path of names. They are -1 where there are none.
+// fieldIDs returns the field ids of the record at a path of names. They are -1 where there are
+// none.
 func fieldIDs(n *avro.SchemaNode, path ...string) (ids []int32) {
 	for _, branch := range n.Branches {
 		ids = append(ids, fieldIDs(&branch, path...)...)

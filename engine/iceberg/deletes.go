@@ -140,7 +140,8 @@ func (d *deleter) partitionKey(e *entry) string {
 	return string(key)
 }
 
-// findField returns the path to a field, and the latest schema that has it. Both are nil if none has.
+// findField returns the path to a field, and the latest schema that has it. Both are nil if none
+// has.
 func (d *deleter) findField(id int32) ([]*parquet.Field, *columns) {
 	if path := d.paths[id]; path != nil {
 		return path, d.columns

@@ -212,7 +212,8 @@ func (m *manifest) summarized() []partitionField {
 func (m *manifest) Bounds(col int) (b lakehouse.Bounds) {
 	f := m.table.fields[col]
 	for i, p := range m.summarized() {
-		if s := m.Partitions[i]; p.isOf(f.ID) && p.Transform.keepsNulls() {
+		s := m.Partitions[i]
+		if p.isOf(f.ID) && p.Transform.keepsNulls() {
 			least, most := p.Transform.bounds(f, optional(s.Lower), optional(s.Upper))
 			b = narrow(b, least, most)
 			b.NoNulls = !s.HasNull && !hasNaN(f)
@@ -243,7 +244,8 @@ func (e *entry) Bounds(col int) (b lakehouse.Bounds) {
 		b.NoNulls, b.AllNulls = *nulls == 0, *nulls == e.File.Rows && *nulls > 0 && !b.Min.Valid
 	}
 	for i, p := range e.spec.Fields {
-		if d := e.partition[i]; p.isOf(f.ID) && p.Transform.keepsNulls() {
+		d := e.partition[i]
+		if p.isOf(f.ID) && p.Transform.keepsNulls() {
 			least, most := p.Transform.bounds(f, d, d)
 			b = narrow(b, least, most)
 			b.NoNulls, b.AllNulls = d != nil, d == nil

@@ -136,7 +136,8 @@ func (o options) lakePoint(ctx context.Context, out io.Writer, dir string) error
 	return err
 }
 
-// lakeDeleted compares plain files with tables of them in which a random 1 % of the rows is deleted.
+// lakeDeleted compares plain files with tables of them in which a random 1 % of the rows is
+// deleted.
 func (o options) lakeDeleted(ctx context.Context, out io.Writer, dir string) error {
 	if err := o.writeDeleted(ctx, dir); err != nil {
 		return err
@@ -162,8 +163,8 @@ func (o options) lakeDeleted(ctx context.Context, out io.Writer, dir string) err
 	return nil
 }
 
-// writeDeleted writes a table whose snapshots 2 to 4 delete the same rows: by positions, by vectors,
-// which replace these, and also by their ids.
+// writeDeleted writes a table whose snapshots 2 to 4 delete the same rows: by positions, by
+// vectors, which replace these, and also by their ids.
 func (o options) writeDeleted(ctx context.Context, dir string) error {
 	t := &icebergtest.Table{Dir: dir, Fields: icebergtest.Fields(lakeColumns...)}
 	var data, positions, vectors []icebergtest.File

@@ -47,8 +47,8 @@ func (f *OpenFile) Delete(positions []int64) error {
 	return nil
 }
 
-// Vector says where a deletion vector is. Iceberg and Delta store it alike: its size, a magic number
-// and a Roaring bitmap of 64 bits, and a checksum.
+// Vector says where a deletion vector is. Iceberg and Delta store it alike: its size, a magic
+// number and a Roaring bitmap of 64 bits, and a checksum.
 type Vector struct {
 	Path        string
 	Offset      int64

@@ -61,7 +61,8 @@ func deltaMembers(tree map[string]any, mode string, depth int) (fields []*parque
 		if mode != "none" {
 			name, ok = notes["delta.columnMapping.physicalName"].(string)
 		}
-		if id, hasID := notes["delta.columnMapping.id"].(float64); mode == "id" {
+		id, hasID := notes["delta.columnMapping.id"].(float64)
+		if mode == "id" {
 			f.ID, f.HasID, ok = int32(id), true, ok && hasID
 		} else {
 			f.Stored = []string{name}

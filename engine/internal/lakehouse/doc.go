@@ -5,9 +5,9 @@
 // constants, bounds and deletes. A query selects files by these bounds, before any is opened. All
 // deletes of a file then become one bitmap, and a format.Reader returns the live rows.
 //
-// The package has Delta, after PROTOCOL.md in github.com/delta-io/delta. Package engine/iceberg adds
-// Iceberg. Other formats are refused, because their directories also hold deleted rows. Every path
-// from metadata must pass [Below].
+// The package has Delta, after PROTOCOL.md in github.com/delta-io/delta. Package engine/iceberg
+// adds Iceberg. Other formats are refused, because their directories also hold deleted rows. Every
+// path from metadata must pass [Below].
 //
 //	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"), options)
 //	files, err := snapshot.Select(ctx, nil) // if snapshot is not nil

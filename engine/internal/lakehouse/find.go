@@ -24,9 +24,9 @@ import (
 // engine/iceberg sets it when the program starts.
 var ReadIceberg func(ctx context.Context, root string, metadata []string, o readoptions.Table) (*Snapshot, error)
 
-// Find does what objstore.Find does, and returns a snapshot if the path is the directory of a table,
-// or a metadata file of Iceberg that o asks for. For plain files it returns nil, with a warning if
-// they are a part of a table. ctx must end.
+// Find does what objstore.Find does, and returns a snapshot if the path is the directory of a
+// table, or a metadata file of Iceberg that o asks for. For plain files it returns nil, with a
+// warning if they are a part of a table. ctx must end.
 func Find(ctx context.Context, address objstore.Address, o readoptions.Table) (s *Snapshot, warnings []string, err error) {
 	if o.Format != "" {
 		s, err = findAs(ctx, address.Path(), o)

@@ -62,7 +62,8 @@ type Bounds struct {
 	NoNulls, AllNulls bool
 }
 
-// Stats returns the bounds of a field as statistics, whose counts tell only whether there are NULLs.
+// Stats returns the bounds of a field as statistics, whose counts tell only whether there are
+// NULLs.
 func (b Bounds) Stats(f *parquet.Field) column.Stats {
 	none := column.Null(f.Type.Storage)
 	s := column.Stats{Min: none, Max: none, Loose: true}
