@@ -37,9 +37,13 @@ type Traits struct {
 	BaseID string
 	// View is the text of a view or macro.
 	View string
+	// Database is the name of the attached directory that has the table, or "".
+	Database string
 
 	// Sample means that the table has only the first rows of its files.
 	Sample bool
+	// Typed means that a schema gives files their types, also in columns without values.
+	Typed bool
 	// ReadsFile means that a chunk is decoded from a file when it is read, so estimates should read
 	// only one.
 	ReadsFile bool

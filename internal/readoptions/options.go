@@ -44,6 +44,8 @@ type Options struct {
 
 	// DateFormat and TimestampFormat are formats of STRPTIME for the columns that fit them.
 	DateFormat, TimestampFormat string
+
+	Table Table `json:",omitzero"`
 }
 
 // ChecksFields reports whether the number of fields of a row of a CSV can make it malformed, or
