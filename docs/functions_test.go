@@ -76,6 +76,9 @@ func TestEveryFileReaderIsDocumented(t *testing.T) {
 		t.Fatal("the parser has no read_* functions")
 	}
 	for _, name := range readers {
+		if name[1] == "read_only" || name[1] == "read_write" { // options of ATTACH
+			continue
+		}
 		if !regexp.MustCompile("`" + name[1] + "[(`]").MatchString(page) {
 			t.Errorf("functions.md does not list %s", name[1])
 		}

@@ -43,7 +43,7 @@ func (f *Format) Refusal() error {
 	switch {
 	case f == nil || f.What == "":
 		return nil
-	case f.Class == Archive:
+	case f.Class == Archive, f == sqlite:
 		return fmt.Errorf("it is %s: %s", f.What, f.Advice)
 	}
 	return fmt.Errorf("it is %s, which eau2 does not read: %s", f.What, f.Advice)

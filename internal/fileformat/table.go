@@ -49,7 +49,7 @@ var table = []*Format{
 	unsupported("avro", "an Avro file", "fastavro FILE > FILE.jsonl converts it to JSON", isAvro, ".avro"),
 	unsupported("orc", "an ORC file", "convert it to Parquet, as pyarrow.orc.read_table and pyarrow.parquet.write_table do", isORC, ".orc"),
 	unsupported("duckdb", "a DuckDB database", `duckdb FILE "COPY t TO 't.parquet'" writes its table t as Parquet`, binary(at(8, "DUCK")), ".duckdb", ".ddb"),
-	unsupported("sqlite", "an SQLite database", "sqlite3 -header -csv FILE 'SELECT …' writes a table as CSV", magic("SQLite format 3"), ".sqlite", ".sqlite3"),
+	sqlite,
 	unsupported("access", "an Access database", export, at(4, "Standard Jet DB\x00", "Standard ACE DB\x00"), ".mdb", ".accdb"),
 	unsupported("pgdump", "a dump of PostgreSQL", "restore it, and write a table with COPY … (FORMAT csv, HEADER)", binary(magic("PGDMP"))),
 	unsupported("feather1", "a Feather file of version 1", "write it again with a newer program, or as Parquet", binary(magic("FEA1"))),
@@ -76,6 +76,9 @@ const (
 func unsupported(name, what, advice string, begins func([]byte) bool, endings ...string) *Format {
 	return &Format{Name: name, Class: Unsupported, Endings: endings, What: what, Advice: advice, begins: begins}
 }
+
+// sqlite has many tables, which only ATTACH reads.
+var sqlite = unsupported("sqlite", "an SQLite database", "after ATTACH 'FILE' AS db, its tables are db.name", magic("SQLite format 3"), ".sqlite", ".sqlite3")
 
 func isBzip2(start []byte) bool {
 	return len(start) > 3 && string(start[:3]) == "BZh" && start[3] >= '1' && start[3] <= '9'

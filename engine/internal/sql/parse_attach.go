@@ -104,5 +104,5 @@ func (p *parser) builtIn() Statement {
 	if p.end != 2 || !p.is(0, "install", "load") || !keywordIn(p.value(1), "sqlite", "sqlite_scanner", "postgres", "postgres_scanner", "iceberg", "delta") {
 		return nil
 	}
-	return &NoOp{What: strings.ToUpper(p.raw(0)), Why: "ATTACH needs no extension"}
+	return &NoOp{What: strings.ToUpper(p.raw(0)), Why: "eau2 needs no extension for it"}
 }
