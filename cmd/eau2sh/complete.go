@@ -239,7 +239,7 @@ func (c *collector) addTables(tables []engine.TableInfo) {
 	}
 }
 
-// schemaPath returns the names before that of a table: its schema or its attached database, or both.
+// schemaPath returns the names before that of a table: its schema, its database, or both.
 func schemaPath(t engine.TableInfo) []string {
 	if t.Rows < 0 {
 		return strings.SplitN(names.SchemaOf(t.Name), ".", 2)

@@ -25,7 +25,7 @@ var (
 	server    *pgtest.Server
 	databases atomic.Int32
 	start     = sync.OnceValue(func() (err error) {
-		server, err = pgtest.Start("-c fsync=off -c jit=off -c timezone=Asia/Tokyo -c standard_conforming_strings=off")
+		server, err = pgtest.Start("scram-sha-256", "-c fsync=off -c jit=off -c timezone=Asia/Tokyo -c standard_conforming_strings=off")
 		return err
 	})
 )

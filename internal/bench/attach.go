@@ -22,7 +22,7 @@ func (o options) attach(ctx context.Context, out io.Writer) error {
 		return nil
 	}
 	fmt.Fprintf(out, "\n## An attached PostgreSQL, %d rows (%s)\n\n", o.rows, attachName)
-	server, err := pgtest.Start("-c fsync=off")
+	server, err := pgtest.Start("trust", "-c fsync=off")
 	if errors.Is(err, pgtest.ErrNotInstalled) {
 		fmt.Fprintln(out, "Not measured: PostgreSQL is not installed.")
 		return nil

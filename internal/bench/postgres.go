@@ -52,7 +52,7 @@ func (o options) postgres(ctx context.Context, out io.Writer) (err error) {
 	if !exists(o.eau2sh) || !o.only.MatchString(postgresName+"/") {
 		return nil
 	}
-	server, err := pgtest.Start("-c max_parallel_workers=0")
+	server, err := pgtest.Start("trust", "-c max_parallel_workers=0")
 	if errors.Is(err, pgtest.ErrNotInstalled) {
 		fmt.Fprintf(out, "\n## PostgreSQL's protocol (%s)\n\nNot measured: PostgreSQL is not installed.\n", postgresName)
 		return nil

@@ -103,8 +103,8 @@ func (p *parser) finish(st Statement, usage string) (Statement, error) {
 	return st, nil
 }
 
-// table reads the name of a table, which may follow those of its database and its schema. A database
-// that is not attached is the engine's own, whatever it is called.
+// table reads the name of a table, which may follow those of its database and its schema. A
+// database that is not attached is the engine's own, whatever it is called.
 func (p *parser) table(usage string) (Ref, error) { return p.object("a table", usage) }
 
 // object is table for anything that belongs to a schema.

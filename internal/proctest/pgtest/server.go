@@ -25,8 +25,9 @@ type Server struct {
 	control, dir string
 }
 
-// Start starts a server with some options of the program postgres. The caller must stop it.
-func Start(options string) (*Server, error) {
+// Start starts a server with a method of authentication, such as trust, and options of the program
+// postgres. The caller must stop it.
+func Start(method, options string) (*Server, error) {
 	control, err := exec.LookPath("pg_ctl")
 	if debian, _ := filepath.Glob("/usr/lib/postgresql/*/bin/pg_ctl"); err != nil && len(debian) > 0 {
 		control = debian[len(debian)-1]
@@ -41,7 +42,7 @@ func Start(options string) (*Server, error) {
 	if s.dir, err = os.MkdirTemp(parent, "eau2-postgres"); err != nil {
 		return nil, err
 	}
-	if err := s.start(options); err != nil {
+	if err := s.start(method, options); err != nil {
 		log, _ := os.ReadFile(filepath.Join(s.dir, "log"))
 		s.Stop()
 		return nil, fmt.Errorf("%w%s", err, log)
@@ -49,12 +50,12 @@ func Start(options string) (*Server, error) {
 	return s, nil
 }
 
-func (s *Server) start(options string) error {
+func (s *Server) start(method, options string) error {
 	password := filepath.Join(s.dir, "password")
 	if err := errors.Join(os.WriteFile(password, []byte(s.Password), 0o600), os.Chmod(password, 0o644)); err != nil {
 		return err
 	}
-	if err := s.run("init", "-o", "-U postgres -A md5 --pwfile password -E UTF8 --no-locale --no-sync"); err != nil {
+	if err := s.run("init", "-o", "-U postgres -A "+method+" --pwfile password -E UTF8 --no-locale --no-sync"); err != nil {
 		return err
 	}
 	for attempt := 1; ; attempt++ { // another process may take the port first
