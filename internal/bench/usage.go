@@ -73,7 +73,8 @@ func measureInTurns(ctx context.Context, q query, runs int, above time.Duration,
 	for run := 0; run <= runs; run++ {
 		for i, n := range groups {
 			u, err := n.runOnce(ctx, q, run == 0)
-			if b := best[i]; run > 0 {
+			if run > 0 {
+				b := best[i]
 				u = usage{min(b.took, u.took), min(b.busiest, u.busiest), min(b.all, u.all), min(b.sent, u.sent), b.answer}
 			}
 			best[i] = u
