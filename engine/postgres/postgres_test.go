@@ -247,6 +247,7 @@ func TestNothingShowsThePassword(t *testing.T) {
 		"ATTACH '" + login + "@x' AS p", "ATTACH '" + login + "@ dbname=none' AS p", "ATTACH '" + login + "'@'' AS p", "ATTACH '" + login + "@ AS p",
 		"ATTACH '" + login + "@' AS p (TYPE sqlite)", "ATTACH '" + login + "@'", "ATACH '" + login + "@' AS p", "ATTACH p '" + login + "@'",
 		"ATTACH '" + login + "x' AS p (PASSWORD '@')", "ATTACH '" + server.URL("none") + "' AS p", "ATTACH '" + server.URL(s.name) + "x' AS p",
+		"ATTACH '" + login + "'1z@'' AS p", "ATTACH '" + login + "'z@'' AS p",
 		"EXPLAIN ATTACH '" + login + "@' AS p", "FROM postgres_scan('" + login + "@', 'public', 't')",
 	} {
 		if !strings.Contains(text, "://") {

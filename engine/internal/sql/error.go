@@ -52,7 +52,19 @@ func syntaxError(st Statement, err error) (Statement, error) {
 	if e, ok := err.(*Error); ok && e.Code == "" && e.Err == nil {
 		e.Code = sqlstate.SyntaxError
 	}
+	if e, ok := err.(*Error); ok && e.isInSecret() { // the message may quote the token
+		e.Msg, e.Hint = "a syntax error in a password or another secret", "a quote within a string is written twice"
+	}
 	return st, err
+}
+
+// isInSecret reports whether e is at a part of its statement that an excerpt hides.
+func (e *Error) isInSecret() bool {
+	if e.Line == 0 {
+		return false
+	}
+	text, pos := address.RedactAt(e.Statement, e.Pos)
+	return strings.HasPrefix(text[pos:], "***") && !strings.HasPrefix(e.Statement[e.Pos:], "***")
 }
 
 // Error returns the message with line and column.
