@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/arrowipc"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // Rows are sent from one node to another in arrays that are as narrow as those of a chunk, but
@@ -34,7 +35,7 @@ func AppendRows(dst []byte, arrays []*Array) ([]byte, error) {
 		size += int(a.Size()) + 320
 	}
 	if cap(dst) < size {
-		dst = append(make([]byte, 0, size), dst...)
+		dst = append(uninit.Buffer(size), dst...)
 	}
 	dst, at := beginFrame(dst)
 	dst, err := arrowipc.AppendStream(dst, arrow.NewSchema(fields, nil), columns...)

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // Names of requests, which only nodes may send.
@@ -199,7 +200,7 @@ func nextBlock(in *wire.Receiver, expect func(size uint64) error) ([]byte, error
 	}
 	b := m.Block
 	if uint64(len(b)) < size {
-		b = append(make([]byte, 0, min(size, maxPreallocBytes)), b...)
+		b = append(uninit.Buffer(int(min(size, maxPreallocBytes))), b...)
 	}
 	for uint64(len(b)) < size {
 		if m, err = in.Next(); err != nil {

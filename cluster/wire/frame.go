@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/apache/arrow-go/v18/arrow/memory"
 	"google.golang.org/grpc/encoding"
 	_ "google.golang.org/grpc/encoding/proto" // the codec of all messages but frames
 	"google.golang.org/grpc/mem"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // frame is a FlightData message. Sending does not copy its body. Receiving copies the body once,
@@ -114,9 +114,10 @@ func (f *frame) unmarshal(r source) error {
 		case fieldMetadata:
 			f.metadata, err = readBytes(r, n)
 		case fieldBody:
-			body := memory.DefaultAllocator.Allocate(n)
-			_, err = io.ReadFull(r, body)
-			f.body = [][]byte{body}
+			body := uninit.Buffer(n)[:n]
+			if _, err = io.ReadFull(r, body); err == nil {
+				f.body = [][]byte{body}
+			}
 		default:
 			err = skip(r, n)
 		}

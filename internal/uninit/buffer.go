@@ -1,0 +1,21 @@
+package uninit
+
+import (
+	"strings"
+	"unsafe"
+)
+
+// alignment is what Arrow recommends for its buffers.
+const alignment = 64
+
+// Buffer returns an empty slice with a capacity of n bytes, at a multiple of 64.
+func Buffer(n int) []byte {
+	// A Builder is the standard library's only way to such memory. Its string is not changed: that
+	// is one byte before the buffer.
+	var b strings.Builder
+	b.Grow(n + alignment)
+	b.WriteByte(0)
+	first := unsafe.StringData(b.String())
+	at := alignment - int(uintptr(unsafe.Pointer(first))%alignment)
+	return unsafe.Slice(first, b.Cap())[at : at : at+n]
+}
