@@ -119,6 +119,7 @@ type members struct {
 
 	mu      sync.Mutex
 	byID    map[string]Member
+	sorted  []Member           // the values of byID, or nil after a change
 	changed chan struct{}      // closed at the next change
 	doubted map[string]*Member // reports of deaths that are being checked, by id
 
@@ -185,16 +186,18 @@ func (t *members) left(id string, session uint64) {
 
 func (t *members) notify() {
 	close(t.changed)
-	t.changed = make(chan struct{})
+	t.changed, t.sorted = make(chan struct{}), nil
 }
 
 // view returns the members in order of ids, and a channel that is closed at the next change.
 func (t *members) view() ([]Member, <-chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	list := slices.Collect(maps.Values(t.byID))
-	sortMembers(list)
-	return list, t.changed
+	if t.sorted == nil {
+		t.sorted = slices.Collect(maps.Values(t.byID))
+		sortMembers(t.sorted)
+	}
+	return slices.Clone(t.sorted), t.changed
 }
 
 // session returns a member if this is its last known session.

@@ -121,8 +121,9 @@ func (p *peers) Members() []cluster.Member {
 	if g == nil {
 		return []cluster.Member{p.Self()}
 	}
-	var all []cluster.Member
-	for _, m := range g.Members() {
+	known := g.Members()
+	all := make([]cluster.Member, 0, len(known))
+	for _, m := range known {
 		if m.State == gossip.Alive {
 			all = append(all, memberOf(m))
 		}
