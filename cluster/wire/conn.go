@@ -216,7 +216,7 @@ type watched struct {
 }
 
 func (w watched) ClientHandshake(ctx context.Context, host string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	conn, info, err := credentialsOf(renewed(w.conn.opt.TLS)).ClientHandshake(ctx, host, raw)
+	conn, info, err := credentialsOf(renewed(w.conn.opt.TLS)).ClientHandshake(ctx, host, newSocket(raw))
 	w.conn.note(err)
 	if err != nil {
 		return conn, info, err

@@ -64,7 +64,7 @@ func (l *connections) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		c := &connection{Conn: raw, all: l, since: time.Now()}
+		c := &connection{Conn: newSocket(raw), all: l, since: time.Now()}
 		c.open, c.closed = context.WithCancel(context.Background())
 		idle, ok := l.add(c)
 		if idle != nil {

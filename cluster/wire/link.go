@@ -165,7 +165,7 @@ func (c *Conn) connectLink(l *link) error {
 		return err
 	}
 	context.AfterFunc(l.ctx, func() { raw.Close() })
-	conn, _, err := credentialsOf(renewed(c.opt.TLS)).ClientHandshake(l.ctx, c.addr, raw)
+	conn, _, err := credentialsOf(renewed(c.opt.TLS)).ClientHandshake(l.ctx, c.addr, newSocket(raw))
 	if err != nil {
 		return err
 	}
