@@ -274,6 +274,9 @@ func (n *Node) prepareIncoming(id string, s storage.Sink, sizes []int64, body []
 		if dicts[col], err = column.ReadDict(append([]byte{}, b...)); err != nil {
 			return err
 		}
+		if column.IsPacked(b) && n.onDisk() {
+			dicts[col] = dicts[col].WithPaged(b)
+		}
 	}
 	v, err := s.Commit(m, dicts)
 	if err != nil {

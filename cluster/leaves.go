@@ -239,7 +239,7 @@ func (w *Writer) hasRoom(bytes int64) bool {
 	if !ok {
 		return true
 	}
-	if _, onDisk := w.node.backend.(*storage.Directory); !onDisk {
+	if !w.node.onDisk() {
 		bytes += b.Used()
 	}
 	return bytes <= b.Limit()/4

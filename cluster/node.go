@@ -462,3 +462,9 @@ func (n *Node) entry(id string) (Entry, bool) {
 	defer n.mu.RUnlock()
 	return n.catalogue.entries.Get(id)
 }
+
+// onDisk reports whether the node stores its tables in a directory.
+func (n *Node) onDisk() bool {
+	_, is := n.backend.(*storage.Directory)
+	return is
+}

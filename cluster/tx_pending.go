@@ -157,7 +157,7 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 // log it also copies the small segments that tx adopts: their maker may merge them and remove their
 // files before it hears of the commit.
 func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
-	_, onDisk := tx.node.backend.(*storage.Directory)
+	onDisk := tx.node.onDisk()
 	if !onDisk && mode == localLog {
 		return nil
 	}

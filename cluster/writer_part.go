@@ -136,8 +136,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol, kindsProtocol-1)
 	}
 	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
-	_, onDisk := n.backend.(*storage.Directory)
-	s.packs = onDisk && !slices.ContainsFunc(s.members, Member.LacksTypes)
+	s.packs = n.onDisk() && !slices.ContainsFunc(s.members, Member.LacksTypes)
 	s.begin(ctx)
 	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
 }

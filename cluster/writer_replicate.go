@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
@@ -149,24 +150,53 @@ func atNode(id string, err error) error {
 
 // endBlocks returns the two blocks that end a load.
 func endBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []byte, err error) {
-	tail = m.Encode()
-	sizes := []int64{int64(len(tail))}
+	frames := make([][]byte, len(dicts))
 	for col, d := range dicts {
-		at := len(tail)
-		if d != nil {
-			if tail, err = d.AppendBytes(tail); err != nil {
-				return nil, nil, fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
-			}
+		if d == nil {
+			continue
 		}
-		sizes = append(sizes, int64(len(tail)-at))
+		if frames[col], err = d.AppendBytes(nil); err != nil {
+			return nil, nil, fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
+		}
 	}
-	return appendSizes([]byte{blockEnd}, sizes), tail, nil
+	head, tail = endBlocksOf(m, frames)
+	return head, tail, nil
+}
+
+// endBlocksOf is endBlocks for the frames of the dictionaries.
+func endBlocksOf(m *storage.Manifest, dicts [][]byte) (head, tail []byte) {
+	frames := append([][]byte{m.Encode()}, dicts...)
+	sizes := make([]int64, len(frames))
+	for i, frame := range frames {
+		sizes[i] = int64(len(frame))
+	}
+	return appendSizes([]byte{blockEnd}, sizes), bytes.Join(frames, nil)
+}
+
+// packedEndBlocks is endBlocks with dictionaries that are packed once for all members. It replaces
+// each of dicts by one that has its packed frame.
+func packedEndBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []byte, err error) {
+	frames, err := storage.PackDicts(m, dicts)
+	if err != nil {
+		return nil, nil, err
+	}
+	for col, frame := range frames {
+		if frame != nil {
+			dicts[col] = dicts[col].WithPaged(frame)
+		}
+	}
+	head, tail = endBlocksOf(m, frames)
+	return head, tail, nil
 }
 
 // Commit makes every member store the table, and returns the values on this node.
 func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
 	m.Distributed = true
-	head, tail, err := endBlocks(m, dicts)
+	end := endBlocks
+	if s.node.onDisk() && !slices.ContainsFunc(s.members, lacksLog) {
+		end, dicts = packedEndBlocks, slices.Clone(dicts)
+	}
+	head, tail, err := end(m, dicts)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,8 @@ type Dict struct {
 	off  []int32    // string i is data[off[i]:off[i+1]]
 	data []byte
 
+	paged []byte // see WithPaged; may be nil
+
 	lazyStrs func() []string                   // makes strs, if off and data are set
 	lazyText func() (off []int32, data []byte) // makes off and data, if strs is set
 

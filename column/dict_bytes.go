@@ -38,6 +38,9 @@ func (d *Dict) appendBytes(dst []byte, ranks []uint32) ([]byte, error) {
 
 // AppendPaged appends what AppendPaged makes of AppendBytes, without a copy of a large text.
 func (d *Dict) AppendPaged(dst []byte) ([]byte, error) {
+	if d.paged != nil {
+		return append(dst, d.paged...), nil
+	}
 	off, text := d.Text()
 	if size := len(text) + 8*d.n; size >= minPagedBytes && d.n <= mostPackedRows {
 		r := &batch{rows: d.n, columns: []batchColumn{
@@ -51,6 +54,14 @@ func (d *Dict) AppendPaged(dst []byte) ([]byte, error) {
 	}
 	frame, err := d.AppendBytes(nil)
 	return AppendPacked(dst, frame), err
+}
+
+// WithPaged returns a dictionary like d that need not be packed again. frame must be what
+// AppendPaged has made of the same strings, and must not change.
+func (d *Dict) WithPaged(frame []byte) *Dict {
+	same := newTextDict(d.Text())
+	same.rank, same.ranked, same.paged = d.Rank(), true, frame
+	return same
 }
 
 // ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were

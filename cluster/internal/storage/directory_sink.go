@@ -106,6 +106,15 @@ func (s *directorySink) Write(chunk int, arrays []*column.Array) error {
 }
 
 func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
+	entries, at, packed := make([]packEntry, len(sizes)), int64(0), false
+	for col, size := range sizes {
+		frame := frames[at:][:size]
+		packed = packed || column.IsPacked(frame) && !column.IsNestedFrame(frame)
+		entries[col], at = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}, at+Aligned(size)
+	}
+	if packed { // then the sender has tried to pack each frame
+		return s.store(entries, frames[:at])
+	}
 	return s.writePacked(chunk, len(sizes), func(col int) (frame []byte, _ error) {
 		frame, frames = frames[:sizes[col]], frames[Aligned(sizes[col]):]
 		return frame, nil
@@ -236,7 +245,8 @@ func (s *directorySink) files() []string {
 // dictPackers is the number of dictionaries that are sorted and packed at a time, at most.
 const dictPackers = 4
 
-func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
+// PackDicts returns the frame of each dictionary of a table as a directory stores it, or nil.
+func PackDicts(m *Manifest, dicts []*column.Dict) ([][]byte, error) {
 	var g task.Group
 	g.SetLimit(min(runtime.GOMAXPROCS(0), dictPackers))
 	frames := make([][]byte, len(dicts))
@@ -250,7 +260,12 @@ func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
 			})
 		}
 	}
-	if err := g.Wait(); err != nil {
+	return frames, g.Wait()
+}
+
+func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
+	frames, err := PackDicts(m, dicts)
+	if err != nil {
 		return err
 	}
 	for col, frame := range frames {
