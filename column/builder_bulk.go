@@ -57,21 +57,31 @@ func (b *Builder) ExtendStrings(text []byte, start, end []uint32) {
 	}
 }
 
-func (b *Builder) extendStrings(text []byte, start, end []uint32) {
-	n := len(start)
-	nulls := 0
+// markNulls marks those of the next rows that end before they start, and returns their number.
+func (b *Builder) markNulls(start, end []uint32) (nulls int) {
 	for i, s := range start {
 		if end[i] < s {
 			b.markNull(b.n + i)
 			nulls++
 		}
 	}
-	if b.times.on {
-		if b.extendTimes(text, start, end) {
-			return
-		}
+	return nulls
+}
+
+// addsTimes appends rows whose NULLs are marked, if the chunk can still have them as times.
+func (b *Builder) addsTimes(text []byte, start, end []uint32) bool {
+	if b.times.on && !b.extendTimes(text, start, end) {
 		b.timesToStrings()
 	}
+	return b.times.on
+}
+
+func (b *Builder) extendStrings(text []byte, start, end []uint32) {
+	nulls := b.markNulls(start, end)
+	if b.addsTimes(text, start, end) {
+		return
+	}
+	n := len(start)
 	if !b.plain {
 		b.codes = extend(b.codes, n)
 		if b.extendCodes(b.codes[b.n:], nulls, text, start, end) {

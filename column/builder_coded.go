@@ -7,6 +7,7 @@ type recoder struct {
 	// known has the own code plus one for each code of from, or 0. It is empty until there have been
 	// enough rows to pay for it.
 	known []uint32
+	seed  *Dict // its codes are the Builder's own; may be nil
 
 	start, end, missing, found []uint32 // scratch for a batch
 }
@@ -19,22 +20,28 @@ func (b *Builder) ExtendCoded(d *Dict, codes []uint32, null []bool) {
 	if r.from != d {
 		r.from, r.rows, r.known = d, 0, r.known[:0]
 	}
-	if r.rows += len(codes); len(r.known) == 0 && 4*r.rows >= d.Len() && !b.plain {
+	if r.rows += len(codes); len(r.known) == 0 && 4*r.rows >= d.Len() && !b.plain && d != r.seed {
 		r.known = append(r.known, make([]uint32, d.Len())...)
 	}
 	for lo := 0; lo < len(codes); lo += batchRows {
 		n := min(len(codes)-lo, batchRows)
 		codes, null := codes[lo:lo+n], sliceOf(null, lo, n)
-		if len(r.known) > 0 && !b.plain && !b.times.on && b.extendKnown(codes, null) {
-			continue
-		}
-		text := r.locate(codes)
-		for i, isNull := range null {
-			if isNull {
-				r.start[i], r.end[i] = 1, 0
+		if b.times.on {
+			text := r.locate(codes, null)
+			b.markNulls(r.start, r.end)
+			if b.addsTimes(text, r.start, r.end) {
+				continue
 			}
 		}
-		b.extendStrings(text, r.start, r.end)
+		switch {
+		case d == r.seed && !b.plain:
+			b.codes = extend(b.codes, n)
+			copy(b.codes[b.n:], codes)
+			b.endCodes(n, null)
+		case len(r.known) == 0 || b.plain || !b.extendKnown(codes, null):
+			text := r.locate(codes, null)
+			b.extendStrings(text, r.start, r.end)
+		}
 	}
 }
 
@@ -42,30 +49,25 @@ func (b *Builder) ExtendCoded(d *Dict, codes []uint32, null []bool) {
 // ExtendCoded then looks none of them up, but the dictionary may have strings that no row has. Seed
 // does nothing, and returns false, if d is so large that the dictionary might give up.
 func (b *Builder) Seed(d *Dict) bool {
-	dict, r := b.dictEncoder.dict, &b.recoder
-	if dict == nil || dict.Len() > 0 || d.Len() >= min(firstCheck, dict.limit) {
+	dict := b.dictEncoder.dict
+	if dict == nil || dict.Seed(d, nil) == nil {
 		return false
 	}
-	codes := make([]uint32, d.Len())
-	for i := range codes {
-		codes[i] = uint32(i)
-	}
-	r.from, r.rows, r.known = d, 0, r.known[:0]
-	text := r.locate(codes)
-	if dict.Codes(codes, text, r.start, r.end, 0) {
-		for _, code := range codes {
-			r.known = append(r.known, code+1)
-		}
-	}
+	b.recoder.seed, b.dictEncoder.table = d, dict.view()
 	return true
 }
 
-// locate sets start and end to the places of strings in the text that it returns.
-func (r *recoder) locate(codes []uint32) []byte {
+// locate sets start and end to the places of strings in the text that it returns. null may be nil.
+func (r *recoder) locate(codes []uint32, null []bool) []byte {
 	r.start, r.end = extend(r.start[:0], len(codes)), extend(r.end[:0], len(codes))
 	off, text := r.from.Text()
 	for i, c := range codes {
 		r.start[i], r.end[i] = uint32(off[c]), uint32(off[c+1])
+	}
+	for i, isNull := range null {
+		if isNull {
+			r.start[i], r.end[i] = 1, 0
+		}
 	}
 	return text
 }
@@ -82,7 +84,7 @@ func (b *Builder) extendKnown(codes []uint32, null []bool) bool {
 	}
 	if len(r.missing) > 0 {
 		r.found = extend(r.found[:0], len(r.missing))
-		if text := r.locate(r.missing); !b.dictEncoder.codes(r.found, text, r.start, r.end) {
+		if text := r.locate(r.missing, nil); !b.dictEncoder.codes(r.found, text, r.start, r.end) {
 			return false
 		}
 		for i, c := range r.missing {
@@ -93,12 +95,18 @@ func (b *Builder) extendKnown(codes []uint32, null []bool) bool {
 	for i, c := range codes {
 		b.codes[b.n+i] = r.known[c] - 1
 	}
+	b.dictEncoder.rows -= len(r.missing) // their look-up has counted them
+	b.endCodes(len(codes), null)
+	return true
+}
+
+// endCodes makes rows of the last n codes.
+func (b *Builder) endCodes(n int, null []bool) {
 	for i, isNull := range null {
 		if isNull {
 			b.codes[b.n+i] = 0
 			b.markNull(b.n + i)
 		}
 	}
-	b.n, b.dictEncoder.rows = b.n+len(codes), b.dictEncoder.rows+len(codes)-len(r.missing)
-	return true
+	b.n, b.dictEncoder.rows = b.n+n, b.dictEncoder.rows+n
 }

@@ -44,6 +44,8 @@ type DictBuilder struct {
 	checkRows int64     // rows when the dictionary had half of nextCheck strings
 	checks    []float64 // limits of the checks to come
 	used      bool      // a chunk has codes
+	unindexed bool      // the slots lack the strings of Seed
+	seedRanks []uint32  // of those strings; may be nil
 }
 
 // NewDictBuilder returns a DictBuilder that takes up to limit strings, or about a million if limit
@@ -76,6 +78,9 @@ func (d *DictBuilder) Code(s string) (code uint32, ok bool) {
 
 // code does the work of Code while the caller holds the lock. added reports whether b was new.
 func (d *DictBuilder) code(k *key, b []byte) (code uint32, added, ok bool) {
+	if d.unindexed && !d.index() {
+		return 0, false, false
+	}
 	if code, ok = d.table.find(k, b); ok {
 		return code, false, true
 	}
@@ -144,6 +149,9 @@ func (d *DictBuilder) dict(off func([]int32) []int32, text func([]byte) []byte) 
 	}
 	dict := newTextDict(off(d.table.off), text(d.table.text))
 	dict.from = d.table.seed
+	if len(d.seedRanks) == dict.n {
+		dict.rank, dict.ranked = d.seedRanks, true
+	}
 	return dict
 }
 

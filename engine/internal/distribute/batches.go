@@ -172,7 +172,9 @@ func (w *batchWriter) encode() (block, tail []byte, err error) {
 		number, shared := w.dicts[arrays[i].Dict]
 		if shared {
 			number++
-		} else if arrays[i].Dict != nil {
+		} else if d := arrays[i].Dict; d != nil && travelsWhole(d, w.n, w.blocks) {
+			own = wholeDict(d)
+		} else if d != nil {
 			arrays[i], own = w.compactor.compact(arrays[i])
 		}
 		dicts, numbers = append(dicts, own), binary.AppendUvarint(numbers, uint64(number))
@@ -265,6 +267,7 @@ func endBlock(blocks uint64) []byte {
 type batchReader struct {
 	fields []column.Field
 	dict   func(number int) (*column.Dict, error)
+	recent *recentDicts // may be nil
 	blocks uint64
 	ended  bool
 
@@ -364,7 +367,7 @@ func (r *batchReader) arrays(block []byte, dicts [][]byte, tail *codec.Reader) (
 	}
 	arrays, err := column.ReadRows(block, types, func(i int) (*column.Dict, error) {
 		if dicts != nil && len(dicts[i]) > 0 {
-			return readBlockDict(dicts[i])
+			return r.recent.read(i, dicts[i])
 		}
 		if coded[i] == 0 {
 			return nil, cluster.ErrGarbled

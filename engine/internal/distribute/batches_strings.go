@@ -1,6 +1,9 @@
 package distribute
 
 import (
+	"bytes"
+	"sync"
+
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -8,7 +11,8 @@ import (
 
 // Strings travel as codes if the reader has their dictionary, which is then that of a table. Codes
 // of any other dictionary, such as one that a function or a join has made, can travel with a block
-// dictionary: the strings that the block uses, each once.
+// dictionary: the strings that the block uses, each once. A small dictionary travels whole instead.
+// Each node has usually made the same one, so the reader gets one dictionary for all blocks.
 
 // The limits of a dictionary of which block dictionaries are made.
 const maxLocalStrings, maxLocalText = 1 << 18, 16 << 20
@@ -22,23 +26,41 @@ func isSmallDict(d *column.Dict) bool {
 	return len(text) <= maxLocalText
 }
 
+// maxWholeBytes limits a dictionary that travels whole.
+const maxWholeBytes = 256 << 10
+
+// travelsWhole reports whether all of d should be the dictionary of a block with a number of rows,
+// after a number of others.
+func travelsWhole(d *column.Dict, rows int, blocks uint64) bool {
+	if blocks > 0 { // the last may be short, and should not differ
+		rows = max(rows, blockRows/2)
+	}
+	off, text := d.Text()
+	return d.Len() <= rows && 4*len(off)+len(text) <= maxWholeBytes
+}
+
+func wholeDict(d *column.Dict) *column.Array {
+	off, text := d.Text()
+	return column.Texts(off, text, nil)
+}
+
 // textBytes returns the length of the strings in column i of b.
-func textBytes(b *vector.Batch, i int) (bytes int) {
+func textBytes(b *vector.Batch, i int) (size int) {
 	a, lo, sel, ok := b.Array(i)
 	switch {
 	case !ok || a.Layout != column.Plain:
 		for _, s := range b.Col(i).Strings() {
-			bytes += len(s)
+			size += len(s)
 		}
 	case sel == nil:
-		bytes = int(a.Off[lo+b.Len()] - a.Off[lo])
+		size = int(a.Off[lo+b.Len()] - a.Off[lo])
 	default:
 		off := a.Off[lo:]
 		for _, row := range sel {
-			bytes += int(off[row+1] - off[row])
+			size += int(off[row+1] - off[row])
 		}
 	}
-	return bytes
+	return size
 }
 
 // addPlain is addArray for the values of plain strings.
@@ -131,6 +153,35 @@ func textsOf(codes []uint32, off []int32, text []byte, size int, valid []byte) *
 
 // aligned returns block with zeros up to a multiple of eight bytes, where a frame may begin.
 func aligned(block []byte) []byte { return append(block, make([]byte, -len(block)&7)...) }
+
+// recentDicts has the last small block dictionary of each column. Any number of goroutines may use
+// it.
+type recentDicts struct {
+	mu       sync.Mutex
+	byColumn []recentDict
+}
+
+type recentDict struct {
+	frame []byte
+	dict  *column.Dict
+}
+
+// read is readBlockDict, but returns the same dictionary for the same frame. r may be nil.
+func (r *recentDicts) read(col int, frame []byte) (*column.Dict, error) {
+	if r == nil || len(frame) > 2*maxWholeBytes {
+		return readBlockDict(frame)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if last := r.byColumn[col]; bytes.Equal(last.frame, frame) {
+		return last.dict, nil
+	}
+	d, err := readBlockDict(frame)
+	if err == nil {
+		r.byColumn[col] = recentDict{frame, d}
+	}
+	return d, err
+}
 
 // readBlockDict reads the frame of a block dictionary.
 func readBlockDict(frame []byte) (*column.Dict, error) {

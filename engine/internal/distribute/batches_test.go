@@ -136,6 +136,34 @@ func TestBatchesAreReadAsWritten(t *testing.T) {
 	}
 }
 
+func TestEqualSmallDictionariesOfSeveralNodesBecomeOne(t *testing.T) {
+	r, in := rand.New(rand.NewPCG(1, 2)), readerWith(t.Context(), batchFields, nil)
+	var dicts []*column.Dict
+	for _, words := range []string{"a b c", "a b c", "c b a"} {
+		sent := randomBatch(r, 50, column.NewDict(strings.Fields(words)))
+		w := newBatchWriter(batchFields, nil, func(block []byte) error {
+			runs, err := in.read(block)
+			if err != nil {
+				return err
+			}
+			return runs[0].Read(func(b *vector.Batch) error {
+				dicts = append(dicts, b.Col(4).Dict)
+				if !slices.Equal(rowTexts(b), rowTexts(sent)) {
+					t.Errorf("%s: the rows differ", words)
+				}
+				return nil
+			})
+		})
+		w.compactor = &dictCompactor{}
+		if err := errors.Join(w.write(sent), w.flush()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if dicts[0] != dicts[1] || dicts[1] == dicts[2] {
+		t.Errorf("the dictionaries are %v", dicts)
+	}
+}
+
 // Strings that do not fit into one block go into several.
 func TestBatchesOfLongStrings(t *testing.T) {
 	long := strings.Repeat("x", blockText/3)

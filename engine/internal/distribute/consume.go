@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -21,8 +22,9 @@ type Consumer interface {
 	ChunkRows() int
 	// Members returns the nodes that can write.
 	Members() []cluster.Member
-	// Consume lets the node of each share read it with ReadShare.
-	Consume(context.Context, []Share) error
+	// Consume lets the node of each share read it with ReadShare. dicts are those of the tables from
+	// which its strings may come.
+	Consume(_ context.Context, _ []Share, dicts []*column.Dict) error
 	// Restart undoes a Consume that has failed. It leaves dead nodes out of Members.
 	Restart(context.Context) error
 }
@@ -70,7 +72,8 @@ func (q *query) consume(s *stageRun) error {
 			shares = append(shares, Share{m, r.bytes(text), s.Rows / int64(len(q.nodes))})
 		}
 	}
-	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares)
+	dicts, _ := numberDicts(q.ctx, s.dicts) // without them, the nodes send their own
+	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares, slices.Collect(maps.Keys(dicts)))
 	died := errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
 	again := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
 	q.consumed = err == nil

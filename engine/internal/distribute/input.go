@@ -79,9 +79,20 @@ func dictsOf(n plan.Node, width int) (refs []dictRef) {
 	return refs
 }
 
+// numberDicts returns the index in refs of each dictionary that this node can use: see addDict.
+func numberDicts(ctx context.Context, refs []dictRef) (map[*column.Dict]int, error) {
+	dicts := map[*column.Dict]int{}
+	for i, ref := range refs {
+		if err := addDict(ctx, dicts, ref.table, ref.Column, i); err != nil {
+			return nil, err
+		}
+	}
+	return dicts, nil
+}
+
 // readerWith returns a reader for the blocks of a stage.
 func readerWith(ctx context.Context, fields []column.Field, dicts []dictRef) *batchReader {
-	return &batchReader{fields: fields, dict: func(k int) (*column.Dict, error) {
+	return &batchReader{fields: fields, recent: &recentDicts{byColumn: make([]recentDict, len(fields))}, dict: func(k int) (*column.Dict, error) {
 		if k >= len(dicts) {
 			return nil, cluster.ErrGarbled
 		}

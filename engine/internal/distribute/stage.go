@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -132,10 +131,10 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 			err = checkChunks(scan, q.Chunks[i])
 		}
 	}
-	dicts := map[*column.Dict]int{}
-	for i := 0; i < len(q.Dicts) && err == nil; i++ {
-		err = addDict(ctx, dicts, q.Dicts[i].table, q.Dicts[i].Column, i)
+	if err != nil {
+		return nil, reply, err
 	}
+	dicts, err := numberDicts(ctx, q.Dicts)
 	if err != nil {
 		return nil, reply, err
 	}

@@ -1,23 +1,54 @@
 package load
 
 import (
-	"bytes"
+	"encoding/binary"
+	"fmt"
+	"maps"
 	"slices"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // If the strings of a column come from the dictionary of a table, each part seeds its own with
-// that. Its codes then stay as they are, and all parts send the same dictionary, so the coordinator
-// looks each string up only once. Each part also says which codes it uses, because the new table
-// must not keep the strings of rows that it does not have.
+// that. It sends only a digest of it, and says which codes it uses, because the new table must not
+// keep the strings of rows that it does not have. The coordinator seeds the table's dictionary with
+// the others. So nobody hashes or sorts a string, and if all are used, no code changes.
 
-const (
-	minSeedStrings = 1 << 8 // below this, building a dictionary costs nothing
-	minSeedRepeats = 4      // rows of a part for each string
-)
+// elided is a block of one byte. It stands for a dictionary that the coordinator has, or for codes
+// that stay the same.
+const elided = 0
+
+func isElided(block []byte) bool { return len(block) == 1 && block[0] == elided }
+
+const minSeedRepeats = 4 // rows of a part for each string
+
+// isWorthSeeding reports whether a part of about that number of rows should seed with d.
+func isWorthSeeding(d *column.Dict, rows int64) bool {
+	return d.Len() > 0 && int64(d.Len())*minSeedRepeats <= rows
+}
+
+// digestOf returns a hash of the strings of d and their codes.
+func digestOf(d *column.Dict) string {
+	off, text := d.Text()
+	ends, _ := binary.Append(nil, binary.LittleEndian, off) // cannot fail for these
+	return fmt.Sprintf("%x%x", xxh3.Hash128(ends).Bytes(), xxh3.Hash128(text).Bytes())
+}
+
+// offer returns the digests of those dictionaries with which the parts may seed.
+func (s *parts) offer(dicts []*column.Dict, shares []distribute.Share) []string {
+	s.offered = map[string]*column.Dict{}
+	for _, d := range dicts {
+		if slices.ContainsFunc(shares, func(share distribute.Share) bool { return isWorthSeeding(d, share.Rows) }) {
+			s.offered[digestOf(d)] = d
+		}
+	}
+	return slices.Sorted(maps.Keys(s.offered))
+}
 
 // seed seeds the dictionaries of t, which writes about that number of rows, from its first batch.
 func (p *partWriter) seed(t *Writer, b *vector.Batch, rows int64) {
@@ -26,7 +57,7 @@ func (p *partWriter) seed(t *Writer, b *vector.Batch, rows int64) {
 		if f.Type != column.String || t.Kinds().At(col).Of != column.NoKind || b.IsNested(col) {
 			continue
 		}
-		if d := b.Native(col).Dict; d != nil && d.Len() >= minSeedStrings && int64(d.Len())*minSeedRepeats <= rows && t.builders[col].Seed(d) {
+		if d := b.Native(col).Dict; d != nil && isWorthSeeding(d, rows) && t.builders[col].Seed(d) {
 			p.used[col] = make([]bool, d.Len())
 		}
 	}
@@ -35,6 +66,9 @@ func (p *partWriter) seed(t *Writer, b *vector.Batch, rows int64) {
 // noteUsed marks the codes that a chunk has of seeded dictionaries. p.mu must be held.
 func (p *partWriter) noteUsed(arrays []*column.Array) {
 	for col, used := range p.used {
+		if !slices.Contains(used, false) {
+			continue
+		}
 		a := arrays[col]
 		markCodes(used, a, a.C8)
 		markCodes(used, a, a.C16)
@@ -65,14 +99,68 @@ func (p *partWriter) unusedCodes() map[int][]byte {
 	return all
 }
 
-// mergedDict is the last dictionary that a part has sent for a column.
-type mergedDict struct {
-	block []byte
-	codes []uint32 // in the table; column.NoCode for strings that it lacks
+// unchangedSeeds returns partResult.Seeds for the final dictionaries of a part.
+func (p *partWriter) unchangedSeeds(dicts []*column.Dict, offered []string) map[int]string {
+	seeds := map[int]string{}
+	for col := range p.used {
+		if digest := digestOf(dicts[col]); slices.Contains(offered, digest) {
+			seeds[col] = digest
+		}
+	}
+	return seeds
+}
+
+// recode is Array.Recode, but nil keeps all codes.
+func recode(a *column.Array, codes []uint32) *column.Array {
+	if codes != nil || a.Dict == nil {
+		return a.Recode(codes)
+	}
+	same := *a
+	same.Dict = nil
+	return &same
+}
+
+// tableSeed is the dictionary with which that of a column of the new table begins.
+type tableSeed struct {
+	digest string
+	codes  []uint32 // in the table, or column.NoCode; nil if they are the same
+}
+
+// seedTable seeds the dictionaries of the table, after all parts have reported.
+func (s *parts) seedTable() {
+	for col, into := range s.dicts {
+		digest, unused := s.firstSeed(col)
+		if into == nil || s.offered[digest] == nil {
+			continue
+		}
+		if codes := into.Seed(s.offered[digest], unused); slices.Contains(codes, column.NoCode) {
+			s.seeded[col] = tableSeed{digest, codes}
+		} else if codes != nil {
+			s.seeded[col] = tableSeed{digest: digest}
+		}
+	}
+}
+
+// firstSeed returns the first digest that a part has sent for a column, and a bit for each code
+// that none of the parts with that digest uses.
+func (s *parts) firstSeed(col int) (digest string, unused []byte) {
+	for _, p := range s.all {
+		switch r := p.result; {
+		case r.Seeds[col] == "" || !slices.Contains(r.Dicts, col):
+		case digest == "":
+			digest, unused = r.Seeds[col], slices.Clone(r.Unused[col])
+		case digest == r.Seeds[col]:
+			unused = unused[:min(len(unused), len(r.Unused[col]))]
+			for i, bits := range r.Unused[col][:len(unused)] {
+				unused[i] &= bits
+			}
+		}
+	}
+	return digest, unused
 }
 
 // merge adds the next dictionary of a part to that of the table.
-func (s *parts) merge(p *part, block []byte) error {
+func (s *parts) merge(p *part, block []byte) (err error) {
 	col := p.result.Dicts[len(p.codes)]
 	var into *column.DictBuilder // nil for a leaf that the table does not get
 	switch {
@@ -83,20 +171,21 @@ func (s *parts) merge(p *part, block []byte) error {
 	default:
 		return cluster.ErrGarbled
 	}
-	d, err := column.ReadDict(block)
-	if err != nil {
-		return err
+	digest := p.result.Seeds[col]
+	if seed, ok := s.seeded[col]; ok && seed.digest == digest {
+		p.codes = append(p.codes, seed.codes)
+		return nil
+	}
+	d := s.offered[digest]
+	if d == nil {
+		if d, err = column.ReadDict(block); err != nil {
+			return err
+		}
 	}
 	codes, unused := slices.Repeat([]uint32{column.NoCode}, d.Len()), p.result.Unused[col]
-	if unused != nil && col < len(s.dicts) {
-		if last := s.seeded[col]; bytes.Equal(last.block, block) {
-			copy(codes, last.codes)
-		}
-		s.seeded[col] = mergedDict{block, codes}
-	}
 	var missing []uint32
-	for code, known := range codes {
-		if known == column.NoCode && (code/8 >= len(unused) || unused[code/8]>>(code%8)&1 == 0) {
+	for code := range codes {
+		if code/8 >= len(unused) || unused[code/8]>>(code%8)&1 == 0 {
 			missing = append(missing, uint32(code))
 		}
 	}

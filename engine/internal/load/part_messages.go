@@ -61,6 +61,7 @@ type partResult struct {
 
 	// For the rows of a query:
 	Unused    map[int][]byte `json:"unused,omitempty"` // by column: a bit for each code that no row has
+	Seeds     map[int]string `json:"seeds,omitempty"`  // by column: the digest that stands for its dictionary
 	Losses    []loss.Loss    `json:"losses,omitempty"`
 	Conformed *conformed     `json:"conformed,omitempty"`
 

@@ -24,6 +24,8 @@ type rowsRequest struct {
 	ChunkText int
 	// Expected is about the number of rows. It is 0 if the coordinator ignores partResult.Unused.
 	Expected int64 `json:",omitempty"`
+	// Seeds has the digests of the dictionaries that the coordinator has.
+	Seeds []string `json:",omitempty"`
 }
 
 // ChunkRows implements distribute.Consumer.
@@ -41,13 +43,13 @@ func (t *Writer) Restart(ctx context.Context) error {
 
 // Consume implements distribute.Consumer: each node writes its share as one of the parts. Call it
 // before any row is added.
-func (t *Writer) Consume(ctx context.Context, shares []distribute.Share) error {
+func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts []*column.Dict) error {
 	s, err := t.loader.newParts(ctx, t.w, len(shares), t.dicts)
 	if err != nil {
 		return err
 	}
 	defer s.close()
-	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText}
+	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText, Seeds: s.offer(dicts, shares)}
 	for _, kinds := range []collate.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
 		for col, f := range t.fields {
 			typ := collate.NewType(f.Type, kinds.At(col))
@@ -135,5 +137,7 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	}
 	leaves, leafDicts := t.w.Leaves()
 	result.Rows, result.Leaves, result.Losses, result.Conformed = t.written, leaves, losses.Take(), t.conformer.result()
-	return p.finish(ctx, result, fields, append(dictionaries(t.dicts), leafDicts...), out)
+	dicts := dictionaries(t.dicts)
+	result.Seeds = p.unchangedSeeds(dicts, q.Seeds)
+	return p.finish(ctx, result, fields, append(dicts, leafDicts...), out)
 }

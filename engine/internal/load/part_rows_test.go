@@ -143,6 +143,32 @@ func TestDictionariesOfRowsThatNodesWrite(t *testing.T) {
 	}
 }
 
+func TestANewTableHasOnlyThoseStringsOfItsSourceThatItUses(t *testing.T) {
+	nodes, one := OpenNodes(t, 3, 2, Options{Threads: 1}), OpenEngine(t, Options{})
+	const source = "CREATE TABLE t AS SELECT i, NULLIF('a' || i * 7 % 300, 'a9') a, 'b' || i // 40 b FROM range(12000) r (i)"
+	CreateOn(t, source, 500, nodes[0], one)
+	asked := countParts(nodes)
+	for _, rows := range []string{
+		"SELECT i, a s FROM t", "SELECT i, a s FROM t WHERE i % 3 > 0", "SELECT i, b s FROM t WHERE i % 120 < 80 ORDER BY a",
+		"SELECT i, UPPER(a) s FROM t", "SELECT i, IF(i < 9000, a, b) s FROM t", "FROM (SELECT i, a s FROM t UNION ALL SELECT -i - 1, b FROM t) ORDER BY i",
+	} {
+		CreateOn(t, "CREATE OR REPLACE TABLE u AS "+rows, 500, nodes[0], one)
+		SameAnswer(t, nodes[1], one, "SELECT s, SUM(i), COUNT(*) FROM u GROUP BY s ORDER BY s")
+		table, err := Core(nodes[2]).Node.Table(t.Context(), "u")
+		if err != nil {
+			t.Fatal(err)
+		}
+		d, err := table.Dict(t.Context(), 1)
+		if want := RowsOf(t, one, "SELECT COUNT(DISTINCT s) FROM u")[0][0]; err != nil || fmt.Sprint(d.Len()) != fmt.Sprint(want) {
+			t.Errorf("%s: %d strings, want %v: %v", rows, d.Len(), want, err)
+		}
+		table.Release()
+	}
+	if asked.Load() < 8 {
+		t.Errorf("other nodes wrote only %d parts", asked.Load())
+	}
+}
+
 func TestAFailureWhileNodesWriteRowsChangesNothing(t *testing.T) {
 	for _, stmt := range []string{"CREATE TABLE u AS FROM t", "CREATE TABLE u AS FROM t ORDER BY u"} {
 		for _, failure := range []error{cluster.ErrUnavailable, syscall.ENOSPC, cluster.ErrCorrupt} {

@@ -118,8 +118,11 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 	}
 	err := out(cluster.Encode(partNote{Read: result}))
 	for i := 0; err == nil && i < len(result.Dicts); i++ {
-		var b []byte
-		if b, err = dicts[result.Dicts[i]].AppendUnranked(nil); err == nil {
+		b := []byte{elided}
+		if col := result.Dicts[i]; result.Seeds[col] == "" {
+			b, err = dicts[col].AppendUnranked(nil)
+		}
+		if err == nil {
 			err = out(b)
 		}
 	}
@@ -151,7 +154,7 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 				if i >= len(fields) {
 					col = len(fields) + leaves[i-len(fields)]
 				}
-				arrays[i] = all[col].Recode(codes[col])
+				arrays[i] = recode(all[col], codes[col])
 				if arrays[i], err = withOtherLeaves(arrays[i], col, result.Leaves, leaves, all[len(fields):]); err != nil {
 					return err
 				}
@@ -186,7 +189,7 @@ func withOtherLeaves(a *column.Array, col int, own []shapes.Leaf, chosen []int, 
 }
 
 // fetchCodes waits for all parts. It returns the number of each chunk, and which of its leaves the
-// table has. It sets the codes for the dictionaries that were sent.
+// table has. It sets the codes for the dictionaries that were sent, unless they stay the same.
 func (p *partWriter) fetchCodes(ctx context.Context, result *partResult, dicts []*column.Dict, codes [][]uint32) (numbers, leaves []int, err error) {
 	got := -1 // number of columns received; -1 before the numbers
 	err = p.loader.fetch(ctx, cluster.Member{ID: p.request.From}, kindCodes, p.request.codesRequest, func(block []byte) (err error) {
@@ -207,7 +210,9 @@ func (p *partWriter) fetchCodes(ctx context.Context, result *partResult, dicts [
 			}
 		case got < len(result.Dicts):
 			col := result.Dicts[got]
-			codes[col], err = readCodes(block, dicts[col].Len())
+			if result.Seeds[col] == "" || !isElided(block) {
+				codes[col], err = readCodes(block, dicts[col].Len())
+			}
 		default:
 			err = cluster.ErrGarbled
 		}

@@ -35,14 +35,15 @@ type parts struct {
 	// The part whose turn it is uses these. They are nil for columns without strings.
 	dicts     []*column.DictBuilder
 	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
-	seeded    map[int]mergedDict                  // by column
+	seeded    map[int]tableSeed                   // by column
+	offered   map[string]*column.Dict             // by digest
 }
 
 // part is what the coordinator knows of a part.
 type part struct {
 	result *partResult
 	place  []byte        // see serveCodes
-	codes  [][]uint32    // for each of its dictionaries
+	codes  [][]uint32    // for each of its dictionaries; nil if they stay the same
 	merged chan struct{} // closed when codes is set; then it is the next part's turn
 }
 
@@ -52,7 +53,7 @@ func (l *Loader) newParts(ctx context.Context, w *cluster.Writer, n int, dicts [
 	if err != nil {
 		return nil, err
 	}
-	s := &parts{loader: l, w: w, dicts: dicts, seeded: map[int]mergedDict{}, placed: make(chan struct{})}
+	s := &parts{loader: l, w: w, dicts: dicts, seeded: map[int]tableSeed{}, placed: make(chan struct{})}
 	s.request = partRequest{codesRequest: codesRequest{Load: w.ID()}, Share: share, From: l.Runner.Node.ID(), ChunkRows: l.ChunkRows}
 	for range n {
 		s.all = append(s.all, &part{merged: make(chan struct{})})
@@ -122,6 +123,7 @@ func (s *parts) report(ctx context.Context, index int, result *partResult) error
 	if s.missing.Add(-1) == 0 {
 		s.numberChunks()
 		s.chooseLeaves()
+		s.seedTable()
 		close(s.placed)
 	}
 	if index == 0 {
@@ -203,7 +205,11 @@ func (l *Loader) serveCodes(ctx context.Context, request []byte, out func([]byte
 		err = out(p.place)
 	}
 	for i := 0; err == nil && i < len(p.codes); i++ {
-		err = out(appendCodes(nil, p.codes[i]))
+		block := []byte{elided}
+		if p.codes[i] != nil {
+			block = appendCodes(nil, p.codes[i])
+		}
+		err = out(block)
 	}
 	return err
 }

@@ -1,0 +1,71 @@
+package column
+
+import (
+	"math/bits"
+	"slices"
+	"unsafe"
+)
+
+// Seed gives an empty dictionary the strings of from, in their order, without hashing them. It
+// leaves out those whose bit in unused is set, which may be shorter or nil. It returns the new code
+// of each string, or NoCode. It does nothing, and returns nil, if d is not empty or might not
+// accept all strings.
+func (d *DictBuilder) Seed(from *Dict, unused []byte) (codes []uint32) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.table.size() > 0 || d.full.Load() || from.Len() >= min(firstCheck, d.limit) {
+		return nil
+	}
+	off, text := from.Text()
+	if len(text) > d.textLimit || NewTextDict(off, text) == nil || d.grow != nil && d.grow(int64(len(text)+8*len(off))) != nil {
+		return nil
+	}
+	codes = make([]uint32, from.Len())
+	ownOff, ownText := make([]int32, 1, len(off)), make([]byte, 0, len(text))
+	copied := off[0] // the text before it is in ownText, or unused
+	for c := range codes {
+		if c/8 < len(unused) && unused[c/8]>>(c%8)&1 != 0 {
+			codes[c], ownText, copied = NoCode, append(ownText, text[copied:off[c]]...), off[c+1]
+			continue
+		}
+		codes[c] = uint32(len(ownOff) - 1)
+		ownOff = append(ownOff, int32(len(ownText))+off[c+1]-copied)
+	}
+	d.table.off, d.table.text = ownOff, append(ownText, text[copied:off[len(codes)]]...)
+	d.unindexed, d.used = true, true
+	if from.Ranked() {
+		d.seedRanks = ranksAmong(from, codes, d.table.size())
+	}
+	return codes
+}
+
+// ranksAmong returns the ranks of the n strings of d that have new codes, by these.
+func ranksAmong(d *Dict, codes []uint32, n int) []uint32 {
+	if n == d.Len() {
+		return slices.Clone(d.Rank())
+	}
+	ranks, next := make([]uint32, n), uint32(0)
+	for _, old := range d.Order() {
+		if code := codes[old]; code != NoCode {
+			ranks[code], next = next, next+1
+		}
+	}
+	return ranks
+}
+
+// index hashes the strings that Seed has added, and reports whether there is memory for that. The
+// caller holds the lock.
+func (d *DictBuilder) index() bool {
+	t := &d.table
+	slots := max(len(t.slots), 1<<bits.Len(uint(2*t.size())))
+	if d.full.Load() || d.grow != nil && d.grow(int64(slots)*int64(unsafe.Sizeof(slot{}))) != nil {
+		d.full.Store(true)
+		return false
+	}
+	t.slots, t.mask, d.unindexed = MakeHuge[slot](slots), uint32(slots-1), false
+	for code := range t.size() {
+		k := t.seed.key(t.text[t.off[code]:t.off[code+1]])
+		t.put(k.lo, k.hi, uint64(code+1)<<32|uint64(k.n))
+	}
+	return true
+}
