@@ -3,6 +3,7 @@ package distribute
 import (
 	"context"
 	"math/bits"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -10,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // scatterRows is the number of rows that may be buffered in all partitions of a worker together.
@@ -59,10 +61,13 @@ type router struct {
 	hasher *key.Hasher
 	parts  []*batchWriter
 
+	table     partTable
 	compactor dictCompactor
 	vecs      []*vector.Vec
 	hashes    vector.Vec
 	turn      int // counts the batches
+	routed    int // rows of batches with several ranges
+	missed    int // those of them for which the table had no partition
 	of        []uint32
 	rows      []rowList // of the batch, by partition
 	counts    []uint32  // of rows
@@ -129,10 +134,20 @@ func (r *router) lists() ([]rowList, []uint32) {
 	return r.rows, r.counts
 }
 
+func partOfHash(hash uint64, parts int) uint64 {
+	part, _ := bits.Mul64(hash, uint64(parts))
+	return part
+}
+
 func (r *router) byHash(b *vector.Batch, to fragment.ByHash) error {
 	rows, counts := r.lists()
-	for row, h := range r.hasher.Of(r.keysOf(b, to.Keys), b.Len()) {
-		part, _ := bits.Mul64(h, uint64(len(rows)))
+	keys := r.keysOf(b, to.Keys)
+	if len(keys) == 1 && r.coverCodes(keys[0]) {
+		listRows(&r.table, keys[0].Code, 0, rows, counts)
+		return r.writeLists(b)
+	}
+	for row, h := range r.hasher.Of(keys, b.Len()) {
+		part := partOfHash(h, len(rows))
 		rows[part][counts[part]%vector.Size] = int32(row)
 		counts[part]++
 	}
@@ -153,7 +168,7 @@ func (r *router) bySplitters(b *vector.Batch, to fragment.BySplitters) error {
 }
 
 func (r *router) byRanges(b *vector.Batch, to fragment.ByRanges) error {
-	keys, nodes := r.keysOf(b, to.Keys), to.Placement.Nodes
+	keys := r.keysOf(b, to.Keys)
 	v := keys[0]
 	if len(keys) > 1 || v.Type != column.Int {
 		v = &r.hashes
@@ -161,28 +176,79 @@ func (r *router) byRanges(b *vector.Batch, to fragment.ByRanges) error {
 		for _, h := range r.hasher.Of(keys, b.Len()) {
 			v.Int = append(v.Int, int64(h))
 		}
-	} else if i, same := r.ranges.Same(v); same && len(nodes[i]) == 1 {
-		return r.parts[nodes[i][0]].write(b)
 	}
 	rows, counts := r.lists()
-	r.of, r.turn = r.ranges.Find(r.of, v), r.turn+1
-	owners := r.owners
+	r.turn++
+	if v.Null != nil || len(v.Int) == 0 {
+		return r.searchRanges(b, v, to)
+	}
+	lo, hi := kernel.MinMax(v.Int)
+	if i := r.ranges.Of(lo); r.owners[i] >= 0 && i == r.ranges.Of(hi) {
+		return r.parts[r.owners[i]].write(b)
+	}
+	if v.Int[0] == lo && slices.IsSorted(v.Int) {
+		return r.cutSorted(b, v.Int, to)
+	}
+	r.routed += len(v.Int)
+	if r.routed < 8<<rangeBits || 8*r.missed > r.routed { // the table would not pay
+		return r.searchRanges(b, v, to)
+	}
+	r.coverKeys(lo, hi)
+	for row := listRows(&r.table, v.Int, 0, rows, counts); row < len(v.Int); row = listRows(&r.table, v.Int, row+1, rows, counts) {
+		r.listInRange(row, r.ranges.Of(v.Int[row]), &to)
+		r.missed++
+	}
+	return r.writeLists(b)
+}
+
+// allRows has the numbers of the rows of a full batch.
+var allRows = vector.Range(0, vector.Size)
+
+// cutSorted is byRanges for keys that ascend.
+func (r *router) cutSorted(b *vector.Batch, keys []int64, to fragment.ByRanges) error {
+	for lo, n := 0, 0; lo < len(keys); lo += n {
+		i := r.ranges.Of(keys[lo])
+		n = len(keys) - lo
+		if from := to.Placement.From; int(i) < len(from) {
+			n, _ = slices.BinarySearch(keys[lo:], from[i])
+		}
+		for _, part := range r.partsOf(i, &to) {
+			r.counts[part] += uint32(copy(r.rows[part][r.counts[part]:], allRows[lo:lo+n]))
+		}
+	}
+	return r.writeLists(b)
+}
+
+// searchRanges is byRanges without the table, for the keys v.
+func (r *router) searchRanges(b *vector.Batch, v *vector.Vec, to fragment.ByRanges) error {
+	r.of = r.ranges.Find(r.of, v)
+	rows, counts, owners := r.rows, r.counts, r.owners
 	for row, i := range r.of {
 		if part := owners[i]; part >= 0 {
 			rows[part][counts[part]%vector.Size] = int32(row)
 			counts[part]++
-			continue
-		}
-		parts := nodes[i]
-		if to.AnyOne && len(parts) > 1 { // each node gets the rows of some batches
-			parts = parts[(r.node+r.turn)%len(parts):][:1]
-		}
-		for _, part := range parts {
-			rows[part][counts[part]%vector.Size] = int32(row)
-			counts[part]++
+		} else {
+			r.listInRange(row, i, &to)
 		}
 	}
 	return r.writeLists(b)
+}
+
+// partsOf returns the partitions for the rows of this batch that are in range i.
+func (r *router) partsOf(i uint32, to *fragment.ByRanges) []int {
+	parts := to.Placement.Nodes[i]
+	if to.AnyOne && len(parts) > 1 { // each node gets the rows of some batches
+		return parts[(r.node+r.turn)%len(parts):][:1]
+	}
+	return parts
+}
+
+// listInRange adds a row to the lists for range i.
+func (r *router) listInRange(row int, i uint32, to *fragment.ByRanges) {
+	for _, part := range r.partsOf(i, to) {
+		r.rows[part][r.counts[part]%vector.Size] = int32(row)
+		r.counts[part]++
+	}
 }
 
 // writeLists writes the listed rows of b, and empties the lists.

@@ -20,8 +20,15 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 	for k, by := range keys {
 		r.keys = append(r.keys, newSplitterKey(by, k, splitters))
 	}
+	var from []int64
+	for _, word := range r.keys[0].words[:len(splitters)] {
+		from = append(from, int64(word^signBit))
+	}
+	r.first = key.NewRanges(from)
 	return r.route
 }
+
+const signBit = 1 << 63
 
 // rangeRouter compares one key after the other, by its normalized words. The next key is needed
 // only for the rows that tie with some splitters.
@@ -30,6 +37,10 @@ type rangeRouter struct {
 	splitters [][]column.Value
 	words     []uint64
 	ties      []tie
+
+	first  *key.Ranges // begin at the words of the first key, as INTs
+	signed vector.Vec
+	ranges []uint32
 }
 
 // tie says that a row equals the splitters from lo up to hi in all keys so far.
@@ -75,12 +86,28 @@ func (s *splitterKey) firstFrom(word uint64, lo, hi uint8) uint8 {
 	return uint8(at)
 }
 
-func (r *rangeRouter) route(values []*vector.Vec, parts []uint8) error {
-	r.ties = key.Resize(r.ties, len(parts))
-	ties := r.ties
-	for row := range ties {
-		ties[row] = tie{uint16(row), 0, uint8(len(r.splitters))}
+// routeByFirst sets the partitions of the rows whose first word is no splitter's, and returns the
+// other rows.
+func (r *rangeRouter) routeByFirst(v *vector.Vec, parts []uint8) []tie {
+	s, words := &r.keys[0], key.OrderedWords(r.words[:len(parts)], v, nil)
+	r.signed.Int = key.Resize(r.signed.Int, len(words))
+	signed, flip, ties := r.signed.Int, s.flip, r.ties[:0]
+	for i, word := range words {
+		signed[i] = int64(word ^ flip ^ signBit)
 	}
+	r.ranges = r.first.Find(r.ranges, &r.signed)
+	for row, upTo := range r.ranges {
+		parts[row] = 2 * uint8(upTo)
+		if s.words[(upTo-1)%maxPartitions] == words[row]^flip {
+			ties = append(ties, tie{uint16(row), 0, uint8(upTo)})
+		}
+	}
+	r.ties = ties
+	return ties
+}
+
+func (r *rangeRouter) route(values []*vector.Vec, parts []uint8) error {
+	ties := r.routeByFirst(values[0], parts)
 	for k := 0; k < len(r.keys) && len(ties) > 0; k++ {
 		s, v, left := &r.keys[k], values[k], ties[:0]
 		words := key.OrderedWords(r.words[:len(parts)], v, nil)

@@ -50,7 +50,8 @@ func NewRanges(from []int64) *Ranges {
 	return r
 }
 
-func (r *Ranges) index(x int64) uint32 {
+// Of returns the range of x.
+func (r *Ranges) Of(x int64) uint32 {
 	return r.search(r.parts[uint64(min(max(x, r.lo), r.hi)-r.lo)>>r.shift], x)
 }
 
@@ -71,8 +72,8 @@ func (r *Ranges) Same(v *vector.Vec) (uint32, bool) {
 		return 0, false
 	}
 	lo, hi := kernel.MinMax(v.Int)
-	i := r.index(lo)
-	return i, i == r.index(hi)
+	i := r.Of(lo)
+	return i, i == r.Of(hi)
 }
 
 // Find returns the range of each value of v. It uses the memory of buf.
