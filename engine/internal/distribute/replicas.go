@@ -85,10 +85,13 @@ type part struct {
 }
 
 // usable returns the nodes that have a chunk and have not failed. If there are none, it returns an
-// error.
+// error. The caller must not change the result.
 func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 && !slices.ContainsFunc(all, cluster.Member.LacksTypes) {
+		return all, nil
+	}
 	var nodes []cluster.Member
 	for _, m := range r.holders[chunk] {
 		if r.lost[m.ID] == nil && m.LacksTypes() && !r.basic {
@@ -126,6 +129,7 @@ func (r *replicas) holder(chunk int) (cluster.Member, error) {
 	defer r.mu.Unlock()
 	best := nodes[0]
 	if best.ID != r.node.ID() || r.given[best.ID] >= localRows {
+		nodes = slices.Clone(nodes)
 		slices.Reverse(nodes) // so that this node loses a tie
 		best = slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.given[a.ID] - r.given[b.ID] })
 	}
@@ -134,7 +138,7 @@ func (r *replicas) holder(chunk int) (cluster.Member, error) {
 }
 
 // assign assigns each chunk to a replica, so that the busiest node has as few rows as possible. The
-// coordinator has other work too, so it loses a tie, unless there is only one chunk.
+// coordinator has other work too, so it gets fewer, unless there is only one chunk.
 func (r *replicas) assign(chunks []int) ([]part, error) {
 	if f, ok := r.table.(File); ok {
 		return r.assignFile(f, chunks)
@@ -157,20 +161,35 @@ func (r *replicas) assign(chunks []int) ([]part, error) {
 			choices[i] = append(choices[i], numbers[m.ID])
 		}
 	}
-	for i, node := range balance(rows, choices, len(parts)) {
+	for i, node := range balance(rows, choices, len(parts), coordinatorRows(rows, len(parts))) {
 		parts[node].chunks = append(parts[node].chunks, chunks[i])
 	}
 	return slices.DeleteFunc(parts, func(p part) bool { return p.chunks == nil }), nil
 }
 
+// coordinatorRows returns the rows of a scan that take about as long as the requests to the other
+// nodes. It is at most an eighth of a node's share, since rows may cost more.
+func coordinatorRows(rows []int, nodes int) int {
+	total, size := 0, 1
+	for _, n := range rows {
+		total, size = total+n, max(size, n)
+	}
+	reserved := min(localRows*(nodes-1), total/nodes/8)
+	if each := (total + nodes*size - 1) / (nodes * size); each < 16 { // one more chunk would be much
+		return min(reserved, each*nodes*size-total)
+	}
+	return reserved
+}
+
 // balance returns one of its choices of nodes for each chunk. It begins greedily, and then moves
 // chunks along chains of nodes while that relieves the first without making another as busy. These
 // are the augmenting paths of a semi-matching, so the result is optimal for chunks of one size.
-// Node 0 loses ties. The search has a limit, which matters only if each node has many chunks.
-func balance(rows []int, choices [][]int, nodes int) []int {
+// Node 0 begins with reserved rows, and loses ties. The search has a limit, which matters only if
+// each node has many chunks.
+func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 	owner, load, owned := make([]int, len(rows)), make([]int, nodes), make([][]int, nodes)
 	size := slices.Max(append([]int{0}, rows...))
-	load[0] = 1 + size/16
+	load[0] = 1 + max(size/16, reserved)
 	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+rows[c], append(owned[to], c) }
 	for c := range rows {
 		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] - load[b] }))
