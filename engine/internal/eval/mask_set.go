@@ -37,11 +37,14 @@ func (s *intSet) narrow(b *vector.Batch, m bitmap) {
 
 // lookupSet clears the bits of the values that are not in the table.
 func lookupSet[T int8 | int16 | int32 | int64](m bitmap, vals []T, t *set.Table) {
-	if t.Words == nil {
+	switch {
+	case t.Words != nil:
+		kernel.Member(m, vals, t.Words, t.Base)
+	case t.Filter != nil:
 		lookupSparse(m, vals, t)
-		return
+	default:
+		set.LookUpPieces(t, m, vals)
 	}
-	kernel.Member(m, vals, t.Words, t.Base)
 }
 
 // lookupSparse is lookupSet for a table without Words. The filter leaves few values to look up.

@@ -84,7 +84,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	stop := ctx.Err
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
-	var part vector.Batch
+	var part *vector.Batch
 	if s, ok := plainSource(src).(*scan); ok { // its filter sees the rows first
 		s.workers[w].batch.Losses = lost
 	}
@@ -99,9 +99,12 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 		if b.Len() <= rows {
 			return sw.push(b)
 		}
+		if part == nil {
+			part = new(vector.Batch)
+		}
 		for lo := 0; lo < b.Len(); lo += rows {
 			part.Sub(b, vector.Range(lo, min(lo+rows, b.Len())))
-			if err := sw.push(&part); err != nil {
+			if err := sw.push(part); err != nil {
 				return err
 			}
 		}

@@ -69,7 +69,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				if share < 1 || j.OnlyFilters() { // the keys are spread thinly, or the rows would travel
 					cheapBytes = max(cheapBytes, s.Rows())
 				}
-				in = valuesOf(build, k, maxValues, maxSparse, cheapBytes, memory)
+				in = valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && plan.Ranges(s, c) != nil}, memory)
 			}
 			if in.List == nil && in.Set == nil {
 				return
@@ -119,27 +119,49 @@ func (q *query) filterBy(n *plan.Join, s sink) error {
 	return q.feed(n.Left, q.observe(n.Left, n, s))
 }
 
+// filterLimits say which forms of a runtime filter pay.
+type filterLimits struct {
+	values     float64
+	sparseRows int // of a build side with sparse keys, unless their bitmap has at most cheapBytes
+	cheapBytes int64
+	inRanges   bool // the node has some ranges of the keys, by which the scan is sorted
+}
+
+// bitmapOf returns the dense set of an INT column of the build rows, whose array is a.
+func bitmapOf(build *vector.Batch, a *column.Array, k join.KeyColumns, inRanges bool) (s *set.Set) {
+	switch {
+	case !inRanges || a.Valid != nil || a.N == 0 || uint64(k.Hi-k.Lo)/8 < cachedBytes:
+	case a.Layout == column.Int32:
+		s = set.InPieces(a.I32)
+	case a.Layout == column.Int64:
+		s = set.InPieces(a.I64)
+	}
+	if s != nil {
+		return s
+	}
+	numbers := set.NewCollector(k.Lo, k.Hi)
+	CollectInts(numbers, build, k.Build)
+	return numbers.Set()
+}
+
 // valuesOf returns an In with the values of a build column, which may be an INT or have a
 // dictionary. It returns an empty In for other columns, if there are too many values, and if memory
-// has no room for them. maxSparse limits the rows if their keys are sparse, unless their bitmap
-// has at most cheapBytes.
-func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, maxSparse int, cheapBytes int64, memory *Memory) *plan.In {
+// has no room for them.
+func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memory *Memory) *plan.In {
 	a, _, _, encoded := build.Array(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
 		bytes := int64((uint64(k.Hi) - uint64(k.Lo)) / 8)
-		if bytes <= max(bitmapBytes*int64(a.N), cheapBytes) && memory.Grow(bytes, "a join") == nil {
-			numbers := set.NewCollector(k.Lo, k.Hi)
-			CollectInts(numbers, build, k.Build)
-			return &plan.In{Set: numbers.Set()}
+		if bytes <= max(bitmapBytes*int64(a.N), limits.cheapBytes) && memory.Grow(bytes, "a join") == nil {
+			return &plan.In{Set: bitmapOf(build, a, k, limits.inRanges)}
 		}
-		if a.N <= maxSparse && memory.Grow(sparseBytes*int64(a.N), "a join") == nil {
+		if a.N <= limits.sparseRows && memory.Grow(sparseBytes*int64(a.N), "a join") == nil {
 			numbers := set.NewCollector(1, 0)
 			CollectInts(numbers, build, k.Build)
 			return &plan.In{Set: set.Union(numbers)}
 		}
 	case encoded && a.Dict != nil:
-		return &plan.In{List: usedStrings(build, k.Build, a, int(min(most, maxFilterStrings)))}
+		return &plan.In{List: usedStrings(build, k.Build, a, int(min(limits.values, maxFilterStrings)))}
 	}
 	return &plan.In{}
 }

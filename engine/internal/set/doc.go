@@ -5,7 +5,7 @@
 // is the fastest to read and to fill. The sparse form is a roaring bitmap, for few numbers that lie
 // far apart. A Set changes its form by itself: it is dense as long as that takes no more than some
 // bytes for each member. Serialized, both forms are a 64-bit roaring bitmap in its portable form,
-// where negative numbers are taken as unsigned.
+// where negative numbers are taken as unsigned. [InPieces] makes a dense form that skips wide gaps.
 //
 // A scan looks numbers up in a [Table] and collects them in a [Collector], and need not know which
 // form a set has.

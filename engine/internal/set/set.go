@@ -17,7 +17,8 @@ import (
 // Set is a set of INTs. Any number of goroutines may read a Set while nobody changes it. The zero
 // Set is empty.
 type Set struct {
-	dense  bitset            // used if sparse is nil
+	dense  bitset            // used if the others are nil
+	pieces []bitset          // see InPieces
 	sparse *roaring64.Bitmap // the members, taken as unsigned numbers
 
 	tableMu sync.Mutex
@@ -51,6 +52,9 @@ func (s *Set) Has(x int64) bool {
 	if s.sparse != nil {
 		return s.sparse.Contains(uint64(x))
 	}
+	if s.pieces != nil {
+		return s.Within(x, x)
+	}
 	return s.dense.has(x)
 }
 
@@ -61,7 +65,7 @@ func (w *bitset) has(x int64) bool {
 
 // Add adds x to the set.
 func (s *Set) Add(x int64) {
-	s.table = nil
+	s.beginChange()
 	if s.sparse == nil {
 		at := uint64(x) - uint64(s.dense.base)
 		if at>>6 < uint64(len(s.dense.words)) {
@@ -78,7 +82,11 @@ func (s *Set) Len() int64 {
 	if s.sparse != nil {
 		return int64(s.sparse.GetCardinality())
 	}
-	return s.dense.count()
+	n := int64(0)
+	for _, w := range s.bitsets() {
+		n += w.count()
+	}
+	return n
 }
 
 func (w *bitset) count() (n int64) {
@@ -92,11 +100,9 @@ func (w *bitset) count() (n int64) {
 func (s *Set) All() iter.Seq[int64] {
 	return func(yield func(int64) bool) {
 		if s.sparse == nil {
-			for i, w := range s.dense.words {
-				for ; w != 0; w &= w - 1 {
-					if !yield(s.dense.base + int64(64*i+bits.TrailingZeros64(w))) {
-						return
-					}
+			for _, w := range s.bitsets() {
+				if !w.each(yield) {
+					break
 				}
 			}
 			return
@@ -113,6 +119,18 @@ func (s *Set) All() iter.Seq[int64] {
 			}
 		}
 	}
+}
+
+// each calls yield for the members, and returns false as soon as that does.
+func (w *bitset) each(yield func(int64) bool) bool {
+	for i, x := range w.words {
+		for ; x != 0; x &= x - 1 {
+			if !yield(w.base + int64(64*i+bits.TrailingZeros64(x))) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // bounds returns the smallest and the largest member. ok is false if the set is empty.
@@ -174,24 +192,31 @@ func (s *Set) Within(lo, hi int64) bool {
 		it.AdvanceIfNeeded(uint64(lo))
 		return it.HasNext() && it.PeekNext() <= uint64(hi)
 	}
-	if len(s.dense.words) == 0 || hi < s.dense.base {
+	if s.pieces != nil {
+		return slices.ContainsFunc(overlapping(s.pieces, lo, hi), func(w bitset) bool { return w.within(lo, hi) })
+	}
+	return s.dense.within(lo, hi)
+}
+
+func (w *bitset) within(lo, hi int64) bool {
+	if len(w.words) == 0 || hi < w.base {
 		return false
 	}
-	lo = max(lo, s.dense.base)
-	from, to := (uint64(lo) - uint64(s.dense.base)), (uint64(hi) - uint64(s.dense.base))
-	if from/64 >= uint64(len(s.dense.words)) {
+	lo = max(lo, w.base)
+	from, to := (uint64(lo) - uint64(w.base)), (uint64(hi) - uint64(w.base))
+	if from/64 >= uint64(len(w.words)) {
 		return false
 	}
-	to = min(to, 64*uint64(len(s.dense.words))-1)
+	to = min(to, 64*uint64(len(w.words))-1)
 	for i := from / 64; i <= to/64; i++ {
-		w := s.dense.words[i]
+		x := w.words[i]
 		if i == from/64 {
-			w &= ^uint64(0) << (from & 63)
+			x &= ^uint64(0) << (from & 63)
 		}
 		if i == to/64 {
-			w &= ^uint64(0) >> (63 - to&63)
+			x &= ^uint64(0) >> (63 - to&63)
 		}
-		if w != 0 {
+		if x != 0 {
 			return true
 		}
 	}
@@ -203,7 +228,7 @@ func (s *Set) Clone() *Set {
 	if s.sparse != nil {
 		return &Set{sparse: s.sparse.Clone()}
 	}
-	return &Set{dense: bitset{s.dense.base, slices.Clone(s.dense.words)}}
+	return &Set{dense: bitset{s.dense.base, slices.Clone(s.dense.words)}, pieces: s.pieces} // which never change
 }
 
 // makeSparse makes the set sparse.
@@ -296,7 +321,8 @@ func newBitset(lo, hi int64) bitset {
 
 // Or adds the members of o.
 func (s *Set) Or(o *Set) {
-	s.table = nil
+	s.beginChange()
+	o = o.joined()
 	switch {
 	case s.sparse == nil && s.dense.covers(o):
 		s.dense.or(o)
@@ -343,7 +369,7 @@ func (s *Set) asSparse() *roaring64.Bitmap {
 	if s.sparse != nil {
 		return s.sparse
 	}
-	return s.dense.sparse()
+	return s.joined().dense.sparse()
 }
 
 // And removes the members that are not in o.
@@ -354,7 +380,8 @@ func (s *Set) AndNot(o *Set) { s.intersect(o, false) }
 
 // intersect keeps the members that are in o, or, if keep is false, those that are not.
 func (s *Set) intersect(o *Set, keep bool) {
-	s.table = nil
+	s.beginChange()
+	o = o.joined()
 	switch {
 	case s.sparse == nil && o.sparse == nil:
 		for i := range s.dense.words {
@@ -426,7 +453,7 @@ func (s *Set) UnmarshalBinary(b []byte) (err error) {
 	if err := r.Validate(); err != nil && !r.IsEmpty() {
 		return fmt.Errorf("%w: %w", errBytes, err)
 	}
-	s.dense, s.sparse, s.table = bitset{}, r, nil
+	s.dense, s.pieces, s.sparse, s.table = bitset{}, nil, r, nil
 	s.chooseForm()
 	return nil
 }

@@ -6,7 +6,8 @@ import (
 
 // Table looks up numbers quickly. If Words is not nil, x is a member exactly if bit x-Base of Words
 // is set. If Words is nil, the members lie too far apart for that. Then bit x*Factor>>Shift of
-// Filter is set for all members and for few other numbers, and Has tells them apart.
+// Filter is set for all members and for few other numbers, and Has tells them apart. If both are
+// nil, the set is in pieces: see LookUpPieces.
 type Table struct {
 	Base  int64
 	Words []uint64
@@ -14,7 +15,8 @@ type Table struct {
 	Filter []uint64
 	Shift  uint8
 
-	members Numbers // used if Words is nil
+	members Numbers // beside Filter
+	pieces  []bitset
 }
 
 // Factor is the multiplier of the hash that spreads numbers over the bits of a Filter.
@@ -40,6 +42,9 @@ func (s *Set) Table() *Table {
 }
 
 func (s *Set) newTable() *Table {
+	if s.pieces != nil {
+		return &Table{pieces: s.pieces}
+	}
 	if s.sparse == nil {
 		return &Table{Base: s.dense.base, Words: nonNil(s.dense.words)}
 	}
@@ -76,6 +81,10 @@ func (t *Table) Has(x int64) bool {
 	if t.Words != nil {
 		at := uint64(x) - uint64(t.Base)
 		return at>>6 < uint64(len(t.Words)) && t.Words[at>>6]>>(at&63)&1 != 0
+	}
+	if t.pieces != nil {
+		found := overlapping(t.pieces, x, x)
+		return len(found) > 0 && found[0].has(x)
 	}
 	return t.members.Has(uint64(x))
 }

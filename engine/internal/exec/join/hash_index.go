@@ -135,7 +135,7 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	}
 	ascend := x.layout.Dense && ascends(at)
 	if x.layout.Dense && slots > uint64(sparse*n+1<<16) || ascend && slots > max(uint64(n), cachedSlots) {
-		if x.ranks, err = newRanks(ctx, at, x.layout.Slots, j.threads, memory); err != nil {
+		if x.ranks, err = newRanks(ctx, at, ascend, x.layout.Slots, j.threads, memory); err != nil {
 			return nil, err
 		}
 		slots = uint64(x.ranks.used())

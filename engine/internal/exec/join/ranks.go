@@ -1,6 +1,7 @@
 package join
 
 import (
+	"cmp"
 	"context"
 	"math/bits"
 
@@ -21,8 +22,8 @@ type ranks struct {
 const pageSlots, pageWords = 1 << 13, 1 << 13 / 32
 
 // newRanks returns the ranks of the slots in at, each below slots or noSlot, and puts them in the
-// place of these slots.
-func newRanks(ctx context.Context, at []uint32, slots, threads int, memory *key.Account) (*ranks, error) {
+// place of these slots. ascend is the result of ascends.
+func newRanks(ctx context.Context, at []uint32, ascend bool, slots, threads int, memory *key.Account) (*ranks, error) {
 	pages, size := make([]uint32, slots/pageSlots+2), uint32(pageWords)
 	last := uint32(len(pages) - 1)
 	for _, s := range at {
@@ -36,6 +37,10 @@ func newRanks(ctx context.Context, at []uint32, slots, threads int, memory *key.
 		return nil, err
 	}
 	words := column.MakeHuge[uint64](int(size))
+	if ascend {
+		r := &ranks{pages, words, uint32(len(at))}
+		return r, r.fillAscending(ctx, at)
+	}
 	err := bySlots(ctx, at, slots/32+1, threads, func(rows []uint32, _ int, lo, hi uint32) {
 		for _, s := range rows {
 			if s/32-lo < hi-lo {
@@ -53,6 +58,21 @@ func newRanks(ctx context.Context, at []uint32, slots, threads int, memory *key.
 	}
 	r := &ranks{pages, words, uint32(before)}
 	return r, inSteps(ctx, len(at), func(lo, hi int) { r.replace(at[lo:hi], noSlot) })
+}
+
+// fillAscending sets the words in one pass, since the rank of each slot is its index. Words without
+// a bit need no count.
+func (r *ranks) fillAscending(ctx context.Context, at []uint32) error {
+	return inSteps(ctx, len(at), func(lo, hi int) {
+		pages, words, some := r.pages, r.words, at[lo:hi]
+		last := some[0] / 32
+		w := cmp.Or(words[pages[last/pageWords]+last%pageWords], uint64(lo)<<32)
+		for i, s := range some {
+			same := uint64((int64(s/32^last) - 1) >> 63) // a branch would often be mispredicted
+			w, last = w&same|uint64(lo+i)<<32&^same|1<<(s%32), s/32
+			words[pages[last/pageWords]+last%pageWords], some[i] = w, uint32(lo+i)
+		}
+	})
 }
 
 // used returns the number of slots with rows.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -75,10 +76,18 @@ func newTable(ctx context.Context, at []uint32, slots, threads int) (t table, er
 	}
 	t.rows = column.MakeHuge[int32](int(n))
 	return t, bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
-		for i, s := range rows {
-			if s-lo < hi-lo {
-				t.rows[next[s]] = int32(first + i)
-				next[s]++
+		var mine, places [256]uint32 // listed first, so that the cache misses overlap
+		for from := 0; from < len(rows); from += len(mine) {
+			n := 0
+			for i, s := range rows[from:min(from+len(mine), len(rows))] {
+				if s-lo < hi-lo {
+					mine[uint8(n)], places[uint8(n)] = uint32(first+from+i), next[s]
+					next[s]++
+					n++
+				}
+			}
+			for i, place := range places[:n] {
+				t.rows[place] = int32(mine[i])
 			}
 		}
 	})
@@ -92,11 +101,7 @@ func (t *table) sort(ctx context.Context, words [][]uint64) ([][]uint64, error) 
 	sorted := make([][]uint64, len(words))
 	for w := range words {
 		sorted[w] = column.MakeHuge[uint64](len(t.rows))
-		err := inSteps(ctx, len(t.rows), func(lo, hi int) {
-			for at, row := range t.rows[lo:hi] {
-				sorted[w][lo+at] = words[w][row]
-			}
-		})
+		err := inSteps(ctx, len(t.rows), func(lo, hi int) { kernel.Gather(sorted[w][lo:hi], words[w], t.rows[lo:hi]) })
 		if err != nil {
 			return nil, err
 		}
