@@ -127,7 +127,11 @@ func (q *query) colocated(n *plan.Colocated, s sink) error {
 	if n.Moved != nil {
 		return q.union(&plan.Union{Ins: []plan.Node{owned{n, n.Input}, n.Moved}}, s, true)
 	}
-	strays := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)
+	strays, bounds := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)
+	q.lowerBounds = map[*plan.Scan]*lowerBound{}
+	for scan, from := range bounds {
+		q.lowerBounds[scan] = &lowerBound{n.Column, from}
+	}
 	for _, in := range strays.Ins {
 		q.opt.Stats.alias(in, n.Input)
 	}

@@ -28,6 +28,7 @@ type query struct {
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
 	globalSeq      func(m uint64) uint64          // maps a morsel's number to that in a run over all chunks; nil if this is such a run
+	lowerBounds    map[*plan.Scan]*lowerBound     // of the scans for strays
 	runtimeFilters map[*plan.Scan][]runtimeFilter // from the joins that are built
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget

@@ -23,8 +23,9 @@ type scan struct {
 	step    int     // rows of a batch
 	memory  *Memory // for strings that the filter computes
 	parts   []scanMorsel
-	pruner  *pruner // skips chunks for a top-k; may be nil
-	filter  *stage  // all of it; nil if there is none
+	pruner  *pruner     // skips chunks for a top-k; may be nil
+	bound   *lowerBound // may be nil
+	filter  *stage      // all of it; nil if there is none
 	workers []scanWorker
 	rows    *atomic.Int64
 	total   int64 // the rows of all chunks
@@ -81,7 +82,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
-	src.merges = !streams(s)
+	src.merges, src.bound = !streams(s), q.lowerBounds[node]
 	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
 		src.split(32 * q.threads)
 	}
@@ -243,7 +244,7 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 			defer func() { sw.cutoff = nil }()
 		}
 	}
-	return s.pushRows(ctx, sw, p, p.lo, p.lo+p.n, 0)
+	return s.pushRows(ctx, sw, p, max(p.lo, s.bound.firstRow(sw.arrays)), p.lo+p.n, 0)
 }
 
 // pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first

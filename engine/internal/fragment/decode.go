@@ -156,7 +156,7 @@ func (d planDecoder) scan() plan.Node {
 	if d.Flag() && d.Err == nil {
 		s.RuntimeFilter = d.cond(s.Fields())
 	}
-	return s
+	return s.Memoized()
 }
 
 // viewOfScale precedes the scale of a column. Older nodes send the number of a column.TimeForm

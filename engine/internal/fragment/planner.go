@@ -45,8 +45,19 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.ChunkRows > 0 {
 		last = p.consume
 	}
-	n = last(p.place(plan.Unshare(p.forAllNodes(n)), all), all).node
+	n = last(p.place(memoized(plan.Unshare(p.forAllNodes(n))), all), all).node
 	return n, p.err
+}
+
+// memoized returns n with scans that cache their statistics. Each strategy asks for them again,
+// while all other nodes wait.
+func memoized(n plan.Node) plan.Node {
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		if scan, ok := n.(*plan.Scan); ok {
+			return scan.Memoized()
+		}
+		return n
+	})
 }
 
 // forAllNodes returns n with only the functions that all nodes have.

@@ -2,7 +2,6 @@ package fragment
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -193,7 +192,13 @@ func (p *planner) canPartition(keys []plan.Expr) bool {
 // partitionBy returns the rows of f so that those with equal keys are on the same node.
 func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
 	some := pick(keys, p.spreadingKeys(f.node, keys))
-	return p.balanceBy(p.partition(f, some, p.denseRanges(f.node, some), want), some, keys, want)
+	var placement *plan.Placement
+	if c := p.clustered(f, some[0]); c != nil && len(some) == 1 && p.prefer(len(keys) > 1 && float64(len(f.driver.ChunkList())) >= 8*p.nodes) {
+		placement = c.owners // nearly all rows stay on their nodes
+	} else {
+		placement = p.denseRanges(f.node, some)
+	}
+	return p.balanceBy(p.partition(f, some, placement, want), some, keys, want)
 }
 
 // partition returns the rows of f on the nodes that a placement, or else the hash, gives their
@@ -220,9 +225,13 @@ func (p *planner) isSmallTable(f pending, keys []plan.Expr) bool {
 // ownRanges partitions a small table without a stage that moves rows: each node reads all of it,
 // and keeps its own ranges of a column.
 func (p *planner) ownRanges(f pending, col int, owners *plan.Placement) pending {
-	none := p.runInPlace(onCoordinator(plan.NewValues(f.node.Fields())), need{}, "Nothing moves").node.(*plan.Exchange)
-	own := &plan.Colocated{Input: p.replicate(f.node).node, Moved: none, Column: col, Owners: owners}
+	own := &plan.Colocated{Input: p.replicate(f.node).node, Moved: p.nothingMoves(f.node, "Nothing moves"), Column: col, Owners: owners}
 	return pending{node: own, spread: true, rows: f.rows, by: &partitioning{[][]int{{col}}, owners}}
+}
+
+// nothingMoves returns an Exchange with the columns of n and no rows. No other node is asked for it.
+func (p *planner) nothingMoves(n plan.Node, title string) *plan.Exchange {
+	return p.runInPlace(onCoordinator(plan.NewValues(n.Fields())), need{}, title).node.(*plan.Exchange)
 }
 
 // route is partition for a stage of which something is set already. to lacks its Keys, and without
@@ -250,105 +259,4 @@ func (p *planner) route(f pending, s *Stage, keys []plan.Expr, to ByRanges, want
 		out.by = by
 	}
 	return out
-}
-
-// clustering says that nearly each chunk of a scan has its own range of a column. Each node owns
-// the ranges of the chunks that it reads.
-type clustering struct {
-	column int // of the scan
-	owners *plan.Placement
-	strays bool // some rows may lie in the range of another node
-}
-
-// clustered returns the clustering of the scan of f by the column that key is, or nil.
-func (p *planner) clustered(f pending, key plan.Expr) *clustering {
-	scan, col := plan.ScanOf(f.node, key)
-	if scan == nil || scan != f.driver {
-		return nil
-	}
-	ranges := plan.Ranges(scan, plan.ColumnsOf(scan)[col])
-	if ranges == nil {
-		return nil
-	}
-	reader := p.readerOf(scan)
-	c := &clustering{column: col, owners: &plan.Placement{}, strays: len(ranges) < len(scan.ChunkList())}
-	for i, r := range ranges {
-		c.owners.Add(r.From, reader[r.Chunk])
-		s := scan.Stats(r.Chunk, col)
-		c.strays = c.strays || s.Nulls > 0 || !s.Max.Valid || s.Rows != int64(scan.Table.ChunkRows(r.Chunk)) || i+1 < len(ranges) && s.Max.Int >= ranges[i+1].From
-	}
-	return c
-}
-
-// colocateCost returns the cost of colocate, and whether it is possible without moving rows that
-// must stay.
-func (p *planner) colocateCost(f pending, c *clustering, inPlace bool) (cost float64, ok bool) {
-	if c == nil || !c.strays {
-		return 0, c != nil
-	}
-	return costPerStage + float64(f.driver.Rows())*costPerStray/p.nodes, !inPlace && !f.pinned
-}
-
-// colocate returns f partitioned by a clustered key. A stage moves the strays, if there may be any.
-func (p *planner) colocate(f pending, key plan.Expr, c *clustering) pending {
-	scan := f.driver
-	f.by = (&partitioning{[][]int{{key.(*plan.Column).Index}}, c.owners})
-	if !c.strays {
-		return f
-	}
-	same := *scan // without the key filters of scan
-	p.chunks[&same] = p.chunks[scan]
-	strays := pending{node: &plan.Colocated{Input: &same, Column: c.column, Owners: c.owners}, spread: true, rows: known(float64(len(c.owners.From)))}
-	moved := p.partition(strays, plan.ColumnsOf(scan)[c.column:][:1], c.owners, need{}).node.(*plan.Exchange)
-	f.node = plan.Transform(f.node, func(n plan.Node) plan.Node {
-		if n == scan {
-			return &plan.Colocated{Input: scan, Moved: moved, Column: c.column, Owners: c.owners}
-		}
-		return n
-	})
-	f.driver, f.ordered = nil, false
-	return f
-}
-
-// readers returns a placement that gives each value of a column to all nodes that read a chunk in
-// which it may be, and how many these are on average.
-func (p *planner) readers(scan *plan.Scan, col int) (_ *plan.Placement, copies float64) {
-	type edge struct {
-		at         int64
-		node, step int
-	}
-	var edges []edge
-	for node, chunks := range p.chunksOf(scan) {
-		for _, c := range chunks {
-			s := scan.Stats(c, col)
-			switch complete := s.Rows == int64(scan.Table.ChunkRows(c)); {
-			case complete && s.Nulls == s.Rows:
-			case !complete || !s.Min.Valid || !s.Max.Valid || s.Max.Int == math.MaxInt64:
-				return nil, 0
-			default:
-				edges = append(edges, edge{s.Min.Int, node, 1}, edge{s.Max.Int + 1, node, -1})
-			}
-		}
-	}
-	slices.SortFunc(edges, func(a, b edge) int { return cmp.Compare(a.at, b.at) })
-	all, open, values := &plan.Placement{Nodes: [][]int{nil}}, make([]int, int(p.nodes)), 0.0
-	var nodes []int
-	for i, e := range edges {
-		if i > 0 && nodes != nil {
-			n := float64(e.at) - float64(edges[i-1].at)
-			values, copies = values+n, copies+n*float64(len(nodes))
-		}
-		open[e.node] += e.step
-		if i+1 < len(edges) && edges[i+1].at == e.at {
-			continue
-		}
-		nodes = nil
-		for node, chunks := range open {
-			if chunks > 0 {
-				nodes = append(nodes, node)
-			}
-		}
-		all.Add(e.at, nodes...)
-	}
-	return all, copies / max(values, 1)
 }

@@ -1,6 +1,7 @@
 package fragment
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -168,7 +169,7 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 			// Conditions usually choose among the keys that can match, as the years of a calendar.
 			values = min(values, max(float64(b.Max.Int)-float64(b.Min.Int)+1, matches))
 		}
-		matches /= max(groupsOf(probe, j.probeKeys[:1]), values, 1)
+		matches /= max(min(max(groupsOf(probe, j.probeKeys[:1]), values), j.domain(build, probe)), 1)
 	}
 	for _, k := range filters {
 		if k.applied { // the rows that it drops are gone already
@@ -189,6 +190,21 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 		return max(rows*matches, j.build.rows())
 	}
 	return rows * matches
+}
+
+// domain returns about the most values that the key of the join has in its tables. The distinct
+// values of a sorted column are overestimated if they come in runs. But if two sorted columns span
+// the same range, the one of the larger table probably refers to the other.
+func (j *joiner) domain(build, probe plan.Node) float64 {
+	if len(j.buildKeys) > 1 || plan.Ranges(build, j.buildKeys[0]) == nil || plan.Ranges(probe, j.probeKeys[0]) == nil {
+		return math.Inf(1)
+	}
+	if ratio := spanOf(plan.BoundsOf(build, j.buildKeys[0])) / spanOf(plan.BoundsOf(probe, j.probeKeys[0])); math.Abs(ratio-1) > 0.1 {
+		return math.Inf(1)
+	}
+	a, _ := plan.ScanOf(build, j.buildKeys[0])
+	b, _ := plan.ScanOf(probe, j.probeKeys[0])
+	return float64(min(a.Rows(), b.Rows()))
 }
 
 // largestTable returns the rows of the largest table that n reads.

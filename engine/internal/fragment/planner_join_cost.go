@@ -24,8 +24,12 @@ const (
 
 // moveCost returns the cost of sending a row of n.
 func moveCost(n plan.Node) (cost float64) {
-	for _, f := range n.Fields() {
-		cost += costPerByte * [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[f.Type]
+	for _, c := range plan.ColumnsOf(n) {
+		bytes := [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[c.Type()]
+		if scan, _ := plan.ScanOf(n, c); scan != nil && c.Type() == column.String && plan.Distinct(n, c) <= 1<<10 {
+			bytes = 2 // a code
+		}
+		cost += costPerByte * bytes
 	}
 	return cost
 }
@@ -153,8 +157,8 @@ func (j *joiner) clusteredStrategies(c joinCosts) (all []strategy) {
 		}
 		if cost, ok := j.colocateCost(j.probe, by, false); ok && !j.inPlace {
 			all = append(all, strategy{cost + j.placingBuild(c, []int{i}, by.owners) + c.local, true, func() pending {
-				j.probe = j.colocate(j.probe, k, by)
-				return j.partitioned([]int{i}, by.owners)
+				j.probe = j.colocateEvenly(j.probe, k, by, j.flow(j.build))
+				return j.partitioned([]int{i}, j.probe.by.placement)
 			}})
 		}
 		if !j.copiesBuild() || j.nullSafe[i] || !by.strays && j.probeNeed.order == anyOrder {

@@ -16,7 +16,7 @@ import (
 type Cluster interface {
 	Nodes() int
 	// Assign returns for each node the chunks that it should read for a scan. The same chunks of a
-	// table go to the same nodes each time.
+	// table go to the same nodes each time. A chunk that is listed several times is assigned as often.
 	Assign(*plan.Scan) ([][]int, error)
 	// Run runs a stage to its end, and sets its Rows. It frees the outputs that the stage has read,
 	// unless the Exchange says Again.

@@ -79,7 +79,9 @@ func distinctOfCall(n Node, c *Call) float64 {
 // distinct estimates the number of distinct values of column i from the numbers in its chunks. A
 // chunk that does not know its number has as many as its rows and its bounds allow, or
 // as a sample suggests if the table offers one.
-func (n *Scan) distinct(i int) float64 {
+func (n *Scan) distinct(i int) float64 { return memoize(n, "distinct", i, n.distinctInChunks) }
+
+func (n *Scan) distinctInChunks(i int) float64 {
 	var rows, values, sum, spans float64
 	chunks := n.ChunkList()
 	sampled := sync.OnceValue(func() float64 {
@@ -182,7 +184,7 @@ func (s *estimator) crossRows(n Node) float64 {
 
 // scanRows returns how many rows pass the filter of n.
 func (s *estimator) scanRows(n *Scan) float64 {
-	n = Prune(n)
+	n = n.pruned()
 	rows := float64(n.Rows())
 	if n.Filter == nil || rows == 0 {
 		return rows

@@ -103,8 +103,9 @@ type Colocated struct {
 }
 
 // Strays returns scans of some chunks of Input that find all rows that do not belong to a node, and
-// few others.
-func (n *Colocated) Strays(chunks []int, node int) *Union {
+// few others. For some of them it returns the least value that passes, as it is stored.
+func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]int64) {
+	least = map[*Scan]int64{}
 	scan, from, all := n.Input.(*Scan), n.Owners.From, &Union{}
 	key := ColumnsOf(scan)[n.Column]
 	for _, c := range chunks {
@@ -123,10 +124,13 @@ func (n *Colocated) Strays(chunks []int, node int) *Union {
 				continue
 			}
 			one.Filter = And(Or(conds...), scan.Filter)
+			if s.Nulls == 0 && scan.view(n.Column).Scale == nil {
+				least[&one] = from[i]
+			}
 		}
 		all.Ins = append(all.Ins, &one)
 	}
-	return all
+	return all, least
 }
 
 // Fields returns the input's columns.

@@ -16,21 +16,26 @@ type ChunkRange struct {
 // Ranges returns the chunks that n reads in the order of their values of e, if e is an INT column
 // of which each chunk has its own range, as ids and times often have. Otherwise it returns nil. The
 // range of a chunk may reach into the next one, and a tenth of the chunks may have any values.
-func Ranges(n Node, e Expr) (ranges []ChunkRange) {
+// The caller must not change the result.
+func Ranges(n Node, e Expr) []ChunkRange {
 	scan, col := ScanOf(n, e)
 	if scan == nil || e.Type() != column.Int {
 		return nil
 	}
-	chunks := scan.ChunkList()
+	return memoize(scan, "ranges", col, scan.ranges)
+}
+
+func (n *Scan) ranges(col int) (ranges []ChunkRange) {
+	chunks := n.ChunkList()
 	for _, chunk := range chunks {
-		if s := scan.Stats(chunk, col); s.Min.Valid && s.Nulls <= s.Rows/10 {
+		if s := n.Stats(chunk, col); s.Min.Valid && s.Nulls <= s.Rows/10 {
 			ranges = append(ranges, ChunkRange{chunk, s.Min.Int})
 		}
 	}
 	slices.SortFunc(ranges, func(a, b ChunkRange) int { return cmp.Compare(a.From, b.From) })
 	others := len(chunks) - len(ranges)
 	for i := 2; i < len(ranges); i++ {
-		if scan.Stats(ranges[i-2].Chunk, col).Max.Int >= ranges[i].From {
+		if n.Stats(ranges[i-2].Chunk, col).Max.Int >= ranges[i].From {
 			others++
 		}
 	}

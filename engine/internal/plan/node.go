@@ -35,6 +35,8 @@ type Scan struct {
 	// the plan may follow from it. All parts of a fragment must choose the same layout for their
 	// groups.
 	RuntimeFilter Expr
+
+	memo *scanMemo // see Memoized
 }
 
 // Values returns literal rows. SELECT without FROM reads one row without columns.

@@ -112,7 +112,9 @@ func BoundsOf(n Node, e Expr) Bounds {
 }
 
 // bounds returns the bounds of column i of the scan.
-func (n *Scan) bounds(i int) Bounds {
+func (n *Scan) bounds(i int) Bounds { return memoize(n, "bounds", i, n.boundsOfChunks) }
+
+func (n *Scan) boundsOfChunks(i int) Bounds {
 	none := column.Value{Type: n.Field(i).Type, Valid: true}
 	b, known, found := Bounds{Min: none, Max: none, NonNull: true}, true, false
 	for _, c := range n.ChunkList() {

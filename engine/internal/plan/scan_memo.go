@@ -1,0 +1,47 @@
+package plan
+
+import "sync"
+
+// scanMemo caches what follows from the statistics of all chunks of a scan.
+type scanMemo struct {
+	of    *Scan    // its copies may differ, and do not use the cache
+	facts sync.Map // by scanFact
+}
+
+type scanFact struct {
+	name   string
+	column int
+}
+
+// Memoized returns a copy of n that reads the statistics of each column only once, or n itself if
+// they may change. The result must not be changed.
+func (n *Scan) Memoized() *Scan {
+	if n.Table.Traits().BaseID == "" {
+		return n
+	}
+	c := *n
+	c.memo = &scanMemo{of: &c}
+	return &c
+}
+
+func (n *Scan) isMemoized() bool { return n.memo != nil && n.memo.of == n }
+
+// memoize returns the result of compute for a column, from the cache of n if it has one.
+func memoize[T any](n *Scan, name string, column int, compute func(column int) T) T {
+	if !n.isMemoized() {
+		return compute(column)
+	}
+	v, ok := n.memo.facts.Load(scanFact{name, column})
+	if !ok {
+		v, _ = n.memo.facts.LoadOrStore(scanFact{name, column}, compute(column))
+	}
+	return v.(T)
+}
+
+// pruned is Prune for estimates. The result must not be changed.
+func (n *Scan) pruned() *Scan {
+	if !n.isMemoized() || n.Filter == nil {
+		return Prune(n)
+	}
+	return memoize(n, "pruned", 0, func(int) *Scan { return Prune(n).Memoized() })
+}

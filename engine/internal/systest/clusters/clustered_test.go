@@ -1,0 +1,57 @@
+package clusters
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+// These tests are about tables whose chunks each have their own range of a key.
+
+func TestReplicasShareTheChunksOfASmallProbeSide(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 3, 2, Options{Threads: 2}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE customers AS SELECT i - 50 id, 'c' || i AS name FROM range(302) r (i)", 100, nodes[0], one)
+	CreateOn(t, "CREATE TABLE orders AS SELECT i, NULLIF(i * 37 % 400 - 100, 11) customer FROM range(200) r (i)", 20, nodes[0], one)
+	for _, from := range []string{
+		"customers JOIN orders ON id = customer", "customers FULL JOIN orders ON id = customer",
+		"customers WHERE NOT EXISTS (FROM orders WHERE id = customer AND i <> id)",
+	} {
+		q, shared := "SELECT id, MAX(name), COUNT(*) FROM "+from+" GROUP BY id ORDER BY id", 0
+		for force := uint64(1); shared < 2; force++ {
+			if force > 500 {
+				t.Fatalf("no plan for %s shares chunks", q)
+			}
+			Core(nodes[0]).Force = force
+			if plan := Text(t, nodes[0], "EXPLAIN "+q, false); strings.Contains(plan, "Replicas share chunks") {
+				SameAnswer(t, nodes[0], one, q)
+				shared++
+			}
+		}
+	}
+}
+
+func TestStraysAreFoundInSortedChunksAndInOthers(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE t AS SELECT i, IF(i % 3000 = 5, i + 1100, i) // 170 id FROM range(12000) r (i)", 1000, nodes[0], one)
+	const q = "SELECT id, MEDIAN(i), COUNT(*) FROM t WHERE i % 7 > 0 GROUP BY id ORDER BY id"
+	for force := &Core(nodes[0]).Force; !strings.Contains(Text(t, nodes[0], "EXPLAIN "+q, false), "Outside the node's ranges"); *force++ {
+		if *force > 200 {
+			t.Fatal("no plan looks for strays")
+		}
+	}
+	SameAnswer(t, nodes[0], one, q)
+	SameAnswer(t, nodes[0], one, q) // the nodes know by now which chunks are sorted
+}
+
+func TestAJoinOfSortedKeysThatSpanAWideRange(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 4, 1, Options{Threads: 1}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE orders AS SELECT i * 30 id, i % 5 priority FROM range(400000) r (i)", 25_000, nodes[0], one)
+	CreateOn(t, "CREATE TABLE items AS SELECT i * 2 // 3 * 30 id, i FROM range(600000) r (i)", 25_000, nodes[0], one)
+	SameAnswer(t, nodes[0], one, `SELECT COUNT(*), SUM(s % 1000 * priority)
+		FROM (SELECT id, priority, SUM(i) s FROM items JOIN orders USING (id) WHERE priority < 3 GROUP BY ALL)`)
+}
