@@ -17,6 +17,7 @@
 //
 // A fragment names all chunks of its scans, and each node reads a part of them. So all nodes see
 // the same statistics, from which the two halves of an aggregate choose the state of its groups.
+// If a join's probe side has too few chunks to spread evenly, their replicas share them by key.
 //
 // A scan whose rows go straight to the coordinator is no stage, but a plan.Remote: its rows stream,
 // and each part can be retried on any node that has its chunks. While a node runs an older release,

@@ -75,7 +75,7 @@ func (f pending) ownedBy(own *plan.Colocated) pending {
 const chunkSlices = 4
 
 // colocateEvenly is colocate for a join with a number of build rows. If these are many, and the
-// chunks too few to spread evenly, several replicas read a chunk, and each keeps a part of its keys.
+// chunks too few to spread evenly, several replicas read a chunk, and each keeps some of its keys.
 func (p *planner) colocateEvenly(f pending, key plan.Expr, c *clustering, buildRows float64) pending {
 	scan := f.driver
 	f = p.colocate(f, key, c)

@@ -229,7 +229,7 @@ func (p *planner) ownRanges(f pending, col int, owners *plan.Placement) pending 
 	return pending{node: own, spread: true, rows: f.rows, by: &partitioning{[][]int{{col}}, owners}}
 }
 
-// nothingMoves returns an Exchange with the columns of n and no rows. No other node is asked for it.
+// nothingMoves returns an Exchange with the columns of n and no rows. It asks no other node.
 func (p *planner) nothingMoves(n plan.Node, title string) *plan.Exchange {
 	return p.runInPlace(onCoordinator(plan.NewValues(n.Fields())), need{}, title).node.(*plan.Exchange)
 }

@@ -22,10 +22,21 @@ const (
 	maxStreamRows  = 1 << 20  // of a build side that the coordinator takes, so that the probe rows stream
 )
 
+// typeBytes has the usual size of a value.
+var typeBytes = [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}
+
+// rowBytes returns the size of a row of n with its strings.
+func rowBytes(n plan.Node) (bytes float64) {
+	for _, f := range n.Fields() {
+		bytes += typeBytes[f.Type]
+	}
+	return bytes
+}
+
 // moveCost returns the cost of sending a row of n.
 func moveCost(n plan.Node) (cost float64) {
 	for _, c := range plan.ColumnsOf(n) {
-		bytes := [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[c.Type()]
+		bytes := typeBytes[c.Type()]
 		if scan, _ := plan.ScanOf(n, c); scan != nil && c.Type() == column.String && plan.Distinct(n, c) <= 1<<10 {
 			bytes = 2 // a code
 		}
@@ -35,7 +46,7 @@ func moveCost(n plan.Node) (cost float64) {
 }
 
 // buildBytes returns roughly the memory of a row of n in a hash table.
-func buildBytes(n plan.Node) float64 { return 16 + 3*moveCost(n)/costPerByte }
+func buildBytes(n plan.Node) float64 { return 16 + 3*rowBytes(n) }
 
 // strategy is a way to bring the rows of a join together.
 type strategy struct {
@@ -80,8 +91,8 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
 		c.wholeBuild += (buildRows + probeRows) * costPerSpill
 	}
-	if moveBuild > maxCachedBytes*costPerByte { // there, each column of a match is a cache miss
-		c.wholeProbe += probeRows * moveCost(j.build.node) / 3
+	if bytes := rowBytes(j.build.node); buildRows*bytes > maxCachedBytes { // there, each column of a match is a cache miss
+		c.wholeProbe += probeRows * bytes / 2
 	}
 	return c
 }
