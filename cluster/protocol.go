@@ -46,6 +46,10 @@ func (m Member) LacksNativeParsers() bool { return lacksLog(m) }
 // only if they are those of a table.
 func (m Member) LacksBlockDicts() bool { return lacksLog(m) }
 
+// LacksEvenParts reports whether the node runs a release that assigns the chunks of a local data
+// frame by their numbers.
+func (m Member) LacksEvenParts() bool { return lacksLog(m) }
+
 // LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
 func (m Member) LacksNativeTimes() bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }
 

@@ -22,7 +22,7 @@ func TestLocalPartsAreTheWhole(t *testing.T) {
 				for _, r := range got {
 					seen[r[0].Int]++
 				}
-				if rows == 2000 && (len(got) < rows/n/5 || len(got) > 3*rows/n) {
+				if rows == 2000 && (len(got) < rows/n/2 || len(got) > rows/n*3/2) {
 					t.Errorf("%d of %d nodes reads %d rows", i, n, len(got))
 				}
 				var counted int64

@@ -1,7 +1,6 @@
 package distribute
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -57,18 +56,39 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 	}
 	local := *s
 	local.Table, local.Chunks = localTable{t}, []int{}
+	owners := ownersOf(holders, t.Home(), slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksEvenParts))
 	for _, c := range s.ChunkList() {
 		if len(holders[c]) == 0 {
 			return nil, errNoReplica(t, c)
 		}
-		to := t.Home()
-		if !slices.ContainsFunc(holders[c], func(m cluster.Member) bool { return m.ID == to }) {
-			byID := slices.SortedFunc(slices.Values(holders[c]), func(a, b cluster.Member) int { return cmp.Compare(a.ID, b.ID) })
-			to = byID[c%len(byID)].ID
-		}
-		if to == r.Node.ID() {
+		if owners[c] == r.Node.ID() {
 			local.Chunks = append(local.Chunks, c)
 		}
 	}
 	return &local, nil
+}
+
+// ownersOf returns one of the holders of each chunk: home, or else the one with the fewest of the
+// chunks before it. So appended chunks change no owner. With byNumber the number of a chunk
+// chooses, as on older nodes.
+func ownersOf(holders [][]cluster.Member, home string, byNumber bool) []string {
+	owners, owned := make([]string, len(holders)), map[string]int{}
+	for c, members := range holders {
+		var ids []string
+		for _, m := range members {
+			ids = append(ids, m.ID)
+		}
+		slices.Sort(ids)
+		switch {
+		case len(ids) == 0:
+		case slices.Contains(ids, home):
+			owners[c] = home
+		case byNumber:
+			owners[c] = ids[c%len(ids)]
+		default:
+			owners[c] = slices.MinFunc(ids, func(a, b string) int { return owned[a] - owned[b] })
+		}
+		owned[owners[c]]++
+	}
+	return owners
 }
