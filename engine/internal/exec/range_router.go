@@ -88,8 +88,8 @@ func (s *splitterKey) firstFrom(word uint64, lo, hi uint8) uint8 {
 
 // routeByFirst sets the partitions of the rows whose first word is no splitter's, and returns the
 // other rows.
-func (r *rangeRouter) routeByFirst(v *vector.Vec, parts []uint8) []tie {
-	s, words := &r.keys[0], key.OrderedWords(r.words[:len(parts)], v, nil)
+func (r *rangeRouter) routeByFirst(words []uint64, parts []uint8) []tie {
+	s := &r.keys[0]
 	r.signed.Int = key.Resize(r.signed.Int, len(words))
 	signed, flip, ties := r.signed.Int, s.flip, r.ties[:0]
 	for i, word := range words {
@@ -107,10 +107,13 @@ func (r *rangeRouter) routeByFirst(v *vector.Vec, parts []uint8) []tie {
 }
 
 func (r *rangeRouter) route(values []*vector.Vec, parts []uint8) error {
-	ties := r.routeByFirst(values[0], parts)
+	words := key.OrderedWords(r.words[:len(parts)], values[0], nil)
+	ties := r.routeByFirst(words, parts)
 	for k := 0; k < len(r.keys) && len(ties) > 0; k++ {
 		s, v, left := &r.keys[k], values[k], ties[:0]
-		words := key.OrderedWords(r.words[:len(parts)], v, nil)
+		if k > 0 {
+			words = key.OrderedWords(r.words[:len(parts)], v, nil)
+		}
 		for _, t := range ties {
 			word := words[t.row]
 			t.lo = s.firstFrom(word^s.flip, t.lo, t.hi)

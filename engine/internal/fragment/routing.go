@@ -126,5 +126,15 @@ func (d planDecoder) splitters(keys []int, fields []column.Field) BySplitters {
 			r.Splitters[i] = append(r.Splitters[i], d.value(fields[k].Type))
 		}
 	}
+	if d.Err == nil && !slices.IsSortedFunc(r.Splitters, r.compareFirstKeys) {
+		d.Failf("splitters that do not ascend")
+	}
 	return r
+}
+
+func (r BySplitters) compareFirstKeys(a, b []column.Value) int {
+	if r.Desc[0] {
+		a, b = b, a
+	}
+	return a[0].Compare(b[0])
 }

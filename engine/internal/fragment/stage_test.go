@@ -34,6 +34,9 @@ func TestBadStagesAreRefused(t *testing.T) {
 		{"ranges without keys", func(s *Stage, _ *plan.Colocated) { s.Routing = ByRanges{Placement: s.Routing.(ByRanges).Placement} }},
 		{"number 3 of 3", func(s *Stage, _ *plan.Colocated) { s.Routing.(ByRanges).Placement.Nodes[2][0] = 3 }},
 		{"do not ascend", func(s *Stage, _ *plan.Colocated) { s.Routing.(ByRanges).Placement.From[1] = 6 }},
+		{"splitters that do not ascend", func(s *Stage, _ *plan.Colocated) {
+			s.Routing = BySplitters{Keys: []int{0}, Desc: []bool{true}, Splitters: [][]column.Value{{column.IntValue(1)}, {column.IntValue(2)}}}
+		}},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Column = 1 }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Moved = nil }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Owners.Nodes[1] = nil }},
