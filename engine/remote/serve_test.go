@@ -80,7 +80,7 @@ func TestAClientSeesTheErrorsOfTheEngine(t *testing.T) {
 }
 
 func TestAClientsMemoryIsBounded(t *testing.T) {
-	e := Sample(t, 50000, Options{Memory: 1 << 30})
+	e := Sample(t, 50000, Options{Memory: 1 << 30, TempLimit: -1}) // by spilling, the query may just fit
 	c := ServeTo(t, e, ServeOptions{ClientMemory: 1 << 18})
 	rows, err := c.Query(t.Context(), "SELECT u, row, COUNT(*) FROM t GROUP BY u, row")
 	if err == nil {
