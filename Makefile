@@ -11,7 +11,7 @@ NODES     ?= 0# of `make history`; 0 means one, and then three
 FAULTS    ?=# its kinds of faults, such as kill,cut
 SEEDS     ?= 12# simulations of each kind in `make stress`
 WITHIN    ?= 10s# for each statement in `make chaos`
-SIZES     ?= -short# of the tests in `make processors`; empty for the long ones
+SIZES     ?= -short# of the tests in `make processors` and `make modules`; empty for the long ones
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # All builds share their packages, also those in a copy of the tree and those that tests start. Without
@@ -131,10 +131,10 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
 
 # The tests of chaos and history have time limits, so they do not run beside the others.
-long: ## run all tests at their long sizes, and the full forms of processors, arm, stress, chaos and history
+long: ## run all tests at their long sizes, and the full forms of processors, modules, arm, stress, chaos and history
 	$(GO) $(TEST) -timeout 1h $(call EXCEPT,chaos history)
 	$(GO) test -short -vet off ./internal/systest/chaos ./internal/systest/history
-	@$(STAGE); stage processors SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
+	@$(STAGE); stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
 
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
@@ -176,7 +176,7 @@ stress: ## attack a node, insert for a day, and simulate clusters for hours, wit
 # requires it, but not in a workspace with both. `go list` checks the module's own go.mod and go.sum.
 # go vet shares with `make lint` what it has found out about the imported packages; `go test -vet all` does not.
 TEST_MODULE = cd $(1) && $(2) list -deps -test . >/dev/null && work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && \
-	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test -vet off .
+	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test $(SIZES) -vet off .
 
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
 	$(if $(COMPILER),$(call TEST_MODULE,internal/bench,$(CGO)))

@@ -182,7 +182,7 @@ func TestANodeFarBehindGetsASnapshot(t *testing.T) {
 // power.
 func TestACommitSurvivesACrashAtEveryWrite(t *testing.T) {
 	for victim := range 2 {
-		for step, done := int64(0), false; !done; step++ {
+		for step, done := int64(0), false; !done; step += testsize.Of[int64](7, 1, 1) {
 			nodetest.Bubble(t, func(t *testing.T) {
 				m, ctx := startMesh(t, 3, 2, true), t.Context()
 				createNumbers(t, ctx, m.nodes[0], 2)

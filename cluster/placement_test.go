@@ -74,7 +74,7 @@ func TestPlacementIsEvenAndDistinct(t *testing.T) {
 
 // Large tables have full blocks. The differences between the members must not add up.
 func TestLargePlacementIsEven(t *testing.T) {
-	for _, n := range []int{2, 3, 5, 10, 33, 100} {
+	for _, n := range []int{2, 3, 5, 10, 33, 100}[:testsize.Of(2, 6, 6)] {
 		for replicas := 1; replicas <= 3; replicas++ {
 			const chunks = 2*blockChunks + blockChunks/2
 			members := randomMembers(n)

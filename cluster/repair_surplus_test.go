@@ -277,7 +277,7 @@ func (n *Node) copyLacks() error {
 
 // A removal that fails is tried again. Until then nobody may count on its chunks.
 func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
-	for _, kind := range []string{"create", "write", "sync", "rename", "remove", "syncdir", "map"} {
+	for _, kind := range []string{"create", "write", "sync", "rename", "remove", "syncdir", "map"}[testsize.Of(4, 0, 0):] {
 		m := startMesh(t, 2, 1, true)
 		if kind == "remove" { // packs with a single chunk are removed
 			m.nodes[0].backend.(*storage.Directory).PackSize = 1 << 10

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // partsOf is a load of a sample to which every node writes some chunks.
@@ -137,7 +138,7 @@ func TestSharedLoadThatFailsLeavesNothing(t *testing.T) {
 		"a chunk of a part comes twice":    func(_ *mesh, p *partsOf) { _ = p.parts[1].Write(t.Context(), 8, p.chunks[8]) },
 		"parts are of one chunk":           func(_ *mesh, p *partsOf) { _ = p.parts[2].Write(t.Context(), 7, p.chunks[7]) },
 	} {
-		for _, at := range []int{0, 9, 18} {
+		for _, at := range []int{9, 0, 18}[:testsize.Of(1, 3, 3)] {
 			m := startMesh(t, 3, 2, true)
 			p, err := s.share(t.Context(), m, "t")
 			must(t, err)

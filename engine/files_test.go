@@ -195,7 +195,7 @@ func TestFirstRowsOfALargeFile(t *testing.T) {
 }
 
 func TestFirstObjectsOfALargeArray(t *testing.T) {
-	for _, between := range []string{",", ",\n", " , \n  "} {
+	for _, between := range []string{",", ",\n", " , \n  "}[:testsize.Of(1, 3, 3)] {
 		var text strings.Builder
 		for i := range 20_000 {
 			fmt.Fprintf(&text, "%s{\"id\":%d,\"name\":%s\"name %d\"}", []string{"[", between}[min(i, 1)], i, strings.TrimLeft(between, " ,"), i)

@@ -6,11 +6,13 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestLocalPartsAreTheWhole(t *testing.T) {
 	for _, rows := range []int{0, 1, 2, 2000} {
-		for n := 1; n <= 5; n++ {
+		for n := 1; n <= 5; n += testsize.Of(4, 1, 1) {
 			nodes := OpenNodes(t, n, 2, Options{Threads: 2})
 			Core(nodes[0]).ChunkRows = 25
 			table := RandomTable(NewRand(3), rows)

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/gossip"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // A node that is cut off suspects the others, and its timers may expire after the partition.
 func TestANodeThatWasCutOffKillsNoHealthyMember(t *testing.T) {
-	for cut := 4 * time.Second; cut < 30*time.Second; cut += time.Second / 2 {
+	for cut := 4 * time.Second; cut < 30*time.Second; cut += testsize.Of[time.Duration](7, 1, 1) * time.Second / 2 {
 		simulated(t, func(t *testing.T, w *world) {
 			w.cluster(5)
 			away, healthy := w.node(0), w.running()[1:]

@@ -17,6 +17,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var killRounds = flag.Int("kills", 1, "how often TestSurvivorsEndAfterAKillAtAnyStep kills a node at each step")
@@ -39,7 +40,7 @@ func TestSurvivorsEndAfterAKillAtAnyStep(t *testing.T) {
 	} {
 		steps := runWithKill(t, app, 0, -1)
 		for round := range *killRounds {
-			for step := range steps {
+			for step := 0; step < steps; step += testsize.Of(7, 1, 1) {
 				t.Run(fmt.Sprintf("%s, round %d, step %d", name, round, step), func(t *testing.T) {
 					runWithKill(t, app, round, step)
 				})

@@ -7,6 +7,8 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // A node keeps 16 MB of a client's file. It asks for more only if late rows change a type.
@@ -16,7 +18,7 @@ func TestAClientSendsItsFileAgainIfTheTypesWereWrong(t *testing.T) {
 		last     string
 		sendings int64
 		want     Type
-	}{{20000, "7", 1, Int}, {20000, "seven", 2, String}, {2000, "seven", 1, String}} {
+	}{{20000, "7", 1, Int}, {20000, "seven", 2, String}, {2000, "seven", 1, String}}[testsize.Of(1, 0, 0):] {
 		text := "n,s\n" + strings.Repeat("12,"+strings.Repeat("x", 1000)+"\n", int(c.rows)-1) + c.last + ",y\n"
 		e, stats := OpenEngine(t, Options{}), &ServeStats{}
 		client := ServeTo(t, e, ServeOptions{Stats: stats})

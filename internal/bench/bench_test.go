@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) {
@@ -28,9 +30,22 @@ func tiny(t *testing.T, only string) options {
 	return options{rows: 10_000, runs: 1, only: regexp.MustCompile(only), systems: "eau2,duckdb", data: t.TempDir(), scale: 0.01, oneProcess: true}
 }
 
+// everyNth matches every nth query of each suite, and all that is no suite. The modes of a suite
+// get different queries.
+func everyNth(suites []suite, n int) *regexp.Regexp {
+	names := []string{"(small|" + strings.Join([]string{changesName, postgresName, attachName, lakehouseName}, "|") + ")/.*"}
+	for i, s := range suites {
+		for k := i % min(n, len(s.queries)); k < len(s.queries); k += n {
+			names = append(names, regexp.QuoteMeta(s.name+"/"+s.mode.name+"/"+s.queries[k].Name))
+		}
+	}
+	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
+}
+
 func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 	var head, out bytes.Buffer
 	o := tiny(t, "")
+	o.only = everyNth(o.suites(), testsize.Of(3, 3, 1))
 	if err := o.bench(t.Context(), &head, &out); err != nil {
 		t.Fatal(err, "\n", &head)
 	}
@@ -43,7 +58,7 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 		_, section, _ := strings.Cut(out.String(), "("+s.name+"/"+s.mode.name+")")
 		section, _, _ = strings.Cut(section, "##")
 		counted := 0
-		for _, q := range s.queries {
+		for _, q := range o.chosen(s.name+"/"+s.mode.name, s.queries) {
 			if !strings.Contains(section, "| "+q.Name+" ") {
 				t.Errorf("no result of %s in\n%s", q.Name, section)
 			}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // nestedForms has the expressions of each type. <T> is a place for one of the type T: I is an
@@ -90,7 +92,7 @@ func TestNestedExpressionsAnswerAsInDuckDB(t *testing.T) {
 		"SELECT k, " + text("x") + ", y.a FROM (SELECT id %% 50 AS k, LIST(<L> ORDER BY id) AS x, ARG_MAX(<P>, id) AS y FROM %s GROUP BY k)",
 	}
 	r := rand.New(rand.NewPCG(4, 6))
-	for i := range 720 {
+	for i := range testsize.Of(180, 180, 720) {
 		template, source := queries[i%len(queries)], sources[i/len(queries)%len(sources)]
 		ours, theirs := fmt.Sprintf(template, source), fmt.Sprintf(template, "t")
 		seed := r.Uint64()

@@ -139,11 +139,11 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL":           false,
 		"SELECT name, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28": false,
 	} {
-		if plan := Text(t, nodes[1], "EXPLAIN "+q, false); strings.Contains(plan, "Partial") != states {
-			t.Errorf("%s has the plan\n%s", q, plan)
-		}
 		if testsize.Race && q != compared {
 			continue
+		}
+		if plan := Text(t, nodes[1], "EXPLAIN "+q, false); strings.Contains(plan, "Partial") != states {
+			t.Errorf("%s has the plan\n%s", q, plan)
 		}
 		SameAnswer(t, nodes[1], one, fmt.Sprintf("SELECT COUNT(*), MIN(s), SUM(s * s) FROM (%s)", q))
 	}

@@ -1,6 +1,8 @@
 package memory
 
 import (
+	"fmt"
+	"github.com/eau2db/eau2/internal/testsize"
 	"strings"
 	"testing"
 
@@ -9,16 +11,19 @@ import (
 )
 
 func TestAListOfTenMillionElementsFitsOrIsRefused(t *testing.T) {
+	scale := testsize.Of[int64](8, 1, 1)
+	count, budget := 10_000_000/scale, 32<<20/scale
 	for _, q := range []string{
-		"SELECT LIST_SUM(l) AS s FROM (SELECT LIST(i) AS l FROM RANGE(10000000) r(i))",
-		"SELECT LIST_SUM(LIST_TRANSFORM(RANGE(10000000), lambda x: x + 0)) AS s",
+		"SELECT LIST_SUM(l) AS s FROM (SELECT LIST(i) AS l FROM RANGE(%d) r(i))",
+		"SELECT LIST_SUM(LIST_TRANSFORM(RANGE(%d), lambda x: x + 0)) AS s",
 	} {
-		roomy, tight := OpenEngine(t, Options{Memory: 2 << 30}), OpenEngine(t, Options{Memory: 32 << 20})
-		if got := Text(t, roomy, q, false); !strings.Contains(got, "49999995000000") {
+		q = fmt.Sprintf(q, count)
+		roomy, tight := OpenEngine(t, Options{Memory: 2 << 30}), OpenEngine(t, Options{Memory: budget})
+		if got := Text(t, roomy, q, false); !strings.Contains(got, fmt.Sprint(count*(count-1)/2)) {
 			t.Errorf("%s gives %s", q, Head(got))
 		}
 		if got := Text(t, tight, q, false); !strings.Contains(got, "memory") {
-			t.Errorf("with 32 MiB, %s gives %s", q, Head(got))
+			t.Errorf("with %d bytes, %s gives %s", budget, q, Head(got))
 		}
 	}
 }

@@ -134,6 +134,9 @@ func TestLeavesGiveTheAnswersOfTheText(t *testing.T) {
 // its text.
 func TestPathsInChildrenGiveTheAnswersOfTheText(t *testing.T) {
 	for seed, odd := range []string{"", `{"n":1.5,"s":7,"b":0}`, `{"o":3,"l":{"a":1}}`, `[1]`, `{"n":-0,"f":1e999}`} {
+		if !enginetest.InShare(seed, 5, 1) {
+			continue
+		}
 		e := enginetest.OpenEngine(t, engine.Options{})
 		enginetest.Core(e).Optimize = func(n plan.Node) plan.Node { return n } // no leaves
 		enginetest.RowsOf(t, e, "LOAD '"+enginetest.WriteFile(t, "e.jsonl", randomEvents(uint64(seed), 0, 300, odd))+"' INTO loaded")

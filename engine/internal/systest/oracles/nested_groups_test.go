@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // Aggregates, sorts and limits keep the children of nested values. || gives them the same values as
@@ -13,7 +15,7 @@ import (
 func TestOperatorsOnChildrenGiveTheAnswersOfTheText(t *testing.T) {
 	t.Parallel()
 	r := NewRand(*seed)
-	for _, nodes := range windowEngines(t, 200) {
+	for _, nodes := range windowEngines(t, 200)[testsize.Of(1, 0, 0):] {
 		e := nodes[0]
 		var lines strings.Builder
 		for id := range 200 {
