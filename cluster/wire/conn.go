@@ -384,12 +384,9 @@ func (c *Conn) Call(ctx context.Context, name string, request []byte) ([]byte, e
 // Stream sends a request to the handler with that name and returns the stream of its response.
 // Close the stream. If the handler fails, Next returns its error.
 func (c *Conn) Stream(ctx context.Context, name string, request []byte) (*Receiver, error) {
-	l := c.link.Load()
-	if l != nil && l.ctx.Err() == nil && ctx.Err() == nil && len(request) <= pieceBytes && l.running.Load() < maxLinkStreams {
-		return c.streamOn(ctx, l, address(name, request)), nil
-	}
-	if c.opt.Link && c.linking.CompareAndSwap(false, true) {
-		go c.runLink() // no call waits for it, so only gRPC reports why a node cannot be reached
+	if l := c.linkFor(ctx, request); l != nil {
+		k := c.callOn(ctx, l, packetRequest, address(name, request))
+		return newReceiver(k.next, k.close), nil
 	}
 	k, err := c.ask(ctx, name, request)
 	if err != nil {

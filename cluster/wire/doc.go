@@ -37,11 +37,11 @@
 //
 // # Links
 //
-// A call of gRPC costs several times as much CPU as its packets. So the streams from one node to
-// another share a link (ClientOptions.Link): a second connection to the same port, with the same
-// TLS. The caller gets a one-time ticket for it from a call that only nodes may make. The link
+// A call of gRPC costs several times as much CPU as its packets. So the streams and puts from one
+// node to another share a link (ClientOptions.Link): a second connection to the same port, with the
+// same TLS. The caller gets a one-time ticket for it from a call that only nodes may make. The link
 // lasts as long as this call, so gRPC still authenticates the node and notices its failure. Each
-// stream has its own window. gRPC carries the streams while there is no link, as with nodes of
+// stream has its own window. gRPC carries them while there is no link that can, as with nodes of
 // earlier releases, and those with requests of more than 1 MiB.
 //
 // # Cancellation

@@ -15,9 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/task"
@@ -28,10 +26,11 @@ const (
 	packetRequest = iota // to the server, with an address as metadata
 	packetCredit         // creditUnits of the window are free again
 	packetCancel
-	packetMessage // to the client
-	packetEnd     // with the error of the handler as metadata, if there is one
+	packetMessage // to the client, or in a put also to the server
+	packetEnd     // of the messages, with the error of the handler as metadata, if there is one
 	packetClose   // the server shuts down, and its streams have ended
 	packetPing    // the server answers with the same
+	packetPut     // like packetRequest
 )
 
 const (
@@ -39,12 +38,9 @@ const (
 	ticketBytes    = 32     // the first is 0, with which HTTP/2 does not begin
 	maxLinkStreams = 1 << 14
 	maxUnanswered  = 12 // pings
-	windowUnits    = 128
-	creditUnits    = windowUnits / 4
+	// linkBuffer is the size of the buffers that small packets share. Large ones mostly bypass them.
+	linkBuffer = 32 << 10
 )
-
-// units returns the part of a window that a message takes.
-func units(f *frame) int { return min(1+f.size()/(windowBytes/windowUnits), windowUnits/2) }
 
 type packet struct {
 	kind   byte
@@ -58,10 +54,11 @@ type link struct {
 	ctx        context.Context // ends with the link
 	fail       context.CancelCauseFunc
 	out        chan *packet
-	streams    sync.Map // by number: a chan *packet at the client, an *outbox at the server
+	streams    sync.Map // a *linkStream for each number
 	running    atomic.Int64
 	last       atomic.Uint64 // the number of the client's latest stream
 	unanswered atomic.Int64  // pings since the latest packet
+	putLimit   uint64        // the size of the messages that the server takes in puts; 0 if it has no puts
 }
 
 func newLink(ctx context.Context) *link {
@@ -84,7 +81,7 @@ func (l *link) send(ctx context.Context, kind byte, stream uint64, f frame) erro
 
 // write writes packets until the link ends. Those that are queued share a system call.
 func (l *link) write(conn net.Conn) (err error) {
-	for w := bufio.NewWriterSize(conn, bufferBytes); err == nil; {
+	for w := bufio.NewWriterSize(conn, linkBuffer); err == nil; {
 		select {
 		case p := <-l.out:
 			data := p.frame.marshal()
@@ -106,7 +103,7 @@ func (l *link) write(conn net.Conn) (err error) {
 
 // readPackets calls take for each packet, until there is an error.
 func readPackets(conn io.Reader, limit int, take func(*packet) error) (err error) {
-	in, header := bufio.NewReaderSize(conn, 64<<10), make([]byte, 13)
+	in, header := bufio.NewReaderSize(conn, linkBuffer), make([]byte, 13)
 	for r := (&limited{LimitedReader: io.LimitedReader{R: in}}); err == nil; {
 		if _, err := io.ReadFull(in, header); err != nil {
 			return err
@@ -159,6 +156,7 @@ func (c *Conn) connectLink(l *link) error {
 	if err := k.receive(&ticket); err != nil {
 		return err
 	}
+	l.putLimit, _ = binary.Uvarint(bytes.Join(ticket.body, nil))
 	go func() { l.fail(k.stream.RecvMsg(new(frame))) }()
 	raw, err := c.opt.Dial(l.ctx, c.addr)
 	if err != nil {
@@ -196,62 +194,22 @@ func (l *link) deliver(p *packet) error {
 	if p.kind == packetClose {
 		return errors.New("the node is closing")
 	}
-	if in, ok := l.streams.Load(p.stream); ok { // or it was cancelled
-		select {
-		case in.(chan *packet) <- p:
-		default:
-			return fmt.Errorf("%w: more messages than the window allows", cluster.ErrGarbled)
-		}
+	if s, ok := l.streams.Load(p.stream); ok { // or it was cancelled
+		return s.(*linkStream).take(p)
 	}
 	return nil
 }
 
-// streamOn starts a stream on a link.
-func (c *Conn) streamOn(ctx context.Context, l *link, address []byte) *Receiver {
-	stream, in, read := l.last.Add(1), make(chan *packet, windowUnits+1), 0
-	l.streams.Store(stream, in)
-	l.running.Add(1)
-	l.send(ctx, packetRequest, stream, frame{metadata: address})
-	cancel := func() {
-		if l.remove(stream) != nil {
-			go l.send(l.ctx, packetCancel, stream, frame{})
-		}
+// linkFor returns the link that can carry a request, or nil.
+func (c *Conn) linkFor(ctx context.Context, request []byte) *link {
+	l := c.link.Load()
+	if l != nil && l.ctx.Err() == nil && ctx.Err() == nil && len(request) <= pieceBytes && l.running.Load() < maxLinkStreams {
+		return l
 	}
-	stop := context.AfterFunc(ctx, cancel)
-	return newReceiver(func(f *frame) error {
-		c.waiting.Add(1)
-		defer c.waiting.Add(-1)
-		for ctx.Err() == nil && (l.ctx.Err() == nil || len(in) > 0) {
-			select {
-			case p := <-in:
-				if p.kind == packetEnd {
-					l.remove(stream)
-					if p.frame.metadata == nil {
-						return io.EOF
-					}
-					return cluster.DecodeError(p.frame.metadata)
-				}
-				for read += units(&p.frame); read >= creditUnits; read -= creditUnits {
-					l.send(ctx, packetCredit, stream, frame{})
-				}
-				*f = p.frame
-				return nil
-			case <-l.ctx.Done():
-			case <-ctx.Done():
-			}
-		}
-		cause := "the connection broke: " + status.Convert(context.Cause(l.ctx)).Message()
-		return (&call{conn: c, ctx: ctx}).fail(status.Error(codes.Unavailable, cause), nil)
-	}, func() { stop(); cancel() })
-}
-
-// remove forgets a stream and returns it, or nil if it has ended already.
-func (l *link) remove(stream uint64) any {
-	s, ok := l.streams.LoadAndDelete(stream)
-	if ok {
-		l.running.Add(-1)
+	if c.opt.Link && c.linking.CompareAndSwap(false, true) {
+		go c.runLink() // no call waits for it, so only gRPC reports why a node cannot be reached
 	}
-	return s
+	return nil
 }
 
 // dispatcher takes the connections of links away from gRPC, after their TLS handshake.
@@ -306,7 +264,7 @@ func (s *Server) serveLink(ctx context.Context, _ []byte, out *Sender) error {
 			close(accepted)
 		}
 	})()
-	_ = out.Metadata(ticket[:]) // after an error ctx ends
+	_ = out.Block(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), ticket[:]) // after an error ctx ends
 	conn := <-accepted
 	if conn == nil {
 		return ctx.Err()
@@ -329,27 +287,19 @@ func (s *Server) closeIfDrained(l *link) {
 	}
 }
 
-// outbox is the server's end of a stream.
-type outbox struct {
-	cancel context.CancelFunc
-	window chan struct{} // has an element for each unit for which no credit has come yet
-}
-
 // take handles a packet of the client.
 func (s *Server) take(l *link, p *packet, tasks *sync.WaitGroup) error {
-	switch o, running := l.streams.Load(p.stream); {
+	switch stream, running := l.streams.Load(p.stream); {
 	case p.kind == packetPing:
 		l.send(l.ctx, packetPing, 0, frame{})
-	case p.kind == packetRequest && !running && l.running.Load() < 2*maxLinkStreams:
+	case (p.kind == packetRequest || p.kind == packetPut) && !running && l.running.Load() < 2*maxLinkStreams:
 		s.start(l, p, tasks)
-	case p.kind != packetCancel && p.kind != packetCredit:
+	case p.kind < packetCredit || p.kind > packetEnd:
 		return fmt.Errorf("%w: an unexpected packet", cluster.ErrGarbled)
 	case running && p.kind == packetCancel:
-		o.(*outbox).cancel()
+		stream.(*linkStream).cancel()
 	case running:
-		for range min(creditUnits, len(o.(*outbox).window)) {
-			<-o.(*outbox).window
-		}
+		return stream.(*linkStream).take(p)
 	}
 	return nil
 }
@@ -357,29 +307,23 @@ func (s *Server) take(l *link, p *packet, tasks *sync.WaitGroup) error {
 // start starts the handler of a request.
 func (s *Server) start(l *link, p *packet, tasks *sync.WaitGroup) {
 	name, request, _ := parseAddress(p.frame.metadata) // no handler has the name ""
-	ctx, cancel := context.WithCancel(l.ctx)
-	window := make(chan struct{}, windowUnits)
-	l.streams.Store(p.stream, &outbox{cancel, window})
-	l.running.Add(1)
-	send := func(f *frame) error {
-		for range units(f) {
-			select {
-			case window <- struct{}{}:
-			case <-ctx.Done():
-			}
-		}
-		return l.send(ctx, packetMessage, p.stream, *f)
-	}
+	stream := l.open(l.ctx, p.stream, p.kind)
+	note := func(metadata []byte) error { return stream.send(&frame{metadata: metadata}) }
 	task.Go(tasks, func() error {
-		return s.run(ctx, name, func(ctx context.Context) error { return s.exchange(ctx, name, request, send) })
+		return s.run(stream.ctx, name, func(ctx context.Context) error {
+			if p.kind == packetPut {
+				return s.put(ctx, name, request, stream.receive, note)
+			}
+			return s.exchange(ctx, name, request, stream.send)
+		})
 	}, func(err error) {
 		if err == nil {
-			l.send(ctx, packetEnd, p.stream, frame{})
+			stream.end(nil)
 		} else if s.ctx.Err() == nil { // or the caller learns that the link broke
-			l.send(ctx, packetEnd, p.stream, frame{metadata: cluster.EncodeError(err)})
+			stream.end(cluster.EncodeError(err))
 		}
-		cancel()
-		l.remove(p.stream)
+		stream.cancel()
+		stream.remove()
 		s.closeIfDrained(l)
 	})
 }

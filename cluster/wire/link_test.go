@@ -334,7 +334,7 @@ func TestLinkUsesTLS(t *testing.T) {
 
 func TestLinkEndsIfTheWindowIsIgnored(t *testing.T) {
 	l := newLink(t.Context())
-	defer new(Conn).streamOn(t.Context(), l, nil).Close()
+	defer new(Conn).callOn(t.Context(), l, packetRequest, nil).close()
 	defer l.fail(nil)
 	var err error
 	for i := 0; i < 2*windowUnits && err == nil; i++ {
@@ -346,7 +346,7 @@ func TestLinkEndsIfTheWindowIsIgnored(t *testing.T) {
 }
 
 func FuzzPackets(f *testing.F) {
-	for kind := range byte(packetPing + 2) {
+	for kind := range byte(packetPut + 2) {
 		data := (&frame{metadata: address("echo", nil), body: [][]byte{{1, 2}}}).marshal().Materialize()
 		b := binary.LittleEndian.AppendUint32([]byte{kind, 1, 0, 0, 0, 0, 0, 0, 0}, uint32(len(data)))
 		f.Add(bytes.Repeat(append(b, data...), 2))
@@ -356,7 +356,7 @@ func FuzzPackets(f *testing.F) {
 		defer s.Close()
 		s.HandleCall("echo", echo)
 		client, server := newLink(t.Context()), newLink(t.Context())
-		client.streams.Store(uint64(1), make(chan *packet, 1))
+		defer client.open(t.Context(), 1, packetPut).cancel()
 		server.fail(nil) // nothing writes its packets
 		var tasks sync.WaitGroup
 		defer tasks.Wait()

@@ -1,19 +1,12 @@
 package wire
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"io"
 	"sync"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
-
-	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // copyBelow is the size below which pieces of a record are copied together. Larger pieces are sent
@@ -139,96 +132,4 @@ func (g *gather) Write(p []byte) (int, error) {
 	last := &g.pieces[len(g.pieces)-1]
 	*last = append(*last, p...)
 	return len(p), nil
-}
-
-// Put is the sending end of a stream that ends with a reply. Call Finish or Abort.
-type Put struct {
-	*Sender
-	call  *call
-	done  chan struct{} // closed when reply and err are set
-	reply []byte
-	err   error
-}
-
-// Put opens a stream to the handler with that name. It calls back, which may be nil, with each
-// message that the handler sends before its reply.
-func (c *Conn) Put(ctx context.Context, name string, request []byte, back func(metadata []byte)) (*Put, error) {
-	k, err := c.open(ctx, methodDoPut)
-	if err != nil {
-		return nil, err
-	}
-	p := &Put{call: k, done: make(chan struct{})}
-	p.Sender = newSender(p.send, maxMessageOut)
-	if err := k.sendFirst(&frame{command: address(name, request)}); err != nil {
-		return nil, err
-	}
-	if back == nil {
-		back = func([]byte) {}
-	}
-	task.Go(new(sync.WaitGroup), func() (err error) {
-		p.reply, err = p.answer(back)
-		return err
-	}, func(err error) {
-		p.err = err
-		k.end()
-		close(p.done)
-	})
-	return p, nil
-}
-
-// send sends a frame. If the handler has failed, send returns its error.
-func (p *Put) send(f *frame) error {
-	err := p.call.stream.SendMsg(f)
-	if err == nil {
-		return nil
-	}
-	if !errors.Is(err, io.EOF) {
-		return p.call.fail(err, nil)
-	}
-	<-p.done
-	if p.err != nil {
-		return p.err
-	}
-	return errHandlerDone
-}
-
-// errHandlerDone is returned if the handler has replied without reading everything.
-var errHandlerDone = errors.New("the handler reads no more")
-
-// answer reads the messages of the handler up to its reply.
-func (p *Put) answer(back func([]byte)) ([]byte, error) {
-	for {
-		var r flight.PutResult
-		err := p.call.receive(&r)
-		switch {
-		case err == io.EOF:
-			return nil, &ConnError{Addr: p.call.conn.addr, Err: fmt.Errorf("%w: no reply", cluster.ErrGarbled)}
-		case err != nil:
-			return nil, err
-		case len(r.AppMetadata) == 0:
-			return nil, &ConnError{Addr: p.call.conn.addr, Err: fmt.Errorf("%w: an empty reply", cluster.ErrGarbled)}
-		case r.AppMetadata[0] == 'r':
-			return r.AppMetadata[1:], nil
-		}
-		back(r.AppMetadata[1:])
-	}
-}
-
-// Done returns a channel that is closed when the handler has replied, or the stream has ended.
-func (p *Put) Done() <-chan struct{} { return p.done }
-
-// Finish ends the stream and returns the reply of the handler.
-func (p *Put) Finish() ([]byte, error) {
-	if p.call.ctx.Err() != nil {
-		p.Abort() // so that the handler does not take an incomplete stream for a complete one
-	}
-	p.call.stream.CloseSend() // errors come with the answer
-	<-p.done
-	return p.reply, p.err
-}
-
-// Abort ends the stream and cancels the context of the handler. After Finish it does nothing.
-func (p *Put) Abort() {
-	p.call.end()
-	<-p.done
 }

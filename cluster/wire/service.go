@@ -189,26 +189,31 @@ func (s *service) DoPut(stream flight.FlightService_DoPutServer) error {
 		return status.Error(codes.InvalidArgument, "a descriptor that is not one of ours")
 	}
 	return s.handle(stream, name, func(ctx context.Context) error {
-		f := s.puts[name]
-		if f == nil {
-			return fmt.Errorf("put %s: %w", name, ErrNoHandler)
-		}
 		if first.err != nil {
 			return first.err
 		}
-		in := newReceiver(func(f *frame) error {
-			if err := s.next(ctx, stream, f); err != nil || len(f.header) == 0 {
-				return err
-			}
-			return fmt.Errorf("%w: a put has no records", cluster.ErrGarbled)
-		}, func() {})
-		back := func(metadata []byte) error { return stream.Send(&flight.PutResult{AppMetadata: putNote(metadata)}) }
-		reply, err := f(ctx, request, in, back)
-		if err != nil {
+		next := func(f *frame) error { return s.next(ctx, stream, f) }
+		return s.put(ctx, name, request, next, func(b []byte) error { return stream.Send(&flight.PutResult{AppMetadata: b}) })
+	})
+}
+
+// put calls the handler of a put, and sends its notes and its reply.
+func (s *Server) put(ctx context.Context, name string, request []byte, next func(*frame) error, send func([]byte) error) error {
+	f := s.puts[name]
+	if f == nil {
+		return fmt.Errorf("put %s: %w", name, ErrNoHandler)
+	}
+	in := newReceiver(func(f *frame) error {
+		if err := next(f); err != nil || len(f.header) == 0 {
 			return err
 		}
-		return stream.Send(&flight.PutResult{AppMetadata: putReply(reply)})
-	})
+		return fmt.Errorf("%w: a put has no records", cluster.ErrGarbled)
+	}, func() {})
+	reply, err := f(ctx, request, in, func(metadata []byte) error { return send(putNote(metadata)) })
+	if err != nil {
+		return err
+	}
+	return send(putReply(reply))
 }
 
 // next reads the next frame of a put.
