@@ -20,17 +20,21 @@ func (s *intSet) ready(*vector.Batch) bool { return true }
 func (s *intSet) narrow(b *vector.Batch, m bitmap) {
 	s.begin(m)
 	a, lo, n, ok := contiguous(b, s.col)
+	table := s.table
+	if ok && table.Words == nil && a.Stats.Min.Valid && a.Stats.Max.Valid {
+		table = table.Between(a.Stats.Min.Int, a.Stats.Max.Int)
+	}
 	switch {
 	case !ok:
-		lookupSet(m, b.Col(s.col).Int, s.table)
+		lookupSet(m, b.Col(s.col).Int, table)
 	case a.Layout == column.Int8:
-		lookupSet(m, a.I8[lo:lo+n], s.table)
+		lookupSet(m, a.I8[lo:lo+n], table)
 	case a.Layout == column.Int16:
-		lookupSet(m, a.I16[lo:lo+n], s.table)
+		lookupSet(m, a.I16[lo:lo+n], table)
 	case a.Layout == column.Int32:
-		lookupSet(m, a.I32[lo:lo+n], s.table)
+		lookupSet(m, a.I32[lo:lo+n], table)
 	default:
-		lookupSet(m, a.I64[lo:lo+n], s.table)
+		lookupSet(m, a.I64[lo:lo+n], table)
 	}
 	s.end(b, m)
 }

@@ -84,6 +84,15 @@ func (s *Set) joined() *Set {
 // beginChange must come before each change of s.
 func (s *Set) beginChange() { s.dense, s.pieces, s.table = s.joined().dense, nil, nil }
 
+// Between returns a table that is right for the numbers from lo to hi. If t has one piece for them,
+// the result has Words.
+func (t *Table) Between(lo, hi int64) *Table {
+	if pieces := overlapping(t.pieces, lo, hi); len(pieces) == 1 {
+		return &Table{Base: pieces[0].base, Words: pieces[0].words}
+	}
+	return t
+}
+
 // maxPasses is the number of pieces up to which some values are looked up in each of them.
 const maxPasses = 8
 
