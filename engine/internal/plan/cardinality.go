@@ -59,11 +59,21 @@ func Distinct(n Node, e Expr) float64 {
 	return unknownDistinct
 }
 
+// datePartValues has the number of values of the parts of times. That of years is a guess.
+var datePartValues = map[string]float64{
+	"YEAR": 16, "QUARTER": 4, "MONTH": 12, "WEEK": 53, "WEEKOFYEAR": 53, "DAY": 31, "DAYOFYEAR": 366,
+	"DAYOFWEEK": 7, "WEEKDAY": 7, "ISODOW": 7, "HOUR": 24, "MINUTE": 60, "SECOND": 60,
+}
+
 // distinctOfCall is Distinct for a function. It knows some of one argument and constants.
 func distinctOfCall(n Node, c *Call) float64 {
 	at := slices.IndexFunc(c.Args, isVariable)
 	if at < 0 || slices.ContainsFunc(c.Args[at+1:], isVariable) {
 		return unknownDistinct
+	}
+	onText, _ := c.Func.OnText(c.Overload)
+	if values, ok := datePartValues[cmp.Or(onText, c.Func).Name]; ok {
+		return values
 	}
 	switch c.Func.Name {
 	case "+", "-", "*", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":

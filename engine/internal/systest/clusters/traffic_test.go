@@ -203,3 +203,12 @@ func TestTheRowsOfAJoinOnTwoKeysAreRoutedWithoutACopy(t *testing.T) {
 		t.Errorf("the items do not go straight to their orders:\n%s", plan)
 	}
 }
+
+func TestPartsOfDatesMakeFewGroups(t *testing.T) {
+	t.Parallel()
+	nodes := OpenNodes(t, 3, 1, Options{Threads: 2})
+	CreateOn(t, "CREATE TABLE t AS SELECT DATE '2020-01-01' + i * 77 % 1999 AS day FROM range(20000) r (i)", 2000, nodes[0])
+	if plan := Text(t, nodes[1], "EXPLAIN SELECT YEAR(day), MONTH(day), COUNT(*) FROM t GROUP BY ALL", false); strings.Contains(plan, "Exchange") {
+		t.Errorf("the plan is\n%s", plan)
+	}
+}
