@@ -71,6 +71,11 @@ func (b *Builder) Reserve(n int) {
 	}
 }
 
+// ReserveText prepares a Builder without a dictionary for n more strings with a total length.
+func (b *Builder) ReserveText(n, bytes int) {
+	b.off, b.data = slices.Grow(b.off, n), slices.Grow(b.data, bytes)
+}
+
 // Type returns the type of the column.
 func (b *Builder) Type() Type { return b.typ }
 

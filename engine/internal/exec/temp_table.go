@@ -94,10 +94,26 @@ func (t *Table) column(i int) *column.Array {
 	}
 	values := column.NewBuilder(t.fields[i].Type, nil)
 	values.Reserve(int(t.rows))
+	if values.Type() == column.String {
+		values.ReserveText(int(t.rows), t.plainText(i))
+	}
 	for _, b := range t.waiting {
 		b.Col(i).AppendTo(values, 0, b.Len())
 	}
 	return values.Finish()
+}
+
+// plainText returns the bytes of those waiting strings of a column that are not codes or times.
+func (t *Table) plainText(col int) (bytes int) {
+	for _, b := range t.waiting {
+		v := b.Col(col)
+		for i := 0; i < len(v.Str) && v.Dict == nil && v.Times == nil; i++ {
+			if !v.IsNull(i) {
+				bytes += len(v.Str[i])
+			}
+		}
+	}
+	return bytes
 }
 
 // Release releases the memory.
