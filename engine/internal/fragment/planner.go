@@ -80,17 +80,18 @@ func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 // input. If the rows are not where the operator needs them, it runs that fragment as a stage first,
 // and so knows their number before it goes on.
 type planner struct {
-	opt      Options
-	nodes    float64
-	err      error // the first; no stage runs after it
-	stages   int
-	chunks   map[*plan.Scan][][]int // see chunksOf
-	whole    map[*plan.Scan]bool    // the scans that each node runs over all chunks
-	filters  map[*plan.Scan][]*keyFilter
-	deferred map[*plan.Deferred]pending // see runDeferred
-	kept     map[*plan.Exchange]pending
-	ranges   []equalRanges // see rangesOf
-	random   *rand.Rand    // nil unless choices are forced
+	opt       Options
+	nodes     float64
+	err       error // the first; no stage runs after it
+	stages    int
+	chunks    map[*plan.Scan][][]int // see chunksOf
+	whole     map[*plan.Scan]bool    // the scans that each node runs over all chunks
+	filters   map[*plan.Scan][]*keyFilter
+	deferred  map[*plan.Deferred]pending // see runDeferred
+	kept      map[*plan.Exchange]pending
+	ranges    []equalRanges // see rangesOf
+	confirmed plan.Node     // the latest aggregate whose estimate a trial has confirmed
+	random    *rand.Rand    // nil unless choices are forced
 }
 
 func newPlanner(o Options) *planner {

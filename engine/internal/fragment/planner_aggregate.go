@@ -4,18 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // minReduction is the number of rows for each group on a node from which it is cheaper to send
 // groups than rows.
 const minReduction = 2
-
-// minMeasuredRows is the number of rows from which it pays to measure their groups.
-const minMeasuredRows = 1 << 20
 
 // groupsOf estimates how many values some keys have in n. It takes them for independent.
 func groupsOf(n plan.Node, keys []plan.Expr) float64 {
@@ -55,11 +50,17 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 			in = p.colocate(in, n.Keys[i], c)
 		}
 	}
+	count := notFew
+	if reduces {
+		count = fewGroups
+	} else if !in.by.within(n.Keys) && !p.prefer(few) && !p.opt.Frugal && !e.Grows {
+		count = p.countGroups(n, in, rows)
+	}
 	switch {
 	case in.by.within(n.Keys):
 	case p.prefer(few) && !p.opt.Frugal: // an estimate that may be far too low, as beside a hot key
 		return p.merge(n, in, plan.MaxRows(in.node) >= 8*minExchangeRows && groupsOf(n.Input, n.Keys) >= 64*p.nodes)
-	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && (p.measuresFew(n, in, rows) || p.firstRowsRepeat(n, in, rows))):
+	case !p.opt.Frugal && p.prefer(count == fewGroups):
 		return p.merge(n, in, true)
 	default:
 		narrow, columns := withoutUnused(n)
@@ -74,6 +75,9 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	}
 	f := in.with(n)
 	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), n.Unnests(), nil, known(groups)
+	if count == asEstimated {
+		p.confirmed = f.node
+	}
 	return f
 }
 
@@ -115,51 +119,6 @@ func withoutUnused(n *plan.Aggregate) (*plan.Aggregate, *plan.Project) {
 	narrow := plan.Renumber(args, columns, at).(*plan.Aggregate)
 	narrow.Keys = plan.ColumnsOf(columns)[:len(n.Keys)]
 	return narrow, columns
-}
-
-// measuresFew reports whether n has far fewer groups than rows on each node, although its keys
-// could make more: statistics do not tell how keys are correlated.
-func (p *planner) measuresFew(n *plan.Aggregate, in pending, rows float64) bool {
-	if len(n.Keys) < 2 || p.opt.Read == nil || rows < minMeasuredRows || !p.streams(in.node) || 8*rows < float64(in.driver.Rows()) {
-		return false
-	}
-	if slices.ContainsFunc(n.Keys, func(k plan.Expr) bool { return plan.Distinct(n.Input, k)*minReduction >= rows/p.nodes }) {
-		return false
-	}
-	_, high, ok := plan.MeasureGroups(n, p.opt.Read)
-	return ok && high*float64(in.driver.Rows())*minReduction < rows/p.nodes
-}
-
-// trialRows is the number of its first rows that each node groups on trial.
-const trialRows = 1 << 13
-
-// firstRowsRepeat reports whether the first rows of the nodes have far fewer groups than rows. That
-// finds equal keys that come in runs, and correlated keys after joins with small tables.
-func (p *planner) firstRowsRepeat(n *plan.Aggregate, in pending, rows float64) bool {
-	groups := &plan.Aggregate{
-		Input: &plan.Limit{Input: in.node, Limit: trialRows}, Keys: n.Keys,
-		Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clip(n.Names[:len(n.Keys)]), "rows"),
-	}
-	if p.opt.Read == nil || !startsQuickly(in.node) || !isRepeatable(groups) || !p.prefer(rows >= minMeasuredRows/2) {
-		return false
-	}
-	in.node = &plan.Aggregate{Input: groups, Names: []string{"groups", "rows"}, Aggs: []plan.Agg{
-		{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: plan.ColumnsOf(groups)[len(n.Keys):], T: column.Int},
-	}}
-	var found, tried int64
-	for _, row := range p.read(in) {
-		found, tried = found+row[0].Int, tried+row[1].Int
-	}
-	return found*minReduction < tried
-}
-
-// startsQuickly reports whether n has its first rows without a long computation.
-func startsQuickly(n plan.Node) bool {
-	switch n.(type) {
-	case *plan.Scan, *plan.Filter, *plan.Project, *plan.Join: // a large build side is an Exchange
-		return !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !startsQuickly(in) })
-	}
-	return false
 }
 
 // merge runs the partial half of n on the nodes of in. The states of the groups are merged on the

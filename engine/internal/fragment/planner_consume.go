@@ -13,7 +13,7 @@ import (
 func (p *planner) consume(f pending, want need) pending {
 	chunk := float64(p.opt.ChunkRows)
 	least, scan, ranged := chunk*max(p.nodes/2, 2), f.driver, f.ranged
-	if f.spread && !knowsRows(f.node) && float64(plan.MaxRows(f.node)) >= least {
+	if f.spread && !knowsRows(f.node) && !p.isConfirmed(f.node) && float64(plan.MaxRows(f.node)) >= least {
 		f = p.counted(f, want)
 	}
 	if !f.spread || p.flow(f) < least || f.ordered && !ranged && scan == nil {
@@ -81,4 +81,12 @@ func knowsRows(n plan.Node) bool {
 	}
 	_, done := n.(*plan.Exchange)
 	return done
+}
+
+// isConfirmed reports whether n has the rows of the aggregate whose estimate is confirmed.
+func (p *planner) isConfirmed(n plan.Node) bool {
+	if project, ok := n.(*plan.Project); ok {
+		return p.isConfirmed(project.Input)
+	}
+	return n == p.confirmed
 }

@@ -204,6 +204,15 @@ func TestTheRowsOfAJoinOnTwoKeysAreRoutedWithoutACopy(t *testing.T) {
 	}
 }
 
+func TestGroupsOfIndependentKeysMakeTheTableOfOneNode(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	rows := testsize.Of(20_000, 1_100_000, 1_100_000)
+	CreateOn(t, fmt.Sprintf("CREATE TABLE t AS SELECT i * i %% 2000003 %% 1009 a, i * i %% 3000017 %% 701 b FROM range(%d) r (i)", rows), rows/16, nodes[0], one)
+	CreateOn(t, "CREATE TABLE made AS SELECT a, b, COUNT(*) n FROM t GROUP BY a, b", rows/16, nodes[0], one)
+	SameAnswer(t, nodes[1], one, "SELECT COUNT(*), SUM(a * n), SUM(b * n * n) FROM made")
+}
+
 func TestPartsOfDatesMakeFewGroups(t *testing.T) {
 	t.Parallel()
 	nodes := OpenNodes(t, 3, 1, Options{Threads: 2})
