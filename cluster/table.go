@@ -242,6 +242,15 @@ func (t *Table) Dict(ctx context.Context, col int) (*column.Dict, error) {
 	return d, nil
 }
 
+// PackedDict returns the frame in which this node stores the dictionary of a column, for
+// column.Dict.WithPaged. It returns nil if there is none, as for a table with segments.
+func (t *Table) PackedDict(ctx context.Context, col int) []byte {
+	if t.check(ctx, col) != nil || t.version != nil {
+		return nil
+	}
+	return t.content.values.PackedDict(col)
+}
+
 func (t *Table) check(ctx context.Context, col int) error {
 	if err := ctx.Err(); err != nil {
 		return err

@@ -123,6 +123,8 @@ type Values interface {
 	ArraySize(i, col int) int64
 	// DictSize is ArraySize for the dictionary of a column. It also returns its size in the pack.
 	DictSize(col int) (unpacked, stored int64)
+	// PackedDict returns a copy of the packed frame of a dictionary, or nil if there is no sound one.
+	PackedDict(col int) []byte
 	// ReadRows returns some rows of the column of r in the i-th chunk without caching them, or nil
 	// if Array is the better way.
 	ReadRows(ctx context.Context, r *ColumnReader, i int, rows []int32, expected int64) (*column.Array, error)
@@ -141,6 +143,7 @@ func (NoPacks) Cached(int, int) bool                  { return true }
 func (NoPacks) IsNested(int, int) bool                { return false }
 func (NoPacks) Uncache(int, int)                      {}
 func (NoPacks) ArraySize(int, int) int64              { return 0 }
+func (NoPacks) PackedDict(int) []byte                 { return nil }
 func (NoPacks) DictSize(int) (unpacked, stored int64) { return 0, 0 }
 func (NoPacks) Verify(func(int64) error) error        { return nil }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"weak"
@@ -217,4 +218,19 @@ func (v *DirectoryValues) OpenPacked(ctx context.Context, i, col int) (p *column
 		d, err = v.Dict(ctx, col)
 	}
 	return p, d, at, err
+}
+
+func (v *DirectoryValues) PackedDict(col int) (frame []byte) {
+	if !v.manifest.HasDict[col] || !v.dicts[col].isPacked() {
+		return nil
+	}
+	err := v.dicts[col].at.Read(func(b []byte) error {
+		frame = slices.Clone(b)
+		_, err := column.ReadFrame(frame, column.KindDict)
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	return frame
 }

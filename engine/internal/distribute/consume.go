@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -24,9 +23,16 @@ type Consumer interface {
 	Members() []cluster.Member
 	// Consume lets the node of each share read it with ReadShare. dicts are those of the tables from
 	// which its strings may come.
-	Consume(_ context.Context, _ []Share, dicts []*column.Dict) error
+	Consume(_ context.Context, _ []Share, dicts []SourceDict) error
 	// Restart undoes a Consume that has failed. It leaves dead nodes out of Members.
 	Restart(context.Context) error
+}
+
+// SourceDict is the dictionary of a column that a query reads.
+type SourceDict struct {
+	*column.Dict
+	Table  *cluster.Table
+	Column int
 }
 
 // Share is a node's part of a result.
@@ -72,8 +78,12 @@ func (q *query) consume(s *stageRun) error {
 			shares = append(shares, Share{m, r.bytes(text), s.Rows / int64(len(q.nodes))})
 		}
 	}
-	dicts, _ := numberDicts(q.ctx, s.dicts) // without them, the nodes send their own
-	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares, slices.Collect(maps.Keys(dicts)))
+	numbers, _ := numberDicts(q.ctx, s.dicts) // without them, the nodes send their own
+	var dicts []SourceDict
+	for d, i := range numbers {
+		dicts = append(dicts, SourceDict{d, s.dicts[i].table, s.dicts[i].Column})
+	}
+	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares, dicts)
 	died := errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
 	again := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
 	q.consumed = err == nil

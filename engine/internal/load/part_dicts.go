@@ -1,6 +1,7 @@
 package load
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -40,11 +41,11 @@ func digestOf(d *column.Dict) string {
 }
 
 // offer returns the digests of those dictionaries with which the parts may seed.
-func (s *parts) offer(dicts []*column.Dict, shares []distribute.Share) []string {
-	s.offered = map[string]*column.Dict{}
+func (s *parts) offer(dicts []distribute.SourceDict, shares []distribute.Share) []string {
+	s.offered = map[string]distribute.SourceDict{}
 	for _, d := range dicts {
-		if slices.ContainsFunc(shares, func(share distribute.Share) bool { return isWorthSeeding(d, share.Rows) }) {
-			s.offered[digestOf(d)] = d
+		if slices.ContainsFunc(shares, func(share distribute.Share) bool { return isWorthSeeding(d.Dict, share.Rows) }) {
+			s.offered[digestOf(d.Dict)] = d
 		}
 	}
 	return slices.Sorted(maps.Keys(s.offered))
@@ -130,15 +131,40 @@ type tableSeed struct {
 func (s *parts) seedTable() {
 	for col, into := range s.dicts {
 		digest, unused := s.firstSeed(col)
-		if into == nil || s.offered[digest] == nil {
+		if into == nil || s.offered[digest].Dict == nil {
 			continue
 		}
-		if codes := into.Seed(s.offered[digest], unused); slices.Contains(codes, column.NoCode) {
+		if codes := into.Seed(s.offered[digest].Dict, unused); slices.Contains(codes, column.NoCode) {
 			s.seeded[col] = tableSeed{digest, codes}
 		} else if codes != nil {
 			s.seeded[col] = tableSeed{digest: digest}
 		}
 	}
+}
+
+// packedSeed is the stored form of the first strings of a new table's dictionary.
+type packedSeed struct {
+	strings int
+	frame   []byte
+}
+
+// packedSeeds returns, by column, those seeds that have all strings of their source.
+func (s *parts) packedSeeds(ctx context.Context) map[int]packedSeed {
+	all := map[int]packedSeed{}
+	for col, seed := range s.seeded {
+		if from := s.offered[seed.digest]; seed.codes == nil {
+			all[col] = packedSeed{from.Len(), from.Table.PackedDict(ctx, from.Column)}
+		}
+	}
+	return all
+}
+
+// reuseIn returns d, which need not be packed if it has no strings but those of the seed.
+func (p packedSeed) reuseIn(d *column.Dict) *column.Dict {
+	if d == nil || p.frame == nil || d.Len() != p.strings {
+		return d
+	}
+	return d.WithPaged(p.frame)
 }
 
 // firstSeed returns the first digest that a part has sent for a column, and a bit for each code
@@ -176,7 +202,7 @@ func (s *parts) merge(p *part, block []byte) (err error) {
 		p.codes = append(p.codes, seed.codes)
 		return nil
 	}
-	d := s.offered[digest]
+	d := s.offered[digest].Dict
 	if d == nil {
 		if d, err = column.ReadDict(block); err != nil {
 			return err

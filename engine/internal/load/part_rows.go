@@ -43,7 +43,7 @@ func (t *Writer) Restart(ctx context.Context) error {
 
 // Consume implements distribute.Consumer: each node writes its share as one of the parts. Call it
 // before any row is added.
-func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts []*column.Dict) error {
+func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts []distribute.SourceDict) error {
 	s, err := t.loader.newParts(ctx, t.w, len(shares), t.dicts)
 	if err != nil {
 		return err
@@ -76,6 +76,7 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 		losses.Sum(p.result.Losses...)
 		t.chunk, t.written = t.chunk+p.result.Chunks, t.written+p.result.Rows
 	}
+	t.packed = s.packedSeeds(ctx)
 	loss.From(ctx).Merge(losses.Take()...)
 	return nil
 }

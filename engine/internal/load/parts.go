@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
@@ -36,7 +37,7 @@ type parts struct {
 	dicts     []*column.DictBuilder
 	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
 	seeded    map[int]tableSeed                   // by column
-	offered   map[string]*column.Dict             // by digest
+	offered   map[string]distribute.SourceDict    // by digest
 }
 
 // part is what the coordinator knows of a part.

@@ -43,6 +43,7 @@ type Writer struct {
 	builders  []*column.Builder // of the current chunk
 	nested    []nestedRows      // likewise
 	dicts     []*column.DictBuilder
+	packed    map[int]packedSeed // by column, after Consume
 	chunk     int
 	chunkRows int // most rows of a chunk, or 0
 	chunkText int // bytes of plain strings in a column at which a chunk is full, or 0
@@ -94,7 +95,7 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 // begin makes the builders for the first chunk.
 func (t *Writer) begin() {
 	kinds := t.Kinds()
-	t.nested = make([]nestedRows, len(t.fields))
+	t.nested, t.packed = make([]nestedRows, len(t.fields)), nil
 	for i, f := range t.fields {
 		if f.Type == column.String {
 			t.dicts[i] = column.NewDictBuilder(kinds.At(i).DictLimit(dictLimit))
@@ -351,7 +352,11 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if err := t.flush(ctx); err != nil {
 		return err
 	}
-	table, err := t.commit(ctx, dictionaries(t.dicts))
+	dicts := dictionaries(t.dicts)
+	for col, seed := range t.packed {
+		dicts[col] = seed.reuseIn(dicts[col])
+	}
+	table, err := t.commit(ctx, dicts)
 	if err != nil {
 		return err
 	}

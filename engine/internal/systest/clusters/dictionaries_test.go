@@ -1,11 +1,13 @@
 package clusters
 
 import (
+	"bytes"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
@@ -62,5 +64,35 @@ func TestManyGroupsWithSeveralReadersAreComputedOnce(t *testing.T) {
 	plan := Text(t, OpenEngine(t, Options{}), `EXPLAIN SELECT i, i % 7, SUM(i::DECIMAL(30, 2)) FROM range(100000000) r (i) GROUP BY ROLLUP (i, i % 7)`, false)
 	if n := strings.Count(plan, "FlatMap series"); n != 1 {
 		t.Errorf("the rows are made %d times\n%s", n, plan)
+	}
+}
+
+func TestAStoredDictionaryIsCopiedOnlyIfItStaysTheSame(t *testing.T) {
+	t.Parallel()
+	mesh, one := cluster.NewMesh(), OpenEngine(t, Options{})
+	var nodes []*Engine
+	for i := range 2 {
+		nodes = append(nodes, OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2}))
+		JoinMesh(t, nodes[i], 2, mesh.Join(strconv.Itoa(i)))
+	}
+	CreateOn(t, "CREATE TABLE t AS SELECT i, REPEAT('name ', 12) || i % 500 AS name FROM range(12000) r (i)", 2000, nodes[0], one)
+	packed := func(name string) []byte {
+		table, err := Core(nodes[1]).Node.Table(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer table.Release()
+		return table.PackedDict(t.Context(), 1)
+	}
+	for name, rows := range map[string]string{
+		"same":  "FROM t WHERE i > 100",
+		"fewer": "FROM t WHERE i % 500 > 0",
+		"more":  "SELECT i, IF(i < 11999, name, 'new') AS name FROM t",
+	} {
+		CreateOn(t, "CREATE TABLE "+name+" AS "+rows, 2000, nodes[0], one)
+		SameAnswer(t, nodes[1], one, "FROM "+name)
+		if frame := packed(name); frame == nil || bytes.Equal(frame, packed("t")) != (name == "same") {
+			t.Errorf("%s has a dictionary of %d bytes, and its source one of %d", name, len(frame), len(packed("t")))
+		}
 	}
 }
