@@ -22,7 +22,9 @@ func (s *intSet) narrow(b *vector.Batch, m bitmap) {
 	a, lo, n, ok := contiguous(b, s.col)
 	table := s.table
 	if ok && table.Words == nil && a.Stats.Min.Valid && a.Stats.Max.Valid {
-		table = table.Between(a.Stats.Min.Int, a.Stats.Max.Int)
+		if words, base := table.WordsBetween(a.Stats.Min.Int, a.Stats.Max.Int); words != nil {
+			table = &set.Table{Words: words, Base: base}
+		}
 	}
 	switch {
 	case !ok:

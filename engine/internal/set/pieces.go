@@ -84,13 +84,13 @@ func (s *Set) joined() *Set {
 // beginChange must come before each change of s.
 func (s *Set) beginChange() { s.dense, s.pieces, s.table = s.joined().dense, nil, nil }
 
-// Between returns a table that is right for the numbers from lo to hi. If t has one piece for them,
-// the result has Words.
-func (t *Table) Between(lo, hi int64) *Table {
+// WordsBetween returns what Words and Base would be for the numbers from lo to hi, or nil unless
+// one piece has all members among them.
+func (t *Table) WordsBetween(lo, hi int64) (words []uint64, base int64) {
 	if pieces := overlapping(t.pieces, lo, hi); len(pieces) == 1 {
-		return &Table{Base: pieces[0].base, Words: pieces[0].words}
+		return pieces[0].words, pieces[0].base
 	}
-	return t
+	return nil, 0
 }
 
 // maxPasses is the number of pieces up to which some values are looked up in each of them.

@@ -37,7 +37,9 @@ func TestASetInPiecesIsLikeAnyOther(t *testing.T) {
 				if (m[i/64]>>(i%64)&1 == 1) != (has && i%5 > 0) || s.Has(x) != has || s.Table().Has(x) != has || s.Within(x, to) != want.Within(x, to) {
 					t.Fatalf("from %d: wrong about %d, or up to %d", lo, x, to)
 				}
-				if part := s.Table().Between(x, to); x <= to && (part.Has(x) != has || part.Has(to) != want.Has(to)) {
+				var part Table
+				part.Words, part.Base = s.Table().WordsBetween(x, to)
+				if x <= to && part.Words != nil && (part.Has(x) != has || part.Has(to) != want.Has(to)) {
 					t.Fatalf("from %d: the table between %d and %d is wrong", lo, x, to)
 				}
 			}
