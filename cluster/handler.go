@@ -176,6 +176,7 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 	f := n.handlers[kind]
 	n.mu.RUnlock()
 	if f != nil {
+		n.pace.queried.Store(true)
 		return f(ctx, request, out)
 	}
 	return legacy.UnknownRequest(kind)
@@ -230,6 +231,7 @@ func (n *Node) Fetch(ctx context.Context, to Member, kind string, request []byte
 	if n.net == nil {
 		return atNode(to.ID, ErrUnavailable)
 	}
+	n.pace.queried.Store(true)
 	return n.net.Fetch(ctx, to.ID, kind, request, f)
 }
 

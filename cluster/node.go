@@ -67,6 +67,7 @@ type Node struct {
 	withdrawn       withdrawals
 	damaged         map[string]storage.EntryDamage // tables, by id, when the node was opened
 	suspects        suspects
+	pace            scrubPace
 	underReplicated underReplicated
 
 	checkKeys     KeyCheck

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/internal/task"
@@ -13,9 +14,31 @@ import (
 
 const (
 	scrubRate = 16 << 20 // bytes in a second
+	// busyScrubRate applies until the node has had no query for busyTime. Scrubbing takes processor
+	// time, the disk and the page cache from queries.
+	busyScrubRate = 2 << 20
+	busyTime      = 10 * time.Second
 	// scrubInterval is the least time from one reading of all tables to the next.
 	scrubInterval = 5 * time.Minute
 )
+
+// scrubPace slows scrubbing down while there are queries.
+type scrubPace struct {
+	queried   atomic.Bool // since the last pause
+	busyUntil time.Time
+}
+
+// pause returns how long to wait after reading some bytes. Only one goroutine may call it.
+func (p *scrubPace) pause(bytes int64) time.Duration {
+	now := time.Now()
+	if p.queried.Swap(false) {
+		p.busyUntil = now.Add(busyTime)
+	}
+	if now.Before(p.busyUntil) {
+		return time.Duration(bytes) * time.Second / busyScrubRate
+	}
+	return time.Duration(bytes) * time.Second / scrubRate
+}
 
 // scrub reads all tables until r.ctx ends.
 func (r *repairer) scrub() {
@@ -35,7 +58,7 @@ func (r *repairer) scrubTable(id string) error {
 	}
 	defer t.Release()
 	err = t.content.values.Verify(func(bytes int64) error {
-		r.wait(nil, nil, time.Duration(bytes)*time.Second/scrubRate)
+		r.wait(nil, nil, r.node.pace.pause(bytes))
 		return r.ctx.Err()
 	})
 	if errors.Is(err, ErrCorrupt) && t.content.damageOf() == nil { // otherwise the table may be new by now

@@ -88,3 +88,18 @@ func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 		must(t, n.Close())
 	}
 }
+
+func TestScrubbingSlowsDownWhileThereAreQueries(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		var p scrubPace
+		idle := p.pause(scrubRate)
+		p.queried.Store(true)
+		busy := p.pause(scrubRate)
+		time.Sleep(busyTime / 2)
+		still := p.pause(scrubRate)
+		time.Sleep(busyTime)
+		if after := p.pause(scrubRate); idle != time.Second || busy != 8*idle || still != busy || after != idle {
+			t.Errorf("the pauses are %v, %v, %v and %v", idle, busy, still, after)
+		}
+	})
+}
