@@ -248,7 +248,8 @@ type peeked struct {
 
 func (p peeked) Read(b []byte) (int, error) { return p.r.Read(b) }
 
-// serveLink sends a ticket, and answers the requests on the connection that presents it.
+// serveLink sends a ticket and the link's putLimit. It answers the requests on the connection that
+// presents the ticket.
 func (s *Server) serveLink(ctx context.Context, _ []byte, out *Sender) error {
 	defer s.links.Add(-1)
 	// A link keeps two connections busy. Half of all are left to others.

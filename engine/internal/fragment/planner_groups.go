@@ -15,9 +15,9 @@ const minMeasuredRows = 1 << 20
 type groupCount uint8
 
 const (
-	notFew      groupCount = iota
-	fewGroups              // each node has far fewer groups than rows
-	asEstimated            // the keys seem to be independent
+	notFew      groupCount = iota // or nothing is known
+	fewGroups                     // each node has far fewer groups than rows
+	asEstimated                   // the keys seem to be independent
 )
 
 // minRepeats is the number of rows with a known key from which a trial tells the number of groups.

@@ -152,7 +152,8 @@ type packedSeed struct {
 func (s *parts) packedSeeds(ctx context.Context) map[int]packedSeed {
 	all := map[int]packedSeed{}
 	for col, seed := range s.seeded {
-		if from := s.offered[seed.digest]; seed.codes == nil {
+		if seed.codes == nil {
+			from := s.offered[seed.digest]
 			all[col] = packedSeed{from.Len(), from.Table.PackedDict(ctx, from.Column)}
 		}
 	}
