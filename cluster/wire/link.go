@@ -72,6 +72,7 @@ func (l *link) send(ctx context.Context, kind byte, stream uint64, f frame) erro
 	if ctx.Err() == nil && l.ctx.Err() == nil {
 		select {
 		case l.out <- &packet{kind, stream, f}:
+			return nil // even if the reply to it has already ended ctx
 		case <-ctx.Done():
 		case <-l.ctx.Done():
 		}

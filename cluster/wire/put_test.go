@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // linkedPut is a put whose handler reads nothing before it gets nil from start.
@@ -120,4 +121,33 @@ func TestNoEndTakesABrokenPutForComplete(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lateContext lets all other goroutines of a bubble go first whenever it is asked for its error.
+type lateContext struct{ context.Context }
+
+func (c lateContext) Err() error {
+	time.Sleep(time.Millisecond)
+	return c.Context.Err()
+}
+
+func TestAMessageIsSentEvenIfTheReplyComesAtOnce(t *testing.T) {
+	handle := func(s *Server) {
+		s.HandlePut("first", func(_ context.Context, _ []byte, in *Receiver, _ func([]byte) error) ([]byte, error) {
+			_, err := in.Next()
+			return []byte("reply"), err
+		})
+	}
+	inBubble(t, Options{}, ClientOptions{}, handle, func(l *linked) {
+		put, err := l.Put(l.t.Context(), "first", nil, nil)
+		if err != nil {
+			l.t.Fatal(err)
+		}
+		k := put.call.(linkPut)
+		slowSender := &linkStream{link: k.link, number: k.number, ctx: lateContext{k.ctx}, unitBytes: k.unitBytes, window: k.window}
+		sent := slowSender.send(&frame{metadata: []byte("request")})
+		if reply, err := put.Finish(); sent != nil || err != nil || string(reply) != "reply" {
+			l.t.Errorf("sending returns %v, and finishing %q and %v", sent, reply, err)
+		}
+	})
 }
