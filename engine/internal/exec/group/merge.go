@@ -19,10 +19,7 @@ func (r *reader) merge(p *morsel) error {
 		r.keys = make([][]uint64, p.Words)
 	}
 	t.empty()
-	all := 0
-	for _, b := range p.blocks {
-		all += len(b) / p.stride
-	}
+	all := wordsIn(p.blocks) / p.stride
 	filter, alone := r.unique && all <= maxFiltered, 0
 	if filter {
 		r.findRepeated(p, all)

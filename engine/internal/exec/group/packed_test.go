@@ -110,3 +110,23 @@ func TestFewRowsInManySlots(t *testing.T) {
 		}
 	}
 }
+
+// TestSmallPartitionsShareBatches has few more groups than a worker's table takes.
+func TestSmallPartitionsShareBatches(t *testing.T) {
+	const groups = 2 * smallTable
+	keys := column.NewBuilder(column.Int, nil)
+	for g := range int64(groups) {
+		keys.AppendInt(g * 0x1e3779b97f4a7c15)
+	}
+	tab := &fakeTable{fields: []column.Field{{Name: "a", Type: column.Int}}, chunks: [][]*column.Array{{keys.Finish()}}}
+	batches := drivePartial(t, &plan.Aggregate{
+		Input: tab.scan(), Keys: []plan.Expr{tab.col("a")}, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}},
+	}, tab)
+	rows := 0
+	for _, b := range batches {
+		rows += b.Len()
+	}
+	if rows != groups || rows/len(batches) < vector.Size/8 {
+		t.Errorf("%d groups come as %d rows in %d batches", groups, rows, len(batches))
+	}
+}

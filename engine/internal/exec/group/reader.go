@@ -146,18 +146,36 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 	}
 	// If almost no records have the same key, the receiver of the state can merge them as well.
 	merge := !a.partial || slices.ContainsFunc(groups, func(g *grouping) bool { return !g.sparse })
-	for q := range partitions {
-		p := morsel{layout: l, merge: merge}
+	a.dividePartitions(l, groups, merge)
+	return nil
+}
+
+// dividePartitions makes a morsel of each partition. Small ones share a morsel, so that they fill a
+// batch.
+func (a *Aggregation) dividePartitions(l *layout, groups []*grouping, merge bool) {
+	var blocks [partitions][][]uint64
+	records := 0
+	for q := range blocks {
 		for _, g := range groups {
 			if g.parts != nil {
-				p.blocks = append(p.blocks, g.parts.blocks(q)...)
+				blocks[q] = append(blocks[q], g.parts.blocks(q)...)
 			}
 		}
-		if len(p.blocks) > 0 {
-			a.morsels = append(a.morsels, p)
+		records += wordsIn(blocks[q]) / l.stride
+	}
+	together := max(1, a.recordsPerMorsel(records, vector.Size/2)*partitions/max(records, 1))
+	for some := range slices.Chunk(blocks[:], together) {
+		if all := slices.Concat(some...); len(all) > 0 {
+			a.morsels = append(a.morsels, morsel{layout: l, merge: merge, blocks: all})
 		}
 	}
-	return nil
+}
+
+func wordsIn(blocks [][]uint64) (words int) {
+	for _, b := range blocks {
+		words += len(b)
+	}
+	return words
 }
 
 // Morsels returns the number of morsels of the result.
@@ -184,6 +202,13 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 	p := &a.morsels[m]
 	if p.layout.Dense {
 		return r.readDense(p)
+	}
+	if len(p.blocks) > 1 && wordsIn(p.blocks) <= vector.Size*p.stride { // each block would be a short batch
+		r.scratch = r.scratch[:0]
+		for _, b := range p.blocks {
+			r.scratch = append(r.scratch, b...)
+		}
+		p.blocks = [][]uint64{r.scratch}
 	}
 	blocks := p.blocks
 	if p.merge {
@@ -217,7 +242,7 @@ type reader struct {
 
 	off     []uint32
 	first   int           // index of the first dense record
-	scratch []uint64      // memory for dense records
+	scratch []uint64      // memory for the records of a morsel
 	table   table         // merges packed records
 	keys    [][]uint64    // of those, by word
 	hashes  []uint64      // of those
