@@ -3,6 +3,7 @@ package distribute
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -55,11 +56,16 @@ type stageReply struct {
 
 // bytes returns the request for a stage whose encoding is text.
 func (q *stageRequest) bytes(text []byte) []byte {
-	b := codec.AppendText(codec.AppendText(nil, string(cluster.Encode(q))), string(text))
+	parts, size := [][]byte{cluster.Encode(q), text}, 0
 	for _, in := range q.Inputs {
-		for _, block := range in.inline {
-			b = codec.AppendText(b, string(block))
-		}
+		parts = append(parts, in.inline...)
+	}
+	for _, p := range parts {
+		size += binary.MaxVarintLen32 + len(p)
+	}
+	b := make([]byte, 0, size)
+	for _, p := range parts {
+		b = append(binary.AppendUvarint(b, uint64(len(p))), p...)
 	}
 	return b
 }

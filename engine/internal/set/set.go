@@ -162,17 +162,12 @@ func (s *Set) largest() (int64, bool) {
 }
 
 func (w *bitset) bounds() (lo, hi int64, ok bool) {
-	first, last := -1, -1
-	for i, x := range w.words {
-		if x != 0 {
-			if first < 0 {
-				first = i
-			}
-			last = i
-		}
-	}
+	first, last := slices.IndexFunc(w.words, func(x uint64) bool { return x != 0 }), len(w.words)-1
 	if first < 0 {
 		return 0, 0, false
+	}
+	for w.words[last] == 0 {
+		last--
 	}
 	lo = w.base + int64(64*first+bits.TrailingZeros64(w.words[first]))
 	hi = w.base + int64(64*last+63-bits.LeadingZeros64(w.words[last]))
