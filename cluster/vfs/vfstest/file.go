@@ -48,11 +48,11 @@ func (w write) apply(data []byte) []byte {
 	if w.truncate {
 		return nil
 	}
-	if grow := w.off + int64(len(w.data)) - int64(len(data)); grow > 0 {
-		data = append(data, make([]byte, grow)...)
+	if end := int(w.off) + len(w.data); end > cap(data) {
+		data = append(make([]byte, 0, max(end, 4*len(data))), data...)
 	}
-	copy(data[w.off:], w.data)
-	return data
+	data = append(data, make([]byte, max(int(w.off)-len(data), 0))...)
+	return append(data, w.data[copy(data[w.off:], w.data):]...)
 }
 
 func (f *file) StartWriteBack(off, n int64) {}
@@ -63,7 +63,10 @@ func (f *file) Sync() error {
 	if err := f.begin(Op{Kind: "sync", Name: f.name}); err != nil {
 		return err
 	}
-	f.n.synced, f.n.pending = slices.Clone(f.n.data), nil
+	for _, w := range f.n.pending {
+		f.n.synced = w.apply(f.n.synced)
+	}
+	f.n.pending = nil
 	return nil
 }
 
