@@ -12,6 +12,7 @@ FAULTS    ?=# its kinds of faults, such as kill,cut
 SEEDS     ?= 12# simulations of each kind in `make stress`
 WITHIN    ?= 10s# for each statement in `make chaos`
 SIZES     ?= -short# of the tests in `make processors` and `make modules`; empty for the long ones
+TEST_BINARIES ?=# the absolute path of a folder for the test binaries, so that later stages need not link them again
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # All builds share their packages, also those in a copy of the tree and those that tests start. Without
@@ -39,9 +40,11 @@ EXCEPT = $$($(GO) list $(PACKAGES) | grep -Ev "/($$(echo $(1) | tr ' ' '|'))$$")
 
 # Tests of real processes often wait. On a small machine, one more package at a time keeps the cores busy.
 TEST = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
+KEEP = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 
 # NO_RACE are the packages that start no goroutines, and four that test programs which they build themselves.
-NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos history arm
+NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine \
+	generate radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -100,7 +103,7 @@ $(SAMPLE):
 	@sh docs/examples/sample/make.sh $@
 
 test: ## run all tests at their short sizes, and the commands of the pages
-	$(GO) $(TEST) -short $(PACKAGES)
+	$(GO) $(TEST) $(KEEP) -short $(PACKAGES)
 	@command -v pg_ctl >/dev/null || ls /usr/lib/postgresql/*/bin/pg_ctl >/dev/null 2>&1 || \
 		echo "== SKIPPED: the tests of an attached PostgreSQL need its server (pg_ctl)"
 	@command -v sqlite3 >/dev/null || echo "== SKIPPED: the test of SQLite beside a writer needs the program sqlite3"
@@ -124,7 +127,8 @@ COMPILING = stage lint $(NICE) && stage wasm $(NICE) $(if $(EMULATOR),&& stage a
 
 # ONE_CORE are the stages that seldom keep more than one core busy.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-ONE_CORE = stage modules && stage fuzz FUZZTIME=100x GUIDED= && stage processors && $(call EMULATED,arm)
+# WITHOUT: `make race` has the kernels for AVX2.
+ONE_CORE = stage modules && stage fuzz FUZZTIME=100x GUIDED= && stage processors $(if $(COMPILER),WITHOUT=avx2) && $(call EMULATED,arm)
 
 check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, stress, modules, web, chaos, history, fuzz
 	@$(call BESIDE,$(TIMED),$(COMPILING))
@@ -140,18 +144,20 @@ wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
 
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
-# start hundreds of them.
+# start hundreds of them. GODEBUG: `make test` has run the kernels for AVX-512, so this runs those for AVX2.
 race: ## run the tests with concurrency under the race detector, at sizes of their own
-	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m $(call EXCEPT,$(NO_RACE))
+	GORACE=atexit_sleep_ms=10 $(if $(AVX512),GODEBUG=cpu.avx512f=off) $(CGO) test -short -vet off -race -timeout 20m $(call EXCEPT,$(NO_RACE))
 
 # This compiles what `make race` needs, and neither links nor runs it.
 race-packages:
 	$(CGO) list -race -test -export $(call EXCEPT,$(NO_RACE)) >/dev/null
 
 # Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
+AVX512  = $(shell grep -oswm1 avx512f /proc/cpuinfo || :)
+WITHOUT = $(if $(wildcard /proc/cpuinfo),$(AVX512),avx512f) avx2
 processors: ## run the kernels for processors with less than this one
-	for off in $$([ -r /proc/cpuinfo ] && ! grep -q avx512f /proc/cpuinfo || echo avx512f) avx2; do export GODEBUG=cpu.$$off=off; \
-		$(GO) test $(SIZES) -vet off $(KERNELS) && $(GO) test $(SIZES) -vet off $(ENGINE) -run '$(ANSWERS)' || exit 1; \
+	for off in $(WITHOUT); do export GODEBUG=cpu.$$off=off; \
+		$(GO) test $(KEEP) $(SIZES) -vet off $(KERNELS) && $(GO) test $(KEEP) $(SIZES) -vet off $(ENGINE) -run '$(ANSWERS)' || exit 1; \
 	done
 
 arm: ## test the kernels for arm64 in an emulator
@@ -202,14 +208,17 @@ history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, th
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.
+FUZZED = $$(grep -rEl '^func Fuzz' --include='*_test.go' . | xargs -n1 dirname | sort -u)
+
 fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
-	@built=$$(mktemp -d) && trap 'rm -rf "$$built"' EXIT && root=$$(pwd) && kept=$$($(GO) env GOCACHE)/fuzz && \
-	for package in $$(grep -rEl '^func Fuzz' --include='*_test.go' . | xargs -n1 dirname | sort -u); do \
-		cd "$$root/$$package" && $(GO) test -c -vet off -o "$$built/fuzz.test" $(GUIDED) . || exit 1; \
+	@work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && built="$(or $(TEST_BINARIES),$$work)" && \
+	kept=$$($(GO) env GOCACHE)/fuzz/$$($(GO) list -m) && $(GO) test -c -vet off -o "$$built/" $(GUIDED) $(FUZZED) && \
+	for package in $(FUZZED); do \
+		cd "$(CURDIR)/$$package" || exit 1; \
 		for target in $$(grep -hEo '^func Fuzz[A-Za-z0-9_]+' *_test.go | cut -d' ' -f2); do \
 			echo "fuzz $$target in $$package" && \
-			"$$built/fuzz.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) \
-				-test.fuzzcachedir "$$kept/$$($(GO) list .)" </dev/null || exit 1; \
+			"$$built/$${package##*/}.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) \
+				-test.fuzzcachedir "$$kept/$$package" </dev/null || exit 1; \
 		done; \
 	done
 
