@@ -134,7 +134,8 @@ func TestOnlyTheOperatorAttaches(t *testing.T) {
 
 func TestAttachRefuses(t *testing.T) {
 	_, dir := openOther(t)
-	paths := strings.NewReplacer("DIR", dir, "CSV", enginetest.WriteFile(t, "f.csv", "a\n1\n"))
+	paths := strings.NewReplacer("DIR", dir, "CSV", enginetest.WriteFile(t, "f.csv", "species\nDUCK\nGOOSE\n"),
+		"OTHER", enginetest.WriteFile(t, "f.db", "12345678DUCK@\x00\x00\x00"))
 	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{}), paths.Replace(`
 		ATTACH 'DIR' AS o
 		ATTACH 'DIR' AS O => error: attached already
@@ -145,6 +146,7 @@ func TestAttachRefuses(t *testing.T) {
 		ATTACH 'DIR' AS s => error: is a schema
 		ATTACH 'DIR' AS main => error: reserved
 		ATTACH 'DIR/none' AS p => error: no such file
+		ATTACH 'OTHER' => error: files of DuckDB
 		ATTACH 'CSV' => error: no SQLite database
 		ATTACH 'DIR' AS p (READ_ONLY false) => error: can only be read
 		ATTACH 'DIR' AS p (TYPE mysql) => error: TYPE mysql is not supported

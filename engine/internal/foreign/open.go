@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -94,11 +95,13 @@ func typeAt(location string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	var header [16]byte
-	switch _, err := io.ReadFull(f, header[:]); {
-	case err == io.EOF, string(header[:]) == "SQLite format 3\x00":
+	start, err := io.ReadAll(io.LimitReader(f, fileformat.StartBytes))
+	switch format := fileformat.OfContent(start); {
+	case err != nil:
+		return "", err
+	case len(start) == 0, format == fileformat.Named("sqlite"):
 		return "sqlite", nil
-	case string(header[8:12]) == "DUCK":
+	case format == fileformat.Named("duckdb"):
 		return "", errors.New("the files of DuckDB are not supported: its EXPORT DATABASE 'dir' (FORMAT parquet) writes files that are")
 	}
 	return "", errors.New("it is no SQLite database: FROM 'file' reads CSV, JSON and Parquet")
