@@ -154,11 +154,14 @@ func (r *replicas) assign(chunks []int) ([]part, error) {
 			return []part{{nodes[0], []int{c}}}, nil
 		}
 		rows[i] = r.table.ChunkRows(c)
-		for _, m := range nodes {
-			if _, ok := numbers[m.ID]; !ok {
-				numbers[m.ID], parts = len(parts), append(parts, part{node: m})
+		choices[i] = make([]int, len(nodes))
+		for k, m := range nodes {
+			number, ok := numbers[m.ID]
+			if !ok {
+				number, parts = len(parts), append(parts, part{node: m})
+				numbers[m.ID] = number
 			}
-			choices[i] = append(choices[i], numbers[m.ID])
+			choices[i][k] = number
 		}
 	}
 	for i, node := range balance(rows, choices, len(parts), coordinatorRows(rows, len(parts))) {

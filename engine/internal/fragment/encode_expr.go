@@ -118,12 +118,12 @@ func overload(x *plan.Call) int {
 }
 
 func (e *encoder) set(s *set.Set) {
-	b, err := s.MarshalBinary()
+	text, err := s.Encoded()
 	if err != nil {
 		e.fail(err)
 		return
 	}
-	e.text(string(b))
+	e.text(text)
 }
 
 // list writes the values of an IN, which all have the same type. For INTs it writes the

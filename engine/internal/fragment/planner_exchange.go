@@ -99,8 +99,8 @@ func (p *planner) chunksOf(scan *plan.Scan) [][]int {
 }
 
 // readerOf returns the node that reads each chunk of a scan.
-func (p *planner) readerOf(scan *plan.Scan) map[int]int {
-	reader := map[int]int{}
+func (p *planner) readerOf(scan *plan.Scan) []int {
+	reader := make([]int, scan.Table.Chunks())
 	for node, chunks := range p.chunksOf(scan) {
 		for _, c := range chunks {
 			reader[c] = node

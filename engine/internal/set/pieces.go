@@ -82,7 +82,7 @@ func (s *Set) joined() *Set {
 }
 
 // beginChange must come before each change of s.
-func (s *Set) beginChange() { s.dense, s.pieces, s.table = s.joined().dense, nil, nil }
+func (s *Set) beginChange() { s.dense, s.pieces, s.table, s.encoded = s.joined().dense, nil, nil, "" }
 
 // WordsBetween returns what Words and Base would be for the numbers from lo to hi, or nil unless
 // one piece has all members among them.

@@ -21,8 +21,10 @@ type Set struct {
 	pieces []bitset          // see InPieces
 	sparse *roaring64.Bitmap // the members, taken as unsigned numbers
 
-	tableMu sync.Mutex
-	table   *Table // made when needed; nil after a change
+	// These are made when needed, and dropped by a change.
+	mu      sync.Mutex
+	table   *Table
+	encoded string
 }
 
 // bitset has a bit for each number from base on.
@@ -419,6 +421,18 @@ func (s *Set) intersect(o *Set, keep bool) {
 // Equal reports whether both sets have the same members.
 func (s *Set) Equal(o *Set) bool { return s.asSparse().Equals(o.asSparse()) }
 
+// Encoded is MarshalBinary with a cache, since each stage of a query may send the set.
+func (s *Set) Encoded() (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.encoded != "" {
+		return s.encoded, nil
+	}
+	b, err := s.MarshalBinary()
+	s.encoded = string(b)
+	return s.encoded, err
+}
+
 // MarshalBinary returns the set as the portable form of a 64-bit roaring bitmap.
 func (s *Set) MarshalBinary() ([]byte, error) {
 	b, err := s.asSparse().MarshalBinary()
@@ -448,7 +462,8 @@ func (s *Set) UnmarshalBinary(b []byte) (err error) {
 	if err := r.Validate(); err != nil && !r.IsEmpty() {
 		return fmt.Errorf("%w: %w", errBytes, err)
 	}
-	s.dense, s.pieces, s.sparse, s.table = bitset{}, nil, r, nil
+	s.beginChange()
+	s.dense, s.sparse = bitset{}, r
 	s.chooseForm()
 	return nil
 }

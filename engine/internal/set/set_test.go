@@ -189,3 +189,22 @@ func TestWritingASetTakesNoMemoryForTheNumbersBeforeIt(t *testing.T) {
 		t.Errorf("%d bytes were allocated", bytes)
 	}
 }
+
+func TestEachChangeDropsTheEncoding(t *testing.T) {
+	other, _ := Of(7).MarshalBinary()
+	s := Of(1, 2, 3)
+	for i, change := range []func(){
+		func() {},
+		func() { s.Add(4) },
+		func() { s.Or(Of(1 << 40)) },
+		func() { s.AndNot(Of(1)) },
+		func() { s.And(Of(2, 3)) },
+		func() { s.UnmarshalBinary(other) },
+	} {
+		change()
+		var read Set
+		if text, err := s.Encoded(); err != nil || read.UnmarshalBinary([]byte(text)) != nil || !read.Equal(s) {
+			t.Errorf("after change %d, %v is encoded as %v: %v", i, slices.Collect(s.All()), slices.Collect(read.All()), err)
+		}
+	}
+}

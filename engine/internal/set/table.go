@@ -33,8 +33,8 @@ const (
 
 // Table returns the table of the set. It is made once after each change of the set.
 func (s *Set) Table() *Table {
-	s.tableMu.Lock()
-	defer s.tableMu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.table == nil {
 		s.table = s.newTable()
 	}
