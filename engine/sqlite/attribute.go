@@ -99,7 +99,7 @@ func (a *attribute) condition(c foreign.Cond, utf8 bool) string {
 // here, and SQLite need not read a literal to its last bit.
 func floatCondition(name string, c foreign.Cond) string {
 	x := c.Values[0].Float
-	margin := math.Abs(x)*1e-12 + 1e-300
+	margin := float64(math.Abs(x)*1e-12) + 1e-300
 	lo, hi := column.FormatFloat(x-margin), column.FormatFloat(x+margin)
 	switch {
 	case math.Abs(x) > 1e300:
