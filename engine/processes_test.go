@@ -54,7 +54,11 @@ func beNode() error {
 // startNode starts a node and returns a client of it, and where it gossips.
 func startNode(t *testing.T, join string) (c *Client, gossip string) {
 	t.Helper()
-	p := proctest.Command(t, os.Args[0])
+	self, err := os.Executable() // os.Args[0] may be relative to another working directory
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := proctest.Command(t, self)
 	p.Env = append(os.Environ(), nodeDir+"="+t.TempDir(), nodeJoin+"="+join)
 	p.Stderr = os.Stderr
 	in, err := p.StdinPipe()
@@ -103,7 +107,10 @@ func (p *processes) Query(ctx context.Context, text string, args ...any) (*Rows,
 	return rows, err
 }
 
-func TestSuiteOnProcesses(t *testing.T) {
+func TestSuiteOnProcesses(t *testing.T) { runScripts(t, suiteShare(t, onProcesses), startProcesses) }
+
+// startProcesses starts a cluster for one script, since scripts leave settings, schemas and macros.
+func startProcesses(t *testing.T) Querier {
 	a, seed := startNode(t, "")
 	b, _ := startNode(t, seed)
 	c, _ := startNode(t, seed)
@@ -115,21 +122,5 @@ func TestSuiteOnProcesses(t *testing.T) {
 			}
 		}
 	}
-	runScripts(t, suiteShare(t, onProcesses), func(t *testing.T) Querier {
-		for _, c := range clients {
-			RowsOf(t, c, "SET dialect = 'standard'")
-		}
-		tables, err := a.Tables(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, table := range tables {
-			kind := "TABLE"
-			if table.View != "" {
-				kind = "VIEW"
-			}
-			RowsOf(t, a, fmt.Sprintf("DROP %s `%s`", kind, table.Name))
-		}
-		return &processes{clients: clients, here: OpenEngine(t, Options{Threads: 2})}
-	})
+	return &processes{clients: clients, here: OpenEngine(t, Options{Threads: 2})}
 }
