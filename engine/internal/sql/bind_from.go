@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -241,10 +242,18 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 // NoTableHint returns a hint with the one of tables that a name may mean, or "". That may be in
 // another schema.
 func NoTableHint(written string, tables []string) string {
-	if i := slices.IndexFunc(tables, func(t string) bool { return strings.EqualFold(names.Own(t), names.Own(written)) }); i >= 0 {
-		return "did you mean `" + names.Absolute(tables[i]) + "`?"
+	own := make([]string, len(tables))
+	for i, t := range tables {
+		own[i] = names.Own(t)
 	}
-	return DidYouMean(names.Join(names.Split(written)), tables)
+	inAnySchema := func(name string) string {
+		if i := slices.IndexFunc(own, func(t string) bool { return strings.EqualFold(t, name) }); i >= 0 {
+			return "did you mean `" + names.Absolute(tables[i]) + "`?"
+		}
+		return ""
+	}
+	name := names.Own(written)
+	return cmp.Or(inAnySchema(name), DidYouMean(names.Join(names.Split(written)), tables), inAnySchema(match.Nearest(name, own)))
 }
 
 // find calls ask for a table, but only once in a statement.
