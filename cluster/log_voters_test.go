@@ -109,6 +109,9 @@ func TestALostOrRestoredDirectoryGetsANewSeat(t *testing.T) {
 				m[lost].disk = disk
 				must(t, m[lost].start())
 				time.Sleep(time.Minute)
+				for _, m := range m { // a node that misses the gossip about a death finds it out later
+					m.awaitMembers(nodes)
+				}
 				m[lost].delete(1)
 				w.wantVoters(nodes, nodes)
 				w.wantTables("t[2 3]")
