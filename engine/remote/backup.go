@@ -3,13 +3,16 @@ package remote
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -24,26 +27,38 @@ type storedHeader struct {
 	Logged   bool                  `json:"logged,omitempty"`
 }
 
+// takesWarnings is the request for a snapshot by a client that shows its warnings.
+const takesWarnings = "warnings"
+
+// errSecrets is for a client of an earlier release, which cannot warn of what its backup lacks.
+var errSecrets = fmt.Errorf("%w: the address of a file in a view or macro may have a secret: "+
+	"use a token that may write, or a newer client, which leaves these out", access.ErrDenied)
+
 // stored sends a table as it is stored, for clients of earlier releases. The request is its name.
 func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) error {
-	return s.serveBackup(ctx, request, func(ctx context.Context, tx *statement.Transaction) error {
+	return s.serveBackup(ctx, request, func(ctx context.Context, c *server.Conn) error {
 		var t *cluster.Table
-		err := tx.Do(ctx, func(ctx context.Context) (err error) {
+		err := c.Tx.Do(ctx, func(ctx context.Context) (err error) {
 			t, err = s.Core.Node.Table(ctx, string(request))
 			return err
 		})
 		if err != nil {
 			return err
 		}
+		if !c.MayWrite && statement.WithoutSecrets(s.Core.Node.Snapshot(), t.Name(), t.View()) != t.View() {
+			t.Release()
+			return errSecrets
+		}
 		return s.sendTable(ctx, t, out)
 	})
 }
 
-// snapshot sends a list of all tables as they are at one moment, and then each of them.
+// snapshot sends a list of all tables as they are at one moment, with the warnings as its metadata,
+// and then each of them.
 func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender) error {
-	return s.serveBackup(ctx, request, func(ctx context.Context, tx *statement.Transaction) error {
+	return s.serveBackup(ctx, request, func(ctx context.Context, c *server.Conn) error {
 		var held *statement.HeldTables
-		err := tx.Do(ctx, func(ctx context.Context) (err error) {
+		err := c.Tx.Do(ctx, func(ctx context.Context) (err error) {
 			held, err = s.Core.HoldAll(ctx)
 			return err
 		})
@@ -51,8 +66,13 @@ func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender
 			return err
 		}
 		defer held.Release()
+		if !c.MayWrite {
+			if omitted := held.OmitSecrets(); omitted && string(request) != takesWarnings {
+				return errSecrets
+			}
+		}
 		list := held.List()
-		if err := out.Block(cluster.Encode(list), nil); err != nil {
+		if err := out.Block(cluster.Encode(list), cluster.Encode(held.Warnings())); err != nil {
 			return err
 		}
 		for _, info := range list {
@@ -64,8 +84,8 @@ func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender
 	})
 }
 
-// serveBackup admits a request of a backup, and calls send with the transaction of its client.
-func (s *service) serveBackup(ctx context.Context, request []byte, send func(context.Context, *statement.Transaction) error) (err error) {
+// serveBackup admits a request of a backup, and calls send with the session of its client.
+func (s *service) serveBackup(ctx context.Context, request []byte, send func(context.Context, *server.Conn) error) (err error) {
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
@@ -77,7 +97,7 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 		return err
 	}
 	defer done()
-	return send(cluster.Once(ctx), c.Tx)
+	return send(cluster.Once(ctx), c)
 }
 
 // sendTable sends a table as it is stored, and releases it.
@@ -145,10 +165,6 @@ func (c *Client) backup(ctx context.Context, st *sql.Backup, text string) (*stat
 	r, err := statement.Backup(ctx, st.Dir.Name, c.snapshot)
 	if errors.Is(err, wire.ErrNoHandler) {
 		r, err = statement.Backup(ctx, st.Dir.Name, c.separateTables)
-		if err == nil {
-			r.Warnings = append(r.Warnings, "the node runs an older release, which copies each table from its own snapshot: "+
-				"a transaction that ran meanwhile may be in the backup in part")
-		}
 	}
 	if err != nil && ctx.Err() == nil && !errors.As(err, new(*sql.Error)) {
 		err = sql.NewError(text, st.Dir.Pos, err.Error(), "", err)
@@ -158,14 +174,15 @@ func (c *Client) backup(ctx context.Context, st *sql.Backup, text string) (*stat
 
 // snapshot is a statement.StoredTables that a node sends in one stream.
 type snapshot struct {
-	client *Client
-	in     *wire.Receiver
-	list   []statement.TableInfo
+	client   *Client
+	in       *wire.Receiver
+	list     []statement.TableInfo
+	warnings []string
 }
 
 // snapshot is a statement.Source.
 func (c *Client) snapshot(ctx context.Context) (statement.StoredTables, error) {
-	in, err := c.conn.Stream(ctx, nameSnapshot, nil)
+	in, err := c.conn.Stream(ctx, nameSnapshot, []byte(takesWarnings))
 	if err != nil {
 		return nil, c.refine(ctx, err, "")
 	}
@@ -173,6 +190,9 @@ func (c *Client) snapshot(ctx context.Context) (statement.StoredTables, error) {
 	m, err := in.Next()
 	if err == nil {
 		err = cluster.Decode(m.Block, &s.list)
+	}
+	if err == nil && len(m.Metadata) > 0 {
+		err = cluster.Decode(m.Metadata, &s.warnings)
 	}
 	if err != nil {
 		in.Close()
@@ -182,6 +202,7 @@ func (c *Client) snapshot(ctx context.Context) (statement.StoredTables, error) {
 }
 
 func (s *snapshot) List() []statement.TableInfo { return s.list }
+func (s *snapshot) Warnings() []string          { return s.warnings }
 func (s *snapshot) Release()                    { s.in.Close() }
 
 func (s *snapshot) Table(ctx context.Context, _ string) (statement.StoredTable, error) {
@@ -203,6 +224,11 @@ func (c *Client) separateTables(ctx context.Context) (statement.StoredTables, er
 
 func (s *separateTables) List() []statement.TableInfo { return s.list }
 func (s *separateTables) Release()                    {}
+
+func (s *separateTables) Warnings() []string {
+	return []string{"the node runs an older release, which copies each table from its own snapshot: " +
+		"a transaction that ran meanwhile may be in the backup in part"}
+}
 
 func (s *separateTables) Table(ctx context.Context, name string) (statement.StoredTable, error) {
 	in, err := s.client.conn.Stream(ctx, nameStored, []byte(name))

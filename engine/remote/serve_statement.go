@@ -243,12 +243,21 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 	if err := s.WaitReady(ctx); err != nil {
 		return nil, err
 	}
-	err = s.conn(ctx).Tx.Do(ctx, func(ctx context.Context) (err error) {
+	c := s.conn(ctx)
+	err = c.Tx.Do(ctx, func(ctx context.Context) (err error) {
+		var list []statement.TableInfo
 		if len(request) > 0 {
-			reply, err = json.Marshal(s.Core.Stored(ctx, nil))
+			list = s.Core.Stored(ctx, nil)
 		} else {
-			reply, err = json.Marshal(s.conn(ctx).Tables(ctx))
+			list = c.Tables(ctx)
 		}
+		if !c.MayWrite {
+			now := s.Core.Node.SnapshotOf(ctx)
+			for i, t := range list {
+				list[i].View = statement.WithoutSecrets(now, t.Name, t.View)
+			}
+		}
+		reply, err = json.Marshal(list)
 		return err
 	})
 	return reply, err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path"
@@ -106,4 +107,69 @@ func TestAddressesThatDifferOnlyInSecretsAreDifferentFiles(t *testing.T) {
 	ask := asker(t, OpenEngine(t, engine.Options{}), strings.TrimPrefix(root, "http://"))
 	ask("SELECT a.k + b.k FROM 'http://@/a.csv?100' a, 'http://@/a.csv?23' b", "123")
 	ask("SELECT a.k FROM 'http://@/a.csv?45#x/y'", "45")
+}
+
+func TestOnlyTheNamesOfFilesAreSecrets(t *testing.T) {
+	root := listen(t, func(w http.ResponseWriter, r *http.Request) { send(w, r, []byte("k\n1\n")) })
+	e := OpenEngine(t, engine.Options{})
+	Expect(t, e, strings.ReplaceAll(`
+		CREATE MACRO link(id, base := '@/p?id=') AS base || id
+		CREATE TYPE site AS ENUM ('@/p?id=')
+		CREATE VIEW links AS SELECT link(7, '@/p?id=') AS a, b FROM unnest(['@/p#top']) u(b)
+		CREATE MACRO rows_of(file) AS TABLE FROM read_csv(file)
+		CREATE MACRO total(file) AS (SELECT SUM(k) FROM rows_of(file))
+		CREATE MACRO m1(file := '@/a.csv?hush') AS TABLE FROM read_csv(file)
+		CREATE MACRO m2(name) AS TABLE FROM read_csv(concat('@/', name, '.csv?sig=', 'hush'))
+		CREATE VIEW v1 AS SELECT '@/p?id=' || k AS a FROM read_csv('@/a.csv?hush', delim = ',')
+		CREATE VIEW v2 AS FROM "@/a.csv?hush"
+		CREATE VIEW v3 AS FROM read_csv(['@/a.csv', '@/b.csv?hush'])
+		CREATE VIEW v4 AS SELECT total('@/a.csv?hush') AS n
+		SET dialect = postgres
+		CREATE VIEW v5 AS SELECT * FROM $$@/a.csv?hush$$
+		SELECT trim(pg_get_viewdef('v1'::regclass)) => SELECT '@/p?id=' || k AS a FROM read_csv('@/a.csv?***', delim = ',');
+		SELECT pg_get_viewdef('v5'::regclass) => warning: may be a secret
+		SELECT count(*) FROM pg_views WHERE definition LIKE '%.csv?***%' => 5
+		SET dialect = standard`, "@", root))
+
+	reader := readingClient(t, e)
+	tables, err := reader.Tables(t.Context())
+	if shown := fmt.Sprint(tables) + Text(t, e, "SHOW FUNCTIONS", false); err != nil || strings.Contains(shown, "hush") {
+		t.Errorf("a list has a secret, or the error %v", err)
+	}
+	for client, omitted := range map[*remote.Client]int{reader: 7, ServeTo(t, e, remote.ServeOptions{}): 0} {
+		dir := filepath.Join(t.TempDir(), "backup")
+		r, err := client.Exec(t.Context(), "BACKUP TO '"+dir+"'")
+		if err != nil || len(r.Warnings) != omitted {
+			t.Fatalf("error %v, warnings %q, want %d", err, r.Warnings, omitted)
+		}
+		restored := OpenEngine(t, engine.Options{Dir: dir})
+		Expect(t, restored, "SELECT a FROM links => "+root+"/p?id=7")
+		if omitted == 0 {
+			Expect(t, restored, "FROM v4, m1() => 1 1")
+		} else {
+			Expect(t, restored, "FROM v4 => error: unknown table\nFROM m1() => error: unknown function")
+		}
+	}
+}
+
+// readingClient serves e, and returns a client with a read token.
+func readingClient(t *testing.T, e *engine.Engine) *remote.Client {
+	const token = "a-token-that-only-reads"
+	file := filepath.Join(t.TempDir(), "tokens")
+	if err := os.WriteFile(file, []byte("read "+token+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	served := make(chan error, 1)
+	go func() { served <- remote.Serve(t.Context(), e, l, remote.ServeOptions{TokenFile: file}) }()
+	t.Cleanup(func() { <-served })
+	c, err := remote.Connect(t.Context(), l.Addr().String(), remote.ConnectOptions{Token: token})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	return c
 }

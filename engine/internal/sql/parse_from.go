@@ -103,10 +103,12 @@ func (p *queryParser) table() ast.Node {
 			return inner
 		}
 	case p.isFile(p.i):
+		p.fileSources = append(p.fileSources, p.i)
 		t.Of = p.anyName()
 	case p.is(p.i, "values") && p.kind(p.i+1) == open:
 		t.Of = selectAll(p.bareValues())
 	case p.kind(p.i) == word && p.kind(p.i+1) == open:
+		p.fileSources = append(p.fileSources, p.i)
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")
 	default:

@@ -23,7 +23,8 @@ type tokens struct {
 	args     map[int]Arg // of the parameters, by token; nil while they are unknown
 	given    *[]Arg      // the same in their order
 
-	sources []*ast.Source // the names in FROM, without files in single quotes
+	sources     []*ast.Source // the names in FROM, without files in single quotes
+	fileSources []int         // the first tokens of those files, and of the calls in FROM
 
 	locks      bool // it has FOR UPDATE
 	parsed     bool

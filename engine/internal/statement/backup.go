@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -32,6 +33,8 @@ type StoredTables interface {
 	List() []TableInfo
 	// Table returns one of them. Call it once for each, in the order of List.
 	Table(ctx context.Context, name string) (StoredTable, error)
+	// Warnings says what the snapshot lacks.
+	Warnings() []string
 	Release()
 }
 
@@ -39,6 +42,9 @@ type StoredTables interface {
 type HeldTables struct {
 	list   []TableInfo
 	tables map[string]*cluster.Table // by name; those that were not handed over
+
+	now      cluster.Snapshot
+	warnings []string
 }
 
 // HoldAll opens all tables of one snapshot: that of the transaction of ctx, if there is one.
@@ -53,7 +59,7 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 }
 
 func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
-	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}}
+	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}, now: now}
 	for _, name := range now.Tables() {
 		if names.IsTemp(names.SchemaOf(name)) {
 			continue
@@ -71,6 +77,29 @@ func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
 
 // List implements StoredTables.
 func (h *HeldTables) List() []TableInfo { return h.list }
+
+// Warnings implements StoredTables.
+func (h *HeldTables) Warnings() []string { return h.warnings }
+
+// OmitSecrets leaves out the views and macros that have secrets, each with a warning. It reports
+// whether there were any.
+func (h *HeldTables) OmitSecrets() bool {
+	all := len(h.list)
+	h.list = slices.DeleteFunc(h.list, func(t TableInfo) bool {
+		text := h.tables[t.Name].View()
+		if WithoutSecrets(h.now, t.Name, text) == text {
+			return false
+		}
+		what := "view " + names.Show(t.Name)
+		if kind, name := names.KindOf(t.Name); kind == names.Macro {
+			what = "macro " + name
+		}
+		h.warnings = append(h.warnings, what+" is left out, because the address of its file may have a secret: "+
+			"a token that may write gets it")
+		return true
+	})
+	return len(h.list) < all
+}
 
 // Table implements StoredTables.
 func (h *HeldTables) Table(_ context.Context, name string) (StoredTable, error) {
@@ -151,6 +180,7 @@ func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
 	r := done("%s: %s%s with %s, %s, written in %v", dir, plan.Plural(b.tables, "table"), views,
 		plan.Plural(b.rows, "row"), plan.Plural(b.bytes, "byte"), time.Since(b.begun).Round(time.Millisecond))
 	r.Affected = b.rows
+	r.Warnings = b.warnings
 	return r, nil
 }
 
@@ -160,6 +190,7 @@ type backup struct {
 	begun    time.Time
 	progress func(exec.Progress)
 	total    int64 // rows of all tables when the backup began
+	warnings []string
 
 	tables, views, macros, rows, bytes int64 // that have been copied
 }
@@ -175,6 +206,7 @@ func (b *backup) run(ctx context.Context, from Source, dir string) (err error) {
 		return err
 	}
 	defer snapshot.Release()
+	b.warnings = snapshot.Warnings()
 	list := snapshot.List()
 	for _, t := range list {
 		b.total += t.Rows

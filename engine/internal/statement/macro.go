@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
@@ -34,8 +33,8 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 // macros describes the macros, each by its statement.
 func (s *statement) macros() (all []FunctionInfo) {
 	for _, t := range s.core.Stored(s.ctx, names.Macro.Has) {
-		if m, err := sql.ParseMacro(t.View); err == nil {
-			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", objstore.Redact(m.Usage()), objstore.Redact(m.Query.Text())})
+		if m, err := sql.ParseMacro(redact(s.now(), t.View)); err == nil {
+			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", m.Usage(), m.Query.Text()})
 		}
 	}
 	return all

@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // PGCatalog returns PostgreSQL's catalogue of the statement's snapshot.
@@ -35,7 +34,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			return all
 		},
 		View:  func(stored string) (collate.Schema, []string) { return s.describeView(ctx, stored) },
-		Query: s.viewQuery,
+		Query: func(stored string) string { return s.viewQuery(ctx, stored) },
 		Uses:  func(stored string) []string { return usedBy(s.snapshot(), stored) },
 		Sequence: func(name string) objects.Sequence {
 			q, ok := objects.Decode[objects.Sequence](s.core.Node.Snapshot().Lookup(name).View)
@@ -67,19 +66,23 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 
 // viewQuery returns the query of a stored view, with the schemas of those tables that the search
 // path would not find.
-func (s *Tables) viewQuery(stored string) string {
-	q, err := sql.ParseView(stored)
+func (s *Tables) viewQuery(ctx context.Context, stored string) string {
+	shown := redact(s.snapshot(), stored)
+	if shown != stored {
+		Warn(ctx, redactedWarning)
+	}
+	q, err := sql.ParseView(shown)
 	if err != nil {
 		return ""
 	}
 	now, hasPublic := s.snapshot(), slices.ContainsFunc(s.session.searchPath(), names.IsPublic)
-	return objstore.Redact(q.TextWith(func(written string) string {
+	return q.TextWith(func(written string) string {
 		name := storedName(now, written)
 		if found, _ := s.session.resolve(now, written); now.Has(name) && (found != name || !hasPublic) {
 			return names.Absolute(name)
 		}
 		return ""
-	}))
+	})
 }
 
 // describeView returns the columns of a stored view, unless that needs a file or another view's

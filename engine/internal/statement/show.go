@@ -63,7 +63,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
-		return showCreate(t, plan.SchemaOf(n)), nil
+		return showCreate(s.now(), t, plan.SchemaOf(n)), nil
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {

@@ -13,11 +13,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // showCreate returns the statement that makes a table or a view like t.
-func showCreate(t plan.Table, columns collate.Schema) *Result {
+func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Result {
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
@@ -32,10 +31,10 @@ func showCreate(t plan.Table, columns collate.Schema) *Result {
 	}
 	var warnings []string
 	if view != "" {
-		query := objstore.Redact(view)
+		query := redact(now, view)
 		text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query
 		if query != view {
-			warnings = []string{"*** stands for a part of an address that may be a secret"}
+			warnings = []string{redactedWarning}
 		}
 	}
 	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{names.Show(t.Name()), text + comments})

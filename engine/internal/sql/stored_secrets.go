@@ -1,0 +1,150 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// RedactStored returns the text of a view or macro with *** for the secrets in the names of its
+// files. A URL that is only a value stays. lookUp returns the text that is stored under a
+// MacroName, or "".
+func RedactStored(text string, lookUp func(name string) string) string {
+	if !strings.Contains(text, "://") {
+		return text
+	}
+	finder := fileFinder{lookUp: lookUp, reads: map[string]bool{}}
+	s, files := finder.find(text)
+	if s == nil {
+		return objstore.Redact(text)
+	}
+	hidden := map[int]string{}
+	for _, file := range files {
+		s.redactFile(file, hidden)
+	}
+	if len(hidden) == 0 {
+		return text
+	}
+	var out strings.Builder
+	if s.dialect != Standard {
+		out.WriteString(s.dialect.String() + " ")
+	}
+	copied := 0
+	for i := range s.toks {
+		if value, ok := hidden[i]; ok && s.pos(i) >= copied {
+			out.WriteString(s.text[copied:s.pos(i)] + QuoteString(value))
+			copied = int(s.tok(i).end)
+		}
+	}
+	return out.String() + s.text[copied:]
+}
+
+// redactFile adds the redacted values of those tokens of a file's name that have secrets. A URL may
+// be made of several strings.
+func (s *tokens) redactFile(file span, hidden map[int]string) {
+	before := ""
+	for i := file.start; i < file.end; i++ {
+		value := s.value(i)
+		if strings.Contains(value, "://") {
+			before = ""
+		} else if s.kind(i) != stringLit {
+			continue
+		}
+		quoted := strings.ReplaceAll(value, "'", "''")
+		redacted, at := objstore.RedactAt("'"+before+quoted, 1+len(before))
+		if redacted[at:] != quoted {
+			hidden[i] = strings.ReplaceAll(redacted[at:], "''", "'")
+		}
+		before += quoted
+	}
+}
+
+// fileFinder finds the names of files in stored SQL.
+type fileFinder struct {
+	lookUp func(name string) string
+	reads  map[string]bool // whether a macro reads files
+}
+
+// find returns the tokens of a view or macro, and those ranges of them that may name files. It
+// returns nil if it cannot parse the text.
+func (f *fileFinder) find(text string) (s *tokens, files []span) {
+	var macro *CreateMacro
+	if q, err := ParseView(text); err == nil {
+		s = q.tokens
+	} else if macro, err = ParseMacro(text); err == nil {
+		s = macro.Query.tokens
+	} else {
+		return nil, nil
+	}
+	for _, t := range s.sources {
+		if at := start(t.Of); strings.Contains(s.value(at), "://") {
+			files = append(files, span{at, at + 1})
+		}
+	}
+	for i := range s.toks {
+		inFrom := slices.Contains(s.fileSources, i)
+		isCall := s.isName(i) && s.kind(i+1) == open
+		isDefined := macro != nil && s.pos(i) == macro.Name.Pos
+		switch {
+		case inFrom && s.isFile(i):
+			files = append(files, span{i, i + 1})
+		case isCall && !isDefined && f.takesFiles(s.value(i), inFrom):
+			files = append(files, s.listElements(i+1)...)
+		}
+	}
+	for m := macro; m != nil; m = m.next {
+		for _, p := range m.params {
+			if p.X != nil && s.mentions(files, p.Name) {
+				files = append(files, s.listElement(start(p.X)))
+			}
+		}
+	}
+	return s, files
+}
+
+// takesFiles reports whether the arguments of a function or macro may be the names of files.
+func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
+	name = strings.ToLower(name)
+	text := f.lookUp(MacroName(name))
+	if text == "" { // an unknown name in FROM may be that of a dropped macro
+		makesRows := listTables[name] || keywordIn(name, "generate_series", "range")
+		isScalar := !isTableFunction(name) && Postgres.isFunction(strings.ToUpper(name))
+		return inFrom && !makesRows && !isScalar
+	}
+	if _, known := f.reads[name]; !known {
+		f.reads[name] = true // if it uses itself
+		s, files := f.find(text)
+		f.reads[name] = s == nil || len(files) > 0
+	}
+	return f.reads[name]
+}
+
+// listElements returns the elements of the list whose parenthesis is token i.
+func (s *tokens) listElements(i int) (all []span) {
+	for end := s.mate(i); i < end; i = all[len(all)-1].end {
+		all = append(all, s.listElement(i+1))
+	}
+	return all
+}
+
+// listElement returns the element of a list that begins at token i.
+func (s *tokens) listElement(i int) span {
+	end := i
+	for s.kind(end) != comma && s.kind(end) != closed && s.kind(end) != eof {
+		end = s.skip(end)
+	}
+	return span{i, end}
+}
+
+// mentions reports whether some ranges of tokens have a name.
+func (s *tokens) mentions(ranges []span, name string) bool {
+	for _, r := range ranges {
+		for i := r.start; i < r.end; i++ {
+			if s.isName(i) && strings.EqualFold(s.value(i), name) {
+				return true
+			}
+		}
+	}
+	return false
+}

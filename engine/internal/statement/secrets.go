@@ -1,0 +1,22 @@
+package statement
+
+import (
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+const redactedWarning = "*** stands for a part of an address that may be a secret"
+
+// redact returns the text of a view or macro with *** for the secrets in the names of its files.
+func redact(now cluster.Snapshot, text string) string {
+	return sql.RedactStored(text, func(macro string) string { return now.Lookup(macro).View })
+}
+
+// WithoutSecrets returns the text of the object with a stored name, as a read token may see it.
+func WithoutSecrets(now cluster.Snapshot, name, text string) string {
+	if !names.Table.Has(name) && !names.Macro.Has(name) {
+		return text
+	}
+	return redact(now, text)
+}
