@@ -23,7 +23,7 @@ import (
 // or the stored name of an enum type. Plans do not have it. The binder follows it from tables to
 // results, to order enums by their labels, and for the clients of a strict session.
 
-// ofTable returns r, the columns of t, with their schema and their declared types.
+// ofTable returns r, the columns of t, with their origin, their schema and their declared types.
 func (r *rel) ofTable(t plan.Table) *rel {
 	stored, ok := t.(interface {
 		Declaration(col int) collate.Declaration
@@ -31,6 +31,7 @@ func (r *rel) ofTable(t plan.Table) *rel {
 	for i := range r.cols {
 		r.cols[i].schema = names.SchemaOf(t.Name())
 		if ok && t.Traits().View == "" && !r.cols[i].system {
+			r.cols[i].origin = origin{&t, i}
 			r.cols[i].declared = stored.Declaration(i).Name
 		}
 	}

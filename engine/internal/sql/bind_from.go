@@ -81,6 +81,7 @@ func (r *rel) as(alias string) *rel {
 	c.cols = make([]scopeCol, len(r.cols))
 	for i, col := range r.cols {
 		col.table = alias
+		col.origin = origin{}
 		c.cols[i] = col
 	}
 	return &c

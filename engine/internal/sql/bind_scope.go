@@ -58,6 +58,8 @@ type scopeCol struct {
 	null        bool         // it is the constant NULL, which fits any type
 	system      bool         // table.* leaves it out
 	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
+
+	origin origin
 }
 
 // belongsTo reports whether c is a column of a table, whose name may have a schema.

@@ -258,19 +258,25 @@ func (s *selectBinder) aggregate() error {
 		failed = cmp.Or(failed, err)
 		return x
 	}
-	s.mapResults(lift)
-	for _, w := range s.windows.list {
-		*w = *plan.MapExprs(w, lift).(*plan.Window)
-	}
-	if s.filter != nil {
-		s.filter = lift(s.filter)
-	}
+	s.mapGroupResults(s.addDependentKeys)
+	s.mapGroupResults(lift)
 	s.expand(s.aggs.keys)
 	s.node = s.aggs.node(s.node)
 	if s.filter != nil {
 		s.node = &plan.Filter{Input: s.node, Cond: s.filter}
 	}
 	return failed
+}
+
+// mapGroupResults applies f to all expressions that are computed from groups.
+func (s *selectBinder) mapGroupResults(f func(plan.Expr) plan.Expr) {
+	s.mapResults(f)
+	for _, w := range s.windows.list {
+		*w = *plan.MapExprs(w, f).(*plan.Window)
+	}
+	if s.filter != nil {
+		s.filter = f(s.filter)
+	}
 }
 
 // mapResults applies f to the expressions of the list, of ORDER BY and of QUALIFY.
