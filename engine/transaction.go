@@ -8,7 +8,8 @@ import (
 
 // Conn is a session of its own on an Engine or a remote.Client, which goroutines share and which
 // therefore refuse the statement BEGIN. On a Conn, BEGIN starts a transaction for the statements
-// that follow, until COMMIT or ROLLBACK. SET changes the settings of the Engine or Client.
+// that follow, until COMMIT or ROLLBACK. SET changes the settings of the Engine or Client, and
+// SET LOCAL those of the transaction.
 type Conn struct {
 	db DB
 	tx statement.Transaction

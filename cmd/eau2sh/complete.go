@@ -122,7 +122,7 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 		case "ATTACH", "LOAD", "FROM", "JOIN", "TO", ",":
 			found = fileCandidates(word, string(quote), sh.env.getenv)
 		}
-		if quote == '\'' || sh.dialect == "mysql" { // it begins a string
+		if quote == '\'' || sh.splitter.Dialect == "mysql" { // it begins a string
 			return word, found
 		}
 	}

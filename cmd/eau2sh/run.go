@@ -97,7 +97,7 @@ func start(o options, env environment, open opener) (err error) {
 	}
 
 	sh := newShell(env, nil, set)
-	sh.interactive, sh.node, sh.dialect = interactive, o.node, o.engine.Dialect
+	sh.interactive, sh.node, sh.splitter.Dialect = interactive, o.node, o.engine.Dialect
 	defer sh.watchSignals()()
 	ctx, done := sh.interruptible(context.Background())
 	if o.node.addr != "" {

@@ -33,15 +33,15 @@ func (p position) after(text string) position {
 // script splits lines into statements as they arrive, so that a script on a pipe runs while it is
 // being written. The zero value is ready to use.
 type script struct {
-	pending strings.Builder // the unfinished statement; it ends with a line break
-	cut     engine.Splitter // has read pending
-	dialect *string         // of the next statement, shared with other scripts; may be nil
-	line    int             // lines fed so far
-	start   position        // of pending
+	pending strings.Builder  // the unfinished statement; it ends with a line break
+	cut     engine.Splitter  // has read pending
+	shared  *engine.Splitter // as the last statement has left it, in any script; may be nil
+	line    int              // lines fed so far
+	start   position         // of pending
 }
 
 // newScript returns a script whose statements are for the session.
-func (sh *shell) newScript() *script { return &script{dialect: &sh.dialect} }
+func (sh *shell) newScript() *script { return &script{shared: &sh.splitter} }
 
 // blank reports whether there is no unfinished statement.
 func (s *script) blank() bool { return s.pending.Len() == 0 }
@@ -62,6 +62,9 @@ func (s *script) feed(line string) []statement {
 			return []statement{{text: word, at: position{first, 1}.after(before), dot: true}}
 		}
 		s.start = position{first, 1}
+		if s.shared != nil {
+			s.cut = *s.shared
+		}
 	}
 	s.pending.WriteString(line)
 	s.pending.WriteByte('\n')
@@ -84,15 +87,12 @@ func (s *script) take(last bool) (done []statement) {
 	rest := text
 	s.cut.Shell = true
 	for {
-		if s.dialect != nil {
-			s.cut.Dialect = *s.dialect
-		}
 		n := s.cut.Next(rest, last)
 		if n == 0 {
 			break
 		}
-		if s.dialect != nil {
-			*s.dialect = s.cut.Dialect
+		if s.shared != nil {
+			*s.shared = s.cut
 		}
 		stmt, word := rest[:n-1], "" // without the semicolon
 		if i := strings.LastIndexByte(rest[:n], '\\'); i >= 0 && rest[n-1] != ';' {
@@ -129,7 +129,7 @@ func isComplete(text string) bool {
 		return true
 	}
 	for _, dialect := range []string{"standard", "mysql"} { // whatever it is, more lines can follow
-		s := script{dialect: &dialect}
+		s := script{shared: &engine.Splitter{Dialect: dialect}}
 		s.feed(text)
 		if s.blank() {
 			return true

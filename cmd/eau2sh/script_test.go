@@ -162,3 +162,17 @@ func TestScriptIsNotBlankWithinAStatement(t *testing.T) {
 		t.Error("not blank after reset")
 	}
 }
+
+func TestScriptsFollowALocalDialect(t *testing.T) {
+	var sh shell
+	for _, step := range [][2]string{
+		{"SET LOCAL dialect = mysql;", "standard"}, {"/* now */ BEGIN;", "standard"},
+		{"SET LOCAL dialect = mysql;", "mysql"}, {"SET strict = on;", "mysql"}, {"COMMIT;", "standard"},
+		{"BEGIN; SET dialect = duckdb; SET LOCAL dialect = mysql; END;", "duckdb"},
+	} {
+		sh.newScript().feed(step[0])
+		if got := sh.splitter.Dialect; got != step[1] {
+			t.Errorf("after %s: %s, want %s", step[0], got, step[1])
+		}
+	}
+}

@@ -37,15 +37,15 @@ type shell struct {
 	interactive bool
 	history     *history // of the prompt, nil without one
 
-	output  *output // standard output, or what .output names
-	once    string  // where the next result goes, as given to .once, or ""
-	whole   bool    // show all of the next result, whatever its size
-	last    statement
-	dialect string          // of the next statement
-	read    map[string]bool // files that statements have used as tables
-	depth   int             // number of .read commands that run, each inside another
-	quit    bool            // .quit was given
-	quiet   bool            // do not show the messages of statements without rows
+	output   *output // standard output, or what .output names
+	once     string  // where the next result goes, as given to .once, or ""
+	whole    bool    // show all of the next result, whatever its size
+	last     statement
+	splitter engine.Splitter // has the dialect of the next statement
+	read     map[string]bool // files that statements have used as tables
+	depth    int             // number of .read commands that run, each inside another
+	quit     bool            // .quit was given
+	quiet    bool            // do not show the messages of statements without rows
 
 	mu         sync.Mutex              // guards what signals change
 	cancel     context.CancelCauseFunc // ends what runs; nil if nothing does

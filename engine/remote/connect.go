@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -224,10 +225,13 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
-	dialect := c.session.Settings().Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints, Digits: true}
-	q.SearchPath, q.ReadOnly = c.session.Settings().SearchPath, statement.IsReadOnly(ctx)
-	if strict := c.session.Settings().Strict; strict || c.session.Changed("strict") {
+	_, session := c.session.Detach(ctx)
+	settings := session.Settings()
+	dialect := settings.Dialect
+	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: settings.Constraints, Digits: true}
+	q.session = session
+	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
+	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict
 	}
 	switch dialect {
@@ -237,7 +241,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	default:
 		q.Dialect = dialect.String()
 	}
-	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
+	if q.Variables, err = encodeParams(settings.Variables); err != nil {
 		return nil, err
 	}
 	st, _, err := statement.Parse(ctx, nil, dialect, text, as)
@@ -254,7 +258,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 			return nil, err
 		}
 	}
-	if r, err := c.session.Set(st); r != nil || err != nil {
+	if r, err := session.Set(st); r != nil || err != nil {
 		return r, err
 	}
 	return c.submit(ctx, st, q)
@@ -318,8 +322,9 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	}
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
-	r.Typing = c.session.Settings().Typing
-	r.ShowsScales = c.session.Settings().Dialect.Rules().ShowsScales
+	settings := cmp.Or(q.session, c.session).Settings()
+	r.Typing = settings.Typing
+	r.ShowsScales = settings.Dialect.Rules().ShowsScales
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

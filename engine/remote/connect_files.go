@@ -135,7 +135,7 @@ func (c *Client) copyTo(ctx context.Context, st *sql.Copy, q query) (*statement.
 		return nil, err
 	}
 	defer rows.Close()
-	r, err := rows.Export(ctx, c.session.CopyOf(st))
+	r, err := rows.Export(ctx, q.session.CopyOf(st))
 	if err != nil && rows.Err() == nil {
 		err = sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err)
 	}

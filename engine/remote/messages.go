@@ -49,6 +49,8 @@ type query struct {
 	ReadOnly    bool   `json:"read_only,omitempty"`   // the node must not let the statement write
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	suffix      string // of the name of the call; see Client.forward
+
+	session *statement.Session // of the client, with the settings of its transaction
 }
 
 // MarshalJSON leaves Text out in the dialects that an older node would take for the standard one.

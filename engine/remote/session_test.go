@@ -100,3 +100,40 @@ func TestRightsOfEachStatement(t *testing.T) {
 		}
 	}
 }
+
+func TestSetLocalEndsWithItsTransaction(t *testing.T) {
+	for _, dialect := range []string{"standard", "mysql", "duckdb", "postgres"} {
+		for _, db := range []DB{OpenEngine(t, Options{}), ServeTo(t, OpenEngine(t, Options{}), ServeOptions{})} {
+			c := NewConn(db)
+			Expect(t, c, "SET dialect = "+dialect+`
+				CREATE SCHEMA s
+				CREATE TABLE s.t AS SELECT 'inner' AS x
+				CREATE TABLE t AS SELECT 'outer' AS x
+				SET LOCAL search_path = s => warning: no effect outside
+				BEGIN
+				SET LOCAL search_path = s
+				INSERT INTO t VALUES ('new')`)
+			Expect(t, db, "FROM t => outer")
+			Expect(t, c, `
+				SAVEPOINT a
+				SET LOCAL search_path = public
+				FROM t => outer
+				ROLLBACK TO a
+				FROM t ORDER BY x => inner; new
+				SET LOCAL application_name = 'brief'
+				SET application_name = 'lasting'
+				SHOW application_name => lasting
+				SET LOCAL application_name = 'brief'
+				COMMIT
+				SHOW application_name => lasting
+				FROM t => outer
+				BEGIN
+				SET LOCAL dialect = postgres
+				SELECT 7 / 2 => 3
+				SET LOCAL strict = true
+				SELECT CAST(x AS INT) FROM t => error: outer
+				ROLLBACK
+				SHOW dialect => `+dialect)
+		}
+	}
+}

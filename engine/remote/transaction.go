@@ -39,7 +39,7 @@ const rollbackTime = 2 * time.Second
 // node without transactions, which has taken the place of the first, refuses them.
 func (c *Client) forward(ctx context.Context, st sql.Statement, run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
 	ctx, session := c.session.Detach(ctx)
-	return session.Tx.Forward(ctx, st, func(id string, begins bool) (*statement.Result, error) {
+	return session.Forward(ctx, st, func(id string, begins bool) (*statement.Result, error) {
 		switch {
 		case id == "":
 			return run(ctx, "")

@@ -233,7 +233,7 @@ func (p *parser) set() (Statement, error) {
 	if p.is(p.i, "constraints") && p.is(p.end-1, "deferred", "immediate") {
 		return &SetConstraints{Deferred: p.is(p.end-1, "deferred")}, nil
 	}
-	local := p.is(p.i, "local") && p.dialect.Rules().TransactionalSettings
+	local := p.is(p.i, "local")
 	if !p.is(p.i+1, "authorization") {
 		p.accept("session", "global", "local")
 	}

@@ -10,6 +10,8 @@ type Splitter struct {
 	// Shell means that the terminators of other shells end a statement too: \G, \g and \gx.
 	Shell bool
 
+	afterCommit *Dialect // nil unless the script has begun a transaction
+
 	plain, escaped stmtScanner
 	asked, refuted bool // see refute
 }
@@ -22,16 +24,44 @@ func (s *Splitter) Next(script string, last bool) int {
 	if r.end == len(script) {
 		return 0
 	}
-	d := s.Dialect
-	if word := strings.TrimSpace(script[:r.end]); len(word) > 3 && strings.EqualFold(word[:3], "set") {
-		if st, err := d.Parse(word); err == nil {
-			if set, ok := st.(*Set); ok {
-				d = set.Dialect
-			}
+	s.follow(script[min(s.plain.first, r.end):r.end])
+	*s = Splitter{Dialect: s.Dialect, Shell: s.Shell, afterCommit: s.afterCommit}
+	return r.end + max(1, len(endWord(script[r.end:])))
+}
+
+// follow sets the dialect that holds after a statement.
+func (s *Splitter) follow(text string) {
+	n := 0
+	for n < len(text) && isWordByte(text[n]) {
+		n++
+	}
+	if !keywordIn(text[:n], "set", "begin", "start", "commit", "end", "rollback", "abort") {
+		return
+	}
+	st, err := s.Dialect.Parse(text)
+	if err != nil {
+		return
+	}
+	inside := s.afterCommit != nil
+	switch st := st.(type) {
+	case *Set:
+		if len(st.Assignments) != 1 || st.Assignments[0].Name != "dialect" {
+			return
+		}
+		local := st.Assignments[0].Local
+		if inside || !local {
+			s.Dialect = st.Dialect
+		}
+		if inside && !local {
+			s.afterCommit = new(st.Dialect)
+		}
+	case *Transaction:
+		if !inside && st.Op == Begin {
+			s.afterCommit = new(s.Dialect)
+		} else if inside && (st.Op == Commit || st.Op == Rollback) {
+			s.Dialect, s.afterCommit = *s.afterCommit, nil
 		}
 	}
-	*s = Splitter{Dialect: d, Shell: s.Shell}
-	return r.end + max(1, len(endWord(script[r.end:])))
 }
 
 // endWord returns the \G, \g or \gx that text begins with, or "".
@@ -104,6 +134,7 @@ type stmtScanner struct {
 	dialect  Dialect
 	escapes  bool // a backslash in a string escapes the next character
 	pos      int  // what it has read
+	first    int  // where the statement begins, after white space and comments
 	quote    byte // the open quote, / in a comment, or 0
 	comments int  // how many are open
 	start    int  // of the open string
@@ -127,6 +158,9 @@ func (c *stmtScanner) read(text string, shell bool) {
 		if c.quote != 0 {
 			c.close(text)
 			continue
+		}
+		if !c.nonBlank {
+			c.first = c.pos
 		}
 		switch b := text[c.pos]; b {
 		case ' ', '\t', '\r', '\n', '\f', '\v':

@@ -214,21 +214,23 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 	return nil, nil
 }
 
-// assign changes settings, and adds the warnings to r. Within a transaction of the dialect postgres
-// they are part of it.
+// assign changes settings, and adds the warnings to r. Local ones are part of the transaction, and
+// in the dialect postgres all are.
 func (s *Session) assign(r *Result, all []sql.Assignment) error {
 	for _, a := range all {
-		to, inside := &s.set.values, s.Tx.assigned() != nil
+		to := &s.set.values
 		switch {
 		case a.Name == "dialect" && s.borrows():
 			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change the dialect: the node's holds")
 		case s.core == nil && (a.Name == "statement_timeout" || strings.Contains(a.Name, "transaction_")):
 			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change "+a.Name+": use a context with a deadline, or the options of BEGIN")
-		case a.Local && !inside:
+		case a.Local && !s.Tx.Open():
 			r.Warnings = append(r.Warnings, "SET LOCAL has no effect outside a transaction")
 			continue
-		case inside:
+		case a.Local, s.Tx.followsPostgres():
 			to = &s.Tx.settings
+		case s.Tx.Open():
+			s.Tx.endLocal(a.Name)
 		}
 		if a.Warning != "" {
 			r.Warnings = append(r.Warnings, a.Warning)
@@ -251,6 +253,20 @@ func (s *Session) assign(r *Result, all []sql.Assignment) error {
 		}
 	}
 	return nil
+}
+
+// endLocal removes the value that SET LOCAL has given to a setting.
+func (t *Transaction) endLocal(name string) {
+	ended := []string{name}
+	if name == "typed" || name == "times" {
+		ended = []string{"typed", "times"}
+	}
+	hasEnded := func(a sql.Assignment) bool { return slices.Contains(ended, a.Name) }
+	for done := false; !done; {
+		old := t.settings.Load()
+		next := slices.DeleteFunc(slices.Clone(*cmp.Or(old, &none)), hasEnded)
+		done = t.settings.CompareAndSwap(old, &next)
+	}
 }
 
 // keep makes the settings of a transaction that has committed those of s. l may be nil.

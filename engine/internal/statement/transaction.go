@@ -38,9 +38,10 @@ type Transaction struct {
 	sequences  []string // see noteSequence
 	id         string   // on the node, if the session is a client's; see Forward
 
-	// In the dialect postgres, settings are part of a transaction, and an error aborts it.
-	settings  atomic.Pointer[assignments] // nil in other dialects, and if none is open
-	isolation atomic.Pointer[string]      // likewise
+	settings atomic.Pointer[assignments] // that end with it; see assigned
+
+	// In the dialect postgres, every SET is part of a transaction, and an error aborts it.
+	isolation atomic.Pointer[string] // nil in other dialects, and if none is open
 	aborted   atomic.Bool
 }
 
@@ -72,6 +73,24 @@ func (t *Transaction) rollBack(next error) {
 	}
 	t.tx, t.savepoints, t.failed = nil, nil, next
 	t.pending, t.sequences = pendingKeys{}, nil
+}
+
+// begin opens t with the settings of s.
+func (t *Transaction) begin(s *Session, st *sql.Transaction) {
+	if s.Settings().Dialect.Rules().TransactionalSettings {
+		level, _ := s.Setting("default_transaction_isolation")
+		t.isolation.Store(new(cmp.Or(st.Isolation, level)))
+	}
+	t.settings.Store(&none)
+	t.open.Store(true)
+}
+
+// assigned returns the settings of an open transaction, or else nil. t may be nil.
+func (t *Transaction) assigned() *assignments {
+	if !t.Open() {
+		return nil
+	}
+	return t.settings.Load()
 }
 
 func (t *Transaction) end() {
@@ -194,19 +213,14 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	switch st.Op {
 	case sql.Begin:
 		t.core, t.tx, t.readOnly = s.core, s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
-		if s.session.Settings().Dialect.Rules().TransactionalSettings {
-			level, _ := s.session.Setting("default_transaction_isolation")
-			t.isolation.Store(new(cmp.Or(st.Isolation, level)))
-			t.settings.Store(&none)
-		}
-		t.open.Store(true)
+		t.begin(s.session, st)
 		s.core.transactions.Store(t, nil)
 		return done("transaction begun"), nil
 	case sql.SetTransaction:
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
 			return nil, sqlstate.New(sqlstate.ActiveTransaction, "a READ ONLY transaction stays so")
 		}
-		if st.Isolation != "" && t.assigned() != nil {
+		if st.Isolation != "" && t.followsPostgres() {
 			t.isolation.Store(&st.Isolation)
 		}
 		t.readOnly = t.readOnly || st.ReadOnly != nil && *st.ReadOnly

@@ -5,6 +5,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -35,10 +37,11 @@ func (s *Session) Detach(ctx context.Context) (context.Context, *Session) {
 // Ended returns a Transaction that refuses all statements but ROLLBACK with err.
 func Ended(err error) *Transaction { return &Transaction{Single: true, failed: err} }
 
-// Forward runs a statement of a client whose transaction is on a node. t and st may be nil. send
+// Forward runs a statement of a client whose transaction is on a node. st may be nil. send
 // gets the id of the transaction or "", and whether st begins it. rollBack ends a transaction whose
 // state the client does not know, if the node can be reached.
-func (t *Transaction) Forward(ctx context.Context, st sql.Statement, send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
+func (s *Session) Forward(ctx context.Context, st sql.Statement, send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
+	t := s.Tx
 	p := sql.Properties{Access: sql.ReadsTables}
 	if st != nil {
 		p = st.Properties()
@@ -63,9 +66,12 @@ func (t *Transaction) Forward(ctx context.Context, st sql.Statement, send func(i
 	}
 	r, err := send(t.id, begins)
 	lost := err != nil && (errors.Is(err, Remote.Unavailable) || ctx.Err() != nil)
-	switch _, control := st.(*sql.Transaction); {
+	control, isControl := st.(*sql.Transaction)
+	if isControl && err == nil {
+		t.follow(s, control)
+	}
+	switch {
 	case begins && !lost:
-		t.open.Store(err == nil)
 	case begins, p.Kind == sql.Commit, p.Kind == sql.Rollback:
 		t.end()
 		if err != nil {
@@ -77,11 +83,37 @@ func (t *Transaction) Forward(ctx context.Context, st sql.Statement, send func(i
 		if p.Kind == sql.Commit && lost && errors.As(err, new(Unanswered)) {
 			err = fmt.Errorf("%w: %w", err, cluster.ErrUnknownOutcome)
 		}
-	case lost && (control || p.Access == sql.Writes): // COMMIT must not keep what was reported as failed
+	case lost && (isControl || p.Access == sql.Writes): // COMMIT must not keep what was reported as failed
 		rollBack(t.id)
 		t.failed = MustRollBack("the transaction has ended, because a change in it got no answer", ErrTxDone)
 	}
 	return r, err
+}
+
+// follow does to the settings of a client what a statement has done to its transaction on the node.
+func (t *Transaction) follow(s *Session, st *sql.Transaction) {
+	switch st.Op {
+	case sql.Begin:
+		if !t.Open() {
+			t.begin(s, st)
+		}
+	case sql.Commit:
+		s.keep(t.assigned())
+	case sql.Savepoint:
+		t.savepoints = append(t.savepoints, savepoint{name: strings.Clone(st.Savepoint.Name), settings: t.assigned()})
+	case sql.Release, sql.RollbackTo:
+		for i, p := range slices.Backward(t.savepoints) {
+			if !strings.EqualFold(p.name, st.Savepoint.Name) {
+				continue
+			}
+			t.savepoints = t.savepoints[:i]
+			if st.Op == sql.RollbackTo {
+				t.settings.Store(p.settings)
+				t.savepoints = append(t.savepoints, p)
+			}
+			return
+		}
+	}
 }
 
 // Unanswered is the error of a statement that was sent to a node, and so may have run.

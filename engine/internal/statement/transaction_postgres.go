@@ -10,20 +10,14 @@ import (
 var errAborted = &sql.Error{Pos: -1, Code: "25P02", Msg: "current transaction is aborted, because a statement in it has failed",
 	Hint: "run ROLLBACK, or ROLLBACK TO a savepoint"}
 
-// assigned returns the settings of an open transaction of the dialect postgres, or else nil. t may
-// be nil.
-func (t *Transaction) assigned() *assignments {
-	if t == nil {
-		return nil
-	}
-	return t.settings.Load()
-}
+// followsPostgres reports whether t is open, and has begun in the dialect postgres. t may be nil.
+func (t *Transaction) followsPostgres() bool { return t != nil && t.isolation.Load() != nil }
 
 // Fail aborts an open transaction of the dialect postgres: it refuses statements until ROLLBACK or
 // ROLLBACK TO. Session.Run does that after an error, and a protocol does it after its own. t may be
 // nil.
 func (t *Transaction) Fail() {
-	if t.assigned() != nil {
+	if t.followsPostgres() {
 		t.aborted.Store(true)
 	}
 }
@@ -44,7 +38,7 @@ func (t *Transaction) Status() byte {
 func (t *Transaction) watch(r *Result) {
 	if r == nil {
 		t.Fail()
-	} else if refine := r.Refine; refine != nil && t.assigned() != nil {
+	} else if refine := r.Refine; refine != nil && t.followsPostgres() {
 		r.Refine = func(err error) error { t.Fail(); return refine(err) }
 	}
 }
@@ -81,7 +75,7 @@ func (t *Transaction) refresh() error {
 // IdleLimit returns how long t may wait for the next statement of s, or 0 for ever. Unless s has a
 // setting, that is usual, but for a transaction of the dialect postgres that holds nothing.
 func (t *Transaction) IdleLimit(s *Session, usual time.Duration) time.Duration {
-	if t.assigned() != nil && t.mu.TryLock() {
+	if t.followsPostgres() && t.mu.TryLock() {
 		if t.tx == nil || !t.tx.Holds() {
 			usual = 0
 		}
