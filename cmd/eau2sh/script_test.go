@@ -163,6 +163,14 @@ func TestScriptIsNotBlankWithinAStatement(t *testing.T) {
 	}
 }
 
+func TestAStatementOfOneWordIsNoHeader(t *testing.T) {
+	for line, want := range map[string]bool{"begin;FROM t;": false, "COMMIT;--": false, "Vacuum;;": false, "a;b": true} {
+		if isData(line) != want {
+			t.Errorf("%s is data: %t", line, !want)
+		}
+	}
+}
+
 func TestScriptsFollowALocalDialect(t *testing.T) {
 	var sh shell
 	for _, step := range [][2]string{

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -145,8 +146,17 @@ func isData(line string) bool {
 		return true
 	}
 	end := strings.IndexFunc(line, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	return end > 0 && (line[end] == ',' || line[end] == '|' || line[end] == ';' && end+1 < len(line) && line[end+1] > ' ')
+	if end <= 0 {
+		return false
+	}
+	if line[end] == ';' {
+		isGlued := end+1 < len(line) && line[end+1] > ' '
+		return isGlued && !slices.Contains(oneWordStatements, strings.ToLower(line[:end]))
+	}
+	return line[end] == ',' || line[end] == '|'
 }
+
+var oneWordStatements = []string{"abort", "analyze", "begin", "checkpoint", "commit", "end", "rollback", "vacuum"}
 
 // runAll runs statements, reports their errors and returns the first.
 func (sh *shell) runAll(ctx context.Context, stmts []statement, name string) error {
