@@ -79,8 +79,10 @@ func (f *field) addFloat(x float64) bool {
 		f.out.AppendFloat(x)
 		return true
 	}
-	return x == math.Trunc(x) && math.Abs(x) < 1<<63 && f.addInt(int64(x))
+	return isInt(x) && f.addInt(int64(x))
 }
+
+func isInt(x float64) bool { return x == math.Trunc(x) && math.Abs(x) < 1<<63 }
 
 func (f *field) addWord(text string) bool {
 	value, ok := pgtype.ParseBool(text)

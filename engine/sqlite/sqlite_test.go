@@ -62,6 +62,17 @@ func TestTypes(t *testing.T) {
 		SELECT i FROM texts.t => 1; n/a`)
 }
 
+func TestACompoundViewKeepsTheNumbersOfAllItsSelects(t *testing.T) {
+	e, _ := attached(t, `CREATE TABLE t (i INT, f REAL, ok BOOL); INSERT INTO t VALUES (4, 0.25, 1);
+		CREATE VIEW mixed AS SELECT f a, i b, i c, ok d, i / 8.0 g FROM t UNION SELECT i, f, ok, ok, i FROM t;
+		CREATE VIEW above AS SELECT * FROM mixed;
+		CREATE VIEW appended AS SELECT f FROM t UNION ALL SELECT i FROM t`)
+	enginetest.Expect(t, e, `
+		FROM lite.above WHERE a < 1 => 0.25 4.0 4 true 0.5
+		SELECT SUM(a), SUM(b), SUM(c), SUM(g) FROM lite.mixed => 4.25 4.25 5 4.5
+		FROM lite.appended => 0.25; 4.0`)
+}
+
 func TestPushdownChangesNoAnswer(t *testing.T) {
 	const numbers, words = "0|1|-1|10|0.1|1.5|9007199254740992|9007199254740993|1e300", `''|'a'|'A'|'a '|'é'|'ā'|'🙂'|'it''s'|'1'|'10'|'1.5'|'%'`
 	const moments = "'2024-01-01'|'2024-01-01T00:00:00Z'|'2024-01-01 01:00:00+02:00'"

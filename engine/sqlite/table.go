@@ -51,6 +51,9 @@ func (t *table) open() error {
 	if err := t.inferTypes(); err != nil {
 		return err
 	}
+	if err := t.widenTypes(); err != nil {
+		return err
+	}
 	t.rows = 100_000
 	if t.stored { // the query fails for one WITHOUT ROWID
 		_ = t.catalog.each("SELECT max(_rowid_) FROM "+foreign.QuoteName(t.name), func(row *sqlite3.Stmt) bool {
