@@ -18,6 +18,7 @@ import (
 type attribute struct {
 	name          string
 	typ           collate.Type
+	stored        pgtype.OID
 	sent          pgtype.Type // what the server is asked for
 	unit          times.Unit  // of a date or timestamp
 	deterministic bool        // its collation finds strings equal only if their bytes are
@@ -26,7 +27,7 @@ type attribute struct {
 // newAttribute returns a column whose type has an OID and a modifier.
 func newAttribute(name string, oid pgtype.OID, modifier int, isArray bool) attribute {
 	text, _ := pgtype.ByOID(pgtype.Text)
-	a := attribute{name: name}
+	a := attribute{name: name, stored: oid}
 	a.sent, _ = pgtype.ByOID(oid)
 	switch {
 	case oid == pgtype.Numeric:
@@ -65,7 +66,19 @@ func numericType(modifier int) collate.Type {
 
 // sql returns the expression that is read. The cast costs nothing if the type is the same, and
 // guards against an ALTER TABLE since the table was described.
-func (a *attribute) sql() string { return foreign.QuoteName(a.name) + "::" + a.sent.Name }
+func (a *attribute) sql() string {
+	name := foreign.QuoteName(a.name)
+	switch a.stored {
+	case inet:
+		return "pg_catalog.abbrev(" + name + ")"
+	case inetArray:
+		name += "::text"
+	}
+	return name + "::" + a.sent.Name
+}
+
+// A cast of an inet to text adds a mask, which its usual text lacks.
+const inet, inetArray pgtype.OID = 869, 1041
 
 // condition implements foreign.Scanner.Condition. It is not exact for types of which some values
 // become NULL here, such as NaN, and IS NULL is then not pushed at all.

@@ -1,8 +1,6 @@
 package postgres
 
 import (
-	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -24,54 +22,6 @@ const (
 )
 
 var errMalformed = errors.New("the server's answer is malformed")
-
-// block has whole rows.
-type block struct {
-	number, rows int
-	data         []byte
-}
-
-// blockWriter makes blocks of the messages of a COPY. A server sends one for each row.
-type blockWriter struct {
-	ctx  context.Context
-	to   chan<- block
-	free <-chan []byte // the data of earlier blocks
-
-	block
-	begun bool
-}
-
-func (w *blockWriter) Write(message []byte) (int, error) {
-	row := message
-	if !w.begun {
-		if row, w.begun = bytes.CutPrefix(row, []byte(header)); !w.begun {
-			return 0, errMalformed
-		}
-	}
-	if len(row) == 0 || string(row) == trailer {
-		return len(message), nil
-	}
-	w.data = append(w.data, row...)
-	w.rows++
-	if foreign.ChunkIsFull(w.number, w.rows, len(w.data)) {
-		return len(message), w.flush()
-	}
-	return len(message), nil
-}
-
-func (w *blockWriter) flush() error {
-	select {
-	case w.to <- w.block:
-	case <-w.ctx.Done():
-		return w.ctx.Err()
-	}
-	w.block = block{number: w.number + 1}
-	select {
-	case w.data = <-w.free:
-	default:
-	}
-	return nil
-}
 
 // decoder makes arrays of blocks. It is for one goroutine.
 type decoder []field

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -60,7 +61,7 @@ var strayAt = match.Regexp(`^\w+://[^/?#@]*([/#@][^?]*@|\?.*@.*/|\?[^=]*@)`)
 
 // parseLocation never returns the error of pgconn, which may have the password.
 func parseLocation(location string) (*pgconn.Config, error) {
-	config, err := pgconn.ParseConfig(location)
+	config, err := parseWithHost(location)
 	if err != nil || strayAt().MatchString(location) {
 		return nil, errLocation
 	}
@@ -79,14 +80,15 @@ func parseLocation(location string) (*pgconn.Config, error) {
 	}
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, connectTime)
 	config.RuntimeParams["client_encoding"] = "UTF8"
-	config.RuntimeParams["application_name"] = cmp.Or(config.RuntimeParams["application_name"], "eau2")
+	if err := applyKeywords(config); err != nil {
+		return nil, err
+	}
 	return config, nil
 }
 
-// begin returns a connection in a new transaction, and the result of its first statement.
-func (d *database) begin(ctx context.Context, first string) (*pgconn.PgConn, *pgconn.Result, error) {
-	// Without synchronized scans, a table that is read again has the same order.
-	const settings = "SET LOCAL synchronize_seqscans = off; SET LOCAL idle_in_transaction_session_timeout = 0"
+// acquire returns a connection that works, and whether it is to a pooler such as PgBouncer. A
+// pooler makes up the process id that it gives at the login.
+func (d *database) acquire(ctx context.Context) (_ *pgconn.PgConn, pooled bool, _ error) {
 	for {
 		d.mu.Lock()
 		conn := pop(&d.idle)
@@ -95,16 +97,16 @@ func (d *database) begin(ctx context.Context, first string) (*pgconn.PgConn, *pg
 		if fresh {
 			var err error
 			if conn, err = pgconn.ConnectConfig(ctx, d.config); err != nil {
-				return nil, nil, describe(err)
+				return nil, false, describe(err)
 			}
 		}
-		results, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; "+first+"; "+settings).ReadAll()
-		if err == nil && len(results) > 1 {
-			return conn, results[1], nil
+		r := conn.ExecParams(ctx, "SELECT pg_catalog.pg_backend_pid()", nil, nil, nil, nil).Read()
+		if r.Err == nil && len(r.Rows) == 1 && len(r.Rows[0]) == 1 {
+			return conn, string(r.Rows[0][0]) != strconv.FormatUint(uint64(conn.PID()), 10), nil
 		}
 		d.discard(conn)
 		if fresh || ctx.Err() != nil { // the server may have closed an idle one
-			return nil, nil, describe(cmp.Or(err, errMalformed))
+			return nil, false, describe(cmp.Or(r.Err, errMalformed))
 		}
 	}
 }
@@ -116,13 +118,17 @@ func pop(conns *[]*pgconn.PgConn) (last *pgconn.PgConn) {
 	return last
 }
 
-// end ends the transaction of a connection, and keeps that for another if it can.
-func (d *database) end(conn *pgconn.PgConn) {
+// end ends the transaction of a connection, and keeps that for another if it can. An idle
+// connection to a pooler may occupy one of the pool, so it is not kept.
+func (d *database) end(conn *pgconn.PgConn, pooled bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
-	err := conn.Exec(ctx, "ROLLBACK").Close()
+	var err error
+	if conn.TxStatus() != 'I' {
+		err = conn.Exec(ctx, "ROLLBACK").Close()
+	}
 	d.mu.Lock()
-	keeps := err == nil && len(d.idle) < maxIdle
+	keeps := err == nil && !pooled && !conn.IsClosed() && len(d.idle) < maxIdle
 	if keeps {
 		d.idle = append(d.idle, conn)
 	}

@@ -5,7 +5,7 @@
 //	ATTACH 'postgres://reader@db.example.com/shop' AS shop
 //	ATTACH 'host=db.example.com dbname=shop' AS shop (TYPE postgres)
 //
-// A statement has one read-only transaction that describes the tables and exports its snapshot.
-// Scans import that on other connections, because a COPY that ends early costs its connection.
+// A statement has one connection, on which its scans take turns, and one read-only transaction,
+// which locks the tables before it takes its snapshot.
 // Rows come in the binary format of COPY, and are decoded by several goroutines.
 package postgres

@@ -15,8 +15,11 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"go.uber.org/goleak"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/proctest/pgtest"
 	"github.com/eau2db/eau2/internal/testsize"
 )
@@ -81,7 +84,8 @@ func attached(t *testing.T, encoding, script string) (*engine.Engine, source) {
 }
 
 func TestTypes(t *testing.T) {
-	e, s := attached(t, "UTF8", "CREATE TYPE mood AS ENUM ('sad'); CREATE DOMAIN price AS numeric(5, 2)")
+	e, s := attached(t, "UTF8", "CREATE TYPE mood AS ENUM ('sad'); CREATE DOMAIN price AS numeric(5, 2);"+
+		"CREATE DOMAIN fee AS price; CREATE DOMAIN toll AS fee; CREATE DOMAIN host AS inet")
 	for i, c := range []struct{ value, use, want string }{
 		{"(-32768)::int2", "x - 1", "-32769"},
 		{"9223372036854775807", "x", "9223372036854775807"},
@@ -99,6 +103,11 @@ func TestTypes(t *testing.T) {
 		{`jsonb '{"a": [1, 2]}'`, "x->'a'->>1", "2"},
 		{"ARRAY[1, NULL, 3]", "x[3] + len(x)", "6"},
 		{"ARRAY['sad'::mood]", "x[1]", "sad"},
+		{"1.1::toll", "x * 3, x < 1.10001", "3.3 true"},
+		{"ARRAY[9, 10]::toll[]", "x[1] < x[2]", "true"},
+		{"'::1'::host", "x", "::1"},
+		{"inet '10.1.0.0/16'", "x", "10.1.0.0/16"},
+		{"ARRAY[inet '10.0.0.1', NULL]", "x[1], x[2]", "10.0.0.1 NULL"},
 		{"point(1, 2)", "x", "(1,2)"},
 		{"float8 'NaN'", "x", "warning: x: NULL was taken for"},
 		{"numeric 'NaN'", "x", "warning: x: NULL was taken for"},
@@ -193,7 +202,7 @@ func TestAStatementHasOneSnapshot(t *testing.T) {
 		CREATE VIEW waits AS SELECT 1 x FROM pg_advisory_xact_lock(1); SELECT pg_advisory_lock(1)`)
 	var reading sync.WaitGroup
 	defer reading.Wait()
-	reading.Go(func() { // the second subquery abandons its connection
+	reading.Go(func() { // the second subquery abandons its COPY
 		enginetest.Expect(t, e, "SELECT (FROM pg.waits), (FROM pg.endless WHERE x % 7 = 0 LIMIT 1), x FROM pg.t => 1 7 1")
 	})
 	enginetest.WaitFor(t, func() bool { return s.run("SELECT FROM pg_locks WHERE NOT granted") > 0 })
@@ -263,4 +272,97 @@ func TestNothingShowsThePassword(t *testing.T) {
 	if strings.Contains(shown, server.Password) || !strings.Contains(shown, "Read pg.t") {
 		t.Error(shown)
 	}
+}
+
+// attachAs attaches the database of s as a new role, which has some rights and one connection.
+func (s source) attachAs(e *engine.Engine, name, rights string) {
+	role := name + s.name
+	s.run(fmt.Sprintf("CREATE USER %s PASSWORD 'p' CONNECTION LIMIT 1; GRANT %s TO %[1]s", role, rights))
+	url := fmt.Sprintf("postgres://%s:p@127.0.0.1:%s/%s", role, server.Port, s.name)
+	enginetest.Expect(s.t, e, "ATTACH '"+url+"' AS "+name)
+}
+
+func TestATableThatIsReloadedHasItsRows(t *testing.T) {
+	e, s := attached(t, "UTF8", `CREATE TABLE t AS SELECT 1 x; CREATE TABLE u AS SELECT 1 x; CREATE VIEW v AS TABLE t;
+		CREATE MATERIALIZED VIEW m AS SELECT 2 x`)
+	s.attachAs(e, "narrow", "SELECT (x) ON t")
+	const reload = "TRUNCATE t; INSERT INTO t VALUES (2)"
+	for _, c := range [][2]string{
+		{reload, "SELECT (FROM pg.u), (FROM pg.t) => 1 2"},
+		{reload, "SELECT COUNT(*) FROM pg.v => 1"},
+		{reload, "FROM narrow.t => 2"},
+		{"REFRESH MATERIALIZED VIEW m", "FROM pg.m => 2"},
+		{"ALTER TABLE u ALTER x TYPE int8", "FROM pg.u => 1"},
+		{"DROP TABLE u; CREATE TABLE u AS SELECT 3 x", "FROM pg.u => 3"},
+	} {
+		s.run("BEGIN; " + c[0])
+		var reading sync.WaitGroup
+		reading.Go(func() { enginetest.Expect(t, e, c[1]) })
+		enginetest.WaitFor(t, func() bool { return s.run("SELECT FROM pg_locks WHERE NOT granted") > 0 })
+		s.run("COMMIT")
+		reading.Wait()
+	}
+}
+
+func TestAStatementNeedsOneConnection(t *testing.T) {
+	e, s := attached(t, "UTF8", `CREATE TABLE t AS SELECT generate_series(1, 5000) x; CREATE TABLE late AS SELECT 1 x;
+		CREATE VIEW endless AS SELECT generate_series(1, 1e12::int8) x`)
+	s.attachAs(e, "one", "SELECT ON t, endless")
+	enginetest.Expect(t, e, `
+		SELECT (FROM one.endless WHERE x % 7 = 0 LIMIT 1), COUNT(*) FROM one.t a JOIN one.t b USING (x) => 7 5000`)
+
+	db, err := foreign.Open(t.Context(), "", foreign.Config{Name: "pg", Location: server.URL(s.name)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	catalog, err := db.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer catalog.Close()
+	var sum atomic.Int64
+	scan := func(name string, wait func() error) error {
+		table, err := catalog.Table(t.Context(), foreign.Name{Table: name})
+		if err != nil {
+			return err
+		}
+		add := func(_, rows int, arrays []*column.Array) error {
+			for row := range rows {
+				sum.Add(arrays[0].Value(row).Int)
+			}
+			return wait()
+		}
+		return table.Rows.(plan.Streamer).Stream(t.Context(), plan.NewScan(table.Rows), add)
+	}
+	proceed := func() error { return nil }
+	err = scan("t", sync.OnceValue(func() error { return scan("t", proceed) }))
+	if err != nil || sum.Load() != 5000*5001 {
+		t.Errorf("a scan that waits for another: sum %d, error %v", sum.Load(), err)
+	}
+	s.run("TRUNCATE late; INSERT INTO late VALUES (2)")
+	if err := scan("late", proceed); err == nil || !strings.Contains(err.Error(), "run the statement again") {
+		t.Errorf("a table that is reloaded after the first scan: %v", err)
+	}
+}
+
+func TestSearchPathAndKeywords(t *testing.T) {
+	e, s := attached(t, "UTF8", `CREATE SCHEMA a; CREATE TABLE a.t AS SELECT 1 x; CREATE TABLE t AS SELECT 2 x;
+		CREATE VIEW app AS SELECT current_setting('application_name') x`)
+	login := fmt.Sprintf("dbname=%s hostaddr=127.0.0.1 port=%s user=postgres password=%s",
+		s.name, server.Port, server.Password)
+	enginetest.Expect(t, e, strings.ReplaceAll(`
+		ATTACH '@ options=-csearch_path=none,a,public fallback_application_name=job keepalives_count=3' AS p
+		SELECT * FROM p.T, p.public.t u, p.app => 1 2 job
+		SELECT p.public.t.x, p.a.t.x FROM p.public.t, p.a.t => 2 1
+		SELECT pg.t.x FROM pg.public.t => 2
+		CREATE VIEW v AS FROM p.public.t
+		FROM v => 2
+		SELECT table_name FROM information_schema.tables WHERE table_schema = 'p' ORDER BY 1 => app; t
+		SELECT table_name FROM information_schema.tables WHERE table_schema = 'p.public' => t
+		ATTACH '@ host=localhost gssencmode=disable sslcompression=0 ssl_min_protocol_version=TLSv1.3' AS q
+		ATTACH '@ sslmode=require' AS r => error: TLS
+		ATTACH '@ gssencmode=require' AS r => error: can only be
+		ATTACH '@ sslcrl=list' AS r => error: not supported
+		ATTACH '@ keepalives=yes' AS r => error: whole number`, "@", login))
 }

@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jackc/pgx/v5/pgconn"
-
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
@@ -22,6 +20,22 @@ type table struct {
 	name    foreign.Name
 	rows    int64
 	columns []attribute
+
+	visible     bool // its name finds it without a schema
+	truncatable bool // it is a table or a plain view; a materialized one never looks empty
+	lockable    bool // the user may read all of it, as LOCK TABLE demands
+}
+
+// shortName returns the name without a schema that it does not need.
+func (t *table) shortName() foreign.Name {
+	if t.visible {
+		return foreign.Name{Table: t.name.Table}
+	}
+	return t.name
+}
+
+func (t *table) quotedName() string {
+	return foreign.QuoteName(t.name.Schema) + "." + foreign.QuoteName(t.name.Table)
 }
 
 func (t *table) Schema() (s collate.Schema, rows int64) {
@@ -42,19 +56,21 @@ func (t *table) query(r foreign.Request) string {
 	for i, col := range r.Cols {
 		list[i] = t.columns[col].sql()
 	}
-	return "SELECT " + strings.Join(list, ", ") + " FROM " + foreign.QuoteName(t.name.Schema) + "." + foreign.QuoteName(t.name.Table) + r.Clauses()
+	return "SELECT " + strings.Join(list, ", ") + " FROM " + t.quotedName() + r.Clauses()
 }
 
-func (t *table) Count(ctx context.Context, limit int64) (rows int64, err error) {
-	err = t.catalog.read(ctx, func(conn *pgconn.PgConn) (err error) {
-		r := conn.ExecParams(ctx, "SELECT count(*) FROM ("+t.query(foreign.Request{Limit: limit})+") t", nil, nil, nil, nil).Read()
-		if r.Err != nil || len(r.Rows) != 1 || len(r.Rows[0]) != 1 {
-			return cmp.Or(r.Err, errMalformed)
-		}
-		rows, err = strconv.ParseInt(string(r.Rows[0][0]), 10, 64)
-		return err
+func (t *table) Count(ctx context.Context, limit int64) (int64, error) {
+	var rows [][][]byte
+	err := t.catalog.conn.background(ctx, func() error {
+		return t.catalog.read(ctx, func(<-chan struct{}) (err error) {
+			rows, err = t.catalog.conn.exec("SELECT count(*) FROM (" + t.query(foreign.Request{Limit: limit}) + ") t")
+			return err
+		})
 	})
-	return rows, err
+	if err != nil || len(rows) != 1 || len(rows[0]) != 1 {
+		return 0, cmp.Or(err, errMalformed)
+	}
+	return strconv.ParseInt(string(rows[0][0]), 10, 64)
 }
 
 // maxDecoders is more goroutines than one connection keeps busy.
@@ -66,7 +82,16 @@ func (t *table) Scan(ctx context.Context, r foreign.Request, emit foreign.Emit) 
 	for range min(runtime.GOMAXPROCS(0)+1, maxDecoders) {
 		g.Go(func() error {
 			d := newDecoder(t.columns, r.Cols, loss.From(ctx))
-			for b := range blocks {
+			for {
+				var b block
+				select {
+				case b = <-blocks:
+				case <-ctx.Done():
+					return ctx.Err()
+				}
+				if b.rows == 0 { // the channel is closed
+					return nil
+				}
 				arrays, err := d.decode(b.data)
 				if err == nil {
 					err = emit(b.number, arrays[0].N, arrays)
@@ -79,20 +104,28 @@ func (t *table) Scan(ctx context.Context, r foreign.Request, emit foreign.Emit) 
 				default:
 				}
 			}
-			return nil
 		})
 	}
 	g.Go(func() error {
-		defer close(blocks)
-		w := &blockWriter{ctx: ctx, to: blocks, free: free}
-		err := t.catalog.read(ctx, func(conn *pgconn.PgConn) error {
-			_, err := conn.CopyTo(ctx, w, "COPY ("+t.query(r)+") TO STDOUT (FORMAT binary)")
-			return err
+		return t.catalog.conn.background(ctx, func() error {
+			defer close(blocks)
+			return t.copy(ctx, r, &blockWriter{ctx: ctx, to: blocks, free: free})
 		})
-		if err != nil || w.rows == 0 {
-			return err
-		}
-		return w.flush()
 	})
 	return g.Wait()
+}
+
+// copy writes the rows of a scan to w.
+func (t *table) copy(ctx context.Context, r foreign.Request, w *blockWriter) error {
+	defer w.close()
+	conn := t.catalog.conn
+	err := t.catalog.read(ctx, func(contended <-chan struct{}) error {
+		w.contended, w.closed = contended, conn.lifetime.Done()
+		_, err := conn.pg.CopyTo(conn.lifetime, w, "COPY ("+t.query(r)+") TO STDOUT (FORMAT binary)")
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return w.finish()
 }
