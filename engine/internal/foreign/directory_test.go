@@ -69,12 +69,36 @@ func TestNoChangeReachesATableOfTheSameName(t *testing.T) {
 		"ALTER TABLE @ DROP COLUMN s", "ALTER TABLE @ RENAME TO u", "ALTER TABLE t RENAME TO @2", "CREATE OR REPLACE TABLE @ AS SELECT 1",
 		"CREATE TABLE @2 (a INT)", "CREATE VIEW @2 AS SELECT 1", "COMMENT ON COLUMN @.s IS 'x'", "DROP INDEX @", "DROP SCHEMA @",
 		"CREATE SCHEMA @", "CREATE SEQUENCE @2", "MERGE INTO @ x USING t y ON TRUE WHEN MATCHED THEN DELETE",
+		"DROP MACRO @", "DROP INDEX i ON @", "ALTER INDEX @ RENAME TO i",
 	} {
 		for _, name := range []string{"o.t", "o.public.t"} {
 			enginetest.Expect(t, e, strings.ReplaceAll(change, "@", name)+" => error: o is attached")
 		}
 	}
 	enginetest.Expect(t, e, "FROM t => 2 own")
+}
+
+func TestATableComesBeforeAFileOfItsName(t *testing.T) {
+	e, other := attached(t)
+	file := enginetest.WriteFile(t, "a.csv", "s\nfile\n")
+	expect := func(e *engine.Engine, script string) {
+		t.Helper()
+		enginetest.Expect(t, e, strings.ReplaceAll(script, "@", `"`+file+`"`))
+	}
+	expect(e, `
+		FROM o.@ => error: unknown table
+		FROM main.@ => error: unknown table
+		USE o
+		SELECT COUNT(*) > 0 FROM @ => true`)
+	expect(other, `
+		CREATE TABLE @ AS SELECT 'table' AS s
+		CREATE VIEW dotted AS FROM @`)
+	expect(e, `
+		FROM @ => table
+		USE main
+		FROM o.@ => table
+		FROM o.main.@ => table
+		FROM o.dotted => table`)
 }
 
 func TestViewsKeepTheirDatabase(t *testing.T) {

@@ -119,16 +119,21 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 			return r.as(aliasOf(e, name)), nil
 		}
 	}
-	// FROM "sales.csv" is a file, too, if no table has that name.
 	if b.kind(at) == param && !b.isString(at) {
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
+	// FROM "sales.csv" is a file, too, if no table has that name. A URL may have secrets, so no
+	// attached database is asked for it.
 	hasName := func(table string) bool { return names.Own(table) == name }
-	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.ContainsFunc(b.cat.Names(), hasName) {
+	looksLikeFile := n.Qualifiers == nil && b.kind(at) == doubleQuoted && strings.Contains(name, ".")
+	mayBeFile := looksLikeFile && !slices.ContainsFunc(b.cat.Names(), hasName)
+	if b.isFile(at) || mayBeFile && address.Is(name) {
 		return b.file(e, name, at)
 	}
 	t, err := b.findTable(written)
 	switch {
+	case errors.Is(err, ErrNoTable) && mayBeFile:
+		return b.file(e, name, at)
 	case errors.Is(err, ErrNoTable):
 		return b.noTable(e, written, err)
 	case err != nil:

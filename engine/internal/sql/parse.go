@@ -423,10 +423,6 @@ func (p *parser) drop() (Statement, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !st.Of.HasSchema() {
-			st.Qualified = append(st.Qualified, name)
-			name.Name = names.Own(name.Name)
-		}
 		st.Names = append(st.Names, name)
 	}
 	st.Cascade = p.cascade()

@@ -12,7 +12,6 @@ import (
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
 type CreateSchema struct {
 	Name        Ref
-	Qualified   Ref // the Name with what is written before it
 	IfNotExists bool
 }
 
@@ -30,9 +29,8 @@ func (p *parser) createSchema() (_ Statement, err error) {
 	if p.dialect.Rules().ownersAndGrants && p.accept("authorization") {
 		p.i++
 	}
-	st.Qualified = st.Name
-	if st.Name.Name = names.Own(st.Name.Name); names.IsPublic(st.Name.Name) && st.Name.Name != "" {
-		return p.finish(&NoOp{What: "CREATE SCHEMA", Why: "the schema " + st.Name.Name + " always exists"}, schemaUsage)
+	if own := names.Own(st.Name.Name); names.IsPublic(own) && own != "" {
+		return p.finish(&NoOp{What: "CREATE SCHEMA", Why: "the schema " + own + " always exists"}, schemaUsage)
 	}
 	return p.finish(st, schemaUsage)
 }

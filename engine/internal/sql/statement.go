@@ -241,12 +241,11 @@ func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
 // Drop is DROP TABLE [IF EXISTS] name, … [CASCADE], or the same for another kind of object.
 type Drop struct {
-	Names     []Ref
-	Qualified []Ref // the Names of schemas or macros, with what is written before them
-	Of        names.Kind
-	View      bool // Of is names.Table then
-	IfExists  bool
-	Cascade   bool
+	Names    []Ref
+	Of       names.Kind
+	View     bool // Of is names.Table then
+	IfExists bool
+	Cascade  bool
 }
 
 // Properties implements Statement.

@@ -248,10 +248,10 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 // dropIndex drops the key or index with a name, in whichever table has it. A name with a schema
 // means only the tables of that. Otherwise those in the search path come first.
 func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
-	if err := s.refuseAttached(st.Name, st.Table); err != nil {
+	tables, err := s.tablesWithIndex(st.Name, st.Table)
+	if err != nil {
 		return nil, err
 	}
-	tables := s.tablesWithIndex(st.Name, st.Table)
 	if len(tables) == 0 {
 		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
 	} else if len(tables) > 1 {
@@ -261,10 +261,9 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 }
 
 func (s *statement) renameIndex(st *sql.RenameIndex) (*Result, error) {
-	if err := s.refuseAttached(st.Name); err != nil {
+	switch tables, err := s.tablesWithIndex(st.Name, sql.Ref{}); {
+	case err != nil:
 		return nil, err
-	}
-	switch tables := s.tablesWithIndex(st.Name, sql.Ref{}); {
 	case len(tables) == 0 && st.IfExists:
 		return done("nothing to do: no index is called %s", st.Name.Name), s.ctx.Err()
 	case len(tables) == 0:
@@ -285,9 +284,15 @@ func (s *statement) alterIndex(table string, index sql.Ref, a sql.Alteration) (*
 
 // tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it
 // is the only one that is searched.
-func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string) {
+func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string, _ error) {
 	schema, index := names.Split(ref.Name)
-	only, _ := s.nameOf(on.Name)
+	if _, err := s.nameOf(ref.Name); err != nil && schema != "" {
+		return nil, s.at(ref, err)
+	}
+	only, err := s.nameOf(on.Name)
+	if err != nil && on.Name != "" {
+		return nil, s.at(on, err)
+	}
 	for _, name := range s.tables.Names() {
 		if on.Name != "" && name != only || schema != "" && !names.SameSchema(schema, names.SchemaOf(name)) {
 			continue
@@ -310,5 +315,5 @@ func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string) {
 			tables = there
 		}
 	}
-	return tables
+	return tables, nil
 }

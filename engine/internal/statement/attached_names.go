@@ -60,16 +60,6 @@ func errAttached(database, own string) error {
 	return sqlstate.Errorf(sqlstate.ReadOnlyTransaction, "%s is attached, and can only be queried: main.%s would be eau2's own", database, sql.Name(own))
 }
 
-// refuseAttached returns an error if one of some names is written with an attached database.
-func (s *statement) refuseAttached(refs ...sql.Ref) error {
-	for _, ref := range refs {
-		if meant := s.session.inAttached(s.now(), names.Absolute(ref.Name)); meant != nil {
-			return s.at(ref, errAttached(meant[0].database, meant[0].Table))
-		}
-	}
-	return nil
-}
-
 // use runs USE.
 func (s *statement) use(st *sql.Set) (*Result, error) {
 	database, schema := names.Split(st.Uses.Name)

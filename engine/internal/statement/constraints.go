@@ -166,15 +166,17 @@ func (d *definition) addForeignKey(a sql.Alteration) (err error) {
 
 // parent returns the definition of the table that a foreign key names, which may be d.
 func (d *definition) parent(ref sql.Ref) (*definition, error) {
-	if err := d.s.refuseAttached(ref); err != nil {
-		return nil, err
-	}
-	if schema, own := names.Split(ref.Name); strings.EqualFold(own, names.Own(d.table)) && (schema == "" || names.SameSchema(schema, names.SchemaOf(d.table))) {
+	schema, own := names.Split(ref.Name)
+	sameName := strings.EqualFold(own, names.Own(d.table))
+	if sameName && schema == "" {
 		return d, nil
 	}
 	name, err := d.s.nameOf(ref.Name)
 	if err != nil {
-		return nil, err
+		return nil, d.s.at(ref, err)
+	}
+	if sameName && names.SameSchema(schema, names.SchemaOf(d.table)) {
+		return d, nil
 	}
 	t, err := d.s.peek(name)
 	if err != nil {

@@ -127,18 +127,18 @@ func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.
 func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err error) {
+	if name, err = s.nameOf(st.Of.Of(ref.Name)); err != nil {
+		return "", err
+	}
 	switch st.Of {
 	case names.Schema:
-		if name = findSchema(s.now(), ref.Name); name == "" {
+		if name = findSchema(s.now(), names.Own(ref.Name)); name == "" {
 			return "", cluster.ErrNoTable
 		}
 		return names.Schema.Of(name), nil
 	case names.Macro:
-		name = sql.MacroName(ref.Name)
-	default:
-		name, err = s.nameOf(st.Of.Of(ref.Name))
-	}
-	if err == nil && st.Of == names.Table {
+		name = sql.MacroName(names.Own(ref.Name))
+	case names.Table:
 		err = s.isView(ref, st.View)
 	}
 	if err == nil && len(st.Names) > 1 && !s.now().Has(name) { // Drop checks a single one

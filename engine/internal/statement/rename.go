@@ -15,9 +15,6 @@ import (
 // rename gives a table, view or sequence another name or schema. Foreign keys and sequences follow
 // it, and in a strict session so do the views that use it.
 func (s *statement) rename(st *sql.Rename) (*Result, error) {
-	if err := s.refuseAttached(st.To); err != nil {
-		return nil, err
-	}
 	ref := sql.Ref{Name: st.Of.Of(st.From.Name), Pos: st.From.Pos}
 	if st.Of == names.Table && !s.exists(ref.Name) && s.exists(names.Sequence.Of(ref.Name)) {
 		ref.Name = names.Sequence.Of(ref.Name)
@@ -36,8 +33,11 @@ func (s *statement) renameWithDependents(st *sql.Rename, ref sql.Ref) (*Result, 
 		return nil, s.at(ref, err)
 	}
 	kind, _ := names.KindOf(from)
-	schema, own := names.Split(st.To.Name)
-	to, toRef, err := s.newName(kind, sql.Ref{Name: names.Qualified(cmp.Or(schema, names.SchemaOf(from)), cmp.Or(own, names.Own(from))), Pos: st.To.Pos}, false)
+	target := st.To
+	if schema, own := names.Split(target.Name); schema == "" || own == "" {
+		target.Name = names.Qualified(cmp.Or(schema, names.SchemaOf(from)), cmp.Or(own, names.Own(from)))
+	}
+	to, toRef, err := s.newName(kind, target, false)
 	if st.To.Name == "" {
 		to = "" // Rename refuses it
 	}

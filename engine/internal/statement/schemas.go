@@ -41,12 +41,12 @@ func (s *statement) noSchema(schema sql.Ref) error {
 }
 
 func (s *statement) createSchema(st *sql.CreateSchema) (*Result, error) {
-	name := st.Name.Name
+	name := names.Own(st.Name.Name)
 	if lower := strings.ToLower(name); name == "" || !names.IsValid(name) || strings.Contains(name, "@") || strings.HasPrefix(lower, "pg_") || lower == "information_schema" {
 		return nil, s.at(st.Name, errors.New("the name of a schema cannot be empty or information_schema, begin with pg_, or have an @"))
 	}
-	if err := s.refuseAttached(st.Qualified); err != nil {
-		return nil, err
+	if _, err := s.nameOf(names.Schema.Of(st.Name.Name)); err != nil {
+		return nil, s.at(st.Name, err)
 	} else if s.core.isAttached(s.now(), name) {
 		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateSchema, "the name %s belongs to an attached database", name))
 	}

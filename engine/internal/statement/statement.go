@@ -235,9 +235,6 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		s.tables.dry = !st.Analyze
 		return s.explain(st)
 	case *sql.Drop:
-		if err := s.refuseAttached(st.Qualified...); err != nil {
-			return nil, err
-		}
 		return s.drop(st)
 	case *sql.Rename:
 		return s.rename(st)
