@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -204,9 +203,9 @@ type loadedTable struct {
 }
 
 func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
-	location, longest, own := lakehouse.UsualSpelling(answer.Location), -1, properties(nil)
+	location, longest, own := objstore.UsualSpelling(answer.Location), -1, properties(nil)
 	for _, c := range answer.Credentials {
-		if prefix := lakehouse.UsualSpelling(c.Prefix); strings.HasPrefix(location, prefix) && len(prefix) > longest {
+		if prefix := objstore.UsualSpelling(c.Prefix); strings.HasPrefix(location, prefix) && len(prefix) > longest {
 			longest, own = len(prefix), c.Config
 		}
 	}

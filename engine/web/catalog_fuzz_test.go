@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // FuzzLoadedTable checks that no answer of a remote catalogue leads to a file on this machine, or
@@ -21,7 +21,7 @@ func FuzzLoadedTable(f *testing.F) {
 		if json.Unmarshal([]byte(text), &answer) != nil {
 			return
 		}
-		if _, err := w.tableOf(&answer); err == nil && !strings.HasPrefix(lakehouse.UsualSpelling(answer.Location), "s3://") {
+		if _, err := w.tableOf(&answer); err == nil && !strings.HasPrefix(objstore.UsualSpelling(answer.Location), "s3://") {
 			t.Errorf("%q is accepted", answer.Location)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
 )
 
 func TestDeltaTableInABucket(t *testing.T) {
@@ -56,4 +57,26 @@ func TestArchiveAtAnAddress(t *testing.T) {
 	asker(t, e, "s3://data")("SELECT SUM(n) FROM '@/a.zip'", "42")
 	root := listen(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, b.String()) })
 	asker(t, e, root)("SELECT SUM(n) FROM '@/download?id=1'", "42")
+}
+
+func TestOtherSpellingsServeAllStatements(t *testing.T) {
+	serveBucket(t, "/path", map[string]string{})
+	onDisk := "file://" + t.TempDir()
+	for _, root := range []string{onDisk, "s3a://data"} {
+		e := OpenEngine(t, engine.Options{})
+		ask := asker(t, e, root)
+		ask("COPY (SELECT 7 AS n) TO '@/a.csv'", "written")
+		ask("FROM '@/?.csv'", "\n7\n")
+		ask("LOAD '@/a.csv' INTO t", "1 row")
+		client := asker(t, ServeTo(t, e, remote.ServeOptions{Files: []string{root}}), root)
+		client("LOAD '@/a.csv' INTO sent", "1 row")
+		client("LOAD '@/a.csv' INTO fetched WITH (from_node=true)", "1 row")
+		client("FROM read_csv('@/../a.csv', from_node=true)", "not below a folder")
+		if root == onDisk {
+			ask("BACKUP TO '@/copy'", "copy")
+			ask("ATTACH '@/copy' AS old", "attached")
+			ask("FROM old.t", "\n7\n")
+			ask("FROM 'file://data/a.csv'", "three slashes")
+		}
+	}
 }

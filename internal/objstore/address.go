@@ -17,12 +17,9 @@ type Address struct {
 	whole func() string // reflection, which fmt uses for unexported fields, cannot look into it
 }
 
-// Parse returns text as an Address.
+// Parse returns text as an Address, in its [Canonical] form.
 func Parse(text string) Address {
-	scheme, rest, _ := strings.Cut(text, "://")
-	if Is(text) {
-		text = strings.ToLower(scheme) + "://" + rest
-	}
+	text = Canonical(text)
 	return Address{func() string { return text }}
 }
 
@@ -117,8 +114,6 @@ func endOfPath(path string) int {
 	_, _, query := split(path)
 	return query
 }
-
-func isBucket(address string) bool { return len(address) > 2 && strings.EqualFold(address[:3], "s3:") }
 
 var (
 	hostAndPort = match.Regexp(`^(\[.*\]|[^:]*)(:\d+)?$`)

@@ -44,6 +44,23 @@ func TestAnAddressCannotPrintItsSecrets(t *testing.T) {
 	}
 }
 
+func TestSpellingsOfALocation(t *testing.T) {
+	for written, want := range map[string]string{
+		"file:///a%20b/c?.csv": "/a b/c?.csv",
+		"FILE://localhost/a":   "/a",
+		"file:/5%":             "/5%",
+		"file://./a":           "./a",
+		"file://host/a":        "file://host/a",
+		"file:a.csv":           "file:a.csv",
+		"S3A://b/%20?.csv":     "s3://b/%20?.csv",
+		"s3n://b/k":            "s3://b/k",
+	} {
+		if got := Parse(written).Path(); got != want {
+			t.Errorf("%s is %s, want %s", written, got, want)
+		}
+	}
+}
+
 func TestRedactLeavesTheRest(t *testing.T) {
 	for text, want := range map[string]string{
 		"FROM 'http://a:b@h/t?x=1' ^WHERE s = 'a?b@c'": "FROM 'http://***@h/t?***' ^WHERE s = 'a?b@c'",
@@ -67,7 +84,7 @@ func FuzzRedact(f *testing.F) {
 		if got, at := RedactAt(text, pos); at < 0 || at > len(got) {
 			t.Errorf("byte %d of %q", at, got)
 		}
-		if a := Parse(text); !Is(text) && (a.String() != text || a.Path() != text) {
+		if a := Parse(text); !Is(text) && !hasScheme(text, "file:") && (a.String() != text || a.Path() != text) {
 			t.Errorf("the local path %q becomes %s", text, a)
 		} else {
 			_ = a.Redacted() + a.Join("/x").Path()

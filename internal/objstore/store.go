@@ -51,6 +51,8 @@ func StoreOf(address Address) (Store, error) {
 	switch s := Stores[scheme]; {
 	case s != nil:
 		return s, nil
+	case strings.EqualFold(scheme, "file"):
+		return nil, errors.New("a file:// address cannot name a host: write file:///path, with three slashes")
 	case len(Stores) == 0:
 		return nil, errors.New("a program must import github.com/eau2db/eau2/engine/web to use addresses")
 	}

@@ -40,6 +40,9 @@ func Open(ctx context.Context, typ string, c Config) (_ Database, err error) {
 			c.Location = strings.TrimPrefix(rest, "//")
 		}
 	}
+	if typ != "iceberg" { // only its catalogue knows what the name of a warehouse means
+		c.Location = objstore.Canonical(c.Location)
+	}
 	if typ == "" {
 		if typ, err = typeAt(c.Location); err != nil {
 			return nil, err

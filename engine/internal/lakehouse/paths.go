@@ -40,20 +40,11 @@ func IsAbsolute(file string) bool {
 // Relative returns what follows a directory in the path of a file, however the two spell their
 // scheme. The result may still have dots.
 func Relative(dir, file string) (rest string, ok bool) {
-	rest, ok = strings.CutPrefix(UsualSpelling(file), strings.TrimRight(UsualSpelling(dir), "/")+"/")
+	rest, ok = strings.CutPrefix(plainPath(file), strings.TrimRight(plainPath(dir), "/")+"/")
 	return strings.TrimLeft(rest, "/"), ok
 }
 
-// UsualSpelling returns a path without file:, and with s3: for the schemes that Hadoop has for it.
-func UsualSpelling(file string) string {
-	switch scheme, rest, _ := strings.Cut(file, ":"); scheme {
-	case "file":
-		file = strings.TrimPrefix(rest, "//")
-	case "s3a", "s3n":
-		return "s3:" + rest
-	}
-	return strings.TrimPrefix(file, "./")
-}
+func plainPath(file string) string { return strings.TrimPrefix(objstore.UsualSpelling(file), "./") }
 
 // lookUp finds the file at a URL. It accepts neither a pattern nor a directory.
 func lookUp(ctx context.Context, file string) (objstore.Object, error) {

@@ -23,6 +23,7 @@ type Folders []string
 func NewFolders(paths []string) (Folders, error) {
 	var f Folders
 	for _, path := range paths {
+		path = objstore.Canonical(path)
 		if objstore.Is(path) {
 			f = append(f, path)
 			continue

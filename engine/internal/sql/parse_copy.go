@@ -42,6 +42,7 @@ func (p *parser) copy() (Statement, error) {
 	} else if st.Path, err = p.file(copyUsage); err != nil {
 		return nil, err
 	}
+	st.Path.Name = address.Canonical(st.Path.Name)
 	st.Format, st.Options.Compression = format.OfFile(st.Path.Name), format.CompressionOf(address.Name(st.Path.Name))
 	if err := p.copyOptions(copyUsage, func(o option) error { return p.copyOption(st, o) }); err != nil {
 		return nil, err

@@ -154,6 +154,7 @@ const tries = 3
 // Backup copies one snapshot of all tables into a new directory, which Open can open. After an
 // error, nothing is left of the directory.
 func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
+	dir = objstore.Canonical(dir)
 	if objstore.Is(dir) {
 		return nil, fmt.Errorf("BACKUP TO %s: a backup needs a local directory", objstore.Parse(dir))
 	}
