@@ -83,9 +83,29 @@ func (a Address) Path() string {
 func (a Address) Below(top Address) bool {
 	whole := a.Reveal()
 	rest, ok := strings.CutPrefix(whole[:endOfPath(whole)], strings.TrimSuffix(top.Reveal(), "/")+"/")
-	rest, err := url.PathUnescape(rest)
-	return ok && err == nil && Is(top.Reveal()) && !strings.Contains(rest, "..") && !strings.ContainsAny(rest, `\%`)
+	if !ok || !Is(top.Reveal()) {
+		return false
+	}
+	// A key is sent escaped, so its percent signs are its own. The path of another URL may be
+	// decoded once more by each proxy.
+	const maxDecodings = 4
+	for n := 0; !isBucket(whole) && percentEscape().MatchString(rest); n++ {
+		if n == maxDecodings {
+			return false
+		}
+		rest = percentEscape().ReplaceAllStringFunc(rest, func(escape string) string {
+			decoded, _ := url.PathUnescape(escape) // it is well formed
+			return decoded
+		})
+	}
+	return !parentSegment().MatchString(rest)
 }
+
+var (
+	percentEscape = match.Regexp(`%[[:xdigit:]]{2}`)
+	// parentSegment also matches what some servers cut to two dots, such as "..;a" and ".. ".
+	parentSegment = match.Regexp(`(^|[/\\])\s*\.\.+($|[^\w.])`)
+)
 
 const schemeLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 

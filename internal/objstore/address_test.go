@@ -61,6 +61,28 @@ func TestSpellingsOfALocation(t *testing.T) {
 	}
 }
 
+func TestBelowRefusesOnlyWhatMayLeadOut(t *testing.T) {
+	for rest, want := range map[string][2]bool{
+		"k=5%25/a":       {true, true},
+		"k=5%/a":         {true, true},
+		"k=../a..b":      {true, true},
+		`t\[1]/*`:        {true, true},
+		"k=a%2F..%2Fb/c": {true, false},
+		"%252e%252E/%25": {true, false},
+		"%252525252e./a": {true, false},
+		"../a":           {false, false},
+		"a/..":           {false, false},
+		"..;x/a":         {false, false},
+		`a\..\..\b`:      {false, false},
+	} {
+		for i, top := range []string{"s3://b/open", "https://h/open"} {
+			if got := Parse(top + "/" + rest).Below(Parse(top)); got != want[i] {
+				t.Errorf("%s below %s: %v", rest, top, got)
+			}
+		}
+	}
+}
+
 func TestRedactLeavesTheRest(t *testing.T) {
 	for text, want := range map[string]string{
 		"FROM 'http://a:b@h/t?x=1' ^WHERE s = 'a?b@c'": "FROM 'http://***@h/t?***' ^WHERE s = 'a?b@c'",
