@@ -123,7 +123,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 	for name := range o.Kinds {
 		types = append(types, sor.Column{Name: name, Type: String, Typed: true})
 	}
-	in, err := load.File(ctx, path)
+	in, err := e.core.Loader.Input(ctx, nil, path)
 	if err != nil {
 		return nil, err
 	}

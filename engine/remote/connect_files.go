@@ -29,7 +29,8 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	address := objstore.Parse(st.Path.Name)
 	table, warnings, err := lakehouse.Find(finding, address, st.Options.SQL.Table)
 	if table != nil {
-		err = fmt.Errorf("it is %s, and only one file can be sent: COPY its rows to a Parquet file without a connection, and load that", table.Format.What)
+		err = fmt.Errorf("it is %s, and only one file can be sent: let the node read it WITH (from_node=true), "+
+			"or COPY its rows to a Parquet file without a connection, and load that", table.Format.What)
 	}
 	if err != nil {
 		return nil, at(err)

@@ -57,3 +57,8 @@ func hasScheme(location, scheme string) bool {
 func isBucket(location string) bool {
 	return hasScheme(location, "s3://") || hasScheme(location, "s3a://") || hasScheme(location, "s3n://")
 }
+
+// IsHTTP reports whether a location is on a web server, which has no directories or patterns.
+func IsHTTP(location string) bool {
+	return hasScheme(location, "http://") || hasScheme(location, "https://")
+}

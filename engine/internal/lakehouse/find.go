@@ -41,15 +41,13 @@ func Find(ctx context.Context, address objstore.Address, o readoptions.Table) (s
 	return s, warnings, err
 }
 
-func isHTTP(name string) bool { return strings.HasPrefix(name, "http") && objstore.Is(name) }
-
 // findAs is Find for a table of a known format. It lists no data files.
 func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, error) {
 	format, root := fileformat.Delta, strings.TrimSuffix(name, "/")
 	if o.Format == fileformat.Iceberg.Name {
 		format = fileformat.Iceberg
 	}
-	if isHTTP(name) {
+	if objstore.IsHTTP(name) {
 		return nil, errReading(format, root, errors.New("HTTP has no directories: it must be on a disk or on S3"))
 	}
 	if dir, file := path.Split(filepath.ToSlash(name)); format == fileformat.Iceberg && strings.HasSuffix(strings.TrimSuffix(file, ".gz"), ".json") {
@@ -73,7 +71,7 @@ func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, e
 func findAny(ctx context.Context, address objstore.Address, o readoptions.Table) (*Snapshot, []string, error) {
 	name := address.Path()
 	_, missing := objstore.Find(ctx, address)
-	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || isHTTP(name) {
+	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || objstore.IsHTTP(name) {
 		return nil, nil, missing // HTTP has no directories
 	}
 	files := sor.Files(name)
@@ -106,7 +104,7 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 // IsTable reports whether an address is the directory of a table. ctx must end.
 func IsTable(ctx context.Context, address objstore.Address) bool {
 	name := address.Path()
-	if isHTTP(name) || !mayBeTable(name, nil) {
+	if objstore.IsHTTP(name) || !mayBeTable(name, nil) {
 		return false
 	}
 	format, _, _ := formatOf(ctx, strings.TrimSuffix(name, "/")) // Find reports the error

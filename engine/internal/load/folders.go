@@ -82,6 +82,37 @@ func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input
 	return nil, f.refuse(path)
 }
 
+// isOneFile reports whether an address can be neither a directory nor a pattern.
+func (f Folders) isOneFile(address objstore.Address) bool {
+	path := address.String()
+	if path == "" || objstore.IsHTTP(path) {
+		return true
+	}
+	info, err := f.stat(path)
+	return err == nil && !info.IsDir()
+}
+
+// stat describes what Open would open at a local path.
+func (f Folders) stat(path string) (fs.FileInfo, error) {
+	for _, folder := range f {
+		if name, ok := below(folder, path); ok {
+			if info, err := statBelow(folder, name); !errors.Is(err, fs.ErrNotExist) {
+				return info, err
+			}
+		}
+	}
+	return nil, f.refuse(path)
+}
+
+func statBelow(folder, name string) (fs.FileInfo, error) {
+	root, err := os.OpenRoot(folder)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	return root.Stat(name)
+}
+
 // refuse returns the error for a path at which Open found no file.
 func (f Folders) refuse(path string) error {
 	for _, folder := range f {

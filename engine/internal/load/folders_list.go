@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/eau2db/eau2/internal/fileset"
@@ -22,6 +23,8 @@ func (f Folders) Confine(ctx context.Context, address objstore.Address) (context
 	space := fmt.Sprintf("%.8x", sha256.Sum256([]byte(f.String())))
 	if path := address.String(); !objstore.Is(path) {
 		address = objstore.Local(space, filepath.ToSlash(filepath.Clean(path)))
+	} else if slices.Contains(f, path) || slices.Contains(f, path+"/") {
+		address = address.Join("/") // the directory, and not a key beside it
 	}
 	return objstore.Confine(ctx, func(a objstore.Address) ([]objstore.Object, error) {
 		if len(f) == 0 {

@@ -73,8 +73,9 @@ func TestClientsReadBelowTheFoldersOnly(t *testing.T) {
 		{"broken.sor", "", "there is no such file below " + allowed},
 		{"none.sor", "", "there is no such file below " + allowed},
 		{"a.sor/x", "", "a.sor/x"},
-		{"sub", "", "it is a directory"},
-		{".", "", "it is a directory"},
+		{"sub", "2", ""},
+		{"sub/b.*", "2", ""},
+		{".", "", "escapes"},
 		{"", "", "it is a directory"},
 	} {
 		_, err := c.Query(t.Context(), "LOAD '"+test.path+"' INTO t WITH (from_node=true)")
@@ -125,6 +126,7 @@ func TestNodesReadRangesBelowTheirFoldersOnly(t *testing.T) {
 	if got := RowsOf(t, c, "SELECT SUM(c0) FROM t")[0][0].Int; got != 300 {
 		t.Errorf("the sum is %d", got)
 	}
+	RowsOf(t, c, "LOAD '*.sor' INTO matched WITH (from_all=true)")
 	for _, q := range []Querier{c, nodes[0]} { // the other nodes do not allow that path
 		if _, err := q.Query(t.Context(), "LOAD '"+paths[0]+"' INTO u WITH (from_all=true)"); err == nil || !strings.Contains(err.Error(), "it is not below a folder") {
 			t.Errorf("error is %v", err)

@@ -91,23 +91,9 @@ func (in Input) With(o *sor.Options) Input {
 	return in
 }
 
-// File returns a local file, or one at a URL, as an Input.
-func File(ctx context.Context, written string) (Input, error) {
-	address := objstore.Parse(written)
-	snapshot, warnings, err := lakehouse.Find(ctx, address, readoptions.Table{})
-	var table *lakehouse.Selection
-	if snapshot != nil {
-		table, err = snapshot.Select(ctx, nil)
-	}
-	if err != nil {
-		return Input{}, err
-	}
-	in := Found(address.Path(), table)
-	in.warnings = warnings
-	return in, nil
-}
+func (in Input) hasColumns() bool { return format.HasColumns(cmp.Or(in.path, in.Name)) }
 
-// Found is File for a path that lakehouse.Find has looked up. table is nil for plain files.
+// Found returns the Input for a path that Locate has looked up. table is nil for plain files.
 func Found(path string, table *lakehouse.Selection) Input {
 	if table != nil {
 		return Input{Name: objstore.Name(path), Table: table, Open: table.Open}
@@ -142,7 +128,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	o.conformer.fromFile = true
 	switch {
-	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || format.HasColumns(in.Name):
+	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
 		warnings = []string{in.Name + " was read by one node, because another runs an older release"}

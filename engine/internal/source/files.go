@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -95,20 +94,17 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders
 		}
-		if folders != nil {
-			ctx, address = folders.Confine(ctx, address)
-		}
-		table, warnings, err := lakehouse.Find(ctx, address, set.loadOptions().SQL.Table)
+		at, err := s.Cache.loader.Locate(ctx, folders, address, set.loadOptions().SQL.Table)
 		if err != nil {
 			return nil, err
 		}
-		set.path = address.Path()
-		f := &file{fileSet: set, written: written, found: warnings, state: unread}
+		ctx, set.path = at.Context, at.Path
+		f := &file{fileSet: set, written: written, found: at.Warnings, state: unread}
 		if !shares || folders == nil {
 			f.note(notShareable)
 		}
-		if table != nil {
-			f.snapshot = &snapshot{Snapshot: table, ctx: ctx}
+		if at.Snapshot != nil {
+			f.snapshot = &snapshot{Snapshot: at.Snapshot, ctx: ctx}
 		} else if !format.HasColumns(f.path) {
 			f.partitions = f.findPartitions()
 			if f.state.allows(asShared) && f.needsOneReader() {

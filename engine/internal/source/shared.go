@@ -158,28 +158,28 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	if err := cluster.Decode(request, &d); err != nil {
 		return err
 	}
-	ctx, address := c.loader.Folders.Confine(ctx, objstore.Parse(d.Path))
-	snapshot, _, err := lakehouse.Find(ctx, address, d.Table)
-	var table *lakehouse.Selection
-	if snapshot != nil {
-		table, err = snapshot.Select(ctx, d.Files)
-	}
+	at, err := c.loader.Locate(ctx, &c.loader.Folders, objstore.Parse(d.Path), d.Table)
 	if err != nil {
 		return err
-	} else if versionOf(address.Path(), table)|releaseMark != d.Version|releaseMark {
+	}
+	ctx = at.Context
+	table, err := at.Select(d.Files)
+	if err != nil {
+		return err
+	} else if versionOf(at.Path, table)|releaseMark != d.Version|releaseMark {
 		return errOtherFiles
 	}
 	var t sharedTable
 	if d.Text != nil {
-		t, err = c.newTextTable(ctx, address.Path(), d)
+		t, err = c.newTextTable(ctx, at.Path, d)
 	} else {
-		t, err = c.columnFile(ctx, address.Path(), nil, table)
+		t, err = c.columnFile(ctx, at.Path, nil, table)
 	}
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	if versionOf(address.Path(), table)^markOf(t) != d.Version { // another statement may have found newer files
+	if versionOf(at.Path, table)^markOf(t) != d.Version { // another statement may have found newer files
 		return errOtherFiles
 	}
 	c.shared.Store(d.ID, t)

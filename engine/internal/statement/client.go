@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
@@ -36,13 +35,4 @@ func (c *Client) input(ctx context.Context) (load.Input, error) {
 		return load.Input{}, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
 	}
 	return load.Input{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
-}
-
-// nodeInput returns the file of the node that LOAD reads.
-func (c *Client) nodeInput(ctx context.Context, path string) (load.Input, error) {
-	if path == "-" {
-		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
-	}
-	address := objstore.Parse(path)
-	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Folders.Open(ctx, address) }}, nil
 }

@@ -384,12 +384,14 @@ func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 	var in load.Input
 	var err error
 	switch client := s.session.Client; {
+	case client != nil && st.FromNode && st.Path.Name == "-":
+		err = errors.New("- is standard input, and a node has none: name a file")
 	case client != nil && st.FromNode:
-		in, err = client.nodeInput(s.ctx, st.Path.Name)
+		in, err = s.core.Loader.Input(s.ctx, &client.Folders, st.Path.Name)
 	case client != nil:
 		in, err = client.input(s.ctx)
 	default:
-		in, err = load.File(s.ctx, st.Path.Name)
+		in, err = s.core.Loader.Input(s.ctx, nil, st.Path.Name)
 	}
 	if err != nil {
 		return nil, s.at(st.Path, err)

@@ -1,0 +1,63 @@
+package load
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Location is what an address stands for in one statement: plain files, or a snapshot of a table.
+type Location struct {
+	Path     string              // under which package sor finds plain files
+	Snapshot *lakehouse.Snapshot // nil for plain files
+	Warnings []string            // about the choice of the files
+	Context  context.Context     // in which the files of the snapshot are found
+}
+
+// Locate resolves an address for FROM, LOAD, a catalogue or another node. All files must be below
+// folders, unless that is nil. ctx must end.
+func (l *Loader) Locate(ctx context.Context, folders *Folders, a objstore.Address,
+	o readoptions.Table) (Location, error) {
+	if folders != nil {
+		ctx, a = folders.Confine(ctx, a)
+	}
+	snapshot, warnings, err := lakehouse.Find(ctx, a, o)
+	return Location{Path: a.Path(), Snapshot: snapshot, Warnings: warnings, Context: ctx}, err
+}
+
+// Select returns the files of the snapshot that pass a filter, or nil for plain files.
+func (at Location) Select(filter lakehouse.Filter) (*lakehouse.Selection, error) {
+	if at.Snapshot == nil {
+		return nil, nil
+	}
+	return at.Snapshot.Select(at.Context, filter)
+}
+
+// Input returns all rows at a location, for LOAD. folders is as in Locate.
+func (l *Loader) Input(ctx context.Context, folders *Folders, written string) (Input, error) {
+	address := objstore.Parse(written)
+	if folders != nil && folders.isOneFile(address) { // it is opened only once, so it may be a pipe
+		open := func() (*sor.Input, error) { return folders.Open(ctx, address) }
+		return Input{Name: address.String(), Path: &address, Open: open}, nil
+	}
+	at, err := l.Locate(ctx, folders, address, readoptions.Table{})
+	if err != nil {
+		return Input{}, err
+	}
+	table, err := at.Select(nil)
+	if err != nil {
+		return Input{}, err
+	}
+	in := Found(at.Path, table)
+	in.warnings = at.Warnings
+	if files := objstore.Found(at.Path); len(files) == 1 {
+		if files[0].Address != at.Path { // other nodes need the file, and not its directory
+			address = objstore.Parse(objstore.Name(files[0].Address))
+		}
+		in.Path = &address
+	}
+	return in, nil
+}
