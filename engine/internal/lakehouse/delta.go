@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 )
 
@@ -66,6 +67,7 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 	}
 	return &Snapshot{
 		Fields:    schema.fields,
+		Warnings:  s.mappingWarnings(root, schema),
 		Manifests: []Manifest{{Count: len(files), Read: func(context.Context) ([]*File, error) { return files, nil }}},
 		Delete: func(ctx context.Context, open []*OpenFile, _ func(int64) error) error {
 			return InParallel(ctx, len(open), func(i int) error {
@@ -73,6 +75,19 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 			})
 		},
 	}, nil
+}
+
+// mappingWarnings tells of physical names that are ignored, since a writer may have used them.
+func (s *state) mappingWarnings(root string, used *deltaSchema) []string {
+	if s.mappingMode() == s.mappingProperty() {
+		return nil
+	}
+	mapped, err := parseSchema(s.metadata, s.mappingProperty())
+	if err != nil || slices.Equal(mapped.physical, used.physical) {
+		return nil
+	}
+	return []string{objstore.Name(root) + ": its protocol lacks column mapping, so delta.columnMapping.mode " +
+		"is ignored; a column that a file has under its physical name is NULL"}
 }
 
 // apply marks the rows of v, which may be nil, in a file of the table in root.

@@ -100,6 +100,24 @@ func TestColumnMapping(test *testing.T) {
 	}
 }
 
+func TestColumnMappingNeedsItsProtocol(test *testing.T) {
+	t := newTable(test)
+	t.data("a.parquet", "1 AS n, 2 AS physical")
+	const property = `"configuration": {"delta.columnMapping.mode": "name"}, "partitionColumns"`
+	const notes = `\"metadata\": {\"delta.columnMapping.physicalName\": \"physical\"}, \"type\":\"long`
+	unmapped := strings.Replace(columns("n long"), `"partitionColumns"`, property, 1)
+	mapped := strings.Replace(unmapped, `\"type\":\"long`, notes, 1)
+	for _, protocol := range []string{plain, features(`"deletionVectors"`)} {
+		t.commit(0, protocol, unmapped, add("a.parquet"))
+		t.is("FROM '@'", "n INT; 1")
+		t.commit(0, protocol, mapped, add("a.parquet"))
+		t.has("FROM '@'", "n INT; 1")
+		t.has("FROM '@'", "its protocol lacks column mapping")
+	}
+	t.commit(1, `{"protocol": {"minReaderVersion": 2}}`)
+	t.is("FROM '@'", "n INT; 2")
+}
+
 func TestTheLogPrunesFiles(test *testing.T) {
 	t := newTable(test)
 	t.typed("a.parquet", "1 AS n, 'abc' AS s, TIMESTAMP '2024-01-01 00:00:00.0009' AS ts")

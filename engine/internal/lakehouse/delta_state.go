@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -87,8 +88,16 @@ func unescaped(path string) string {
 	return path
 }
 
-// mappingMode returns how the columns are found in the files: "none", "name" or "id".
+// mappingMode returns how the columns are found in the files: "none", "name" or "id". The table's
+// property counts only if its protocol has column mapping.
 func (s *state) mappingMode() string {
+	if s.protocol.MinReaderVersion != 2 && !slices.Contains(s.protocol.ReaderFeatures, "columnMapping") {
+		return "none"
+	}
+	return s.mappingProperty()
+}
+
+func (s *state) mappingProperty() string {
 	return cmp.Or(strings.ToLower(s.metadata.Configuration["delta.columnMapping.mode"]), "none")
 }
 
