@@ -29,8 +29,9 @@ type metadata struct {
 	Version    int `json:"format-version"`
 	Location   string
 	Properties struct {
-		NameMapping string `json:"schema.name-mapping.default"`
-		KeyID       string `json:"encryption.key-id"`
+		NameMapping  string `json:"schema.name-mapping.default"`
+		KeyID        string `json:"encryption.key-id"`
+		MetadataPath string `json:"write.metadata.path"`
 	}
 
 	Schemas       []schema

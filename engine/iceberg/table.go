@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -17,9 +15,8 @@ import (
 type table struct {
 	*metadata
 	*columns
-	root       string
-	movedPaths bool
-	deletes    []*manifest
+	*layout
+	deletes []*manifest
 
 	entries, bytes atomic.Int64 // of the manifests so far: see charge
 }
@@ -30,7 +27,7 @@ func read(ctx context.Context, root string, files []string, o readoptions.Table)
 	if err != nil {
 		return nil, err
 	}
-	t := &table{root: root, movedPaths: o.MovedPaths}
+	t := &table{}
 	err = lakehouse.WithFile(ctx, file, func(s sor.Source) (err error) {
 		t.metadata, err = readMetadata(s)
 		return err
@@ -38,6 +35,7 @@ func read(ctx context.Context, root string, files []string, o readoptions.Table)
 	if err != nil {
 		return nil, err
 	}
+	t.layout = newLayout(ctx, t.metadata, root, file, o)
 	chosen, schemaID, err := t.choose(o)
 	if err == nil {
 		err = t.useSchema(schemaID)
@@ -71,28 +69,6 @@ func (t *table) useSchema(id int) error {
 		t.columns, err = t.Schemas[i].parse(names)
 	}
 	return err
-}
-
-// resolve returns where a file of the metadata is now. That is always below the table's directory,
-// which takes the place of its location.
-func (t *table) resolve(written string) (string, error) {
-	rest, ok := lakehouse.Relative(t.Location, written)
-	if !ok && lakehouse.IsAbsolute(written) {
-		if file, ok := lakehouse.Below(t.root, written); ok {
-			return file, nil
-		}
-	}
-	if at := max(strings.LastIndex("/"+written, "/data/"), strings.LastIndex("/"+written, "/metadata/")); !ok && at >= 0 && t.movedPaths {
-		rest, ok = written[at:], true
-	}
-	if file, below := lakehouse.Below(t.root, "./"+rest); ok && below {
-		return file, nil
-	}
-	hint := ""
-	if !ok && !t.movedPaths {
-		hint = "; if it was moved there, use iceberg_scan(…, allow_moved_paths = true)"
-	}
-	return "", fmt.Errorf("its file %s is outside of the table's location%s", objstore.Parse(written), hint)
 }
 
 // withFile calls read with the content of a file that the metadata names.

@@ -38,7 +38,7 @@ func connect(ctx context.Context, address objstore.Address) (b *bucket, key stri
 	if strings.ContainsAny(b.name, ":@") && strings.Contains(address.Reveal(), "@") {
 		return nil, "", errors.New("an s3:// address cannot have keys: they come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE")
 	}
-	if b.settings, err = process.settings(ctx); err != nil {
+	if b.settings, err = process.settings(ctx, vendedFor(ctx, address)); err != nil {
 		return nil, "", err
 	}
 	return b, key, b.useRegion(b.region)

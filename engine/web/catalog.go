@@ -202,14 +202,26 @@ type loadedTable struct {
 	} `json:"storage-credentials"`
 }
 
-func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
-	location, longest, own := objstore.UsualSpelling(answer.Location), -1, properties(nil)
-	for _, c := range answer.Credentials {
-		if prefix := objstore.UsualSpelling(c.Prefix); strings.HasPrefix(location, prefix) && len(prefix) > longest {
+// credentialsFor returns the storage credentials with the longest prefix of a file, or nil.
+func (t *loadedTable) credentialsFor(file string) (own properties) {
+	longest := -1
+	for _, c := range t.Credentials {
+		if prefix := objstore.UsualSpelling(c.Prefix); strings.HasPrefix(file, prefix) && len(prefix) > longest {
 			longest, own = len(prefix), c.Config
 		}
 	}
-	config := w.config.with(answer.Config).with(own)
+	return own
+}
+
+func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
+	location, common := objstore.UsualSpelling(answer.Location), w.config.with(answer.Config)
+	config := common.with(answer.credentialsFor(location))
+	credentials := func(file objstore.Address) map[string]string {
+		if own := answer.credentialsFor(file.Path()); own != nil {
+			return common.with(own)
+		}
+		return config
+	}
 	hasKeys := w.vended && config["s3.access-key-id"] != ""
 	t = foreign.Table{Location: objstore.Parse(location), Format: fileformat.Iceberg.Name}
 	switch scheme, _, _ := strings.Cut(location, "://"); {
@@ -224,7 +236,7 @@ func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
 	case w.vended && !hasKeys && config["s3.remote-signing-enabled"] == "true":
 		err = errors.New("the table needs remote signing, which eau2 does not implement; ACCESS_DELEGATION_MODE none uses your own keys")
 	case hasKeys:
-		t.Context = func(ctx context.Context) context.Context { return objstore.WithCredentials(ctx, config) }
+		t.Context = func(ctx context.Context) context.Context { return objstore.WithCredentials(ctx, credentials) }
 	}
 	return t, err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -20,9 +21,11 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// serveIceberg puts a table at s3://data/t. Its first snapshot has the ids below 20, and the second
-// lacks 13.
-func serveIceberg(t *testing.T) *store {
+func serveIceberg(t *testing.T) *store { return serveBucket(t, "", icebergFiles(t)) }
+
+// icebergFiles returns the files of a table in the directory t. Its first snapshot has the ids
+// below 20, and the second lacks 13.
+func icebergFiles(t *testing.T) map[string]string {
 	table := &icebergtest.Table{Dir: t.TempDir(), Fields: icebergtest.Fields("id long", "twice long")}
 	vector, err := table.WriteVector("1.parquet", 3)
 	ask := asker(t, OpenEngine(t, engine.Options{}), table.Dir)
@@ -34,12 +37,17 @@ func serveIceberg(t *testing.T) *store {
 	if err := errors.Join(err, table.Commit(data...), table.Commit(vector)); err != nil {
 		t.Fatal(err)
 	}
+	return readFiles(table.Dir, "t")
+}
+
+// readFiles returns the files below a directory, with a prefix in its place.
+func readFiles(dir, prefix string) map[string]string {
 	files := map[string]string{}
-	for _, path := range sor.Files(table.Dir + "/**") {
+	for _, path := range sor.Files(dir + "/**") {
 		b, _ := os.ReadFile(path)
-		files["t"+filepath.ToSlash(path[len(table.Dir):])] = string(b)
+		files[prefix+filepath.ToSlash(path[len(dir):])] = string(b)
 	}
-	return serveBucket(t, "", files)
+	return files
 }
 
 func TestIcebergTableInABucket(t *testing.T) {
@@ -182,5 +190,44 @@ func TestRESTCatalogRefusals(t *testing.T) {
 	} {
 		c.change(func() { c.table = table })
 		ask("FROM"+orders, want)
+	}
+}
+
+func TestATableOfACatalogMayHaveFilesElsewhere(t *testing.T) {
+	c, e := serveCatalog(t), OpenEngine(t, engine.Options{})
+	parquet := deltaFiles(t)["d/k=gone/a.parquet"]
+	files := map[string]string{"t2/a.parquet": parquet, "other/a.parquet": parquet}
+	onDisk := writeFiles(t, files)
+	dirs := map[string]string{}
+	for name, dir := range map[string]string{
+		"near": "s3a://data/t2", "keys": "s3://data/other", "far": "s3://data2/t2", "disk": onDisk + "/t2",
+		"dots": "s3://data/t2/../other",
+	} {
+		table := &icebergtest.Table{Dir: t.TempDir(), Fields: icebergtest.Fields("n long")}
+		file := icebergtest.File{More: icebergtest.Object{"file_path": dir + "/a.parquet"}}
+		if err := table.Commit(file); err != nil {
+			t.Fatal(err)
+		}
+		dirs[name] = table.Dir
+		maps.Copy(files, readFiles(table.Dir, "t/"+name))
+	}
+	serveBucket(t, "", files)
+	use := func(dir string) {
+		c.change(func() { c.table["config"], c.table["metadata-location"] = nil, dir+"/metadata/v1.metadata.json" })
+	}
+	ask := c.asker(t, e)
+	ask("ATTACH 'w' AS lake (TYPE iceberg, ENDPOINT '@', TOKEN 'hush0')", "attached")
+	for name, want := range map[string]string{"keys": "403", "far": "outside", "disk": "outside", "dots": "outside"} {
+		use("s3://data/t/" + name)
+		ask("FROM"+orders, want)
+	}
+	for dir, top := range map[string]string{"s3://data/t/near": "s3://data", dirs["disk"]: onDisk} {
+		use(dir)
+		ask("FROM"+orders, "\n7\n")
+		ask("FROM iceberg_scan('"+dir+"')", "attach the table's catalogue")
+		c.asker(t, ServeTo(t, e, remote.ServeOptions{}))("FROM"+orders, "reads none of its files")
+		for folder, want := range map[string]string{"/t2": "\n7\n", "/other": "not below a folder"} {
+			c.asker(t, ServeTo(t, e, remote.ServeOptions{Files: []string{top + folder}}))("FROM"+orders, want)
+		}
 	}
 }

@@ -31,7 +31,16 @@ type settings struct {
 // profile has the settings of a section. One that is nested in s3 is called s3.name.
 type profile map[string]string
 
-func (e *environment) settings(ctx context.Context) (s settings, err error) {
+// vendedFor returns the credentials that a catalogue has given for a file, or nil.
+func vendedFor(ctx context.Context, file objstore.Address) properties {
+	if credentials := objstore.CredentialsOf(ctx); credentials != nil {
+		return credentials(file)
+	}
+	return nil
+}
+
+// settings returns those of the process, with the vended credentials unless these are nil.
+func (e *environment) settings(ctx context.Context, vended properties) (s settings, err error) {
 	name := cmp.Or(e.getenv("AWS_PROFILE"), e.getenv("AWS_DEFAULT_PROFILE"), "default")
 	p, err := e.readProfile(name)
 	if err != nil {
@@ -46,8 +55,8 @@ func (e *environment) settings(ctx context.Context) (s settings, err error) {
 	}
 	s.region = cmp.Or(e.getenv("AWS_REGION"), e.getenv("AWS_DEFAULT_REGION"), p["region"])
 	s.lookup = map[string]minio.BucketLookupType{"path": minio.BucketLookupPath, "virtual": minio.BucketLookupDNS}[p["s3.addressing_style"]]
-	if table := objstore.CredentialsOf(ctx); table != nil {
-		return s.ofTable(table)
+	if vended != nil {
+		return s.ofTable(vended)
 	}
 	if s.keys, s.source, err = e.findKeys(name, p, s.endpoint.Hostname()); err != nil {
 		return s, err

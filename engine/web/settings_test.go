@@ -108,7 +108,7 @@ func TestSettingsAreThoseOfTheAWSTools(t *testing.T) {
 		}
 		var got string
 		for range 3 { // addresses
-			s, err := e.settings(t.Context())
+			s, err := e.settings(t.Context(), nil)
 			got = fmt.Sprint("error: ", err)
 			if err == nil {
 				keys, _ := s.keys.GetWithContext(nil)

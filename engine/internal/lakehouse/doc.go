@@ -7,7 +7,7 @@
 //
 // The package has Delta, after PROTOCOL.md in github.com/delta-io/delta. Package engine/iceberg
 // adds Iceberg. Other formats are refused, because their directories also hold deleted rows. Every
-// path from metadata must pass [Below].
+// path from metadata must pass [Below] or [InSameStore].
 //
 //	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"), options)
 //	files, err := snapshot.Select(ctx, nil) // if snapshot is not nil

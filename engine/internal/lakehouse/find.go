@@ -60,6 +60,9 @@ func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, e
 	metadata, err := List(ctx, root+"/"+format.Metadata, format.Mark)
 	if err == nil && metadata == nil {
 		err = fmt.Errorf("it has no directory %s with the files of such a table: %w", format.Metadata, fs.ErrNotExist)
+		if format == fileformat.Iceberg {
+			err = fmt.Errorf("%w; iceberg_scan also takes the path of a metadata file", err)
+		}
 	}
 	if err != nil {
 		return nil, errReading(format, root, err)

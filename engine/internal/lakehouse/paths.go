@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/objstore"
@@ -112,4 +113,35 @@ func List(ctx context.Context, dir, pattern string) (files []string, err error) 
 		err = nil
 	}
 	return files, err
+}
+
+// InSameStore returns the path of a file that metadata names, or false unless it is absolute and in
+// the bucket of root, or on a disk as root is.
+func InSameStore(root, file string) (string, bool) {
+	file = objstore.UsualSpelling(file)
+	name := objstore.Name(root)
+	if objstore.Is(name) {
+		scheme, rest, _ := strings.Cut(name, "://")
+		bucket, _, _ := strings.Cut(rest, "/")
+		return file, objstore.Parse(file + "/").Below(objstore.Parse(scheme + "://" + bucket))
+	}
+	confinement := strings.TrimSuffix(root, name) // see objstore.Local
+	return confinement + file, filepath.IsAbs(file) && !slices.Contains(strings.Split(file, "/"), "..")
+}
+
+// Permit returns an error if a file outside of the directory of its table may not be read.
+type Permit func(file objstore.Address) error
+
+type permitKey struct{}
+
+// FromCatalog returns a context for a table that a catalogue has named. Its files may be anywhere
+// in the same store, as far as p allows.
+func FromCatalog(ctx context.Context, p Permit) context.Context {
+	return context.WithValue(ctx, permitKey{}, p)
+}
+
+// PermitOf returns what FromCatalog has added to ctx, or nil.
+func PermitOf(ctx context.Context) Permit {
+	p, _ := ctx.Value(permitKey{}).(Permit)
+	return p
 }

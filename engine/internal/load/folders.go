@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -80,6 +81,18 @@ func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input
 		return sor.FromFile(path, file)
 	}
 	return nil, f.refuse(path)
+}
+
+// Permit returns an error unless a file is below one of the Folders, by the rules of Open.
+func (f Folders) Permit(file objstore.Address) error {
+	if len(f) == 0 {
+		return errNoFolders
+	}
+	if slices.ContainsFunc(f, func(folder string) bool { return file.Below(objstore.Parse(folder)) }) {
+		return nil
+	}
+	_, err := f.stat(file.String())
+	return err
 }
 
 // isOneFile reports whether an address can be neither a directory nor a pattern.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -91,6 +92,9 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
 		folders, shares := s.Folders, s.Cache.mayShare(address) && objstore.CredentialsOf(ctx) == nil
+		if lakehouse.PermitOf(ctx) != nil { // a catalogue has chosen the address, and not a client
+			folders = nil
+		}
 		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders
 		}

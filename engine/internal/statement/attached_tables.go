@@ -8,10 +8,12 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -90,12 +92,17 @@ func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Tabl
 	if t.Context != nil {
 		ctx = t.Context(ctx)
 	}
-	folders := s.files.Folders
-	defer func() { s.files.Folders = folders }()
-	s.files.Folders = nil // they confine only the paths that clients choose
 	o := &sor.Options{SQL: readoptions.Options{Table: readoptions.TableOf(ctx)}}
 	o.SQL.Table.Format = t.Format
-	return s.files.Table(ctx, t.Location, o)
+	return s.files.Table(lakehouse.FromCatalog(ctx, s.permitFile), t.Location, o)
+}
+
+// permitFile is the lakehouse.Permit of the statement.
+func (s *Tables) permitFile(file objstore.Address) error {
+	if client := s.session.Client; client != nil {
+		return client.Folders.Permit(file)
+	}
+	return nil
 }
 
 // listAttached returns the tables of some attached databases. A database that cannot be read has
