@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -58,6 +57,7 @@ func openWarehouse(ctx context.Context, c foreign.Config) (foreign.Database, err
 		return nil, err
 	}
 	w := &warehouse{restClient: client, config: answer.Defaults.with(answer.Overrides)}
+	client.moveTo(ctx, answer.Overrides["uri"])
 	w.namespaces = strings.TrimSuffix("/v1/"+strings.Trim(w.config["prefix"], "/"), "/") + "/namespaces"
 	w.separator, _ = url.PathUnescape(w.config["namespace-separator"])
 	w.separator = cmp.Or(w.separator, "\x1f") // which all servers know
@@ -85,17 +85,30 @@ func segment(name string) string {
 	return strings.NewReplacer("+", "%20", ".", "%2E").Replace(url.QueryEscape(name))
 }
 
-// tablesOf returns the path of the tables of a schema, whose levels have dots between them.
-func (w *warehouse) tablesOf(schema string) string {
-	return w.namespaces + "/" + segment(strings.ReplaceAll(schema, ".", w.separator)) + "/tables"
+// identifier is the name of a namespace or a table, as its levels. Each of them may have dots.
+type identifier []string
+
+// name returns what SQL calls a table.
+func (id identifier) name() foreign.Name {
+	return foreign.Name{Schema: id.parent().schema(), Table: id[len(id)-1]}
 }
 
-// list returns the namespaces or the tables at a path, which ends in ? or &. It returns none of
-// those that the user may not see.
-func (c *restCatalog) list(ctx context.Context, path string) (names []string, _ error) {
+func (id identifier) parent() identifier { return id[:len(id)-1] }
+
+// schema returns what SQL calls a namespace.
+func (id identifier) schema() string { return strings.Join(id, ".") }
+
+// tablesOf returns the path of the tables of a namespace.
+func (w *warehouse) tablesOf(namespace identifier) string {
+	return w.namespaces + "/" + segment(strings.Join(namespace, w.separator)) + "/tables"
+}
+
+// list returns the namespaces at a path, which ends in ? or &, or the last levels of its tables. It
+// returns none of those that the user may not see.
+func (c *restCatalog) list(ctx context.Context, path string) (names []identifier, _ error) {
 	for next := strings.TrimRight(path, "?&"); ; {
 		var page struct {
-			Namespaces  [][]string
+			Namespaces  []identifier
 			Identifiers []struct{ Name string }
 			Next        string `json:"next-page-token"`
 		}
@@ -108,11 +121,9 @@ func (c *restCatalog) list(ctx context.Context, path string) (names []string, _ 
 		if c.listed > maxListed || c.pages > maxPages {
 			return nil, fmt.Errorf("its lists have more than %d names or %d pages", maxListed, maxPages)
 		}
-		for _, levels := range page.Namespaces {
-			names = append(names, strings.Join(levels, "."))
-		}
+		names = append(names, page.Namespaces...)
 		for _, table := range page.Identifiers {
-			names = append(names, table.Name)
+			names = append(names, identifier{table.Name})
 		}
 		if page.Next == "" {
 			return names, nil
@@ -121,33 +132,42 @@ func (c *restCatalog) list(ctx context.Context, path string) (names []string, _ 
 	}
 }
 
-// schemas returns the namespaces of all levels.
-func (c *restCatalog) schemas(ctx context.Context) ([]string, error) {
+// listNamespaces returns the namespaces of all levels.
+func (c *restCatalog) listNamespaces(ctx context.Context) ([]identifier, error) {
 	all, err := c.list(ctx, c.namespaces+"?")
 	for i := 0; i < len(all) && err == nil; i++ {
-		var inner []string
-		inner, err = c.list(ctx, c.namespaces+"?parent="+segment(strings.ReplaceAll(all[i], ".", c.separator))+"&")
+		var inner []identifier
+		parent := all[i]
+		inner, err = c.list(ctx, c.namespaces+"?parent="+segment(strings.Join(parent, c.separator))+"&")
 		if statusOf(err) == http.StatusBadRequest { // servers with one level refuse the parent, or ignore it
 			return all, nil
 		}
-		all = append(all, slices.DeleteFunc(inner, func(name string) bool { return !strings.HasPrefix(name, all[i]+".") })...)
+		for _, id := range inner {
+			if len(id) > len(parent) && slices.Equal(id[:len(parent)], parent) {
+				all = append(all, id)
+			}
+		}
 	}
 	return all, err
 }
 
-func (c *restCatalog) List(ctx context.Context) ([]foreign.Listed, error) {
-	return c.listTables(ctx, func(string) bool { return true })
+func (c *restCatalog) List(ctx context.Context) (all []foreign.Listed, _ error) {
+	tables, err := c.listTables(ctx, func(string) bool { return true })
+	for _, id := range tables {
+		all = append(all, foreign.Listed{Name: id.name()})
+	}
+	return all, err
 }
 
-func (c *restCatalog) listTables(ctx context.Context, wanted func(schema string) bool) (all []foreign.Listed, _ error) {
-	schemas, err := c.schemas(ctx)
-	for i := 0; i < len(schemas) && err == nil; i++ {
-		var tables []string
-		if wanted(schemas[i]) {
-			tables, err = c.list(ctx, c.tablesOf(schemas[i])+"?")
+func (c *restCatalog) listTables(ctx context.Context, wanted func(schema string) bool) (all []identifier, _ error) {
+	namespaces, err := c.listNamespaces(ctx)
+	for i := 0; i < len(namespaces) && err == nil; i++ {
+		var tables []identifier
+		if wanted(namespaces[i].schema()) {
+			tables, err = c.list(ctx, c.tablesOf(namespaces[i])+"?")
 		}
 		for _, table := range tables {
-			all = append(all, foreign.Listed{Name: foreign.Name{Schema: schemas[i], Table: table}})
+			all = append(all, slices.Concat(namespaces[i], table))
 		}
 	}
 	return all, err
@@ -155,32 +175,52 @@ func (c *restCatalog) listTables(ctx context.Context, wanted func(schema string)
 
 func (c *restCatalog) Table(ctx context.Context, name foreign.Name) (foreign.Table, error) {
 	name.Schema = cmp.Or(name.Schema, "default")
-	t, err := c.load(ctx, name)
-	if !errors.Is(err, foreign.ErrNoTable) {
-		return t, err
+	if t, ok := c.tables[name]; ok {
+		return t, nil
 	}
-	all, err := c.listTables(ctx, func(schema string) bool { return strings.EqualFold(schema, name.Schema) })
-	all = slices.DeleteFunc(all, func(t foreign.Listed) bool { return !strings.EqualFold(t.Table, name.Table) })
-	if err != nil || len(all) != 1 {
-		return t, cmp.Or(err, foreign.ErrNoTable)
-	}
-	if t, err = c.load(ctx, all[0].Name); err == nil {
+	t, err := c.find(ctx, name)
+	if err == nil {
 		c.tables[name] = t
 	}
 	return t, err
 }
 
-// load returns the table with exactly this name.
-func (c *restCatalog) load(ctx context.Context, name foreign.Name) (t foreign.Table, err error) {
+// find takes the dots of a schema first as separators of levels, and then as parts of one name.
+// Only the lists tell of a mixture, or of another case.
+func (c *restCatalog) find(ctx context.Context, name foreign.Name) (foreign.Table, error) {
+	t, err := c.load(ctx, append(strings.Split(name.Schema, "."), name.Table))
+	// Servers with one level refuse several, and some forbid what does not exist.
+	refused := statusOf(err) == http.StatusBadRequest || statusOf(err) == http.StatusForbidden
+	if strings.Contains(name.Schema, ".") && (refused || errors.Is(err, foreign.ErrNoTable)) {
+		dotted, dottedErr := c.load(ctx, identifier{name.Schema, name.Table})
+		missing := errors.Is(dottedErr, foreign.ErrNoTable) || statusOf(dottedErr) == http.StatusBadRequest
+		if !missing || statusOf(err) == http.StatusBadRequest {
+			t, err = dotted, dottedErr
+		}
+	}
+	if !errors.Is(err, foreign.ErrNoTable) {
+		return t, err
+	}
+	all, err := c.listTables(ctx, func(schema string) bool { return strings.EqualFold(schema, name.Schema) })
+	all = slices.DeleteFunc(all, func(id identifier) bool { return !strings.EqualFold(id.name().Table, name.Table) })
+	if err != nil || len(all) != 1 {
+		return t, cmp.Or(err, foreign.ErrNoTable)
+	}
+	return c.load(ctx, all[0])
+}
+
+// load returns the table with exactly this identifier.
+func (c *restCatalog) load(ctx context.Context, id identifier) (t foreign.Table, err error) {
+	name := id.name()
 	if t, ok := c.tables[name]; ok {
 		return t, nil
 	}
 	// A proxy may resolve such a path, and send the token to another service.
-	if strings.Trim(name.Table, ".") == "" || strings.Contains(name.Schema+"/"+name.Table, "..") {
+	if strings.Trim(name.Table, ".") == "" || name.Schema == "." || strings.Contains(name.Schema+"/"+name.Table, "..") {
 		return t, foreign.ErrNoTable
 	}
 	var answer loadedTable
-	switch err = c.get(ctx, c.tablesOf(name.Schema)+"/"+segment(name.Table), &answer); {
+	switch err = c.get(ctx, c.tablesOf(id.parent())+"/"+segment(name.Table), &answer); {
 	case statusOf(err) == http.StatusNotFound:
 		return t, foreign.ErrNoTable
 	case err != nil:
@@ -229,7 +269,7 @@ func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
 		err = errors.New("the table needs scan planning on the server, which eau2 does not implement")
 	case !strings.HasSuffix(strings.TrimSuffix(location, ".gz"), ".json"):
 		err = errors.New("the catalogue names no metadata file for the table")
-	case !objstore.Is(location) && !w.isLocal():
+	case !objstore.Is(location) && !isLoopback(w.endpoint):
 		err = errors.New("the table is on a disk, which only a catalogue on this machine may name")
 	case objstore.Is(location) && scheme != "s3":
 		err = fmt.Errorf("the table is at %s://, and eau2 reads tables only on S3 and on disks", scheme)
@@ -239,9 +279,4 @@ func (w *warehouse) tableOf(answer *loadedTable) (t foreign.Table, err error) {
 		t.Context = func(ctx context.Context) context.Context { return objstore.WithCredentials(ctx, credentials) }
 	}
 	return t, err
-}
-
-func (w *warehouse) isLocal() bool {
-	u, err := url.Parse(w.endpoint)
-	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
 }

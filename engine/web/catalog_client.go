@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -64,6 +65,35 @@ func newRESTClient(o map[string]string) (*restClient, error) {
 func isPlainURL(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && objstore.Name(text) == text
+}
+
+func isLoopback(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
+}
+
+// mayMove reports whether a catalogue may send its clients to another endpoint. It must not take
+// the encryption from their tokens, or gain the rights of a catalogue on this machine.
+func mayMove(from, to string) bool {
+	isSecure := func(address string) bool { return strings.HasPrefix(strings.ToLower(address), "https:") }
+	return isPlainURL(to) && (isSecure(to) || !isSecure(from)) && (isLoopback(from) || !isLoopback(to))
+}
+
+// moveTo makes the uri of a catalogue's overrides the endpoint, if it can be used. A server behind
+// a proxy often names an address of its own network. The login stays where the user has put it.
+func (c *restClient) moveTo(ctx context.Context, uri string) {
+	uri = strings.TrimRight(uri, "/")
+	if uri == c.endpoint || !mayMove(c.endpoint, uri) {
+		return
+	}
+	probe, err := newRequest(ctx, http.MethodGet, objstore.Parse(uri+"/v1/config"))
+	if err != nil {
+		return
+	}
+	if answer, err := directClient.Do(probe); err == nil {
+		answer.Body.Close()
+		c.endpoint = uri
+	}
 }
 
 // get reads the JSON at a path below the endpoint.

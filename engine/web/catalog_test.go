@@ -231,3 +231,36 @@ func TestATableOfACatalogMayHaveFilesElsewhere(t *testing.T) {
 		}
 	}
 }
+
+func TestRESTCatalogWithAnotherURIAndDottedNamespaces(t *testing.T) {
+	serveIceberg(t)
+	const table = `{"metadata-location": "s3://data/t/metadata/v1.metadata.json"}`
+	broken := listen(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	root := listen(t, func(w http.ResponseWriter, r *http.Request) {
+		answer, ok := map[string]string{
+			"/old/v1/config":                        `{"overrides": {"uri": "http://` + r.Host + `/"}}`,
+			"/v1/config":                            `{"overrides": {"uri": "` + broken + `"}}`,
+			"/v1/namespaces":                        `{"namespaces": [["a.b"]]}`,
+			"/v1/namespaces?parent=a%2Eb":           `{"namespaces": [["a.b", "c"]]}`,
+			"/v1/namespaces/a%2Eb%1Fc/tables":       `{"identifiers": [{"name": "mixed"}]}`,
+			"/v1/namespaces/a%2Eb%1Fc/tables/mixed": table,
+			"/v1/namespaces/a%2Eb/tables/unlisted":  table,
+			"/v1/namespaces/x%2Ey/tables/flat":      table,
+		}[r.RequestURI]
+		if strings.Contains(r.RequestURI, "x%1Fy") {
+			w.WriteHeader(http.StatusBadRequest)
+		} else if !ok {
+			w.WriteHeader(http.StatusNotFound)
+		}
+		io.WriteString(w, answer)
+	})
+	ask := asker(t, OpenEngine(t, engine.Options{}), root)
+	for _, endpoint := range []string{"@/old", "@"} {
+		ask("ATTACH OR REPLACE '' AS lake (TYPE iceberg, ENDPOINT '"+endpoint+"')", "attached")
+		ask("SHOW ALL TABLES", "mixed")
+		for _, name := range []string{`"a.b.c".mixed`, `"a.b".unlisted`, `"x.y".flat`} {
+			ask("SELECT SUM(id) FROM lake."+name, "\n190\n")
+		}
+		ask(`FROM lake."x.y".nothing`, "unknown table")
+	}
+}
