@@ -57,6 +57,7 @@ type entry struct {
 type dataFile struct {
 	Content   int32            `avro:"content"`
 	Path      string           `avro:"file_path"`
+	FileSize  int64            `avro:"file_size_in_bytes"`
 	Format    string           `avro:"file_format"`
 	Partition avro.ArrayRecord `avro:"partition"`
 	Rows      int64            `avro:"record_count"`
@@ -242,7 +243,7 @@ func (m *manifest) readFiles(ctx context.Context) ([]*lakehouse.File, error) {
 	}
 	files := make([]*lakehouse.File, len(entries))
 	for i, e := range entries {
-		f := &lakehouse.File{Summary: e, Constants: make(map[int]column.Value, len(constants))}
+		f := &lakehouse.File{Size: e.File.FileSize, Summary: e, Constants: make(map[int]column.Value, len(constants))}
 		f.Path, f.Refusal = m.table.resolve(e.File.Path)
 		for _, col := range constants {
 			if f.Constants[col], err = e.constant(m.table.fields[col], m.table.columns); err != nil {

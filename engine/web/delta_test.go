@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -68,4 +69,39 @@ func TestANodeLoadsWhatItQueries(t *testing.T) {
 	readDeltaAtNode(t, writeFiles(t, files)+"/d")
 	serveBucket(t, "", files)
 	readDeltaAtNode(t, "s3://data/d")
+}
+
+func TestDeltaAsksForEachFileOnce(t *testing.T) {
+	files := deltaFiles(t)
+	s := serveBucket(t, "", files)
+	ask := asker(t, OpenEngine(t, engine.Options{}), "s3://data/d")
+	locked := func(f func()) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		f()
+	}
+	checkRequests := func(prefix string) {
+		for key, n := range s.gets {
+			if n > 1 && strings.HasPrefix(key, prefix) {
+				t.Errorf("%d requests for %s", n, key)
+			}
+		}
+	}
+	const query = "SELECT SUM(n) FROM delta_scan('@')"
+	ask(query, "\n21\n")
+	ask(query, "\n21\n")
+	locked(func() { checkRequests("d/") })
+	for commit, want := range map[string]string{
+		`{"add": {"path": "k=gone/a.parquet", "size": 1}}`:       "\n28\n",
+		`{"add": {"path": "k=gone/a.parquet", "size": 9000000}}`: "\n28\n",
+		`{"add": {"path": "lost.parquet", "size": 300}}`:         "lost.parquet: file does not exist",
+	} {
+		locked(func() {
+			files[deltaCommit(3)] = commit
+			delete(s.gets, deltaCommit(3))
+		})
+		ask(query, want)
+	}
+	ask(query+" AT (VERSION => 2)", "\n21\n")
+	locked(func() { checkRequests("d/_delta_log/") })
 }

@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/minio/minio-go/v7"
 
@@ -48,6 +49,23 @@ func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]ob
 		}
 	}
 	return objects, err
+}
+
+// Objects implements objstore.ImmutableStore. Files with the same credentials share a client.
+func (buckets) Objects(ctx context.Context, files []objstore.Immutable) (objects []objstore.Object, err error) {
+	var b *bucket
+	var keys properties
+	for _, f := range files {
+		if vended := vendedFor(ctx, f.Address); b == nil || !maps.Equal(vended, keys) {
+			if b, _, err = connect(ctx, f.Address); err != nil {
+				return nil, err
+			}
+			keys = vended
+		}
+		key := strings.TrimPrefix(f.Address.Path(), "s3://"+b.name+"/")
+		objects = append(objects, b.object(ctx, key, f.Size, ""))
+	}
+	return objects, nil
 }
 
 func (b *bucket) stat(ctx context.Context, key string) (objects []objstore.Object, err error) {
@@ -96,9 +114,11 @@ func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objst
 	return objects, nil
 }
 
+// object returns a file of the bucket. Without an ETag, that of the first response counts.
 func (b *bucket) object(ctx context.Context, key string, size int64, etag string) objstore.Object {
 	f := newFile(ctx, key)
 	f.size, f.version = size, etag
+	var firstResponse sync.Once
 	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
 		return b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 			var o minio.GetObjectOptions
@@ -111,6 +131,9 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 				return err
 			}
 			defer body.Close()
+			if etag == "" {
+				firstResponse.Do(func() { f.version = info.ETag })
+			}
 			// The size and the ETag of a listing are those of the stored bytes, without quotes.
 			h.Del("Content-Encoding")
 			h.Del("Last-Modified")

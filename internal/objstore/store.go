@@ -77,6 +77,12 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", address, err)
 	}
+	useCache(ctx, objects)
+	return objects, nil
+}
+
+// useCache gives objects the cache of a statement.
+func useCache(ctx context.Context, objects []Object) {
 	c := cacheOf(ctx)
 	for i := range objects {
 		o := &objects[i]
@@ -87,7 +93,6 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 		c.put(o.key, 0, o.Start)
 		o.cache, o.Start = c, nil
 	}
-	return objects, nil
 }
 
 // listing is the listing of a path, shared by running statements.

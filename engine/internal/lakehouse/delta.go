@@ -63,7 +63,7 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 		if err := f.parsePartition(); err != nil {
 			return nil, err
 		}
-		files = append(files, &File{Path: file, Summary: f, Constants: f.partition})
+		files = append(files, &File{Path: file, Size: f.add.Size, Summary: f, Constants: f.partition})
 	}
 	return &Snapshot{
 		Fields:    schema.fields,

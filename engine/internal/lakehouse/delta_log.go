@@ -15,6 +15,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -122,27 +123,17 @@ func (l *deltaLog) checkPointer(ctx context.Context) error {
 	return nil
 }
 
-// maxOpenFiles is the number of files of a log that are open at a time.
-const maxOpenFiles = 64
+// prefetchedFiles is the number of files of a log that are fetched together.
+const prefetchedFiles = 64
 
 // each calls read with the content of each file in turn.
 func each(ctx context.Context, files []string, read func(context.Context, sor.Source) error) error {
-	for some := range slices.Chunk(files, maxOpenFiles) {
-		in, err := sor.OpenFiles(some[0], some)
-		if err != nil {
-			return err
-		}
-		for _, f := range in.Files() {
-			content, err := f.Content(ctx, "")
-			if err == nil {
-				err = read(ctx, content)
+	for some := range slices.Chunk(files, prefetchedFiles) {
+		objstore.Prefetch(slices.DeleteFunc(slices.Clone(some), func(file string) bool { return isCached(ctx, file) }))
+		for _, file := range some {
+			if err := withLogFile(ctx, file, func(s sor.Source) error { return read(ctx, s) }); err != nil {
+				return err
 			}
-			if err != nil {
-				return errors.Join(fmt.Errorf("%s: %w", path.Base(f.Name()), err), in.Close())
-			}
-		}
-		if err := in.Close(); err != nil {
-			return err
 		}
 	}
 	return nil

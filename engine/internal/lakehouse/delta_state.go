@@ -18,6 +18,7 @@ type action struct {
 
 type addFile struct {
 	Path            string
+	Size            int64
 	PartitionValues map[string]string // "" is NULL
 	DeletionVector  *deletionVector
 	Stats           string // JSON

@@ -24,6 +24,9 @@ type Selection struct {
 	// Choice selects the same files on another node.
 	Choice Choice
 	files  []*File
+
+	ctx     context.Context // in which the files were found
+	assumed []string        // the files that were found without a request
 }
 
 // Filter chooses manifests and files. Any number of goroutines may use it.
@@ -84,18 +87,55 @@ func (s *Snapshot) Select(ctx context.Context, filter Filter) (*Selection, error
 		err = cmp.Or(err, f.Refusal)
 	}
 	if err == nil && objstore.Is(s.Root) {
-		err = InParallel(ctx, len(sel.files), func(i int) error {
-			if _, ok := slices.BinarySearch(s.found, sel.files[i].Path); ok {
-				return nil
-			}
-			_, err := lookUp(ctx, sel.files[i].Path)
-			return err
-		})
+		err = sel.find(ctx)
 	}
 	if err != nil {
 		return nil, errReading(s.Format, s.Root, err)
 	}
 	return sel, nil
+}
+
+// find looks up the files of a table at a URL. Those with a size need no request.
+func (s *Selection) find(ctx context.Context) error {
+	var sized []objstore.Immutable
+	var others []string
+	canAssume := objstore.CanAssume(s.Root)
+	for _, f := range s.files {
+		switch _, listed := slices.BinarySearch(s.found, f.Path); {
+		case listed:
+		case canAssume && f.Size > 0:
+			sized = append(sized, objstore.Immutable{Address: objstore.Parse(f.Path), Size: f.Size})
+			s.assumed = append(s.assumed, f.Path)
+		default:
+			others = append(others, f.Path)
+		}
+	}
+	s.ctx = ctx
+	if err := objstore.Assume(ctx, sized); err != nil {
+		return err
+	}
+	return InParallel(ctx, len(others), func(i int) error {
+		_, err := lookUp(ctx, others[i])
+		return err
+	})
+}
+
+// checkAssumed fetches the footers of the assumed files, and looks up those for which that fails:
+// they are missing, or the metadata has a wrong size.
+func (s *Selection) checkAssumed() error {
+	if s.assumed == nil {
+		return nil
+	}
+	objstore.Prefetch(s.assumed)
+	return InParallel(s.ctx, len(s.assumed), func(i int) error {
+		if found := objstore.Found(s.assumed[i]); found != nil {
+			if n, _ := found[0].Open().ReadAt(make([]byte, 1), found[0].Size-1); n == 1 {
+				return nil
+			}
+		}
+		_, err := lookUp(s.ctx, s.assumed[i])
+		return err
+	})
 }
 
 // InParallel calls f with the numbers below n, several at a time, until one fails.
@@ -125,6 +165,9 @@ func (s *Selection) Digest() uint64 {
 func (s *Selection) Open() (*sor.Input, error) {
 	if len(s.files) == 0 {
 		return sor.FromSource(s.Root, strings.NewReader("")), nil
+	}
+	if err := s.checkAssumed(); err != nil {
+		return nil, errReading(s.Format, s.Root, err)
 	}
 	paths := make([]string, len(s.files))
 	for i, f := range s.files {

@@ -41,6 +41,7 @@ type Manifest struct {
 // File is a data file.
 type File struct {
 	Path    string
+	Size    int64 // in bytes; 0 if it is not known
 	Summary Summary
 	// Constants has partition values and defaults: see format.TableFile.
 	Constants map[int]column.Value

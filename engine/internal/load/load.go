@@ -34,6 +34,7 @@ type Loader struct {
 	RangeBytes int64 // smallest part of a file to ask another node for
 	LineBytes  int64 // text at which a chunk of lines is full
 
+	logs        lakehouse.LogCache
 	queues      queues
 	coordinated sync.Map // the *parts of the tables that several nodes write for this one, by id
 }

@@ -24,7 +24,7 @@ func (l *Loader) Locate(ctx context.Context, folders *Folders, a objstore.Addres
 	if folders != nil {
 		ctx, a = folders.Confine(ctx, a)
 	}
-	snapshot, warnings, err := lakehouse.Find(ctx, a, o)
+	snapshot, warnings, err := lakehouse.Find(l.logs.Context(ctx), a, o)
 	return Location{Path: a.Path(), Snapshot: snapshot, Warnings: warnings, Context: ctx}, err
 }
 
