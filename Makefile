@@ -68,7 +68,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress long modules web chaos history bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress s3 long modules web chaos history bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -135,10 +135,20 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
 
 # The tests of chaos and history have time limits, so they do not run beside the others.
-long: ## run all tests at their long sizes, and the full forms of processors, modules, arm, stress, chaos and history
-	$(GO) $(TEST) -timeout 1h $(call EXCEPT,chaos history)
+long: ## run all tests at their long sizes, s3, and the full forms of processors, modules, arm, stress, chaos and history
+	$(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
 	$(GO) test -short -vet off ./internal/systest/chaos ./internal/systest/history
-	@$(STAGE); stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
+	@$(STAGE); stage s3 && stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
+
+# Without weed on the PATH, micromamba installs it in SEAWEED.
+SEAWEED ?= $(CURDIR)/bin/seaweedfs
+s3: ## test against a real S3 server, SeaweedFS, on loopback
+	@export PATH="$$PATH:$(SEAWEED)/bin"; \
+	if ! command -v weed >/dev/null && command -v micromamba >/dev/null; then \
+		echo "Installing SeaweedFS in $(SEAWEED)." && micromamba create -y -q -p "$(SEAWEED)" -c conda-forge seaweedfs; \
+	fi; \
+	if command -v weed >/dev/null; then $(GO) test -v -vet off -count 1 -run '^TestS3$$' ./engine/web; \
+	else echo "== SKIPPED: the tests against a real S3 server need weed of SeaweedFS, or micromamba to install it"; fi
 
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine

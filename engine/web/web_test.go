@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -20,7 +18,6 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 	_ "github.com/eau2db/eau2/engine/web"
-	"github.com/eau2db/eau2/internal/proctest"
 	"github.com/eau2db/eau2/internal/testsize"
 )
 
@@ -175,53 +172,4 @@ func TestANodeFetchesOnlyWhatItsOperatorLists(t *testing.T) {
 		ask("FROM read_csv('@/"+name+"', from_node=true)", "error")
 	}
 	ask("FROM '@/opener/a.csv'", "error")
-}
-
-// TestS3 needs weed, the program of SeaweedFS.
-func TestS3(t *testing.T) {
-	if _, err := exec.LookPath("weed"); err != nil {
-		t.Skip(err)
-	}
-	users := WriteFile(t, "s3.json", `{"identities": [{"name": "t", "credentials": [{"accessKey": "key", "secretKey": "secret"}], "actions": ["Admin"]}]}`)
-	args := []string{"server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir=" + t.TempDir(), "-s3", "-s3.config=" + users, "-master.volumeSizeLimitMB=64", "-volume.max=50",
-		"-master.telemetry=false", "-s3.port.iceberg=0"}
-	port := 0
-	for _, name := range []string{"master", "volume", "filer", "s3"} {
-		for _, kind := range []string{".port.grpc", ".port"} {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			port = l.Addr().(*net.TCPAddr).Port
-			args = append(args, fmt.Sprintf("-%s%s=%d", name, kind, port))
-			l.Close()
-		}
-	}
-	weed := proctest.Command(t, "weed", args...)
-	if err := weed.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _, _ = weed.Process.Kill(), weed.Wait() })
-	for name, value := range map[string]string{"ENDPOINT_URL_S3": fmt.Sprint("http://127.0.0.1:", port), "EC2_METADATA_DISABLED": "true", "REGION": "us-east-1", "ACCESS_KEY_ID": "", "SECRET_ACCESS_KEY": "",
-		"PROFILE": "p", "SHARED_CREDENTIALS_FILE": WriteFile(t, "credentials", "[p]\naws_access_key_id = key\naws_secret_access_key = secret\n")} {
-		t.Setenv("AWS_"+name, value)
-	}
-	e := OpenEngine(t, engine.Options{})
-	for start := time.Now(); strings.Contains(Text(t, e, "COPY (SELECT 1) TO 's3://bucket/first.csv'", false), "error"); time.Sleep(time.Second / 4) {
-		if time.Since(start) > time.Minute {
-			t.Fatal("the server has not made the bucket")
-		}
-	}
-	ask := asker(t, e, "s3://bucket")
-	writeAndRead(ask)
-	rows, sum, _ := table()
-	for _, format := range []string{"parquet", "csv"} {
-		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "written")
-		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "files already")
-		ask("SELECT SUM(k) FROM '@/"+format+"/'", sum)
-		ask("SELECT COUNT(s) FROM '@/"+format+"/*/*."+format+"' WHERE k = 0", testsize.Of("8334", "33334", "33334"))
-	}
-	t.Setenv("AWS_ACCESS_KEY_ID", "key")
-	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
-	ask("FROM '@/a.csv'", "AWS_PROFILE")
 }
