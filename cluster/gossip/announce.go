@@ -89,7 +89,7 @@ func (g *Gossip) resendToSilent() {
 	for g.pause(g.ctx, g.options.Timing.Resend) == nil {
 		g.asked.mu.Lock()
 		for id, s := range g.asked.silent {
-			if m, ok := g.members.session(id, s.session); ok && m.State == Alive {
+			if m, ok := g.members.session(id, s.session); ok && g.isPeer(m) {
 				g.outbox.send(m, s.message)
 			} else {
 				delete(g.asked.silent, id)
@@ -210,7 +210,7 @@ func (g *Gossip) ask(ctx context.Context, m *message, after time.Duration) (miss
 		list, changed := g.members.view()
 		waiting := false
 		for _, m := range list {
-			if m.State != Alive || m.ID == g.self.ID {
+			if !g.isPeer(m) {
 				continue
 			}
 			seen[m.ID] = m

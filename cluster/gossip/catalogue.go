@@ -27,7 +27,7 @@ func bucketOf(id string) int { return int(xxh3.HashString(id) % buckets) }
 // catalogue is the set of entries. An entry is only ever replaced by the result of Merge. Entries
 // that are obsolete are removed, and not accepted again: see cluster.Entries.
 type catalogue struct {
-	changing sync.Mutex           // held from looking for changes until they are made, also while store runs
+	changing chanMutex            // held from looking for changes until they are made, also while store runs
 	keeps    func(id string) bool // see Options
 	pruned   int                  // live entries after the last prune
 
@@ -37,8 +37,15 @@ type catalogue struct {
 	digest  digest                     // the sums of these hashes
 }
 
+// chanMutex is a mutex whose holder may wait for other nodes. Waiting for a sync.Mutex would stop
+// the clock of a simulation.
+type chanMutex chan struct{}
+
+func (m chanMutex) lock()   { m <- struct{}{} }
+func (m chanMutex) unlock() { <-m }
+
 func newCatalogue(entries []cluster.Entry) (*catalogue, error) {
-	c := &catalogue{}
+	c := &catalogue{changing: make(chanMutex, 1)}
 	if err := c.apply(entries, nil); err != nil {
 		return nil, err
 	}
@@ -53,8 +60,8 @@ func (c *catalogue) apply(entries []cluster.Entry, store func([]cluster.Entry) e
 			return fmt.Errorf("catalogue entry %.64q: %w", e.ID, err)
 		}
 	}
-	c.changing.Lock()
-	defer c.changing.Unlock()
+	c.changing.lock()
+	defer c.changing.unlock()
 	changed := c.changes(entries)
 	if len(changed) == 0 {
 		return nil
@@ -161,8 +168,8 @@ func (c *catalogue) remove(id string) {
 
 // clear removes all entries.
 func (c *catalogue) clear() {
-	c.changing.Lock()
-	defer c.changing.Unlock()
+	c.changing.lock()
+	defer c.changing.unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.entries, c.buckets, c.digest = cluster.Entries{}, [buckets]map[string]uint64{}, digest{}
@@ -176,9 +183,9 @@ func (c *catalogue) sum() digest {
 
 // differing returns the entries that a node with the digest d may lack, in order of ids.
 func (c *catalogue) differing(d digest) []cluster.Entry {
-	c.changing.Lock()
+	c.changing.lock()
 	c.prune()
-	c.changing.Unlock()
+	c.changing.unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var entries []cluster.Entry

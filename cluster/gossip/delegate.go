@@ -147,6 +147,7 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 		case theirs == "":
 			return d.refusals.add(refusal{from: m, err: fmt.Errorf("node %s does not belong to a cluster yet", m.ID)})
 		case theirs != own:
+			d.noteOtherCluster(nodes)
 			return d.refusals.add(refusal{cluster: theirs, err: fmt.Errorf("node %s belongs to cluster %s", m.ID, theirs)})
 		}
 	}

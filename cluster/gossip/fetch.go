@@ -69,7 +69,7 @@ func (g *Gossip) fetchOne(ctx context.Context, joined []reply) error {
 		var live []Member
 		list, changed := g.members.view()
 		for _, m := range list {
-			if m.State == Alive && m.ID != g.self.ID {
+			if g.isPeer(m) {
 				if g.asked.has(q, m) {
 					return nil
 				}

@@ -50,6 +50,7 @@ type Gossip struct {
 	outbox    *outbox
 	asked     asked
 	cluster   atomic.Pointer[string]
+	other     atomic.Pointer[otherCluster]
 
 	keys       *memberlist.Keyring // nil if the cluster has no secret
 	address    netip.AddrPort      // by which others reach the gossip of this node

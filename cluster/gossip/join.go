@@ -84,7 +84,7 @@ func (g *Gossip) enter(ctx context.Context) error {
 				}
 				continue
 			}
-			g.log.Info("founding a cluster")
+			g.log.Info("founding a cluster: this node has been in none, and finds none to join")
 			return g.adopt(newClusterID())
 		case stepAdopt:
 			if err := g.adopt(cluster); err != nil {

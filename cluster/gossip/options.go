@@ -50,6 +50,9 @@ type Options struct {
 	// Keeps reports whether the node still has the live entry with an id. Others are not passed on
 	// any more. It may be nil, and must not call the Gossip.
 	Keeps func(id string) bool
+	// Bans reports whether no entries may be exchanged with a node. That node can still join, so that
+	// it learns of its ban. Bans may be nil, and must not call the Gossip.
+	Bans func(node string) bool
 
 	// Protocol replaces cluster.OwnProtocol, for tests.
 	Protocol cluster.Protocol
@@ -128,6 +131,9 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	if o.Label == "" {
 		o.Label = "eau2"
+	}
+	if o.Bans == nil {
+		o.Bans = func(string) bool { return false }
 	}
 	if o.Resolve == nil {
 		o.Resolve = net.DefaultResolver.LookupHost

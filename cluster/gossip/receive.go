@@ -83,6 +83,9 @@ func (g *Gossip) handle(m *message) {
 }
 
 func (g *Gossip) merge(m *message) bool {
+	if g.options.Bans(m.from) {
+		return false
+	}
 	if err := g.catalogue.apply(m.entries, g.options.Store); err != nil {
 		g.log.Error("catalogue entries not merged", "from", m.from, "err", err)
 		return false
@@ -92,7 +95,12 @@ func (g *Gossip) merge(m *message) bool {
 
 // compare sends the other node the entries that it may lack.
 func (g *Gossip) compare(m *message) {
-	entries := g.catalogue.differing(m.digest)
+	var entries []cluster.Entry
+	if g.options.Bans(m.from) {
+		g.warnings.warn("a forgotten node is ignored", "id", m.from)
+	} else {
+		entries = g.catalogue.differing(m.digest)
+	}
 	wants := m.flags&flagAsked != 0
 	if !wants && m.flags&flagBack == 0 && m.digest != g.catalogue.sum() { // this node may lack some, too
 		back := g.message(kindDigest)
@@ -119,6 +127,11 @@ func (g *Gossip) reply(m, answer *message) {
 		answer.seq = m.seq
 		g.outbox.send(to, answer.encode())
 	}
+}
+
+// isPeer reports whether m is another live node with which this one exchanges entries.
+func (g *Gossip) isPeer(m Member) bool {
+	return m.State == Alive && m.ID != g.self.ID && !g.options.Bans(m.ID)
 }
 
 // message returns a new message from this node.
