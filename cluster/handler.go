@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/legacy"
 )
@@ -70,6 +71,17 @@ func (h *handler) Keeps(id string) bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	return h.catalogue.gossips(id)
+}
+
+// Bans reports whether a node was forgotten. A Network must exchange no entries with such a node,
+// and must not list it among the members.
+func (h *handler) Bans(node string) bool {
+	if node == h.id || consensus.Banned == nil {
+		return false
+	} else if g := h.group.Load(); g != nil {
+		return (*g).IsBanned(node)
+	}
+	return slices.Contains(consensus.Banned(h.backend.Replica()), node)
 }
 
 // Leaving is for a Network that closes: no statement runs any more, and it still reaches others.

@@ -19,6 +19,11 @@ import (
 type Health struct {
 	Nodes  []NodeHealth  // by id
 	Tables []TableHealth // by name
+
+	// FewestReplicas is the least number of live nodes that have a chunk. Without chunks it is the
+	// number that a new one would get.
+	FewestReplicas int
+	Warnings       []string // about diverged logs, and a second cluster
 }
 
 // NodeHealth is the state of a node.
@@ -55,7 +60,7 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		}, func(err error) { reports[i].err = err })
 	}
 	asking.Wait()
-	h := Health{Nodes: make([]NodeHealth, len(members))}
+	h := Health{Nodes: make([]NodeHealth, len(members)), FewestReplicas: math.MaxInt, Warnings: n.splits()}
 	roles, applied := n.LogStatus().Roles, uint64(0)
 	for _, r := range reports {
 		applied = max(applied, r.applied)
@@ -74,6 +79,9 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 	}
 	slices.SortFunc(h.Tables, func(a, b TableHealth) int { return cmp.Compare(a.Name, b.Name) })
 	h.Tables = joinSegments(h.Tables)
+	if h.FewestReplicas == math.MaxInt {
+		h.FewestReplicas = min(n.replicas, len(members))
+	}
 	return h, ctx.Err()
 }
 
@@ -119,6 +127,7 @@ func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, r
 		case copies < all.Copies:
 			all.Few++
 		}
+		h.FewestReplicas = min(h.FewestReplicas, copies)
 		all.Surplus += max(0, copies-all.Copies)
 	}
 	h.Tables = append(h.Tables, all)

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
@@ -64,6 +65,8 @@ func (h *logHost) Self() consensus.Node {
 	_, self.Durable = h.backend.(*storage.Directory)
 	return self
 }
+
+func (h *logHost) Logger() *slog.Logger { return (*Node)(h).logger() }
 
 func (h *logHost) View() (v consensus.View, changed <-chan struct{}) {
 	changed = h.net.Changed()

@@ -104,7 +104,9 @@ func (n *meshNode) Members() []Member {
 	defer n.mesh.mu.Unlock()
 	var all []Member
 	for _, o := range n.mesh.nodes {
-		all = append(all, o.self)
+		if !n.bans(o) {
+			all = append(all, o.self)
+		}
 	}
 	if n.ctx.Err() != nil { // it is cut off and sees only itself
 		all = []Member{n.self}
@@ -150,11 +152,20 @@ func (n *meshNode) Serve(_ context.Context, h Handler) error {
 	n.mesh.notify()
 	n.mesh.mu.Unlock()
 	for _, o := range others {
+		if n.bans(o) || o.bans(n) {
+			continue
+		}
 		// Errors come from the disks of the nodes, and each node reports its own.
 		_ = h.Merge(o.handler.Entries())
 		_ = o.handler.Merge(h.Entries())
 	}
 	return nil
+}
+
+// bans reports whether n has forgotten o.
+func (n *meshNode) bans(o *meshNode) bool {
+	h, ok := n.handler.(*handler)
+	return ok && h.Bans(o.self.ID)
 }
 
 // reach begins a request to a node. The context of the request ends with ctx, and when either node
@@ -322,7 +333,9 @@ func (n *meshNode) Announce(ctx context.Context, entries []Entry) error {
 	n.mesh.mu.Unlock()
 	var errs []error
 	for _, o := range all {
-		errs = append(errs, o.handler.Merge(entries))
+		if !n.bans(o) && !o.bans(n) {
+			errs = append(errs, o.handler.Merge(entries))
+		}
 	}
 	return errors.Join(errs...)
 }

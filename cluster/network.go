@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -165,6 +166,14 @@ func (n *Node) stopped() []Member {
 		return slices.DeleteFunc(net.Stopped(), n.isGone)
 	}
 	return nil
+}
+
+// logger returns that of the Network, if it has a method Logger.
+func (n *Node) logger() *slog.Logger {
+	if net, ok := n.net.(interface{ Logger() *slog.Logger }); ok {
+		return net.Logger()
+	}
+	return slog.New(slog.DiscardHandler)
 }
 
 func (n *Node) isMember(id string) bool {

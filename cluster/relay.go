@@ -45,6 +45,9 @@ func (n *Node) serveRelay(ctx context.Context, request []byte) error {
 	if err != nil {
 		return err
 	}
+	if len(entries) > 0 && (*handler)(n).Bans(entries[0].Made.Node) { // the sender has made the first
+		return fmt.Errorf("%w: the sender was forgotten", ErrUnavailable)
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 	defer cancel()
 	return n.net.Announce(ctx, entries)

@@ -73,9 +73,7 @@ func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if why := m.node.stalled.Load(); why != nil {
-		m.node.warn(ctx, "this node may show older rows, because it cannot store the commit log: "+(*why).Error())
-	}
+	m.node.warnIfStale(ctx)
 	t, err := m.open(ctx, name)
 	if m.tx != nil && errors.Is(err, ErrStaleSnapshot) {
 		err = errChanged(name)

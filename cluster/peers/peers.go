@@ -124,7 +124,7 @@ func (p *peers) Members() []cluster.Member {
 	known := g.Members()
 	all := make([]cluster.Member, 0, len(known))
 	for _, m := range known {
-		if m.State == gossip.Alive {
+		if m.State == gossip.Alive && (p.node == nil || !p.node.Bans(m.ID)) {
 			all = append(all, memberOf(m))
 		}
 	}
@@ -169,9 +169,23 @@ func (p *peers) RequireProtocol(oldest byte) {
 // Stop takes the node out of its cluster; see Options.Ended.
 func (p *peers) Stop(err error) { p.gossip.Load().Stop(err) }
 
+// Logger returns the log of the node.
+func (p *peers) Logger() *slog.Logger { return p.log }
+
+// OtherCluster returns the nodes of another cluster that has just met this one.
+func (p *peers) OtherCluster() (all []cluster.Member) {
+	if g := p.gossip.Load(); g != nil {
+		for _, m := range g.OtherCluster() {
+			all = append(all, memberOf(m))
+		}
+	}
+	return all
+}
+
 // logHandler is the cluster.Handler of a node with a commit log.
 type logHandler interface {
 	Keeps(id string) bool
+	Bans(node string) bool
 	Leaving()
 }
 
@@ -226,7 +240,7 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 	o.Entries, o.Store = h.Entries(), h.Merge
 	o.RequireProtocol = byte(p.oldest.Load())
 	if p.node, _ = h.(logHandler); p.node != nil {
-		o.Keeps = p.node.Keeps
+		o.Keeps, o.Bans = p.node.Keeps, p.node.Bans
 	}
 	o.Known = parseKnown(p.local.Known)
 	var last gossip.Member // this node, when it ran last
@@ -319,6 +333,9 @@ func (p *peers) watch() {
 		if ended != nil {
 			if !errors.Is(ended, gossip.ErrClosed) && p.opt.Ended != nil {
 				p.opt.Ended(ended)
+			}
+			if p.node != nil { // it hears of no changes any more, so it must commit none
+				p.node.Leaving()
 			}
 			return
 		}

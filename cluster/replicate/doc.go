@@ -16,7 +16,10 @@
 // (founding.go). The leader adds it as a learner, and changes one voter at a time (membership.go).
 //
 // If a majority is lost for good, the longest surviving log founds a group of the next generation,
-// which all nodes prefer to an earlier one (forget.go).
+// which names the logs that it continues (forget.go). So does one of two voters whose partner was
+// replaced, if all live nodes have answered and none knows more. A node joins a later generation
+// only if that has all its commits, and keeps its old log on disk. Otherwise the logs have
+// diverged, and both sides warn (divergence.go). So does a node that misses commits (staleness.go).
 //
 // # Messages
 //

@@ -6,19 +6,24 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"syscall"
 
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 func (g *group) Forget(ctx context.Context, names []string) (forced bool, err error) {
 	view, _ := g.host.View()
 	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
-	longest := all.best(func(a, b *report) int {
-		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.Last, b.Last), cmp.Compare(a.Tables, b.Tables))
-	})
+	silent := slices.DeleteFunc(slices.Clone(view.Live), func(n consensus.Node) bool { return all[n.ID].Node.ID != "" })
+	all.removeDiverged(g.self.ID)
+	if all[g.self.ID].Diverged {
+		all = reports{g.self.ID: all[g.self.ID]}
+	}
+	longest := all.longest()
 	r := &longest.Roster
 	known := slices.Concat(view.Live, view.Missing)
 	for _, s := range r.Seats {
@@ -34,7 +39,7 @@ func (g *group) Forget(ctx context.Context, names []string) (forced bool, err er
 			_, err := g.call(ctx, leader, request)
 			return err
 		})
-	} else if err = checkSurvivors(r, view, all, lost); err == nil {
+	} else if err = cmp.Or(checkSurvivors(r, view, all, lost), g.checkDead(ctx, silent)); err == nil {
 		request.op, forced = opRefound, r.Group != 0
 		_, err = g.call(ctx, longest.Node.ID, request)
 	}
@@ -43,7 +48,7 @@ func (g *group) Forget(ctx context.Context, names []string) (forced bool, err er
 	}
 	g.awaitFor(ctx, leaderTimeout, func() bool {
 		now := g.roster.Load()
-		return g.isBanned(lost[0]) && !slices.ContainsFunc(lost, now.hasNode) && g.hasSettled()
+		return g.IsBanned(lost[0]) && !slices.ContainsFunc(lost, now.hasNode) && g.hasSettled()
 	})
 	return forced, nil
 }
@@ -68,6 +73,18 @@ func findLost(names []string, known []consensus.Node, all reports) (ids []string
 		return nil, cluster.ErrNoNode
 	}
 	return slices.Compact(slices.Sorted(slices.Values(ids))), nil
+}
+
+// checkDead returns an error if a node does not answer, although gossip has not given it up, unless
+// its machine says that the process has ended. That is how a partition begins.
+func (g *group) checkDead(ctx context.Context, silent []consensus.Node) error {
+	for _, n := range silent {
+		if _, err := g.askReport(ctx, n.ID, envelope{op: opReport}); !errors.Is(err, syscall.ECONNREFUSED) {
+			return fmt.Errorf("%w: node %s was up a moment ago, and may be committing behind a partition: "+
+				"make sure that it is gone, and wait until SHOW NODES lists it as dead", cluster.ErrNoMajority, n.Name)
+		}
+	}
+	return nil
 }
 
 // checkSurvivors returns an error if a node that is not lost may have a longer log than all others.
@@ -102,6 +119,28 @@ func (g *group) ban(ctx context.Context, nodes []string) error {
 	defer g.unlock()
 	g.due = true
 	return err
+}
+
+// ban reports whether one of the nodes has banned a node.
+func (all reports) ban(node string) bool {
+	for _, r := range all {
+		if slices.Contains(r.Roster.Banned, node) {
+			return true
+		}
+	}
+	return false
+}
+
+// bannedIn implements consensus.Banned.
+func bannedIn(replica *storage.Replica) []string {
+	if replica == nil {
+		return nil
+	}
+	r, err := rosterOf(replica.Config.Data)
+	if err != nil { // Start reports it
+		return nil
+	}
+	return r.Banned
 }
 
 var errBanned = errors.New("this node was forgotten by ALTER CLUSTER FORGET, so its directory cannot return to the cluster: " +

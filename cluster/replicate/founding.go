@@ -67,12 +67,18 @@ func (g *group) found(previous uint64, banned []string) error {
 		return errUnsettled
 	}
 	r := storage.Replica{ID: newID(), Term: g.term + 1, AppliedTerm: g.term + 1, Applied: 1}
-	state := g.store.State()
+	state, ancestors := g.store.State(), slices.Clone(old.Ancestors)
 	if replica := g.store.Replica(); replica != nil {
 		last, _ := replica.Last()
 		r.Applied, state = last+1, replica.StateAtEnd(state)
+		ancestors = append(ancestors, ancestor{Group: old.Group, Generation: old.Generation, Index: last})
+		g.logger.Warn("commit log continues in a new generation, because the voters that it needs are gone",
+			"generation", old.Generation+1, "index", last)
 	}
-	empty := &roster{Group: newID(), Generation: old.Generation + 1, Banned: slices.Concat(old.Banned, banned), Resigned: old.Resigned}
+	empty := &roster{
+		Group: newID(), Generation: old.Generation + 1, Ancestors: ancestors,
+		Banned: slices.Concat(old.Banned, banned), Resigned: old.Resigned,
+	}
 	config, err := proto.Marshal(empty.encode(reconfiguration{raftpb.ConfChangeAddNode, seat{Node: g.self, RaftID: r.ID}}))
 	if err != nil {
 		return err
@@ -87,7 +93,7 @@ func (g *group) restart(r storage.Replica, s *storage.State) error {
 	if err := g.restore(r, s); err != nil {
 		return err
 	}
-	g.lostTail, g.due = false, true
+	g.lostTail, g.diverged, g.due = false, false, true
 	return g.load()
 }
 
@@ -123,6 +129,14 @@ func (g *group) join(ctx context.Context, to *report) error {
 	}
 	g.mu.Lock()
 	defer g.unlock()
+	if own := g.report(); own.Roster.Group != to.Roster.Group && !own.canJoin(&to.Roster) {
+		return errUnsettled // it has committed more since the survey
+	}
+	if file, err := g.store.Archive(); err != nil {
+		return err
+	} else if file != "" {
+		g.logger.Warn("commit log replaced by that of another node", "from", to.Node.Name, "kept", file)
+	}
 	r.ID, g.founded = newID(), time.Now()
 	return g.restart(r, s)
 }

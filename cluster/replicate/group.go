@@ -2,6 +2,7 @@ package replicate
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-func init() { consensus.New = newGroup }
+func init() { consensus.New, consensus.Banned = newGroup, bannedIn }
 
 const (
 	// leaderTimeout is how long a node waits for a leader while a majority answers.
@@ -26,15 +27,17 @@ const (
 
 // group implements consensus.Group.
 type group struct {
-	host  consensus.Host
-	store storage.ReplicatedLog
-	self  consensus.Node
-	began time.Time
+	host   consensus.Host
+	store  storage.ReplicatedLog
+	self   consensus.Node
+	began  time.Time
+	logger *slog.Logger
 
 	ctx    context.Context // ends at Close
 	stop   context.CancelFunc
 	tasks  sync.WaitGroup
 	roster atomic.Pointer[roster] // never nil; it changes with mu held
+	stale  atomic.Pointer[error]  // see Stale
 
 	mu      sync.Mutex // is held during writes to the disk, but never during a request
 	waiters map[chan struct{}]func() bool
@@ -72,6 +75,7 @@ type group struct {
 
 	// See membership.go.
 	due      bool // another round of manage
+	hasNews  bool // that round must ask all nodes
 	founding bool
 	founded  time.Time // or joined
 	resigns  bool
@@ -79,45 +83,61 @@ type group struct {
 	stranded bool            // the last round found that this node cannot get a leader now
 	lostTail bool            // the leader has had entries of this node that are gone
 	banned   error
+
+	// See divergence.go and staleness.go.
+	diverged      bool     // the leader lacks commits of this node
+	divergedNodes []string // names of the live nodes with another log
+	staleness     stalenessCheck
 }
 
 func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group {
 	g := &group{
 		host: host, store: store, self: host.Self(), began: time.Now(), waiters: map[chan struct{}]func() bool{},
 		peers: map[uint64]*peer{}, proposals: map[uint64]*proposal{}, reads: map[string]uint64{},
-		resigned: map[string]bool{}, abandoned: 1, settling: make(chan struct{}, 1),
+		resigned: map[string]bool{}, abandoned: 1, settling: make(chan struct{}, 1), logger: host.Logger(),
 	}
-	g.roster.Store(&roster{})
+	g.roster.Store(&roster{Banned: bannedIn(store.Replica())})
 	g.ctx, g.stop = context.WithCancel(context.Background())
 	return g
 }
 
 func (g *group) Start(ctx context.Context) error {
-	view, changed := g.host.View()
-	g.mu.Lock()
-	g.view, g.changed, g.started, g.due = view, changed, true, true
-	err := g.load()
-	g.installed = g.commit
-	g.unlock()
-	if err != nil {
+	if err := g.launch(); err != nil {
 		return err
 	}
-	g.tasks.Go(func() { g.watch(changed) })
-	g.tasks.Go(g.tick)
-	g.tasks.Go(g.install)
-	g.tasks.Go(g.manage)
-
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	seated := false
 	_ = g.await(ctx, func() bool {
-		seated, err = g.hasSettled(), g.banned
-		return seated || err != nil || g.stranded && len(g.committed) == 0
+		seated = g.hasSettled() && g.roster.Load().seat(g.id).Node == g.self
+		return seated || g.banned != nil || g.stranded && len(g.committed) == 0
 	})
 	if seated {
 		_ = g.CatchUp(ctx) // else it shows older rows for now
 	}
-	return err
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.banned
+}
+
+// launch loads the log, and starts the goroutines.
+func (g *group) launch() error {
+	view, changed := g.host.View()
+	g.mu.Lock()
+	defer g.unlock()
+	if g.ctx.Err() != nil {
+		return cluster.ErrClosed
+	}
+	g.view, g.changed, g.started, g.due = view, changed, true, true
+	if err := g.load(); err != nil {
+		return err
+	}
+	g.installed = g.commit
+	g.tasks.Go(func() { g.watch(changed) })
+	g.tasks.Go(g.tick)
+	g.tasks.Go(g.install)
+	g.tasks.Go(g.manage)
+	return nil
 }
 
 // hasSettled reports whether this node has a leader, all have seats, and no promotion is due.
@@ -139,7 +159,7 @@ func (g *group) watch(changed <-chan struct{}) {
 		var view consensus.View
 		view, changed = g.host.View()
 		g.mu.Lock()
-		g.view, g.changed, g.due = view, changed, true
+		g.view, g.changed, g.due, g.hasNews = view, changed, true, true
 		g.activate()
 		g.unlock()
 	}
@@ -203,6 +223,7 @@ func (g *group) awaitFor(ctx context.Context, limit time.Duration, condition fun
 
 // unlock releases g.mu after a change, and wakes those whose conditions are true now.
 func (g *group) unlock() {
+	g.publishStale()
 	for met, condition := range g.waiters {
 		if condition() {
 			close(met)
@@ -216,6 +237,7 @@ func (g *group) Status() consensus.Status {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	status := consensus.Status{Votes: map[string]bool{}, Term: g.term, Commit: g.commit, Installed: g.installed}
+	status.Diverged = g.divergence()
 	r := g.roster.Load()
 	for _, s := range r.Seats {
 		status.Votes[s.ID] = s.Votes
@@ -231,7 +253,7 @@ func (g *group) Status() consensus.Status {
 
 func (g *group) seatIsLive(s seat) bool { return g.isLive(s.ID) }
 
-func (g *group) isBanned(node string) bool { return slices.Contains(g.roster.Load().Banned, node) }
+func (g *group) IsBanned(node string) bool { return slices.Contains(g.roster.Load().Banned, node) }
 
 func (g *group) Close() {
 	ctx, cancel := context.WithTimeout(g.ctx, electionTimeout)

@@ -18,8 +18,11 @@ func (g *group) AtLeader(ctx context.Context, f func(ctx context.Context, leader
 		if time.Since(g.failedAt) < diskBackoff {
 			err = g.failure
 		}
+		diverged := g.diverged
 		g.mu.Unlock()
-		if leader != "" {
+		if diverged {
+			return fmt.Errorf("%w: %v", cluster.ErrNoMajority, g.Stale())
+		} else if leader != "" {
 			if err = g.watching(ctx, leader, f); !isTransient(err) {
 				return err
 			}
@@ -99,17 +102,13 @@ func (g *group) probe(ctx context.Context) error {
 	if r.Group == 0 {
 		return g.checkFoundable()
 	}
-	var voters, silent []string
-	for _, s := range r.Seats {
-		if s.Votes {
-			voters = append(voters, s.ID)
-		}
-	}
+	voters := r.voterIDs()
 	enough := func(all reports) bool { return all.newest().Roster.compare(r) > 0 || r.hasMajority(all.occupies) }
 	all := g.survey(ctx, voters, opDoubt, enough)
 	if enough(all) || ctx.Err() != nil {
 		return ctx.Err()
 	}
+	var silent []string
 	for _, s := range r.Seats {
 		if s.Votes && !all.occupies(s) {
 			silent = append(silent, s.Name)
@@ -119,6 +118,6 @@ func (g *group) probe(ctx context.Context) error {
 }
 
 func errAway(need string, names []string) error {
-	return fmt.Errorf("%w: %s, and there is no answer from %s; start what is missing, or use ALTER CLUSTER FORGET for a node that is lost for good",
+	return fmt.Errorf("%w: %s, and there is no answer from %s; start what is missing, or repair the network",
 		cluster.ErrNoMajority, need, strings.Join(names, ", "))
 }

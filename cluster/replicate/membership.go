@@ -23,17 +23,25 @@ var errUnsettled = errors.New("the voters are changing")
 // goroutine of manage uses it.
 type manager struct {
 	*group
-	told      [2]uint64            // the group and the Raft id of which the others have had news
+	told      *news                // nil if the others need news in any case
+	settled   bool                 // the last round had no error
+	verified  uint64               // the last term in which this node has had the state of the leader
 	deadSince map[uint64]time.Time // by Raft id
+}
+
+// news is what a node tells the others when it changes.
+type news struct {
+	group, raftID uint64
+	diverged      bool
 }
 
 // manage runs a round after news, and with a backoff after an error.
 func (g *group) manage() {
 	const minDelay, maxDelay = 5 * time.Millisecond, 5 * time.Second
-	m := &manager{group: g, told: [2]uint64{0, 1}, deadSince: map[uint64]time.Time{}}
+	m := &manager{group: g, deadSince: map[uint64]time.Time{}}
 	isDue := func() bool { return g.due }
 	for delay := minDelay; g.ctx.Err() == nil; {
-		if task.Run(m.round) == nil {
+		if m.settled = task.Run(m.round) == nil; m.settled {
 			_ = g.await(g.ctx, isDue)
 			delay = minDelay
 		} else if g.awaitFor(g.ctx, delay, isDue) {
@@ -47,25 +55,31 @@ func (g *group) manage() {
 func (m *manager) round() error {
 	m.mu.Lock()
 	r, view, lostTail := m.roster.Load(), m.view, m.lostTail
-	follows := !m.leads() && !m.doubts && !lostTail && m.isLive(m.leaderNode()) && r.seat(m.id) != nil
-	m.due = false
-	now, op := [2]uint64{r.Group, m.id}, opReport
+	idle := m.follows() && m.verified == m.term && !m.hasNews && m.settled
+	m.due, m.hasNews = false, false
+	now, op := news{r.Group, m.id, m.diverged}, opReport
 	m.mu.Unlock()
-	if now != m.told {
-		m.told, op = now, opNews
-	} else if follows && r.hasAll(view.Live) {
+	if m.told == nil || now != *m.told {
+		m.told, op = &now, opNews
+	} else if idle && r.hasAll(view.Live) {
 		return nil
 	}
 
 	all := m.survey(m.ctx, idsOf(view.Live), op, nil)
-	own, newest := all[m.self.ID], all.newest()
-	if slices.Contains(newest.Roster.Banned, m.self.ID) {
+	maps.DeleteFunc(all, func(node string, _ report) bool { return node != m.self.ID && m.IsBanned(node) })
+	if all.ban(m.self.ID) {
 		m.expel()
 		return nil
 	}
-	maps.DeleteFunc(all, func(node string, _ report) bool { return m.isBanned(node) })
+	if ahead := all.ahead(m.self.ID); ahead != nil && m.isOutdated(ahead) {
+		return m.join(m.ctx, ahead)
+	}
+	m.noteDiverged(all.removeDiverged(m.self.ID))
+	own, newest := all[m.self.ID], all.newest()
 	var err error
 	switch {
+	case own.Diverged:
+		err = errUnsettled // no leader will tell it that it is forgotten
 	case newest.Roster.compare(&own.Roster) > 0 || lostTail && newest.Node.ID != m.self.ID:
 		return m.join(m.ctx, newest)
 	case own.Roster.Group == 0 && len(own.Sees) > 1:
@@ -78,13 +92,28 @@ func (m *manager) round() error {
 	}
 	m.mu.Lock()
 	defer m.unlock()
-	m.stranded = !newest.Roster.hasMajority(func(s seat) bool {
+	m.stranded = m.diverged || !newest.Roster.hasMajority(func(s seat) bool {
 		return all.occupies(s) || newest.Roster.voters() == 2 && all.supersedes(s, view.Live)
 	})
 	if err == nil && len(all) < len(view.Live) {
 		return errUnsettled
 	}
 	return err
+}
+
+// follows reports whether this node has a seat, and gets the entries of a leader.
+func (g *group) follows() bool {
+	hasLeader := !g.leads() && !g.doubts && g.isLive(g.leaderNode())
+	return hasLeader && !g.lostTail && g.roster.Load().seat(g.id) != nil
+}
+
+// isOutdated reports whether this node takes itself for the only voter, although another node has
+// commits that it lacks. Its directory is then an old copy.
+func (g *group) isOutdated(other *report) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	own := g.report() // that of the survey may be older than the other
+	return slices.Equal(own.Roster.voterIDs(), []string{g.self.ID}) && !other.Diverged && other.knowsMore(&own)
 }
 
 // follow is a round of a node that does not lead.
@@ -94,7 +123,7 @@ func (m *manager) follow(all reports, view consensus.View) error {
 	case m.survives(all, view):
 		return m.found(own.Roster.Group, nil)
 	case newest.Leads:
-		return nil
+		return m.verify(newest.Node.ID)
 	case newest.Applied > own.Applied && newest.Applied >= own.Last:
 		return m.copyCommits(m.ctx, newest)
 	}
@@ -105,8 +134,11 @@ func (m *manager) follow(all reports, view consensus.View) error {
 }
 
 // survives reports whether this node is one of two voters, and the other was replaced. It then has
-// every commit.
+// every commit, unless its directory is an old copy, which only the other nodes can tell.
 func (m *manager) survives(all reports, view consensus.View) bool {
+	if len(all) < len(view.Live) || all.ahead(m.self.ID) != nil {
+		return false
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.roster.Load()
@@ -122,6 +154,9 @@ func (m *manager) lead(all reports, view consensus.View) error {
 		return m.found(m.roster.Load().Group, nil)
 	}
 	if err := m.recordResignations(all); err != nil {
+		return err
+	}
+	if err := m.recordMoves(all); err != nil {
 		return err
 	}
 	for {
@@ -142,6 +177,23 @@ func (m *manager) lead(all reports, view consensus.View) error {
 	}
 }
 
+// recordMoves updates the seats of the nodes that have come back with another name or address. An
+// empty node replaces a lost one by these.
+func (m *manager) recordMoves(all reports) error {
+	old := m.roster.Load()
+	next := *old
+	next.Seats = slices.Clone(old.Seats)
+	for i, s := range next.Seats {
+		if all.occupies(s) {
+			next.Seats[i].Node = all[s.ID].Node
+		}
+	}
+	if slices.Equal(next.Seats, old.Seats) {
+		return nil
+	}
+	return m.reconfigure(m.ctx, old, next.encode(reconfiguration{kind: raftpb.ConfChangeUpdateNode}))
+}
+
 // plan returns the next change of the roster. If none is due, the error says that one may be later.
 func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfiguration, due bool, err error) {
 	standings := map[uint64]standing{}
@@ -154,8 +206,8 @@ func (m *manager) plan(r *roster, all reports, view consensus.View) (c reconfigu
 	}
 	for _, report := range all {
 		if report.Roster.Group != r.Group {
-			m.told, err = [2]uint64{}, errUnsettled
-		} else if !r.hasNode(report.Node.ID) && !m.isBanned(report.Node.ID) {
+			m.told, err = nil, errUnsettled
+		} else if !r.hasNode(report.Node.ID) && !m.IsBanned(report.Node.ID) {
 			return reconfiguration{raftpb.ConfChangeAddLearnerNode, seat{Node: report.Node, RaftID: report.RaftID}}, true, nil
 		}
 	}
@@ -172,7 +224,7 @@ func (m *manager) standingOf(s seat, all reports, view consensus.View) standing 
 		m.deadSince[s.RaftID] = time.Now()
 	}
 	switch {
-	case m.isBanned(s.ID), all.supersedes(s, view.Live), !live && (m.IsGone(s.ID) || !s.Votes && !hasNode(view.Missing, s.ID)):
+	case m.IsBanned(s.ID), all.supersedes(s, view.Live), !live && (m.IsGone(s.ID) || !s.Votes && !hasNode(view.Missing, s.ID)):
 		is.fitness = gone
 	case m.IsGone(s.ID):
 		is.fitness = resigning

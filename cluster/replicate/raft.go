@@ -80,6 +80,7 @@ func (g *group) restore(r storage.Replica, s *storage.State) error {
 
 func (g *group) setRoster(r *roster) {
 	old := g.roster.Swap(r)
+	g.logRoster(old, r)
 	for _, node := range r.Resigned {
 		delete(g.resigned, node)
 	}
@@ -167,8 +168,12 @@ func (g *group) persist(ready raft.Ready) error {
 // learn notes the leader, the configurations and the read indexes of a Ready.
 func (g *group) learn(ready raft.Ready) error {
 	if ready.SoftState != nil {
+		changed := g.leader != ready.Lead
 		g.leader, g.leaseFrom = ready.Lead, time.Time{}
-		g.due = g.due || g.leads()
+		g.due = g.due || g.leader != 0
+		if changed {
+			g.logLeader()
+		}
 		for id, p := range g.peers { // commits do not wait for a lost leader until it answers
 			p.failed, p.slow = false, id == g.heardFrom
 		}
@@ -205,7 +210,10 @@ func (g *group) step(m *raftpb.Message) {
 			g.lostTail, g.due = true, true
 		}
 	}
-	if g.lostTail {
+	if !g.lostTail && g.contradicts(m) {
+		g.diverge()
+	}
+	if g.lostTail || g.diverged {
 		return
 	}
 	_ = g.raw.Step(m) // it refuses those of nodes that were removed
@@ -239,7 +247,7 @@ func (g *group) activate() { g.activeUntil = time.Now().Add(3 * electionTimeout)
 func (g *group) needsTicks() bool {
 	r := g.roster.Load()
 	switch own := r.seat(g.id); {
-	case g.raw == nil || g.lostTail || own == nil || !own.Votes:
+	case g.raw == nil, g.lostTail, g.diverged, own == nil || !own.Votes:
 		return false
 	case !g.leads():
 		return (g.doubts || !g.isLive(g.leaderNode())) && r.hasMajority(g.seatIsLive)

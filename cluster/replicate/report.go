@@ -21,7 +21,10 @@ type report struct {
 	Resigns  bool
 	Resigned []string // ids of other nodes that it has heard resign
 
-	Applied, Last, LastTerm uint64
+	Applied, AppliedTerm uint64
+	Last, LastTerm       uint64
+	Digest               uint64 `json:",omitempty"` // of its state, if that was asked for and its release has one
+	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
 
 	// For the founding of a group:
 	Founding bool
@@ -33,6 +36,23 @@ type report struct {
 // reports has the reports of those who have answered, by the ids of the nodes.
 type reports map[string]report
 
+// withDigest is the body of a request for a report with a Digest.
+var withDigest = []byte{1}
+
+// report returns that of this node, without Sees and Digest. g.mu must be held.
+func (g *group) report() report {
+	r := report{
+		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Diverged: g.diverged,
+		Resigns: g.resigns, Resigned: slices.Sorted(maps.Keys(g.resigned)),
+		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began,
+	}
+	if replica := g.store.Replica(); replica != nil {
+		r.Applied, r.AppliedTerm = replica.Applied, replica.AppliedTerm
+		r.Last, r.LastTerm = replica.Last()
+	}
+	return r
+}
+
 func (g *group) answerReport(request envelope) (envelope, error) {
 	view, _ := g.host.View()
 	g.mu.Lock()
@@ -40,17 +60,15 @@ func (g *group) answerReport(request envelope) (envelope, error) {
 	if !g.started || g.ctx.Err() != nil {
 		return envelope{}, cluster.ErrUnavailable
 	}
-	r := report{
-		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Resigns: g.resigns,
-		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began, Resigned: slices.Sorted(maps.Keys(g.resigned)),
-	}
-	if replica := g.store.Replica(); replica != nil {
-		r.Applied = replica.Applied
-		r.Last, r.LastTerm = replica.Last()
-	} else if !view.Older && len(view.Missing) == 0 {
+	r := g.report()
+	if r.Roster.Group == 0 && !view.Older && len(view.Missing) == 0 {
 		r.Sees = idsOf(view.Live)
 	}
+	if slices.Equal(request.body, withDigest) {
+		r.Digest = g.store.State().Digest()
+	}
 	switch {
+	case g.IsBanned(request.from):
 	case request.op == opDoubt && request.group == r.Roster.Group:
 		g.doubt()
 	case request.op == opResign:
@@ -58,7 +76,7 @@ func (g *group) answerReport(request envelope) (envelope, error) {
 	case request.op == opNews && request.from != g.self.ID:
 		delete(g.resigned, request.from)
 		g.doubts = g.doubts || request.group != r.Roster.Group && request.group != 0 || request.from == g.leaderNode()
-		g.due = true
+		g.due, g.hasNews = true, true
 		g.activate()
 	}
 	return envelope{body: cluster.Encode(r)}, nil
@@ -71,20 +89,30 @@ func idsOf(nodes []consensus.Node) (ids []string) {
 	return ids
 }
 
+func (g *group) askReport(ctx context.Context, node string, request envelope) (r report, err error) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	reply, err := g.call(ctx, node, request)
+	if err == nil {
+		err = cluster.Decode(reply.body, &r)
+	}
+	return r, err
+}
+
 // survey asks nodes for their reports, until all have answered or failed, or it has enough. enough
 // may be nil.
 func (g *group) survey(ctx context.Context, nodes []string, op operation, enough func(reports) bool) reports {
 	var asking task.Group
 	defer asking.Wait()
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan *report, len(nodes))
 	for _, node := range nodes {
 		asking.Go(func() error {
 			var r *report
 			defer func() { answers <- r }()
-			if reply, err := g.call(ctx, node, envelope{op: op}); err != nil || cluster.Decode(reply.body, &r) != nil {
-				r = nil
+			if answer, err := g.askReport(ctx, node, envelope{op: op}); err == nil {
+				r = &answer
 			}
 			return nil
 		})
@@ -103,7 +131,7 @@ func (g *group) survey(ctx context.Context, nodes []string, op operation, enough
 }
 
 // occupies reports whether the node of a seat has answered, and still has the log of that seat.
-func (all reports) occupies(s seat) bool { return all[s.ID].RaftID == s.RaftID }
+func (all reports) occupies(s seat) bool { return all[s.ID].RaftID == s.RaftID && !all[s.ID].Diverged }
 
 // supersedes reports whether the node of a seat has begun another log, or an empty node has taken
 // its name and its address.
@@ -129,6 +157,14 @@ func (all reports) best(compare func(a, b *report) int) *report {
 func (all reports) newest() *report {
 	return all.best(func(a, b *report) int {
 		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.LastTerm, b.LastTerm), compareFlags(a.Leads, b.Leads), cmp.Compare(a.Applied, b.Applied))
+	})
+}
+
+// longest returns the report with the most complete log.
+func (all reports) longest() *report {
+	return all.best(func(a, b *report) int {
+		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.LastTerm, b.LastTerm),
+			cmp.Compare(a.Last, b.Last), cmp.Compare(a.Tables, b.Tables))
 	})
 }
 

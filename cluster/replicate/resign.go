@@ -2,7 +2,9 @@ package replicate
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -13,7 +15,29 @@ import (
 const maxResigned = 64
 
 func (g *group) IsGone(node string) bool {
-	return g.isBanned(node) || slices.Contains(g.roster.Load().Resigned, node)
+	return g.IsBanned(node) || slices.Contains(g.roster.Load().Resigned, node)
+}
+
+func (g *group) CheckResign(ctx context.Context) error {
+	view, _ := g.host.View()
+	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
+	r := g.roster.Load()
+	if !slices.Contains(r.voterIDs(), g.self.ID) || !r.hasMajority(all.occupies) {
+		return nil
+	}
+	var away []string
+	for _, s := range r.Seats {
+		if !s.Votes && all.occupies(s) && !all[s.ID].Resigns { // it takes over the vote
+			return nil
+		} else if s.Votes && !all.occupies(s) {
+			away = append(away, s.Name)
+		}
+	}
+	if left := r.voters() - 1; away != nil && 2*len(away) >= left {
+		return fmt.Errorf("without this node the cluster has no majority, because there is no answer from %s: "+
+			"start what is missing, or replace it", strings.Join(away, ", "))
+	}
+	return nil
 }
 
 func (g *group) Resign(ctx context.Context) error {

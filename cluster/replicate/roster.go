@@ -19,8 +19,9 @@ type roster struct {
 	Group      uint64 // a random id
 	Generation uint64 // counts the groups of the cluster, from 1
 	Seats      []seat
-	Banned     []string // ids of nodes
-	Resigned   []string // ids of the last maxResigned nodes that have left for good
+	Banned     []string   // ids of nodes
+	Resigned   []string   // ids of the last maxResigned nodes that have left for good
+	Ancestors  []ancestor `json:",omitempty"` // the logs that this one continues
 }
 
 // seat is a node in a roster.
@@ -50,6 +51,16 @@ func (r *roster) seat(id uint64) *seat {
 }
 
 func (r *roster) voters() int { return r.countVoters(func(seat) bool { return true }) }
+
+// voterIDs returns the ids of the nodes that vote.
+func (r *roster) voterIDs() (ids []string) {
+	for _, s := range r.Seats {
+		if s.Votes {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
 
 func (r *roster) countVoters(f func(seat) bool) (n int) {
 	for _, s := range r.Seats {

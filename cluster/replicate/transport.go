@@ -111,7 +111,7 @@ func (g *group) answer(ctx context.Context, request envelope) (reply envelope, e
 	case opStep:
 		return g.answerStep(ctx, request)
 	}
-	if request.group != g.roster.Load().Group || g.isBanned(request.from) {
+	if request.group != g.roster.Load().Group || g.IsBanned(request.from) {
 		return reply, errNotLeader
 	}
 	var nodes []string
@@ -245,7 +245,8 @@ func (g *group) answerStep(ctx context.Context, request envelope) (envelope, err
 func (g *group) stepAll(request envelope, messages []*raftpb.Message) (answers []*raftpb.Message, commit uint64, err error) {
 	g.mu.Lock()
 	defer g.unlock()
-	if request.group != g.roster.Load().Group || messages[0].GetTo() != g.id || g.raw == nil {
+	sameLog := request.group == g.roster.Load().Group && messages[0].GetTo() == g.id && !g.diverged
+	if !sameLog || g.raw == nil {
 		return nil, 0, fmt.Errorf("%w: it has another log", cluster.ErrUnavailable)
 	}
 	from := messages[0].GetFrom()

@@ -2,12 +2,17 @@ package consensus
 
 import (
 	"context"
+	"log/slog"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // New returns a Group that has not started. It is nil unless the program links an implementation.
 var New func(Host, storage.ReplicatedLog) Group
+
+// Banned returns the ids of the nodes that a log bans, for the time before its Group has started.
+// The Replica may be nil. Banned is set together with New.
+var Banned func(*storage.Replica) []string
 
 // Node is a node of the cluster.
 type Node struct {
@@ -25,6 +30,8 @@ type View struct {
 // Host is what a Group needs of its node.
 type Host interface {
 	Self() Node
+	// Logger is for elections, and changes of the voters.
+	Logger() *slog.Logger
 	// View also returns a channel that is closed at the next change.
 	View() (View, <-chan struct{})
 	// Call passes a request to Group.Handle of another node.
@@ -69,11 +76,21 @@ type Group interface {
 	// earlier process too. If there can be none, it does nothing.
 	Settle(ctx context.Context) error
 
+	// CheckStale finds out whether this node misses acknowledged commits, unless it has just done
+	// so, and waits for those that are on their way. It needs no leader.
+	CheckStale(ctx context.Context)
+	// Stale says why this node may miss commits, as of the last CheckStale. It takes no lock.
+	Stale() error
+
 	Status() Status
+	// IsBanned reports whether a node was forgotten. It takes no lock.
+	IsBanned(node string) bool
 	// IsGone reports whether a node was forgotten or has resigned. It takes no lock.
 	IsGone(node string) bool
 	// Forget bans nodes by their names. forced means that this took a new group; see cluster.Node.
 	Forget(ctx context.Context, names []string) (forced bool, err error)
+	// CheckResign returns an error if the group has a majority, and would have none after Resign.
+	CheckResign(ctx context.Context) error
 	// Resign gives up the vote of a node that will not come back.
 	Resign(ctx context.Context) error
 	// Close hands over the leadership, and waits for the goroutines of the group and for Handle.
@@ -85,4 +102,5 @@ type Status struct {
 	Leader                  Node            // zero if there is none
 	Votes                   map[string]bool // whether each node of the group is a voter, by its id
 	Term, Commit, Installed uint64
+	Diverged                error // says which live nodes have another log than this one
 }

@@ -26,6 +26,24 @@ func (d *Directory) Restore(r Replica, s *State) error {
 	return nil
 }
 
+func (d *Directory) Archive() (string, error) {
+	l := &d.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.state.Tables) == 0 {
+		return "", nil
+	}
+	b, err := d.fs.ReadFile(d.file(logFile))
+	if err != nil {
+		return "", InFile(d.file(logFile), err)
+	}
+	name := fmt.Sprintf("%s.discarded-%016x", logFile, l.state.Digest()) // a second attempt has the same
+	return d.file(name), d.withReserve(func() error {
+		_, err := d.writeAtomically(name, b)
+		return err
+	})
+}
+
 func (d *Directory) Save(b Batch) ([]Outcome, error) {
 	d.log.mu.Lock()
 	defer d.log.mu.Unlock()

@@ -30,6 +30,7 @@
 //	eau2.members    the other nodes that this one has seen, to find them again
 //	eau2.dropped    tombstones: ids of dropped tables, once there are many
 //	eau2.log        the commit log, while tables are in it or it is replicated
+//	eau2.log.*      logs that were replaced by that of another node; nothing reads them
 //	eau2.reserve    space for dropping tables and deleting rows on a full disk
 //	eau2.lock       locked while a process uses the directory; contains the id of the process
 //	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest

@@ -17,6 +17,8 @@ type ReplicatedLog interface {
 	Replica() *Replica
 	// Restore replaces the log by a replicated one, durably.
 	Restore(r Replica, s *State) error
+	// Archive keeps a copy of the log, if it is on disk and has tables, and returns that file.
+	Archive() (file string, err error)
 	// Save stores a batch, and returns the outcomes of the entries that are committed by it. All is
 	// durable then, but for a new commit index. After an error the batch may be on disk.
 	Save(b Batch) ([]Outcome, error)

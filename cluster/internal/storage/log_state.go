@@ -5,6 +5,8 @@ import (
 	"maps"
 	"reflect"
 	"strings"
+
+	"github.com/zeebo/xxh3"
 )
 
 // State is what the commit log says of the tables that it has changed. It overrides their entries.
@@ -93,6 +95,20 @@ func (t *TableState) EntryWith(e Entry) Entry {
 	e = cmp.Or(t.Entry, e)
 	e.ID, e.Name, e.View = t.ID, t.Name, t.View
 	return e
+}
+
+// Digest returns a hash of the tables, which does not depend on how a release encodes them.
+func (s *State) Digest() uint64 {
+	sum := uint64(1)
+	var b []byte
+	for id, t := range s.Tables {
+		b = appendNumbers(append(b[:0], id+t.Name+t.View...), t.Revision)
+		for _, c := range t.Chunks {
+			b = appendNumbers(append(b, c.Piece.ID...), uint64(c.Index), uint64(c.Deleted.Len()))
+		}
+		sum += xxh3.Hash(b)
+	}
+	return sum
 }
 
 // sharing returns s with the pointers of an earlier state for the tables that are the same.

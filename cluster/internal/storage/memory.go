@@ -52,6 +52,8 @@ func (m *memory) Restore(r Replica, s *State) error {
 	return nil
 }
 
+func (m *memory) Archive() (string, error) { return "", nil }
+
 func (m *memory) Save(b Batch) ([]Outcome, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
