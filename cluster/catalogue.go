@@ -19,6 +19,9 @@ type catalogue struct {
 	obsolete   map[string]bool        // ids of obsolete entries
 	targets    map[*appendTarget]bool // of the running appends
 	clock      uint64                 // the greatest counter of all stamps so far
+
+	provisional []provisionalChange // in their order; the slice never changes
+	overlay     map[string]Entry    // what these make of the entries of tables, by id
 }
 
 // nameIndex says which name stands for which table. Its maps never change: after a change of the
@@ -34,7 +37,8 @@ type nameIndex struct {
 	logged  map[string]*storage.TableState // the tables of the log, by id
 	origins map[string]*storage.Origin     // of the segments that have one, by id
 
-	recovered map[string][]string // see Snapshot.Recovered
+	recovered   map[string][]string // see Snapshot.Recovered
+	unconfirmed map[string]bool     // the names that provisional changes have given or freed
 }
 
 // compareAge orders entries by the age of their tables, the oldest first.
@@ -89,7 +93,7 @@ func (c *catalogue) resolve() {
 		segments: map[string][]string{}, watermarks: map[string]uint64{}, commits: map[string]uint64{}, logged: c.logged,
 		origins: c.origins,
 	}
-	c.resolveSegments()
+	c.resolveProvisional(c.resolveSegments())
 	c.superseded = nil
 	var late []Entry
 	// Names from entries come first: an added @MAKER must not take the name of another table.
@@ -101,8 +105,13 @@ func (c *catalogue) resolve() {
 			c.superseded = append(c.superseded, e.ID)
 			continue
 		}
+		if next, changed := c.overlay[e.ID]; changed && !storage.HasValues(next) {
+			continue
+		} else if changed {
+			e = next
+		}
 		if id, taken := c.ids[e.Name]; taken {
-			other := c.live()[id]
+			other := c.effective(id)
 			if c.keepsName(other, e) {
 				e, other = other, e
 			}
@@ -123,11 +132,14 @@ func (c *catalogue) resolve() {
 }
 
 // keepsName reports whether e keeps a name that f has, too: the one to which the log has given it
-// does, or else the older.
+// does, or else the older. A provisional name gives way to any other.
 func (c *catalogue) keepsName(e, f Entry) bool {
-	byLog := func(e Entry) bool { return c.logged[e.ID] != nil && !c.logged[e.ID].OverriddenBy(e) }
-	if byLog(e) != byLog(f) {
-		return byLog(e)
+	if final := c.overlay[e.ID].ID == ""; final != (c.overlay[f.ID].ID == "") {
+		return final
+	}
+	fromLog := func(e Entry) bool { return c.logged[e.ID] != nil && !c.logged[e.ID].OverriddenBy(e) }
+	if fromLog(e) != fromLog(f) {
+		return fromLog(e)
 	}
 	return compareAge(e, f) < 0
 }
@@ -137,9 +149,9 @@ func (c *catalogue) isNamed(id string) bool { return id != "" && c.ids[c.name(id
 
 // name returns the name of a live table, also for its segments. For other ids it returns "".
 func (c *catalogue) name(id string) string {
-	e := c.live()[id]
+	e := c.effective(id)
 	if e.Of != "" {
-		id, e = e.Of, c.live()[e.Of]
+		id, e = e.Of, c.effective(e.Of)
 	}
 	return cmp.Or(c.renamed[id], e.Name)
 }

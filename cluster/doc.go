@@ -70,9 +70,12 @@
 // of other nodes, which name a revision of the table (revisions.go).
 //
 // What only adds rows or tables goes by entries instead (see The catalogue), and needs no majority.
-// So does a lone DROP, RENAME or replacement of a table outside the log. Without a majority these
-// go by entries for all tables, and override the log (log_override.go); other changes fail with
-// [ErrNoMajority]. Beside nodes of older releases a change rewrites its table (tx_legacy.go).
+// With a majority, so does a lone RENAME or replacement of a table outside the log. Without one,
+// these and DROP are provisional (provisional.go), and other changes fail with [ErrNoMajority].
+// Beside nodes of older releases a change rewrites its table (tx_legacy.go).
+//
+// A commit that a majority has acknowledged is undone only by a statement that has seen it, or by
+// [Node.Forget]. A node that may miss such commits warns; see [Node.CheckStale].
 //
 // # Values and keys
 //

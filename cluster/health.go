@@ -77,6 +77,10 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 			h.Tables = append(h.Tables, TableHealth{Name: n.nameOf(e.ID), Err: err})
 		}
 	}
+	_, changed := n.provisionalChanges()
+	for _, gone := range slices.DeleteFunc(changed, func(t loggedEntry) bool { return storage.HasValues(t.entry) }) {
+		h.Tables = slices.DeleteFunc(h.Tables, func(t TableHealth) bool { return t.Name == gone.name })
+	}
 	slices.SortFunc(h.Tables, func(a, b TableHealth) int { return cmp.Compare(a.Name, b.Name) })
 	h.Tables = joinSegments(h.Tables)
 	if h.FewestReplicas == math.MaxInt {

@@ -283,7 +283,7 @@ func (n *Node) pinRenamed(e Entry) (entries []Entry) {
 	n.mu.RLock()
 	if n.catalogue.ids[e.Name] == e.ID {
 		for id, name := range n.catalogue.renamed {
-			if other := n.catalogue.live()[id]; other.Name == e.Name {
+			if other := n.catalogue.effective(id); other.Name == e.Name {
 				other.Name = name
 				entries = append(entries, other)
 			}

@@ -92,8 +92,11 @@ func (n *Node) logGroup() (consensus.Group, error) {
 	if g := n.group.Load(); g != nil {
 		return *g, nil
 	}
-	return nil, fmt.Errorf("%w: the directory belongs to one of several nodes, so serve it, and connect to the cluster", ErrNoMajority)
+	return nil, errNoGroup
 }
+
+var errNoGroup = fmt.Errorf("%w: the directory belongs to one of several nodes, "+
+	"so serve it, and connect to the cluster", ErrNoMajority)
 
 // CanCommit reports whether a transaction can change any tables now. It cannot without a majority,
 // or beside a node of an older release.
@@ -102,6 +105,15 @@ func (n *Node) CanCommit(ctx context.Context) bool {
 		return mode == localLog
 	}
 	return n.catchUpWithLog(ctx) == nil
+}
+
+// CatchUp returns when the node shows all commits that a majority has acknowledged. Without a
+// majority the error is ErrNoMajority. It does nothing if the commit log is not replicated.
+func (n *Node) CatchUp(ctx context.Context) error {
+	if n.logMode() != replicatedLog {
+		return nil
+	}
+	return n.catchUpWithLog(ctx)
 }
 
 // catchUpWithLog returns when the node shows all commits of the replicated log.
@@ -170,8 +182,9 @@ func (n *Node) LogStatus() LogStatus {
 }
 
 // Forget removes nodes that are lost for good, by their names, and bans their directories from the
-// cluster. If no majority is left, all other voters must be up. The log then continues from the
-// longest copy that they have, and forced is set: the last commits may be lost.
+// cluster. If no majority is left, all other voters must be up, and the lost ones known to be
+// dead. The log then continues from the longest surviving copy, and forced is set: the last
+// commits may be lost. A live node can be forgotten only if its log has diverged.
 func (n *Node) Forget(ctx context.Context, names ...string) (forced bool, err error) {
 	g, err := n.logGroup()
 	if err == nil {
@@ -192,6 +205,7 @@ func (n *Node) isGone(m Member) bool {
 type Hooks struct {
 	Warn      func(ctx context.Context, text string) // about the change that runs with ctx
 	Retention func()                                 // a table with retention was committed, by any node
+	Uses      func(view, table string) bool          // whether the text of a view names a table
 }
 
 // SetHooks sets the hooks. Call it before Join, and before the first change.

@@ -120,34 +120,64 @@ func (n nameIndex) adopting(rows storage.RowRanges, segments []string) storage.R
 	return rows.With(more...)
 }
 
-// changeLogged commits the edits that f makes of the table with a name, if that is in the log.
-// Unless done is set, the caller must make the change by entries: the table is not in the log, or
-// there is no majority.
-func (n *Node) changeLogged(ctx context.Context, name string, f func(logMode, nameIndex) ([]storage.Edit, error)) (done bool, err error) {
-	for n.Snapshot().isLogged(name) {
-		if err := n.pinNamesakes(ctx, name); err != nil {
-			return true, err
+// catchUpWithName prepares a DROP, RENAME or replacement outside a transaction: the node then has
+// the table that the majority has under the name. The error may be ErrNoMajority.
+func (n *Node) catchUpWithName(ctx context.Context, name string) error {
+	if !n.needsMajority(name) {
+		return n.confirmIfPossible(ctx)
+	}
+	before := n.Snapshot()
+	release, err := n.lockAtLeader(ctx, lockNaming, name)
+	if err != nil {
+		return err
+	}
+	release()
+	if n.Snapshot().referenced(nil)[name] && !before.referenced(nil)[name] { // the caller has not seen it
+		return errChanged(name)
+	}
+	return n.settleNames(ctx)
+}
+
+// route is the way that a DROP, RENAME or replacement takes outside a transaction.
+type route int
+
+const (
+	byLog         route = iota // changeName has committed it, or failed
+	byEntries                  // the caller must announce it
+	byProvisional              // likewise, but there is no majority
+)
+
+// changeName commits the edits that f makes of the table with a name, if usesLog says so for that
+// name, and there is a majority.
+func (n *Node) changeName(ctx context.Context, name string, usesLog func(name string) bool,
+	f func(logMode, nameIndex) ([]storage.Edit, error)) (route, error) {
+	err := n.catchUpWithName(ctx, name)
+	for again := err == nil; again; again = errors.Is(err, ErrConflict) {
+		if !usesLog(name) {
+			return byEntries, nil
+		} else if err = n.settleNames(ctx); err != nil {
+			continue
+		} else if err = n.pinNamesakes(ctx, name); err != nil {
+			break
 		}
 		mode := n.logMode()
-		if err = n.reconcile(ctx); err == nil {
-			err = n.commitRecord(ctx, mode, nil, func() (r record, err error) {
-				now := n.Snapshot()
-				if !now.isLogged(name) {
-					return r, ErrConflict
-				}
-				r.edits, err = f(mode, now.nameIndex)
-				return r, err
-			})
-		}
-		if errors.Is(err, ErrNoMajority) {
-			n.warnOfBypass(ctx, name)
-			break
-		} else if !errors.Is(err, ErrConflict) {
-			return true, err
-		}
+		err = n.commitRecord(ctx, mode, nil, func() (r record, err error) {
+			now := n.Snapshot()
+			if !usesLog(name) || now.unconfirmed[name] {
+				return r, ErrConflict
+			}
+			r.edits, err = f(mode, now.nameIndex)
+			return r, err
+		})
 	}
-	return false, nil
+	if errors.Is(err, ErrNoMajority) && mayBeProvisional(name) {
+		return byProvisional, nil
+	}
+	return byLog, err
 }
+
+// isLogged reports whether the table with a name is in the log.
+func (n *Node) isLogged(name string) bool { return n.Snapshot().isLogged(name) }
 
 // pinNamesakes is pinRenamed for a table that is about to lose its name by a record.
 func (n *Node) pinNamesakes(ctx context.Context, name string) error {

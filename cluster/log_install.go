@@ -27,6 +27,8 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 	}
 	in := &installation{Node: n, replicated: n.net != nil && n.backend.Replica() != nil, pending: pending, unused: map[string]bool{}}
 	n.mu.Lock()
+	provisional := n.catalogue.provisional != nil
+	in.resolve = provisional
 	edits := in.compare(state)
 	for _, e := range committed {
 		if e.Old == nil && e.New == nil {
@@ -49,6 +51,9 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 	n.requireLog(len(state.Tables) > 0)
 	if in.replicated {
 		n.repairer().notify()
+	}
+	if provisional {
+		n.repairer().notifyProvisional()
 	}
 	if unsettled {
 		n.repairer().notifySuperseded()

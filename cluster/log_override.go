@@ -11,8 +11,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Without a majority, a table of the log is dropped, replaced or renamed by entries, like any
-// other. These override the log at once, on each node that gets them. A later record says the same.
+// A table may enter the log while entries replace or rename it, and older releases send such
+// entries for any table if they have no majority. These override the log at once, on each node that
+// gets them. A later record says the same.
 
 // applyOverrides removes the tables of the log that an entry has dropped. n.change must be held.
 func (n *Node) applyOverrides() {
@@ -78,7 +79,11 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 		return append(edits, n.changing(t.TableState, *t.Ended(nil)))
 	case !storage.IsSuperseded(t.entry):
 		next.Name = t.name
-		return append(edits, n.changing(t.TableState, next))
+		edit := n.changing(t.TableState, next)
+		if t.name == t.entry.Name { // a provisional change that is still to come refers to this version
+			edit.New.Entry.Named = t.entry.Named
+		}
+		return append(edits, edit)
 	}
 	by := storage.SupersessionOf(t.entry)
 	next.Name = strings.TrimSuffix(t.entry.Name, storage.SupersededSuffix)
@@ -159,7 +164,10 @@ func (n *Node) freesName(entries []Entry) bool {
 	defer n.mu.RUnlock()
 	freed := map[string]bool{}
 	for _, e := range entries {
-		if !storage.HasValues(e) && n.catalogue.isNamed(e.ID) {
+		applies := func(p provisionalChange) bool { return p.entry.ID == e.ID && p.applies }
+		if e.Dropped && slices.ContainsFunc(n.catalogue.provisional, applies) { // the log may have confirmed it
+			return true
+		} else if !storage.HasValues(e) && n.catalogue.isNamed(e.ID) {
 			freed[n.catalogue.name(e.ID)] = true
 		}
 	}

@@ -44,7 +44,7 @@ func TestWhatNeedsNoMajorityGoesOn(t *testing.T) {
 	}
 }
 
-func TestEntriesOverrideTheLog(t *testing.T) {
+func TestTheLogConfirmsChangesWithoutAMajority(t *testing.T) {
 	drop := func(ctx context.Context, n *Node) error { return n.Drop(ctx, "t") }
 	rename := func(ctx context.Context, n *Node) error { return n.Rename(ctx, "t", "u") }
 	for name, c := range map[string]struct {
@@ -52,7 +52,7 @@ func TestEntriesOverrideTheLog(t *testing.T) {
 		commits bool // the majority, meanwhile
 		want    string
 	}{
-		"drop":                        {drop, true, ""},
+		"drop":                        {drop, true, "t@recovered[1 2 3 8 9]"},
 		"rename":                      {rename, true, "u[1 2 3 8 9]"},
 		"replace":                     {copyInPlace, false, "t[0 1 2 3] t@recovered[8 9]"},
 		"replace that misses commits": {copyInPlace, true, "t[0 1 2 3] t@recovered[1 2 3 8 9]"},

@@ -212,7 +212,13 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 		return err
 	}
 	n.startRepair(repairDelay)
-	return n.startLog(ctx)
+	if err := n.startLog(ctx); err != nil {
+		return err
+	}
+	if n.confirmIfPossible(ctx) != nil {
+		n.repairer().notifyProvisional()
+	}
+	return nil
 }
 
 // Leave takes the node out of its cluster, and waits for the requests that it is answering. Tables

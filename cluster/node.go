@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // Options say where a Node stores its values. The zero value stores them in memory.
@@ -300,6 +301,9 @@ func (n *Node) CreateView(ctx context.Context, name, query string, columns []col
 	if !utf8.ValidString(query) {
 		return failTable("create view", name, errors.New("the query is not UTF-8"))
 	}
+	if tx := n.txOf(ctx); tx != nil && replace && names.Sequence.Has(name) && tx.snapshot().Has(name) {
+		return failTable("create view", name, tx.setView(ctx, name, query))
+	}
 	e := Entry{Name: name, View: query}
 	if replace {
 		e.Replaces = anyTable
@@ -384,8 +388,13 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		e.Made = n.nextStamp()
 	}
 	entries := []Entry{e}
-	if old, _ := n.entry(e.Replaces); n.supersedes(old) { // the directory is that of a node of a cluster
-		entries = n.commitEntries(ctx, e, w.replacement)
+	if e.Replaces != "" && n.needsMajority(e.Name) { // the directory is that of a node of a cluster
+		if !mayBeProvisional(e.Name) {
+			return nil, errNoGroup
+		}
+		entries = n.commitEntries(ctx, byProvisional, e, w.replacement)
+	} else if old, _ := n.entry(e.Replaces); n.supersedes(old) {
+		entries = n.commitEntries(ctx, byEntries, e, w.replacement)
 	}
 	if err := n.backend.PutEntries(entries); err != nil {
 		return nil, err

@@ -97,7 +97,8 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if err := n.prepare(s, prepareTimeout); err != nil {
 		return nil, storage.WithCleanup(err, s.release())
 	}
-	if done, err := n.replaceLogged(ctx, e, w, s); done {
+	way, err := n.replaceLogged(ctx, &e, w, s)
+	if way == byLog {
 		if err == nil {
 			return n.announced(ctx, w, s, copies, nil)
 		} else if !mayHaveCommitted(err) {
@@ -106,14 +107,14 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		return nil, err
 	}
 	old, _ := n.entry(e.Replaces)
-	if n.supersedes(old) {
+	if way == byEntries && n.supersedes(old) {
 		w.superseded = old.ID
 	}
 	send := n.net.Announce
 	if e.Replaces != "" {
 		send = n.announceReplacement
 	}
-	err := send(ctx, n.commitEntries(ctx, e, w.replacement))
+	err = send(ctx, n.commitEntries(ctx, way, e, w.replacement))
 	confirmed := copies
 	if _, spread := w.sink.(*replicatingSink); err == nil && (spread || n.hasPeers()) {
 		confirmed, err = n.confirm(ctx, s, copies)
@@ -167,24 +168,31 @@ func (n *Node) isInLog(e Entry) bool {
 	return t != nil && (e.Of == "" || t.HasAdopted(e.ID, storage.OriginOf(e)))
 }
 
-// replaceLogged lets the prepared table s replace one of a replicated log. See changeLogged.
-func (n *Node) replaceLogged(ctx context.Context, e Entry, w *Writer, s *stored) (done bool, err error) {
+// replaceLogged lets the prepared table s replace one of a replicated log. See changeName.
+func (n *Node) replaceLogged(ctx context.Context, e *Entry, w *Writer, s *stored) (route, error) {
 	if e.Replaces == "" || n.logMode() != replicatedLog {
-		return false, nil
+		return byEntries, nil
 	}
 	t, err := s.hold(ctx, e.Name)
 	if err != nil {
-		return true, err
+		return byLog, err
 	}
 	defer t.Release()
 	next := t.newState()
 	next.View, next.Vacuumed = e.View, 1
-	return n.changeLogged(ctx, e.Name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
-		if err := n.checkCommit(&e, w); err != nil {
+	way, err := n.changeName(ctx, e.Name, n.isLogged, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+		if err := n.checkCommit(e, w); err != nil {
 			return nil, err
 		}
 		return []storage.Edit{n.ending(mode, now, e.Name, true), n.changing(nil, *next)}, nil
 	})
+	if way != byLog {
+		err = n.checkCommit(e, w) // the node may have caught up
+	}
+	if err != nil {
+		return byLog, err
+	}
+	return way, nil
 }
 
 // supersedes reports whether a table that is replaced must wait for late segments.
@@ -194,10 +202,13 @@ func (n *Node) supersedes(old Entry) bool {
 
 // commitEntries returns the entry of a new table or segment, and then those that end the table that
 // it replaces, if there is one.
-func (n *Node) commitEntries(ctx context.Context, e Entry, replacement *Replacement) []Entry {
+func (n *Node) commitEntries(ctx context.Context, way route, e Entry, replacement *Replacement) []Entry {
 	old, known := n.entry(e.Replaces)
 	if !known {
 		return []Entry{e}
+	} else if way == byProvisional {
+		e.Replaces = ""
+		return append([]Entry{e}, n.provisionalEnd(ctx, old.ID, replacement)...)
 	}
 	end := Entry{ID: old.ID, Dropped: true}
 	if n.supersedes(old) {
@@ -228,7 +239,7 @@ func (n *Node) dropInCluster(ctx context.Context, name string) error {
 	return err
 }
 
-func (n *Node) renameInCluster(ctx context.Context, from, to string) error {
+func (n *Node) renameInCluster(ctx context.Context, way route, from, to string) error {
 	if err := n.commits.lock(ctx); err != nil {
 		return err
 	}
@@ -241,10 +252,12 @@ func (n *Node) renameInCluster(ctx context.Context, from, to string) error {
 	if from == to {
 		return nil
 	}
-	old, _ := n.entry(e.ID)
-	entries := n.pinRenamed(old)
 	e.Named = n.nextStamp()
-	return n.net.Announce(ctx, append(entries, e))
+	if way == byProvisional {
+		return n.announceEntries(ctx, n.provisionally(ctx, e))
+	}
+	old, _ := n.entry(e.ID)
+	return n.net.Announce(ctx, append(n.pinRenamed(old), e))
 }
 
 // merge merges entries of other nodes into the catalogue. When it returns nil they are durable.
@@ -283,6 +296,9 @@ func (n *Node) merge(entries []Entry) error {
 			n.store.wakeTable(e.ID)
 		}
 		n.repairer().notify()
+		if slices.ContainsFunc(live, storage.IsProvisional) {
+			n.repairer().notifyProvisional()
+		}
 		if late || slices.ContainsFunc(live, storage.IsSuperseded) {
 			n.repairer().notifySuperseded()
 		}
@@ -333,6 +349,9 @@ func (n *Node) installEntries(entries []Entry) (late bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, e := range entries {
+		if storage.IsProvisional(e) {
+			continue
+		}
 		s := n.tables[e.ID]
 		if s == nil {
 			s = n.takePrepared(e.ID)

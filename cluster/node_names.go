@@ -55,12 +55,17 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	done, err := n.changeLogged(ctx, name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+	// A tombstone cannot be taken back, and the majority may be gone before an announcement leaves.
+	usesLog := func(name string) bool { return n.isLogged(name) || n.needsMajority(name) }
+	way, err := n.changeName(ctx, name, usesLog, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
 		return []storage.Edit{n.ending(mode, now, name, false)}, nil
 	})
-	if done {
+	switch {
+	case way == byLog:
 		return err
-	} else if n.net != nil {
+	case way == byProvisional:
+		return n.dropProvisionally(ctx, name)
+	case n.net != nil:
 		return n.dropInCluster(ctx, name)
 	}
 	n.change.Lock()
@@ -136,7 +141,7 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer unlock()
-	done, err := n.changeLogged(ctx, from, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
+	way, err := n.changeName(ctx, from, n.isLogged, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
 		e, s, err := n.renamedEntry(ctx, from, to)
 		if err != nil {
 			return nil, err
@@ -147,10 +152,10 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 		next.Name = to
 		return []storage.Edit{n.changing(now.logged[e.ID], next)}, s.release()
 	})
-	if done {
+	if way == byLog {
 		return err
-	} else if n.net != nil {
-		return n.renameInCluster(ctx, from, to)
+	} else if way == byProvisional || n.net != nil {
+		return n.renameInCluster(ctx, way, from, to)
 	}
 	n.change.Lock()
 	defer n.change.Unlock()

@@ -30,6 +30,7 @@ type repairer struct {
 	newTables chan struct{} // signals a new table; has a buffer of one
 
 	supersessions chan struct{} // the same for a table that is superseded
+	provisional   chan struct{} // the same for a provisional change
 
 	// Only one goroutine uses these:
 	members []Member        // for which healthy and valuesHealthy hold
@@ -63,7 +64,7 @@ type Repair struct {
 
 func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
-	r.supersessions = make(chan struct{}, 1)
+	r.supersessions, r.provisional = make(chan struct{}, 1), make(chan struct{}, 1)
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
@@ -73,6 +74,7 @@ func (n *Node) startRepair(delay time.Duration) {
 		var background sync.WaitGroup
 		background.Go(r.scrub)
 		background.Go(r.recoverOwn)
+		background.Go(r.confirm)
 		r.run()
 		background.Wait()
 	}()
@@ -101,6 +103,13 @@ func (r *repairer) notify() {
 func (r *repairer) notifySuperseded() {
 	if r != nil {
 		wake(r.supersessions)
+	}
+}
+
+// notifyProvisional wakes confirm.
+func (r *repairer) notifyProvisional() {
+	if r != nil {
+		wake(r.provisional)
 	}
 }
 

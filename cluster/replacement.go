@@ -46,6 +46,7 @@ const (
 	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
 
 	lockChanging   = "\xffchanging "   // while a transaction of this node has the write lock
+	lockNaming     = "\xffnaming "     // for catching up with a table; without one, for confirmProvisional
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
 )

@@ -9,8 +9,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// resolveSegments finds the segments of each table, in the order in which they were made.
-func (c *catalogue) resolveSegments() {
+// resolveSegments finds the segments of each table, in the order in which they were made. It
+// returns the other entries without a name.
+func (c *catalogue) resolveSegments() (provisional []Entry) {
 	known := c.origins
 	c.obsolete, c.hidden, c.origins = c.entries.Over(), map[string][]string{}, make(map[string]*storage.Origin, len(known))
 	// Each INSERT comes here, so the sort compares small values and looks up no entries.
@@ -21,6 +22,9 @@ func (c *catalogue) resolveSegments() {
 	all := make([]segment, 0, len(c.live()))
 	for id, e := range c.live() {
 		if e.Of == "" || c.obsolete[id] {
+			continue
+		} else if storage.IsProvisional(e) {
+			provisional = append(provisional, e)
 			continue
 		}
 		o := known[id]
@@ -61,6 +65,7 @@ func (c *catalogue) resolveSegments() {
 			first = i + 1
 		}
 	}
+	return provisional
 }
 
 // segmentsUpTo returns the segments of a table up to a watermark. whole is false if some of their

@@ -70,6 +70,18 @@ func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *
 	})
 }
 
+// setView changes the text of a view in its place. A sequence changes with each reservation, and a
+// replacement would leave a tombstone on every node each time.
+func (tx *Tx) setView(ctx context.Context, name, text string) error {
+	if err := tx.Lock(ctx, name); err != nil {
+		return err
+	}
+	return tx.edit(ctx, name, true, func(_ *Table, next *storage.TableState) error {
+		next.View, next.Vacuumed = text, next.Version+1
+		return nil
+	})
+}
+
 var errIsView = sqlstate.New(sqlstate.WrongObjectType, "it is a view, which has no rows of its own")
 
 // set adds changes to those of tx.

@@ -157,6 +157,11 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 	} else if err := tx.checkReads(now); err != nil {
 		return now, nil, nil, err
 	}
+	for name := range now.unconfirmed {
+		if _, read := tx.read[name]; read { // the next attempt decides on the change first
+			return now, nil, nil, errChanged(name)
+		}
+	}
 	gone := func(p *storage.Piece) bool { return tx.committing[p.ID] == nil && n.piece(nil, p.ID) == nil }
 	for name, c := range tx.changed {
 		id := now.ids[name]

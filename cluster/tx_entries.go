@@ -91,8 +91,8 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 	}
 	if errors.Is(err, ErrNoTable) || errors.Is(err, ErrTableExists) {
 		return errChanged(cmp.Or(c.from, c.to))
-	} else if err == nil && errors.Is(tx.logError(), ErrNoMajority) {
-		n.warnOfBypass(ctx, cmp.Or(c.from, c.to))
+	} else if adds := c.from == "" || c.from == c.to; adds && err == nil && errors.Is(tx.logError(), ErrNoMajority) {
+		n.warnOfBypass(ctx, c.to) // a provisional change has its own warning
 	}
 	return err
 }

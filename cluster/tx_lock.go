@@ -165,6 +165,11 @@ func (tx *Tx) unlock(lock string) {
 // takeLock takes one lock of a name for tx, wherever that kind is managed.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
+	if kind == lockChanging && tx.begin() != replicatedLog { // else lockForWriting does it
+		if err := n.confirmProvisional(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if kind == lockDeferred {
 		return n.locks.share(ctx, lockSchema+name)
 	} else if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.logMode() == localLog {

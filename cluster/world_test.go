@@ -133,6 +133,15 @@ func (w *world) stopped() []*machine {
 	return slices.DeleteFunc(slices.Clone(w.hosts), func(m *machine) bool { return m.node != nil || m.disk == nil || m.id == "" })
 }
 
+// warningsKey is the key of a context's *string that gets the warnings.
+type warningsKey struct{}
+
+func collectWarning(ctx context.Context, text string) {
+	if all, ok := ctx.Value(warningsKey{}).(*string); ok {
+		*all += text + "\n"
+	}
+}
+
 // worldLog returns a logger, which writes only if EAU2_TEST_LOG is set.
 func worldLog(on string) *slog.Logger {
 	var to io.Writer = io.Discard
@@ -166,6 +175,7 @@ func (m *machine) startWith(seeds ...string) error {
 		}
 		return m.ids()
 	}
+	n.SetHooks(Hooks{Warn: collectWarning, Uses: func(view, table string) bool { return view == table }})
 	err = m.join(ctx, n, seeds)
 	if err != nil {
 		m.host.Kill()

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -59,7 +60,16 @@ func (n *Node) lockForWriting(ctx context.Context, held *heldLocks, table string
 		return err
 	}
 	held.add(release)
-	if err = n.reconcile(ctx); errors.Is(err, ErrUnknownOutcome) { // that is not the caller's change
+	return n.settleNames(ctx)
+}
+
+// settleNames makes the log and the entries agree, for a change that is about to use them.
+func (n *Node) settleNames(ctx context.Context) error {
+	err := n.reconcile(ctx)
+	if err == nil {
+		err = n.confirmProvisional(ctx)
+	}
+	if errors.Is(err, ErrUnknownOutcome) { // that is not the caller's change
 		return fmt.Errorf("%w: the leader was lost", ErrNoMajority)
 	}
 	return err
@@ -119,11 +129,21 @@ func (n nameIndex) digest(name string) uint64 {
 
 // entryRequest asks for the entries of the table with a name, and of the one that the sender has
 // under it.
-type entryRequest struct{ Name, ID string }
+type entryRequest struct {
+	Name, ID string
+
+	// Older releases ignore these:
+	More      []string `json:",omitempty"` // further ids
+	AllTables bool     `json:",omitempty"` // also the entries of all tables that have a name
+}
 
 // pullEntries gets the entries of a table from another node, sooner than gossip would bring them.
 func (n *Node) pullEntries(ctx context.Context, node, table string) error {
-	b, err := n.exchange(ctx, node, kindEntries, Encode(entryRequest{table, n.Snapshot().ids[table]}))
+	return n.pull(ctx, node, entryRequest{Name: table, ID: n.Snapshot().ids[table]})
+}
+
+func (n *Node) pull(ctx context.Context, node string, r entryRequest) error {
+	b, err := n.exchange(ctx, node, kindEntries, Encode(r))
 	if err != nil {
 		return err
 	}
@@ -145,8 +165,15 @@ func (n *Node) serveEntries(request []byte) ([]byte, error) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	c := &n.catalogue
+	ids := slices.Concat([]string{r.ID, c.ids[r.Name]}, c.segments[c.ids[r.Name]], r.More)
+	for _, p := range c.provisional { // the names depend on them
+		ids = append(ids, p.entry.ID, p.Next.ID)
+	}
+	if r.AllTables {
+		ids = slices.AppendSeq(ids, maps.Values(c.ids))
+	}
 	var entries []Entry
-	for _, id := range slices.Concat([]string{r.ID, c.ids[r.Name]}, c.segments[c.ids[r.Name]]) {
+	for _, id := range ids {
 		if e, _ := c.entries.Get(id); e.Dropped && n.state.Tables[id] == nil || c.gossips(id) {
 			entries = append(entries, e)
 		}

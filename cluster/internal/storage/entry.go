@@ -35,7 +35,7 @@ type Entry struct {
 	Replicas int
 
 	// Of is set for a segment: rows that were appended to the table with this id. A segment has
-	// no name.
+	// no name. A provisional change has an Of that no table has.
 	Of string
 	// From is set for a segment that has the rows of earlier ones, made by the same node: all those
 	// with a Made.Count from From to its own. See covers.
@@ -114,7 +114,7 @@ func (e *Entry) covers(f *Entry) bool {
 }
 
 // HasValues reports whether nodes store values for e.
-func HasValues(e Entry) bool { return !e.Dropped && !IsSuperseded(e) }
+func HasValues(e Entry) bool { return !e.Dropped && !IsSuperseded(e) && !IsProvisional(e) }
 
 // ViewQuery returns the query of a view, or "".
 func ViewQuery(e Entry) string {

@@ -1,0 +1,157 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// Without a majority a node cannot know what has become of a table. So its DROP, RENAME or
+// replacement is provisional: it changes which name stands for which table, and nothing else, until
+// a node with a majority confirms or rejects it (provisional_confirm.go).
+
+// provisionalChange is a provisional change in the catalogue.
+type provisionalChange struct {
+	storage.Provisional
+	entry   Entry
+	applies bool // the table still has its name, and no foreign key refers to it
+}
+
+// resolveProvisional applies the provisional changes among the entries, in their order.
+func (c *catalogue) resolveProvisional(entries []Entry) {
+	parsed := c.provisional
+	c.provisional, c.overlay = nil, nil
+	if entries == nil {
+		return
+	}
+	slices.SortFunc(entries, compareAge)
+	ending := map[string]bool{}
+	for i, e := range entries {
+		p := provisionalChange{entry: e}
+		if i < len(parsed) && parsed[i].entry == e { // each INSERT comes here
+			p.Provisional = parsed[i].Provisional
+		} else {
+			p.Provisional = storage.ProvisionalOf(e)
+		}
+		ending[p.Next.ID] = ending[p.Next.ID] || !storage.HasValues(p.Next)
+		c.provisional = append(c.provisional, p)
+	}
+	referenced := c.referenced(ending)
+	c.overlay, c.unconfirmed = map[string]Entry{}, map[string]bool{}
+	for i := range c.provisional {
+		p := &c.provisional[i]
+		e := c.effective(p.Next.ID)
+		exists := e.ID != "" && storage.HasValues(e)
+		if p.applies = exists && e.Named == p.Named && !referenced[p.Name]; p.applies {
+			next := p.Next
+			next.View = cmp.Or(next.View, e.View)
+			c.overlay[e.ID] = Merge(next, next)
+			c.unconfirmed[p.Name], c.unconfirmed[p.Next.Name] = true, true
+		}
+	}
+}
+
+// referenced returns the names to which foreign keys refer, apart from those of some tables.
+func (n nameIndex) referenced(except map[string]bool) map[string]bool {
+	parents := map[string]bool{}
+	for id, t := range n.logged {
+		for _, k := range t.Schema.ForeignKeys {
+			parents[k.Table] = parents[k.Table] || !except[id]
+		}
+	}
+	return parents
+}
+
+// effective returns the entry of a live table after the provisional changes, or else a zero one.
+func (c *catalogue) effective(id string) Entry {
+	if e, changed := c.overlay[id]; changed {
+		return e
+	}
+	return c.live()[id]
+}
+
+func (n *Node) effective(id string) Entry {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return n.catalogue.effective(id)
+}
+
+// needsMajority reports whether other nodes may have committed to the table with a name.
+func (n *Node) needsMajority(name string) bool {
+	return n.logMode() == replicatedLog && n.hasPeers() && n.effective(n.Snapshot().ids[name]).Named.Count > 0
+}
+
+// mayBeProvisional reports whether an object may lose its name without a majority. Nothing could
+// check what uses a type, a sequence or a schema by then.
+func mayBeProvisional(name string) bool { return names.Table.Has(name) || names.Macro.Has(name) }
+
+// provisionalEnd returns the entries that drop or replace the table with an id provisionally.
+// replacement may be nil.
+func (n *Node) provisionalEnd(ctx context.Context, id string, replacement *Replacement) []Entry {
+	if e := n.effective(id); storage.IsSupersedable(e) { // it may have rows that this node has not seen
+		return n.provisionally(ctx, n.supersede(ctx, e, replacement))
+	}
+	return n.provisionally(ctx, Entry{ID: id, Dropped: true})
+}
+
+// provisionally returns the entries that make next the entry of its table provisionally.
+func (n *Node) provisionally(ctx context.Context, next Entry) (entries []Entry) {
+	name := n.nameOf(next.ID)
+	text := "there is no majority, so the change of " + name + " is provisional: " +
+		"it is undone if the nodes that are away have renamed " + name + ", or made something depend on it"
+	if storage.IsSuperseded(next) {
+		text += "; rows that it has missed will be in " + name + recoveredSuffix
+	}
+	n.warn(ctx, text)
+	for _, next := range append(n.pinRenamed(n.effective(next.ID)), next) {
+		if !storage.IsSuperseded(next) {
+			next.View = "" // it stays, and may be too long
+		}
+		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
+		for _, m := range n.Members() {
+			p.Members = append(p.Members, m.ID)
+		}
+		for _, view := range n.viewsOn(p.Name) {
+			p.Views = append(p.Views, view.ID)
+		}
+		entries = append(entries, p.Entry(n.tableID(ctx), n.nextStamp()))
+	}
+	return entries
+}
+
+// viewsOn returns the entries of the views that use a name.
+func (n *Node) viewsOn(table string) (views []Entry) {
+	if n.hooks.Uses == nil {
+		return nil
+	}
+	for _, l := range n.Snapshot().ListOnly(names.Table.Has) {
+		if l.View != "" && n.hooks.Uses(l.View, table) {
+			views = append(views, n.effective(l.BaseID))
+		}
+	}
+	return views
+}
+
+func (n *Node) dropProvisionally(ctx context.Context, name string) error {
+	s, err := n.find(name)
+	if err != nil {
+		return err
+	}
+	return storage.WithCleanup(n.announceEntries(ctx, n.provisionalEnd(ctx, s.id, nil)), s.release())
+}
+
+// announceEntries is Network.Announce, also for the directory of a member that is not served.
+func (n *Node) announceEntries(ctx context.Context, entries []Entry) error {
+	switch {
+	case entries == nil:
+		return nil
+	case n.reader != nil:
+		return ErrReadOnly
+	case n.net != nil:
+		return n.net.Announce(ctx, entries)
+	}
+	return cmp.Or(n.merge(entries), n.lockAndFlushDirty())
+}
