@@ -150,11 +150,31 @@ func TestForgetRestoresALostMajority(t *testing.T) {
 		t.Fatalf("FORGET of live nodes: %q, exit code %d", stderr, code)
 	}
 
+	if _, stderr := v.status(survivor); !strings.Contains(stderr, "survives the loss of 1 node") {
+		t.Errorf("status says %q", stderr)
+	}
+	v.expect(survivor, "", "CREATE SCHEMA s", "CREATE TABLE s.kept (x INT)")
+
 	v.kill(leader, lost)
 	v.expectNoMajority(survivor) // also before it knows that they are dead
 	v.awaitNodes(survivor, "dead voter, dead voter, up voter 0")
 	v.expectNoMajority(survivor)
 	v.expect(survivor, "11\n3", "INSERT INTO t VALUES (3, 10)", sumOfT, "LOAD 'sales.sor' INTO sales", "SELECT COUNT(*) FROM sales")
+	for text, want := range map[string]string{
+		sumOfT:                  "warning: this node may show older rows",
+		"BACKUP TO 'stale'":     "warning: the backup may lack the last commits",
+		"DROP SCHEMA s CASCADE": "the commit log has no majority",
+	} {
+		if _, stderr, _ := v.ask(survivor, text); !strings.Contains(stderr, want) || strings.Contains(stderr, "FORGET") {
+			t.Errorf("%s without a majority: %q", text, stderr)
+		}
+	}
+	if stderr := v.expect(survivor, "", "DROP TABLE s.kept"); !strings.Contains(stderr, "s.kept is provisional") {
+		t.Errorf("DROP without a majority: %q", stderr)
+	}
+	if _, stderr, _ := v.run("--dir", lost, "-e", "BACKUP TO 'member'"); !strings.Contains(stderr, "may lack") {
+		t.Errorf("BACKUP of the directory of a member: %q", stderr)
+	}
 	v.awaitMetrics(survivor, "has_majority 0", "has_leader 0", "voters 3", "voters_live 1")
 	if _, stderr := v.status(survivor); !strings.Contains(stderr, "no majority: 1 of 3 voters up") {
 		t.Errorf("status warns %q", stderr)
@@ -181,6 +201,11 @@ func TestForgetRestoresALostMajority(t *testing.T) {
 	v.awaitNodes("d", "up leader 0, up voter 0")
 	v.expect("d", "13\n3", increment, sumOfT, "SELECT COUNT(*) FROM sales")
 	stopAll(t, v.nodes[survivor], v.nodes["d"])
+	for _, event := range []string{"leader elected", "voters changed", "banned", "new generation", "is confirmed"} {
+		if log := v.nodes[survivor].log(t); !strings.Contains(log, event) {
+			t.Errorf("the log lacks %q:\n%s", event, log)
+		}
+	}
 }
 
 func TestChangesResumeAfterTheLeaderIsKilled(t *testing.T) {

@@ -30,7 +30,8 @@ func newStatusCommand() *cobra.Command {
   replicas   each table with its chunks, the number of copies that each chunk should have, the chunks that have fewer
              ("few"), those of them that no live node has ("none"), and the copies that are too many ("surplus")
 
-It warns if no majority of the voters is up, or if there is no leader. The exit code is 0 then, too.`,
+It then says how many nodes may fail at once. It warns if no majority of the voters is up, if there is no leader, if logs
+have diverged, or if there is a second cluster. The exit code is 0 then, too.`,
 		Example: "  eau2sh status --connect " + defaultAddr,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

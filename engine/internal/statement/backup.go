@@ -50,8 +50,18 @@ type HeldTables struct {
 // HoldAll opens all tables of one snapshot: that of the transaction of ctx, if there is one.
 func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
+	stale := new(warnings)
+	ctx = stale.attach(ctx)
+	if err := c.Node.CatchUp(ctx); err != nil {
+		Warn(ctx, "the backup may lack the last commits: "+err.Error())
+	} else {
+		c.Node.CheckStale(ctx)
+	}
 	for {
 		held, err := holdAll(ctx, c.Node.SnapshotOf(ctx))
+		if err == nil {
+			held.warnings = stale.all()
+		}
 		if !errors.Is(err, cluster.ErrStaleSnapshot) {
 			return held, err
 		}

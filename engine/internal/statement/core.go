@@ -112,7 +112,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
-	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention})
+	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention, Uses: viewUses})
 	if !o.ReadOnly && c.retaining() != nil {
 		c.startRetention()
 	}

@@ -52,6 +52,14 @@ func usedBy(now cluster.Snapshot, view string) (stored []string) {
 	return stored
 }
 
+// viewUses reports whether the text of a view names a table, which need not exist.
+func viewUses(view, table string) bool {
+	q, err := sql.ParseView(view)
+	return err == nil && slices.ContainsFunc(q.Tables(), func(written string) bool {
+		return strings.EqualFold(names.Join(names.Split(written)), table)
+	})
+}
+
 // viewDependents returns the views that use each table or view.
 func viewDependents(now cluster.Snapshot) map[string][]dependent {
 	all := map[string][]dependent{}

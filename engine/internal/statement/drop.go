@@ -41,6 +41,17 @@ type dropPlan struct {
 	warnings []string
 }
 
+// needsMajority reports whether p drops a schema, a type or a sequence. Without a majority it would
+// fail half way.
+func (p *dropPlan) needsMajority() bool {
+	for name := range p.objects {
+		if !names.Table.Has(name) && !names.Macro.Has(name) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
 	p, now := &dropPlan{objects: map[string]sql.Ref{}, named: map[string]bool{}}, s.now()
 	for _, ref := range st.Names {
@@ -89,6 +100,11 @@ func (s *statement) stillNeeded(ref sql.Ref, why string) error {
 
 // dropInTurn drops in the order of the names, so that two statements do not wait for each other.
 func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
+	if p.needsMajority() {
+		if err := s.core.Node.CatchUp(s.ctx); err != nil {
+			return nil, err
+		}
+	}
 	for _, d := range p.altered {
 		alter := &sql.AlterTable{Table: sql.Ref{Name: names.Absolute(d.name)}, Parts: []sql.Alteration{*d.part}}
 		if _, err := s.nested(s.ctx, func(s *statement) (*Result, error) { return s.alter(alter) }); err != nil {

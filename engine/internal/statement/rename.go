@@ -24,6 +24,9 @@ func (s *statement) rename(st *sql.Rename) (*Result, error) {
 	if referringTo(s.now(), from) == nil && len(ownedSequences(s.now(), from)) == 0 && (!s.tables.strict || viewDependents(s.now())[from] == nil) {
 		return run()
 	}
+	if err := s.core.Node.CatchUp(s.ctx); err != nil { // without a majority, the dependents could not follow
+		return nil, s.at(ref, err)
+	}
 	return s.atomically(ref, run)
 }
 

@@ -54,8 +54,9 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 			end()
 		}
 	}()
-	losses := new(loss.Tally)
-	ctx = loss.With(ctx, losses)
+	late := new(warnings)
+	ctx = late.attach(ctx)
+	c.Node.CheckStale(ctx)
 	var p resultPlan
 	err = task.Run(func() error {
 		n, err := tables.plan(ctx, build)
@@ -69,7 +70,8 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	}
 	result = c.start(ctx, p, tables, end)
 	result.Typing = c.local.Settings().Typing
-	result.warnOf(losses)
+	result.Warnings = append(result.Warnings, late.all()...)
+	result.warnOf(&late.losses)
 	return result, nil
 }
 

@@ -265,7 +265,7 @@ func (s *statement) showNodes() (*Result, error) {
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
 		{Name: "state", Type: column.String}, {Name: "role", Type: column.String}, {Name: "lag", Type: column.Int},
 	}, rows...)
-	r.Warnings = logWarnings(log)
+	r.Warnings = append(logWarnings(log), h.Warnings...)
 	return r, nil
 }
 
@@ -342,7 +342,25 @@ func (s *statement) showReplicas() (*Result, error) {
 		{Name: "few", Type: column.Int}, {Name: "none", Type: column.Int}, {Name: "surplus", Type: column.Int},
 	}, rows...)
 	r.Warnings = warnings
+	if s.core.Node.Clustered() {
+		r.Message = faultTolerance(s.core.Node.LogStatus(), h.FewestReplicas)
+	}
 	return r, nil
+}
+
+// faultTolerance says how many more nodes may fail at once.
+func faultTolerance(log cluster.LogStatus, replicas int) string {
+	nodes := replicas - 1
+	why := "some chunks have " + plan.Plural(int64(replicas), "live replica")
+	if majority := log.Voters/2 + 1; log.Voters > 0 {
+		nodes = min(nodes, log.LiveVoters-majority)
+		why += fmt.Sprintf(", and changes need %d of %s, with %d up",
+			majority, plan.Plural(int64(log.Voters), "voter"), log.LiveVoters)
+	}
+	if nodes < 0 {
+		return "the cluster has lost more nodes than it survives: " + why
+	}
+	return "the cluster survives the loss of " + plan.Plural(int64(nodes), "node") + ": " + why
 }
 
 // TableInfo describes a table.

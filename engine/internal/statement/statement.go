@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
@@ -45,7 +44,10 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	}
 	ctx, end = session.limitTime(ctx, end)
 	late := new(warnings)
-	ctx = loss.With(context.WithValue(ctx, warningsKey{}, late), &late.losses)
+	ctx = late.attach(ctx)
+	if mayUseTables(st) {
+		c.Node.CheckStale(ctx)
+	}
 	s := &statement{core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
 	defer func() {
 		if result == nil { // also after a panic
@@ -82,6 +84,15 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	result.ShowsScales = session.Settings().Dialect.Rules().ShowsScales
 	result.warnOf(&late.losses)
 	return result, nil
+}
+
+// mayUseTables is false for the statements that must not wait for other nodes, or have no need to.
+func mayUseTables(st sql.Statement) bool {
+	switch st.(type) {
+	case *sql.Transaction, *sql.Set, *sql.ShowSetting, *sql.Kill, *sql.ShowQueries, *sql.ShowNodes, *sql.ForgetNodes:
+		return false
+	}
+	return true
 }
 
 // Args returns the arguments of a statement as values. Arguments made by sql.Named of database/sql

@@ -20,6 +20,11 @@ type warnings struct {
 	losses loss.Tally
 }
 
+// attach returns a context whose warnings go to w.
+func (w *warnings) attach(ctx context.Context) context.Context {
+	return loss.With(context.WithValue(ctx, warningsKey{}, w), &w.losses)
+}
+
 // Warn adds a warning to the statement that runs with ctx, if there is one.
 func Warn(ctx context.Context, text string) {
 	if w, ok := ctx.Value(warningsKey{}).(*warnings); ok {
