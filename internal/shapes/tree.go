@@ -41,6 +41,10 @@ var scalars = [...]collate.Type{
 
 // Tree has the type of some JSON texts. The zero Tree has none. Only one goroutine may use it.
 type Tree struct {
+	// Depth is that of the column for which the texts are. If it is beyond the limit for inferred
+	// types, it takes the place of that.
+	Depth int
+
 	root  node
 	nodes int
 

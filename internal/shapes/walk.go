@@ -47,7 +47,7 @@ func (t *Tree) value(n *node, s string, lo, depth int) (hi int) {
 		if hi = jsontext.End(s, lo); hi >= 0 && !n.word(s[lo:hi]) {
 			return broken
 		}
-	case depth == maxDepth:
+	case depth == max(maxDepth, t.Depth) && !t.fixed: // the leaves of a declared type may be deeper
 		n.seen, hi = ^class(0), jsontext.End(s, lo)
 	case c == '{':
 		hi = t.object(n, s, lo, depth+1)

@@ -97,7 +97,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t == collate.AnyJSON:
-			own := shapeOf(&a, from, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
+			own := shapeOf(&a, from, t, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
 			c.mu.Lock()
 			if c.shapes[col] != nil {
 				c.shapes[col].Widen(own)
@@ -142,12 +142,12 @@ func otherSeparator(a *column.Array, point byte) (k collate.Kind) {
 }
 
 // shapeOf returns the type of nested values, which have the type from or are plain text. It passes
-// those to wrong that are no JSON.
-func shapeOf(a *column.Array, from collate.Type, wrong func(column.Value)) collate.Type {
+// those to wrong that are no JSON. to is the type of their column.
+func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) collate.Type {
 	if from.IsNested() && from != collate.AnyJSON {
 		return from
 	}
-	var own shapes.Tree
+	own := shapes.Tree{Depth: to.Depth()}
 	a = a.Texts()
 	for row := range a.N {
 		if v := a.Value(row); v.Valid && !own.Add(v.Str) {
@@ -193,7 +193,7 @@ func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *c
 	case t.Of == column.Decimal:
 		x = plan.ToDecimal(plan.CodeAsNumber(x), t)
 	case t.IsNested():
-		if name := shapeOf(a, from, func(column.Value) {}).MemberBeyond(t); name != "" {
+		if name := shapeOf(a, from, t, func(column.Value) {}).MemberBeyond(t); name != "" {
 			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for", Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),
 				Advice: "it is left out; a column of the type JSON keeps all members"})
 		}
