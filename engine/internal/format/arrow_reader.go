@@ -16,6 +16,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -328,15 +329,18 @@ func (r *arrowReader) Decode(ctx context.Context, _ *parquet.Decoder, chunk, col
 		return nil, nil
 	}
 	var parts []*column.Array
+	var lost loss.NonFinite
 	weight := int64(0)
 	err := r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) {
 		part := childOfArrow(f, a, lo, hi)
 		parts, weight = append(parts, part), weight+part.Weight(0, part.N)
+		lost = nonFiniteIn(a, lo, hi)
 	})
 	if err != nil || weight > shapes.MaxWeight {
 		return nil, err
 	}
 	if a := shapes.Concat(parts); a.Layout.IsNested() {
+		lost.Report(loss.From(ctx), f.Name)
 		return a, nil
 	}
 	return nil, nil
@@ -349,7 +353,11 @@ func (r *arrowReader) ChunkStats(_, col int) column.Stats {
 }
 
 func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
-	return r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) { appendArrow(b, r.schema.Field(col), a, lo, hi) })
+	return r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) {
+		appendArrow(b, r.schema.Field(col), a, lo, hi)
+		lost := nonFiniteIn(a, lo, hi)
+		lost.Report(loss.From(ctx), r.fields[col].Name)
+	})
 }
 
 // readRows calls use with the array that has a column of a chunk, and with the rows of the chunk.

@@ -96,11 +96,8 @@ func (s *ArrowStream) Next() (rows *vector.Batch, err error) {
 			appendArrow(b, s.record.Schema().Field(i), a, s.row, s.row+n)
 			cols[i] = new(vector.Vec)
 			vector.Load(cols[i], b.Finish(), 0, n, nil)
-			for row, null := range cols[i].Null {
-				if null && f.Type == column.Float && !isNull(a, s.row+row) {
-					s.Losses.Sum(loss.Loss{Column: f.Name, Effect: "a FLOAT is NULL for", Example: a.ValueStr(s.row + row), Advice: "there is no NaN and no infinity", Rows: 1})
-				}
-			}
+			lost := nonFiniteIn(a, s.row, s.row+n)
+			lost.Report(s.Losses, f.Name)
 		}
 		rows, s.row = vector.NewBatch(n, cols), s.row+n
 		return nil

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -93,6 +95,14 @@ func (r *liveRows) ReadColumn(ctx context.Context, chunk, col int, b *column.Bui
 
 func (r *liveRows) Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
 	c := r.chunks[chunk]
+	if c.deleted != nil && rows == nil {
+		var lost loss.Tally
+		a, err := r.Reader.Decode(loss.With(ctx, &lost), d, c.stored, col, nil)
+		if err != nil || lost.Empty() {
+			return c.sift(d, a), err
+		}
+		rows = nested.AppendRange(nil, 0, int32(c.rows)) // so that deleted values give no warning
+	}
 	a, err := r.Reader.Decode(ctx, d, c.stored, col, c.storedRows(d, rows))
 	return c.sift(d, a), err
 }

@@ -20,7 +20,8 @@ import (
 )
 
 // Reader reads a file from which each column can be read alone, chunk by chunk. Any number of
-// goroutines may use it.
+// goroutines may use it. NaN and infinite numbers become NULL, and each read adds them to the
+// loss.Tally of its context.
 type Reader interface {
 	Fields() []column.Field
 	Kinds() collate.Kinds

@@ -94,7 +94,7 @@ type encoder struct {
 
 	marks  Marks
 	marked int  // Casts and Calls so far
-	lossy  bool // one of them may lose values
+	lossy  bool // one of them, or the scan of a file, may lose values
 }
 
 func newEncoder() *encoder { return &encoder{texts: map[string]int{}} }
@@ -285,6 +285,7 @@ func (e *encoder) scan(n *plan.Scan) {
 		e.fail(fmt.Errorf("table %s: %w", n.Table.Name(), ErrNotPortable))
 		return
 	}
+	e.lossy = e.lossy || n.Table.Traits().ReadsFile
 	e.shared(id)
 	e.shared(n.Table.Name())
 	e.count(len(n.Cols))

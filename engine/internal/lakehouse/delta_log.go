@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
@@ -165,6 +166,7 @@ func (s *state) readCheckpoint(ctx context.Context, content sor.Source) error {
 	if err != nil {
 		return err
 	}
+	ctx = loss.With(ctx, nil) // infinite statistics are no values of the table
 	for col, field := range f.Fields() {
 		var a action
 		to := map[string]any{"add": &a.Add, "metaData": &a.MetaData, "protocol": &a.Protocol}[field.Name]

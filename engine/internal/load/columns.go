@@ -50,6 +50,7 @@ type fileColumn struct {
 	builders sync.Pool
 	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
+	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
 	sampled  sync.Once
 	sample   [2]int      // see CountDistinct

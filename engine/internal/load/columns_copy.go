@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -104,13 +105,15 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		done := float64(rows) / float64(report.Rows)
 		progress(exec.Progress{Statement: "LOAD", Bytes: int64(done * float64(report.Bytes)), Total: report.Bytes, Rows: rows, Elapsed: time.Since(start)})
 	}
-	g, gctx := task.WithContext(ctx)
+	var lost loss.Tally
+	g, gctx := task.WithContext(loss.With(ctx, &lost))
 	for range min(max(r.Chunks(), 1), threads(l.Runner.Threads)) {
 		g.Go(func() error { return c.run(gctx) })
 	}
 	if err := g.Wait(); err != nil {
 		return fail(err)
 	}
+	report.Sheets = slices.Concat(report.Sheets, lost.Warnings())
 	t, err := commit(ctx, w, report, dictionaries(c.dicts), o)
 	return report, t, err
 }

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 )
 
@@ -18,6 +19,7 @@ type fileCursor struct {
 	caches   bool
 	decoders map[int]*parquet.Decoder // by column
 	coded    []int                    // see PreferCodes
+	lost     loss.Tally               // of the current read
 }
 
 // shortString is the mean length up to which strings find their codes in a dictionary with one
@@ -40,6 +42,7 @@ func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
 func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
 	c := f.columns[col].Load()
 	if a := c.cached(chunk); a != nil {
+		c.repeatLosses(ctx, chunk)
 		return c.complete(a, f.Chunks()), nil
 	}
 	cursor := f.Cursor(ctx)
@@ -61,7 +64,9 @@ func (r *fileCursor) Close() {
 func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	f, c := r.file, r.file.columns[col].Load()
 	a, some := c.cached(chunk), rows
-	if a == nil {
+	if a != nil {
+		c.repeatLosses(ctx, chunk)
+	} else {
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
@@ -69,10 +74,15 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 			f.Incomplete.Store(true)
 		}
 		var err error
-		if a, err = r.decode(ctx, c, chunk, col, some); err != nil {
+		if a, err = r.decode(loss.With(ctx, &r.lost), c, chunk, col, some); err != nil {
 			return nil, fmt.Errorf("read %s: %w", f.name, err)
 		}
+		lost := r.lost.Take()
+		loss.From(ctx).Merge(lost...) // a query may read a chunk twice
 		if r.caches && (some == nil || a.N == f.ChunkRows(chunk)) {
+			if lost != nil {
+				c.lost.Store(chunk, lost)
+			}
 			a = f.cache(c, chunk, a)
 		}
 	}
@@ -80,6 +90,13 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		a = a.Gather(rows)
 	}
 	return c.complete(a, f.Chunks()), nil
+}
+
+// repeatLosses tells a query what was lost when a cached chunk was decoded.
+func (c *fileColumn) repeatLosses(ctx context.Context, chunk int) {
+	if lost, ok := c.lost.Load(chunk); ok {
+		loss.From(ctx).Merge(lost.([]loss.Loss)...)
+	}
 }
 
 // decode returns a column of a chunk: these rows, or all.
@@ -98,7 +115,7 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	if a != nil && !d.ShareAll && rows == nil && (r.caches && (a.Dict != nil || a.Layout == column.Plain) || keys && isShort(a)) {
 		c.judged.Do(func() { c.repeats.Store(r.file.rows <= 2*column.ChunkRows || repeats(a)) })
 		if d.ShareAll = c.repeats.Load(); d.ShareAll {
-			a, err = r.file.Decode(ctx, d, chunk, col, nil)
+			a, err = r.file.Decode(loss.With(ctx, nil), d, chunk, col, nil)
 		}
 	}
 	if a != nil || err != nil {

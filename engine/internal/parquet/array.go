@@ -126,6 +126,7 @@ func (d *Decoder) rowFloats() []float64 {
 	if lo-lo != 0 || hi-hi != 0 {
 		for i, x := range d.floats {
 			if x-x != 0 {
+				d.lost.Add(x)
 				d.padDefs(true)
 				d.floats[i], d.defs[i] = 0, 0
 			}

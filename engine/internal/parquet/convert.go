@@ -99,7 +99,10 @@ func half(h uint16) float64 {
 	case 0:
 		return sign * math.Ldexp(frac, -24)
 	case 31:
-		return math.NaN() // or infinite, which a FLOAT cannot be either
+		if frac == 0 {
+			return math.Inf(int(sign))
+		}
+		return math.NaN()
 	}
 	return sign * math.Ldexp(1024+frac, exp-25)
 }

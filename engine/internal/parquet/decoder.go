@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -40,6 +41,7 @@ type Decoder struct {
 	floats []float64
 	off    []int32
 	text   []byte
+	lost   loss.NonFinite
 
 	narrow, valid []uint64  // memory of the array
 	levelRuns     levelRuns // memory of a nestedReader
@@ -105,6 +107,7 @@ func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk int, n *node,
 	case err == nil && rows != nil:
 		a = a.Gather(rows)
 	}
+	d.lost.Report(loss.From(ctx), n.name)
 	return a, err
 }
 
@@ -112,6 +115,7 @@ func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk int, n *node,
 func (d *Decoder) reset() {
 	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
 	d.codes, d.defs = d.codes[:0], d.defs[:0]
+	d.lost = loss.NonFinite{}
 }
 
 // begin forgets the row group, and goes to another place.
@@ -151,6 +155,7 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 		if err == nil {
 			d.padDefs(len(d.defs) > 0)
 			finish()
+			d.lost.Report(loss.From(ctx), n.name)
 		}
 		return err
 	})

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -26,6 +27,7 @@ type nestedReader struct {
 	chunk   chunk
 	scratch *scratch
 	levels  levelRuns // of the last leaf
+	lost    loss.NonFinite
 }
 
 // levelRuns has the levels of all entries of a leaf in a chunk.
@@ -46,7 +48,7 @@ type slots struct{ rep, def uint8 }
 func (d *Decoder) nested(ctx context.Context, f *File, c chunk, p *part) (*column.Array, error) {
 	r := nestedReader{file: f, chunk: c, scratch: d.scratch, levels: d.levelRuns}
 	a, err := r.read(ctx, p, slots{})
-	d.levelRuns = r.levels
+	d.levelRuns, d.lost = r.levels, r.lost
 	switch {
 	case err != nil:
 		return nil, err
@@ -190,7 +192,9 @@ func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*colum
 		return column.NewNulls(0), nil
 	}
 	d.dropDefsUnlessNull()
+	d.lost = r.lost
 	a := d.array(false).Owned()
+	r.lost = d.lost
 	a.JSON = a.Type == column.String && n.mayBeWide()
 	if n.leafType().Sub == collate.Blob && !isText(a) {
 		var bytes vector.Vec

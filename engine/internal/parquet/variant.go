@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -72,6 +73,7 @@ type variantDecoder struct {
 	unread int
 	most   int // the length at which the text is too long
 	times  typetext.Times
+	lost   loss.NonFinite
 	err    error // the first
 }
 
@@ -261,9 +263,9 @@ func (d *variantDecoder) appendPrimitive(b []byte, id int, value []byte) []byte 
 	case variantInt8, variantInt16, variantInt32, variantInt64:
 		return strconv.AppendInt(b, signed(data), 10)
 	case variantFloat:
-		return appendFloat(b, float64(math.Float32frombits(binary.LittleEndian.Uint32(data))))
+		return d.appendFloat(b, float64(math.Float32frombits(binary.LittleEndian.Uint32(data))))
 	case variantDouble:
-		return appendFloat(b, math.Float64frombits(binary.LittleEndian.Uint64(data)))
+		return d.appendFloat(b, math.Float64frombits(binary.LittleEndian.Uint64(data)))
 	case variantDecimal4, variantDecimal8, variantDecimal16:
 		return d.appendDecimal(b, int(data[0]), data[1:])
 	case variantString:
@@ -317,4 +319,10 @@ func signed(b []byte) int64 {
 // appendBase64 appends bytes as a JSON string.
 func appendBase64(b, content []byte) []byte {
 	return append(base64.StdEncoding.AppendEncode(append(b, '"'), content), '"')
+}
+
+// appendFloat appends a number, and counts it if it becomes null.
+func (d *variantDecoder) appendFloat(b []byte, x float64) []byte {
+	d.lost.Add(x)
+	return appendFloat(b, x)
 }

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
@@ -16,7 +17,7 @@ func (r *nestedReader) variants(ctx context.Context, p *part, in slots) (*column
 	for _, leaf := range p.appendLeaves(nil) {
 		own := reader{scratch: r.scratch}
 		own.open(r.file, leaf, r.chunk.group)
-		s, err := own.stream(ctx, r.chunk.lo, r.chunk.lo+r.chunk.n)
+		s, err := own.stream(ctx, r.chunk.lo, r.chunk.lo+r.chunk.n, &r.lost)
 		if err != nil {
 			return nil, err
 		}
@@ -25,7 +26,7 @@ func (r *nestedReader) variants(ctx context.Context, p *part, in slots) (*column
 	p.readFrom(streams)
 	first := p.streams[0]
 	r.levels = first.levelRuns
-	var decoder variantDecoder
+	decoder := variantDecoder{lost: r.lost}
 	var texts nested.Texts
 	var text []byte
 	for first.at < len(first.defs) {
@@ -50,6 +51,7 @@ func (r *nestedReader) variants(ctx context.Context, p *part, in slots) (*column
 		}
 		texts.AddJSON(unsafe.String(unsafe.SliceData(text), len(text)))
 	}
+	r.lost = decoder.lost
 	return texts.Child(true), nil
 }
 
@@ -62,8 +64,8 @@ type stream struct {
 	at, value  int // the next levels, and the next value
 }
 
-// stream reads the rows lo to hi.
-func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
+// stream reads the rows lo to hi, and counts the numbers that become null in lost.
+func (r *reader) stream(ctx context.Context, lo, hi int, lost *loss.NonFinite) (*stream, error) {
 	defer r.drop()
 	s, dict := &stream{most: uint8(r.node.def)}, stream{}
 	return s, r.pages(ctx, lo, hi, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
@@ -73,6 +75,9 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 			return err
 		}
 		s.add(reps, defs)
+		if r.node.scalar() == column.Float {
+			r.countNonFinite(lost, h, values)
+		}
 		if !h.encoding.coded() {
 			s.start, s.end = s.addJSON(s.start, s.end, r.node, &r.page, values)
 			return nil
@@ -86,6 +91,17 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 		}
 		return nil
 	})
+}
+
+// countNonFinite adds the n FLOATs that were just read from a page to lost.
+func (r *reader) countNonFinite(lost *loss.NonFinite, h pageHeader, n int) {
+	for i := range n {
+		if h.encoding.coded() {
+			lost.Add(r.dict.floats[r.codes[i]])
+		} else {
+			lost.Add(r.page.floats[i])
+		}
+	}
 }
 
 // addJSON adds the text of n values of a column to s, and appends where each starts and ends.

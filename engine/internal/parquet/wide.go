@@ -41,7 +41,7 @@ func (f *File) widen(n *node, group int) {
 		r := reader{scratch: new(scratch), checks: true}
 		r.open(f, n, group)
 		err := recovering(func() error {
-			_, err := r.stream(context.Background(), 0, int(g.rows))
+			_, err := r.stream(context.Background(), 0, int(g.rows), nil) // checks count nothing
 			return err
 		})
 		if !errors.Is(err, errOverflow) { // a later read reports other errors
