@@ -16,6 +16,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 const (
@@ -247,4 +248,53 @@ func TestDecimalParametersAreExact(t *testing.T) {
 	if got := fmt.Sprint(RowsOf(t, e, "SELECT GETVARIABLE('most') + 1")); got != "[[98765432109876543211]]" {
 		t.Errorf("the variable gives %s", got)
 	}
+}
+
+func TestNewTablesKeepTheDigitsOfLaterRows(t *testing.T) {
+	const first = "SELECT x::DECIMAL(30, 2) AS x FROM (VALUES (1.25), (NULL)) v(x)"
+	for _, e := range []*Engine{OpenEngine(t, Options{}), OpenNodes(t, 3, 2, Options{})[0]} {
+		makers := []string{"CREATE TABLE t AS " + first, "CREATE OR REPLACE TABLE t AS " + first}
+		for _, path := range columnFiles(t, e, first) {
+			makers = append(makers, "LOAD '"+path+"' INTO t", "CREATE TABLE t AS FROM '"+path+"'")
+		}
+		for _, maker := range makers {
+			Expect(t, e, maker+`
+				INSERT INTO t VALUES (10000000000000000000.01), (10000000000000000000.02)
+				SELECT COUNT(DISTINCT x), SUM(x)::STRING FROM t => 3 20000000000000000001.28
+				DROP TABLE t`)
+		}
+		Expect(t, e, `
+			CREATE TABLE h (n HUGEINT)
+			INSERT INTO h VALUES (1)
+			CREATE TABLE t AS SELECT n, 2::HUGEINT AS m FROM h
+			INSERT INTO t VALUES (100000000000000000001, 100000000000000000001)
+			SELECT SUM(n + m)::STRING FROM t => 200000000000000000005`)
+	}
+}
+
+func TestAWideDecimalThatStoresFloatsWarns(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	var old collate.Schema
+	old.Add("x", collate.Decimal(38, 18))
+	w, err := Core(e).NewWriter(t.Context(), "t", "", old.Columns, old.OfResult()...)
+	if err == nil {
+		err = w.Commit(t.Context())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	Expect(t, e, `
+		INSERT INTO t VALUES (0.333333333333333333) => warning: ALTER COLUMN … TYPE DECIMAL(38, 18)
+		ALTER TABLE t ALTER COLUMN x TYPE DECIMAL(38, 18)
+		INSERT INTO t VALUES (0.777777777777777777)
+		SELECT MAX(x)::STRING FROM t => 0.777777777777777777`)
+}
+
+func TestLoadedDecimalsHaveTheDigitsOfTheFile(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	const query = "SELECT i, ((i - 500) * POW(10, i % 18 - 8))::DECIMAL(30, 8) AS x FROM RANGE(1000) r(i)"
+	path := columnFiles(t, e, "SELECT i, ROUND(x, 8 - i % 18) AS x FROM ("+query+")")[0]
+	Expect(t, e, strings.ReplaceAll(`
+		LOAD '@' INTO t
+		SELECT COUNT(*) FROM t JOIN '@' f USING (i) WHERE t.x = f.x AND t.x::STRING = f.x::STRING => 1000`, "@", path))
 }

@@ -207,3 +207,16 @@ func TestSeveralRowsOfParametersChangeAllOrNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestIngestedDecimalsKeepTheDigitsOfLaterRows(t *testing.T) {
+	c := flightClient(t, Sample(t, 1, Options{}), ServeOptions{})
+	fields := []arrow.Field{{Name: "x", Type: &arrow.Decimal128Type{Precision: 30, Scale: 2}, Nullable: true}}
+	rows := records(t, fields, `[{"x":"1.25"},{}]`)
+	if _, err := c.ExecuteIngest(t.Context(), rows, ingestInto("u", "create")); err != nil {
+		t.Fatal(err)
+	}
+	flightUpdate(t, c, "INSERT INTO u VALUES (10000000000000000000.01)")
+	if got := flightRows(t, c, "SELECT SUM(x)::STRING FROM u"); got != "10000000000000000001.26" {
+		t.Error(got)
+	}
+}

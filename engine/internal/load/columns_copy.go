@@ -44,6 +44,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
 	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
 	declared := r.Kinds()
+	isNewTable := o.conformer != nil && !o.Append
 	var schema collate.Schema
 	var fileKinds collate.Kinds
 	for i, col := range cols {
@@ -56,7 +57,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		if f.Type == column.String {
 			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), collate.OfByte(own.Byte()).Of
 		}
-		to := collate.Type{Storage: f.Type}
+		to, isGiven := collate.Type{Storage: f.Type}, false
 		for _, given := range slices.Concat(o.Columns, o.Types) {
 			if !given.Typed || !strings.EqualFold(given.Name, f.Name) {
 				continue
@@ -75,7 +76,12 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			if !to.FitsByte() {
 				report.SetType(i, to)
 			}
-			report.Fields[i].Type = to.Storage
+			report.Fields[i].Type, isGiven = to.Storage, true
+		}
+		if isNewTable && !isGiven && l.Stored(own).StoresDigits() { // later rows may need all digits
+			to = l.Stored(own)
+			report.SetType(i, to)
+			report.Fields[i].Type, c.kinds[i] = to.Storage, to.Of
 		}
 		if to.FitsByte() && to.Storage == f.Type { // such a kind changes no value
 			to.Kind = collate.Kind{}

@@ -216,6 +216,8 @@ func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *c
 			y := out.Value(i)
 			if y.Valid && t.Of == column.Decimal && v.Type == column.Float && y.Float != v.Float[i] {
 				c.noteRounded(col, v.Value(i))
+			} else if y.Valid && t.Of == column.Decimal && t.Stored().StoresDigits() {
+				c.noteIfLong(col, y)
 			} else if y.Valid && t.RoundsDigits() {
 				var digits []byte
 				digits, y.Valid = c.appendFitted(nil, col, out, i)

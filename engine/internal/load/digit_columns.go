@@ -1,9 +1,12 @@
 package load
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"strconv"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -25,6 +28,14 @@ func (l *Loader) Stored(t collate.Type) collate.Type {
 		return t.Stored()
 	}
 	return t.Seen().Coarse()
+}
+
+// StoredColumns returns the columns of a new table that are declared as s.
+func (l *Loader) StoredColumns(s collate.Schema) (stored collate.Schema) {
+	for i, f := range s.Columns {
+		stored.Add(f.Name, l.Stored(s.Type(i)))
+	}
+	return stored
 }
 
 // keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those
@@ -115,7 +126,12 @@ func (c *conformer) digitColumn(col int, a *column.Array) (*column.Array, error)
 
 // appendFitted appends what a column stores for a row of v. ok is false if that is NULL.
 func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_ []byte, ok bool) {
-	k := c.Kinds[col]
+	k := &c.Kinds[col]
+	if v.Type == column.Float {
+		if digits, ok := appendShort(dst, v.Float[row], int(k.Scale)); ok {
+			return digits, true
+		}
+	}
 	if v.Type != column.String {
 		n, exact := k.Rounded(numberAt(v, row))
 		if !exact {
@@ -135,6 +151,29 @@ func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_
 	return append(dst, digits...), true
 }
 
+// appendShort appends the digits of x if they are few, and at most scale of them follow the point.
+// It is much faster than decimal.OfFloat.
+func appendShort(dst []byte, x float64, scale int) (_ []byte, ok bool) {
+	const usualScale = 6 // a larger one leaves few digits before the point
+	scale = min(scale, usualScale)
+	size, power := math.Abs(x), math.Pow10(scale)
+	units := math.RoundToEven(size * power)
+	if units >= 1e15 || units/power != size {
+		return dst, false
+	}
+	if x < 0 {
+		dst = append(dst, '-')
+	}
+	whole, one := int64(size), int64(power)
+	dst = strconv.AppendInt(dst, whole, 10)
+	if fraction := int64(units) - whole*one; fraction > 0 {
+		point := len(dst)
+		dst = bytes.TrimRight(strconv.AppendInt(dst, one+fraction, 10), "0")
+		dst[point] = '.' // in place of the 1 that has kept the leading zeros
+	}
+	return dst, true
+}
+
 // noteRounded counts a value that a column has rounded.
 func (c *conformer) noteRounded(col int, v column.Value) {
 	advice := fmt.Sprintf("ROUND(…, %d) does so without a warning", c.Kinds[col].Scale)
@@ -142,6 +181,16 @@ func (c *conformer) noteRounded(col int, v column.Value) {
 		advice = fmt.Sprintf("a number has up to %d digits", decimal.MaxDigits)
 	}
 	c.note(col, "has rounded", advice, v)
+}
+
+// noteIfLong counts a value with more digits than every FLOAT holds. Its column is a wide DECIMAL
+// that stores FLOATs, as older releases made them.
+func (c *conformer) noteIfLong(col int, v column.Value) {
+	const floatDigits = 15
+	if n := decimal.OfFloat(v.Float); n.Magnitude()+n.Scale() > floatDigits {
+		advice := "after ALTER TABLE … ALTER COLUMN … TYPE " + typeName(c.Type(col)) + ", new values keep all digits"
+		c.note(col, "is stored as FLOAT in this table, and may have rounded", advice, v)
+	}
 }
 
 // allFit reports whether a column of the kind k stores the strings of a as they are.

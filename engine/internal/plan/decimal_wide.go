@@ -38,15 +38,21 @@ func DigitsOf(x Expr) Expr {
 	return mustCall(function.WideText, x, integer(0), integer(function.AllDigits))
 }
 
-// WideColumns reports for the columns of a bound plan whether they may have more digits than their
-// storage type holds. It returns nil if none may.
-func WideColumns(n Node) []bool {
-	_, wide := UseWideDecimals(n, true)
+// WideColumns reports for the columns of a bound plan whether they are HUGEINTs, or DECIMALs that
+// may have more digits than a FLOAT holds. It returns nil for a plan without such types.
+func WideColumns(n Node) (wide []bool) {
+	if !hasDecimals(n) {
+		return nil
+	}
+	kinds := Kinds(n)
+	for i, x := range (&widener{done: map[Node]relation{}}).node(useDisplayScales(n)).cols {
+		wide = append(wide, x.huge && x.storage == column.Int || x.wide && kinds.At(i).Of == column.Decimal)
+	}
 	return wide
 }
 
 // UseWideDecimals makes the DECIMALs of a bound plan exact to 38 digits. With keys, the columns
-// that WideColumns reports are STRINGs for decimal.OfKey, and wide marks them. Otherwise they are
+// that may be too wide are STRINGs for decimal.OfKey, and wide marks them. Otherwise they are
 // rounded to their storage type, with a warning if that loses digits.
 //
 // Its result, and any part of that, may pass through it again.

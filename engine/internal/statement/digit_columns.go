@@ -9,7 +9,8 @@ import (
 )
 
 // forTable returns a bound plan for a new table of the rows of n, and the columns of that. A
-// DECIMAL or a HUGEINT stores its digits unless its storage type is proven to hold them.
+// DECIMAL or a HUGEINT stores its digits as a declared one does, since later rows may need them,
+// and also if these rows may exceed its precision.
 func (c *Core) forTable(n plan.Node) (_ plan.Node, stored collate.Schema) {
 	seen := plan.SchemaOf(n)
 	if !c.Loader.StoresDigits() {
@@ -18,7 +19,7 @@ func (c *Core) forTable(n plan.Node) (_ plan.Node, stored collate.Schema) {
 	wide := plan.WideColumns(n)
 	for i, f := range seen.Columns {
 		t := seen.Type(i)
-		if t == collate.Numeric || wide != nil && wide[i] {
+		if t.Stored().StoresDigits() || wide != nil && wide[i] {
 			t = t.AsDigits()
 		}
 		stored.Add(f.Name, t)

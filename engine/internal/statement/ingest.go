@@ -49,14 +49,15 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	} else if err == nil {
 		name, err = s.nameOf(absolute.Name)
 	}
+	stored := s.core.Loader.StoredColumns(st.New)
 	var w *load.Writer
 	var old *cluster.Replacement
 	if err == nil && !st.Replace {
-		w, err = s.core.Loader.NewWriter(s.ctx, name, "", st.New.Columns, st.New.OfResult()...)
+		w, err = s.core.Loader.NewWriter(s.ctx, name, "", stored.Columns, stored.OfResult()...)
 	} else if err == nil {
 		if old, err = s.core.Node.Replacing(s.ctx, name); err == nil {
 			defer old.End()
-			w, err = s.core.Loader.Replace(s.ctx, old, st.New.Columns, st.New.OfResult()...)
+			w, err = s.core.Loader.Replace(s.ctx, old, stored.Columns, stored.OfResult()...)
 		}
 	}
 	if err != nil {
