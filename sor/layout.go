@@ -55,7 +55,7 @@ type Layout struct {
 	OpenRows bool
 	Spread   bool // JSON objects are not one per line, so they are rewritten as lines first
 	Latin    bool // a CSV was detected to be in Windows-1252
-	Stream   bool // a CSV is written or encoded in a way that only a stream can read; see reader.open
+	Stream   bool // the text is written or encoded so that only a stream can read it; see reader.open
 	Comments bool // blank lines of a CSV may have been comments
 	Comma    bool // the numbers of a CSV have a decimal comma
 	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
@@ -102,6 +102,9 @@ func (rd *reader) detect(ctx context.Context) error {
 			return fmt.Errorf("it is %s, and the option rows is for JSON", l.Format)
 		}
 		l.Format = JSON
+	}
+	if rd.returns {
+		rd.useReturns()
 	}
 	if l.Format == SoR {
 		return nil

@@ -426,6 +426,9 @@ func FuzzRead(f *testing.F) {
 	}
 	f.Add([]byte("<a><\"b\" ><1>\n<0>\n\n<x\n<\">"), uint64(7))
 	f.Fuzz(func(t *testing.T, text []byte, seed uint64) {
+		if first := bytes.SplitAfterN(text, []byte{'\n'}, 2)[0]; hasReturnBetweenRows(first) {
+			t.Skip("the model reads in slices, and lines that end with \\r are a stream")
+		}
 		o, stream := randomOptions(rand.New(rand.NewPCG(seed, 0)), len(text))
 		check(t, text, o, stream)
 	})

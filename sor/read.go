@@ -56,7 +56,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	err = rd.read(ctx)
 	if err == nil && o.Schema == nil && rd.schema.First {
 		var again bool
-		if again, err = rd.spansLines(ctx, rd.causedProblems()...); again {
+		again, err = rd.spansLines(ctx, rd.causedProblems()...)
+		if !again && err == nil && in.joined != nil { // the sample has shown only the first files
+			again, err = rd.findReturns(ctx, rd.report.Problems...)
+		}
+		if again {
 			err = ErrWider
 		}
 	}
@@ -156,6 +160,7 @@ type reader struct {
 	sample     *sample
 	fieldCount fieldCount
 	spread     bool // JSON objects span lines, as only a pass over all lines shows
+	returns    bool // lines of SoR end with \r alone
 
 	causes map[int64]error // of the malformed lines of JSON in the report, by their offsets
 
@@ -165,7 +170,7 @@ type reader struct {
 	dictBytes atomic.Int64 // taken from the budget
 
 	decode  encoding                  // of the text; nil if it is UTF-8
-	rewrite func(io.Reader) io.Reader // of a CSV that csvText cannot read; see rewriter
+	rewrite func(io.Reader) io.Reader // of a text that its format cannot read; see rewriter
 
 	text  io.Closer // the open stream, if any
 	spool *spool    // the same, if the input can be opened only once
@@ -324,6 +329,9 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 		}
 		if first := rd.sample.first; first != nil {
 			again, err := rd.spansLines(ctx, *first)
+			if !again && err == nil {
+				again, err = rd.findReturns(ctx, first.Problem)
+			}
 			if again {
 				err = rd.detect(ctx)
 			}
