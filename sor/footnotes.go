@@ -54,7 +54,11 @@ func (f totalsFinder) mayEndWithNotes(text []byte) bool {
 	if len(rows) == 0 {
 		return false
 	}
-	return f.layout.Fenced || !isPlainRow(rows[len(rows)-1], f.layout.Width) || hasWordOf(lastLines(text, footerLines), noteLabels)
+	if f.layout.Fenced || !isPlainRow(rows[len(rows)-1], f.layout.Width) {
+		return true
+	}
+	last := lastLines(text, footerLines)
+	return hasWordOf(last, noteLabels) || hasGap(last, f.layout.Delimiter)
 }
 
 // isPlainRow reports whether nothing in a row suggests a note.
@@ -77,6 +81,9 @@ func (e *ending) firstNote(fenced bool) (first int, sure bool) {
 		end = len(e.rows)
 	}
 	first, sure = e.firstNoteBefore(end)
+	if at := e.firstMetadata(0, end); at >= 0 && (!sure || at < first) {
+		return at, true
+	}
 	if end < len(e.rows) && !sure {
 		return end, true
 	}

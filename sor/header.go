@@ -38,6 +38,9 @@ type headField struct {
 // newHead splits the first rows of text at a delimiter.
 func newHead(text []byte, delimiter byte) head {
 	h := splitRows(text, delimiter, headRows)
+	if len(h.rows) < headRows {
+		h.cutMetadata()
+	}
 	if h.width == 1 && len(h.rows) < headRows {
 		h.width = h.widthAboveNotes()
 	}
@@ -314,6 +317,9 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	top, v := row, verdict{names: true, clear: true}
 	if given == AnyHeader {
 		v = judge(rows)
+		if !v.names && len(rows) > 1 && isRule(rows[1]) && !slices.ContainsFunc(rows[2:], isRule) {
+			v = verdict{names: true, close: true}
+		}
 		if v.names {
 			top = h.topOfHeader(row)
 		}
@@ -335,10 +341,12 @@ func (h *head) names(l *Layout, given Header) (start int) {
 		l.Header = bytes.Clone(bytes.TrimRight(h.text[line.lo:line.hi], "\r\n"))
 	}
 	l.Names = append(l.Names, uniqueNames(names)...)
-	if len(rows) > 1 && isRule(rows[1]) {
-		return h.lines[row+1].hi
+	if rival == row+1 { // it has its warning
+		return line.hi
 	}
-	return line.hi
+	last, doubts := h.endOfHeader(row, given)
+	l.Doubts = append(l.Doubts, doubts...)
+	return h.lines[last].hi
 }
 
 // fitted returns at least one name for each column of the rows below them. See Layout for tail.
@@ -370,16 +378,4 @@ func uniqueNames(texts []string) (names []string) {
 		next[unique], names = 2, append(names, unique)
 	}
 	return names
-}
-
-// isRule reports whether a row is a line drawn below the names, as sqlcmd and Markdown have it.
-func isRule(row []headField) bool {
-	drawn := false
-	for _, f := range row {
-		if strings.Trim(f.text, "-=+: ") != "" {
-			return false
-		}
-		drawn = drawn || strings.Contains(f.text, "---")
-	}
-	return drawn
 }

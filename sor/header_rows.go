@@ -21,27 +21,15 @@ func (h *head) headerRow() (row, rival int) {
 	if len(h.rows) == 0 {
 		return 0, 0
 	}
-	row = h.lowestOfHeader(max(h.titles(), 0))
+	top := max(h.titles(), 0)
+	row = h.lowestOfHeader(top)
 	if upper := h.aboveSideNote(row); upper >= 0 {
 		return upper, row
 	}
-	if h.mayHaveUnits(row + 1) {
+	if h.signsOfNames(top, row+1) > 0 && hasNames(h.rows[row:]) {
 		return row, row + 1
 	}
 	return row, 0
-}
-
-// mayHaveUnits reports whether row i has only words, and several stand above figures. These may be
-// units or further names, but also values.
-func (h *head) mayHaveUnits(i int) bool {
-	if i+1 >= len(h.rows) || isRule(h.rows[i]) || slices.Equal(h.rows[i], h.rows[i-1]) || slices.ContainsFunc(h.rows[i], func(f headField) bool { return f.isFigure() }) {
-		return false
-	}
-	n := 0
-	for col := range h.rows[i] {
-		n += oneIf(figuresBelow(h.rows[i:], col, false))
-	}
-	return n > 1 && hasNames(h.rows[i-1:])
 }
 
 // apart reports whether an empty line or row stands above row i.
@@ -51,17 +39,19 @@ func (h *head) apart(i int) bool {
 
 // lowestOfHeader returns the lowest row of a header that begins in row top: one that names a column
 // of figures, which the rows above it leave without a name, or with that of the column before.
+// Above text, signsOfNames decides.
 func (h *head) lowestOfHeader(top int) int {
 	row := top
 	for i := top + 1; i < min(top+maxHeaderRows, len(h.rows)-1); i++ {
 		if h.apart(i) || !onlyLabels(h.rows[i-1]) || !onlyLabels(h.rows[i]) {
 			break
 		}
+		if row == i-1 && h.signsOfNames(top, i) >= sureSigns {
+			row = i
+			continue
+		}
 		for col := range h.rows[i] {
-			named := slices.ContainsFunc(h.rows[top:i], func(r []headField) bool {
-				return textAt(r, col) != "" && (col == 0 || r[col].text != r[col-1].text || r[col].missing)
-			})
-			if !named && namesFigures(h.rows[i:], col) && hasNames(h.rows[i:]) {
+			if !isNamed(h.rows[top:i], col) && namesFigures(h.rows[i:], col) && hasNames(h.rows[i:]) {
 				row = i
 				break
 			}
@@ -239,8 +229,13 @@ func (h *head) doubtsAbove(i int) []string {
 
 // optionsFor returns the options that make row i the first.
 func (h *head) optionsFor(i int) string {
-	if skip := h.skipped + bytes.Count(h.text[:h.lines[i].lo], []byte{'\n'}); skip > 0 {
+	if skip := h.linesBefore(i); skip > 0 {
 		return fmt.Sprintf("skip=%d, header=true", skip)
 	}
 	return "header=true"
+}
+
+// linesBefore returns the number of lines that the file has before row i.
+func (h *head) linesBefore(i int) int {
+	return h.skipped + bytes.Count(h.text[:h.lines[i].lo], []byte{'\n'})
 }

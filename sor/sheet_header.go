@@ -60,11 +60,15 @@ func headerAmong(rows []workbook.Row) (at, rival int) {
 	titles := loneTitles(rows)
 	rows = rows[titles:]
 	h, index := headOfRows(rows)
-	at = index[h.lowestOfHeader(max(h.titles(), 0))]
+	top := max(h.titles(), 0)
+	at = index[h.lowestOfHeader(top)]
 	at += lowerHeader(rows[at:])
 	next, _ := slices.BinarySearch(index, at+1)
 	if upper := h.aboveSideNote(next - 1); upper >= 0 {
 		return titles + index[upper], rows[at].Number
+	}
+	if h.signsOfNames(top, next) > 0 {
+		return titles + at, rows[index[next]].Number
 	}
 	return titles + at, 0
 }
