@@ -119,7 +119,12 @@ func (w *worker) ints(j int) {
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
 	d.gather(text, place, stride, v.n)
 	d.Read(slots)
-	w.giveUp = w.watches(j) && w.hasLeadingZeros(j, slots)
+	w.giveUp = d.zeros && w.watches(j) && w.firstWithLeadingZero(j) != nil
+	if d.zeros && w.seeksAltered(j) {
+		if code := w.firstWithLeadingZero(j); code != nil {
+			w.noteAltered(j, code)
+		}
+	}
 	for k, bad := range d.Bad[:(v.n+7)/8] {
 		for ; bad != 0; bad &= bad - 1 {
 			i := k*8 + bits.TrailingZeros8(bad)
@@ -144,6 +149,7 @@ func (w *worker) floats(j int) {
 		}
 		return
 	}
+	seeks := w.seeksAltered(j)
 	d.gather(text, place, stride, v.n)
 	d.Read(slots)
 	for k, bad := range d.Bad[:(v.n+7)/8] {
@@ -151,8 +157,12 @@ func (w *worker) floats(j int) {
 			i := k*8 + bits.TrailingZeros8(bad)
 			s, e := place[i*stride]+2, place[i*stride+1]
 			f, ok := text.float(s, e)
-			if !ok || w.mayBeCode(j, s, e) {
+			if !ok && seeks {
+				f, ok = unroundedFloat(v.buf[s:e])
+			}
+			if !ok || seeks && hasLeadingZero(v.buf[s:e]) || w.mayBeCode(j, s, e) {
 				f = w.unusual(j, i, s, e).Float
+				seeks = seeks && w.seeksAltered(j)
 			}
 			slots[i] = f
 		}
@@ -287,8 +297,12 @@ func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 // typedAs is typed for a column that is read as the type t.
 func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column.Value, fit) {
 	v, fit := w.scanner.format.convert(text, quoted, t)
-	if v.Valid && (v.Type == column.Int || v.Type == column.Float) && w.changesKind(j, text, v) {
+	isNumber := v.Valid && (v.Type == column.Int || v.Type == column.Float)
+	if isNumber && w.changesKind(j, text, v) {
 		return column.Null(v.Type), misfits
+	}
+	if isNumber && w.seeksAltered(j) && isAltered(text, v) {
+		w.noteAltered(j, text)
 	}
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
 		text, quoted = w.scanner.format.unescape(nil, text), false

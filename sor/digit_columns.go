@@ -65,7 +65,6 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 
 // allDigits returns those of a field that has been read as the FLOAT x.
 func (w *worker) allDigits(text []byte, x float64) string {
-	const floatDigits = 15
 	if len(text) > floatDigits {
 		number := csvText{comma: w.rd.layout.Comma}.number(trimBlanks(text))
 		amount, _ := collate.ParseAmount(string(text), w.point())

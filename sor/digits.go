@@ -7,7 +7,10 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-type digits struct{ kernel.Digits }
+type digits struct {
+	kernel.Digits
+	zeros bool // some text may have a leading zero
+}
 
 // gather takes the texts of n fields. The first text begins two bytes after place[0] and ends at
 // place[1]. The positions of each further text are stride elements after those of the one before.
@@ -15,12 +18,16 @@ func (d *digits) gather(t text, place []uint32, stride, n int) {
 	_ = place[(n-1)*stride+1]
 	p := unsafe.Pointer(unsafe.SliceData(place))
 	clear(d.Bad[:(n+7)/8])
+	d.zeros = false
 	for i := range n {
 		slots := (*[2]uint32)(unsafe.Add(p, i*4*stride))
 		end := slots[1]
 		length := end - slots[0] - 2
 		if length-1 >= 16 {
 			d.Bad[i>>3&(len(d.Bad)-1)] |= 1 << (i & 7)
+		}
+		if bits.ReverseBytes16(uint16(t.load(slots[0]+2)))-('0'<<8|'0') <= 9 {
+			d.zeros = true
 		}
 		k := i & (vectorRows - 1)
 		d.Low[k], d.High[k], d.Length[k] = t.load(end-8), t.load(end-16), uint64(length)

@@ -92,24 +92,16 @@ func (w *worker) mayBeCode(j int, s, e uint32) bool {
 	return w.watches(j) && (hasLeadingZero(text) || isPhone(text) || text[0] == '+' && w.rd.schema.notes(j)&(hasMinus|hasFraction) == 0)
 }
 
-// leastOf has the least number with n digits and no leading zero.
-var leastOf = [32]int64{2: 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15}
-
-// hasLeadingZeros reports whether a field of column j has a leading zero. numbers are their
-// values.
-func (w *worker) hasLeadingZeros(j int, numbers []int64) bool {
-	below := int64(0)
-	for i, n := range w.digits.Length[:len(numbers)] {
-		below |= numbers[i] - leastOf[n%32]
-	}
+// firstWithLeadingZero returns the first integer of column j that has one, or nil.
+func (w *worker) firstWithLeadingZero(j int) []byte {
 	v := &w.scanner.vector
 	place, stride := v.column(j), 2*v.stride
-	for i := 0; below < 0 && i < v.n; i++ {
-		if s, e := place[i*stride]+2, place[i*stride+1]; e-s > 1 && v.buf[s] == '0' {
-			return true
+	for i := range v.n {
+		if text := v.buf[place[i*stride]+2 : place[i*stride+1]]; hasLeadingZero(text) && shapeOf(text) == shapeInt {
+			return text
 		}
 	}
-	return false
+	return nil
 }
 
 // asDigits returns a field as a value of column j, whose kind is one of numbers.
@@ -123,7 +115,7 @@ func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
 		return convert(text, false, column.String)
 	case kind == column.Amount: // a text among them stays, as among dates
 		return w.scanner.format.convert(text, quoted, column.String)
-	case v.Type == column.Bool || v.Type == column.String:
+	case v.Type == column.String:
 	case shapeOf(number) == shapeInt || kind == column.LongDigits && shapeOf(number) == shapeFloat && !w.rd.layout.Comma:
 		if k := w.rounded.At(j); k.RoundsDigits() {
 			digits, _, _ := k.Fit(string(number))

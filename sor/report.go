@@ -58,6 +58,10 @@ type Report struct {
 	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files
 	Repaired    bool     `json:",omitempty"` // their values were read as Windows-1252
 
+	// Altered has the first number of each column of SoR that has lost leading zeros or was rounded,
+	// by the position of the column. It needs Options.ForTable, and only inferred types count.
+	Altered map[int]string `json:",omitempty"`
+
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
 	unclear   []string // names of the FLOATs whose points may separate thousands
@@ -191,9 +195,10 @@ func (r *Report) Warnings() []string {
 }
 
 // TextWarnings returns those of the Warnings that are about workbooks, headers, rows of totals,
-// notes, separators of thousands and invalid bytes.
+// notes, separators of thousands, altered numbers and invalid bytes.
 func (r *Report) TextWarnings() []string {
 	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
+	w = append(w, r.alteredWarnings()...)
 	if r.unclear != nil {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
@@ -231,7 +236,8 @@ type tally struct {
 	plain                                         []bool // columns with a value that is not an object or array
 	shapes                                        map[int]*shapes.Tree
 
-	causes []causedProblem // of the malformed lines of JSON among problems
+	causes  []causedProblem // of the malformed lines of JSON among problems
+	altered map[int]string  // see Report.Altered
 }
 
 func (t *tally) reset(width int) {
@@ -289,6 +295,7 @@ func (s *runningTotal) add(t *tally) error {
 	}
 	r.Invalid += t.invalid
 	r.Long += t.long
+	r.addAltered(t.altered)
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

@@ -93,7 +93,8 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), &sor.Report{Sheets: report.Sheets, Doubts: report.Doubts})}
+	shown := &sor.Report{Fields: report.Fields, Sheets: report.Sheets, Doubts: report.Doubts, Altered: report.Altered}
+	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), shown)}
 }
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and

@@ -142,7 +142,8 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*col
 		return nil, err
 	}
 	nested := func(col int) bool { return report.Kind(col) == column.JSON || report.Declaration(col).IsNested() }
-	if arrays == nil || report.ExtraFields+report.Headers+report.Loose+report.Long+report.Invalid > 0 || slices.ContainsFunc(cols, nested) {
+	warns := report.ExtraFields+report.Headers+report.Loose+report.Long+report.Invalid > 0 || report.Altered != nil
+	if arrays == nil || warns || slices.ContainsFunc(cols, nested) {
 		return nil, errIrregular
 	}
 	for i, a := range arrays {
