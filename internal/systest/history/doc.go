@@ -7,7 +7,8 @@
 // A run is a series of rounds. Each starts processes of eau2sh serve with empty directories, lets
 // sessions run one mix of statements over PostgreSQL's protocol, may inject faults, and
 // reads all tables in the end. The seed decides what each session tries, but not how the sessions
-// interleave. mixes_test.go lists the mixes, and faults_test.go the faults.
+// interleave. mixes_test.go lists the mixes, and faults_test.go the faults. Those of an operator
+// are in mistakes_test.go, and disputes_test.go has DDL on both sides of a partition.
 //
 // The model is the list-append of Elle (Kingsbury and Alvaro, VLDB 2020). Each row has a key and a
 // list. An INSERT makes a row whose list has one element, UPDATE and upserts append one, and no

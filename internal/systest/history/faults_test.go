@@ -25,9 +25,22 @@ const (
 	fullDisk     fault = "disk"
 	join         fault = "join"
 	leave        fault = "leave"
+
+	oldImage       fault = "old-image"
+	emptyDisk      fault = "empty-disk"
+	forget         fault = "forget"
+	forgetMajority fault = "forget-majority"
+	leaveDegraded  fault = "leave-degraded"
+	splitDDL       fault = "split-ddl"
 )
 
-var allFaults = []fault{kill, killMajority, pauseNode, cut, fullDisk, join, leave}
+var (
+	// mistakes are the faults of an operator. Each begins in a healthy cluster.
+	mistakes  = []fault{oldImage, emptyDisk, forget, forgetMajority, leaveDegraded, splitDDL}
+	allFaults = append([]fault{kill, killMajority, pauseNode, cut, fullDisk, join, leave}, mistakes...)
+)
+
+func (f fault) isMistake() bool { return slices.Contains(mistakes, f) }
 
 func (f fault) needsWorld() bool { return f == cut || f == fullDisk }
 
@@ -37,6 +50,8 @@ func chosenFaults(t *testing.T) (kinds []fault) {
 	case *faultNames == "none":
 	case *faultNames == "all", *faultNames == "" && !testing.Short():
 		kinds = slices.Clone(allFaults)
+	case *faultNames == "mistakes":
+		kinds = slices.Clone(mistakes)
 	case *faultNames == "":
 		kinds = []fault{kill}
 	default:
@@ -67,7 +82,7 @@ var holds = []time.Duration{time.Second, 5 * time.Second, 5 * time.Second, 12 * 
 // voterTimeout is enough for the others to replace a dead voter, and to begin the repair.
 const voterTimeout = 45 * time.Second
 
-// planFaults returns the episodes of a round. If brief, the round takes hardly longer for them.
+// planFaults returns the episodes of a round. If brief, the round takes only seconds longer.
 func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode) {
 	kind := func() fault { return r.kinds[random.IntN(len(r.kinds))] }
 	switch {
@@ -76,18 +91,28 @@ func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode)
 	case r.size == 1, len(r.kinds) == 0, m.undisturbed, m.kills == 0 && (brief || random.IntN(3) == 0):
 		return nil
 	case brief:
-		return []episode{{faults: []fault{kind()}, hold: upTo(random, holds[0])}}
+		f := kind()
+		if f == oldImage { // it may wait for a repair
+			f = emptyDisk
+		}
+		return []episode{{faults: []fault{f}, hold: upTo(random, holds[0])}}
 	}
+	further := slices.DeleteFunc(slices.Clone(r.kinds), fault.isMistake)
 	for range 2 + random.IntN(3) {
 		e := episode{faults: []fault{kind()}, hold: upTo(random, holds[random.IntN(len(holds))])}
-		if random.IntN(3) == 0 {
-			e.faults = append(e.faults, kind())
+		if random.IntN(3) == 0 && len(further) > 0 {
+			e.faults = append(e.faults, further[random.IntN(len(further))])
 		} else if *minutes >= 10 && random.IntN(25) == 0 {
 			e.hold = voterTimeout
 		}
 		plan = append(plan, e)
 	}
 	return plan
+}
+
+// plans reports whether the round has a kind of fault.
+func (r *round) plans(kind fault) bool {
+	return slices.ContainsFunc(r.plan, func(e episode) bool { return slices.Contains(e.faults, kind) })
 }
 
 func upTo(random *rand.Rand, most time.Duration) time.Duration {
@@ -128,7 +153,11 @@ func (in *injector) play(e episode) error {
 		if i := slices.IndexFunc(in.healthy, (*node).HasEnded); i >= 0 {
 			return fmt.Errorf("%s has ended by itself", in.healthy[i])
 		}
-		if len(in.healthy) > 0 && in.inject(kind) {
+		if kind.isMistake() {
+			if err := in.makeMistake(kind, e.hold); err != nil {
+				return fmt.Errorf("%s: %w", kind, err)
+			}
+		} else if len(in.healthy) > 0 && in.inject(kind) {
 			time.Sleep(e.hold)
 		}
 	}
@@ -166,7 +195,7 @@ func (in *injector) inject(kind fault) bool {
 		in.fill(in.victims(kind, 1)[0])
 	case kind == join && !in.resized && size <= in.size && len(in.nodes) < len(in.addresses):
 		in.join()
-	case kind == leave && !in.resized && size >= max(in.size, 3):
+	case kind == leave && in.mayShrink():
 		in.leave(in.victims(kind, 1)[0])
 	default:
 		return false
@@ -174,11 +203,20 @@ func (in *injector) inject(kind fault) bool {
 	return true
 }
 
-// victims chooses up to count healthy nodes for a fault, and records it. It prefers the leader.
+// mayShrink reports whether a node may leave. The others must suffice for all replicas.
+func (in *injector) mayShrink() bool {
+	return !in.resized && len(in.members()) >= max(in.size, 3, in.nodes[0].replicas+1)
+}
+
+// victims chooses up to count healthy nodes for a fault, and records it. It prefers the leader,
+// and for an old image a node that has one.
 func (in *injector) victims(kind fault, count int) []*node {
 	nodes := in.healthy
 	in.rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	if i := slices.Index(nodes, in.leader); in.rand.IntN(2) == 0 && i >= 0 {
+		nodes[0], nodes[i] = nodes[i], nodes[0]
+	}
+	if i := slices.IndexFunc(nodes, (*node).hasImage); i >= 0 && kind == oldImage {
 		nodes[0], nodes[i] = nodes[i], nodes[0]
 	}
 	count = min(count, len(nodes))
@@ -207,7 +245,7 @@ func (in *injector) kill(nodes []*node) {
 // cut drops what a few nodes send to the others, or what they receive, or both. Sometimes it spares
 // one of the others, which then reaches both sides.
 func (in *injector) cut(few []*node) {
-	others := slices.DeleteFunc(in.members(), func(n *node) bool { return slices.Contains(few, n) })
+	others := in.membersExcept(few...)
 	if len(others) > 1 && in.rand.IntN(4) == 0 {
 		others = others[1:]
 	}

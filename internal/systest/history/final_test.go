@@ -16,13 +16,13 @@ func (r *round) readInTheEnd() error {
 	}
 	r.noteMissedNodes()
 	if r.history.stale(r.now()) {
-		if err := r.awaitChanges(); err != nil {
+		if err := r.awaitChanges(r.members()); err != nil {
 			return err
 		}
 	}
 	played := len(r.history.ops)
 	err := eventually(func() (retry bool, err error) {
-		r.history.ops = r.history.ops[:played]
+		r.truncateHistory(played)
 		for _, n := range r.members() {
 			s := r.newSession(0, n)
 			if !s.connect() {
@@ -36,15 +36,21 @@ func (r *round) readInTheEnd() error {
 		}
 		return false, nil
 	})
-	if errors.Is(err, errUnsettled) && len(check(&r.history)) > 0 {
-		return nil
+	if err != nil {
+		return err
 	}
-	return err
+	return r.checkDisputes()
 }
 
-// awaitChanges waits until each member can commit a change again.
-func (r *round) awaitChanges() error {
-	for _, n := range r.members() {
+func (r *round) truncateHistory(length int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.history.ops = r.history.ops[:length]
+}
+
+// awaitChanges waits until each of the nodes can commit a change again.
+func (r *round) awaitChanges(nodes []*node) error {
+	for _, n := range nodes {
 		s := r.newSession(0, n)
 		err := eventually(func() (retry bool, err error) {
 			if !s.connect() {

@@ -4,6 +4,7 @@ package history
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -24,7 +25,7 @@ var (
 	nodeCount  = flag.Int("nodes", 0, "the number of nodes; 0 means one, and then three")
 	program    = flag.String("program", "", "the eau2sh to test; the default is to build it")
 	only       = flag.String("mixes", "", "the mixes to run, with commas between them; the default is all")
-	faultNames = flag.String("faults", "", fmt.Sprint("all, none, or some of ", allFaults, " with commas between them"))
+	faultNames = flag.String("faults", "", fmt.Sprint("all, none, mistakes, or a list with commas of ", allFaults))
 	keepGoing  = flag.Bool("keep-going", false, "go on after a round with a finding")
 	within     = flag.Duration("within", 2*time.Minute, "the longest time of a statement, or for the nodes to agree")
 )
@@ -174,9 +175,13 @@ func (r *round) test(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.t, r.dir, r.begun = t, dir, time.Now()
-	var found []string
 	err = r.play()
-	if err != nil {
+	found := r.findings
+	for _, f := range check(&r.history) {
+		found = append(found, f.String())
+	}
+	explained := errors.Is(err, errUnsettled) && len(found) > 0
+	if err != nil && !explained {
 		found = append(found, "node failure: "+err.Error())
 	}
 	hangs := slices.ContainsFunc(r.history.ops, func(o *op) bool { return o.failure != nil && o.failure.code == noAnswer })
@@ -185,9 +190,6 @@ func (r *round) test(t *testing.T) {
 			found = append(found, fmt.Sprintf("node failure: n%d: %.300s", n.index+1, lines[0]))
 		}
 		n.stop(hangs || err != nil)
-	}
-	for _, f := range check(&r.history) {
-		found = append(found, f.String())
 	}
 	r.count(&r.history)
 	r.unmountDisks(len(found) > 0)

@@ -26,6 +26,32 @@ func (r *round) members() []*node {
 	return slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return n.left.Load() })
 }
 
+func (r *round) membersExcept(nodes ...*node) []*node {
+	return slices.DeleteFunc(r.members(), func(n *node) bool { return slices.Contains(nodes, n) })
+}
+
+// startAll starts nodes at once, and waits until they accept clients.
+func (r *round) startAll(nodes ...*node) error {
+	r.event("%v start", nodes)
+	for _, n := range nodes {
+		n.start(r.t, r.members())
+	}
+	for _, n := range nodes {
+		if err := n.awaitStart(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *round) killAll(nodes ...*node) {
+	r.disturb(r.now())
+	r.event("%v are killed", nodes)
+	for _, n := range nodes {
+		n.stop(false)
+	}
+}
+
 // addNode adds a member, and does not start it. Only a round that fills a disk has its disks in
 // memory, because a real sync gives other faults more time to hit a commit.
 func (r *round) addNode() *node {
@@ -36,7 +62,10 @@ func (r *round) addNode() *node {
 	}
 	n := newNode(r.program, folder, r.addresses[index])
 	n.index, n.dir = index, filepath.Join(folder, "tables")
-	if slices.ContainsFunc(r.plan, func(e episode) bool { return slices.Contains(e.faults, fullDisk) }) {
+	if r.plans(forgetMajority) { // one replica survives
+		n.replicas = min(r.majority()+1, r.size)
+	}
+	if r.plans(fullDisk) {
 		n.disk = proctest.MountDisk(r.t, folder)
 	}
 	r.mu.Lock()
@@ -45,11 +74,35 @@ func (r *round) addNode() *node {
 	return n
 }
 
+// majority returns the smallest majority of the nodes with which the round begins.
+func (r *round) majority() int { return r.size/2 + 1 }
+
+// answer is the result of a statement, with its warnings.
+type answer struct {
+	*pgconn.Result
+	warnings []string
+}
+
+// column returns the values of a column, or nil if there is none of that name.
+func (a *answer) column(name string) (values []string) {
+	i := slices.IndexFunc(a.FieldDescriptions, func(f pgconn.FieldDescription) bool { return f.Name == name })
+	if i < 0 {
+		return nil
+	}
+	for _, row := range a.Rows {
+		values = append(values, string(row[i]))
+	}
+	return values
+}
+
 // ask runs a statement that is no part of the history.
-func (n *node) ask(sql string, timeout time.Duration) (*pgconn.Result, error) {
+func (n *node) ask(sql string, timeout time.Duration) (*answer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	conn, err := n.connect(ctx)
+	var warnings []string
+	conn, err := n.connect(ctx, func(_ *pgconn.PgConn, notice *pgconn.Notice) {
+		warnings = append(warnings, notice.Message)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("%s accepts no connection: %w", n, err)
 	}
@@ -58,7 +111,7 @@ func (n *node) ask(sql string, timeout time.Duration) (*pgconn.Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s at %s: %w", sql, n, err)
 	}
-	return results[0], nil
+	return &answer{results[0], warnings}, nil
 }
 
 // awaitMembers waits until each member sees all others alive, and no further nodes.
@@ -73,8 +126,8 @@ func (r *round) awaitMembers() error {
 			if err != nil {
 				return true, err
 			}
-			if list := fmt.Sprintf("%s", result.Rows); len(result.Rows) != len(members) || strings.Contains(list, "dead since") {
-				return true, fmt.Errorf("%s does not see just the nodes %v: %s", n, members, list)
+			if !r.listsJust(result, members) {
+				return true, fmt.Errorf("%s does not see just the nodes %v: %s", n, members, result.Rows)
 			}
 			return false, nil
 		})
@@ -83,6 +136,21 @@ func (r *round) awaitMembers() error {
 		}
 	}
 	return nil
+}
+
+// listsJust reports whether a result of SHOW NODES has the members alive, and no dead nodes but
+// those that an empty one has replaced.
+func (r *round) listsJust(result *answer, members []*node) bool {
+	alive, addresses := 0, result.column("address")
+	for row, repair := range result.column("repair") {
+		replaced := slices.ContainsFunc(r.nodes, func(n *node) bool { return n.emptied && n.listen == addresses[row] })
+		if !strings.HasPrefix(repair, "dead since") {
+			alive++
+		} else if !replaced {
+			return false
+		}
+	}
+	return alive == len(members)
 }
 
 // askForLeader returns the leader that a node names within a second, or nil.
@@ -95,14 +163,11 @@ func (r *round) askForLeader(asked *node) *node {
 }
 
 // leaderIn returns the leader in a result of SHOW NODES, or nil. Older releases show no roles.
-func leaderIn(result *pgconn.Result, nodes []*node) *node {
-	column := func(name string) int {
-		return slices.IndexFunc(result.FieldDescriptions, func(f pgconn.FieldDescription) bool { return f.Name == name })
-	}
-	role, address := column("role"), column("address")
-	for _, row := range result.Rows {
-		i := slices.IndexFunc(nodes, func(n *node) bool { return n.listen == string(row[address]) })
-		if i >= 0 && role >= 0 && string(row[role]) == "leader" {
+func leaderIn(result *answer, nodes []*node) *node {
+	addresses := result.column("address")
+	for row, role := range result.column("role") {
+		i := slices.IndexFunc(nodes, func(n *node) bool { return n.listen == addresses[row] })
+		if i >= 0 && role == "leader" {
 			return nodes[i]
 		}
 	}
@@ -119,10 +184,5 @@ func (r *round) decommission(n *node) error {
 		return err
 	}
 	n.left.Store(true)
-	select {
-	case <-n.Ended():
-		return nil
-	case <-time.After(*within):
-		return fmt.Errorf("%s does not end after LEAVE CLUSTER", n)
-	}
+	return n.awaitEnd("LEAVE CLUSTER")
 }

@@ -39,10 +39,13 @@ type node struct {
 	addresses
 	program, name, dir string
 
-	index  int
-	disk   *proctest.Disk // nil unless the round fills disks
-	starts int
-	left   atomic.Bool // by LEAVE CLUSTER
+	index    int
+	disk     *proctest.Disk // nil unless the round fills disks
+	replicas int            // 0 for the default
+	image    string         // an earlier copy of dir, or ""
+	emptied  bool           // it has had an earlier identity, which the others may list as dead
+	starts   int            // that had succeeded before the latest one
+	left     atomic.Bool    // by LEAVE CLUSTER or FORGET
 }
 
 // newNode returns a node with a directory, and with its log beside that.
@@ -59,8 +62,14 @@ func (n *node) String() string {
 	return n.name
 }
 
-func (n *node) connect(ctx context.Context) (*pgconn.PgConn, error) {
-	return pgconn.Connect(ctx, "postgres://history@"+n.postgres+"/?sslmode=disable")
+// connect opens a connection. onNotice may be nil.
+func (n *node) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pgconn.PgConn, error) {
+	config, err := pgconn.ParseConfig("postgres://history@" + n.postgres + "/?sslmode=disable")
+	if err != nil {
+		return nil, err
+	}
+	config.OnNotice = onNotice
+	return pgconn.ConnectConfig(ctx, config)
 }
 
 // start starts the process, which joins the other members.
@@ -75,14 +84,19 @@ func (n *node) start(t *testing.T, members []*node) {
 			n.Args = append(n.Args, "--join", other.gossip)
 		}
 	}
-	n.starts++
+	if n.replicas > 0 {
+		n.Args = append(n.Args, "--replicas", fmt.Sprint(n.replicas))
+	}
+	n.starts = n.loggedStarts()
 	n.Start(t)
 }
+
+func (n *node) loggedStarts() int { return len(n.Logged("PostgreSQL's protocol on")) }
 
 // awaitStart waits until the process accepts the clients of PostgreSQL.
 func (n *node) awaitStart() error {
 	return eventually(func() (retry bool, err error) {
-		if len(n.Logged("PostgreSQL's protocol on")) >= n.starts {
+		if n.loggedStarts() > n.starts {
 			return false, nil
 		}
 		return !n.HasEnded(), fmt.Errorf("the node does not start: see %s", n.Log)
@@ -102,6 +116,16 @@ func (n *node) stop(dump bool) {
 		}
 	}
 	n.Signal(syscall.SIGKILL)
+}
+
+// awaitEnd waits until the process ends by itself, as it must after a statement.
+func (n *node) awaitEnd(after string) error {
+	select {
+	case <-n.Ended():
+		return nil
+	case <-time.After(*within):
+		return fmt.Errorf("%s does not end after %s", n, after)
+	}
 }
 
 // missesOthers reports whether the node has ever given up waiting for another. On a busy machine

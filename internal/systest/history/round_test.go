@@ -32,6 +32,10 @@ type round struct {
 	nodes    []*node // also those that have left; sessions use members
 	defined  []*table
 	begun    time.Time
+	disputes []*dispute
+	findings []string // other than those of the checker
+
+	acting sync.RWMutex // sessions share it during an action; see whileIdle
 
 	numbers, upserts, backupsBegun atomic.Int64
 	over                           atomic.Bool // the sessions begin nothing new
@@ -40,6 +44,7 @@ type round struct {
 	history history
 	backups map[string]*step // by directory
 	events  []string         // the faults
+	idle    time.Duration    // for which the sessions were held back
 }
 
 func (r *round) now() time.Duration { return time.Since(r.begun) }
@@ -78,12 +83,17 @@ func (r *round) paced() bool { return r.cluster && len(r.plan) > 1 }
 func (r *round) aheadOfPace() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.paced() && len(r.history.ops) > int(r.now()/opInterval)
+	return r.paced() && len(r.history.ops) > int((r.now()-r.idle)/opInterval)
 }
 
 // event adds a line about a fault to history.txt.
 func (r *round) event(format string, args ...any) {
 	r.events = append(r.events, fmt.Sprintf("%.4f  ", r.now().Seconds())+fmt.Sprintf(format, args...))
+}
+
+// report notes a finding that is not about the operations of the sessions.
+func (r *round) report(kind anomaly, format string, args ...any) {
+	r.findings = append(r.findings, string(kind)+": "+fmt.Sprintf(format, args...))
 }
 
 // disturb notes that a fault began, or a node was missed, at a time.
@@ -123,16 +133,39 @@ func (r *round) play() error {
 	return r.restoreBackups()
 }
 
-// setUp starts the nodes and creates the tables.
+// setUp starts the nodes and creates the tables. Half of the rounds with old images take the first
+// of these while the cluster has only two nodes.
 func (r *round) setUp() error {
-	for range r.size {
+	if !r.plans(oldImage) || r.seed%2 == 0 {
+		return r.found(r.size)
+	}
+	if err := r.found(2); err != nil {
+		return err
+	}
+	if err := r.awaitVoters(); err != nil {
+		return err
+	}
+	if err := r.takeImages(r.nodes...); err != nil {
+		return err
+	}
+	return r.grow(r.size)
+}
+
+// grow starts new nodes until the cluster has a size.
+func (r *round) grow(size int) error {
+	for len(r.nodes) < size {
 		n := r.addNode()
 		n.start(r.t, r.nodes[:1])
 		if err := n.awaitStart(); err != nil {
 			return err
 		}
 	}
-	if err := r.awaitMembers(); err != nil {
+	return r.awaitMembers()
+}
+
+// found starts a cluster of a size, and creates the tables.
+func (r *round) found(size int) error {
+	if err := r.grow(size); err != nil {
 		return err
 	}
 	s := r.newSession(0, r.nodes[0])
@@ -164,12 +197,7 @@ func (s *session) work(actions []action) {
 		think /= 10
 	}
 	for !s.over.Load() {
-		s.chooseNode()
-		if s.connect() {
-			pick(s, actions)(s)
-		} else {
-			time.Sleep(5 * time.Millisecond)
-		}
+		s.act(actions)
 		s.pause(think)
 		if s.aheadOfPace() {
 			s.pause(2 * opInterval * time.Duration(len(s.mix.sessions)))
@@ -177,6 +205,21 @@ func (s *session) work(actions []action) {
 		if s.mix.retain && s.now() < firstRetention-shortRound/2 { // save maxOps for then
 			s.pause(300 * time.Millisecond)
 		}
+	}
+}
+
+// act runs one of the actions, if the session can reach its node.
+func (s *session) act(actions []action) {
+	s.acting.RLock()
+	defer s.acting.RUnlock()
+	if s.over.Load() {
+		return
+	}
+	s.chooseNode()
+	if s.connect() {
+		pick(s, actions)(s)
+	} else {
+		time.Sleep(5 * time.Millisecond)
 	}
 }
 

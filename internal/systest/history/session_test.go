@@ -33,7 +33,7 @@ func (s *session) connect() bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), *within)
 	defer cancel()
-	conn, err := s.node.connect(ctx)
+	conn, err := s.node.connect(ctx, nil)
 	s.conn = conn
 	return err == nil
 }

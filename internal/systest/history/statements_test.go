@@ -105,14 +105,18 @@ func (s *session) readAll(*table) bool {
 	return true
 }
 
-// listTables asks for the names of all tables.
+const tableNames = "SELECT table_name FROM information_schema.tables ORDER BY 1"
+
+// listTables asks for the names of all tables but those of disputes.
 func (s *session) listTables(*table) bool {
-	st := &step{sql: "SELECT table_name FROM information_schema.tables ORDER BY 1"}
+	st := &step{sql: tableNames}
 	result, ok := s.query(st)
 	if ok {
 		st.listing = []string{}
 		for _, values := range result.Rows {
-			st.listing = append(st.listing, string(values[0]))
+			if name := string(values[0]); !strings.HasPrefix(name, disputePrefix) {
+				st.listing = append(st.listing, name)
+			}
 		}
 	}
 	return ok
