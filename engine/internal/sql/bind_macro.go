@@ -46,6 +46,8 @@ type expansion struct {
 	args  []plan.Expr // by parameter
 	used  bool        // one of them
 	depth int         // of the scopes to which they belong
+
+	builtIn bool // it defines a function of a dialect
 }
 
 func (sc *scope) depth() (n int) {

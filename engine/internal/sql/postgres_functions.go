@@ -191,7 +191,8 @@ func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *s
 		return nil, err
 	}
 	v := b.nested(m.Query, e.Name)
-	v.macro, v.sizes, v.depth, v.inExpr = &expansion{CreateMacro: m, args: args}, b.sizes, b.depth, true
+	v.macro = &expansion{CreateMacro: m, args: args, builtIn: true}
+	v.sizes, v.depth, v.inExpr = b.sizes, b.depth, true
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	x, err := v.expr(m.expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg})
 	if err != nil {
