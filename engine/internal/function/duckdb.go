@@ -39,6 +39,31 @@ var (
 func init() {
 	TryRoundedInt.Partial = true
 	hide(RegexpStructsWithNulls)
+	strict("WHOLE MONTHS", try3(wholeMonths)).Partial = true
+}
+
+// wholeMonths counts the whole months, quarters or years from a to b. A month after January 31 is
+// over on the last day of February.
+func wholeMonths(name, a, b string) (int64, error) {
+	u, err := findUnit(name)
+	if err != nil {
+		return 0, err
+	}
+	from, fromOK := parseDateTime(a)
+	to, toOK := parseDateTime(b)
+	if !fromOK || !toOK || u.months == 0 {
+		return 0, errNull
+	}
+	sign := int64(1)
+	if from.sinceEpoch() > to.sinceEpoch() {
+		from, to, sign = to, from, -1
+	}
+	month := unit{months: 1}
+	n := month.number(to) - month.number(from)
+	if from.addMonths(int(n)).sinceEpoch() > to.sinceEpoch() {
+		n--
+	}
+	return sign * n / u.months, nil
 }
 
 func relativeTail(s string, from int64) string {

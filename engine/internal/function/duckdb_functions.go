@@ -34,6 +34,7 @@ var duckDBFunctions = []struct {
 	{"FACTORIAL(n)", overloads(try1(factorial))},
 	{"TO_BASE(n, radix);TO_BASE(n, radix, width)", overloads(text2(func(dst []byte, n, radix int64) ([]byte, error) { return toBase(dst, n, radix, 0) }), text3(toBase))},
 	{"HAMMING(a, b)", overloads(try2(hamming))},
+	{"LEVENSHTEIN(a, b)", overloads(prepared(byteDistance))},
 	{"JACCARD(a, b)", overloads(try2(jaccard))},
 	{"PARSE_DIRNAME(path);PARSE_DIRNAME(path, separator)", ofPath(firstDirectory)},
 	{"PARSE_DIRPATH(path);PARSE_DIRPATH(path, separator)", ofPath(parentDirectory)},

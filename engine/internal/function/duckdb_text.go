@@ -16,13 +16,7 @@ import (
 var (
 	// BareText takes a list, struct or map and its type. It returns a text such as [a, 'b,c'], in
 	// which strings have quotes only where they need them.
-	BareText = strict("BARE TEXT", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
-		w := newBareWriter(t)
-		return func(args []*vector.Vec, out *vector.Vec) error {
-			texts := args[0].Strings()
-			return eachString(out, func(dst []byte, i int) ([]byte, error) { return w.append(dst, texts[i]), nil })
-		}
-	})})
+	BareText = strict("NESTED TEXT", bareText(true))
 	// EscapeBytes writes the bytes that are not plain ASCII as \xFF.
 	EscapeBytes = strict("ESCAPED BYTES", text1(escapeBytes))
 	// UnescapeBytes is the inverse of EscapeBytes. It returns NULL for a text that this cannot write.
@@ -30,8 +24,20 @@ var (
 )
 
 func init() {
+	strict("BARE TEXT", bareText(false)) // older nodes send this name
 	UnescapeBytes.Partial = true
 	addFailing(UnescapeBytes, &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`})
+}
+
+func bareText(quotesBackslash bool) Overload {
+	prepare := WithType(1, func(t collate.Type) Kernel {
+		w := newBareWriter(t, quotesBackslash)
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			texts := args[0].Strings()
+			return eachString(out, func(dst []byte, i int) ([]byte, error) { return w.append(dst, texts[i]), nil })
+		}
+	})
+	return Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: prepare}
 }
 
 // bareWriter writes the JSON values of one type for BareText.
@@ -42,15 +48,17 @@ type bareWriter struct {
 	members   []*bareWriter
 	values    []string // of the members, while a struct is written
 	unnamed   bool     // the struct is a row
+
+	quotesBackslash bool
 }
 
-func newBareWriter(t collate.Type) *bareWriter {
-	w := &bareWriter{t: t}
+func newBareWriter(t collate.Type, quotesBackslash bool) *bareWriter {
+	w := &bareWriter{t: t, quotesBackslash: quotesBackslash}
 	if t.IsList() || t.IsMap() {
-		w.key, w.elem = newBareWriter(t.KeyType()), newBareWriter(t.Elem())
+		w.key, w.elem = newBareWriter(t.KeyType(), quotesBackslash), newBareWriter(t.Elem(), quotesBackslash)
 	}
 	for _, m := range t.Members() {
-		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type))
+		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type, quotesBackslash))
 	}
 	w.values = make([]string, len(w.names))
 	w.unnamed = len(w.names) > 0 && w.names[0] == collate.RowMember(0)
@@ -62,7 +70,8 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 	case value == "null" || value == "":
 		return append(dst, "NULL"...)
 	case first == '"':
-		return appendBare(dst, w.text(jsontext.Text(value)), false)
+		s := w.text(jsontext.Text(value))
+		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
 	case w.t.Of == column.Decimal && !w.t.AnyScale:
 		if x, ok := ParseFloat(value); ok {
 			dst, _ = floatToText(dst, x, int64(w.t.Scale))

@@ -3,6 +3,7 @@ package function
 import (
 	"math/bits"
 	"slices"
+	"unicode/utf8"
 )
 
 // maxDistances limits the time for a row to some tens of milliseconds.
@@ -87,4 +88,22 @@ func (d *editDistance) toShort(a, b string) (distance int64, ok bool) {
 		d.places[min(r, other)] = 0
 	}
 	return distance + int64(bits.OnesCount64(rises<<(64-n))-bits.OnesCount64(falls<<(64-n))), ok
+}
+
+// byteDistance is LEVENSHTEIN that counts bytes, as DuckDB does.
+func byteDistance() Overload {
+	var d editDistance
+	var x, y []byte
+	return try2(func(a, b string) (int64, error) {
+		x, y = appendAsLatin1(x[:0], a), appendAsLatin1(y[:0], b)
+		return d.between(stringOf(x), stringOf(y))
+	})
+}
+
+// appendAsLatin1 appends a character for each byte of s.
+func appendAsLatin1(dst []byte, s string) []byte {
+	for _, c := range bytesOf(s) {
+		dst = utf8.AppendRune(dst, rune(c))
+	}
+	return dst
 }
