@@ -75,7 +75,9 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if len(g.Args) == 1 && takesInstant(f, g.Args[0]) {
 		return b.aggregateInstants(g, tok, sc)
 	}
-	if f == function.CountIf {
+	if f == function.CountIf && b.dialect.Rules().countIfIsSum && g.Args[0].Type() == column.Bool {
+		g.Func, g.Args[0] = function.Sum, plan.Convert(g.Args[0], column.Int)
+	} else if f == function.CountIf {
 		g.Func, g.Args[0] = function.Count, onlyIf(g.Args[0], g.Args[0])
 	}
 	return b.addAggregate(g, tok, sc)

@@ -176,7 +176,15 @@ func (b *binder) withWidth(f *function.Func, e *ast.Call, sc *scope) (plan.Expr,
 	if width == nil || err != nil {
 		return nil, err
 	}
-	return b.applyAfter(f, e.Lo, width, e.Args[1:], sc)
+	args, err := b.exprs(e.Args[1:], sc)
+	if err != nil {
+		return nil, err
+	}
+	args = slices.Insert(args, 0, width)
+	if x, err := b.byFormula(f.Name, e, args, sc); x != nil || err != nil {
+		return x, err
+	}
+	return b.applyFunc(f, e.Lo, args)
 }
 
 // ageToday binds AGE(date), which counts up to today.

@@ -82,13 +82,22 @@ func newCallTable(rules *Rules) callTable {
 		t.result(asWritten, "ROUND")
 		t.result(plainIfPositive, "/", "DIV", "%", "SUBSTRING", "LEFT", "RIGHT")
 		t.result(plainIfGlobal, "REGEXP_REPLACE")
-		t.result(asTimestamp, "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-")
+		t.result(asTimestamp, "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-", "DATE_BIN")
+		t.result(nullForNull, "TO_JSON", "CHR")
 	}
 	if rules.textsOfServer {
 		t.arguments(castTexts, "CONCAT")
 		t.arguments(outputTexts, "CONCAT_WS")
 		t.arguments(likePattern, "LIKE")
 		t.result(roundedType, "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN")
+		t.arguments(serverPattern(2), "REGEXP", "REGEXP_LIKE", "REGEXP_INSTR", "REGEXP_SUBSTR", "REGEXP_SPLIT_TO_ARRAY")
+		t.arguments(serverPattern(2), function.OfPostgres("SUBSTRING").Name)
+		t.arguments(serverPattern(3), "REGEXP_REPLACE")
+		t.result(unpadded, "LPAD", "RPAD")
+		t.result(emptyForNulls, "ARRAY_TO_STRING")
+		t.result(onlyDate, "TO_DATE")
+		t.result(centuriesFromOne, "DATE_TRUNC")
+		t.scalar((*binder).serverToChar, "TO_CHAR")
 	}
 	t.addVariants(rules)
 

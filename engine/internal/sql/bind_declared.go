@@ -164,8 +164,10 @@ func (b *binder) declareAs(x plan.Expr, name string) {
 // typedList gives x, the result of ARRAY_AGG under any of its names, the type that the clients of a
 // strict session expect. elem is the declared type of its argument.
 func (b *binder) typedList(e *ast.Call, x plan.Expr, elem string) (plan.Expr, error) {
-	if e.Name == "JSON_AGG" && b.dialect.Rules().serverFunctions && b.isStrict() {
-		return b.apply(e.Lo, "TO_JSON", x)
+	rules := b.dialect.Rules()
+	isServerJSON := e.Name == "JSON_AGG" && rules.serverFunctions && b.isStrict()
+	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.formulas {
+		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x)), nil
 	} else if keywordIn(elem, "name", "integer", "smallint") {
 		b.declareAs(x, elem+"[]")
 	}

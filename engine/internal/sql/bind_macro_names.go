@@ -12,7 +12,9 @@ import (
 // namesForMacros returns the names of the built-in functions that a macro may have too: see
 // function.Func.YieldsToMacro.
 func namesForMacros() []string {
-	names := []string{"ERROR", "HOST", "PARQUET_METADATA", "SETSEED", "STRUCT_UPDATE", "UUID_GENERATE_V4"}
+	names := []string{
+		"ERROR", "HOST", "PARQUET_METADATA", "REGEXP_MATCH", "SETSEED", "STRUCT_UPDATE", "UUID_GENERATE_V4",
+	}
 	for _, f := range function.All() {
 		if f.YieldsToMacro {
 			names = append(append(names, f.Name), f.Aliases...)

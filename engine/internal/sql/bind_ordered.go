@@ -220,7 +220,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		}
 	}
 	if f == function.GroupConcat && b.dialect.Rules().canonicalText {
-		args, _ = canonicalTexts(b, tok, args)
+		args, _ = textsWithEscapes(b, tok, args)
 	}
 	joined := args[0]
 	if f == function.ArrayAgg {

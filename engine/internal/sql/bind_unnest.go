@@ -81,10 +81,15 @@ func (b *binder) unnestCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return x, err
 }
 
+// mayUnnest reports whether an expression in sc may make rows.
+func (sc *scope) mayUnnest() bool {
+	return !sc.inAgg && slices.Contains([]clause{inSelect, inGroupBy, inOrderBy}, sc.clause)
+}
+
 // unnested binds a call as far as it makes rows. depth is the number of levels that are left for
 // structs, whose members become columns.
 func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err error) {
-	if sc.inAgg || !slices.Contains([]clause{inSelect, inGroupBy, inOrderBy}, sc.clause) {
+	if !sc.mayUnnest() {
 		return nil, 0, b.errorf(e.Lo, unnestHint, "%s cannot be used here", e.Name)
 	}
 	if depth, err = b.unnestDepth(e); err == nil {

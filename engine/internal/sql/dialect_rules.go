@@ -81,10 +81,11 @@ type Rules struct {
 	weeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
 	fractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
 	numericSums         bool // the SUM of 64-bit integers is numeric
-	textsOfServer       bool // PostgreSQL's texts in CONCAT, escapes in LIKE, and types of rounded numbers
+	textsOfServer       bool // PostgreSQL's texts, patterns and formats, and its rounding of numbers and dates
 	formulas            bool // the functions of duckdb_formulas.go
 	relativeSubstrings  bool // SUBSTRING counts from the end, or backwards, for negative numbers
 	firstKeepsNull      bool // FIRST and LAST respect NULLs
+	countIfIsSum        bool // COUNT_IF of no values is NULL
 	discreteQuantile    bool // QUANTILE is QUANTILE_DISC
 	quantilesKeepScale  bool // MEDIAN and QUANTILE_CONT of a DECIMAL have its scale
 	secondsInSmallUnits bool // EPOCH has a fraction, and MICROSECOND includes the seconds
@@ -247,6 +248,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		formulas:            true,
 		relativeSubstrings:  true,
 		firstKeepsNull:      true,
+		countIfIsSum:        true,
 		discreteQuantile:    true,
 		quantilesKeepScale:  true,
 		secondsInSmallUnits: true,

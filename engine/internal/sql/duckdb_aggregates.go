@@ -29,7 +29,7 @@ func (b *binder) discreteMedian(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	x, err := b.expr(e.Args[0], inner)
-	if err != nil || !isText(x) && !plan.KindOf(x).IsNested() {
+	if err != nil || !isText(x) && x.Type() != column.Bool && !plan.KindOf(x).IsNested() {
 		return nil, err
 	}
 	call := *e

@@ -26,7 +26,8 @@ func (t callTable) addVariants(rules *Rules) {
 		t.arguments(checkedShift, "<<")
 	}
 	if rules.canonicalText {
-		t.arguments(canonicalTexts, "CONCAT", "CONCAT_WS")
+		t.arguments(canonicalTexts, "CONCAT")
+		t.arguments(textsWithEscapes, "CONCAT_WS")
 	}
 	if rules.formulas {
 		t.addForms()
@@ -65,6 +66,12 @@ func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 		}
 	}
 	return args, nil
+}
+
+// textsWithEscapes is canonicalTexts for a function whose result is text even for BLOBs.
+func textsWithEscapes(b *binder, at int, args []plan.Expr) ([]plan.Expr, error) {
+	args, _ = escapedBlobs(b, at, args)
+	return canonicalTexts(b, at, args)
 }
 
 // isArg reports whether x is the value of a parameter, for which a cached plan may get another.

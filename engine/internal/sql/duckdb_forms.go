@@ -28,6 +28,8 @@ func (t callTable) addForms() {
 	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")
 	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
 	t.arguments(escapedBlobs, "FORMAT", "PRINTF")
+	t.result(bucketType, "TIME_BUCKET")
+	t.scalar((*binder).zoneCall, "TIMEZONE")
 	t.result(zippedRows, "LIST_ZIP")
 	t.result(allMatches, "REGEXP_EXTRACT_ALL")
 	t.arguments(timeCodes, "STRFTIME")
@@ -288,4 +290,24 @@ func (b *binder) currentSchema(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, nil
 	}
 	return b.builtInMacro(Postgres.String()+" CREATE MACRO m() AS COALESCE(NULLIF(current_schema(), 'public'), 'main')", e, nil, sc)
+}
+
+// bucketType gives the result of TIME_BUCKET the type of its time, whatever the width is.
+func bucketType(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if plan.KindOf(args[1]).Of == column.Date && plan.KindOf(args[len(args)-1]).Of == column.Date {
+		return plan.ApplyNamed("DATE", x)
+	}
+	return asTimestamp(f, args, x)
+}
+
+// zoneCall binds TIMEZONE(zone, x), which is x AT TIME ZONE zone.
+func (b *binder) zoneCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 || f.IsUser() {
+		return nil, nil
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.acrossZones(e.Lo, args[0], args[1])
 }

@@ -25,10 +25,14 @@ type sqlFormula struct {
 func formulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	const otherFormat = "s || ' does not have the format ' || f"
+	const shifted = "(TIME_BUCKET((width), t - shift) + shift)"
 	all := []sqlFormula{
 		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
-		{"TIME_BUCKET(width, t, shift)", "TIME_BUCKET((width), t - shift) + shift", endsWithInterval},
+		{"TIME_BUCKET(width, t, shift)", "DATE(" + shifted + ")", both(endsWithInterval, secondIs(column.Date))},
+		{"TIME_BUCKET(width, t, shift)", shifted + "::TIMESTAMPTZ", both(endsWithInterval, secondHasZone)},
+		{"TIME_BUCKET(width, t, shift)", shifted, both(endsWithInterval, secondIs(column.Time))},
+		{"TIME_BUCKET(width, t, shift)", "TIMESTAMP(" + shifted + ")", endsWithInterval},
 		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
 		{"WEEKDAY(d)", "ISODOW(d) % 7", nil},
 		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
@@ -36,6 +40,8 @@ func formulas() []sqlFormula {
 		{"UNIX_TIMESTAMP(t)", "EPOCH(t - TO_MICROSECONDS(MICROSECOND(t))) + MICROSECOND(t) / 1e6", ofInterval},
 		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
 		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
+		{"DATE_SUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
+		{"DATESUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
 		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
@@ -61,12 +67,13 @@ func formulas() []sqlFormula {
 		{"CRC32(x)", "CRC32(COALESCE(x::STRING, 'NULL'))", calledAs("HASH")},
 		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
 		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
-		{"CHR(n)", "IF(n IS NULL, NULL, CHR(n))", nil},
 		{"REGEXP_EXTRACT(s, p)", "COALESCE(REGEXP_EXTRACT(s, p), LEFT(s, 0) || LEFT(p, 0))", nil},
 		{"REGEXP_EXTRACT(s, p, n)", "COALESCE(REGEXP_EXTRACT(s, p, n), LEFT(s, 0) || LEFT(p, 0))", nil},
 		{"REGEXP_EXTRACT(s, p, n, flags)", "COALESCE(REGEXP_EXTRACT(s, p, n, flags), LEFT(s, 0) || LEFT(p, 0))", nil},
-		{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(REGEXP_SPLIT_TO_ARRAY(s, p))", nil},
-		{"STRING_SPLIT(s, separator)", "IF(separator IS NULL AND s IS NOT NULL, [s], STRING_SPLIT(s, separator))", mayEndWithNull},
+		{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(" + orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)") + ")", nil},
+		{"REGEXP_SPLIT_TO_ARRAY(s, p)", orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)"), mayEndWithNull},
+		{"REGEXP_SPLIT_TO_ARRAY(s, p, f)", orWhole("REGEXP_SPLIT_TO_ARRAY(s, p, TRANSLATE(f, 'np', ''))"), nil},
+		{"STRING_SPLIT(s, p)", "IF(s = '', [s], " + orWhole("STRING_SPLIT(s, p)") + ")", mayEndWithNothing},
 		{"ARRAY_TO_STRING(l, separator)", "ARRAY_TO_STRING(l, COALESCE(separator, ','))", mayEndWithNull},
 		{"OVERLAY(s, t, i)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + LENGTH(t), 1))", nil},
 		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + IF(n < 0, LENGTH(t), n), 1))", nil},
@@ -81,6 +88,7 @@ func formulas() []sqlFormula {
 		{"PARSE_DIRPATH(path, separator)", "`DUCKDB PARSE_DIRPATH`(path)", endsWithNull},
 		{"PARSE_FILENAME(path, separator)", "PARSE_FILENAME(path)", endsWithNull},
 		{"PARSE_FILENAME(path, cut, separator)", "PARSE_FILENAME(path, COALESCE(cut, FALSE))", endsWithNull},
+		{"PARSE_FILENAME(path, cut, separator)", "PARSE_FILENAME(path, COALESCE(cut, FALSE), separator)", nil},
 		{"PARSE_FORMATTED_BYTES(s)", orRefusal("`DUCKDB TRY_PARSE_FORMATTED_BYTES`(s)", "s || ' is not a size such as 1.5 MiB'"), nil},
 
 		{"GREATEST(x)", "x", nil},
@@ -115,6 +123,7 @@ func formulas() []sqlFormula {
 		{"LIST_AGGREGATE(l, f)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", ofAggregate("entropy")},
 		{"LIST_AGGREGATE(l, f)", "IF(LEN(l) > 0, l, NULL)", ofAggregate("list", "array_agg")},
 		{"LIST_AGGREGATE(l, f, p)", "LIST_AGGREGATE(l, 'quantile_disc', p)", ofAggregate("quantile")},
+		{"LIST_MODE(l)", "l[`STRICT FIRST MODE`(l)]", ofList},
 		{"LIST_ENTROPY(l)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", nil},
 		{"LIST_CONCAT(a)", "NULL", ofNulls},
 		{"LIST_CONCAT(a, b)", "NULL", ofNulls},
@@ -126,6 +135,7 @@ func formulas() []sqlFormula {
 		{"LIST_HAS_ALL(a, b)", "LIST_HAS_ALL(a::INT[], b::INT[])", ofBoolsAndInts},
 		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
+	all = slices.Concat(all, jsonFormulas("(j)", "(j, '$')"), jsonFormulas("(j, path)", "(j, path)"))
 	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "KURTOSIS", "MAD", "SKEWNESS"} {
 		all = append(all, sqlFormula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
 	}
@@ -134,6 +144,22 @@ func formulas() []sqlFormula {
 		all = append(all, sqlFormula{call, "`DUCKDB " + name + "`(" + params, nil})
 	}
 	return all
+}
+
+// jsonFormulas returns the formulas of JSON with some parameters. args has them with a path.
+func jsonFormulas(params, args string) []sqlFormula {
+	kind, part := "JSON_TYPE"+args, "JSON_EXTRACT"+args
+	intName := "IF(STARTS_WITH(JSON_EXTRACT_STRING" + args + ", '-'), 'BIGINT', 'UBIGINT')"
+	typeName := "CASE " + kind + " WHEN 'STRING' THEN 'VARCHAR' WHEN 'INTEGER' THEN " + intName +
+		" ELSE " + kind + " END"
+	length := "IF(" + kind + " = 'OBJECT', 0, JSON_ARRAY_LENGTH" + args + ")"
+	scalar := "IF(" + kind + " NOT IN ('ARRAY', 'OBJECT', 'NULL'), CONCAT(TO_JSON(" + part + ")), NULL)"
+	return []sqlFormula{
+		{"JSON_TYPE" + params, typeName, ofOnePart},
+		{"JSON_KEYS" + params, "IF(" + kind + " <> 'OBJECT', []::STRING[], JSON_KEYS" + args + ")", ofOnePart},
+		{"JSON_ARRAY_LENGTH" + params, length, both(calledAs("JSON_ARRAY_LENGTH"), ofOnePart)},
+		{"JSON_EXTRACT_STRING" + params, scalar, both(calledAs("JSON_VALUE"), ofOnePart)},
+	}
 }
 
 // functionSynonyms has the further names that functions have under the rule formulas.
@@ -217,6 +243,37 @@ func ofAggregate(names ...string) func(*ast.Call, []plan.Expr) bool {
 func inWeeks(_ *ast.Call, args []plan.Expr) bool {
 	unit, ok := args[0].(*plan.Const)
 	return ok && keywordIn(unit.Value.Str, "week", "weeks", "w")
+}
+
+func inMonths(_ *ast.Call, args []plan.Expr) bool {
+	unit, ok := args[0].(*plan.Const)
+	return ok && keywordIn(unit.Value.Str, "month", "months", "quarter", "quarters", "year", "years")
+}
+
+func secondIs(kind column.TextKind) func(*ast.Call, []plan.Expr) bool {
+	return func(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[1]).Of == kind }
+}
+
+func secondHasZone(_ *ast.Call, args []plan.Expr) bool {
+	return plan.SubtypeOf(args[1]) == collate.WithZone
+}
+
+// ofOnePart tells the calls on JSON that have neither a list of paths nor a wildcard.
+func ofOnePart(_ *ast.Call, args []plan.Expr) bool {
+	if len(args) == 1 {
+		return true
+	}
+	path, ok := args[1].(*plan.Const)
+	return !isList(args[1]) && !(ok && strings.Contains(path.Value.Str, "*"))
+}
+
+// orWhole returns a formula that splits s at p, and keeps s whole if p is NULL.
+func orWhole(split string) string { return "IF(p IS NULL AND s IS NOT NULL, [s], " + split + ")" }
+
+// mayEndWithNothing tells the calls whose last argument may be NULL or empty.
+func mayEndWithNothing(_ *ast.Call, args []plan.Expr) bool {
+	c, ok := args[len(args)-1].(*plan.Const)
+	return !ok || c.Value.Str == ""
 }
 
 func mayEndWithNull(_ *ast.Call, args []plan.Expr) bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -102,10 +103,17 @@ func plainIfPositive(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr
 	return x, nil
 }
 
-// plainIfGlobal keeps a call whose flags may have a g. The strict variant replaces only one match.
-func plainIfGlobal(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
-	flags, _ := args[len(args)-1].(*plan.Const)
-	if len(args) == 4 && (flags == nil || strings.Contains(flags.Value.Str, "g")) {
+// plainIfGlobal keeps a call whose flags have a g. The strict variant replaces only one match.
+func plainIfGlobal(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if len(args) != 4 {
+		return nil, nil
+	}
+	flags, ok := args[3].(*plan.Const)
+	if !ok {
+		global, err := plan.NewCallOf(function.BuiltIn("CONTAINS"), args[3], stringConst("g"))
+		return either(global, x, strictly(f, x)), err
+	}
+	if strings.Contains(flags.Value.Str, "g") {
 		return x, nil
 	}
 	return nil, nil
@@ -122,4 +130,78 @@ func asTimestamp(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, er
 		return y, err
 	}
 	return nil, nil
+}
+
+// either returns x where a condition is true, and else y.
+func either(cond, x, y plan.Expr) plan.Expr {
+	return &plan.Case{Whens: []plan.When{{Cond: cond, Then: x}}, Else: y, T: x.Type()}
+}
+
+// nullForNull makes a call of one argument NULL where that is.
+func nullForNull(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if len(args) != 1 || plan.VariesPerRow(args[0]) { // NEXTVAL must not be computed twice
+		return x, nil
+	}
+	return onlyIf(&plan.IsNull{X: args[0], Negate: true}, x), nil
+}
+
+// unpadded makes LPAD and RPAD only cut a string if the pad is empty.
+func unpadded(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	call, ok := x.(*plan.Call)
+	if !ok || len(call.Args) != 3 {
+		return x, nil
+	}
+	if pad, ok := call.Args[2].(*plan.Const); ok && pad.Value.Str != "" {
+		return x, nil
+	}
+	empty, _ := plan.NewCall("=", call.Args[2], stringConst(""))
+	cut, err := plan.NewCall("LEFT", call.Args[:2]...)
+	return either(empty, cut, x), err
+}
+
+// emptyForNulls makes ARRAY_TO_STRING empty for an array of NULLs.
+func emptyForNulls(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	given := plan.And(&plan.IsNull{X: args[0], Negate: true}, &plan.IsNull{X: args[len(args)-1], Negate: true})
+	return plan.ApplyNamed("COALESCE", x, onlyIf(given, stringConst("")))
+}
+
+// onlyDate drops the time of day that the format of TO_DATE has read.
+func onlyDate(f *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
+	if kind := plan.KindOf(x).Of; kind == column.Date || kind == column.Time {
+		return nil, nil
+	}
+	return plan.ApplyNamed("DATE", strictly(f, x))
+}
+
+// centuriesFromOne is asTimestamp for DATE_TRUNC, whose centuries and millennia begin as 2001 does.
+func centuriesFromOne(f *function.Func, args []plan.Expr, x plan.Expr) (_ plan.Expr, err error) {
+	unit, ok := args[0].(*plan.Const)
+	isLong := ok && keywordIn(unit.Value.Str, "century", "centuries", "millennium", "millennia")
+	if isLong && len(args) == 2 && plan.KindOf(x).Of.IsTime() {
+		width, origin := stringConst("1 "+unit.Value.Str), stringConst("2001-01-01")
+		if x, err = plan.Apply(function.BuiltIn("TIME_BUCKET"), width, args[1], origin); err != nil {
+			return nil, err
+		}
+	}
+	return asTimestamp(f, args, x)
+}
+
+// serverToChar binds TO_CHAR with all patterns of PostgreSQL, which takes a date as an instant.
+func (b *binder) serverToChar(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	x := b.now(args[0])
+	switch kind := plan.KindOf(x); {
+	case len(args) != 2 || x.Type() != column.String:
+	case kind.Of == column.Interval || kind.Of == column.Time:
+		f, x = function.IntervalToChar, plan.WithKind(canonicalTime(x), collate.Kind{})
+	case kind.Of == column.Date || plan.SubtypeOf(x) == collate.WithZone || b.isNow(x):
+		f = function.InstantToChar
+	default:
+		f = function.LocalToChar
+	}
+	args[0] = x
+	return b.applyFunc(f, e.Lo, args)
 }

@@ -47,21 +47,30 @@ var postgresMacros = map[string]string{
 	"ARRAY_UPPER(a, b)":           "IF(b = 1, NULLIF(CARDINALITY(a), 0), NULL)",
 	"ARRAY_LOWER(a, b)":           "IF(b = 1 AND CARDINALITY(a) > 0, 1, NULL)",
 	"ARRAY_REMOVE(a, b)":          "LIST_FILTER(a, lambda x: x IS DISTINCT FROM b)",
-	"ARRAY_TO_STRING(a, b, c)":    "ARRAY_TO_STRING(LIST_TRANSFORM(a, lambda x: COALESCE(x::STRING, c)), b)",
 	"STRING_TO_ARRAY(a, b)":       "IF(a = '', []::STRING[], IF(b = '' AND a <> '', [a], STRING_SPLIT(a, COALESCE(b, ''))))",
 	"PARSE_IDENT(a)":              "`POSTGRES PARSE_IDENT`(a)::STRING[]",
 	"QUOTE_NULLABLE(a)":           "`POSTGRES FORMAT`('%L', a)",
 	"QUOTE_LITERAL(a)":            "NULLIF(`POSTGRES FORMAT`('%L', a), 'NULL')",
 	"JSON_TYPEOF(a)":              "IF(JSON_TYPE(a) IN ('INTEGER', 'DOUBLE'), 'number', LOWER(JSON_TYPE(a)))",
-	"JSON_ARRAY_ELEMENTS(a)":      "UNNEST(a::JSON[])",
+	"JSON_ARRAY_ELEMENTS(a)":      "COALESCE(UNNEST(a::JSON[]), 'null'::JSON)",
 	"JSON_ARRAY_ELEMENTS_TEXT(a)": "UNNEST(a::JSON[]) ->> '$'",
 	"JSON_OBJECT_KEYS(a)":         "UNNEST(JSON_KEYS(a))",
-	"REGEXP_SPLIT_TO_TABLE(a, b)": "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, b))",
 	"GENERATE_SERIES(a, b)":       "UNNEST(GENERATE_SERIES(a, b))",
 	"GENERATE_SERIES(a, b, c)":    "UNNEST(GENERATE_SERIES(a, b, c))",
 	"HOST(a)":                     "SPLIT_PART(a, '/', 1)",
 	"UUID_GENERATE_V4()":          "UUID()::UUID",
 	"VERSION()":                   "'PostgreSQL 15.0 (' || VERSION() || ')'",
+
+	"ARRAY_TO_STRING(a, b, c)": "ARRAY_TO_STRING(LIST_FILTER(LIST_TRANSFORM(a, lambda x: COALESCE(x::STRING, c)), " +
+		"lambda x: x IS NOT NULL), b)",
+
+	"REGEXP_MATCH(a, b)":      "`STRICT FIRST MATCH`(a, `STRICT PATTERN`(b, ''))::STRING[]",
+	"REGEXP_MATCH(a, b, c)":   "`STRICT FIRST MATCH`(a, `STRICT PATTERN`(b, c))::STRING[]",
+	"REGEXP_MATCHES(a, b)":    "UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, ''), FALSE)::STRING[][])",
+	"REGEXP_MATCHES(a, b, c)": "UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, c), CONTAINS(c, 'g'))::STRING[][])",
+
+	"REGEXP_SPLIT_TO_TABLE(a, b)":    "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, `STRICT PATTERN`(b, '')))",
+	"REGEXP_SPLIT_TO_TABLE(a, b, c)": "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, `STRICT PATTERN`(b, c)))",
 }
 
 // strictResults has the functions whose result has another type in a strict session of the dialect
@@ -174,12 +183,16 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 // postgresMacroCall binds a call that postgresMacros has, with this number of arguments.
 func (b *binder) postgresMacroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	macro := postgresMacro(e)
-	if macro == "" {
+	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // as in the other dialects
+	if macro == "" || isCondition {
 		return nil, nil
 	}
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
+	}
+	if strings.HasPrefix(e.Name, "QUOTE_") {
+		args[0] = asText(args[0])
 	}
 	return b.builtInMacro(macro, e, args, sc)
 }
