@@ -142,14 +142,18 @@ func (c *catalogue) gossips(id string) bool {
 
 // awaitSuccessors lets a node catch up with the log before entries free a name. Gossip may bring
 // the end of a table first, whose successor only the log has. The wait is shorter than the patience
-// of an announcement, and there is none without a live majority.
+// of an announcement.
 func (n *Node) awaitSuccessors(entries []Entry) {
 	if n.backend.Replica() == nil || !n.freesName(entries) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
-	for s := n.LogStatus(); s.HasMajority() && errors.Is(n.catchUpWithLog(ctx), ErrNoMajority); {
+	if g := n.group.Load(); g != nil && !n.LogStatus().HasMajority() {
+		(*g).CatchUpWithLive(ctx)
+		return
+	}
+	for errors.Is(n.catchUpWithLog(ctx), ErrNoMajority) && n.LogStatus().HasMajority() {
 		select { // after a pause, connections take a moment to come back
 		case <-time.After(lockTimeout / 20):
 		case <-ctx.Done():

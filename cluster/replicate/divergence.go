@@ -106,18 +106,24 @@ func (g *group) diverge() {
 	if !g.diverged {
 		g.diverged, g.due = true, true
 		g.logger.Error(g.divergence().Error())
+		if _, err := g.store.Archive(); err != nil { // after a restart, a later snapshot may replace the log
+			g.logger.Error("no copy of the commit log is kept", "error", err)
+		}
 	}
 }
 
 // contradicts reports whether a message shows that a leader lacks the last commit of this node.
 // Terms never fall along a log, so an entry at any index may tell. g.mu must be held.
 func (g *group) contradicts(m *raftpb.Message) bool {
-	if m.GetType() != raftpb.MsgApp || m.GetTerm() < g.term {
+	if m.GetType() != raftpb.MsgApp && m.GetType() != raftpb.MsgSnap || m.GetTerm() < g.term {
 		return false
 	}
 	own := g.store.Replica()
 	conflicts := func(index, term uint64) bool {
 		return index <= own.Applied && term > own.AppliedTerm || index >= own.Applied && term < own.AppliedTerm
+	}
+	if last := m.GetSnapshot().GetMetadata(); last != nil {
+		return conflicts(last.GetIndex(), last.GetTerm())
 	}
 	return conflicts(m.GetIndex(), m.GetLogTerm()) ||
 		slices.ContainsFunc(m.GetEntries(), func(e *raftpb.Entry) bool { return conflicts(e.GetIndex(), e.GetTerm()) })
@@ -131,7 +137,9 @@ func (m *manager) verify(leader string) error {
 		return r
 	}
 	own, theirs := ask(m.self.ID), ask(leader)
-	if !theirs.Leads || theirs.Roster.Group != own.Roster.Group || theirs.LastTerm < own.LastTerm {
+	// A leader that has no seat for this node may be an old copy, which is about to catch up.
+	leads := theirs.Leads && theirs.Roster.Group == own.Roster.Group && theirs.Roster.seat(own.RaftID) != nil
+	if !leads || theirs.LastTerm < own.LastTerm {
 		return errUnsettled
 	}
 	diverged := own.knowsMore(&theirs)

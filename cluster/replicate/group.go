@@ -87,6 +87,7 @@ type group struct {
 	// See divergence.go and staleness.go.
 	diverged      bool     // the leader lacks commits of this node
 	divergedNodes []string // names of the live nodes with another log
+	hadLeader     bool     // since the start
 	staleness     stalenessCheck
 }
 
@@ -114,6 +115,9 @@ func (g *group) Start(ctx context.Context) error {
 	})
 	if seated {
 		_ = g.CatchUp(ctx) // else it shows older rows for now
+		if index, err := g.ReadIndex(ctx); err == nil {
+			g.awaitPeers(ctx, electionTimeout, index) // it leads, so only it may know its seat yet
+		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -117,6 +117,13 @@ func (g *group) probe(ctx context.Context) error {
 	return errAway(fmt.Sprintf("changes need %d of the %d voters", len(voters)/2+1, len(voters)), silent)
 }
 
+func (g *group) IsStalled(ctx context.Context) bool {
+	r := g.roster.Load()
+	all := g.survey(ctx, append(r.voterIDs(), g.self.ID), opReport, nil)
+	stalled := r.countVoters(func(s seat) bool { return all.occupies(s) && all[s.ID].Stalled })
+	return stalled > 0 && 2*stalled >= r.voters() && all.latest().Applied == all[g.self.ID].Applied
+}
+
 func errAway(need string, names []string) error {
 	return fmt.Errorf("%w: %s, and there is no answer from %s; start what is missing, or repair the network",
 		cluster.ErrNoMajority, need, strings.Join(names, ", "))

@@ -170,7 +170,9 @@ func (g *group) learn(ready raft.Ready) error {
 	if ready.SoftState != nil {
 		changed := g.leader != ready.Lead
 		g.leader, g.leaseFrom = ready.Lead, time.Time{}
-		g.due = g.due || g.leader != 0
+		if g.leader != 0 {
+			g.due, g.hadLeader = true, true
+		}
 		if changed {
 			g.logLeader()
 		}

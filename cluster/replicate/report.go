@@ -25,6 +25,7 @@ type report struct {
 	Last, LastTerm       uint64
 	Digest               uint64 `json:",omitempty"` // of its state, if that was asked for and its release has one
 	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
+	Stalled              bool   `json:",omitempty"` // its disk has just failed
 
 	// For the founding of a group:
 	Founding bool
@@ -45,6 +46,7 @@ func (g *group) report() report {
 		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Diverged: g.diverged,
 		Resigns: g.resigns, Resigned: slices.Sorted(maps.Keys(g.resigned)),
 		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began,
+		Stalled: time.Since(g.failedAt) < diskBackoff,
 	}
 	if replica := g.store.Replica(); replica != nil {
 		r.Applied, r.AppliedTerm = replica.Applied, replica.AppliedTerm
@@ -157,6 +159,13 @@ func (all reports) best(compare func(a, b *report) int) *report {
 func (all reports) newest() *report {
 	return all.best(func(a, b *report) int {
 		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.LastTerm, b.LastTerm), compareFlags(a.Leads, b.Leads), cmp.Compare(a.Applied, b.Applied))
+	})
+}
+
+// latest returns the report with the most commits.
+func (all reports) latest() *report {
+	return all.best(func(a, b *report) int {
+		return cmp.Or(a.Roster.compare(&b.Roster), cmp.Compare(a.Applied, b.Applied))
 	})
 }
 

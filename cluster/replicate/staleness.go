@@ -32,8 +32,12 @@ func (g *group) CheckStale(ctx context.Context) {
 	due := !c.running && (c.err != nil || time.Since(c.ended) > freshTime)
 	if due && r.Group != 0 && g.ctx.Err() == nil {
 		c.running = true
+		needed := r.voters()/2 + 1
+		if g.hadLeader { // else this directory may be an old copy, which proves nothing by itself
+			needed = (r.voters() + 1) / 2
+		}
 		g.tasks.Go(func() {
-			err := g.compareWithVoters(r)
+			err := g.compareWithVoters(r, needed)
 			g.mu.Lock()
 			defer g.unlock()
 			if err != nil && c.err == nil {
@@ -53,8 +57,8 @@ func (g *group) CheckStale(ctx context.Context) {
 }
 
 // compareWithVoters returns nil when this node shows all commits that were acknowledged before.
-func (g *group) compareWithVoters(r *roster) error {
-	enough := func(all reports) bool { return 2*r.countVoters(all.occupies) >= r.voters() }
+func (g *group) compareWithVoters(r *roster, needed int) error {
+	enough := func(all reports) bool { return r.countVoters(all.occupies) >= needed }
 	all := g.survey(g.ctx, r.voterIDs(), opReport, enough)
 	if !enough(all) {
 		return fmt.Errorf("it reaches only %d of the %d voters", r.countVoters(all.occupies), r.voters())
@@ -68,11 +72,24 @@ func (g *group) compareWithVoters(r *roster) error {
 	if g.awaitFor(g.ctx, silenceTime, shown) {
 		return nil
 	}
+	g.mu.Lock()
+	g.due, g.hasNews = true, true // another follower may have them
+	g.unlock()
 	g.survey(g.ctx, r.voterIDs(), opDoubt, enough) // the last entries may wait for an election
 	if !g.awaitFor(g.ctx, peerTimeout, shown) {
 		return errBehind
 	}
 	return nil
+}
+
+func (g *group) CatchUpWithLive(ctx context.Context) {
+	view, _ := g.host.View()
+	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
+	all.removeDiverged(g.self.ID)
+	latest := all.latest()
+	_ = g.await(ctx, func() bool { // manage gets the commits
+		return g.diverged || g.roster.Load().compare(&latest.Roster) >= 0 && g.installed >= latest.Applied
+	})
 }
 
 func (g *group) Stale() error {

@@ -67,6 +67,8 @@ type Group interface {
 	Await(ctx context.Context, index uint64) error
 	// CatchUp waits until all acknowledged commits are installed.
 	CatchUp(ctx context.Context) error
+	// CatchUpWithLive waits until the commits of all live nodes are installed. It needs no majority.
+	CatchUpWithLive(ctx context.Context)
 	// Commit proposes the Reads and the Record of p, and waits until the live nodes have installed
 	// them. Unless the error is storage.ErrUnknownOutcome, it means that nothing has changed.
 	Commit(ctx context.Context, p storage.Proposal) error
@@ -81,6 +83,9 @@ type Group interface {
 	CheckStale(ctx context.Context)
 	// Stale says why this node may miss commits, as of the last CheckStale. It takes no lock.
 	Stale() error
+	// IsStalled reports whether the disks of voters keep the log from taking any commit, while this
+	// node has all earlier ones.
+	IsStalled(ctx context.Context) bool
 
 	Status() Status
 	// IsBanned reports whether a node was forgotten. It takes no lock.
