@@ -40,7 +40,7 @@ func (n *Node) secondCluster() string {
 		return ""
 	}
 	return fmt.Sprintf("node %s at %s belongs to another cluster, which shares no table with this one: "+
-		"if a node has lost its directory, save its new rows, and start it with an empty one and with --join",
+		"if a node has lost its directory, save its new rows, and let it join the others with an empty one",
 		others[0], others[0].Gossip)
 }
 

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -19,12 +20,15 @@ type otherCluster struct {
 }
 
 // OtherCluster returns the live nodes of another cluster, if one of them has just tried to join this
-// node, or was found at the address of a seed or of a lost member. Do not change the result.
+// node, or was found at the address of a seed or of a lost member.
 func (g *Gossip) OtherCluster() []Member {
-	if o := g.other.Load(); o != nil && time.Since(o.at) < otherClusterTime*g.options.Timing.RejoinMax {
-		return o.live
+	o := g.other.Load()
+	if o == nil || time.Since(o.at) >= otherClusterTime*g.options.Timing.RejoinMax {
+		return nil
 	}
-	return nil
+	return slices.DeleteFunc(slices.Clone(o.live), func(other Member) bool { // it may have joined since
+		return slices.ContainsFunc(g.Members(), func(m Member) bool { return m.State == Alive && m.Gossip == other.Gossip })
+	})
 }
 
 func (g *Gossip) noteOtherCluster(nodes []*memberlist.Node) {
@@ -36,7 +40,7 @@ func (g *Gossip) noteOtherCluster(nodes []*memberlist.Node) {
 		}
 	}
 	sortMembers(live)
-	if live != nil && g.OtherCluster() == nil {
+	if live != nil && len(g.OtherCluster()) == 0 {
 		g.log.Error("there are two clusters: a node with an empty directory may have founded one instead of joining",
 			"other", live[0].Name, "address", live[0].Gossip)
 	}
