@@ -134,7 +134,7 @@ func (c *catalogue) resolve() {
 // keepsName reports whether e keeps a name that f has, too: the one to which the log has given it
 // does, or else the older. A provisional name gives way to any other.
 func (c *catalogue) keepsName(e, f Entry) bool {
-	if final := c.overlay[e.ID].ID == ""; final != (c.overlay[f.ID].ID == "") {
+	if final := c.hasFinalName(e.ID); final != c.hasFinalName(f.ID) {
 		return final
 	}
 	fromLog := func(e Entry) bool { return c.logged[e.ID] != nil && !c.logged[e.ID].OverriddenBy(e) }

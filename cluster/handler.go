@@ -75,13 +75,15 @@ func (h *handler) Keeps(id string) bool {
 
 // Bans reports whether a node was forgotten. A Network must exchange no entries with such a node,
 // and must not list it among the members.
-func (h *handler) Bans(node string) bool {
-	if node == h.id || consensus.Banned == nil {
+func (h *handler) Bans(node string) bool { return (*Node)(h).isBanned(node) }
+
+func (n *Node) isBanned(node string) bool {
+	if node == n.id || consensus.Banned == nil {
 		return false
-	} else if g := h.group.Load(); g != nil {
+	} else if g := n.group.Load(); g != nil {
 		return (*g).IsBanned(node)
 	}
-	return slices.Contains(consensus.Banned(h.backend.Replica()), node)
+	return slices.Contains(consensus.Banned(n.backend.Replica()), node)
 }
 
 // Leaving is for a Network that closes: no statement runs any more, and it still reaches others.

@@ -158,7 +158,7 @@ func TestANodeWarnsOnlyIfItMayMissCommits(t *testing.T) {
 		w.network.Cut(m[2].ip, m[0].ip)
 		m[2].wantRead("", 0, 1, 2, 3)
 		m[0].delete(0)
-		m[2].wantRead("does not get the commits", 0, 1, 2, 3)
+		m[2].wantRead("", 1, 2, 3) // from n1
 		w.heal()
 		m[2].wantRead("", 1, 2, 3)
 		m[0].crash()
@@ -168,6 +168,35 @@ func TestANodeWarnsOnlyIfItMayMissCommits(t *testing.T) {
 		time.Sleep(time.Second)
 		m[2].wantRead("only 1 of the 3 voters", 1, 2, 3)
 	})
+}
+
+func TestOneOfTwoVotersWarnsOnlyIfItMayBeAnOldImage(t *testing.T) {
+	inWorld(t, 2, func(t *testing.T, w *world, m []*machine) {
+		image := m[0].disk.Clone()
+		m[0].delete(0)
+		m[1].crash()
+		m[0].wantRead("", 1, 2, 3)
+		m[0].restartWith(image)
+		m[0].wantRead("only 1 of the 2 voters", 0, 1, 2, 3)
+	})
+}
+
+func TestADropMakesRoomWhenFullDisksStallTheLog(t *testing.T) {
+	for i := range 4 {
+		t.Run(fmt.Sprintf("n%d is full, n%d drops", i/2, i%2), func(t *testing.T) {
+			inWorld(t, 2, func(t *testing.T, w *world, m []*machine) {
+				id, free := m[0].node.Snapshot().ids["t"], m[i/2].fill()
+				must(t, m[i%2].node.Drop(t.Context(), "t"))
+				time.Sleep(time.Minute)
+				if m[0].node.isLive(id) || m[1].node.isLive(id) {
+					t.Error("the table still takes room")
+				}
+				free()
+				w.heal()
+				w.wantTables("")
+			})
+		})
+	}
 }
 
 func TestDepartRefusesToTakeTheMajority(t *testing.T) {
@@ -201,7 +230,7 @@ func TestAFirstNodeWithAnEmptyDiskWarnsOfTheOtherCluster(t *testing.T) {
 		must(t, m[0].startWith())
 		createNumbers(t, t.Context(), m[0].node, 1)
 		m[1].awaitMembers(2)
-		time.Sleep(time.Minute)
+		time.Sleep(2 * time.Minute) // it asks after up to four pauses of 30 s
 		m[0].wantRead("belongs to another cluster", 0)
 		if h, err := m[1].node.Health(t.Context()); len(h.Warnings) != 1 || !strings.Contains(h.Warnings[0], "node n0") {
 			t.Errorf("the others warn %q: %v", h.Warnings, err)

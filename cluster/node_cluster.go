@@ -208,7 +208,7 @@ func (n *Node) commitEntries(ctx context.Context, way route, e Entry, replacemen
 		return []Entry{e}
 	} else if way == byProvisional {
 		e.Replaces = ""
-		return append([]Entry{e}, n.provisionalEnd(ctx, old.ID, replacement)...)
+		return append([]Entry{e}, n.provisionalEnd(ctx, old.ID, e.ID, replacement)...)
 	}
 	end := Entry{ID: old.ID, Dropped: true}
 	if n.supersedes(old) {
@@ -254,7 +254,7 @@ func (n *Node) renameInCluster(ctx context.Context, way route, from, to string) 
 	}
 	e.Named = n.nextStamp()
 	if way == byProvisional {
-		return n.announceEntries(ctx, n.provisionally(ctx, e))
+		return n.announceEntries(ctx, n.provisionally(ctx, e, ""))
 	}
 	old, _ := n.entry(e.ID)
 	return n.net.Announce(ctx, append(n.pinRenamed(old), e))

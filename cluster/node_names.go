@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -57,13 +58,19 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 	defer release()
 	// A tombstone cannot be taken back, and the majority may be gone before an announcement leaves.
 	usesLog := func(name string) bool { return n.isLogged(name) || n.needsMajority(name) }
+	var id string
 	way, err := n.changeName(ctx, name, usesLog, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+		id = now.ids[name]
 		return []storage.Edit{n.ending(mode, now, name, false)}, nil
 	})
+	undecided := errors.Is(err, ErrUnknownOutcome) && n.Snapshot().ids[name] == id
+	if undecided && n.needsMajority(name) && mayBeProvisional(name) {
+		way = byProvisional // which does no harm if the commit is made after all
+	}
 	switch {
 	case way == byLog:
 		return err
-	case way == byProvisional:
+	case way == byProvisional && !n.logIsStalled(ctx):
 		return n.dropProvisionally(ctx, name)
 	case n.net != nil:
 		return n.dropInCluster(ctx, name)

@@ -12,7 +12,7 @@ import (
 // old rows are gone. So they must still have the new ones when they come back.
 func TestNewRowsOutliveNodesThatEndBeforeTheEntry(t *testing.T) {
 	for _, crash := range []bool{false, true} {
-		m := startMesh(t, 3, 1, true)
+		m := startOlderMesh(t, 3, 1, true) // view stops the log, which a replacement would ask
 		must(t, sample{seed: 1, rows: 300, chunkRows: 7}.load(m.nodes[0], "t"))
 		s := sample{seed: 2, rows: 200, chunkRows: 7}
 		m.view(0).tells = func() {

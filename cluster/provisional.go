@@ -65,6 +65,12 @@ func (n nameIndex) referenced(except map[string]bool) map[string]bool {
 	return parents
 }
 
+// hasFinalName reports whether the name of a table depends on no provisional change.
+func (c *catalogue) hasFinalName(id string) bool {
+	_, changed := c.overlay[id]
+	return !changed && !slices.ContainsFunc(c.provisional, func(p provisionalChange) bool { return p.Successor == id })
+}
+
 // effective returns the entry of a live table after the provisional changes, or else a zero one.
 func (c *catalogue) effective(id string) Entry {
 	if e, changed := c.overlay[id]; changed {
@@ -84,21 +90,28 @@ func (n *Node) needsMajority(name string) bool {
 	return n.logMode() == replicatedLog && n.hasPeers() && n.effective(n.Snapshot().ids[name]).Named.Count > 0
 }
 
+// logIsStalled reports whether a majority answers and this node has all that it has done, but full
+// disks keep it from committing. Only a DROP can make room then, so that must not be provisional.
+func (n *Node) logIsStalled(ctx context.Context) bool {
+	g := n.group.Load()
+	return g != nil && n.LogStatus().HasMajority() && (*g).IsStalled(ctx) && n.pullFromMajority(ctx, nil) == nil
+}
+
 // mayBeProvisional reports whether an object may lose its name without a majority. Nothing could
 // check what uses a type, a sequence or a schema by then.
 func mayBeProvisional(name string) bool { return names.Table.Has(name) || names.Macro.Has(name) }
 
 // provisionalEnd returns the entries that drop or replace the table with an id provisionally.
-// replacement may be nil.
-func (n *Node) provisionalEnd(ctx context.Context, id string, replacement *Replacement) []Entry {
+// successor and replacement may be empty.
+func (n *Node) provisionalEnd(ctx context.Context, id, successor string, replacement *Replacement) []Entry {
 	if e := n.effective(id); storage.IsSupersedable(e) { // it may have rows that this node has not seen
-		return n.provisionally(ctx, n.supersede(ctx, e, replacement))
+		return n.provisionally(ctx, n.supersede(ctx, e, replacement), successor)
 	}
-	return n.provisionally(ctx, Entry{ID: id, Dropped: true})
+	return n.provisionally(ctx, Entry{ID: id, Dropped: true}, successor)
 }
 
 // provisionally returns the entries that make next the entry of its table provisionally.
-func (n *Node) provisionally(ctx context.Context, next Entry) (entries []Entry) {
+func (n *Node) provisionally(ctx context.Context, next Entry, successor string) (entries []Entry) {
 	name := n.nameOf(next.ID)
 	text := "there is no majority, so the change of " + name + " is provisional: " +
 		"it is undone if the nodes that are away have renamed " + name + ", or made something depend on it"
@@ -111,9 +124,7 @@ func (n *Node) provisionally(ctx context.Context, next Entry) (entries []Entry) 
 			next.View = "" // it stays, and may be too long
 		}
 		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
-		for _, m := range n.Members() {
-			p.Members = append(p.Members, m.ID)
-		}
+		p.Successor = successor
 		for _, view := range n.viewsOn(p.Name) {
 			p.Views = append(p.Views, view.ID)
 		}
@@ -140,7 +151,7 @@ func (n *Node) dropProvisionally(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return storage.WithCleanup(n.announceEntries(ctx, n.provisionalEnd(ctx, s.id, nil)), s.release())
+	return storage.WithCleanup(n.announceEntries(ctx, n.provisionalEnd(ctx, s.id, "", nil)), s.release())
 }
 
 // announceEntries is Network.Announce, also for the directory of a member that is not served.

@@ -69,7 +69,7 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 		before := n.backend.State()
 		changes, tables := n.provisionalChanges()
 		if rejected := n.rejected(changes); rejected != nil {
-			err = n.announceEntries(ctx, tombstonesOf(rejected)) // others may depend on them
+			err = n.removeProvisional(ctx, rejected) // others may depend on them
 		} else {
 			err = n.makeFinal(ctx, changes, tables)
 		}
@@ -79,14 +79,19 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 	}
 }
 
-// pullFromMajority gets what the other nodes have done by entries, sooner than gossip would.
+// pullFromMajority gets what the other nodes have done by entries, sooner than gossip would. It
+// first tells them of the changes, so that their later statements wait for the decision.
 func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange) error {
 	if n.logMode() != replicatedLog {
 		return nil
 	}
 	request := entryRequest{AllTables: true}
+	var entries []Entry
 	for _, p := range changes {
-		request.More = append(request.More, p.entry.ID, p.Next.ID)
+		request.More, entries = append(request.More, p.entry.ID, p.Next.ID), append(entries, p.entry)
+	}
+	if err := n.announceEntries(ctx, entries); err != nil {
+		return err
 	}
 	status := n.LogStatus()
 	var voters atomic.Int64
@@ -110,9 +115,9 @@ func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange
 func (n *Node) rejected(changes []provisionalChange) (all []provisionalChange) {
 	for _, p := range changes {
 		unseen := func(view Entry) bool {
-			return !slices.Contains(p.Views, view.ID) && !slices.Contains(p.Members, view.Made.Node)
+			return !slices.Contains(p.Views, view.ID) && view.Made.Node != p.entry.Made.Node
 		}
-		if p.applies && !slices.ContainsFunc(n.viewsOn(p.Name), unseen) {
+		if p.applies && !n.isBanned(p.entry.Made.Node) && !slices.ContainsFunc(n.viewsOn(p.Name), unseen) {
 			continue
 		}
 		all = append(all, p)
@@ -149,12 +154,20 @@ func (n *Node) makeFinal(ctx context.Context, changes []provisionalChange, table
 	for _, p := range changes {
 		n.logger().Info("a change without a majority is confirmed", "table", names.Show(p.Name))
 	}
-	return n.announceEntries(ctx, tombstonesOf(changes))
+	return n.removeProvisional(ctx, changes)
 }
 
-func tombstonesOf(changes []provisionalChange) (tombstones []Entry) {
+// removeProvisional removes changes from the catalogue. A successor that has given way to another
+// table keeps its name with @NODE, although it may be the older one.
+func (n *Node) removeProvisional(ctx context.Context, changes []provisionalChange) error {
+	var entries []Entry
 	for _, p := range changes {
-		tombstones = append(tombstones, Entry{ID: p.entry.ID, Dropped: true})
+		e, _ := n.entry(p.Successor)
+		if name := n.Snapshot().renamed[e.ID]; name != "" && e == n.effective(e.ID) {
+			e.Name, e.Named = name, n.nextStamp()
+			entries = append(entries, e)
+		}
+		entries = append(entries, Entry{ID: p.entry.ID, Dropped: true})
 	}
-	return tombstones
+	return n.announceEntries(ctx, entries)
 }

@@ -70,6 +70,10 @@ func TestChangesWithoutAMajorityOverruleNoCommit(t *testing.T) {
 			alone: []ddl{renaming("p", "q")}, majority: []ddl{replacingBy("q", 7)},
 			meanwhile: "q t", want: "q[7] q@n0[5] t[0 1 2 3]",
 		},
+		"replacement on both sides": {
+			alone: []ddl{replacingBy("p", 8)}, majority: []ddl{inserting("t", 4), replacingBy("p", 6), replacingBy("p", 7)},
+			meanwhile: "p t", want: "p[7] p@n2[8] t[0 1 2 3 4]",
+		},
 		"swap": {
 			alone: []ddl{renaming("t", "x"), renaming("p", "t"), renaming("x", "p")}, majority: []ddl{inserting("p", 6)},
 			meanwhile: "p t", want: "p[0 1 2 3] t[5 6]",

@@ -44,9 +44,11 @@ func appendInts(t *testing.T, n *Node, values []int64) {
 }
 
 // withEmptyTable runs f in simulated time with two nodes on disks that have the table t.
-func withEmptyTable(t *testing.T, f func(t *testing.T, m *mesh)) {
+func withEmptyTable(t *testing.T, f func(t *testing.T, m *mesh)) { withEmptyTableOn(t, 2, f) }
+
+func withEmptyTableOn(t *testing.T, nodes int, f func(t *testing.T, m *mesh)) {
 	nodetest.Bubble(t, func(t *testing.T) {
-		m := startMesh(t, 2, 2, true)
+		m := startMesh(t, nodes, 2, true)
 		w, err := m.nodes[0].Create(t.Context(), "t")
 		must(t, err)
 		made, err := w.Commit(t.Context(), intField, make([]*column.Dict, 1))
@@ -117,11 +119,12 @@ func TestRowsThatAReplacementHasNotSeenAreRecovered(t *testing.T) {
 }
 
 func TestLateRowsAreKnownBeforeTheyAreCopied(t *testing.T) {
-	withEmptyTable(t, func(t *testing.T, m *mesh) {
+	withEmptyTableOn(t, 3, func(t *testing.T, m *mesh) {
 		m.stop(1)
 		replaceByItself(t, m.nodes[0], func() {})
 		supersession := m.nodes[0].entries()
 		m.stop(0)
+		m.stop(2)
 		away := m.start(1)
 		appendInts(t, away, upTo(0, 2))
 		var heard catalogue
@@ -200,7 +203,7 @@ func TestAReplacementWithoutTheClusterKeepsLateRows(t *testing.T) {
 }
 
 func TestSupersededTablesWaitForLongButDoNotPileUp(t *testing.T) {
-	withEmptyTable(t, func(t *testing.T, m *mesh) {
+	withEmptyTableOn(t, 3, func(t *testing.T, m *mesh) {
 		m.kill(1)
 		for range 5 {
 			replaceByItself(t, m.nodes[0], func() {})
@@ -210,8 +213,10 @@ func TestSupersededTablesWaitForLongButDoNotPileUp(t *testing.T) {
 			t.Errorf("%d superseded tables, want the two that were made before the first supersession", len(superseded))
 		}
 		m.kill(0)
+		m.kill(2)
 		appendInts(t, m.start(1), upTo(0, 2))
 		m.start(0)
+		m.start(2)
 		m.wantRecovered(t, nil, upTo(0, 2))
 	})
 }

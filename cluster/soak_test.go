@@ -42,7 +42,8 @@ func countCollections(counts map[string]int, name string, v reflect.Value, seen 
 // garbage collector frees their stacks.
 func stacks() []string {
 	b := make([]byte, 1<<20)
-	return strings.Split(string(b[:runtime.Stack(b, true)]), "\n\n")
+	all := strings.Split(string(b[:runtime.Stack(b, true)]), "\n\n")
+	return slices.DeleteFunc(all, func(s string) bool { return strings.Contains(s, "testing.(*T).Parallel") }) // other tests
 }
 
 // countResources returns what the nodes hold together. Each of Node.prepared has a timer.

@@ -9,8 +9,8 @@ type Provisional struct {
 	Name  string // that the table had
 	Named Stamp  // the version of that name
 
-	Members []string // ids of the nodes that were live
-	Views   []string // ids of the views that used the table
+	Successor string   // the id of the table that replaces it, if there is one
+	Views     []string // ids of the views that used the table
 }
 
 // provisionalParent is the Of of a provisional change. No table has that id, so older releases

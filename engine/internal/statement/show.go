@@ -352,7 +352,8 @@ func (s *statement) showReplicas() (*Result, error) {
 func faultTolerance(log cluster.LogStatus, replicas int) string {
 	nodes := replicas - 1
 	why := "some chunks have " + plan.Plural(int64(replicas), "live replica")
-	if majority := log.Voters/2 + 1; log.Voters > 0 {
+	if log.Voters > 0 {
+		majority := log.Voters/2 + 1
 		nodes = min(nodes, log.LiveVoters-majority)
 		why += fmt.Sprintf(", and changes need %d of %s, with %d up",
 			majority, plan.Plural(int64(log.Voters), "voter"), log.LiveVoters)
