@@ -137,7 +137,7 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 # The tests of chaos and history have time limits, so they do not run beside the others.
 long: ## run all tests at their long sizes, s3, and the full forms of processors, modules, arm, stress, chaos and history
 	$(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
-	$(GO) test -short -vet off ./internal/systest/chaos ./internal/systest/history
+	$(GO) test -short -vet off ./internal/tools/systest/chaos ./internal/tools/systest/history
 	@$(STAGE); stage s3 && stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
 
 # Without weed on the PATH, micromamba installs it in SEAWEED.
@@ -179,7 +179,7 @@ arm-packages:
 
 arm-long: arm ## also test their callers and the SQL suite, count instructions, and look for fused multiply-add
 	GOARCH=arm64 $(GO) vet ./internal/kernel
-	$(GO) test -vet off -count 1 -timeout 1h ./internal/systest/arm -arm
+	$(GO) test -vet off -count 1 -timeout 1h ./internal/tools/systest/arm -arm
 	$(ARM_TEST) $(ARM_LONG)
 	$(ARM_TEST) ./engine -run 'Suite$$|SuiteOnNodes'
 
@@ -195,12 +195,12 @@ TEST_MODULE = cd $(1) && $(2) list -deps -test . >/dev/null && work=$$(mktemp -d
 	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test $(SIZES) -vet off .
 
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
-	$(if $(COMPILER),$(call TEST_MODULE,internal/bench,$(CGO)))
-	$(call TEST_MODULE,internal/systest/clients,$(GO))
-	$(call TEST_MODULE,internal/systest/sqllogictest,$(GO))
+	$(if $(COMPILER),$(call TEST_MODULE,internal/tools/bench,$(CGO)))
+	$(call TEST_MODULE,internal/tools/systest/clients,$(GO))
+	$(call TEST_MODULE,internal/tools/systest/sqllogictest,$(GO))
 
 web: build ## lint and type-check the page of --web, and test it in headless Chromium
-	sh internal/systest/browser/run.sh bin/eau2sh
+	sh internal/tools/systest/browser/run.sh bin/eau2sh
 
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi
@@ -211,10 +211,10 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 	$(GO) vet -C internal/kernel/gen ./...
 
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
-	$(GO) test -v -vet off -timeout 0 ./internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
 
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
-	$(GO) test -v -vet off -timeout 0 ./internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
+	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.
@@ -232,11 +232,11 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 		done; \
 	done
 
-bench: build ## the comparison with DuckDB at N rows (10000000); internal/bench/doc.go lists FLAGS
-	cd internal/bench && $(CGO) run . -n $(N) $(FLAGS)
+bench: build ## the comparison with DuckDB at N rows (10000000); internal/tools/bench/doc.go lists FLAGS
+	cd internal/tools/bench && $(CGO) run . -n $(N) $(FLAGS)
 
 bench-cluster: build ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (10)
-	cd internal/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
+	cd internal/tools/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
 
 cover: ## tests with coverage, summed up by function
 	$(GO) test -coverprofile coverage.out -coverpkg ./... ./...

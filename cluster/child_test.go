@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs"
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // The test binary runs itself as a child process, which changes a directory until it is killed.

@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/legacy"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // segmentCount returns the number of segments of a table, once compaction has ended.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 const dataDir = "/some/data"

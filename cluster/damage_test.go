@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // idOf returns the id of a table.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // Nodes that start with nothing but their directories find each other, even if their seed is gone

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/nodetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // TestSimulationOfChanges lets nodes append to a table, and move its rows to a second one in

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // inWorld runs a test on whole nodes that all have the numbers from 0 to 3 in table t, which is in

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // drawID draws an id of a node or a table.

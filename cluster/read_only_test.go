@@ -21,7 +21,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // readOnlyFS is a file system that was mounted for reading. It calls meanwhile before each

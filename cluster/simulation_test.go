@@ -17,8 +17,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/nodetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // onEveryTopology runs a test on a node without a network, on one that serves, and on three. The

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestAGrowingDictionaryKeepsItsCodes(t *testing.T) {

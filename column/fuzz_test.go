@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // FuzzReadArray reads any bytes, as they are and with a corrected checksum, which only forged bytes

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // someRows returns about every step-th of n rows, and at least one.

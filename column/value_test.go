@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestAppendGivesWhatStringGives(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // arraysOfAllLayouts returns those of rowsOf, empty strings, and times in one and several forms.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // TestExportedNamesStay checks that programs find all functions, types and methods again that they

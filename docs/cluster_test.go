@@ -20,8 +20,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/nodetest"
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // TestClusterPageDoesWhatItSays types the commands of cluster.md and then of operations.md, in a

@@ -24,7 +24,7 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no programs:", err)
 	}
-	for _, path := range append(files, "../internal/systest/clients/trace_test.go") {
+	for _, path := range append(files, "../internal/tools/systest/clients/trace_test.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

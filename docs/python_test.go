@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // TestPythonPageDoesWhatItSays runs the Python of python.md as one program, beside the node that

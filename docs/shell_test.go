@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // TestCommandsInPagesDoWhatTheySay types the commands of the pages into a shell, in a copy of the
@@ -205,7 +205,7 @@ func copyTree(t *testing.T, from, to string) {
 			return err
 		}
 		switch name {
-		case ".git", "bin", "dist", "sample", filepath.Join("internal", "bench", "data"):
+		case ".git", "bin", "dist", "sample", filepath.Join("internal", "tools", "bench", "data"):
 			if entry.IsDir() {
 				return filepath.SkipDir
 			}

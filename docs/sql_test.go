@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 var update = flag.Bool("update", false, "write the output of the examples into the pages")

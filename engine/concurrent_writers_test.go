@@ -10,7 +10,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // gates has a channel for each argument of the SQL function AT_GATE, which waits until that is

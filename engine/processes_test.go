@@ -16,7 +16,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	. "github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // The suite runs on nodes that are processes of their own: this test's program, started anew with

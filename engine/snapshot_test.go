@@ -8,7 +8,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // TestAStatementSeesViewsAndTablesOfOneSnapshot queries a view of the last tables, while each of

@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // longTexts are rows of a number and a string of 2,000 bytes, which no dictionary takes; every 7th

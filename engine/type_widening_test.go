@@ -13,7 +13,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // zerosThen is a file whose first 600 rows are 0 and 1.

@@ -19,9 +19,9 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 const small = "<1><2><x>\n<0><3><\"y z\">\n<><4.5><>\n"

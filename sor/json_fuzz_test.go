@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // checkJSON checks that a text is read as the slow methods of jsonText say, however it is cut.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // model reads text by the rules of the format, a row at a time, in one goroutine. Read must return

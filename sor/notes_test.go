@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // typeOfColumn returns the type of the first column of a CSV, as a table gets it.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // quotesModel reads a CSV by its rules, with all of the text in view. A field begins with "+" if it

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/gossip"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // A node that is cut off suspects the others, and its timers may expire after the partition.

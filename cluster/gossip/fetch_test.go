@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // If the question of a starting node is lost, the node asks again, even if announcements keep

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/gossip"
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var lan = simulate.Options{Latency: time.Millisecond}

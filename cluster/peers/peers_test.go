@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster/gossip"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestMain(m *testing.M) {

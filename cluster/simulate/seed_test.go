@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // arrivals sends 100 packets over one link, and noise packets between them over another. It returns

@@ -15,7 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

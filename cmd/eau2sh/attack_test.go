@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // victim is a node with little memory. Clients try to make it take more.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // sales is a file with a dropped row, a missing value and columns of all types.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // numbers returns SoR text with the numbers below n, and their last digits.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // server is a node that runs as a process.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // patience is how long a test waits for what it expects. On an idle machine it comes at once.

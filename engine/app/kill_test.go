@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/nodetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 var killRounds = flag.Int("kills", 1, "how often TestSurvivorsEndAfterAKillAtAnyStep kills a node at each step")

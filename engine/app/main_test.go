@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestMain(m *testing.M) {

@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var doNothing = ApplicationFunc(func(context.Context, *Node) error { return nil })

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
 )
 
 // withDeletes returns a table with all kinds of deletes. live.parquet has the rows that are left.

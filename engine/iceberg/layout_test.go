@@ -9,7 +9,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
 )
 
 func TestMetadataMayHaveAPathOfItsOwn(test *testing.T) {

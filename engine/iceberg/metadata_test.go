@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
 )
 
 func (t table) read(name string) []byte {

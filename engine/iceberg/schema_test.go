@@ -3,7 +3,7 @@ package iceberg_test
 import (
 	"testing"
 
-	"github.com/eau2db/eau2/internal/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
 )
 
 func TestColumnsAndMembersAreFoundByTheirIDs(test *testing.T) {

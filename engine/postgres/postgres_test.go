@@ -20,8 +20,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/proctest/pgtest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/proctest/pgtest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 var (

@@ -26,7 +26,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/server"
 	. "github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // nodesTLS returns a TLS configuration for nodes on loopback. Its certificate is its own authority.

@@ -8,7 +8,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // A node keeps 16 MB of a client's file. It asks for more only if late rows change a type.

@@ -3,7 +3,7 @@ package remote_test
 import (
 	"testing"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }

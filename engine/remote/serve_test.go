@@ -24,7 +24,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	. "github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestAClientGetsTheRowsOfALargeTable(t *testing.T) {

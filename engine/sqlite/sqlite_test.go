@@ -19,8 +19,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	_ "github.com/eau2db/eau2/engine/sqlite"
-	"github.com/eau2db/eau2/internal/proctest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/proctest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

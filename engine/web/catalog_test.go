@@ -17,7 +17,7 @@ import (
 	_ "github.com/eau2db/eau2/engine/iceberg"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
 	"github.com/eau2db/eau2/sor"
 )
 

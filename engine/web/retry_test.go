@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestRetriesWaitAsLongAsTheServerNeeds(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/icebergtest"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/proctest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // startSeaweed points the process to a new SeaweedFS on loopback, with the bucket "data".

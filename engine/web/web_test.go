@@ -18,7 +18,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 	_ "github.com/eau2db/eau2/engine/web"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // server is the standard library's server of files, with PUT, and with trouble on demand.

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/internal/asynclog"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // terminal stands still until its channel is closed.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // instruction is a line of a disassembly.

@@ -14,7 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -19,9 +19,9 @@ import (
 	"github.com/eau2db/eau2/docs/examples/linus/data"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/app"
-	"github.com/eau2db/eau2/internal/nodetest"
-	"github.com/eau2db/eau2/internal/proctest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/proctest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // asLinus is the environment variable that makes the test binary run the program.

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/testsize"
 	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // The tests in this file compare the kernels that take shortcuts with plain definitions.

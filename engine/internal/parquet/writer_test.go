@@ -18,7 +18,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func vectorOf(values ...column.Value) *vector.Vec {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // login returns another connection to the server of c, as PostgreSQL's protocol makes it.

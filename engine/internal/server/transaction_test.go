@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func openConn(t *testing.T, o Options) *Conn {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // numbers returns members of different spread: dense, around 0, sparse and at the ends.

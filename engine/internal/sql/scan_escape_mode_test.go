@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // A string that ends with a backslash, and one with \' inside, are both what they seem to be.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var guarded = strings.Fields("session tables columns complete history cluster kill query profile download upload")

@@ -2,7 +2,7 @@ package memory
 
 import (
 	"fmt"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 	"strings"
 	"testing"
 

@@ -15,7 +15,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // keyedRows is enough for Bloom filters. The rows have the keys numbered from 0 on.

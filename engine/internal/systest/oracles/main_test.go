@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var seed = flag.Uint64("seed", 1, "seed of the random queries")

@@ -11,7 +11,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 var queries = flag.Int("queries", 0, "number of random queries over several tables; 0 chooses it by the size of the run")

@@ -11,8 +11,8 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/testsize"
 	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // eventRows is enough for value leaves, and for the dictionaries of days.

@@ -7,7 +7,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // Aggregates, sorts and limits keep the children of nested values. || gives them the same values as

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // The files record*_test.go use only the exported API of package engine, and nothing else of this

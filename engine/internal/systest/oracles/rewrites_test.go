@@ -6,7 +6,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // These tests are for rules and operators that need more rows than random queries have.
