@@ -44,7 +44,7 @@ KEEP = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 
 # NO_RACE are the packages that start no goroutines, and four that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine \
-	generate radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history arm
+	generate immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
