@@ -31,7 +31,7 @@ func (n *Node) addTarget(name string) *appendTarget {
 	if c.targets == nil {
 		c.targets = map[*appendTarget]bool{}
 	}
-	t := &appendTarget{id: c.ids[name], name: name}
+	t := &appendTarget{id: c.ids.Get(name), name: name}
 	c.targets[t] = true
 	return t
 }
@@ -49,7 +49,7 @@ func (c *catalogue) resolveTargets() {
 		if c.isNamed(t.id) {
 			t.name = c.name(t.id)
 		} else if t.id != "" {
-			t.id = c.ids[t.name]
+			t.id = c.ids.Get(t.name)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func (w *Writer) follow(ctx context.Context) error {
 	n := w.node
 	n.mu.RLock()
 	id, name := w.target.id, w.target.name
-	version := schemaVersion(n.catalogue.logged[id])
+	version := schemaVersion(n.catalogue.logged.Get(id))
 	n.mu.RUnlock()
 	if id == "" {
 		return ErrReplaced

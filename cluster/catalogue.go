@@ -7,14 +7,21 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/immutable"
 )
 
-// catalogue is what a node knows of tables. The names of tables depend on all entries together.
-// Tombstones stay if other nodes know of the table.
+// catalogue is what a node knows of tables: the entries, and the state of the log. Tombstones stay
+// if other nodes know of the table. The other fields follow from these two; see resolve.
 type catalogue struct {
-	entries    Entries
-	nameIndex                         // of the present entries
-	superseded []string               // ids of the superseded tables
+	entries Entries         // changed only by putEntry and deleteEntry
+	state   *storage.State  // as far as it is installed
+	touched map[string]bool // ids whose entries, segments or states have changed since resolve
+
+	nameIndex
+	claims     map[string][]string    // ids of the tables whose entries have a name, by that name
+	contested  map[string]bool        // the names with several claims
+	superseded map[string]bool        // ids of the superseded tables
+	overridden map[string]bool        // ids of the tables of state whose entries say something else
 	hidden     map[string][]string    // ids of the early and late segments of each table
 	obsolete   map[string]bool        // ids of obsolete entries
 	targets    map[*appendTarget]bool // of the running appends
@@ -24,21 +31,48 @@ type catalogue struct {
 	overlay     map[string]Entry    // what these make of the entries of tables, by id
 }
 
-// nameIndex says which name stands for which table. Its maps never change: after a change of the
-// entries the catalogue has others.
-type nameIndex struct {
-	ids      map[string]string   // of live tables, by name
-	renamed  map[string]string   // names that differ from the name in the entry, by id
-	segments map[string][]string // ids of the segments of each table, in their order
-	// watermarks has the Made.Count of the last segment of each table, by its id.
-	watermarks map[string]uint64
-	// commits has the greatest commit mark among the segments of each table, by its id.
-	commits map[string]uint64
-	logged  map[string]*storage.TableState // the tables of the log, by id
-	origins map[string]*storage.Origin     // of the segments that have one, by id
+func newCatalogue(state *storage.State) catalogue {
+	c := catalogue{
+		state: state, touched: map[string]bool{}, claims: map[string][]string{}, contested: map[string]bool{},
+		superseded: map[string]bool{}, overridden: map[string]bool{}, hidden: map[string][]string{},
+		obsolete: map[string]bool{},
+	}
+	for id := range state.Tables.All() {
+		c.touched[id] = true
+	}
+	return c
+}
 
-	recovered   map[string][]string // see Snapshot.Recovered
-	unconfirmed map[string]bool     // the names that provisional changes have given or freed
+// nameIndex says which name stands for which table. A copy is a snapshot: the catalogue replaces
+// its plain maps and its slices instead of changing them.
+type nameIndex struct {
+	ids      immutable.Map[string]   // of live tables, by name
+	claimed  immutable.Map[string]   // the names in their entries, by id
+	renamed  map[string]string       // names that differ from the name in the entry, by id
+	segments immutable.Map[[]string] // ids of the segments of each table, in their order
+	// watermarks has the Made.Count of the last segment of each table, by its id.
+	watermarks immutable.Map[uint64]
+	// commits has the greatest commit mark among the segments of each table, by its id.
+	commits  immutable.Map[uint64]
+	logged   immutable.Map[*storage.TableState] // the tables of the log, by id
+	children immutable.Map[string]              // ids of the tables with foreign keys, by childKey
+	origins  immutable.Map[*storage.Origin]     // of the segments that have one, by id
+
+	recovering  map[string]bool // the names of the replaced tables that have late segments
+	unconfirmed map[string]bool // the names that provisional changes have given or freed
+}
+
+// childKey is the key of a table that refers to the table with the name parent.
+func childKey(parent, childID string) string { return parent + "\x00" + childID }
+
+// isReferenced reports whether a foreign key refers to a name, apart from those of some tables.
+func (n nameIndex) isReferenced(name string, except map[string]bool) bool {
+	for _, id := range n.children.WithPrefix(childKey(name, "")) {
+		if !except[id] {
+			return true
+		}
+	}
+	return false
 }
 
 // compareAge orders entries by the age of their tables, the oldest first.
@@ -49,24 +83,54 @@ func compareAge(e, f Entry) int {
 // live returns the entries that are not tombstones, by id. The caller must not change the map.
 func (c *catalogue) live() map[string]Entry { return storage.LiveEntries(&c.entries) }
 
+// putEntry adds or replaces an entry. Snapshots show that after resolve.
+func (c *catalogue) putEntry(e Entry) {
+	c.deleteEntry(e.ID)
+	storage.AddAffected(c.touched, e)
+	c.entries.Put(e)
+}
+
+// deleteEntry removes an entry. Snapshots show that after resolve.
+func (c *catalogue) deleteEntry(id string) {
+	old, _ := c.entries.Get(id)
+	storage.AddAffected(c.touched, old)
+	c.entries.Delete(id)
+}
+
+// setLogged sets what the log says of a table. t may be nil. Call resolve afterwards.
+func (c *catalogue) setLogged(id string, t *storage.TableState) {
+	c.touched[id] = true
+	if old := c.logged.Get(id); old != nil {
+		for _, k := range old.Schema.ForeignKeys {
+			c.children.Delete(childKey(k.Table, id))
+		}
+	}
+	setOrDelete(&c.logged, id, t)
+	if t != nil {
+		for _, k := range t.Schema.ForeignKeys {
+			c.children.Set(childKey(k.Table, id), id)
+		}
+	}
+}
+
 // put merges entries.
 func (c *catalogue) put(entries ...Entry) {
 	for _, e := range entries {
 		c.clock = max(c.clock, e.Named.Count, e.Made.Count)
 		e, _ = c.with(e)
-		c.entries.Put(e)
+		c.putEntry(e)
 	}
 	c.resolve()
 }
 
 // set replaces what is known of a table.
 func (c *catalogue) set(e Entry) {
-	c.entries.Delete(e.ID)
+	c.deleteEntry(e.ID)
 	c.put(e)
 }
 
 func (c *catalogue) remove(id string) {
-	c.entries.Delete(id)
+	c.deleteEntry(id)
 	c.put()
 }
 
@@ -76,7 +140,7 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 	if !known {
 		return Merge(e, e), true
 	}
-	if t := c.logged[e.ID]; t != nil && !t.OverriddenBy(e) {
+	if t := c.logged.Get(e.ID); t != nil && !t.OverriddenBy(e) {
 		return old, false
 	} else if t != nil && !t.OverriddenBy(old) {
 		return Merge(e, e), true
@@ -85,67 +149,8 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 	return merged, merged != old
 }
 
-// resolve gives every live table a name of its own. The names depend only on the set of entries,
-// not on their order.
-func (c *catalogue) resolve() {
-	c.nameIndex = nameIndex{
-		ids: make(map[string]string, len(c.live())), renamed: map[string]string{},
-		segments: map[string][]string{}, watermarks: map[string]uint64{}, commits: map[string]uint64{}, logged: c.logged,
-		origins: c.origins,
-	}
-	c.resolveProvisional(c.resolveSegments())
-	c.superseded = nil
-	var late []Entry
-	// Names from entries come first: an added @MAKER must not take the name of another table.
-	for _, e := range c.live() {
-		if e.Of != "" || c.obsolete[e.ID] {
-			continue
-		}
-		if storage.IsSuperseded(e) {
-			c.superseded = append(c.superseded, e.ID)
-			continue
-		}
-		if next, changed := c.overlay[e.ID]; changed && !storage.HasValues(next) {
-			continue
-		} else if changed {
-			e = next
-		}
-		if id, taken := c.ids[e.Name]; taken {
-			other := c.effective(id)
-			if c.keepsName(other, e) {
-				e, other = other, e
-			}
-			late = append(late, other)
-		}
-		c.ids[e.Name] = e.ID
-	}
-	slices.SortFunc(late, compareAge)
-	for _, e := range late {
-		name := e.Name + "@" + cmp.Or(e.Maker, e.Home)
-		for base := e.Name; c.ids[name] != ""; base = name {
-			name = base + "@" + e.ID // repeated until the name is free
-		}
-		c.ids[name], c.renamed[e.ID] = e.ID, name
-	}
-	c.resolveRecovered()
-	c.resolveTargets()
-}
-
-// keepsName reports whether e keeps a name that f has, too: the one to which the log has given it
-// does, or else the older. A provisional name gives way to any other.
-func (c *catalogue) keepsName(e, f Entry) bool {
-	if final := c.hasFinalName(e.ID); final != c.hasFinalName(f.ID) {
-		return final
-	}
-	fromLog := func(e Entry) bool { return c.logged[e.ID] != nil && !c.logged[e.ID].OverriddenBy(e) }
-	if fromLog(e) != fromLog(f) {
-		return fromLog(e)
-	}
-	return compareAge(e, f) < 0
-}
-
 // isNamed reports whether a table has a name, and so was neither dropped nor replaced.
-func (c *catalogue) isNamed(id string) bool { return id != "" && c.ids[c.name(id)] == id }
+func (c *catalogue) isNamed(id string) bool { return id != "" && c.ids.Get(c.name(id)) == id }
 
 // name returns the name of a live table, also for its segments. For other ids it returns "".
 func (c *catalogue) name(id string) string {

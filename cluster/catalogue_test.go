@@ -1,12 +1,14 @@
 package cluster
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 )
@@ -58,22 +60,71 @@ func TestMergeIsIdempotentCommutativeAndAssociative(t *testing.T) {
 
 // catalogueOf returns the catalogue after the entries were added one by one.
 func catalogueOf(entries []Entry) *catalogue {
-	c := &catalogue{}
+	c := newCatalogue(&storage.State{})
 	for _, e := range entries {
 		c.put(e)
 	}
-	return c
+	return &c
 }
 
 func TestCataloguesAreTheSameInWhateverOrderEntriesCome(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		entries := rapid.SliceOfN(rapid.Custom(drawEntry), 0, 8).Draw(t, "entries")
 		all := rapid.Permutation(append(entries, entries...)).Draw(t, "all")
-		one, other, atOnce := catalogueOf(entries), catalogueOf(all), &catalogue{}
+		one, other, atOnce := catalogueOf(entries), catalogueOf(all), catalogueOf(nil)
 		atOnce.put(entries...)
 		for _, c := range []*catalogue{other, atOnce} {
-			if !slices.Equal(one.list(), c.list()) || !maps.Equal(one.ids, c.ids) || one.clock != c.clock {
+			if !slices.Equal(one.list(), c.list()) || one.resolved() != c.resolved() || one.clock != c.clock {
 				t.Fatalf("%+v and %+v", one, c)
+			}
+		}
+	})
+}
+
+// resolved describes what resolve has found.
+func (c *catalogue) resolved() string {
+	return fmt.Sprint(maps.Collect(c.ids.All()), maps.Collect(c.segments.All()), maps.Collect(c.watermarks.All()),
+		maps.Collect(c.commits.All()), c.renamed, c.contested, c.superseded, c.obsolete, c.recovering, c.unconfirmed)
+}
+
+// drawAnyEntry is drawEntry with replacements, segments and provisional changes.
+func drawAnyEntry(t *rapid.T, c *catalogue) Entry {
+	e, other := drawEntry(t), drawEntry(t)
+	switch rapid.IntRange(0, 6).Draw(t, "kind") {
+	case 0:
+		e.Replaces = other.ID
+	case 1:
+		e.View = (&storage.Supersession{}).Mark()
+	case 2, 3:
+		e.ID, e.Of, e.Name, e.From = e.ID+other.ID, e.ID, "", min(other.Made.Count, e.Made.Count)
+		e.View = storage.CommitMark(other.Named.Count)
+	case 4:
+		old := c.effective(e.ID)
+		return storage.Provisional{Next: e, Name: old.Name, Named: old.Named}.Entry("p"+other.ID, other.Made)
+	}
+	return e
+}
+
+func TestResolvingOnlyChangesIsLikeResolvingAll(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		c := catalogueOf(nil)
+		for range 40 {
+			before := Snapshot{nameIndex: c.nameIndex}
+			if e := drawAnyEntry(t, c); rapid.IntRange(0, 3).Draw(t, "stays") == 0 {
+				c.remove(e.ID)
+			} else {
+				c.set(e)
+			}
+			anew := catalogueOf(nil)
+			anew.put(c.list()...)
+			if c.resolved() != anew.resolved() || !maps.Equal(c.obsolete, c.entries.Over()) {
+				t.Fatalf("got  %s\nwant %s", c.resolved(), anew.resolved())
+			}
+			now := Snapshot{nameIndex: c.nameIndex}
+			for _, name := range append(before.Tables(), now.Tables()...) {
+				if before.ids.Get(name) != now.ids.Get(name) && !slices.Contains(now.Changed(before), name) {
+					t.Fatalf("%s is not among the changes %q", name, now.Changed(before))
+				}
 			}
 		}
 	})
@@ -94,8 +145,8 @@ func TestEveryLiveTableHasANameOfItsOwn(t *testing.T) {
 				continue
 			}
 			live++
-			if c.ids[name] != id {
-				t.Fatalf("%q finds %q, not %+v", name, c.ids[name], e)
+			if c.ids.Get(name) != id {
+				t.Fatalf("%q finds %q, not %+v", name, c.ids.Get(name), e)
 			}
 			if name == e.Name {
 				plain[name] = e

@@ -90,10 +90,10 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 // mergeInputs returns the table with the id of, or nil, and the segments that this node has made.
 func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all []mergeInput) {
 	n.mu.RLock()
-	table, state := n.tables[of], n.catalogue.logged[of]
-	for _, id := range n.catalogue.segments[of] {
+	table, state := n.tables[of], n.catalogue.logged.Get(of)
+	for _, id := range n.catalogue.segments.Get(of) {
 		if e := n.catalogue.live()[id]; e.Made.Node == n.id && n.tables[id] != nil {
-			all = append(all, mergeInput{entry: e, stored: n.tables[id], origin: n.catalogue.origins[id]})
+			all = append(all, mergeInput{entry: e, stored: n.tables[id], origin: n.catalogue.origins.Get(id)})
 		}
 	}
 	n.mu.RUnlock()
@@ -127,7 +127,7 @@ func (n *Node) splitAtSnapshots(of string, all []mergeInput) (groups [][]mergeIn
 	ends, first := []int{len(all)}, 0
 	for tx := range n.transactions {
 		tx.mu.Lock()
-		end, _ := slices.BinarySearchFunc(all, tx.base.watermarks[of]+1, func(s mergeInput, count uint64) int {
+		end, _ := slices.BinarySearchFunc(all, tx.base.watermarks.Get(of)+1, func(s mergeInput, count uint64) int {
 			return cmp.Compare(s.entry.Made.Count, count)
 		})
 		ends = append(ends, end)
@@ -317,7 +317,7 @@ type compactor struct {
 // table if it has enough of them.
 func (n *Node) scheduleCompaction(of string) {
 	n.mu.RLock()
-	table, segments := n.tables[of], len(n.catalogue.segments[of])
+	table, segments := n.tables[of], len(n.catalogue.segments.Get(of))
 	n.mu.RUnlock()
 	if table == nil || segments < compactionFanIn {
 		return

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -21,7 +22,7 @@ func (m Snapshot) List() []Listed { return m.ListOnly(func(string) bool { return
 // ListOnly is List for the names that keep accepts.
 func (m Snapshot) ListOnly(keep func(name string) bool) []Listed {
 	var all []Listed
-	for name := range m.ids {
+	for name := range m.ids.All() {
 		if _, changed := m.changed[name]; !changed && keep(name) && m.Has(name) {
 			all = append(all, m.Lookup(name))
 		}
@@ -43,7 +44,7 @@ func (m Snapshot) Lookup(name string) Listed {
 	m.node.mu.RLock()
 	defer m.node.mu.RUnlock()
 	state, ids := m.changedVersion(name)
-	l := Listed{Name: name, BaseID: m.ids[name], ID: versionID(state, ids)}
+	l := Listed{Name: name, BaseID: m.ids.Get(name), ID: versionID(state, ids)}
 	if state != nil {
 		l.BaseID, l.View = state.ID, state.View
 	} else if s := m.node.tables[l.BaseID]; s != nil {
@@ -52,11 +53,35 @@ func (m Snapshot) Lookup(name string) Listed {
 	return l
 }
 
+// Changed returns the names under which two snapshots may have different tables, views or schemas,
+// sorted. Either may be the later one, or the zero value, which has no tables. The time depends on
+// the number of changes, not on that of the tables.
+func (m Snapshot) Changed(other Snapshot) []string {
+	all := slices.Collect(m.ids.Diff(other.ids))
+	for id := range m.logged.Diff(other.logged) {
+		if m.claimed.Has(id) {
+			all = append(all, cmp.Or(m.renamed[id], m.claimed.Get(id)))
+		}
+	}
+	for name, c := range m.changed {
+		if was, both := other.changed[name]; !both || was != c {
+			all = append(all, name)
+		}
+	}
+	for name := range other.changed {
+		if _, both := m.changed[name]; !both {
+			all = append(all, name)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
 // Strict yields the names and schemas of the strict tables, in no order. It opens none. The caller
 // must not change the schemas.
 func (m Snapshot) Strict(yield func(name string, s *Schema) bool) {
-	for id, state := range m.logged {
-		if !state.Schema.Strict || m.ids[state.Name] != id {
+	for id, state := range m.logged.All() {
+		if !state.Schema.Strict || m.ids.Get(state.Name) != id {
 			continue
 		}
 		if _, changed := m.changed[state.Name]; !changed && !yield(state.Name, state.Schema) {

@@ -281,7 +281,7 @@ func (n *Node) awaitRelease(ctx context.Context, holder string) error {
 // these entries, one of them would take the place of e's table when that goes.
 func (n *Node) pinRenamed(e Entry) (entries []Entry) {
 	n.mu.RLock()
-	if n.catalogue.ids[e.Name] == e.ID {
+	if n.catalogue.ids.Get(e.Name) == e.ID {
 		for id, name := range n.catalogue.renamed {
 			if other := n.catalogue.effective(id); other.Name == e.Name {
 				other.Name = name

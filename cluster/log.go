@@ -38,7 +38,7 @@ func (n *Node) logMode() logMode {
 }
 
 // hasLog reports whether the log has a table.
-func (n *Node) hasLog() bool { return len(n.backend.State().Tables) > 0 }
+func (n *Node) hasLog() bool { return n.backend.State().Tables.Len() > 0 }
 
 // knowsOlder reports whether a node that cannot replicate the log is a member, or is expected back.
 func (n *Node) knowsOlder() bool {

@@ -97,13 +97,13 @@ func (n *Node) changing(old *storage.TableState, next storage.TableState) storag
 // ending returns the edit that drops a table of a snapshot. If another table replaces it, the
 // segments that the snapshot lacks are late.
 func (n *Node) ending(mode logMode, in nameIndex, name string, replaced bool) storage.Edit {
-	id := in.ids[name]
-	old := in.logged[id]
+	id := in.ids.Get(name)
+	old := in.logged.Get(id)
 	if mode == localLog {
 		return storage.Edit{ID: id, Old: old}
 	}
 	last := *cmp.Or(old, &storage.TableState{ID: id})
-	last.Name, last.AdoptedRows = name, in.adopting(last.AdoptedRows, in.segments[id])
+	last.Name, last.AdoptedRows = name, in.adopting(last.AdoptedRows, in.segments.Get(id))
 	var by *storage.Supersession
 	if e, _ := n.entry(id); replaced && storage.IsSupersedable(e) {
 		by = &storage.Supersession{At: time.Now(), Absent: n.absent()}
@@ -115,7 +115,7 @@ func (n *Node) ending(mode logMode, in nameIndex, name string, replaced bool) st
 func (n nameIndex) adopting(rows storage.RowRanges, segments []string) storage.RowRanges {
 	var more []storage.RowRange
 	for _, id := range segments {
-		more = append(more, n.origins[id].Ranges(id, math.MaxInt64)...)
+		more = append(more, n.origins.Get(id).Ranges(id, math.MaxInt64)...)
 	}
 	return rows.With(more...)
 }
@@ -132,7 +132,7 @@ func (n *Node) catchUpWithName(ctx context.Context, name string) error {
 		return err
 	}
 	release()
-	if n.Snapshot().referenced(nil)[name] && !before.referenced(nil)[name] { // the caller has not seen it
+	if n.Snapshot().isReferenced(name, nil) && !before.isReferenced(name, nil) { // the caller has not seen it
 		return errChanged(name)
 	}
 	return n.settleNames(ctx)
@@ -181,27 +181,27 @@ func (n *Node) isLogged(name string) bool { return n.Snapshot().isLogged(name) }
 
 // pinNamesakes is pinRenamed for a table that is about to lose its name by a record.
 func (n *Node) pinNamesakes(ctx context.Context, name string) error {
-	e, _ := n.entry(n.Snapshot().ids[name])
+	e, _ := n.entry(n.Snapshot().ids.Get(name))
 	if entries := n.pinRenamed(e); entries != nil && n.net != nil {
 		return n.net.Announce(ctx, entries)
 	}
 	return nil
 }
 
-func (n nameIndex) isLogged(name string) bool { return n.logged[n.ids[name]] != nil }
+func (n nameIndex) isLogged(name string) bool { return n.logged.Get(n.ids.Get(name)) != nil }
 
 // logged returns what the log says of a table, or nil.
 func (n *Node) logged(id string) *storage.TableState {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return n.catalogue.logged[id]
+	return n.catalogue.logged.Get(id)
 }
 
 // Logged returns the schemas of the tables in the log, by name. The caller must not change them.
 func (n *Node) Logged() map[string]*Schema {
 	all, now := map[string]*Schema{}, n.Snapshot()
-	for name, id := range now.ids {
-		if state := now.logged[id]; state != nil {
+	for name, id := range now.ids.All() {
+		if state := now.logged.Get(id); state != nil {
 			all[name] = state.Schema
 		}
 	}

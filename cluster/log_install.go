@@ -12,10 +12,10 @@ type installation struct {
 	replicated bool
 	pending    map[string]*stored // new pieces of a local commit
 
-	unused  map[string]bool // ids of the pieces that no edited table has any more
-	resolve bool
-	discard []*stored
-	cleanUp []func() // remove the entries that no longer count; the next Open does it if they fail
+	unused   map[string]bool // ids of the pieces that no edited table has any more
+	reshaped bool            // names or segments may have changed
+	discard  []*stored
+	cleanUp  []func() // remove the entries that no longer count; the next Open does it if they fail
 }
 
 // installState makes a state visible, without the tables that an entry has dropped, and returns
@@ -28,7 +28,7 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 	in := &installation{Node: n, replicated: n.net != nil && n.backend.Replica() != nil, pending: pending, unused: map[string]bool{}}
 	n.mu.Lock()
 	provisional := n.catalogue.provisional != nil
-	in.resolve = provisional
+	in.reshaped = provisional
 	edits := in.compare(state)
 	for _, e := range committed {
 		if e.Old == nil && e.New == nil {
@@ -36,7 +36,7 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 		}
 	}
 	in.apply(edits)
-	unsettled := in.resolve && len(n.catalogue.superseded)+len(n.catalogue.hidden) > 0
+	unsettled := in.reshaped && len(n.catalogue.superseded)+len(n.catalogue.hidden) > 0
 	n.mu.Unlock()
 
 	for _, s := range in.discard {
@@ -45,10 +45,10 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 	for _, f := range in.cleanUp {
 		f()
 	}
-	if in.resolve {
+	if in.reshaped {
 		n.sweep()
 	}
-	n.requireLog(len(state.Tables) > 0)
+	n.requireLog(state.Tables.Len() > 0)
 	if in.replicated {
 		n.repairer().notify()
 	}
@@ -69,27 +69,26 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 // compare makes state that of the catalogue, and returns the differences.
 func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
 	c := &in.catalogue
-	before := c.logged
-	in.state, c.logged = state, state.Tables
-	for id, t := range state.Tables {
-		own, _ := c.entries.Get(id)
-		if !t.EntryWith(own).Dropped && !c.obsolete[id] {
-			if before[id] != t {
-				edits = append(edits, storage.Edit{ID: id, Old: before[id], New: t})
-			}
-			continue
-		}
-		if len(c.logged) == len(state.Tables) {
-			c.logged = maps.Clone(c.logged)
-		}
-		delete(c.logged, id)
-		if before[id] != nil || !own.Dropped {
-			edits = append(edits, storage.Edit{ID: id, Old: before[id]})
-		}
+	ids := maps.Clone(c.overridden)
+	for id := range state.Tables.Diff(c.state.Tables) {
+		ids[id] = true
 	}
-	for id, t := range before {
-		if state.Tables[id] == nil { // if a snapshot has skipped its end, gossip brings the tombstone
-			edits = append(edits, storage.Edit{ID: id, Old: t, Release: in.replicated && !t.HasEnded()})
+	c.state = state
+	for id := range ids {
+		old, t := c.logged.Get(id), state.Tables.Get(id)
+		own, _ := c.entries.Get(id)
+		edit, changed := storage.Edit{ID: id, Old: old}, old != nil
+		switch {
+		case t == nil: // if a snapshot has skipped its end, gossip brings the tombstone
+			edit.Release = in.replicated && old != nil && !old.HasEnded()
+		case t.EntryWith(own).Dropped || c.obsolete[id]:
+			changed = changed || !own.Dropped
+		default:
+			edit.New, changed = t, t != old
+		}
+		c.setLogged(id, edit.New)
+		if changed {
+			edits = append(edits, edit)
 		}
 	}
 	return edits
@@ -128,32 +127,32 @@ func (in *installation) apply(edits []storage.Edit) {
 			in.discard = append(in.discard, s)
 		}
 	}
-	if in.resolve {
-		in.catalogue.resolve()
+	in.catalogue.resolve()
+	if in.reshaped {
 		in.notifyWaiters()
 	}
 }
 
 func (in *installation) removeTable(e storage.Edit) {
-	entries := &in.catalogue.entries
-	entry, _ := entries.Get(e.ID)
+	c := &in.catalogue
+	entry, _ := c.entries.Get(e.ID)
 	delete(in.tables, e.ID)
-	in.resolve = true
+	in.reshaped = true
 	switch {
 	case entry.Dropped && in.replicated:
 	case e.Release:
-		entries.Delete(e.ID)
+		c.deleteEntry(e.ID)
 		in.cleanUp = append(in.cleanUp, func() { in.backend.DiscardEntry(e.ID) })
 	case entry.Dropped || entry.Named.Count > 0 || in.replicated: // other nodes may know of it
 		tombstone := Entry{ID: e.ID, Dropped: true}
-		entries.Put(tombstone)
+		c.putEntry(tombstone)
 		in.cleanUp = append(in.cleanUp, func() {
 			if err := in.backend.PutEntry(tombstone); err != nil {
 				_ = in.markDirty([]Entry{tombstone}, err)
 			}
 		})
 	default:
-		entries.Delete(e.ID)
+		c.deleteEntry(e.ID)
 		in.cleanUp = append(in.cleanUp, func() { _ = in.backend.DeleteEntry(e.ID) })
 	}
 }
@@ -162,11 +161,11 @@ func (in *installation) putTable(t *storage.TableState) {
 	c := &in.catalogue
 	own, _ := c.entries.Get(t.ID)
 	entry := t.EntryWith(own)
-	c.entries.Put(entry)
+	c.putEntry(entry)
 	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
-	in.resolve = in.resolve || entry != own || len(c.renamed) > 0 || len(c.segments[t.ID])+len(c.hidden[t.ID]) > 0
+	in.reshaped = in.reshaped || entry != own || len(c.renamed) > 0 || len(c.segments.Get(t.ID))+len(c.hidden[t.ID]) > 0
 	if in.tables[t.ID] == nil {
-		in.tables[t.ID], in.resolve = newHead(t.ID, in.Node), true
+		in.tables[t.ID], in.reshaped = newHead(t.ID, in.Node), true
 	}
 	for _, p := range piecesOf(t) {
 		delete(in.unused, p.ID)
@@ -184,8 +183,8 @@ func (in *installation) takePiece(id string) *stored {
 	}
 	if s := in.tables[id]; s != nil && !s.head { // a segment
 		delete(in.tables, id)
-		in.catalogue.entries.Delete(id)
-		in.resolve, in.cleanUp = true, append(in.cleanUp, func() { in.backend.DiscardEntry(id) })
+		in.catalogue.deleteEntry(id)
+		in.reshaped, in.cleanUp = true, append(in.cleanUp, func() { in.backend.DiscardEntry(id) })
 		return s
 	}
 	return in.takePrepared(id)

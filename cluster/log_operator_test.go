@@ -185,7 +185,7 @@ func TestADropMakesRoomWhenFullDisksStallTheLog(t *testing.T) {
 	for i := range 4 {
 		t.Run(fmt.Sprintf("n%d is full, n%d drops", i/2, i%2), func(t *testing.T) {
 			inWorld(t, 2, func(t *testing.T, w *world, m []*machine) {
-				id, free := m[0].node.Snapshot().ids["t"], m[i/2].fill()
+				id, free := m[0].node.Snapshot().ids.Get("t"), m[i/2].fill()
 				must(t, m[i%2].node.Drop(t.Context(), "t"))
 				time.Sleep(time.Minute)
 				if m[0].node.isLive(id) || m[1].node.isLive(id) {

@@ -19,14 +19,15 @@ import (
 func (n *Node) applyOverrides() {
 	var drops []storage.Edit
 	n.mu.RLock()
-	for id, t := range n.state.Tables {
-		if e, _ := n.catalogue.entries.Get(id); n.catalogue.logged[id] != nil && (e.Dropped || n.catalogue.obsolete[id]) {
-			drops = append(drops, storage.Edit{ID: id, Old: t})
+	c := &n.catalogue
+	for id := range c.overridden {
+		if e, _ := c.entries.Get(id); c.logged.Has(id) && (e.Dropped || c.obsolete[id]) {
+			drops = append(drops, storage.Edit{ID: id, Old: c.logged.Get(id)})
 		}
 	}
 	n.mu.RUnlock()
 	if drops != nil && (n.logMode() != localLog || n.commitLocally(drops, nil) != nil) {
-		n.installState(n.state, nil)
+		n.installState(n.catalogue.state, nil)
 	}
 }
 
@@ -41,7 +42,7 @@ type loggedEntry struct {
 func (n *Node) findLogged(f func(*storage.TableState, Entry) bool) (found []loggedEntry) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	for id, t := range n.state.Tables {
+	for id, t := range n.catalogue.state.Tables.All() {
 		if e, _ := n.catalogue.entries.Get(id); f(t, e) {
 			found = append(found, loggedEntry{t, e, n.catalogue.name(id)})
 		}
@@ -49,14 +50,26 @@ func (n *Node) findLogged(f func(*storage.TableState, Entry) bool) (found []logg
 	return found
 }
 
-func isOverridden(t *storage.TableState, e Entry) bool { return !t.HasEnded() && t.OverriddenBy(e) }
+// findOverridden returns the tables of the log that an entry has dropped, replaced or renamed.
+func (n *Node) findOverridden() (found []loggedEntry) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	c := &n.catalogue
+	for id := range c.overridden {
+		t := c.state.Tables.Get(id)
+		if e, _ := c.entries.Get(id); !t.HasEnded() && t.OverriddenBy(e) {
+			found = append(found, loggedEntry{t, e, c.name(id)})
+		}
+	}
+	return found
+}
 
 // reconcile commits what entries have done to the tables of the log.
 func (n *Node) reconcile(ctx context.Context) error {
-	for n.findLogged(isOverridden) != nil {
+	for n.findOverridden() != nil {
 		before, mode := n.backend.State(), n.logMode()
 		err := n.commitRecord(ctx, mode, nil, func() (r record, _ error) {
-			for _, t := range n.findLogged(isOverridden) {
+			for _, t := range n.findOverridden() {
 				r.edits = n.appendReconciling(ctx, r.edits, mode, t)
 			}
 			return r, nil
@@ -137,7 +150,7 @@ const maxEnded = 256
 // catalogue, and says more than the log.
 func (c *catalogue) gossips(id string) bool {
 	e, live := c.live()[id]
-	return live && (c.logged[id] == nil || c.logged[id].OverriddenBy(e))
+	return live && (c.logged.Get(id) == nil || c.logged.Get(id).OverriddenBy(e))
 }
 
 // awaitSuccessors lets a node catch up with the log before entries free a name. Gossip may bring

@@ -114,7 +114,7 @@ func TestTheDirectoryOfAMemberRefusesRecords(t *testing.T) {
 func TestGossipDoesNotEndATableBeforeTheLogBringsItsSuccessor(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
 		behind := m[2].node
-		old := behind.Snapshot().ids["t"]
+		old := behind.Snapshot().ids.Get("t")
 		m[2].disk.Fail(failLog)
 		must(t, copyInPlace(t.Context(), m[0].node))
 		time.AfterFunc(lockTimeout/2, func() { m[2].disk.Fail(nil) })

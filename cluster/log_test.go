@@ -81,7 +81,7 @@ func TestLateRowsAreMergedWithAdoptedOnes(t *testing.T) {
 					m[2].append(row, row+1)
 				}
 				synctest.Wait()
-				if now := m[2].node.Snapshot(); len(now.segments[now.ids["t"]]) != 1 {
+				if now := m[2].node.Snapshot(); len(now.segments.Get(now.ids.Get("t"))) != 1 {
 					t.Fatal("the segments are not merged")
 				}
 				w.heal()

@@ -86,7 +86,6 @@ type Node struct {
 	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
-	state         *storage.State              // of the log, as far as it is installed
 	streams       map[string]storage.RowRange // the last rows that it has appended, by the id of the table
 	tablesChanged chan struct{}               // closed when there is a new table or a new name
 	tables        map[string]*stored          // by id; nil once closed
@@ -113,9 +112,8 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n.tablesChanged = make(chan struct{})
 	n.pieces, n.transactions = map[string]*stored{}, map[*Tx]bool{}
 	n.coordinating = map[string]bool{}
-	n.state, n.streams = &storage.State{}, map[string]storage.RowRange{}
+	n.catalogue, n.streams = newCatalogue(&storage.State{}), map[string]storage.RowRange{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
-	n.catalogue.put()
 	n.store = newStore(n)
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}
@@ -239,7 +237,7 @@ func (n *Node) find(name string) (*stored, error) {
 	if n.tables == nil {
 		return nil, ErrClosed
 	}
-	s := n.tables[n.catalogue.ids[name]]
+	s := n.tables[n.catalogue.ids.Get(name)]
 	if s == nil || !s.acquire() {
 		return nil, ErrNoTable
 	}
@@ -274,7 +272,7 @@ func (n *Node) checkNameFree(name string) error {
 	if n.tables == nil {
 		return ErrClosed
 	}
-	if n.catalogue.ids[name] != "" {
+	if n.catalogue.ids.Get(name) != "" {
 		return ErrTableExists
 	}
 	return nil
@@ -427,13 +425,13 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 		if n.tables == nil {
 			return ErrClosed
 		}
-		e.Replaces = n.catalogue.ids[e.Name]
+		e.Replaces = n.catalogue.ids.Get(e.Name)
 		if r := w.replacement; r != nil && r.seen != "" && r.seen != n.catalogue.versionID(e.Name) {
 			return ErrReplaced
 		}
 		return nil
 	}
-	switch state := n.catalogue.logged[e.Of]; {
+	switch state := n.catalogue.logged.Get(e.Of); {
 	case n.tables == nil:
 		return ErrClosed
 	case !n.catalogue.isNamed(e.Of), schemaVersion(state) != w.schemaVersion, state != nil && n.net == nil && e.From > 0 && e.From <= state.Adopted:
@@ -446,7 +444,7 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 func (n *Node) install(e Entry, s *stored, others ...Entry) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.catalogue.entries.Delete(e.ID)
+	n.catalogue.deleteEntry(e.ID)
 	n.catalogue.put(append(others, e)...)
 	n.setTable(e, s)
 	n.notifyWaiters()

@@ -335,7 +335,7 @@ func (n *Node) mergeEntry(e Entry) (merged Entry, changed bool, err error) {
 		return e, false, ErrClosed
 	}
 	// An adopted segment that is still prepared passes through the catalogue, which retires it.
-	if t := n.catalogue.logged[e.Of]; e.Of != "" && n.pieces[e.ID] != nil ||
+	if t := n.catalogue.logged.Get(e.Of); e.Of != "" && n.pieces[e.ID] != nil ||
 		t != nil && (n.prepared[e.ID] == nil || n.isRetired(e.ID)) && t.StatusOf(e, storage.OriginOf(e)) == storage.SegmentAdopted {
 		return e, false, nil
 	}

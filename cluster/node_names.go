@@ -60,10 +60,10 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 	usesLog := func(name string) bool { return n.isLogged(name) || n.needsMajority(name) }
 	var id string
 	way, err := n.changeName(ctx, name, usesLog, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
-		id = now.ids[name]
+		id = now.ids.Get(name)
 		return []storage.Edit{n.ending(mode, now, name, false)}, nil
 	})
-	undecided := errors.Is(err, ErrUnknownOutcome) && n.Snapshot().ids[name] == id
+	undecided := errors.Is(err, ErrUnknownOutcome) && n.Snapshot().ids.Get(name) == id
 	if undecided && n.needsMajority(name) && mayBeProvisional(name) {
 		way = byProvisional // which does no harm if the commit is made after all
 	}
@@ -155,9 +155,9 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 		} else if from == to {
 			return nil, s.release()
 		}
-		next := *now.logged[e.ID]
+		next := *now.logged.Get(e.ID)
 		next.Name = to
-		return []storage.Edit{n.changing(now.logged[e.ID], next)}, s.release()
+		return []storage.Edit{n.changing(now.logged.Get(e.ID), next)}, s.release()
 	})
 	if way == byLog {
 		return err

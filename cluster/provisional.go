@@ -21,9 +21,15 @@ type provisionalChange struct {
 }
 
 // resolveProvisional applies the provisional changes among the entries, in their order.
-func (c *catalogue) resolveProvisional(entries []Entry) {
+func (c *catalogue) resolveProvisional() {
+	var entries []Entry
+	for id := range storage.ProvisionalIDs(&c.entries) {
+		if !c.obsolete[id] {
+			entries = append(entries, c.live()[id])
+		}
+	}
 	parsed := c.provisional
-	c.provisional, c.overlay = nil, nil
+	c.provisional, c.overlay, c.unconfirmed = nil, nil, nil
 	if entries == nil {
 		return
 	}
@@ -39,30 +45,19 @@ func (c *catalogue) resolveProvisional(entries []Entry) {
 		ending[p.Next.ID] = ending[p.Next.ID] || !storage.HasValues(p.Next)
 		c.provisional = append(c.provisional, p)
 	}
-	referenced := c.referenced(ending)
 	c.overlay, c.unconfirmed = map[string]Entry{}, map[string]bool{}
 	for i := range c.provisional {
 		p := &c.provisional[i]
 		e := c.effective(p.Next.ID)
 		exists := e.ID != "" && storage.HasValues(e)
-		if p.applies = exists && e.Named == p.Named && !referenced[p.Name]; p.applies {
+		p.applies = exists && e.Named == p.Named && !c.isReferenced(p.Name, ending)
+		if p.applies {
 			next := p.Next
 			next.View = cmp.Or(next.View, e.View)
 			c.overlay[e.ID] = Merge(next, next)
 			c.unconfirmed[p.Name], c.unconfirmed[p.Next.Name] = true, true
 		}
 	}
-}
-
-// referenced returns the names to which foreign keys refer, apart from those of some tables.
-func (n nameIndex) referenced(except map[string]bool) map[string]bool {
-	parents := map[string]bool{}
-	for id, t := range n.logged {
-		for _, k := range t.Schema.ForeignKeys {
-			parents[k.Table] = parents[k.Table] || !except[id]
-		}
-	}
-	return parents
 }
 
 // hasFinalName reports whether the name of a table depends on no provisional change.
@@ -87,7 +82,7 @@ func (n *Node) effective(id string) Entry {
 
 // needsMajority reports whether other nodes may have committed to the table with a name.
 func (n *Node) needsMajority(name string) bool {
-	return n.logMode() == replicatedLog && n.hasPeers() && n.effective(n.Snapshot().ids[name]).Named.Count > 0
+	return n.logMode() == replicatedLog && n.hasPeers() && n.effective(n.Snapshot().ids.Get(name)).Named.Count > 0
 }
 
 // logIsStalled reports whether a majority answers and this node has all that it has done, but full

@@ -42,7 +42,7 @@ func (n *Node) provisionalChanges() (changes []provisionalChange, tables []logge
 	defer n.mu.RUnlock()
 	c := &n.catalogue
 	for _, id := range slices.Sorted(maps.Keys(c.overlay)) {
-		tables = append(tables, loggedEntry{c.logged[id], c.overlay[id], c.name(id)})
+		tables = append(tables, loggedEntry{c.logged.Get(id), c.overlay[id], c.name(id)})
 	}
 	return c.provisional, tables
 }

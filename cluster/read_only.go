@@ -56,15 +56,15 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 		return s
 	}
 	entries, damaged := d.Catalogue()
-	n.damaged, n.tables, n.pieces, n.catalogue = damaged, map[string]*stored{}, map[string]*stored{}, catalogue{}
-	n.state, n.catalogue.logged = d.State(), map[string]*storage.TableState{}
+	n.damaged, n.tables, n.pieces = damaged, map[string]*stored{}, map[string]*stored{}
+	n.catalogue = newCatalogue(d.State())
 	for _, e := range entries {
-		if t := n.state.Tables[e.ID]; t != nil && !e.Dropped {
-			n.catalogue.logged[e.ID] = t
+		if t := n.catalogue.state.Tables.Get(e.ID); t != nil && !e.Dropped {
+			n.catalogue.setLogged(e.ID, t)
 		}
 	}
 	n.catalogue.put(entries...)
-	for id, state := range n.catalogue.logged {
+	for id, state := range n.catalogue.logged.All() {
 		n.tables[id], n.catalogue.clock = newHead(id, n), max(n.catalogue.clock, state.Adopted)
 		for _, p := range piecesOf(state) {
 			n.pieces[p.ID] = piece(p.ID)

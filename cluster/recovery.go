@@ -17,26 +17,23 @@ import (
 // Recovered returns the names of the tables with rows that were appended to the table of a name on
 // other nodes while it was replaced. These rows are not in the replacement. While they are still
 // being copied, the Snapshot may lack their table.
-func (m Snapshot) Recovered(name string) []string { return m.recovered[name] }
+func (m Snapshot) Recovered(name string) []string {
+	var all []string
+	for recovered := range m.ids.WithPrefix(name + recoveredSuffix) {
+		all = append(all, recovered)
+	}
+	if all == nil && m.recovering[name] {
+		return []string{storage.WithSuffix(name, recoveredSuffix)}
+	}
+	return all
+}
 
-// resolveRecovered finds the results of Snapshot.Recovered.
-func (c *catalogue) resolveRecovered() {
-	add := func(of, name string) {
-		if c.recovered == nil {
-			c.recovered = map[string][]string{}
-		}
-		c.recovered[of] = append(c.recovered[of], name)
-		slices.Sort(c.recovered[of])
-	}
-	for name := range c.ids {
-		if of, _, is := strings.Cut(name, recoveredSuffix); is {
-			add(of, name)
-		}
-	}
-	for _, id := range c.superseded {
-		of := strings.TrimSuffix(c.live()[id].Name, storage.SupersededSuffix)
-		if c.recovered[of] == nil && c.lateSegments(id) != nil {
-			add(of, storage.WithSuffix(of, recoveredSuffix))
+// resolveRecovering finds the tables whose late rows are still to be copied.
+func (c *catalogue) resolveRecovering() {
+	c.recovering = map[string]bool{}
+	for id := range c.superseded {
+		if c.lateSegments(id) != nil {
+			c.recovering[strings.TrimSuffix(c.live()[id].Name, storage.SupersededSuffix)] = true
 		}
 	}
 }
@@ -45,7 +42,7 @@ func (c *catalogue) resolveRecovered() {
 func (n *Node) superseded() (entries []Entry) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	for _, id := range n.catalogue.superseded {
+	for id := range n.catalogue.superseded {
 		entries = append(entries, n.catalogue.live()[id])
 	}
 	return entries
@@ -54,9 +51,9 @@ func (n *Node) superseded() (entries []Entry) {
 // lateSegments returns the late segments of a table whose rows are in no other table yet.
 func (c *catalogue) lateSegments(of string) (late []Entry) {
 	superseded := storage.IsSuperseded(c.live()[of])
-	for _, id := range slices.Concat(c.segments[of], c.hidden[of]) {
+	for _, id := range slices.Concat(c.segments.Get(of), c.hidden[of]) {
 		e := c.live()[id]
-		if e.View != storage.RecoveredMark && (superseded || c.logged[of].StatusOf(e, c.origins[id]) == storage.SegmentLate) {
+		if e.View != storage.RecoveredMark && (superseded || c.logged.Get(of).StatusOf(e, c.origins.Get(id)) == storage.SegmentLate) {
 			late = append(late, e)
 		}
 	}
@@ -247,7 +244,7 @@ type lateReport struct {
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	state := n.catalogue.logged[id] // until it has ended, it may have commits that must be kept
+	state := n.catalogue.logged.Get(id) // until it has ended, it may have commits that must be kept
 	done := !storage.HasValues(e) && !n.dirty[id] && (state == nil || state.HasEnded())
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {

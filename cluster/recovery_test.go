@@ -127,13 +127,13 @@ func TestLateRowsAreKnownBeforeTheyAreCopied(t *testing.T) {
 		m.stop(2)
 		away := m.start(1)
 		appendInts(t, away, upTo(0, 2))
-		var heard catalogue
+		heard := catalogueOf(nil)
 		heard.put(supersession...)
-		if heard.recovered != nil {
-			t.Errorf("without late rows: %v", heard.recovered)
+		if got := (Snapshot{nameIndex: heard.nameIndex}).Recovered("t"); got != nil {
+			t.Errorf("without late rows: %v", got)
 		}
 		heard.put(away.entries()...)
-		if got := heard.recovered["t"]; !slices.Equal(got, []string{"t@recovered"}) {
+		if got := (Snapshot{nameIndex: heard.nameIndex}).Recovered("t"); !slices.Equal(got, []string{"t@recovered"}) {
 			t.Errorf("with late rows: %v", got)
 		}
 	})

@@ -155,7 +155,7 @@ func TestTableThatIsDroppedWhileItIsRepairedLeavesNothing(t *testing.T) {
 	m.disks[0].Fail(func(o vfstest.Op) error {
 		if o.Kind == "rename" && strings.HasSuffix(o.To, packSuffix) {
 			drop.Do(func() {
-				e, _ := m.nodes[0].entry(m.nodes[0].catalogue.ids["t"])
+				e, _ := m.nodes[0].entry(m.nodes[0].catalogue.ids.Get("t"))
 				e.Dropped = true
 				for _, n := range m.nodes[1:] {
 					must(t, n.merge([]Entry{e}))
@@ -186,7 +186,7 @@ func aloneTable(t *testing.T, disk *vfstest.Disk, s sample) (*Node, *stored) {
 	must(t, err)
 	n.backend.(*storage.Directory).PackSize = 2 << 10
 	must(t, s.load(n, "t"))
-	return n, n.tables[n.catalogue.ids["t"]]
+	return n, n.tables[n.catalogue.ids.Get("t")]
 }
 
 // After a crash during a removal, each chunk to remove is there or gone, and everything else is as
@@ -300,7 +300,7 @@ func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
 		if !errors.Is(err, broken) {
 			t.Fatalf("%s: error is %v", kind, err)
 		}
-		b, err := m.nodes[0].durableChunks(m.nodes[0].catalogue.ids["t"])
+		b, err := m.nodes[0].durableChunks(m.nodes[0].catalogue.ids.Get("t"))
 		must(t, err)
 		again, err := openDisk(m.disks[0].Clone())
 		must(t, err)

@@ -61,8 +61,8 @@ func (n *Node) revision(ctx context.Context, id string) (*storage.TableState, er
 		if err != nil {
 			continue
 		}
-		if s, err := storage.DecodeState(b); err == nil && s.Tables[table] != nil {
-			return s.Tables[table], nil
+		if s, err := storage.DecodeState(b); err == nil && s.Tables.Get(table) != nil {
+			return s.Tables.Get(table), nil
 		}
 	}
 	return nil, ErrNoTable
@@ -73,7 +73,7 @@ func (n *Node) serveRevision(id string) ([]byte, error) {
 	if t == nil {
 		return nil, ErrNoTable
 	}
-	return (&storage.State{Tables: map[string]*storage.TableState{t.ID: t}}).Encode(), nil
+	return storage.StateOf(t).Encode(), nil
 }
 
 // TableOf is like Table, but takes the id of a version of the table.

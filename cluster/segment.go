@@ -1,82 +1,21 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// resolveSegments finds the segments of each table, in the order in which they were made. It
-// returns the other entries without a name.
-func (c *catalogue) resolveSegments() (provisional []Entry) {
-	known := c.origins
-	c.obsolete, c.hidden, c.origins = c.entries.Over(), map[string][]string{}, make(map[string]*storage.Origin, len(known))
-	// Each INSERT comes here, so the sort compares small values and looks up no entries.
-	type segment struct {
-		of, id string
-		made   Stamp
-	}
-	all := make([]segment, 0, len(c.live()))
-	for id, e := range c.live() {
-		if e.Of == "" || c.obsolete[id] {
-			continue
-		} else if storage.IsProvisional(e) {
-			provisional = append(provisional, e)
-			continue
-		}
-		o := known[id]
-		if o == nil {
-			o = storage.OriginOf(e)
-		}
-		if o != nil {
-			c.origins[id] = o
-		}
-		switch c.logged[e.Of].StatusOf(e, o) {
-		case storage.SegmentVisible:
-			all = append(all, segment{e.Of, id, e.Made})
-		case storage.SegmentAdopted:
-			c.obsolete[id] = true
-			continue
-		default:
-			c.hidden[e.Of] = append(c.hidden[e.Of], id)
-		}
-		if commit := storage.CommitOf(e); commit > 0 {
-			c.commits[e.Of] = max(c.commits[e.Of], commit)
-		}
-	}
-	slices.SortFunc(all, func(a, b segment) int { // as compareAge, within each table
-		if a.of != b.of {
-			return cmp.Compare(a.of, b.of)
-		} else if order := a.made.Compare(b.made); order != 0 {
-			return order
-		}
-		return cmp.Compare(a.id, b.id)
-	})
-	ids := make([]string, len(all))
-	first := 0
-	for i, s := range all {
-		ids[i] = s.id
-		if i+1 == len(all) || all[i+1].of != s.of {
-			c.segments[s.of] = ids[first : i+1 : i+1]
-			c.watermarks[s.of] = s.made.Count
-			first = i + 1
-		}
-	}
-	return provisional
-}
-
 // segmentsUpTo returns the segments of a table up to a watermark. whole is false if some of their
 // rows were merged with later ones.
 func (c *catalogue) segmentsUpTo(of string, watermark uint64) (ids []string, whole bool) {
-	for i, id := range c.segments[of] {
+	for i, id := range c.segments.Get(of) {
 		if e := c.live()[id]; e.Made.Count > watermark {
-			return c.segments[of][:i], e.From == 0 || e.From > watermark
+			return c.segments.Get(of)[:i], e.From == 0 || e.From > watermark
 		}
 	}
-	return c.segments[of], true
+	return c.segments.Get(of), true
 }
 
 // Append starts a segment to a table: a Writer whose rows become the last of the table. They must
@@ -148,10 +87,10 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 func (n *Node) sweep() {
 	n.mu.Lock()
 	obsolete := n.catalogue.obsolete
-	n.catalogue.obsolete = nil
+	n.catalogue.obsolete = map[string]bool{}
 	var superseded []*stored
 	gone, kept := map[string]*stored{}, map[string]bool{}
-	for _, id := range n.catalogue.superseded { // its entry stays
+	for id := range n.catalogue.superseded { // its entry stays
 		if s := n.tables[id]; s != nil && !s.head {
 			delete(n.tables, id)
 			n.handOver(s)
@@ -177,10 +116,10 @@ func (n *Node) sweep() {
 			ttl := retentionTime
 			if p := n.prepared[e.Of]; p != nil {
 				ttl = p.ttl
-			} else if n.state.Tables[e.Of] != nil {
+			} else if n.catalogue.state.Tables.Get(e.Of) != nil {
 				ttl = dropRetentionTime
 			}
-			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil || n.state.Tables[e.Of] != nil); kept[id] {
+			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil || n.catalogue.state.Tables.Get(e.Of) != nil); kept[id] {
 				n.retain(s, ttl, false)
 				s = nil
 			}
@@ -196,9 +135,9 @@ func (n *Node) sweep() {
 		stay := Entry{ID: id, Dropped: true}
 		dropped := e.Of == "" && e.Named.Count > 0 && n.backend.PutEntry(stay) == nil
 		n.mu.Lock()
-		n.catalogue.entries.Delete(id)
+		n.catalogue.deleteEntry(id)
 		if dropped {
-			n.catalogue.entries.Put(stay)
+			n.catalogue.putEntry(stay)
 		}
 		n.mu.Unlock()
 		if !dropped {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -47,10 +48,8 @@ func (n *Node) numberRows(table string, rows int64) storage.RowRange {
 	last, known := n.streams[table]
 	if !known {
 		last.Stream = rand.Uint64()
-		for id := range n.streams {
-			if n.tables[id] == nil {
-				delete(n.streams, id)
-			}
+		if len(n.streams) > 2*len(n.tables) {
+			maps.DeleteFunc(n.streams, func(id string, _ storage.RowRange) bool { return n.tables[id] == nil })
 		}
 	}
 	n.streams[table] = storage.RowRange{Stream: last.Stream, Lo: last.Hi, Hi: last.Hi + rows}
@@ -80,12 +79,12 @@ func isIrregular(state *storage.TableState, o *storage.Origin) bool {
 // segmentRefs returns references to segments of a table. That to an irregular one has its origin
 // after its id, because a worker may not have its entry.
 func (n nameIndex) segmentRefs(state *storage.TableState, ids []string) []string {
-	if state == nil || len(n.origins) == 0 {
+	if state == nil || n.origins.Len() == 0 {
 		return ids
 	}
 	refs := slices.Clone(ids)
 	for i, id := range ids {
-		if o := n.origins[id]; isIrregular(state, o) {
+		if o := n.origins.Get(id); isIrregular(state, o) {
 			refs[i] += originSeparator + o.Mark()
 		}
 	}

@@ -54,7 +54,10 @@ func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
 
 // Tables returns the names of all tables, sorted.
 func (m Snapshot) Tables() []string {
-	all := slices.AppendSeq(slices.Collect(maps.Keys(m.ids)), maps.Keys(m.changed))
+	all := slices.Collect(maps.Keys(m.changed))
+	for name := range m.ids.All() {
+		all = append(all, name)
+	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !m.Has(name) })
 }
@@ -64,7 +67,7 @@ func (m Snapshot) Has(name string) bool {
 	if state, changed := m.changed[name]; changed {
 		return state != nil
 	}
-	return m.ids[name] != ""
+	return m.ids.Get(name) != ""
 }
 
 // Table is like Node.Table. If the table is gone by now, or some of its rows are elsewhere, the
@@ -122,24 +125,24 @@ func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
 	if c == nil {
 		return m.version(name)
 	}
-	if c.SchemaVersion != schemaVersion(m.logged[c.ID]) { // later segments have other columns
+	if c.SchemaVersion != schemaVersion(m.logged.Get(c.ID)) { // later segments have other columns
 		return c.TableState, nil
 	}
-	later := difference(m.segments[c.ID], c.segments)
+	later := difference(m.segments.Get(c.ID), c.segments)
 	if m.tx.isLegacy() {
-		return c.withoutMerged(m.segments[c.ID]), later
+		return c.withoutMerged(m.segments.Get(c.ID)), later
 	}
-	later = slices.DeleteFunc(slices.Clone(later), func(id string) bool { return c.HasAdopted(id, m.origins[id]) })
+	later = slices.DeleteFunc(slices.Clone(later), func(id string) bool { return c.HasAdopted(id, m.origins.Get(id)) })
 	return c.TableState, m.segmentRefs(c.TableState, later)
 }
 
 // version returns what the log says of a table, or nil, and references to its other pieces.
 func (n nameIndex) version(name string) (*storage.TableState, []string) {
-	id := n.ids[name]
-	if state := n.logged[id]; state != nil {
-		return state, n.segmentRefs(state, n.segments[id])
+	id := n.ids.Get(name)
+	if state := n.logged.Get(id); state != nil {
+		return state, n.segmentRefs(state, n.segments.Get(id))
 	}
-	return nil, append([]string{id}, n.segments[id]...)
+	return nil, append([]string{id}, n.segments.Get(id)...)
 }
 
 // versionID returns the Table.ID of a table.

@@ -56,7 +56,7 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 func (n *Node) segmentEntries(of string) (entries []Entry) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	for _, id := range n.catalogue.segments[of] {
+	for _, id := range n.catalogue.segments.Get(of) {
 		entries = append(entries, n.catalogue.live()[id])
 	}
 	return entries

@@ -33,7 +33,7 @@ func (tx *Tx) edit(ctx context.Context, name string, rewrites bool, f func(t *Ta
 		return err
 	}
 	c := changes{name: nil}
-	c[next.Name] = &change{next, now.segments[next.ID], rewrites || now.changed[name] != nil && now.changed[name].rewrites}
+	c[next.Name] = &change{next, now.segments.Get(next.ID), rewrites || now.changed[name] != nil && now.changed[name].rewrites}
 	return tx.set(c)
 }
 
@@ -46,13 +46,13 @@ func (tx *Tx) adopt(now Snapshot, name string, next *storage.TableState) {
 	alone := tx.node.net == nil && tx.begin() == localLog
 	var segments []string
 	for _, ref := range refs {
-		if id := pieceID(ref); id != next.ID && (!alone || now.origins[id] != nil) {
+		if id := pieceID(ref); id != next.ID && (!alone || now.origins.Get(id) != nil) {
 			segments = append(segments, id)
 		}
 	}
 	next.AdoptedRows = now.adopting(next.AdoptedRows, segments)
 	if alone {
-		next.Adopted = max(next.Adopted, now.watermarks[next.ID])
+		next.Adopted = max(next.Adopted, now.watermarks.Get(next.ID))
 	}
 }
 

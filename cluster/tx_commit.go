@@ -79,7 +79,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 func (tx *Tx) lockNewNames(ctx context.Context, held *heldLocks) error {
 	n, now := tx.node, tx.snapshot()
 	for _, name := range slices.Sorted(maps.Keys(now.changed)) {
-		if c := now.changed[name]; n.net == nil || c != nil && c.ID == now.ids[name] {
+		if c := now.changed[name]; n.net == nil || c != nil && c.ID == now.ids.Get(name) {
 			continue
 		}
 		release, err := n.lock(ctx, name)
@@ -119,11 +119,11 @@ func (tx *Tx) record(mode logMode) (r record, err error) {
 		return r, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
-		if id := now.ids[name]; id != "" && changed.byID(id) == nil {
+		if id := now.ids.Get(name); id != "" && changed.byID(id) == nil {
 			r.edits = append(r.edits, n.ending(mode, now, name, changed[name] != nil))
 		}
 		if c := changed[name]; c != nil {
-			e := n.changing(now.logged[c.ID], *c.TableState)
+			e := n.changing(now.logged.Get(c.ID), *c.TableState)
 			if mode == replicatedLog && !c.rewrites && c.Vacuumed == c.Version { // nothing was ever deleted
 				e.New.Vacuumed = e.New.Version
 			}
@@ -164,11 +164,11 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 	}
 	gone := func(p *storage.Piece) bool { return tx.committing[p.ID] == nil && n.piece(nil, p.ID) == nil }
 	for name, c := range tx.changed {
-		id := now.ids[name]
+		id := now.ids.Get(name)
 		next := tx.changed.byID(id)
 		// Segments that tx has not seen would be dropped, or have other columns.
-		unseen := (next == nil || next.SchemaVersion != schemaVersion(now.logged[id])) && tx.hasGrown(tx.base.readVersion(name), now)
-		if unseen || now.logged[id] != tx.base.logged[id] || c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone) {
+		unseen := (next == nil || next.SchemaVersion != schemaVersion(now.logged.Get(id))) && tx.hasGrown(tx.base.readVersion(name), now)
+		if unseen || now.logged.Get(id) != tx.base.logged.Get(id) || c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone) {
 			return now, nil, nil, errChanged(name)
 		}
 	}

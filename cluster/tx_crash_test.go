@@ -134,7 +134,7 @@ func wantNoLeftovers(n *Node, disk *vfstest.Disk) error {
 	for _, f := range files {
 		kind, id := storage.Classify(f)
 		if kind == packSuffix && n.piece(nil, id) == nil || kind == entrySuffix && n.tables[id] == nil ||
-			strings.HasSuffix(f, ".tmp") || f == "eau2.log" && len(n.catalogue.logged) == 0 {
+			strings.HasSuffix(f, ".tmp") || f == "eau2.log" && n.catalogue.logged.Len() == 0 {
 			return fmt.Errorf("%s is left", f)
 		}
 	}

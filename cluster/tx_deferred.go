@@ -84,7 +84,7 @@ func (tx *Tx) canRebase(name string, now nameIndex) bool {
 	if name != tx.deferred || v.observed {
 		return false
 	}
-	return len(tx.pending) == 0 || now.ids[name] == v.id && schemaVersion(now.logged[v.id]) == schemaVersion(tx.base.logged[v.id])
+	return len(tx.pending) == 0 || now.ids.Get(name) == v.id && schemaVersion(now.logged.Get(v.id)) == schemaVersion(tx.base.logged.Get(v.id))
 }
 
 // rebase puts these rows after those that the table has in the next snapshot of tx. tx.mu must be
@@ -98,8 +98,8 @@ func (tx *Tx) rebase(next nameIndex) {
 	is.observed, is.everObserved = was.observed, was.everObserved
 	is.missed = was.missed || was.everObserved && !was.same(is)
 	tx.read[name] = is
-	state := next.logged[is.id]
-	if state == nil || state == tx.base.logged[is.id] {
+	state := next.logged.Get(is.id)
+	if state == nil || state == tx.base.logged.Get(is.id) {
 		return
 	}
 	rebased := func(old changes) changes {

@@ -40,7 +40,7 @@ type singleChange struct {
 func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error) {
 	several := false
 	for name, state := range all {
-		if now.ids[name] != "" {
+		if now.ids.Get(name) != "" {
 			several, c.from = several || c.from != "", name
 		}
 		if state != nil {
@@ -49,7 +49,7 @@ func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error
 	}
 	if c.from != "" && c.to != "" {
 		c.appends = slices.ContainsFunc(piecesOf(c.state.TableState), func(p *storage.Piece) bool { return tx.isPending(p.ID) })
-		c.replaces = c.state.ID != now.ids[c.from] || c.state.rewrites
+		c.replaces = c.state.ID != now.ids.Get(c.from) || c.state.rewrites
 		several = several || c.from != c.to && (c.replaces || c.appends)
 	}
 	switch {

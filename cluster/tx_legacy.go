@@ -65,7 +65,7 @@ func (tx *Tx) checkLegacy(now Snapshot, c singleChange) (err error) {
 	if tx.node.hasLog() { // the last node was upgraded since tx began
 		return errChanged(c.to)
 	}
-	if c.state.ID != now.ids[c.to] || c.state.SchemaVersion > 0 {
+	if c.state.ID != now.ids.Get(c.to) || c.state.SchemaVersion > 0 {
 		_, err = checkBesideOlder(c.state.Schema, tx.node.Members())
 	}
 	return cmp.Or(checkShared(c.to, c.state.Schema), err)
@@ -226,7 +226,7 @@ func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, erro
 	now := n.Snapshot()
 	for i, name := range names {
 		_, reports[i].Pieces = now.version(name)
-		reports[i].Commit = now.commits[now.ids[name]]
+		reports[i].Commit = now.commits.Get(now.ids.Get(name))
 	}
 	return Encode(reports), nil
 }
@@ -288,7 +288,7 @@ func (n *Node) awaitVersion(ctx context.Context, name string, r tableReport) boo
 	for {
 		n.mu.RLock()
 		_, have := n.catalogue.version(name)
-		commit, changed := n.catalogue.commits[n.catalogue.ids[name]], n.tablesChanged
+		commit, changed := n.catalogue.commits.Get(n.catalogue.ids.Get(name)), n.tablesChanged
 		n.mu.RUnlock()
 		if commit >= r.Commit && len(difference(r.Pieces, have)) == 0 {
 			return true

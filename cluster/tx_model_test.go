@@ -328,7 +328,7 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 		},
 		"commit": m.commit,
 		"merge": func(t *rapid.T) {
-			_, err := m.n.compact(t.Context(), m.n.Snapshot().ids["t"])
+			_, err := m.n.compact(t.Context(), m.n.Snapshot().ids.Get("t"))
 			noError(t, err)
 		},
 		"compact": m.compact,
@@ -375,7 +375,7 @@ func (m *txModel) compact(t *rapid.T) {
 		noError(t, errors.Join(m.n.commitRewritten(t.Context(), m.from, r), r.piece.Release(), m.from.Release()))
 		return
 	}
-	state := m.n.logged(m.n.Snapshot().ids["t"])
+	state := m.n.logged(m.n.Snapshot().ids.Get("t"))
 	if state == nil || len(state.Chunks) == 0 {
 		m.commit(t)
 		return

@@ -167,10 +167,10 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 		var logged map[string]bool
 		if mode != localLog {
 			logged = map[string]bool{g.state.ID: true}
-			changes{name: {TableState: now.logged[g.state.ID]}}.notePieces(logged)
+			changes{name: {TableState: now.logged.Get(g.state.ID)}}.notePieces(logged)
 		}
 		for i, p := range g.pieces {
-			o := now.origins[p.ID()]
+			o := now.origins.Get(p.ID())
 			if tx.isPending(p.ID()) {
 				copied[i] = onDisk && !p.content.values.InPacks()
 			} else if mode != localLog && !logged[p.ID()] {

@@ -3,10 +3,10 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/immutable"
 )
 
 // A transaction sees all tables as they were at one moment. That moment moves forward when the
@@ -21,7 +21,7 @@ type readVersion struct {
 	commit    uint64 // see nameIndex.commits
 	watermark uint64 // see nameIndex.watermarks
 	segments  []string
-	origins   map[string]*storage.Origin
+	origins   immutable.Map[*storage.Origin]
 	observed  bool // the transaction depends on the rows, and has not only locked the table
 
 	// For a locked table, across Refresh:
@@ -30,9 +30,9 @@ type readVersion struct {
 }
 
 func (n nameIndex) readVersion(name string) readVersion {
-	id := n.ids[name]
-	v := readVersion{id: id, commit: n.commits[id], watermark: n.watermarks[id], segments: n.segments[id], origins: n.origins}
-	if state := n.logged[id]; state != nil {
+	id := n.ids.Get(name)
+	v := readVersion{id: id, commit: n.commits.Get(id), watermark: n.watermarks.Get(id), segments: n.segments.Get(id), origins: n.origins}
+	if state := n.logged.Get(id); state != nil {
 		v.version = state.Version
 	}
 	return v
@@ -114,7 +114,7 @@ func (tx *Tx) mayBeMerging(locking string) (names []string) {
 		names = append(names, locking)
 	}
 	for name, v := range tx.read {
-		if len(now.segments[v.id]) > 0 && name != locking && tx.hasLocked(name) {
+		if len(now.segments.Get(v.id)) > 0 && name != locking && tx.hasLocked(name) {
 			names = append(names, name)
 		}
 	}
@@ -142,7 +142,7 @@ func (tx *Tx) advance(locking string) error {
 	if tx.base == nil || !tx.missesAppends(next) {
 		for name, v := range tx.read {
 			v.missed = v.missed || v.everObserved && tx.hasGrown(v, next)
-			v.segments, v.watermark, v.origins = next.segments[v.id], next.watermarks[v.id], next.origins
+			v.segments, v.watermark, v.origins = next.segments.Get(v.id), next.watermarks.Get(v.id), next.origins
 			tx.read[name] = v
 		}
 	} else if stays, unchanged := tx.withPresentPieces(*tx.base, locking); unchanged {
@@ -170,19 +170,19 @@ func (tx *Tx) missesAppends(now nameIndex) bool {
 // hasGrown reports whether a table may have got plain appends since the version v.
 func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
 	if tx.mode == localLog {
-		return v.watermark != now.watermarks[v.id]
+		return v.watermark != now.watermarks.Get(v.id)
 	}
 	// The segments of other nodes do not arrive in the order of their stamps.
-	added := difference(now.segments[v.id], v.segments)
+	added := difference(now.segments.Get(v.id), v.segments)
 	if len(added) == 0 || tx.mode == noLog {
 		return len(added) > 0
 	}
 	var seen storage.TableState
-	if state := now.logged[v.id]; state != nil {
+	if state := now.logged.Get(v.id); state != nil {
 		seen.AdoptedRows = state.AdoptedRows
 	}
 	seen.AdoptedRows = nameIndex{origins: v.origins}.adopting(seen.AdoptedRows, v.segments)
-	return slices.ContainsFunc(added, func(id string) bool { return !seen.HasAdopted(id, now.origins[id]) })
+	return slices.ContainsFunc(added, func(id string) bool { return !seen.HasAdopted(id, now.origins.Get(id)) })
 }
 
 // checkSeenAll returns an error if a locked table has got rows since tx last read it. A client that
@@ -203,11 +203,11 @@ func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
 	switch {
 	case !changed:
 		return true
-	case c == nil || c.ID != v.id || c.SchemaVersion != schemaVersion(now.logged[v.id]):
+	case c == nil || c.ID != v.id || c.SchemaVersion != schemaVersion(now.logged.Get(v.id)):
 		return false
 	}
 	// It may have deleted rows of segments that are merged by now.
-	return !tx.exclusive[name] || tx.mode == replicatedLog || len(difference(v.segments, now.segments[v.id])) == 0
+	return !tx.exclusive[name] || tx.mode == replicatedLog || len(difference(v.segments, now.segments.Get(v.id))) == 0
 }
 
 // difference returns the ids of a that b lacks.
@@ -231,17 +231,15 @@ func (tx *Tx) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, un
 	if !was.same(n.catalogue.readVersion(name)) {
 		return earlier, false
 	}
-	if state := n.catalogue.logged[was.id]; state != earlier.logged[was.id] {
-		earlier.logged = maps.Clone(earlier.logged)
-		earlier.logged[was.id] = state
-	}
+	setOrDelete(&earlier.logged, was.id, n.catalogue.logged.Get(was.id))
 	if was.id == "" || tx.mode != localLog {
 		return earlier, true
 	}
 	segments, whole := n.catalogue.segmentsUpTo(was.id, was.watermark)
-	earlier.segments, earlier.origins = maps.Clone(earlier.segments), maps.Clone(earlier.origins)
-	earlier.segments[was.id] = segments
-	maps.Copy(earlier.origins, n.catalogue.origins)
+	earlier.segments.Set(was.id, segments)
+	for _, id := range segments {
+		setOrDelete(&earlier.origins, id, n.catalogue.origins.Get(id))
+	}
 	return earlier, whole
 }
 

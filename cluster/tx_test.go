@@ -158,8 +158,8 @@ func TestDeletionsOutliveCompactionReopeningAndVacuum(t *testing.T) {
 	n.Close()
 	n = openNumbers(t, disk, 0)
 	wantNumbers(t, ctx, n, 9120, deleted)
-	if files := disk.Files("/data"); len(n.catalogue.logged) > 0 || len(files) > 5 {
-		t.Errorf("%d tables in the log, and %d files", len(n.catalogue.logged), len(files))
+	if files := disk.Files("/data"); n.catalogue.logged.Len() > 0 || len(files) > 5 {
+		t.Errorf("%d tables in the log, and %d files", n.catalogue.logged.Len(), len(files))
 	}
 }
 
@@ -188,7 +188,7 @@ func TestRowsThatATransactionHasNotSeenStayThoughSegmentsAreMerged(t *testing.T)
 		if i == 9 {
 			readNumbers(t, tx.Context(ctx), n)
 		}
-		if _, err := n.compact(ctx, n.Snapshot().ids["t"]); err != nil {
+		if _, err := n.compact(ctx, n.Snapshot().ids.Get("t")); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -32,18 +32,18 @@ func (n *Node) Vacuum(ctx context.Context, name string) error {
 func (n *Node) NeedsVacuum(name string) bool { return n.Snapshot().needsVacuum(name) }
 
 func (n nameIndex) needsVacuum(name string) bool {
-	state := n.logged[n.ids[name]]
+	state := n.logged.Get(n.ids.Get(name))
 	if state == nil {
 		return false
 	}
 	return state.Vacuumed != state.Version ||
 		slices.ContainsFunc(state.Chunks, func(c storage.Chunk) bool { return c.Deleted != nil }) ||
-		slices.ContainsFunc(n.segments[state.ID], func(id string) bool { return isIrregular(state, n.origins[id]) })
+		slices.ContainsFunc(n.segments.Get(state.ID), func(id string) bool { return isIrregular(state, n.origins.Get(id)) })
 }
 
 func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	now := n.Snapshot()
-	id := now.ids[name]
+	id := now.ids.Get(name)
 	if id == "" {
 		return ErrNoTable
 	} else if !now.needsVacuum(name) {
@@ -55,7 +55,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	}
 	defer release()
 	if n.logMode() == localLog {
-		return n.Retaining(ctx, now.logged[id].Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
+		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -120,8 +119,8 @@ func (n *Node) serveWriteLock(ctx context.Context, request string, out func([]by
 
 // digest returns a hash of what entries say about the table with a name.
 func (n nameIndex) digest(name string) uint64 {
-	hash := xxh3.HashString(n.ids[name])
-	for _, id := range n.segments[n.ids[name]] {
+	hash := xxh3.HashString(n.ids.Get(name))
+	for _, id := range n.segments.Get(n.ids.Get(name)) {
 		hash = xxh3.HashStringSeed(id, hash)
 	}
 	return hash
@@ -139,7 +138,7 @@ type entryRequest struct {
 
 // pullEntries gets the entries of a table from another node, sooner than gossip would bring them.
 func (n *Node) pullEntries(ctx context.Context, node, table string) error {
-	return n.pull(ctx, node, entryRequest{Name: table, ID: n.Snapshot().ids[table]})
+	return n.pull(ctx, node, entryRequest{Name: table, ID: n.Snapshot().ids.Get(table)})
 }
 
 func (n *Node) pull(ctx context.Context, node string, r entryRequest) error {
@@ -165,16 +164,18 @@ func (n *Node) serveEntries(request []byte) ([]byte, error) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	c := &n.catalogue
-	ids := slices.Concat([]string{r.ID, c.ids[r.Name]}, c.segments[c.ids[r.Name]], r.More)
+	ids := slices.Concat([]string{r.ID, c.ids.Get(r.Name)}, c.segments.Get(c.ids.Get(r.Name)), r.More)
 	for _, p := range c.provisional { // the names depend on them
 		ids = append(ids, p.entry.ID, p.Next.ID)
 	}
 	if r.AllTables {
-		ids = slices.AppendSeq(ids, maps.Values(c.ids))
+		for _, id := range c.ids.All() {
+			ids = append(ids, id)
+		}
 	}
 	var entries []Entry
 	for _, id := range ids {
-		if e, _ := c.entries.Get(id); e.Dropped && n.state.Tables[id] == nil || c.gossips(id) {
+		if e, _ := c.entries.Get(id); e.Dropped && n.catalogue.state.Tables.Get(id) == nil || c.gossips(id) {
 			entries = append(entries, e)
 		}
 	}

@@ -3,6 +3,7 @@ package gossip
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"sync"
@@ -72,13 +73,13 @@ func (c *catalogue) apply(entries []cluster.Entry, store func([]cluster.Entry) e
 		}
 	}
 	c.put(changed)
-	if len(storage.LiveEntries(&c.entries)) > c.pruned+pruneEvery {
+	if len(storage.LiveEntries(&c.entries)) > c.pruned+max(pruneEvery, c.pruned/8) {
 		c.prune()
 	}
 	return nil
 }
 
-// pruneEvery is the number of new entries after which the catalogue is pruned.
+// pruneEvery is the number of new entries after which a small catalogue is pruned.
 const pruneEvery = 16
 
 // prune removes the entries that the node no longer keeps. c.changing must be held.
@@ -133,7 +134,19 @@ func (c *catalogue) obsoleteWith(next map[string]cluster.Entry) map[string]bool 
 		}
 		c.entries.Put(e)
 	}
-	return c.entries.Over()
+	return c.obsoleteBy(maps.Values(next))
+}
+
+// obsoleteBy returns the ids of the entries that are obsolete now that some have come.
+func (c *catalogue) obsoleteBy(entries iter.Seq[cluster.Entry]) map[string]bool {
+	affected, obsolete := map[string]bool{}, map[string]bool{}
+	for e := range entries {
+		storage.AddAffected(affected, e)
+	}
+	for id := range affected {
+		storage.AddObsolete(obsolete, &c.entries, id)
+	}
+	return obsolete
 }
 
 func (c *catalogue) put(changed []cluster.Entry) {
@@ -153,7 +166,7 @@ func (c *catalogue) put(changed []cluster.Entry) {
 	if e := changed[0]; len(changed) == 1 && e.Of != "" && e.From == 0 && e.Replaces == "" {
 		return // an append makes nothing obsolete
 	}
-	for id := range c.entries.Over() {
+	for id := range c.obsoleteBy(slices.Values(changed)) {
 		c.remove(id)
 	}
 }

@@ -145,11 +145,11 @@ func (g *group) join(ctx context.Context, to *report) error {
 // whose name is taken gets that of the node, too.
 func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
 	taken := map[string]bool{}
-	for _, t := range shared.Tables {
+	for _, t := range shared.Tables.All() {
 		taken[t.Name] = taken[t.Name] || !t.HasEnded()
 	}
-	for id, t := range own.Tables {
-		if shared.Tables[id] != nil {
+	for id, t := range own.Tables.All() {
+		if shared.Tables.Get(id) != nil {
 			continue
 		}
 		imported := *t

@@ -45,7 +45,7 @@ func (g *group) report() report {
 	r := report{
 		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Diverged: g.diverged,
 		Resigns: g.resigns, Resigned: slices.Sorted(maps.Keys(g.resigned)),
-		Founding: g.founding, Tables: len(g.store.State().Tables), Began: g.began,
+		Founding: g.founding, Tables: g.store.State().Tables.Len(), Began: g.began,
 		Stalled: time.Since(g.failedAt) < diskBackoff,
 	}
 	if replica := g.store.Replica(); replica != nil {

@@ -196,7 +196,7 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		if errors.Is(err, errNoEntry) {
 			continue
 		}
-		logged := pieces[id] || d.log.state.Tables[id] != nil || d.log.dropped[id]
+		logged := pieces[id] || d.log.state.Tables.Get(id) != nil || d.log.dropped[id]
 		if err != nil && logged && !errors.Is(err, fs.ErrNotExist) {
 			e, err = Entry{ID: id}, nil // the log knows enough
 		}
@@ -298,7 +298,7 @@ func (d *Directory) removeObsolete() error {
 func (d *Directory) removeLeftovers(files []string) error {
 	live := map[string]bool{}
 	for _, e := range d.entries {
-		live[e.ID] = HasValues(e) && d.log.state.Tables[e.ID] == nil
+		live[e.ID] = HasValues(e) && d.log.state.Tables.Get(e.ID) == nil
 	}
 	maps.Copy(live, d.loggedPieces())
 	for _, f := range files {

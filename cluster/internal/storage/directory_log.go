@@ -29,7 +29,7 @@ const logSize = 128 << 10
 
 // logReserve returns the bytes at the end of a half that only commits that drop tables may use, so
 // that these work on a full disk.
-func (d *Directory) logReserve(s *State) int { return d.LogSize/8 + 128*len(s.Tables) }
+func (d *Directory) logReserve(s *State) int { return d.LogSize/8 + 128*s.Tables.Len() }
 
 func (d *Directory) State() *State { return d.log.current.Load() }
 
@@ -192,7 +192,7 @@ func (l *commitLog) closeFile() {
 // retireLog removes the log if it says nothing. After an error it stays.
 func (d *Directory) retireLog() {
 	l := &d.log
-	if l.half == 0 || l.replica != nil || len(l.state.Tables) > 0 || len(l.dropped) > 0 {
+	if l.half == 0 || l.replica != nil || l.state.Tables.Len() > 0 || len(l.dropped) > 0 {
 		return
 	}
 	l.closeFile()
@@ -262,7 +262,7 @@ func (d *Directory) Warnings() []string { return d.warnings }
 // loggedPieces returns the ids of the pieces that the log uses.
 func (d *Directory) loggedPieces() map[string]bool {
 	ids := map[string]bool{}
-	for _, t := range d.log.state.Tables {
+	for _, t := range d.log.state.Tables.All() {
 		if slices.ContainsFunc(d.ended, func(e Edit) bool { return e.ID == t.ID }) {
 			continue
 		}
@@ -279,16 +279,16 @@ func (d *Directory) overrideEntries() {
 	l := &d.log
 	own, gone := map[string]Entry{}, map[string]bool{}
 	for _, e := range d.entries {
-		if l.state.Tables[e.ID] != nil {
+		if l.state.Tables.Get(e.ID) != nil {
 			own[e.ID], gone[e.ID] = e, gone[e.ID] || e.Dropped
 		}
-		if l.state.Tables[e.Replaces] != nil || l.dropped[e.ID] && e.Replaces != "" {
+		if l.state.Tables.Get(e.Replaces) != nil || l.dropped[e.ID] && e.Replaces != "" {
 			gone[e.Replaces] = true
 		}
 	}
 	all := d.entries
 	d.entries, d.overridden, d.ended = nil, nil, nil
-	for id, t := range l.state.Tables {
+	for id, t := range l.state.Tables.All() {
 		e := t.EntryWith(own[id])
 		if gone[id] || e.Dropped {
 			gone[id], d.ended = true, append(d.ended, Edit{ID: id, Old: t})
@@ -297,13 +297,13 @@ func (d *Directory) overrideEntries() {
 		}
 	}
 	for _, e := range all {
-		table, of := cmp.Or(e.Of, e.ID), l.state.Tables[e.Of]
+		table, of := cmp.Or(e.Of, e.ID), l.state.Tables.Get(e.Of)
 		switch {
 		case e.Dropped:
 			d.entries = append(d.entries, e)
 		case gone[table] || l.dropped[table] || of != nil && of.StatusOf(e, OriginOf(e)) == SegmentAdopted:
 			d.overridden = append(d.overridden, e)
-		case l.state.Tables[e.ID] != nil:
+		case l.state.Tables.Get(e.ID) != nil:
 		case e.Name == "" && e.Of == "": // of a piece, and damaged
 			d.overridden = append(d.overridden, e)
 		default:

@@ -29,7 +29,7 @@ func commit(t *testing.T, d *Directory, edits ...Edit) *TableState {
 	t.Helper()
 	s, err := d.Commit(edits)
 	must(t, err)
-	if s != d.State() || s.Tables[edits[0].ID] != edits[0].New {
+	if s != d.State() || s.Tables.Get(edits[0].ID) != edits[0].New {
 		t.Fatal("the state does not have the table that was committed")
 	}
 	return edits[0].New
@@ -239,7 +239,7 @@ func TestLogDropsTablesOnAFullDisk(t *testing.T) {
 	for _, e := range edits {
 		must(t, d.Close())
 		d = openDirectory(t, disk)
-		commit(t, d, Edit{ID: e.ID, Old: d.State().Tables[e.ID]})
+		commit(t, d, Edit{ID: e.ID, Old: d.State().Tables.Get(e.ID)})
 		must(t, d.DeleteEntry(e.ID))
 	}
 	must(t, d.Close())
@@ -280,7 +280,7 @@ func TestLogOverridesEntries(t *testing.T) {
 			names[e.ID] = e.Name
 		}
 		want := map[string]string{renamed.ID: "b", fresh.ID: "a", late: "", successor: "r"}
-		if fmt.Sprint(names) != fmt.Sprint(want) || len(damage) > 0 || len(d.State().Tables) != 2 || d.lock != nil && len(tombstones) != 1 {
+		if fmt.Sprint(names) != fmt.Sprint(want) || len(damage) > 0 || d.State().Tables.Len() != 2 || d.lock != nil && len(tombstones) != 1 {
 			t.Fatalf("entries %v, damage %v, state %s", entries, damage, describe(d.State()))
 		}
 		must(t, d.Close())
@@ -314,17 +314,17 @@ func TestReloadFollowsTheLog(t *testing.T) {
 	other := commit(t, d, newTable("other", 1)).ID
 	reader, err := OpenReadOnly(disk, "/d", nil)
 	must(t, err)
-	same, first := reader.State().Tables[other], d.log.first
+	same, first := reader.State().Tables.Get(other), d.log.first
 	for d.log.first == first {
 		table = commit(t, d, fillLog(table))
 		for _, want := range []bool{true, false} {
-			if read, err := reader.Reload(); err != nil || read != want || describe(reader.State()) != describe(d.State()) || reader.State().Tables[other] != same {
+			if read, err := reader.Reload(); err != nil || read != want || describe(reader.State()) != describe(d.State()) || reader.State().Tables.Get(other) != same {
 				t.Fatalf("version %d: Reload returns %v, %v", table.Version, read, err)
 			}
 		}
 	}
 	commit(t, d, Edit{ID: table.ID, Old: table, Release: true}, Edit{ID: other, Old: same, Release: true})
-	if read, err := reader.Reload(); err != nil || !read || len(reader.State().Tables) > 0 {
+	if read, err := reader.Reload(); err != nil || !read || reader.State().Tables.Len() > 0 {
 		t.Fatalf("without a log Reload returns %v, %v", read, err)
 	}
 }

@@ -30,7 +30,7 @@ func (d *Directory) Archive() (string, error) {
 	l := &d.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.state.Tables) == 0 {
+	if l.state.Tables.Len() == 0 {
 		return "", nil
 	}
 	b, err := d.fs.ReadFile(d.file(logFile))

@@ -10,6 +10,9 @@ import (
 type Entries struct {
 	live    map[string]Entry    // by id
 	dropped map[string]struct{} // ids
+
+	segments map[string]map[string]struct{} // the ids of the live entries, by their Of
+	replaced map[string]int                 // the number of live entries, by their Replaces
 }
 
 // Get returns the entry of a table, and whether there is one.
@@ -25,17 +28,37 @@ func (s *Entries) Get(id string) (e Entry, known bool) {
 func (s *Entries) Put(e Entry) {
 	if s.live == nil {
 		s.live, s.dropped = map[string]Entry{}, map[string]struct{}{}
+		s.segments, s.replaced = map[string]map[string]struct{}{}, map[string]int{}
 	}
 	s.Delete(e.ID)
 	if e.Dropped {
 		s.dropped[e.ID] = struct{}{}
-	} else {
-		s.live[e.ID] = e
+		return
+	}
+	s.live[e.ID] = e
+	if e.Replaces != "" {
+		s.replaced[e.Replaces]++
+	}
+	if e.Of != "" {
+		if s.segments[e.Of] == nil {
+			s.segments[e.Of] = map[string]struct{}{}
+		}
+		s.segments[e.Of][e.ID] = struct{}{}
 	}
 }
 
 // Delete removes the entry of a table, if there is one.
 func (s *Entries) Delete(id string) {
+	e := s.live[id]
+	delete(s.segments[e.Of], id)
+	if len(s.segments[e.Of]) == 0 {
+		delete(s.segments, e.Of)
+	}
+	if s.replaced[e.Replaces] > 1 {
+		s.replaced[e.Replaces]--
+	} else {
+		delete(s.replaced, e.Replaces)
+	}
 	delete(s.live, id)
 	delete(s.dropped, id)
 }
@@ -60,6 +83,18 @@ func (s *Entries) All() iter.Seq[Entry] {
 // the map.
 func LiveEntries(s *Entries) map[string]Entry { return s.live }
 
+// SegmentIDs returns the ids of all segments of a table. The caller must not change the map.
+func SegmentIDs(s *Entries, table string) map[string]struct{} { return s.segments[table] }
+
+// AddAffected adds the ids for which AddObsolete may find more or less if e comes or goes.
+func AddAffected(ids map[string]bool, e Entry) {
+	for _, id := range [...]string{e.ID, e.Of, e.Replaces} {
+		if id != "" {
+			ids[id] = true
+		}
+	}
+}
+
 // Over returns the ids of the obsolete entries. Segments are obsolete if their table was
 // dropped, or another segment has their rows, or the table that replaced theirs has seen them;
 // they may be removed from a set of entries, because the reason stays, and if one of them comes
@@ -68,36 +103,42 @@ func LiveEntries(s *Entries) map[string]Entry { return s.live }
 // stored only the first.
 func (s *Entries) Over() map[string]bool {
 	obsolete := map[string]bool{}
-	merged := map[string][]*Entry{} // by table
-	for _, e := range s.live {
-		if e.From > 0 {
-			m := e
-			merged[e.Of] = append(merged[e.Of], &m)
-		}
-		if _, live := s.live[e.Replaces]; live {
-			obsolete[e.Replaces] = true
+	for id := range s.segments {
+		AddObsolete(obsolete, s, id)
+	}
+	for id := range s.replaced {
+		AddObsolete(obsolete, s, id)
+	}
+	return obsolete
+}
+
+// AddObsolete adds the part of s.Over() that concerns one table and its segments.
+func AddObsolete(obsolete map[string]bool, s *Entries, table string) {
+	t, known := s.Get(table)
+	replaced := known && !t.Dropped && s.replaced[table] > 0
+	if replaced {
+		obsolete[table] = true
+	}
+	var merged []*Entry
+	for id := range s.segments[table] {
+		if s.live[id].From > 0 {
+			m := s.live[id]
+			merged = append(merged, &m)
 		}
 	}
-	supersessions := map[string]*Supersession{} // by table
-	for id, e := range s.live {
-		if e.Of == "" {
-			continue
-		}
-		t, known := s.Get(e.Of)
-		if IsSuperseded(t) {
-			if supersessions[t.ID] == nil {
-				supersessions[t.ID] = SupersessionOf(t)
-			}
-			if supersessions[t.ID].saw(e) {
-				obsolete[id] = true
-			}
-		}
+	by := &Supersession{}
+	if IsSuperseded(t) {
+		by = SupersessionOf(t)
+	}
+	for id := range s.segments[table] {
+		e := s.live[id]
 		// The entry of a table that no other node knows of is removed when the table is dropped.
-		if t.Dropped || obsolete[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m *Entry) bool { return m.covers(&e) }) {
+		dropped := t.Dropped || !known && e.Named.Count == 0
+		copied := by.saw(e) || slices.ContainsFunc(merged, func(m *Entry) bool { return m.covers(&e) })
+		if dropped || replaced || copied {
 			obsolete[id] = true
 		}
 	}
-	return obsolete
 }
 
 // SplitTombstones returns the entries of live tables, and the tombstones. Superseded ones count as

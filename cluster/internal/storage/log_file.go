@@ -66,8 +66,8 @@ func (c *logContent) advance(next *State, edits []Edit, size int) {
 // snapshotRecord returns a record that makes s of an empty state, and drops some tables.
 func snapshotRecord(s *State, dropped map[string]bool) []byte {
 	var edits []Edit
-	for _, id := range slices.Sorted(maps.Keys(s.Tables)) {
-		edits = append(edits, Edit{ID: id, New: s.Tables[id]})
+	for id, t := range s.Tables.All() {
+		edits = append(edits, Edit{ID: id, New: t})
 	}
 	for _, id := range slices.Sorted(maps.Keys(dropped)) {
 		edits = append(edits, Edit{ID: id})

@@ -35,9 +35,9 @@ var ErrFenced = errors.New("the commit was given up")
 
 // EncodeEdits returns the record of some edits.
 func EncodeEdits(edits []Edit) []byte {
-	s := &State{Tables: map[string]*TableState{}}
+	s := &State{}
 	for _, e := range edits {
-		s.Tables[e.ID] = e.Old
+		s.Tables.Set(e.ID, e.Old)
 	}
 	return appendRecord(nil, s, edits)
 }
@@ -60,7 +60,7 @@ func decodeProposal(b []byte) (Proposal, error) {
 // apply returns the state after p, and its edits. An error means that p is rejected.
 func (p Proposal) apply(s *State) (*State, []Edit, error) {
 	if p.Fence {
-		next := &State{Tables: s.Tables, Epochs: map[string]uint64{}}
+		next := &State{Tables: s.Tables, ids: s.ids, Epochs: map[string]uint64{}}
 		maps.Copy(next.Epochs, s.Epochs)
 		next.Epochs[p.Node]++
 		return next, nil, nil
@@ -69,7 +69,7 @@ func (p Proposal) apply(s *State) (*State, []Edit, error) {
 		return nil, nil, ErrFenced
 	}
 	for _, r := range p.Reads {
-		if t := cmp.Or(s.Tables[r.ID], &TableState{Name: r.ID}); t.Version != r.Version {
+		if t := cmp.Or(s.Tables.Get(r.ID), &TableState{Name: r.ID}); t.Version != r.Version {
 			return nil, nil, fmt.Errorf("%w: table %s has changed since the transaction read it", ErrConflict, t.Name)
 		}
 	}

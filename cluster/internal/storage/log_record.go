@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
-	"maps"
 	"math/bits"
 	"slices"
 
@@ -26,33 +25,37 @@ func (e Edit) drops() bool { return e.New == nil && !e.Release }
 
 // with returns the state after the edits, or ErrConflict.
 func (s *State) with(edits []Edit) (*State, error) {
-	next := &State{Tables: make(map[string]*TableState, len(s.Tables)), Epochs: s.Epochs}
-	maps.Copy(next.Tables, s.Tables)
-	edited, named := map[string]bool{}, map[string]string{} // ids, and ids by new name
+	next, edited := *s, map[string]bool{}
 	for _, e := range edits {
-		now := s.Tables[e.ID]
+		now := s.Tables.Get(e.ID)
 		if edited[e.ID] || (now == nil) != (e.Old == nil) || now != nil && now.Revision != e.Old.Revision {
 			return nil, fmt.Errorf("%w: table %s has changed", ErrConflict, cmp.Or(now, e.Old, &TableState{Name: e.ID}).Name)
 		}
 		edited[e.ID] = true
 		if e.New == nil {
-			delete(next.Tables, e.ID)
+			next.Tables.Delete(e.ID)
+		} else {
+			next.Tables.Set(e.ID, e.New)
+		}
+		if now.hasName() && (!e.New.hasName() || e.New.Name != now.Name) {
+			next.ids.Delete(now.Name)
+		}
+	}
+	for _, e := range edits { // after all names are freed, because tables may swap them
+		if !e.New.hasName() {
 			continue
 		}
-		next.Tables[e.ID] = e.New
-		if (now == nil || now.Name != e.New.Name) && !e.New.HasEnded() {
-			named[e.New.Name] = e.ID
+		if !next.ids.Has(e.New.Name) {
+			next.ids.Set(e.New.Name, e.ID)
+		} else if next.ids.Get(e.New.Name) != e.ID {
+			return nil, fmt.Errorf("%w: another table is called %s", ErrConflict, e.New.Name)
 		}
 	}
-	if len(named) > 0 {
-		for id, t := range next.Tables {
-			if owner, ok := named[t.Name]; ok && owner != id && !t.HasEnded() {
-				return nil, fmt.Errorf("%w: another table is called %s", ErrConflict, t.Name)
-			}
-		}
-	}
-	return next, nil
+	return &next, nil
 }
+
+// hasName reports whether t, which may be nil, keeps other tables from having its name.
+func (t *TableState) hasName() bool { return t != nil && !t.HasEnded() }
 
 // A record is a list of edits. It has only what differs from the state before. Each edit is:
 //
@@ -76,7 +79,7 @@ const (
 // appendRecord appends the record of edits that s.with accepts.
 func appendRecord(b []byte, s *State, edits []Edit) []byte {
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
-		old, t := cmp.Or(s.Tables[e.ID], &TableState{}), e.New
+		old, t := cmp.Or(s.Tables.Get(e.ID), &TableState{}), e.New
 		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
 		b = codec.AppendFlag(b, e.Release)
 		if t == nil {
@@ -249,7 +252,7 @@ func (r *recordReader) edit(s *State) Edit {
 	if kind == noState {
 		return e
 	}
-	t := *cmp.Or(s.Tables[e.ID], &TableState{ID: e.ID})
+	t := *cmp.Or(s.Tables.Get(e.ID), &TableState{ID: e.ID})
 	if kind == clusterState {
 		r.clusterFields(&t)
 	}

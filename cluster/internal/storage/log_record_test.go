@@ -54,8 +54,8 @@ func TestManifestKeepsItsSchema(t *testing.T) {
 // describe returns all that a state says. It checks that a piece has one pointer.
 func describe(s *State) string {
 	var b []byte
-	for _, id := range slices.Sorted(maps.Keys(s.Tables)) {
-		t := *s.Tables[id]
+	for id := range s.Tables.All() {
+		t := *s.Tables.Get(id)
 		schema, chunks, pieces := t.Schema, t.Chunks, piecesOf(t.Chunks)
 		t.Schema, t.Chunks = nil, nil
 		b = fmt.Appendf(b, "%s: %v %v\n", id, t, schema)
@@ -128,11 +128,10 @@ func TestReplayGivesTheSameStates(t *testing.T) {
 		ids := []string{"1", "2", "3"}
 		for range rapid.IntRange(1, 10).Draw(t, "commits") {
 			var edits []Edit
-			want := map[string]*TableState{}
-			maps.Copy(want, live.Tables)
+			want := maps.Collect(live.Tables.All())
 			for _, id := range rapid.SliceOfNDistinct(rapid.SampledFrom(ids), 1, 3, rapid.ID).Draw(t, "tables") {
-				e := nextVersion(cmp.Or(live.Tables[id], &TableState{ID: id, Name: id, Chunks: newTable("", 5).New.Chunks}))
-				e.Old, want[id] = live.Tables[id], e.New
+				e := nextVersion(cmp.Or(live.Tables.Get(id), &TableState{ID: id, Name: id, Chunks: newTable("", 5).New.Chunks}))
+				e.Old, want[id] = live.Tables.Get(id), e.New
 				for range rapid.IntRange(0, 4).Draw(t, "changes") {
 					drawChange(t, e.New)
 				}
@@ -158,7 +157,7 @@ func TestReplayGivesTheSameStates(t *testing.T) {
 				}
 				continue
 			}
-			if err != nil || againErr != nil || !maps.Equal(next.Tables, want) || describe(again) != describe(next) {
+			if err != nil || againErr != nil || !maps.Equal(maps.Collect(next.Tables.All()), want) || describe(again) != describe(next) {
 				t.Fatalf("%v, %v: replay gives\n%swant\n%s", err, againErr, describe(cmp.Or(again, &State{})), describe(next))
 			}
 			if _, _, err := apply(again, record); !errors.Is(err, ErrConflict) && (edits[0].Old != nil || edits[0].New != nil) {
@@ -203,7 +202,7 @@ func TestRecordHasOnlyTheDifference(t *testing.T) {
 func FuzzApplyRecord(f *testing.F) {
 	made := newTable("t", 3)
 	made.ID, made.New.ID = "t", "t"
-	s := &State{Tables: map[string]*TableState{"t": made.New}}
+	s := StateOf(made.New)
 	for _, e := range []Edit{deleteRow(made.New, 1, 70), newTable("u", 2), {ID: "t", Old: made.New}} {
 		record := appendRecord(nil, s, []Edit{e})
 		f.Add(record)
@@ -222,7 +221,7 @@ func FuzzApplyRecord(f *testing.F) {
 		}
 		again, _, err := apply(s, appendRecord(nil, s, edits))
 		must(t, err)
-		if len(again.Tables) != len(next.Tables) {
+		if again.Tables.Len() != next.Tables.Len() {
 			t.Fatalf("%sbecame\n%s", describe(next), describe(again))
 		}
 	})

@@ -39,7 +39,7 @@ func TestAReplicaSurvivesACrashAfterEachBatch(t *testing.T) {
 			_, err = reader.Reload()
 			must(t, err)
 			want := describe(d.State())
-			if (want == before) != (b.Entries != nil) || describe(reader.State()) != want || len(d.State().Tables) > 1 {
+			if (want == before) != (b.Entries != nil) || describe(reader.State()) != want || d.State().Tables.Len() > 1 {
 				t.Fatalf("at entry %d the state is %.200s, and a reader sees %.200s", index, want, describe(reader.State()))
 			}
 			for _, loss := range []vfstest.Loss{vfstest.Keep, vfstest.Forget, vfstest.Some} {
@@ -121,11 +121,11 @@ func TestAdoptionAgreesWithASetOfRows(t *testing.T) {
 			"adopt": func(t *rapid.T) {
 				o, e := some(t), nextVersion(state)
 				e.New.AdoptedRows = state.AdoptedRows.With(o.Rows...)
-				s, _, err := apply(&State{Tables: map[string]*TableState{"t": state}}, EncodeEdits([]Edit{e}))
+				s, _, err := apply(StateOf(state), EncodeEdits([]Edit{e}))
 				if err != nil {
 					t.Fatal(err)
 				}
-				state = s.Tables["t"]
+				state = s.Tables.Get("t")
 				for _, row := range rowsOf(o) {
 					adopted[row] = true
 				}
@@ -151,7 +151,7 @@ func TestAdoptionAgreesWithASetOfRows(t *testing.T) {
 func FuzzReplicatedLog(f *testing.F) {
 	a := newTable("a", 2)
 	a.New.AdoptedRows, a.New.Entry = RowRanges{{1, 2, 3}}, Entry{ID: a.ID, Replicas: 2}
-	f.Add(EncodeSnapshot(&Replica{Applied: 1}, &State{Tables: map[string]*TableState{a.ID: a.New}, Epochs: map[string]uint64{"n": 1}}),
+	f.Add(EncodeSnapshot(&Replica{Applied: 1}, &State{Tables: StateOf(a.New).Tables, Epochs: map[string]uint64{"n": 1}}),
 		appendBatch(nil, Batch{Term: 1, Commit: 2, Entries: proposing(2, 1, deleteRow(a.New, 0, 1))}), (&Origin{Rows: a.New.AdoptedRows}).Mark())
 	f.Fuzz(func(t *testing.T, snapshot, batch []byte, mark string) {
 		if o := OriginOf(Entry{View: mark}); o != nil && !reflect.DeepEqual(o, OriginOf(Entry{View: o.Mark()})) {
@@ -161,7 +161,7 @@ func FuzzReplicatedLog(f *testing.F) {
 		if c.replayReplica(snapshot, 0) != nil || c.replayBatch(batch, 0) != nil {
 			return
 		}
-		if _, s, err := DecodeSnapshot(EncodeSnapshot(c.replica, c.state)); err != nil || len(s.Tables) != len(c.state.Tables) {
+		if _, s, err := DecodeSnapshot(EncodeSnapshot(c.replica, c.state)); err != nil || s.Tables.Len() != c.state.Tables.Len() {
 			t.Errorf("the snapshot cannot be read: %v", err)
 		}
 	})

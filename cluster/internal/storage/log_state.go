@@ -2,18 +2,27 @@ package storage
 
 import (
 	"cmp"
-	"maps"
 	"reflect"
 	"strings"
 
 	"github.com/zeebo/xxh3"
+
+	"github.com/eau2db/eau2/internal/immutable"
 )
 
 // State is what the commit log says of the tables that it has changed. It overrides their entries.
 // A State and all that it points to never change.
 type State struct {
-	Tables map[string]*TableState // by id
-	Epochs map[string]uint64      // how often each node was fenced, by its id; see Proposal
+	Tables immutable.Map[*TableState] // by id
+	Epochs map[string]uint64          // how often each node was fenced, by its id; see Proposal
+
+	ids immutable.Map[string] // of the tables that have not ended, by name
+}
+
+// StateOf returns a state with only one table.
+func StateOf(t *TableState) *State {
+	s, _ := new(State).with([]Edit{{ID: t.ID, New: t}}) // nothing can conflict
+	return s
 }
 
 // TableState is a version of a table in the log. Its rows are those of Chunks, followed by those of
@@ -101,7 +110,7 @@ func (t *TableState) EntryWith(e Entry) Entry {
 func (s *State) Digest() uint64 {
 	sum := uint64(1)
 	var b []byte
-	for id, t := range s.Tables {
+	for id, t := range s.Tables.All() {
 		b = appendNumbers(append(b[:0], id+t.Name+t.View...), t.Revision)
 		for _, c := range t.Chunks {
 			b = appendNumbers(append(b, c.Piece.ID...), uint64(c.Index), uint64(c.Deleted.Len()))
@@ -113,11 +122,11 @@ func (s *State) Digest() uint64 {
 
 // sharing returns s with the pointers of an earlier state for the tables that are the same.
 func (s *State) sharing(earlier *State) *State {
-	same := &State{Tables: maps.Clone(s.Tables), Epochs: s.Epochs}
-	for id, t := range s.Tables {
-		if old := earlier.Tables[id]; reflect.DeepEqual(old, t) {
-			same.Tables[id] = old
+	same := *s
+	for id, t := range s.Tables.All() {
+		if old := earlier.Tables.Get(id); reflect.DeepEqual(old, t) {
+			same.Tables.Set(id, old)
 		}
 	}
-	return same
+	return &same
 }

@@ -20,6 +20,9 @@ const provisionalParent = "provisional"
 // IsProvisional reports whether e is the entry of a provisional change.
 func IsProvisional(e Entry) bool { return e.Of == provisionalParent }
 
+// ProvisionalIDs returns the ids of the provisional changes. The caller must not change the map.
+func ProvisionalIDs(s *Entries) map[string]struct{} { return SegmentIDs(s, provisionalParent) }
+
 // Entry returns p as an entry with a new id and stamp.
 func (p Provisional) Entry(id string, made Stamp) Entry {
 	b, _ := json.Marshal(p) // cannot fail for these types

@@ -35,7 +35,7 @@ func TestRecordKeepsDetails(t *testing.T) {
 		}
 		next, _, err := apply(&State{}, appendRecord(nil, &State{}, []Edit{e}))
 		must(t, err)
-		if got := next.Tables[e.ID]; !reflect.DeepEqual(got.Schema, e.New.Schema) || len(got.Chunks) != chunks {
+		if got := next.Tables.Get(e.ID); !reflect.DeepEqual(got.Schema, e.New.Schema) || len(got.Chunks) != chunks {
 			t.Errorf("got %+v with %d chunks", got.Schema, len(got.Chunks))
 		}
 	}
