@@ -152,6 +152,9 @@ const (
 func (n *Node) changeName(ctx context.Context, name string, usesLog func(name string) bool,
 	f func(logMode, nameIndex) ([]storage.Edit, error)) (route, error) {
 	err := n.catchUpWithName(ctx, name)
+	if err == nil {
+		err = n.checkGuard(ctx)
+	}
 	for again := err == nil; again; again = errors.Is(err, ErrConflict) {
 		if !usesLog(name) {
 			return byEntries, nil

@@ -12,7 +12,8 @@ import (
 // Commit. Call Commit or Rollback. Only one goroutine at a time may change tables with it, but any
 // may read or call Rollback.
 type Tx struct {
-	node *Node
+	node  *Node
+	guard guard
 
 	mu         sync.Mutex // after Node.mu
 	ended      bool

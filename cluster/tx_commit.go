@@ -54,6 +54,10 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 	}
 	pieces := tx.takeUsedPieces()
 	err := n.withReplicas(ctx, mode, pieces, func() error {
+		defer tx.guard.held.release()
+		if err := tx.guard.check(ctx, n); err != nil {
+			return err
+		}
 		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return tx.record(mode) })
 	})
 	for _, s := range pieces {
