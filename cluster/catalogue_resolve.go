@@ -72,7 +72,7 @@ func (c *catalogue) resolveSegments(table string) {
 		default:
 			c.hidden[table] = append(c.hidden[table], id)
 		}
-		commit = max(commit, storage.CommitOf(e))
+		commit = max(commit, storage.ParseMark(e.View).Commit())
 	}
 	setOrDelete(&c.commits, table, commit)
 	c.setSegments(table, visible)
@@ -82,7 +82,7 @@ func (c *catalogue) resolveSegments(table string) {
 func (c *catalogue) resolveOrigin(e Entry) *storage.Origin {
 	o := c.origins.Get(e.ID)
 	if o == nil {
-		o = storage.OriginOf(e)
+		o = storage.ParseMark(e.View).Origin()
 		setOrDelete(&c.origins, e.ID, o)
 	}
 	return o

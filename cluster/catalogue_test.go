@@ -94,10 +94,10 @@ func drawAnyEntry(t *rapid.T, c *catalogue) Entry {
 	case 0:
 		e.Replaces = other.ID
 	case 1:
-		e.View = (&storage.Supersession{}).Mark()
+		e.View = (&storage.Supersession{}).Mark().String()
 	case 2, 3:
 		e.ID, e.Of, e.Name, e.From = e.ID+other.ID, e.ID, "", min(other.Made.Count, e.Made.Count)
-		e.View = storage.CommitMark(other.Named.Count)
+		e.View = storage.CommitMark(other.Named.Count).String()
 	case 4:
 		old := c.effective(e.ID)
 		return storage.Provisional{Next: e, Name: old.Name, Named: old.Named}.Entry("p"+other.ID, other.Made)

@@ -270,10 +270,10 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	}
 	commit := uint64(0)
 	for _, s := range run {
-		commit = max(commit, storage.CommitOf(s.entry))
+		commit = max(commit, storage.ParseMark(s.entry.View).Commit())
 	}
 	if commit > 0 && n.logMode() == noLog {
-		w.entry.View = storage.CommitMark(commit)
+		w.entry.View = storage.CommitMark(commit).String()
 	}
 	if err := w.begin(ctx); err != nil {
 		return err

@@ -98,7 +98,7 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 		}
 		return append(edits, edit)
 	}
-	by := storage.SupersessionOf(t.entry)
+	by := storage.ParseMark(t.entry.View).Supersession()
 	next.Name = strings.TrimSuffix(t.entry.Name, storage.SupersededSuffix)
 	edits = append(edits, n.changing(t.TableState, *next.Ended(by)))
 	if t.Version <= by.Version {

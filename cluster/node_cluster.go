@@ -165,7 +165,7 @@ func (n *Node) announced(ctx context.Context, w *Writer, s *stored, copies int, 
 // isInLog reports whether a commit has taken all rows of a table or segment.
 func (n *Node) isInLog(e Entry) bool {
 	t := n.logged(cmp.Or(e.Of, e.ID))
-	return t != nil && (e.Of == "" || t.HasAdopted(e.ID, storage.OriginOf(e)))
+	return t != nil && (e.Of == "" || t.HasAdopted(e.ID, storage.ParseMark(e.View).Origin()))
 }
 
 // replaceLogged lets the prepared table s replace one of a replicated log. See changeName.
@@ -335,8 +335,11 @@ func (n *Node) mergeEntry(e Entry) (merged Entry, changed bool, err error) {
 		return e, false, ErrClosed
 	}
 	// An adopted segment that is still prepared passes through the catalogue, which retires it.
-	if t := n.catalogue.logged.Get(e.Of); e.Of != "" && n.pieces[e.ID] != nil ||
-		t != nil && (n.prepared[e.ID] == nil || n.isRetired(e.ID)) && t.StatusOf(e, storage.OriginOf(e)) == storage.SegmentAdopted {
+	t := n.catalogue.logged.Get(e.Of)
+	adopted := t != nil && t.StatusOf(e, storage.ParseMark(e.View).Origin()) == storage.SegmentAdopted
+	prepared := n.prepared[e.ID] != nil && !n.isRetired(e.ID)
+	isPiece := e.Of != "" && n.pieces[e.ID] != nil
+	if isPiece || adopted && !prepared {
 		return e, false, nil
 	}
 	merged, changed = n.catalogue.with(e)

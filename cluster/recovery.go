@@ -53,7 +53,8 @@ func (c *catalogue) lateSegments(of string) (late []Entry) {
 	superseded := storage.IsSuperseded(c.live()[of])
 	for _, id := range slices.Concat(c.segments.Get(of), c.hidden[of]) {
 		e := c.live()[id]
-		if e.View != storage.RecoveredMark && (superseded || c.logged.Get(of).StatusOf(e, c.origins.Get(id)) == storage.SegmentLate) {
+		recovered := storage.ParseMark(e.View).Kind == storage.MarkRecovered
+		if !recovered && (superseded || c.logged.Get(of).StatusOf(e, c.origins.Get(id)) == storage.SegmentLate) {
 			late = append(late, e)
 		}
 	}
@@ -131,14 +132,14 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer t.Release()
-	seen, err := seenRows(ctx, t, e, storage.SupersessionOf(table))
+	seen, err := seenRows(ctx, t, e, storage.ParseMark(table.View).Supersession())
 	if err != nil {
 		return err
 	}
 	skip, done := rowsBefore(seen), e // only a merged segment has rows to skip, so they are not many
-	done.View = storage.RecoveredMark
+	done.View = string(storage.MarkRecovered)
 	if state := n.logged(table.ID); state != nil {
-		for _, row := range state.AdoptedRows.Positions(storage.OriginOf(e).Ranges(e.ID, t.Rows())) {
+		for _, row := range state.AdoptedRows.Positions(storage.ParseMark(e.View).Origin().Ranges(e.ID, t.Rows())) {
 			skip[row] = true
 		}
 	}
@@ -301,14 +302,14 @@ func (n *Node) cleanUpSuperseded(ctx context.Context) error {
 	tables := n.superseded()
 	absentSince := map[string]uint64{} // the counter of the first supersession without the node
 	for _, e := range tables {
-		for _, node := range storage.SupersessionOf(e).Absent {
+		for _, node := range storage.ParseMark(e.View).Supersession().Absent {
 			if since, known := absentSince[node]; !known || e.Named.Count < since {
 				absentSince[node] = e.Named.Count
 			}
 		}
 	}
 	for _, e := range tables {
-		old := time.Since(storage.SupersessionOf(e).At) > lostTime
+		old := time.Since(storage.ParseMark(e.View).Supersession().At) > lostTime
 		n.dropSuperseded(ctx, e.ID, func(node string) bool {
 			since, known := absentSince[node]
 			return !old || !known || e.Made.Count < since

@@ -38,7 +38,7 @@ func (w *Writer) originMark() string {
 	if w.entry.From == 0 {
 		o.Append(n.numberRows(w.entry.Of, w.writtenSize().rows))
 	}
-	return o.Mark()
+	return o.Mark().String()
 }
 
 // numberRows returns the next rows of this process's stream for a table.
@@ -85,7 +85,7 @@ func (n nameIndex) segmentRefs(state *storage.TableState, ids []string) []string
 	refs := slices.Clone(ids)
 	for i, id := range ids {
 		if o := n.origins.Get(id); isIrregular(state, o) {
-			refs[i] += originSeparator + o.Mark()
+			refs[i] += originSeparator + o.Mark().String()
 		}
 	}
 	return refs
@@ -112,7 +112,7 @@ func describeSegments(ctx context.Context, state *storage.TableState, refs []str
 		if !irregular {
 			continue
 		}
-		o, p := storage.OriginOf(Entry{View: mark}), pieces[i]
+		o, p := storage.ParseMark(mark).Origin(), pieces[i]
 		if o == nil || o.Len() != p.Rows() || o.Columns != nil && len(o.Columns) != len(p.Fields()) {
 			return nil, errOtherColumns
 		}

@@ -48,7 +48,7 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 	for _, spans := range r.Seen {
 		slices.Reverse(spans)
 	}
-	e.Name, e.Named, e.View = storage.SupersededName(e.Name), n.nextStamp(), r.Mark()
+	e.Name, e.Named, e.View = storage.SupersededName(e.Name), n.nextStamp(), r.Mark().String()
 	return e
 }
 

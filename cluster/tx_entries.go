@@ -141,7 +141,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 		return storage.WithCleanup(ErrReplaced, w.Abort())
 	}
 	if exclusive {
-		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count)
+		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count).String()
 	}
 	return copyChunks(ctx, w, t, added)
 }

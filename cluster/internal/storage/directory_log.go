@@ -301,7 +301,7 @@ func (d *Directory) overrideEntries() {
 		switch {
 		case e.Dropped:
 			d.entries = append(d.entries, e)
-		case gone[table] || l.dropped[table] || of != nil && of.StatusOf(e, OriginOf(e)) == SegmentAdopted:
+		case gone[table] || l.dropped[table] || of != nil && of.StatusOf(e, ParseMark(e.View).Origin()) == SegmentAdopted:
 			d.overridden = append(d.overridden, e)
 		case l.state.Tables.Get(e.ID) != nil:
 		case e.Name == "" && e.Of == "": // of a piece, and damaged

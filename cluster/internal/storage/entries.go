@@ -128,7 +128,7 @@ func AddObsolete(obsolete map[string]bool, s *Entries, table string) {
 	}
 	by := &Supersession{}
 	if IsSuperseded(t) {
-		by = SupersessionOf(t)
+		by = ParseMark(t.View).Supersession()
 	}
 	for id := range s.segments[table] {
 		e := s.live[id]

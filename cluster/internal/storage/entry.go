@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"unicode/utf8"
 )
 
@@ -42,8 +41,7 @@ type Entry struct {
 	From uint64
 
 	Replaces string // id of the table that this one replaced under its name; or ""
-	// View is the query of a view, which is a table without rows. If it begins with a zero byte, it
-	// is no query, but a mark: of a superseded table, a recovered segment or a commit.
+	// View is the query of a view, which is a table without rows. Other entries may have a Mark.
 	View string
 }
 
@@ -118,7 +116,7 @@ func HasValues(e Entry) bool { return !e.Dropped && !IsSuperseded(e) && !IsProvi
 
 // ViewQuery returns the query of a view, or "".
 func ViewQuery(e Entry) string {
-	if strings.HasPrefix(e.View, markPrefix) {
+	if ParseMark(e.View).Kind != "" {
 		return ""
 	}
 	return e.View

@@ -115,7 +115,7 @@ func TestAdoptionAgreesWithASetOfRows(t *testing.T) {
 				merged := &Origin{}
 				merged.Append(slices.Concat(some(t).Rows, some(t).Rows)...)
 				if merged.Len() < 50 {
-					segments = append(segments, OriginOf(Entry{View: merged.Mark()}))
+					segments = append(segments, ParseMark(merged.Mark().String()).Origin())
 				}
 			},
 			"adopt": func(t *rapid.T) {
@@ -152,9 +152,9 @@ func FuzzReplicatedLog(f *testing.F) {
 	a := newTable("a", 2)
 	a.New.AdoptedRows, a.New.Entry = RowRanges{{1, 2, 3}}, Entry{ID: a.ID, Replicas: 2}
 	f.Add(EncodeSnapshot(&Replica{Applied: 1}, &State{Tables: StateOf(a.New).Tables, Epochs: map[string]uint64{"n": 1}}),
-		appendBatch(nil, Batch{Term: 1, Commit: 2, Entries: proposing(2, 1, deleteRow(a.New, 0, 1))}), (&Origin{Rows: a.New.AdoptedRows}).Mark())
+		appendBatch(nil, Batch{Term: 1, Commit: 2, Entries: proposing(2, 1, deleteRow(a.New, 0, 1))}), (&Origin{Rows: a.New.AdoptedRows}).Mark().String())
 	f.Fuzz(func(t *testing.T, snapshot, batch []byte, mark string) {
-		if o := OriginOf(Entry{View: mark}); o != nil && !reflect.DeepEqual(o, OriginOf(Entry{View: o.Mark()})) {
+		if o := ParseMark(mark).Origin(); o != nil && !reflect.DeepEqual(o, ParseMark(o.Mark().String()).Origin()) {
 			t.Errorf("%v changes when it is written", o)
 		}
 		c := emptyLog()

@@ -3,7 +3,6 @@ package storage
 import (
 	"cmp"
 	"reflect"
-	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -69,15 +68,16 @@ type Chunk struct {
 // Ended returns what a replicated log remembers of a table that is dropped or replaced, until all
 // nodes have its tombstone. A replaced table is superseded, and so waits for late segments.
 func (t *TableState) Ended(replaced *Supersession) *TableState {
-	end := &TableState{ID: t.ID, Name: t.Name, View: droppedMark, Schema: &Schema{}, Entry: t.Entry}
+	end := &TableState{ID: t.ID, Name: t.Name, View: string(MarkDropped), Schema: &Schema{}, Entry: t.Entry}
 	if replaced != nil {
-		end.Name, end.View, end.Adopted, end.AdoptedRows = SupersededName(t.Name), replaced.Mark(), t.Adopted, t.AdoptedRows
+		end.Name, end.View = SupersededName(t.Name), replaced.Mark().String()
+		end.Adopted, end.AdoptedRows = t.Adopted, t.AdoptedRows
 	}
 	return end
 }
 
 // HasEnded reports whether t is a result of Ended.
-func (t *TableState) HasEnded() bool { return strings.HasPrefix(t.View, markPrefix) }
+func (t *TableState) HasEnded() bool { return ParseMark(t.View).Kind != "" }
 
 // OverriddenBy reports whether an entry of the table has a change that the log lacks, because it
 // was made without a majority: the table was dropped, replaced or renamed.
@@ -96,7 +96,7 @@ func (t *TableState) OverriddenBy(e Entry) bool {
 // EntryWith returns the entry that is in force, given the one that the node has, which may be zero.
 func (t *TableState) EntryWith(e Entry) Entry {
 	switch {
-	case t.View == droppedMark:
+	case ParseMark(t.View).Kind == MarkDropped:
 		return Entry{ID: t.ID, Dropped: true}
 	case t.OverriddenBy(e):
 		return e

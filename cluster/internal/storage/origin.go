@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -21,19 +20,18 @@ type Origin struct {
 	Final         bool  // the segment is too large to be merged, so the log may refer to its files
 }
 
-// Mark returns o as the View of an entry.
-func (o *Origin) Mark() string {
+// Mark returns o as the mark of an entry.
+func (o *Origin) Mark() Mark {
 	b := codec.AppendFlag(appendNumbers(appendRanges(nil, o.Rows), o.SchemaVersion), o.Final)
-	return originMark + base64.RawURLEncoding.EncodeToString(appendList(b, o.Columns, appendCount))
+	return Mark{MarkOrigin, base64.RawURLEncoding.EncodeToString(appendList(b, o.Columns, appendCount))}
 }
 
-// OriginOf reads what Mark wrote. It returns nil for any other entry.
-func OriginOf(e Entry) *Origin {
-	text, marked := strings.CutPrefix(e.View, originMark)
-	if !marked {
+// Origin reads what Origin.Mark wrote. It returns nil for any other mark.
+func (m Mark) Origin() *Origin {
+	if m.Kind != MarkOrigin {
 		return nil
 	}
-	b, err := base64.RawURLEncoding.DecodeString(text)
+	b, err := base64.RawURLEncoding.DecodeString(m.body)
 	r := manifestReader{codec.Reader{B: b}}
 	o := &Origin{Rows: readRanges(&r.Reader), SchemaVersion: r.Uvarint(), Final: r.Flag(), Columns: readList(&r.Reader, r.number)}
 	if err != nil || r.End() != nil {

@@ -6,37 +6,11 @@ import (
 	"encoding/binary"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/internal/codec"
 )
-
-// Values of Entry.View that are no queries. View is a field of which the greater one wins, so these
-// marks reach all nodes and never go away, even through nodes that do not know them.
-const (
-	markPrefix     = "\x00"
-	supersededMark = markPrefix + "superseded " // of a table; its supersession follows
-	RecoveredMark  = markPrefix + "recovered"   // of a late segment whose rows are in another table
-	commitMark     = markPrefix + "commit "     // of a segment; see CommitMark. RecoveredMark is greater
-	originMark     = markPrefix + "origin "     // of a segment; see Origin. RecoveredMark is greater
-	droppedMark    = markPrefix + "dropped"     // of a TableState only; see TableState.Ended
-)
-
-// CommitMark returns the View of a segment that a transaction has written under the lock of its
-// table, and that so is no plain append. Later commits to a table have greater numbers.
-func CommitMark(number uint64) string { return commitMark + strconv.FormatUint(number, 10) }
-
-// CommitOf returns the number of the CommitMark of a segment, or 0 if it has none.
-func CommitOf(e Entry) uint64 {
-	text, marked := strings.CutPrefix(e.View, commitMark)
-	if !marked {
-		return 0
-	}
-	number, _ := strconv.ParseUint(text, 10, 64) // a garbled mark is none
-	return number
-}
 
 // SupersededSuffix ends the name of a superseded table. Only nodes that do not know supersessions
 // show it.
@@ -76,7 +50,7 @@ func (s Span) Contains(t Span) bool { return s.first <= t.first && t.last <= s.l
 
 // IsSuperseded reports whether e is the entry of a table that was replaced, and waits for late
 // segments.
-func IsSuperseded(e Entry) bool { return e.Of == "" && strings.HasPrefix(e.View, supersededMark) }
+func IsSuperseded(e Entry) bool { return e.Of == "" && ParseMark(e.View).Kind == MarkSuperseded }
 
 // saw reports whether the replacement has seen all rows of a segment.
 func (r *Supersession) saw(e Entry) bool {
@@ -85,8 +59,8 @@ func (r *Supersession) saw(e Entry) bool {
 	return i < len(spans) && spans[i].Contains(s)
 }
 
-// Mark returns r as the View of an entry. Segments that do not fit are left out, and count as late.
-func (r *Supersession) Mark() string {
+// Mark returns r as the mark of an entry. Segments that do not fit are left out, and count as late.
+func (r *Supersession) Mark() Mark {
 	b := binary.AppendVarint(nil, r.At.Unix())
 	b = binary.AppendUvarint(b, uint64(len(r.Absent)))
 	for _, id := range r.Absent {
@@ -95,7 +69,7 @@ func (r *Supersession) Mark() string {
 	if r.Version > 0 { // in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
 	}
-	room := base64.RawStdEncoding.DecodedLen(MaxView-len(supersededMark)) - 2*MaxID
+	room := base64.RawStdEncoding.DecodedLen(MaxView-len(MarkSuperseded)) - 2*MaxID
 	for _, node := range slices.Sorted(maps.Keys(r.Seen)) {
 		var spans []byte
 		last := uint64(0)
@@ -112,12 +86,12 @@ func (r *Supersession) Mark() string {
 			b = codec.AppendText(codec.AppendText(b, node), string(spans))
 		}
 	}
-	return supersededMark + base64.RawStdEncoding.EncodeToString(b)
+	return Mark{MarkSuperseded, base64.RawStdEncoding.EncodeToString(b)}
 }
 
-// SupersessionOf reads what Mark wrote. Of a garbled one, all segments are late.
-func SupersessionOf(e Entry) *Supersession {
-	b, _ := base64.RawStdEncoding.DecodeString(strings.TrimPrefix(e.View, supersededMark))
+// Supersession reads what Supersession.Mark wrote. Of a garbled one, all segments are late.
+func (m Mark) Supersession() *Supersession {
+	b, _ := base64.RawStdEncoding.DecodeString(m.body)
 	in := codec.Reader{B: b}
 	r := &Supersession{At: time.Unix(in.Varint(), 0), Seen: map[string][]Span{}}
 	for range in.Count(len(in.B)) {

@@ -14,25 +14,25 @@ func TestASupersessionOfVeryManySegmentsFitsAnEntry(t *testing.T) {
 		node := fmt.Sprint("node", i%3)
 		r.Seen[node] = append(r.Seen[node], Span{first: i, last: i})
 	}
-	e := Entry{ID: NewID(), Name: "t", View: r.Mark()}
+	e := Entry{ID: NewID(), Name: "t", View: r.Mark().String()}
 	must(t, e.Check())
-	if kept := SupersessionOf(e).Seen["node0"]; len(kept) < 20_000 || !slices.Equal(kept, r.Seen["node0"][:len(kept)]) {
+	if kept := ParseMark(e.View).Supersession().Seen["node0"]; len(kept) < 20_000 || !slices.Equal(kept, r.Seen["node0"][:len(kept)]) {
 		t.Errorf("%d segments are left, or others", len(kept))
 	}
 }
 
 func FuzzSupersession(f *testing.F) {
 	r := &Supersession{At: time.Unix(9, 0), Absent: []string{"b"}, Seen: map[string][]Span{"b": {{1, 16, 16, 77}, {first: 20, last: 20}}}}
-	if got := SupersessionOf(Entry{View: r.Mark()}); !reflect.DeepEqual(got, r) {
+	if got := ParseMark(r.Mark().String()).Supersession(); !reflect.DeepEqual(got, r) {
 		f.Errorf("%+v, want %+v", got, r)
 	}
-	f.Add(r.Mark())
+	f.Add(r.Mark().String())
 	f.Fuzz(func(t *testing.T, mark string) {
-		r := SupersessionOf(Entry{View: mark})
+		r := ParseMark(mark).Supersession()
 		for node, spans := range r.Seen {
 			r.saw(Entry{Made: Stamp{spans[0].last, node}})
 		}
-		if again := SupersessionOf(Entry{View: r.Mark()}); !slices.Equal(again.Absent, r.Absent) {
+		if again := ParseMark(r.Mark().String()).Supersession(); !slices.Equal(again.Absent, r.Absent) {
 			t.Errorf("%v became %v", r.Absent, again.Absent)
 		}
 	})

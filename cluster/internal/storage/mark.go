@@ -1,0 +1,50 @@
+package storage
+
+import (
+	"strconv"
+	"strings"
+)
+
+// Mark is a value of Entry.View or TableState.View that is no query. Of two values of that field
+// the greater one wins, so a mark reaches all nodes, even through those that do not know its kind.
+type Mark struct {
+	Kind MarkKind
+	body string // decoded on demand, because most callers need only the kind
+}
+
+// MarkKind says what a Mark means. It is "" for a query. A later release may have further kinds.
+type MarkKind string
+
+// The kinds of marks, as they are stored. MarkRecovered is the greatest one of a segment.
+const (
+	MarkCommit     MarkKind = "\x00commit "     // of a segment; see CommitMark
+	MarkOrigin     MarkKind = "\x00origin "     // of a segment; see Origin
+	MarkRecovered  MarkKind = "\x00recovered"   // of a late segment whose rows are in another table
+	MarkSuperseded MarkKind = "\x00superseded " // of a table; see Supersession
+	MarkDropped    MarkKind = "\x00dropped"     // of a TableState only; see TableState.Ended
+)
+
+// ParseMark returns the mark in a View, or the zero value if that is empty or a query.
+func ParseMark(view string) Mark {
+	if view == "" || view[0] != 0 {
+		return Mark{}
+	}
+	_, body, _ := strings.Cut(view, " ")
+	return Mark{MarkKind(view[:len(view)-len(body)]), body}
+}
+
+// String returns m as a View.
+func (m Mark) String() string { return string(m.Kind) + m.body }
+
+// CommitMark returns the mark of a segment that a transaction has written under the lock of its
+// table, and that so is no plain append. Later commits to a table have greater numbers.
+func CommitMark(number uint64) Mark { return Mark{MarkCommit, strconv.FormatUint(number, 10)} }
+
+// Commit returns the number of a CommitMark, or else 0.
+func (m Mark) Commit() uint64 {
+	if m.Kind != MarkCommit {
+		return 0
+	}
+	number, _ := strconv.ParseUint(m.body, 10, 64) // a garbled mark is none
+	return number
+}
