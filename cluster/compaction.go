@@ -272,7 +272,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	for _, s := range run {
 		commit = max(commit, storage.ParseMark(s.entry.View).Commit())
 	}
-	if commit > 0 && n.logMode() == noLog {
+	if commit > 0 && n.rewritesTables() {
 		w.entry.View = storage.CommitMark(commit).String()
 	}
 	if err := w.begin(ctx); err != nil {

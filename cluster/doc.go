@@ -69,10 +69,25 @@
 // proposes its record (piece_replicate.go). Pieces that leave the log are retained for the queries
 // of other nodes, which name a revision of the table (revisions.go).
 //
-// What only adds rows or tables goes by entries instead (see The catalogue), and needs no majority.
-// With a majority, so does a lone RENAME or replacement of a table outside the log. Without one,
-// these and DROP are provisional (provisional.go), and other changes fail with [ErrNoMajority].
-// Beside nodes of older releases a change rewrites its table (tx_legacy.go).
+// Not every change goes by the log: entries (see The catalogue) need no majority. route.go decides:
+//
+//	operation  table    alone    majority  no log   no majority   full disks
+//	add        any      entries  entries   entries  entries       entries
+//	drop       private  entries  entries   entries  provisional*  entries*
+//	drop       shared   entries  log       entries  provisional*  entries*
+//	drop       logged   log      log       entries  provisional*  entries*
+//	rename     logged   log      log       entries  provisional*  provisional*
+//	rename     other    entries  entries   entries  provisional*  provisional*
+//	replace    logged   entries  log       entries  provisional*  provisional*
+//	replace    other    entries  entries   entries  provisional*  provisional*
+//	change     any      log      log       rewrite  refused       refused
+//	several    any      log      log       refused  refused       refused
+//
+// A star means that it is refused for types, sequences and schemas. A transaction that has taken a
+// write lock counts as a change; only if it cannot use the log does it matter what it has done.
+// Entries override what the log says of their table (log_override.go). A provisional change waits
+// for a majority to confirm it (provisional.go). There is no log in a [Mesh] whose program lacks
+// package cluster/replicate (tx_legacy.go).
 //
 // A commit that a majority has acknowledged is undone only by a statement that has seen it, or by
 // [Node.Forget]. A node that may miss such commits warns; see [Node.CheckStale].

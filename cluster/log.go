@@ -110,7 +110,7 @@ func (n *Node) CanCommit(ctx context.Context) bool {
 // CatchUp returns when the node shows all commits that a majority has acknowledged. Without a
 // majority the error is ErrNoMajority. It does nothing if the commit log is not replicated.
 func (n *Node) CatchUp(ctx context.Context) error {
-	if n.logMode() != replicatedLog {
+	if !n.replicatesLog() {
 		return nil
 	}
 	return n.catchUpWithLog(ctx)
@@ -155,7 +155,7 @@ func (s LogStatus) HasLeader() bool { return s.Leader != "" || s.Role == RoleLea
 
 // LogStatus asks no other node.
 func (n *Node) LogStatus() LogStatus {
-	if n.logMode() == localLog {
+	if n.commitsAlone() {
 		return LogStatus{Role: RoleLeader, Leader: n.Self().String(), Roles: map[string]Role{n.id: RoleLeader}, Voters: 1, LiveVoters: 1}
 	}
 	g, err := n.logGroup()

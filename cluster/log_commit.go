@@ -138,26 +138,18 @@ func (n *Node) catchUpWithName(ctx context.Context, name string) error {
 	return n.settleNames(ctx)
 }
 
-// route is the way that a DROP, RENAME or replacement takes outside a transaction.
-type route int
-
-const (
-	byLog         route = iota // changeName has committed it, or failed
-	byEntries                  // the caller must announce it
-	byProvisional              // likewise, but there is no majority
-)
-
-// changeName commits the edits that f makes of the table with a name, if usesLog says so for that
-// name, and there is a majority.
-func (n *Node) changeName(ctx context.Context, name string, usesLog func(name string) bool,
+// changeName finds the route of a DROP, RENAME or replacement outside a transaction. If that is
+// byLog, it commits the edits that f makes. On another route the caller must write the entries,
+// unless there is an error.
+func (n *Node) changeName(ctx context.Context, op operation, name string,
 	f func(logMode, nameIndex) ([]storage.Edit, error)) (route, error) {
 	err := n.catchUpWithName(ctx, name)
 	if err == nil {
 		err = n.checkGuard(ctx)
 	}
 	for again := err == nil; again; again = errors.Is(err, ErrConflict) {
-		if !usesLog(name) {
-			return byEntries, nil
+		if way := n.routeOf(op, name, hasMajority); way != byLog {
+			return way, nil
 		} else if err = n.settleNames(ctx); err != nil {
 			continue
 		} else if err = n.pinNamesakes(ctx, name); err != nil {
@@ -166,21 +158,18 @@ func (n *Node) changeName(ctx context.Context, name string, usesLog func(name st
 		mode := n.logMode()
 		err = n.commitRecord(ctx, mode, nil, func() (r record, err error) {
 			now := n.Snapshot()
-			if !usesLog(name) || now.unconfirmed[name] {
+			if n.routeOf(op, name, hasMajority) != byLog || now.unconfirmed[name] {
 				return r, ErrConflict
 			}
 			r.edits, err = f(mode, now.nameIndex)
 			return r, err
 		})
 	}
-	if errors.Is(err, ErrNoMajority) && mayBeProvisional(name) {
+	if errors.Is(err, ErrNoMajority) && n.routeOf(op, name, noMajority) == byProvisional {
 		return byProvisional, nil
 	}
 	return byLog, err
 }
-
-// isLogged reports whether the table with a name is in the log.
-func (n *Node) isLogged(name string) bool { return n.Snapshot().isLogged(name) }
 
 // pinNamesakes is pinRenamed for a table that is about to lose its name by a record.
 func (n *Node) pinNamesakes(ctx context.Context, name string) error {

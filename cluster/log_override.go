@@ -26,7 +26,7 @@ func (n *Node) applyOverrides() {
 		}
 	}
 	n.mu.RUnlock()
-	if drops != nil && (n.logMode() != localLog || n.commitLocally(drops, nil) != nil) {
+	if drops != nil && (!n.commitsAlone() || n.commitLocally(drops, nil) != nil) {
 		n.installState(n.catalogue.state, nil)
 	}
 }
@@ -67,18 +67,24 @@ func (n *Node) findOverridden() (found []loggedEntry) {
 // reconcile commits what entries have done to the tables of the log.
 func (n *Node) reconcile(ctx context.Context) error {
 	for n.findOverridden() != nil {
-		before, mode := n.backend.State(), n.logMode()
-		err := n.commitRecord(ctx, mode, nil, func() (r record, _ error) {
-			for _, t := range n.findOverridden() {
-				r.edits = n.appendReconciling(ctx, r.edits, mode, t)
-			}
-			return r, nil
-		})
+		before := n.backend.State()
+		err := n.commitOverrides(ctx, n.findOverridden)
 		if !errors.Is(err, ErrConflict) || n.backend.State() == before {
 			return err
 		}
 	}
 	return nil
+}
+
+// commitOverrides commits a record that says of some tables what their entries say.
+func (n *Node) commitOverrides(ctx context.Context, tables func() []loggedEntry) error {
+	mode := n.logMode()
+	return n.commitRecord(ctx, mode, nil, func() (r record, _ error) {
+		for _, t := range tables() {
+			r.edits = n.appendReconciling(ctx, r.edits, mode, t)
+		}
+		return r, nil
+	})
 }
 
 // appendReconciling appends the edits for one table. If a replacement has missed commits, the table

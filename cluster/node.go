@@ -387,10 +387,11 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	}
 	entries := []Entry{e}
 	if e.Replaces != "" && n.needsMajority(e.Name) { // the directory is that of a node of a cluster
-		if !mayBeProvisional(e.Name) {
+		way := n.routeOf(opReplace, e.Name, noMajority)
+		if way == refused {
 			return nil, errNoGroup
 		}
-		entries = n.commitEntries(ctx, byProvisional, e, w.replacement)
+		entries = n.commitEntries(ctx, way, e, w.replacement)
 	} else if old, _ := n.entry(e.Replaces); n.supersedes(old) {
 		entries = n.commitEntries(ctx, byEntries, e, w.replacement)
 	}

@@ -126,7 +126,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	copies = confirmed
 	if here && !final && e.Of != "" && err != nil { // queries may have read the rows, so they stay if they can
 		copies = n.liveReplicas(ctx, s)
-		final = copies > 0 || n.logMode() == replicatedLog // a commit may be adopting them
+		final = copies > 0 || n.replicatesLog() // a commit may be adopting them
 	}
 	var few error
 	if here && final {
@@ -170,7 +170,7 @@ func (n *Node) isInLog(e Entry) bool {
 
 // replaceLogged lets the prepared table s replace one of a replicated log. See changeName.
 func (n *Node) replaceLogged(ctx context.Context, e *Entry, w *Writer, s *stored) (route, error) {
-	if e.Replaces == "" || n.logMode() != replicatedLog {
+	if e.Replaces == "" || !n.replicatesLog() {
 		return byEntries, nil
 	}
 	t, err := s.hold(ctx, e.Name)
@@ -180,7 +180,7 @@ func (n *Node) replaceLogged(ctx context.Context, e *Entry, w *Writer, s *stored
 	defer t.Release()
 	next := t.newState()
 	next.View, next.Vacuumed = e.View, 1
-	way, err := n.changeName(ctx, e.Name, n.isLogged, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+	way, err := n.changeName(ctx, opReplace, e.Name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
 		if err := n.checkCommit(e, w); err != nil {
 			return nil, err
 		}
@@ -197,7 +197,7 @@ func (n *Node) replaceLogged(ctx context.Context, e *Entry, w *Writer, s *stored
 
 // supersedes reports whether a table that is replaced must wait for late segments.
 func (n *Node) supersedes(old Entry) bool {
-	return storage.IsSupersedable(old) && (n.logged(old.ID) == nil || n.logMode() != localLog)
+	return storage.IsSupersedable(old) && (n.logged(old.ID) == nil || !n.commitsAlone())
 }
 
 // commitEntries returns the entry of a new table or segment, and then those that end the table that

@@ -56,25 +56,28 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	// A tombstone cannot be taken back, and the majority may be gone before an announcement leaves.
-	usesLog := func(name string) bool { return n.isLogged(name) || n.needsMajority(name) }
 	var id string
-	way, err := n.changeName(ctx, name, usesLog, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
+	way, err := n.changeName(ctx, opDrop, name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
 		id = now.ids.Get(name)
 		return []storage.Edit{n.ending(mode, now, name, false)}, nil
 	})
 	undecided := errors.Is(err, ErrUnknownOutcome) && n.Snapshot().ids.Get(name) == id
-	if undecided && n.needsMajority(name) && mayBeProvisional(name) {
-		way = byProvisional // which does no harm if the commit is made after all
+	if way == byProvisional || undecided && n.needsMajority(name) { // no harm if it is committed after all
+		way = n.routeOf(opDrop, name, n.lackingQuorum(ctx))
 	}
 	switch {
-	case way == byLog:
+	case way == byLog || way == refused:
 		return err
-	case way == byProvisional && !n.logIsStalled(ctx):
+	case way == byProvisional:
 		return n.dropProvisionally(ctx, name)
 	case n.net != nil:
 		return n.dropInCluster(ctx, name)
 	}
+	return n.dropLocally(ctx, name)
+}
+
+// dropLocally drops a table byEntries on a node without a network.
+func (n *Node) dropLocally(ctx context.Context, name string) error {
 	n.change.Lock()
 	defer n.change.Unlock()
 	if err := ctx.Err(); err != nil {
@@ -148,7 +151,7 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer unlock()
-	way, err := n.changeName(ctx, from, n.isLogged, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
+	way, err := n.changeName(ctx, opRename, from, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
 		e, s, err := n.renamedEntry(ctx, from, to)
 		if err != nil {
 			return nil, err
@@ -164,6 +167,11 @@ func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 	} else if way == byProvisional || n.net != nil {
 		return n.renameInCluster(ctx, way, from, to)
 	}
+	return n.renameLocally(ctx, from, to)
+}
+
+// renameLocally renames a table byEntries on a node without a network.
+func (n *Node) renameLocally(ctx context.Context, from, to string) error {
 	n.change.Lock()
 	defer n.change.Unlock()
 	e, s, err := n.renamedEntry(ctx, from, to)

@@ -80,22 +80,6 @@ func (n *Node) effective(id string) Entry {
 	return n.catalogue.effective(id)
 }
 
-// needsMajority reports whether other nodes may have committed to the table with a name.
-func (n *Node) needsMajority(name string) bool {
-	return n.logMode() == replicatedLog && n.hasPeers() && n.effective(n.Snapshot().ids.Get(name)).Named.Count > 0
-}
-
-// logIsStalled reports whether a majority answers and this node has all that it has done, but full
-// disks keep it from committing. Only a DROP can make room then, so that must not be provisional.
-func (n *Node) logIsStalled(ctx context.Context) bool {
-	g := n.group.Load()
-	return g != nil && n.LogStatus().HasMajority() && (*g).IsStalled(ctx) && n.pullFromMajority(ctx, nil) == nil
-}
-
-// mayBeProvisional reports whether an object may lose its name without a majority. Nothing could
-// check what uses a type, a sequence or a schema by then.
-func mayBeProvisional(name string) bool { return names.Table.Has(name) || names.Macro.Has(name) }
-
 // provisionalEnd returns the entries that drop or replace the table with an id provisionally.
 // successor and replacement may be empty.
 func (n *Node) provisionalEnd(ctx context.Context, id, successor string, replacement *Replacement) []Entry {

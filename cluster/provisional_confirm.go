@@ -82,7 +82,7 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 // pullFromMajority gets what the other nodes have done by entries, sooner than gossip would. It
 // first tells them of the changes, so that their later statements wait for the decision.
 func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange) error {
-	if n.logMode() != replicatedLog {
+	if !n.replicatesLog() {
 		return nil
 	}
 	request := entryRequest{AllTables: true}
@@ -131,20 +131,19 @@ func (n *Node) rejected(changes []provisionalChange) (all []provisionalChange) {
 
 // makeFinal does what the statements would have done with a majority, and removes their changes.
 func (n *Node) makeFinal(ctx context.Context, changes []provisionalChange, tables []loggedEntry) error {
-	mode := n.logMode()
-	var r record
+	var logged []loggedEntry
 	var entries []Entry
 	for _, t := range tables {
 		if t.TableState != nil {
-			r.edits = n.appendReconciling(ctx, r.edits, mode, t)
+			logged = append(logged, t)
 			continue
 		} else if storage.HasValues(t.entry) {
 			t.entry.Name = t.name
 		}
 		entries = append(entries, t.entry)
 	}
-	if r.edits != nil {
-		if err := n.commitRecord(ctx, mode, nil, func() (record, error) { return r, nil }); err != nil {
+	if logged != nil {
+		if err := n.commitOverrides(ctx, func() []loggedEntry { return logged }); err != nil {
 			return err
 		}
 	}

@@ -60,7 +60,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 	if isConstrained(t.definition()) {
 		s := t.Schema()
 		w.schema, w.keys = &s, storage.EnforcedKeys(&s)
-		if err := checkShared(name, &s); err != nil && n.logMode() == noLog {
+		if err := checkShared(name, &s); err != nil && n.rewritesTables() {
 			return nil, err
 		}
 	}

@@ -65,7 +65,7 @@ func (t *Table) Shared() bool {
 	if state := t.state(); state != nil {
 		return t.version.shared && state.Revision > 0
 	}
-	return n.net != nil && (!t.hasRowIDs() || n.logMode() == replicatedLog)
+	return n.net != nil && (!t.hasRowIDs() || n.replicatesLog())
 }
 
 // Rows returns the number of rows.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -105,6 +106,30 @@ func (tx *Tx) Release(p *Savepoint) {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	delete(tx.savepoints, p)
+}
+
+// Commit makes the changes of tx durable and visible, and ends it. After an error nothing has
+// changed, unless it is ErrUnknownOutcome. After ErrConflict another attempt may succeed.
+func (tx *Tx) Commit(ctx context.Context) error {
+	defer tx.Rollback()
+	tx.mu.Lock()
+	changed, ended := tx.changed, tx.ended
+	tx.mu.Unlock()
+	if ended {
+		return errTxEnded
+	} else if len(changed) == 0 {
+		return nil
+	}
+	if tx.logError() == nil && !tx.isPlain() {
+		before := tx.Savepoint()
+		err := tx.commitRecord(ctx, changed)
+		if !errors.Is(err, ErrNoMajority) {
+			return err
+		}
+		tx.RollbackTo(before)
+		tx.bypassLog(err)
+	}
+	return tx.commitEntries(ctx)
 }
 
 // Rollback ends tx, and removes what it has written. After the end it does nothing.

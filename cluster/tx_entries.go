@@ -29,6 +29,7 @@ func (tx *Tx) bypassLog(why error) {
 
 // singleChange is what a transaction does to its one table.
 type singleChange struct {
+	op       operation
 	from, to string  // the name before and after; "" if there is no table then
 	state    *change // nil if to is ""
 	appends  bool    // it has new rows
@@ -52,17 +53,32 @@ func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error
 		c.replaces = c.state.ID != now.ids.Get(c.from) || c.state.rewrites
 		several = several || c.from != c.to && (c.replaces || c.appends)
 	}
-	switch {
-	case several:
+	c.op = opSeveral
+	if !several {
+		c.op = tx.operationOf(c)
+	}
+	if tx.routeWithoutLog(c.op) == refused {
 		return c, tx.logError()
-	case c.to == "" || c.from != "" && c.from != c.to:
-		return c, nil
-	case tx.isLegacy():
+	} else if tx.isLegacy() && (c.op == opAdd || c.op == opChange) {
 		return c, tx.checkLegacy(now, c)
-	case c.from == "" && staysInLog(c.state.Schema), c.from != "" && (c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to)):
-		return c, tx.logError()
 	}
 	return c, nil
+}
+
+func (tx *Tx) operationOf(c singleChange) operation {
+	switch {
+	case c.to == "":
+		return opDrop
+	case c.from == "" && staysInLog(c.state.Schema):
+		return opChange
+	case c.from == "":
+		return opAdd
+	case c.from != c.to:
+		return opRename
+	case c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to):
+		return opChange
+	}
+	return opAdd
 }
 
 func (tx *Tx) commitEntries(ctx context.Context) error {
@@ -82,9 +98,9 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 	switch {
 	case c.from == c.to && !c.replaces && !c.appends:
 		return nil
-	case c.to == "":
+	case c.op == opDrop:
 		err = failTable("drop", c.from, n.dropLocked(ctx, c.from))
-	case c.from != "" && c.from != c.to:
+	case c.op == opRename:
 		err = failTable("rename", c.from, n.renameLocked(ctx, c.from, c.to))
 	default:
 		err = tx.writeOut(ctx, now, c)

@@ -118,7 +118,7 @@ func (w *Writer) storesSchema() (bool, error) {
 	if w.fields != nil || w.schema == nil {
 		return false, nil
 	}
-	if err := checkShared(w.name, w.schema); err != nil && w.node.logMode() == noLog {
+	if err := checkShared(w.name, w.schema); err != nil && w.node.rewritesTables() {
 		return false, err
 	}
 	return checkBesideOlder(w.schema, w.Members())

@@ -42,19 +42,6 @@ func (tx *Tx) lockOrBypass(ctx context.Context, name string) error {
 	return err
 }
 
-// begin notes at the first lock where tx will commit, and returns that.
-func (tx *Tx) begin() logMode {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.mode == 0 {
-		tx.mode = tx.node.logMode()
-	}
-	if tx.mode == noLog {
-		tx.bypass = errOneTable
-	}
-	return tx.mode
-}
-
 // LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
 // called Node.ShareSchema.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
@@ -172,7 +159,7 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	}
 	if kind == lockDeferred {
 		return n.locks.share(ctx, lockSchema+name)
-	} else if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.logMode() == localLog {
+	} else if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.commitsAlone() {
 		return n.locks.lock(ctx, kind+name)
 	}
 	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement

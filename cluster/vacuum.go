@@ -54,7 +54,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	if n.logMode() == localLog {
+	if n.commitsAlone() {
 		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)

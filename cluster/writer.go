@@ -72,7 +72,7 @@ func (w *Writer) begin(ctx context.Context) error {
 	switch {
 	case w.buffered:
 		s = &bufferedSink{node: w.node, id: id}
-	case w.deliver != nil || w.node.net == nil || w.node.hasLog() && w.node.logMode() == localLog:
+	case w.deliver != nil || w.node.net == nil || w.node.hasLog() && w.node.commitsAlone():
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	default:
 		var err error

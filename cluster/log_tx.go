@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,30 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Commit makes the changes of tx durable and visible, and ends it. After an error nothing has
-// changed, unless it is ErrUnknownOutcome. After ErrConflict another attempt may succeed.
-func (tx *Tx) Commit(ctx context.Context) error {
-	defer tx.Rollback()
-	tx.mu.Lock()
-	changed, ended := tx.changed, tx.ended
-	tx.mu.Unlock()
-	if ended {
-		return errTxEnded
-	} else if len(changed) == 0 {
-		return nil
-	}
-	if tx.logError() == nil && !tx.isPlain() {
-		before := tx.Savepoint()
-		err := tx.commitRecord(ctx, changed)
-		if !errors.Is(err, ErrNoMajority) {
-			return err
-		}
-		tx.RollbackTo(before)
-		tx.bypassLog(err)
-	}
-	return tx.commitEntries(ctx)
-}
-
+// commitRecord commits tx byLog.
 func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 	if err := tx.takeDeferredLock(ctx); err != nil {
 		return err
