@@ -1,6 +1,10 @@
 package cluster
 
-import "context"
+import (
+	"context"
+
+	"github.com/eau2db/eau2/internal/feature"
+)
 
 // Moment is the old name of Snapshot.
 //
@@ -31,3 +35,36 @@ func (n *Node) OnShortage(f func(context.Context, UnderReplication)) { n.OnUnder
 //
 // Deprecated: use [Node.Evict].
 func (n *Node) Spare() bool { return n.Evict() }
+
+// OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) OnlyHashes() bool { return m.isBefore(4) }
+
+// LacksTypes reports whether the node runs a release without decimals, intervals and shapes. Many
+// of its functions read fewer spellings, too, and it runs no stages of queries.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) LacksTypes() bool { return m.isBefore(5) }
+
+// LacksNativeParsers reports whether the node runs a release whose STRPTIME returns only strings.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) LacksNativeParsers() bool { return m.lacks(feature.NativeParsers) }
+
+// LacksBlockDicts reports whether the node runs a release in whose stages strings travel as codes
+// only if they are those of a table.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) LacksBlockDicts() bool { return m.lacks(feature.BlockDicts) }
+
+// LacksEvenParts reports whether the node runs a release that assigns the chunks of a local data
+// frame by their numbers.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) LacksEvenParts() bool { return m.lacks(feature.EvenParts) }
+
+// LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
+//
+// Deprecated: compare Member.Protocol.
+func (m Member) LacksNativeTimes() bool { return m.lacks(feature.NativeTimes) }

@@ -40,7 +40,7 @@ const (
 	kindPurge    = "purge"    // Call: nothing; see Node.purge
 	kindRelay    = "relay"    // Call: entries, which this node announces; see Node.relay
 
-	// Since logProtocol. All but the first have one block as their answer; see Node.exchange.
+	// Since feature.Log. All but the first have one block as their answer; see Node.exchange.
 	kindWriteLock = "write lock" // Fetch: the name of a lock; see Node.serveWriteLock
 	kindLog       = "log"        // Fetch, or Send if it is large: a request to a consensus.Group
 	kindLogIndex  = "log index"  // Fetch: nothing; LogStatus.Applied

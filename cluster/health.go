@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -184,7 +185,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 		return report{err: atNode(m.ID, err)}
 	}
 	r, err := parseReport(b)
-	if err == nil && !lacksLog(m) {
+	if err == nil && !m.lacks(feature.Log) {
 		if b, err = n.exchange(ctx, m.ID, kindLogIndex, nil); err == nil {
 			err = Decode(b, &r.applied)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -156,12 +157,8 @@ func hasValues(all iter.Seq[column.Stats]) bool {
 
 // OnlyTexts reports whether plans must read times as strings, because a node knows no scales.
 func (t *Table) OnlyTexts() bool {
-	return t.Shared() && slices.ContainsFunc(t.stored.node.Members(), lacksKinds)
+	return t.Shared() && AnyLacks(t.stored.node.Members(), feature.Kinds)
 }
-
-// lacksKinds reports whether a node runs a release that cannot read kinds, nor the numbers of times
-// that have no column.TimeForm.
-func lacksKinds(m Member) bool { return m.Protocol != 0 && m.Protocol < kindsProtocol }
 
 // Typed reports whether t has types or leaves, so that a member that LacksTypes cannot read it.
 func (t *Table) Typed() bool {
@@ -170,7 +167,7 @@ func (t *Table) Typed() bool {
 
 // declarations returns those of w as all nodes can read them.
 func (w *Writer) declarations() []collate.Declaration {
-	if s, ok := w.sink.(*replicatingSink); !ok || !slices.ContainsFunc(s.members, Member.LacksTypes) {
+	if s, ok := w.sink.(*replicatingSink); !ok || !AnyLacks(s.members, feature.Types) {
 		return w.declared
 	}
 	declared := slices.Clone(w.declared)
@@ -183,7 +180,7 @@ func (w *Writer) declarations() []collate.Declaration {
 // needsLegacyFormat reports whether w must write what a node can read that lacks kinds.
 func (w *Writer) needsLegacyFormat() bool {
 	s, ok := w.sink.(*replicatingSink)
-	return ok && slices.ContainsFunc(s.members, lacksKinds)
+	return ok && AnyLacks(s.members, feature.Kinds)
 }
 
 // withLegacyForms returns arrays that a node can read that lacks kinds.

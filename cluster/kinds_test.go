@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // withProtocol is a Network whose last member speaks a version of the protocol.
@@ -22,7 +23,7 @@ func (n withProtocol) Members() []Member {
 }
 
 func TestTablesAreWrittenSoThatAllMembersCanReadThem(t *testing.T) {
-	for version, old := range map[byte]bool{kindsProtocol - 1: true, kindsProtocol: false} {
+	for version, old := range map[byte]bool{firstProtocol[feature.Kinds] - 1: true, firstProtocol[feature.Kinds]: false} {
 		n, err := Open(t.Context(), Options{})
 		if err != nil {
 			t.Fatal(err)

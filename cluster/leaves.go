@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
@@ -98,7 +99,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 
 // nestedKinds returns the kinds of the columns that w may store as nested arrays.
 func (w *Writer) nestedKinds(found collate.Kinds, columns int) (nested collate.Kinds) {
-	if w.keepsText || slices.ContainsFunc(w.Members(), lacksChildren) {
+	if w.keepsText || AnyLacks(w.Members(), feature.Children) {
 		return nil
 	}
 	for col, k := range w.kindsBeside(found) {
@@ -145,7 +146,7 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			leaves = append(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts)...)
 		}
 		nested := w.nestedKinds(kinds, len(first))
-		if leaves == nil && nested == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {
+		if leaves == nil && nested == nil || w.skipsLeaves || AnyLacks(w.Members(), feature.Types) || !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {
 			return
 		}
 		lw.splitter = shapes.NewSplitter(leaves, w.growLeaves)

@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // logMode says where a node commits records.
@@ -42,7 +42,7 @@ func (n *Node) hasLog() bool { return n.backend.State().Tables.Len() > 0 }
 
 // knowsOlder reports whether a node that cannot replicate the log is a member, or is expected back.
 func (n *Node) knowsOlder() bool {
-	return slices.ContainsFunc(n.Members(), lacksLog) || slices.ContainsFunc(n.missing(), lacksLog)
+	return AnyLacks(n.Members(), feature.Log) || AnyLacks(n.missing(), feature.Log)
 }
 
 // Clustered reports whether the node is one of several.

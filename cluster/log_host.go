@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // startLog makes a node that has joined take part in the replication of the log.
@@ -38,7 +39,7 @@ type protocolGate interface {
 func (n *Node) requireLog(required bool) {
 	gate, ok := n.net.(protocolGate)
 	if ok && required {
-		gate.RequireProtocol(logProtocol)
+		gate.RequireProtocol(firstProtocol[feature.Log])
 	} else if ok {
 		gate.RequireProtocol(0)
 	}
@@ -71,7 +72,7 @@ func (h *logHost) Logger() *slog.Logger { return (*Node)(h).logger() }
 func (h *logHost) View() (v consensus.View, changed <-chan struct{}) {
 	changed = h.net.Changed()
 	for _, m := range h.net.Members() {
-		if lacksLog(m) {
+		if m.lacks(feature.Log) {
 			v.Older = true
 		} else {
 			v.Live = append(v.Live, logNode(m))

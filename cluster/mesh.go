@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -79,7 +80,7 @@ type meshNode struct {
 // RequireProtocol notes whether the node has a log. Either all nodes of a process can replicate it,
 // or none.
 func (n *meshNode) RequireProtocol(oldest byte) {
-	n.standalone.Store(oldest >= logProtocol && consensus.New == nil)
+	n.standalone.Store(oldest >= firstProtocol[feature.Log] && consensus.New == nil)
 }
 
 // Stop takes the node out of the mesh.

@@ -58,6 +58,3 @@ func (c *cursor) withLeaves(ctx context.Context, a *column.Array, at location, r
 		return leaf.Owned(), nil
 	})
 }
-
-// lacksChildren reports whether a node runs a release that cannot read nested arrays.
-func lacksChildren(m Member) bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -35,7 +36,7 @@ func startMesh(t *testing.T, nodes, replicas int, disks bool) *mesh {
 
 // startOlderMesh starts nodes that seem unable to replicate the log.
 func startOlderMesh(t *testing.T, nodes, replicas int, disks bool) *mesh {
-	return startMeshOf(t, logProtocol-1, nodes, replicas, disks)
+	return startMeshOf(t, firstProtocol[feature.Log]-1, nodes, replicas, disks)
 }
 
 // Join is that of the Mesh, with the protocol of m.

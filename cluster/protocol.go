@@ -15,43 +15,14 @@ import (
 //
 // Raise oldestProtocol too, unless nodes of this version still send the older ones what those
 // understand. While it stays, both versions work together and nodes can be upgraded one by one.
+// What the older ones lack gets a row in features.go.
 //
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
 	protocolVersion = 7
 	oldestProtocol  = 2
-
-	kindsProtocol  = 3 // the first with kinds; see lacksKinds
-	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
-	typesProtocol  = 5 // the first with decimals, intervals, shapes and stages; see LacksTypes
-	nativeProtocol = 6 // the first with date functions on numbers; see LacksNativeTimes
-	logProtocol    = 7 // the first that replicates the commit log; see lacksLog
 )
-
-// lacksLog reports whether a node runs a release that cannot replicate the commit log.
-func lacksLog(m Member) bool { return m.Protocol != 0 && m.Protocol < logProtocol }
-
-// OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
-func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < rangesProtocol }
-
-// LacksTypes reports whether the node runs a release without decimals, intervals and shapes. Many
-// of its functions read fewer spellings, too, and it runs no stages of queries.
-func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
-
-// LacksNativeParsers reports whether the node runs a release whose STRPTIME returns only strings.
-func (m Member) LacksNativeParsers() bool { return lacksLog(m) }
-
-// LacksBlockDicts reports whether the node runs a release in whose stages strings travel as codes
-// only if they are those of a table.
-func (m Member) LacksBlockDicts() bool { return lacksLog(m) }
-
-// LacksEvenParts reports whether the node runs a release that assigns the chunks of a local data
-// frame by their numbers.
-func (m Member) LacksEvenParts() bool { return lacksLog(m) }
-
-// LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
-func (m Member) LacksNativeTimes() bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }
 
 // Protocol says which versions of the messages between nodes a program understands.
 type Protocol struct {

@@ -11,12 +11,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // withAndWithoutLog runs a test on three nodes that replicate the log, and on three older ones.
 func withAndWithoutLog(t *testing.T, test func(*testing.T, *mesh)) {
-	for _, protocol := range []byte{logProtocol, logProtocol - 1} {
+	for _, protocol := range []byte{firstProtocol[feature.Log], firstProtocol[feature.Log] - 1} {
 		t.Run(fmt.Sprint("protocol ", protocol), func(t *testing.T) {
 			nodetest.Bubble(t, func(t *testing.T) { test(t, startMeshOf(t, protocol, 3, 2, true)) })
 		})

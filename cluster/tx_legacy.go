@@ -12,8 +12,9 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// This file serves the nodes that cannot replicate the log, and goes when oldestProtocol reaches
-// logProtocol. Beside them a transaction changes one table and commits by entries (tx_entries.go).
+// This file serves the nodes that cannot replicate the log: those that lack feature.Log, and those
+// of a program without package cluster/replicate. Beside them a transaction changes one table and
+// commits by entries (tx_entries.go).
 // To change rows it writes a table that replaces the old one.
 //
 // For a replacement it holds the locks of the table on all nodes. But a lock on another node ends

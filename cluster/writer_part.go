@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -133,10 +134,10 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 		return nil, failTable("load a part of", sh.Name, err)
 	}
 	for i := range sh.Members { // a coordinator that lacks kinds does not tell
-		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol, kindsProtocol-1)
+		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol, firstProtocol[feature.Kinds]-1)
 	}
 	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
-	s.packs = n.onDisk() && !slices.ContainsFunc(s.members, Member.LacksTypes)
+	s.packs = n.onDisk() && !AnyLacks(s.members, feature.Types)
 	s.begin(ctx)
 	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
 }
@@ -146,7 +147,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
 	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
 	w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations()
-	w.keepsText = slices.ContainsFunc(p.share.Members, lacksChildren)
+	w.keepsText = AnyLacks(p.share.Members, feature.Children)
 	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}

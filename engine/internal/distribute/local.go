@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // Local changes a plan so that it runs on this node alone, over this node's part of the tables.
@@ -56,7 +57,7 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 	}
 	local := *s
 	local.Table, local.Chunks = localTable{t}, []int{}
-	owners := ownersOf(holders, t.Home(), slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksEvenParts))
+	owners := ownersOf(holders, t.Home(), cluster.AnyLacks(r.Node.Members(), feature.EvenParts))
 	for _, c := range s.ChunkList() {
 		if len(holders[c]) == 0 {
 			return nil, errNoReplica(t, c)

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -89,7 +90,7 @@ type part struct {
 func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 && !slices.ContainsFunc(all, cluster.Member.LacksTypes) {
+	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 && !cluster.AnyLacks(all, feature.Types) {
 		return all, nil
 	}
 	var nodes []cluster.Member

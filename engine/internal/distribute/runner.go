@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -12,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -89,11 +89,11 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 // places returns what other nodes can do. While one lacks types, this node itself scans the tables
 // that have some.
 func (r *Runner) places() fragment.Options {
-	if !slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksTypes) {
+	if !cluster.AnyLacks(r.Node.Members(), feature.Types) {
 		return fragment.Options{
 			Remote:      sharedOrFile,
-			OnText:      slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksNativeTimes),
-			ParseToText: slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksNativeParsers),
+			OnText:      cluster.AnyLacks(r.Node.Members(), feature.NativeTimes),
+			ParseToText: cluster.AnyLacks(r.Node.Members(), feature.NativeParsers),
 		}
 	}
 	return fragment.Options{Basic: true, Remote: sharedWithOlder}

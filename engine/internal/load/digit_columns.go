@@ -13,13 +13,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/sor"
 )
 
 // StoresDigits reports whether new columns may store the digits of decimals. An older node would
 // show them as strings.
 func (l *Loader) StoresDigits() bool {
-	return !slices.ContainsFunc(l.Runner.Node.Members(), cluster.Member.LacksNativeTimes)
+	return !cluster.AnyLacks(l.Runner.Node.Members(), feature.WideDecimals)
 }
 
 // Stored returns the type of a new column that is declared as t.

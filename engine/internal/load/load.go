@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -131,7 +132,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	switch {
 	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
-	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
+	case cluster.AnyLacks(w.Members(), feature.Types):
 		warnings = []string{in.Name + " was read by one node, because another runs an older release"}
 		report, t, err = l.Read(ctx, w, in, o)
 	default:

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/task"
@@ -93,7 +94,7 @@ func hasListOrBlob(k collate.Kind) bool {
 // nodes know how.
 func (c *Cache) mayShare(a objstore.Address) bool {
 	nodes := c.loader.Runner.Node.Members()
-	return len(nodes) > 1 && !slices.ContainsFunc(nodes, cluster.Member.LacksTypes) && a.Reveal() == a.String()
+	return len(nodes) > 1 && !cluster.AnyLacks(nodes, feature.Types) && a.Reveal() == a.String()
 }
 
 // isLarge reports whether it pays to ask other nodes to read some bytes.

@@ -1,0 +1,32 @@
+package cluster
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/internal/feature"
+)
+
+// firstProtocol has the protocol with which each feature came. When oldestProtocol reaches that,
+// remove the feature, and the code for the nodes that lack it.
+var firstProtocol = [feature.Count]byte{
+	feature.Kinds:         3,
+	feature.Types:         5,
+	feature.NativeTimes:   6,
+	feature.WideDecimals:  6,
+	feature.Children:      6,
+	feature.Log:           7,
+	feature.NativeParsers: 7,
+	feature.BlockDicts:    7,
+	feature.EvenParts:     7,
+}
+
+// AnyLacks reports whether one of the members runs a release without a feature. It is for package
+// engine; other programs can compare Member.Protocol.
+func AnyLacks(members []Member, f feature.Feature) bool {
+	return slices.ContainsFunc(members, func(m Member) bool { return m.lacks(f) })
+}
+
+func (m Member) lacks(f feature.Feature) bool { return m.isBefore(firstProtocol[f]) }
+
+// isBefore reports whether m speaks an older protocol. A member that names none runs this program.
+func (m Member) isBefore(protocol byte) bool { return m.Protocol != 0 && m.Protocol < protocol }

@@ -1,0 +1,20 @@
+package feature
+
+// Feature is something that a node may use only with nodes that have it, too. Its number is neither
+// stored nor sent.
+type Feature int
+
+// The features, oldest first.
+const (
+	Kinds         Feature = iota // kinds, such as DATE
+	Types                        // decimals, intervals, shapes and stages
+	NativeTimes                  // date functions take numbers, and not only strings
+	WideDecimals                 // columns store decimals of 38 digits
+	Children                     // nested values are stored as arrays of their parts
+	Log                          // the commit log is replicated
+	NativeParsers                // STRPTIME and its relatives return numbers
+	BlockDicts                   // the blocks of an exchange have dictionaries of their own
+	EvenParts                    // the chunks of a local data frame are spread evenly, and not by their numbers
+
+	Count // the number of features
+)
