@@ -265,7 +265,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	}
 	w := &Writer{
 		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: table.Fields(), size: size, tableLeaves: table.appendedLeaves(),
-		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)}, typed: table.Typed(),
+		entry:         Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)},
 		schemaVersion: schemaVersion(table.state()), columnIDs: columnIDs(table.state()), mergedRows: merged.Rows,
 	}
 	commit := uint64(0)

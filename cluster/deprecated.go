@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/feature"
 )
@@ -68,3 +69,15 @@ func (m Member) LacksEvenParts() bool { return m.lacks(feature.EvenParts) }
 //
 // Deprecated: compare Member.Protocol.
 func (m Member) LacksNativeTimes() bool { return m.lacks(feature.NativeTimes) }
+
+// OnlyTexts reports whether plans must read times as strings, because a node knows no scales.
+//
+// Deprecated: it is always false, because such nodes can no longer be members.
+func (t *Table) OnlyTexts() bool { return false }
+
+// Typed reports whether t has types or leaves, so that a node before protocol 5 cannot read it.
+//
+// Deprecated: such nodes can no longer be members.
+func (t *Table) Typed() bool {
+	return slices.ContainsFunc(t.pieces(), func(p *Table) bool { return p.content.manifest.Typed() })
+}

@@ -9,8 +9,6 @@ import (
 // firstProtocol has the protocol with which each feature came. When oldestProtocol reaches that,
 // remove the feature, and the code for the nodes that lack it.
 var firstProtocol = [feature.Count]byte{
-	feature.Kinds:         3,
-	feature.Types:         5,
 	feature.NativeTimes:   6,
 	feature.WideDecimals:  6,
 	feature.Children:      6,

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"errors"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/internal/feature"
@@ -15,5 +17,16 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 		if !AnyLacks(append(current, Member{Protocol: oldestProtocol}), f) {
 			t.Errorf("feature %d has no row in firstProtocol, or all nodes have it and it can go", f)
 		}
+	}
+}
+
+func TestATooOldNodeIsToldThroughWhichReleaseToUpgrade(t *testing.T) {
+	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 4, Oldest: 2})
+	const advice = "upgrade b and all other old nodes to release 376bff11 first"
+	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), advice) {
+		t.Errorf("protocol 4: %v", err)
+	}
+	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 5, Oldest: 2}); err != nil {
+		t.Errorf("protocol 5: %v", err)
 	}
 }

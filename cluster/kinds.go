@@ -7,7 +7,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -153,43 +152,4 @@ func hasValues(all iter.Seq[column.Stats]) bool {
 		}
 	}
 	return false
-}
-
-// OnlyTexts reports whether plans must read times as strings, because a node knows no scales.
-func (t *Table) OnlyTexts() bool {
-	return t.Shared() && AnyLacks(t.stored.node.Members(), feature.Kinds)
-}
-
-// Typed reports whether t has types or leaves, so that a member that LacksTypes cannot read it.
-func (t *Table) Typed() bool {
-	return slices.ContainsFunc(t.pieces(), func(p *Table) bool { return p.content.manifest.Typed() })
-}
-
-// declarations returns those of w as all nodes can read them.
-func (w *Writer) declarations() []collate.Declaration {
-	if s, ok := w.sink.(*replicatingSink); !ok || !AnyLacks(s.members, feature.Types) {
-		return w.declared
-	}
-	declared := slices.Clone(w.declared)
-	for i, d := range declared {
-		declared[i] = collate.Declaration{Kind: collate.OfByte(d.Byte()), Given: d.Given}
-	}
-	return declared
-}
-
-// needsLegacyFormat reports whether w must write what a node can read that lacks kinds.
-func (w *Writer) needsLegacyFormat() bool {
-	s, ok := w.sink.(*replicatingSink)
-	return ok && AnyLacks(s.members, feature.Kinds)
-}
-
-// withLegacyForms returns arrays that a node can read that lacks kinds.
-func withLegacyForms(arrays []*column.Array) []*column.Array {
-	arrays = slices.Clone(arrays)
-	for i, a := range arrays {
-		if a.Stats.Time == 0 {
-			arrays[i] = a.Texts()
-		}
-	}
-	return arrays
 }

@@ -146,7 +146,10 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			leaves = append(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts)...)
 		}
 		nested := w.nestedKinds(kinds, len(first))
-		if leaves == nil && nested == nil || w.skipsLeaves || AnyLacks(w.Members(), feature.Types) || !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {
+		if leaves == nil && nested == nil || w.skipsLeaves {
+			return
+		}
+		if !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {
 			return
 		}
 		lw.splitter = shapes.NewSplitter(leaves, w.growLeaves)

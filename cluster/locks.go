@@ -155,10 +155,7 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 		release, err := n.locks.lock(ctx, name)
 		return release, err == nil, err
 	}
-	if !m.LacksTypes() {
-		name += holderSeparator + n.id
-	}
-	claim := n.startClaim(ctx, m.ID, kindClaim, name)
+	claim := n.startClaim(ctx, m.ID, kindClaim, name+holderSeparator+n.id)
 	release = claim.release
 	silent := time.NewTimer(lockTimeout)
 	defer silent.Stop()
@@ -239,7 +236,7 @@ func (n *Node) lockMembers(ctx context.Context, held *heldLocks, members []Membe
 }
 
 // holderSeparator follows the name in the request for a lock, before the id of the node that wants
-// it. Nodes of earlier releases send and expect only the name.
+// it.
 const holderSeparator = "\xfe"
 
 // serveLock holds a lock for another node, until that releases it by ending ctx, or cannot be

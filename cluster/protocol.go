@@ -21,7 +21,10 @@ import (
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
 	protocolVersion = 7
-	oldestProtocol  = 2
+	oldestProtocol  = 5
+
+	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.
+	oldestRelease = "376bff11"
 )
 
 // Protocol says which versions of the messages between nodes a program understands.
@@ -47,7 +50,11 @@ func CheckProtocols(a string, p Protocol, b string, q Protocol) error {
 	if p.Version >= q.Oldest {
 		return nil
 	}
-	return fmt.Errorf("%w: %s speaks version %d of the protocol between nodes, and %s version %d, which works with %d and later; "+
-		"upgrade %[2]s, if necessary by a release between the two, or stop all nodes and start them with the same release",
-		ErrProtocol, a, p.Version, b, q.Version, q.Oldest)
+	advice := fmt.Sprintf("upgrade %s, if necessary by a release between the two", a)
+	if p.Version < oldestProtocol && q.Version >= protocolVersion {
+		advice = fmt.Sprintf("upgrade %s and all other old nodes to release %s first", a, oldestRelease)
+	}
+	return fmt.Errorf("%w: %s speaks version %d of the protocol between nodes, and %s version %d, "+
+		"which works with %d and later; %s, or stop all nodes and start them with the same release",
+		ErrProtocol, a, p.Version, b, q.Version, q.Oldest, advice)
 }

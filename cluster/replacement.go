@@ -34,7 +34,6 @@ type Replacement struct {
 	// For commitCopy:
 	check  func() error // is called when the others wait; may be nil
 	sealed bool         // the new table cannot take later rows
-	typed  bool         // see newReplicatingSink
 	made   string       // the id of the new table, once it has been announced
 }
 
@@ -166,8 +165,8 @@ func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 }
 
 // createLike starts a table with the name and the home of t, or a view with its query.
-func (n *Node) createLike(ctx context.Context, t *Table, replaces string, typed bool) (*Writer, error) {
-	w := &Writer{node: n, name: t.name, entry: Entry{Name: t.name, View: t.View(), Replaces: replaces}, typed: typed}
+func (n *Node) createLike(ctx context.Context, t *Table, replaces string) (*Writer, error) {
+	w := &Writer{node: n, name: t.name, entry: Entry{Name: t.name, View: t.View(), Replaces: replaces}}
 	if n.isMember(t.Home()) {
 		w.home = t.Home()
 	}
@@ -179,7 +178,7 @@ func (n *Node) createLike(ctx context.Context, t *Table, replaces string, typed 
 
 // commitCopy commits a new table with the schema and the rows of t, and then those of Later.
 func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
-	w, err := r.node.createLike(ctx, t, anyTable, r.typed)
+	w, err := r.node.createLike(ctx, t, anyTable)
 	if err != nil {
 		return err
 	}

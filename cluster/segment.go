@@ -53,7 +53,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 		return nil, errIsView
 	}
 	w := &Writer{
-		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), typed: t.Typed(),
+		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(),
 		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.appendedLeaves(), schemaVersion: schemaVersion(t.state()),
 		columnIDs: columnIDs(t.state()), target: target,
 	}

@@ -12,7 +12,7 @@ var (
 
 // Traits describes t to the engine. Programs have ID, BaseID, View and OnlyTexts.
 func (t *Table) Traits() contract.Traits {
-	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View(), OnlyTexts: t.OnlyTexts()}
+	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View()}
 }
 
 // OpenRanges is ReadRanges for the operators of the engine, which do not import this package.

@@ -60,7 +60,7 @@ func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error
 	if tx.routeWithoutLog(c.op) == refused {
 		return c, tx.logError()
 	} else if tx.isLegacy() && (c.op == opAdd || c.op == opChange) {
-		return c, tx.checkLegacy(now, c)
+		return c, tx.checkLegacy(c)
 	}
 	return c, nil
 }
@@ -125,7 +125,7 @@ func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c singleChange) error 
 	} else if c.from != "" {
 		return tx.writeSegment(ctx, t)
 	}
-	w, err := tx.node.createLike(ctx, t, "", hasNewTypes(t))
+	w, err := tx.node.createLike(ctx, t, "")
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // This file serves the nodes that cannot replicate the log: those that lack feature.Log, and those
@@ -62,14 +61,11 @@ func (tx *Tx) lockAllNodes(ctx context.Context, locks *heldLocks, kind, name str
 }
 
 // checkLegacy returns an error if a table cannot be written as c leaves it.
-func (tx *Tx) checkLegacy(now Snapshot, c singleChange) (err error) {
+func (tx *Tx) checkLegacy(c singleChange) error {
 	if tx.node.hasLog() { // the last node was upgraded since tx began
 		return errChanged(c.to)
 	}
-	if c.state.ID != now.ids.Get(c.to) || c.state.SchemaVersion > 0 {
-		_, err = checkBesideOlder(c.state.Schema, tx.node.Members())
-	}
-	return cmp.Or(checkShared(c.to, c.state.Schema), err)
+	return checkShared(c.to, c.state.Schema)
 }
 
 // withoutMerged returns the state of c without the segments whose rows are in a later one now.
@@ -104,16 +100,6 @@ func checkShared(name string, s *Schema) error {
 		"CREATE OR REPLACE TABLE %[2]s AS FROM %[2]s keeps the rows of an existing one", what, name)
 }
 
-// checkBesideOlder returns an error if a schema, which may be nil, does more than declare
-// constraints, and one of the members cannot store it. Else it reports whether all can.
-func checkBesideOlder(s *Schema, members []Member) (stored bool, err error) {
-	older := slices.IndexFunc(members, Member.LacksTypes)
-	if older >= 0 && s != nil && slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Default != "" || s.Enforced && c.NotNull }) {
-		err = fmt.Errorf("node %s runs an older release, which would ignore DEFAULT and NOT NULL: upgrade it first", members[older])
-	}
-	return older < 0, err
-}
-
 // storesSchema reports whether the manifest of w gets a schema.
 func (w *Writer) storesSchema() (bool, error) {
 	if w.fields != nil || w.schema == nil {
@@ -122,7 +108,7 @@ func (w *Writer) storesSchema() (bool, error) {
 	if err := checkShared(w.name, w.schema); err != nil && w.node.rewritesTables() {
 		return false, err
 	}
-	return checkBesideOlder(w.schema, w.Members())
+	return true, nil
 }
 
 // validate takes lockCommitting of the table that tx changes, and checks with all members that no
@@ -141,13 +127,6 @@ func (tx *Tx) validate(ctx context.Context, name string) (release func(), member
 	return release, members, nil
 }
 
-// hasNewTypes reports whether t was given types that a node which LacksTypes would take away.
-func hasNewTypes(t *Table) bool {
-	return slices.ContainsFunc(t.Schema().Columns, func(c Column) bool {
-		return (c.Declared.Given || !c.Declared.IsNested()) && !collate.NewType(c.Type, c.Declared.Kind).FitsByte()
-	})
-}
-
 // replace replaces a table by t, which is what tx has made of it.
 func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	n, name := tx.node, t.name
@@ -159,7 +138,6 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	defer old.Release()
 	r := &Replacement{node: n, name: name, seen: old.ID(), holds: tx.holds(lockAppending + name)}
 	r.sealed = t.state().ID != old.stored.id || t.state().SchemaVersion > 0
-	r.typed = t.state().ID == old.stored.id && old.Typed() || hasNewTypes(t)
 	defer r.End()
 	var members []Member
 	r.check = func() error {

@@ -31,7 +31,6 @@ type Writer struct {
 	first          bool                  // that table has no rows
 	size           *segmentSize          // of a merged segment
 	tableLeaves    []shapes.Leaf         // of the table to which it appends
-	typed          bool                  // the table to which it appends is Typed
 	skipsLeaves    bool
 	keepsText      bool // of nested columns, for older nodes
 	leaves         *leafWriter
@@ -76,7 +75,7 @@ func (w *Writer) begin(ctx context.Context) error {
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	default:
 		var err error
-		if s, err = w.node.newReplicatingSink(ctx, id, w.typed); err != nil {
+		if s, err = w.node.newReplicatingSink(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -141,9 +140,6 @@ func (w *Writer) fail(seq int, err error) error {
 func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error {
 	if err := ctx.Err(); err != nil {
 		return err
-	}
-	if w.needsLegacyFormat() {
-		arrays = withLegacyForms(arrays)
 	}
 	c, err := storage.DescribeChunk(arrays)
 	if err != nil {
@@ -277,10 +273,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema = w.schema
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
-	m.Declared, m.Leaves = w.declarations(), leaves
-	if w.needsLegacyFormat() {
-		m.MakeLegacy()
-	}
+	m.Declared, m.Leaves = w.declared, leaves
 	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)
 	if err != nil {

@@ -133,11 +133,11 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if err != nil {
 		return nil, failTable("load a part of", sh.Name, err)
 	}
-	for i := range sh.Members { // a coordinator that lacks kinds does not tell
-		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol, firstProtocol[feature.Kinds]-1)
+	for i := range sh.Members {
+		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol)
 	}
 	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
-	s.packs = n.onDisk() && !AnyLacks(s.members, feature.Types)
+	s.packs = n.onDisk()
 	s.begin(ctx)
 	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
 }
@@ -189,7 +189,6 @@ func (p *Part) Finish(ctx context.Context, fields []column.Field) ([]byte, error
 		m, err = storage.NewPartialManifest(w.id, w.node.id, w.name, fields, w.chunks)
 	}
 	if err == nil {
-		m.Legacy = w.needsLegacyFormat()
 		err = p.s.finish()
 	}
 	p.end(err)

@@ -42,14 +42,13 @@ type replicaStream struct {
 	out Outgoing // opened for the first block
 }
 
-// newReplicatingSink begins a load. If typed is set, it leaves out the members that lack types.
-func (n *Node) newReplicatingSink(ctx context.Context, id string, typed bool) (*replicatingSink, error) {
+// newReplicatingSink begins a load.
+func (n *Node) newReplicatingSink(ctx context.Context, id string) (*replicatingSink, error) {
 	local, err := n.beginIncoming(id)
 	if err != nil {
 		return nil, err
 	}
 	s := &replicatingSink{node: n, id: id, kind: kindLoad, members: n.writableMembers(ctx), local: local}
-	s.members = slices.DeleteFunc(slices.Clone(s.members), func(m Member) bool { return typed && m.LacksTypes() })
 	s.placed = newPlacement(id, s.members, n.replicas)
 	s.begin(context.WithoutCancel(ctx)) // Commit gets a context of its own
 	return s, nil

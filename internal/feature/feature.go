@@ -6,9 +6,7 @@ type Feature int
 
 // The features, oldest first.
 const (
-	Kinds         Feature = iota // kinds, such as DATE
-	Types                        // decimals, intervals, shapes and stages
-	NativeTimes                  // date functions take numbers, and not only strings
+	NativeTimes   Feature = iota // date functions take numbers, and not only strings
 	WideDecimals                 // columns store decimals of 38 digits
 	Children                     // nested values are stored as arrays of their parts
 	Log                          // the commit log is replicated

@@ -54,7 +54,7 @@ func (r *manifestReader) kinds(m *Manifest) {
 			continue
 		}
 		if m.Declared == nil && len(r.B) == 0 {
-			m.MakeLegacy()
+			m.makeLegacy()
 			return
 		}
 		if m.Declared == nil {
@@ -91,8 +91,8 @@ func (r *manifestReader) kinds(m *Manifest) {
 	}
 }
 
-// MakeLegacy makes m a manifest of format 3, whose statistics alone tell where times are.
-func (m *Manifest) MakeLegacy() {
+// makeLegacy makes m a manifest of format 3, whose statistics alone tell where times are.
+func (m *Manifest) makeLegacy() {
 	m.Legacy, m.Declared = true, nil
 	for col, f := range m.Fields {
 		if f.Type != column.String {

@@ -70,7 +70,7 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 
 // Spreads reports whether other nodes would run stages of n.
 func (r *Runner) Spreads(n plan.Node) bool {
-	return len(r.Node.Members()) > 1 && !r.places().Basic && !r.Trial.NoStages && fragment.Spreads(n, r.places())
+	return len(r.Node.Members()) > 1 && !r.Trial.NoStages && fragment.Spreads(n, r.places())
 }
 
 // query runs the stages of a plan, as their coordinator. It is a fragment.Cluster.
@@ -104,7 +104,7 @@ func (q *query) options() fragment.Options {
 		o.Memory = q.opt.Memory.Limit()
 	}
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
-	if !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
+	if q.thrift < 2 && !q.opt.Trial.NoStages {
 		o.Cluster = q
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()

@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -22,7 +21,6 @@ type replicas struct {
 	node   *cluster.Node
 	table  plan.Table // a *cluster.Table or a File
 	recent *replicaCache
-	basic  bool // older nodes can run the fragment, too
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
@@ -90,14 +88,11 @@ type part struct {
 func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 && !cluster.AnyLacks(all, feature.Types) {
+	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 {
 		return all, nil
 	}
 	var nodes []cluster.Member
 	for _, m := range r.holders[chunk] {
-		if r.lost[m.ID] == nil && m.LacksTypes() && !r.basic {
-			r.lost[m.ID] = fmt.Errorf("%w: it joined during the query, with an older release", cluster.ErrUnavailable)
-		}
 		if r.lost[m.ID] == nil {
 			nodes = append(nodes, m)
 		}
@@ -356,7 +351,8 @@ func (r *Runner) Streams(n plan.Node) bool {
 	if o.ParseToText && plan.WithoutNativeParsers(n) != n {
 		return false
 	}
-	return len(r.Node.Members()) > 1 && !o.Basic && (!o.OnText || plan.WithoutNative(n) == n && !plan.NeedsProtocol6(n)) && fragment.Streams(n, shared)
+	allCanRun := !o.OnText || plan.WithoutNative(n) == n && !plan.NeedsProtocol6(n)
+	return len(r.Node.Members()) > 1 && allCanRun && fragment.Streams(n, shared)
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and

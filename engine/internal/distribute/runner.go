@@ -31,7 +31,6 @@ type Runner struct {
 	Trial exec.Trial
 
 	outputs outputs
-	shares  shares
 	holders replicaCache
 	samples sampleCache
 }
@@ -63,8 +62,6 @@ func (r *Runner) Serve() {
 	r.Handle(kindStage, r.stageRequested)
 	r.Handle(kindPull, r.pullRequested)
 	r.Handle(kindSample, r.sampleRequested)
-	r.Handle(kindReduce, r.reduceRequested)
-	r.Handle(kindShare, r.shareRequested)
 }
 
 // Options returns the options with which exec runs one plan, as its coordinator.
@@ -86,20 +83,15 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 	return o
 }
 
-// places returns what other nodes can do. While one lacks types, this node itself scans the tables
-// that have some.
+// places returns what other nodes can do.
 func (r *Runner) places() fragment.Options {
-	if !cluster.AnyLacks(r.Node.Members(), feature.Types) {
-		return fragment.Options{
-			Remote:      sharedOrFile,
-			OnText:      cluster.AnyLacks(r.Node.Members(), feature.NativeTimes),
-			ParseToText: cluster.AnyLacks(r.Node.Members(), feature.NativeParsers),
-		}
+	members := r.Node.Members()
+	return fragment.Options{
+		Remote:      sharedOrFile,
+		OnText:      cluster.AnyLacks(members, feature.NativeTimes),
+		ParseToText: cluster.AnyLacks(members, feature.NativeParsers),
 	}
-	return fragment.Options{Basic: true, Remote: sharedWithOlder}
 }
-
-func sharedWithOlder(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Typed() }
 
 // shared reports whether a scan may read chunks of other nodes.
 func shared(s *plan.Scan) bool {

@@ -45,7 +45,6 @@ func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node,
 	if err != nil {
 		return nil, err
 	}
-	at.basic = sharedWithOlder(scan) && fragment.Basic(n.Fragment)
 	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text, marks: marks}
 	d.trace.addRun(n, r)
 	switch what.(type) {

@@ -31,7 +31,7 @@ func (q *query) exchange(n *plan.Exchange, s sink) error {
 	}
 	in := q.opt.Inputs[n]
 	if in == nil {
-		in = inPlan{n}
+		in = emptyInput{}
 	}
 	if q.opt.GlobalSeq && n.Ordered && !n.All {
 		q.globalSeq = func(m uint64) uint64 { return in.Seq(int(m)) }
@@ -111,16 +111,13 @@ func (x *exchanged) read(_ context.Context, w, m int, push func(*vector.Batch) e
 	return x.in.Read(w, m, func(r *Run) error { return r.readInto(&x.batches[w], push) })
 }
 
-// inPlan is the Input of an Exchange whose rows came with the plan.
-type inPlan struct{ *plan.Exchange }
+// emptyInput is the Input of an Exchange that was given none.
+type emptyInput struct{}
 
-func (x inPlan) Morsels() int     { return (x.Count + morselRows - 1) / morselRows }
-func (x inPlan) InMemory() bool   { return false }
-func (x inPlan) Seq(m int) uint64 { return uint64(m) }
-
-func (x inPlan) Read(_, m int, read func(*Run) error) error {
-	return read(&Run{0, min(morselRows, x.Count-m*morselRows), x.Columns, m * morselRows})
-}
+func (emptyInput) Morsels() int                          { return 0 }
+func (emptyInput) InMemory() bool                        { return false }
+func (emptyInput) Seq(int) uint64                        { return 0 }
+func (emptyInput) Read(int, int, func(*Run) error) error { return nil }
 
 // colocated runs n into s.
 func (q *query) colocated(n *plan.Colocated, s sink) error {

@@ -89,10 +89,6 @@ func (d planDecoder) node() plan.Node {
 		n = d.merge()
 	case nodeRemote:
 		n = d.remote()
-	case nodeShuffle:
-		s := plan.NewExchange(d.node())
-		s.Keys = d.columns(len(s.Schema))
-		n = s
 	case nodeJoin, nodeRuntimeFilter:
 		n = d.join(kind == nodeRuntimeFilter)
 	case nodeExchange:
@@ -101,8 +97,6 @@ func (d planDecoder) node() plan.Node {
 		n = d.colocated()
 	case nodeWindow:
 		n = d.window()
-	case nodeBroadcast:
-		n = d.broadcast()
 	case nodeSort:
 		s := &plan.Sort{Input: d.node()}
 		s.Keys = d.order(s.Input.Fields())

@@ -36,10 +36,10 @@ const (
 	nodeUnion
 	nodeMerge
 	nodeRemote
-	nodeShuffle // only older coordinators send it
+	_ // a shuffle, before protocol 5
 	nodeFlatMap
 	nodeJoin
-	nodeBroadcast // only older coordinators send it
+	_ // a broadcast, before protocol 5
 	nodeWindow
 	nodeUnnest
 	nodeExchange

@@ -195,43 +195,6 @@ func TestChunksAreWrittenAsRuns(t *testing.T) {
 	}
 }
 
-func TestBroadcastRowsOfOlderCoordinatorsAreRead(t *testing.T) {
-	s := plan.NewExchange(scan(storedT))
-	s.Count = 2
-	dict := column.NewDict([]string{"x", "yy"})
-	s.Columns = []*column.Array{
-		column.NarrowInts([]int64{7, -1e12}, nil), column.Floats([]float64{0, 2.5}, []byte{2}),
-		column.NarrowCodes([]uint32{1, 0}, nil, dict), column.Bools([]bool{true, false}, nil),
-	}
-	b, _, err := encode(func(e *encoder) { // as a coordinator of protocol 4 does
-		e.byte(nodeBroadcast)
-		e.bounds(s)
-		e.count(s.Count)
-		text, _ := dict.AppendBytes(nil)
-		rows, _ := column.AppendRows(nil, s.Columns)
-		e.text(string(text))
-		e.text(string(rows))
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n, err := Decode(b, resolve)
-	if err != nil {
-		t.Fatal(err)
-	}
-	back := n.(*plan.Exchange)
-	if back.Most != s.Most || fmt.Sprint(back.Limits) != fmt.Sprint(s.Limits) {
-		t.Errorf("at most %d rows within %v came back as %d within %v", s.Most, s.Limits, back.Most, back.Limits)
-	}
-	for i, a := range s.Columns {
-		for row := range s.Count {
-			if got := back.Columns[i].Value(row); got != a.Value(row) {
-				t.Errorf("column %d, row %d: %v came back as %v", i, row, a.Value(row), got)
-			}
-		}
-	}
-}
-
 func TestRuntimeFiltersSurvive(t *testing.T) {
 	s := scan(storedT)
 	s.RuntimeFilter = &plan.In{X: col(0, column.Int), Set: set.Of(1, 1<<40)}

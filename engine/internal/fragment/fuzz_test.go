@@ -37,9 +37,6 @@ func FuzzDecode(f *testing.F) {
 		add(n)
 		add(cut)
 	}
-	if b, err := Encode(scan(storedT)); err == nil {
-		f.Add(slices.Concat([]byte{nodeShuffle}, b, []byte{1, 2}))
-	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, err := Decode(b, resolve)
 		if err != nil {

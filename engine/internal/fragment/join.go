@@ -1,11 +1,8 @@
 package fragment
 
 import (
-	"bytes"
-	"math"
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -42,46 +39,3 @@ func (d planDecoder) join(onlyFilters bool) plan.Node {
 	}
 	return n
 }
-
-// broadcast reads rows that an older coordinator has put into the plan. STRINGs are codes, and
-// their dictionaries come first.
-func (d planDecoder) broadcast() plan.Node {
-	n := d.bounds()
-	n.All = true
-	var types []column.Type
-	for _, f := range n.Schema {
-		types = append(types, f.Type)
-	}
-	n.Count = d.Count(math.MaxInt32)
-	if n.Count == 0 || len(types) == 0 || d.Err != nil {
-		return n
-	}
-	dicts := make([]*column.Dict, len(types))
-	for i, t := range types {
-		if t == column.String && d.Err == nil {
-			dict, err := column.ReadDict(d.frame())
-			if err != nil {
-				d.Fail(err)
-			}
-			dicts[i] = dict
-		}
-	}
-	if d.Err != nil {
-		return n
-	}
-	columns, err := column.ReadRows(d.frame(), types, func(i int) (*column.Dict, error) { return dicts[i], nil })
-	if err != nil {
-		d.Fail(err)
-		return n
-	}
-	for _, a := range columns {
-		if a.N != n.Count {
-			d.Failf("%d rows instead of %d", a.N, n.Count)
-		}
-	}
-	n.Columns = columns
-	return n
-}
-
-// frame returns a copy, because arrays must begin at a multiple of eight.
-func (d planDecoder) frame() []byte { return bytes.Clone(d.Bytes()) }

@@ -15,7 +15,6 @@ type Options struct {
 	Remote      func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
 	Cluster     Cluster               // nil allows no stages, only plan.Remote
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
-	Basic       bool                  // a node runs an older release, so fragments may have only what isBasic accepts
 	OnText      bool                  // a node lacks native date functions, so fragments call those on text
 	ParseToText bool                  // the same for only the functions that parse times
 	Frugal      bool                  // workers may run only operators that can spill
@@ -162,7 +161,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 	}
 	switch n := n.(type) {
 	case *plan.Scan:
-		if !p.portable(n) {
+		if !portable(n) {
 			return onCoordinator(p.withoutFilter(n))
 		}
 		return pending{node: n, spread: true, ordered: true, driver: n, rows: sync.OnceValue(func() float64 { return plan.Rows(n) })}
@@ -180,7 +179,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 		defer func(c Cluster) { p.opt.Cluster = c }(p.opt.Cluster)
 		p.opt.Cluster = nil
 	}
-	if p.opt.Cluster != nil && p.portable(n) {
+	if p.opt.Cluster != nil && portable(n) {
 		switch n := n.(type) {
 		case *plan.Join:
 			return p.join(n, want)
@@ -201,7 +200,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 // rowByRow places a filter, a projection or a flat map.
 func (p *planner) rowByRow(n plan.Node, want need) pending {
 	in := p.place(n.Inputs()[0], want)
-	if !p.portable(n) {
+	if !portable(n) {
 		in = p.gather(in, want)
 	}
 	f := in.with(n)
@@ -285,7 +284,7 @@ func (p *planner) readsRemote(n plan.Node) bool {
 		x, _ := n.(*plan.Exchange)
 		return p.kept[x].node != nil || slices.ContainsFunc(n.Inputs(), p.readsRemote)
 	}
-	if s.Table.Traits().ID == "" || p.opt.Basic && slices.ContainsFunc(s.Views, parsesTimes) {
+	if s.Table.Traits().ID == "" {
 		return false
 	}
 	return s.Table.Chunks() > 0 && (s.Chunks == nil || len(s.Chunks) > 0) && p.opt.Remote(s)
@@ -295,9 +294,9 @@ func (p *planner) readsRemote(n plan.Node) bool {
 func (p *planner) streams(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Scan:
-		return p.portable(n) && p.readsRemote(n)
+		return portable(n) && p.readsRemote(n)
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
-		return p.portable(n) && p.streams(n.Inputs()[0])
+		return portable(n) && p.streams(n.Inputs()[0])
 	}
 	return false
 }
@@ -306,8 +305,7 @@ func (p *planner) streams(n plan.Node) bool {
 func (p *planner) withoutFilter(n *plan.Scan) plan.Node {
 	var there, here []plan.Expr
 	for _, c := range plan.Conjuncts(n.Filter) {
-		// A condition may keep a later one from failing, and that must hold during an upgrade, too.
-		if portableExpr(c) && (!p.opt.Basic || here == nil && isBasicExpr(c)) {
+		if portableExpr(c) {
 			there = append(there, c)
 		} else {
 			here = append(here, c)
@@ -319,13 +317,13 @@ func (p *planner) withoutFilter(n *plan.Scan) plan.Node {
 }
 
 // portable reports whether the expressions of n give the same in another process.
-func (p *planner) portable(n plan.Node) bool {
+func portable(n plan.Node) bool {
 	for _, e := range plan.Exprs(n) {
 		if !portableExpr(e) {
 			return false
 		}
 	}
-	return !p.opt.Basic || isBasic(n)
+	return true
 }
 
 func portableExpr(e plan.Expr) bool {

@@ -31,7 +31,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		return p.aggregate(plan.Unshare(n.Split()).(*plan.Aggregate))
 	}
 	in := p.place(n.Input, want)
-	if !in.spread || !p.portable(n) || p.opt.Frugal && (len(n.Keys) > 0 || e.Grows) && !p.canPartition(n.Keys) {
+	if !in.spread || !portable(n) || p.opt.Frugal && (len(n.Keys) > 0 || e.Grows) && !p.canPartition(n.Keys) {
 		return onCoordinator(p.gather(in, want).with(n).node)
 	}
 	if e.Groups < 2*p.nodes && p.selectsQuantiles(n, in) {

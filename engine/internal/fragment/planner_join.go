@@ -142,7 +142,7 @@ func (p *planner) replicable(n plan.Node) bool {
 	default:
 		return false
 	}
-	return p.portable(n) && isRepeatable(n) && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
+	return portable(n) && isRepeatable(n) && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
 }
 
 // replicate returns a copy of n that each node runs over all chunks.

@@ -20,7 +20,7 @@ func (p *planner) sort(n *plan.Sort, above need) pending {
 	in := p.place(n.Input, want)
 	k := firstRows(n.Limit, n.Offset)
 	switch {
-	case !in.spread || !p.portable(n):
+	case !in.spread || !portable(n):
 	case p.opt.Cluster != nil && p.prefer(p.maybeMany(in) && (n.Limit < 0 || float64(k)*p.nodes > max(p.flow(in), minSortRows))):
 		f := p.sortByRanges(n.Keys, in)
 		if n.Limit < 0 && n.Offset == 0 {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -35,26 +34,6 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	w.Declare(declared)
 	return w.Commit(ctx, r.Fields, dicts)
 }
-
-// lostTypes returns a warning if a new table is stored without some of its types, because a node
-// could not read them.
-func lostTypes(w *cluster.Writer, fields []column.Field) []string {
-	var lost []string
-	for col, k := range w.Kinds() {
-		if !k.FitsByte() {
-			lost = append(lost, fields[col].Name+" "+k.Type().Brief())
-		}
-	}
-	older := slices.IndexFunc(w.Members(), cluster.Member.LacksTypes)
-	if lost == nil || older < 0 || w.Of() != "" {
-		return nil
-	}
-	return []string{fmt.Sprintf("the table keeps the values but not the types of %s, because node %s runs an older release: upgrade it, and make the table again",
-		strings.Join(lost, ", "), w.Members()[older])}
-}
-
-// LostTypes returns a warning if the table is stored without some of its types.
-func (t *Writer) LostTypes() []string { return lostTypes(t.w, t.fields) }
 
 // invalidTimes returns warnings for the columns of times in which the new chunks of w have a string
 // that is not a time. Columns with the same string share one.

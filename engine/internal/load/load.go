@@ -17,7 +17,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -132,9 +131,6 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	switch {
 	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
-	case cluster.AnyLacks(w.Members(), feature.Types):
-		warnings = []string{in.Name + " was read by one node, because another runs an older release"}
-		report, t, err = l.Read(ctx, w, in, o)
 	default:
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
 	}
@@ -142,7 +138,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), lostTypes(w, t.Fields()), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the

@@ -29,11 +29,6 @@ type Exchange struct {
 	First bool    // of several that read a shared output
 	Own   bool    // a node reads all partitions of what it has made itself, in place of its own partition
 	Parts []int64 // the rows of each partition, or nil if the stage has not run
-
-	// These come from coordinators of protocol 4 and before, which have no stages.
-	Keys    []int           // the columns by which the rows of Input are shuffled, or nil
-	Count   int             // the number of rows that came with the plan
-	Columns []*column.Array // their values
 }
 
 // NewExchange returns an Exchange for the rows of n.

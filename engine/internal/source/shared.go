@@ -20,7 +20,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/task"
@@ -90,11 +89,10 @@ func hasListOrBlob(k collate.Kind) bool {
 		slices.ContainsFunc(k.Members(), func(m collate.Member) bool { return m.Type.Sub == collate.Blob || hasListOrBlob(m.Type.Kind) })
 }
 
-// mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
-// nodes know how.
+// mayShare reports whether other nodes may be asked to read an address: it has no secrets.
 func (c *Cache) mayShare(a objstore.Address) bool {
 	nodes := c.loader.Runner.Node.Members()
-	return len(nodes) > 1 && !cluster.AnyLacks(nodes, feature.Types) && a.Reveal() == a.String()
+	return len(nodes) > 1 && a.Reveal() == a.String()
 }
 
 // isLarge reports whether it pays to ask other nodes to read some bytes.

@@ -30,7 +30,7 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 	} else if rows, schema, failed := s.bindForTable(st.Query); failed != nil {
 		return nil, failed
 	} else {
-		n, err = s.core.save(s.ctx, name, rows, schema, &s.warnings)
+		n, err = s.core.save(s.ctx, name, rows, schema)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
@@ -53,20 +53,19 @@ func (c *Core) Save(ctx context.Context, name string, build Build) error {
 		n, schema := c.forTable(n)
 		n, err := c.optimize(ctx, n, tables)
 		if err == nil {
-			_, err = c.save(ctx, name, n, schema, new([]string))
+			_, err = c.save(ctx, name, n, schema)
 		}
 		return err
 	})
 }
 
 // save makes a new table of the rows of an optimized plan, and returns their number.
-func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema, warnings *[]string) (int64, error) {
+func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema) (int64, error) {
 	w, err := c.Loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return 0, err
 	}
 	defer w.Abort()
-	*warnings = append(*warnings, w.LostTypes()...)
 	if err := c.write(ctx, w, n); err != nil {
 		return 0, err
 	}
@@ -125,7 +124,6 @@ func (s *statement) replaceTable(st *sql.CreateTableAs, ref sql.Ref) (name strin
 		return "", 0, err
 	}
 	defer w.Abort()
-	s.warnings = append(s.warnings, w.LostTypes()...)
 	if err = s.core.write(s.ctx, w, rows); err != nil {
 		return "", 0, err
 	}

@@ -132,7 +132,6 @@ func (d *definition) declarations() []collate.Declaration {
 func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 	defer w.Abort()
 	w.Define(d.Schema)
-	d.s.warnings = append(d.s.warnings, w.LostTypes()...)
 	if err := w.Commit(ctx); err != nil || !d.Strict {
 		return err
 	}

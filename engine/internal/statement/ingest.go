@@ -70,7 +70,7 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Affected: w.Len(), Warnings: append(w.LostTypes(), s.underReplicated(name)...)}
+	r := &Result{Affected: w.Len(), Warnings: s.underReplicated(name)}
 	if err := w.Commit(s.ctx); err != nil {
 		return nil, s.at(ref, err)
 	}
