@@ -142,9 +142,9 @@ func (g *group) join(ctx context.Context, to *report) error {
 }
 
 // importing returns the edits that add the tables of a node's own log to a replicated one. A table
-// whose name is taken gets that of the node, too.
+// whose name is taken gets that of the node, too, and foreign keys follow it.
 func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
-	taken := map[string]bool{}
+	taken, renamed := map[string]bool{}, map[string]string{}
 	for _, t := range shared.Tables.All() {
 		taken[t.Name] = taken[t.Name] || !t.HasEnded()
 	}
@@ -159,8 +159,15 @@ func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
 				imported.Name = storage.WithSuffix(t.Name, "@"+suffix)
 			}
 		}
-		taken[imported.Name] = true
+		taken[imported.Name], renamed[t.Name] = true, imported.Name
 		edits = append(edits, storage.Edit{ID: id, New: &imported})
+	}
+	for _, e := range edits {
+		schema := storage.CloneSchema(*e.New.Schema)
+		for i, k := range schema.ForeignKeys {
+			schema.ForeignKeys[i].Table = cmp.Or(renamed[k.Table], k.Table)
+		}
+		e.New.Schema = &schema
 	}
 	return edits
 }
