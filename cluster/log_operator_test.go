@@ -22,7 +22,7 @@ func (m *machine) restartWith(disk *vfstest.Disk) {
 	must(m.w.t, m.start())
 }
 
-// wantRead checks the rows of table t, and that reading them warns of something, or else not at all.
+// wantRead checks the rows of table t, and the warning of reading them, which may be "".
 func (m *machine) wantRead(warning string, rows ...int64) {
 	t, got := m.w.t, ""
 	t.Helper()

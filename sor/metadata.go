@@ -53,6 +53,7 @@ func isMetadata(lines, table [][]headField, width int) bool {
 			pairs++
 			signs += oneIf(odd) + oneIf(keyed) + oneIf(short)
 		case keyed && n == 2:
+			pairs += oneIf(clashing > 0)
 			signs++
 		case short:
 			plausible++

@@ -18,6 +18,7 @@ func TestMetadataBelowATable(t *testing.T) {
 		{narrow + " / Owner,Ann / Turnus,monthly", "town, n", 2, dropped},
 		{narrow + " / Exported,2024-05-01 / Version,3", "town, n", 2, dropped},
 		{narrow + strings.Repeat("Aue,7 / ", 200) + " / Owner:,Ann", "town, n", 202, dropped},
+		{"a,b / 1,2 / 3,4 / 5,6 /  / Exported by x / Date:,2026", "a, b", 3, dropped},
 
 		{narrow + " / Aue,pending", "town, n", 3, ""},
 		{narrow + " / South: / Aue,pending / Zell,4", "town, n", 5, ""},

@@ -19,8 +19,8 @@ type otherCluster struct {
 	at   time.Time
 }
 
-// OtherCluster returns the live nodes of another cluster, if one of them has just tried to join this
-// node, or was found at the address of a seed or of a lost member.
+// OtherCluster returns the live nodes of another cluster, if one of them has just tried to join
+// this node, or was found at the address of a seed or of a lost member.
 func (g *Gossip) OtherCluster() []Member {
 	o := g.other.Load()
 	if o == nil || time.Since(o.at) >= otherClusterTime*g.options.Timing.RejoinMax {
