@@ -48,9 +48,14 @@ func TestVotersFollowTheNodes(t *testing.T) {
 		w.hosts[1].crash()
 		w.hosts[0].awaitMembers(5)
 		time.Sleep(10 * time.Second)
-		w.wantVoters(5, 4)
+		if s := w.hosts[0].node.LogStatus(); s.Voters != 5 || s.LiveVoters != 4 { // others may notice later
+			t.Fatalf("the leader says %+v, want 4 of 5 voters", s)
+		}
 		time.Sleep(30 * time.Second)
 		w.wantVoters(5, 5)
+		for _, m := range w.running() {
+			m.awaitMembers(5)
+		}
 		must(t, w.hosts[1].start())
 		for i, voters := range []int{5, 3, 3, 2, 1} {
 			must(t, w.hosts[i].node.Depart(t.Context()))

@@ -49,9 +49,16 @@ func (w *world) cutOff(some ...*machine) {
 	}
 }
 
+// awaitMembers waits for as long as gossip may take to notice a death.
 func (m *machine) awaitMembers(n int) {
+	m.w.t.Helper()
+	bound := time.After(45 * 10 * time.Second) // probes of the slow timing
 	for changed := m.node.Changed(); len(m.node.Members()) != n; changed = m.node.Changed() {
-		<-changed
+		select {
+		case <-changed:
+		case <-bound:
+			m.w.t.Fatalf("%s sees the members %v, want %d", m.node.Self(), m.node.Members(), n)
+		}
 	}
 }
 

@@ -34,3 +34,24 @@ func TestANodeThatWasCutOffKillsNoHealthyMember(t *testing.T) {
 		})
 	}
 }
+
+// The package documentation derives the bound. Without rounds of gossip, many nodes hear of the
+// death late or never.
+func TestEveryNodeNoticesADeathWithin45Probes(t *testing.T) {
+	for round := range testsize.Of(3, 9, 180) {
+		simulated(t, func(t *testing.T, w *world) {
+			w.timing.Gossip = time.Hour
+			w.cluster(2 + round*4%9)
+			dead := w.node(1)
+			dead.kill()
+			time.Sleep(45 * time.Second)
+			for _, n := range w.running() {
+				for _, m := range n.g.Members() {
+					if m.ID == dead.id && m.State != gossip.Dead {
+						t.Fatalf("%s, one of %d survivors, still takes it for %v", n.id, len(w.running()), m.State)
+					}
+				}
+			}
+		})
+	}
+}

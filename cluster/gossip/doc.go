@@ -38,6 +38,10 @@
 // A node pings a member that memberlist declares dead. One that answers stays [Alive] while it
 // refutes the report.
 //
+// Most deaths are known after a few times [Timing].Probe. A node that misses the gossip finds out
+// by itself: it probes each of n members within 2n intervals, and a suspicion that nobody confirms
+// lasts 24. So among ten nodes that are otherwise healthy, the bound is 45 intervals.
+//
 // # Cluster identity
 //
 // The node that founds (bootstraps) a cluster gives it an id. Nodes accept members with the same
