@@ -46,6 +46,7 @@ func newCatalogue(state *storage.State) catalogue {
 // nameIndex says which name stands for which table. A copy is a snapshot: the catalogue replaces
 // its plain maps and its slices instead of changing them.
 type nameIndex struct {
+	serial   uint64                  // counts the calls of resolve
 	ids      immutable.Map[string]   // of live tables, by name
 	claimed  immutable.Map[string]   // the names in their entries, by id
 	renamed  map[string]string       // names that differ from the name in the entry, by id
@@ -61,6 +62,9 @@ type nameIndex struct {
 	recovering  map[string]bool // the names of the replaced tables that have late segments
 	unconfirmed map[string]bool // the names that provisional changes have given or freed
 }
+
+// nameOf returns the name of a table, or "" if it has none.
+func (n nameIndex) nameOf(id string) string { return cmp.Or(n.renamed[id], n.claimed.Get(id)) }
 
 // childKey is the key of a table that refers to the table with the name parent.
 func childKey(parent, childID string) string { return parent + "\x00" + childID }

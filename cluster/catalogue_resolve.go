@@ -13,6 +13,7 @@ import (
 // the entries and the log, not on the order of their changes. It visits the touched tables and
 // those in a conflict, so its time does not grow with the catalogue.
 func (c *catalogue) resolve() {
+	c.serial++
 	touched := c.touched
 	c.touched = map[string]bool{}
 	for id := range touched {

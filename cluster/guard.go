@@ -77,17 +77,14 @@ func (g *guard) check(ctx context.Context, n *Node) error {
 }
 
 // Uncommitted reports whether the transaction of m has changed what is under a name.
-func (m Snapshot) Uncommitted(name string) bool {
-	_, changed := m.changed[name]
-	return changed
-}
+func (m Snapshot) Uncommitted(name string) bool { return m.changed.Has(name) }
 
 // LoggedSchema returns the schema of a table in the log, and nil for any other name. It opens no
 // table. The caller must not change the schema.
 func (m Snapshot) LoggedSchema(name string) *Schema {
 	if !m.Has(name) {
 		return nil
-	} else if c := m.changed[name]; c != nil {
+	} else if c := m.changed.Get(name); c != nil {
 		return c.Schema
 	} else if state, _ := m.version(name); state != nil {
 		return state.Schema

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -23,11 +22,11 @@ func (m Snapshot) List() []Listed { return m.ListOnly(func(string) bool { return
 func (m Snapshot) ListOnly(keep func(name string) bool) []Listed {
 	var all []Listed
 	for name := range m.ids.All() {
-		if _, changed := m.changed[name]; !changed && keep(name) && m.Has(name) {
+		if !m.changed.Has(name) && keep(name) && m.Has(name) {
 			all = append(all, m.Lookup(name))
 		}
 	}
-	for name := range m.changed {
+	for name := range m.changed.All() {
 		if keep(name) && m.Has(name) {
 			all = append(all, m.Lookup(name))
 		}
@@ -60,19 +59,10 @@ func (m Snapshot) Changed(other Snapshot) []string {
 	all := slices.Collect(m.ids.Diff(other.ids))
 	for id := range m.logged.Diff(other.logged) {
 		if m.claimed.Has(id) {
-			all = append(all, cmp.Or(m.renamed[id], m.claimed.Get(id)))
+			all = append(all, m.nameOf(id))
 		}
 	}
-	for name, c := range m.changed {
-		if was, both := other.changed[name]; !both || was != c {
-			all = append(all, name)
-		}
-	}
-	for name := range other.changed {
-		if _, both := m.changed[name]; !both {
-			all = append(all, name)
-		}
-	}
+	all = slices.AppendSeq(all, m.changed.Diff(other.changed))
 	slices.Sort(all)
 	return slices.Compact(all)
 }
@@ -84,11 +74,11 @@ func (m Snapshot) Strict(yield func(name string, s *Schema) bool) {
 		if !state.Schema.Strict || m.ids.Get(state.Name) != id {
 			continue
 		}
-		if _, changed := m.changed[state.Name]; !changed && !yield(state.Name, state.Schema) {
+		if !m.changed.Has(state.Name) && !yield(state.Name, state.Schema) {
 			return
 		}
 	}
-	for name, c := range m.changed {
+	for name, c := range m.changed.All() {
 		if c != nil && c.Schema.Strict && !yield(name, c.Schema) {
 			return
 		}

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -15,7 +14,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		return err
 	}
 	n, mode := tx.node, tx.node.logMode()
-	for name, state := range changed {
+	for name, state := range changed.All() {
 		if state == nil {
 			continue
 		}
@@ -42,7 +41,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		}
 		_ = s.release() // the node or tx has its own reference
 	}
-	for name, state := range changed {
+	for name, state := range changed.All() {
 		if err != nil || state == nil {
 			continue
 		}
@@ -58,8 +57,8 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 // lockNewNames keeps entries from taking the names that tx gives or frees.
 func (tx *Tx) lockNewNames(ctx context.Context, held *heldLocks) error {
 	n, now := tx.node, tx.snapshot()
-	for _, name := range slices.Sorted(maps.Keys(now.changed)) {
-		if c := now.changed[name]; n.net == nil || c != nil && c.ID == now.ids.Get(name) {
+	for name, c := range now.changed.All() {
+		if n.net == nil || c != nil && c.ID == now.ids.Get(name) {
 			continue
 		}
 		release, err := n.lock(ctx, name)
@@ -80,7 +79,7 @@ func (tx *Tx) takeUsedPieces() map[string]*stored {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	used, pieces := map[string]bool{}, map[string]*stored{}
-	tx.changed.notePieces(used)
+	notePieces(used, tx.changed)
 	for id, s := range tx.pending {
 		if used[id] {
 			pieces[id] = s
@@ -98,11 +97,12 @@ func (tx *Tx) record(mode logMode) (r record, err error) {
 	if err != nil {
 		return r, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(changed)) {
-		if id := now.ids.Get(name); id != "" && changed.byID(id) == nil {
-			r.edits = append(r.edits, n.ending(mode, now, name, changed[name] != nil))
+	byID := changesByID(changed)
+	for name, c := range changed.All() {
+		if id := now.ids.Get(name); id != "" && byID[id] == nil {
+			r.edits = append(r.edits, n.ending(mode, now, name, c != nil))
 		}
-		if c := changed[name]; c != nil {
+		if c != nil {
 			e := n.changing(now.logged.Get(c.ID), *c.TableState)
 			if mode == replicatedLog && !c.rewrites && c.Vacuumed == c.Version { // nothing was ever deleted
 				e.New.Vacuumed = e.New.Version
@@ -114,14 +114,15 @@ func (tx *Tx) record(mode logMode) (r record, err error) {
 	return r, nil
 }
 
-// byID returns the change of the table with an id, or nil.
-func (c changes) byID(id string) *change {
-	for _, next := range c {
-		if next != nil && next.ID == id {
-			return next
+// changesByID returns the changes of the tables that are not dropped.
+func changesByID(all changes) map[string]*change {
+	byID := map[string]*change{}
+	for _, c := range all.All() {
+		if c != nil {
+			byID[c.ID] = c
 		}
 	}
-	return nil
+	return byID
 }
 
 // checkCommit checks tx against what this node has now. A replicated log checks the reads again.
@@ -133,23 +134,24 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 	defer tx.mu.Unlock()
 	now = n.catalogue.nameIndex
 	if tx.ended {
-		return now, nil, nil, errTxEnded
+		return now, changes{}, nil, errTxEnded
 	} else if err := tx.checkReads(now); err != nil {
-		return now, nil, nil, err
+		return now, changes{}, nil, err
 	}
 	for name := range now.unconfirmed {
 		if _, read := tx.read[name]; read { // the next attempt decides on the change first
-			return now, nil, nil, errChanged(name)
+			return now, changes{}, nil, errChanged(name)
 		}
 	}
+	byID := changesByID(tx.changed)
 	gone := func(p *storage.Piece) bool { return tx.committing[p.ID] == nil && n.piece(nil, p.ID) == nil }
-	for name, c := range tx.changed {
+	for name, c := range tx.changed.All() {
 		id := now.ids.Get(name)
-		next := tx.changed.byID(id)
+		next := byID[id]
 		// Segments that tx has not seen would be dropped, or have other columns.
 		unseen := (next == nil || next.SchemaVersion != schemaVersion(now.logged.Get(id))) && tx.hasGrown(tx.base.readVersion(name), now)
 		if unseen || now.logged.Get(id) != tx.base.logged.Get(id) || c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone) {
-			return now, nil, nil, errChanged(name)
+			return now, changes{}, nil, errChanged(name)
 		}
 	}
 	if mode == localLog {

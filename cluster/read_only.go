@@ -57,7 +57,9 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	}
 	entries, damaged := d.Catalogue()
 	n.damaged, n.tables, n.pieces = damaged, map[string]*stored{}, map[string]*stored{}
+	serial := n.catalogue.serial
 	n.catalogue = newCatalogue(d.State())
+	n.catalogue.serial = serial
 	for _, e := range entries {
 		if t := n.catalogue.state.Tables.Get(e.ID); t != nil && !e.Dropped {
 			n.catalogue.setLogged(e.ID, t)

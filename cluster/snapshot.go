@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -54,7 +53,10 @@ func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
 
 // Tables returns the names of all tables, sorted.
 func (m Snapshot) Tables() []string {
-	all := slices.Collect(maps.Keys(m.changed))
+	var all []string
+	for name := range m.changed.All() {
+		all = append(all, name)
+	}
 	for name := range m.ids.All() {
 		all = append(all, name)
 	}
@@ -64,8 +66,8 @@ func (m Snapshot) Tables() []string {
 
 // Has reports whether there is a table with exactly this name.
 func (m Snapshot) Has(name string) bool {
-	if state, changed := m.changed[name]; changed {
-		return state != nil
+	if m.changed.Has(name) {
+		return m.changed.Get(name) != nil
 	}
 	return m.ids.Get(name) != ""
 }
@@ -121,7 +123,7 @@ func (m Snapshot) unobserved() Snapshot {
 // changedVersion is version with the changes of the transaction. Segments that it has not accounted
 // for follow its state.
 func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
-	c := m.changed[name]
+	c := m.changed.Get(name)
 	if c == nil {
 		return m.version(name)
 	}

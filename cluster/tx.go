@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/immutable"
 )
 
 // Tx is a transaction. It reads one snapshot of all tables, and its changes take effect together at
@@ -24,6 +25,7 @@ type Tx struct {
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // of the node when the snapshot was taken
 	read       map[string]readVersion // by name: the tables that were read or locked
+	newlyRead  []string               // the names in read that Refresh has yet to look at
 	exclusive  map[string]bool        // the names that it has locked with more than LockLocal
 	changed    changes
 	locks      map[string]func() // their releases
@@ -35,9 +37,8 @@ type Tx struct {
 	pinned     map[string]bool    // the pieces whose rows must keep their addresses
 }
 
-// changes has each table that a Tx has changed, by name, and nil for a name that it has freed. A Tx
-// replaces the map instead of changing it.
-type changes map[string]*change
+// changes has each table that a Tx has changed, by name, and nil for a name that it has freed.
+type changes = immutable.Map[*change]
 
 // change is the new state of a table.
 type change struct {
@@ -117,7 +118,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	tx.mu.Unlock()
 	if ended {
 		return errTxEnded
-	} else if len(changed) == 0 {
+	} else if changed.Len() == 0 {
 		return nil
 	}
 	if tx.logError() == nil && !tx.isPlain() {
@@ -139,7 +140,7 @@ func (tx *Tx) Rollback() {
 	tx.mu.Lock()
 	delete(n.transactions, tx)
 	locks, pending, retained := tx.locks, tx.pending, tx.retained
-	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, nil, nil, nil, nil
+	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, changes{}, nil, nil, nil
 	clear(tx.savepoints)
 	tx.mu.Unlock()
 	n.mu.Unlock()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math/bits"
 	"slices"
 	"unicode/utf8"
@@ -32,9 +31,10 @@ func (tx *Tx) edit(ctx context.Context, name string, rewrites bool, f func(t *Ta
 	if err := f(t, next); err != nil {
 		return err
 	}
-	c := changes{name: nil}
-	c[next.Name] = &change{next, now.segments.Get(next.ID), rewrites || now.changed[name] != nil && now.changed[name].rewrites}
-	return tx.set(c)
+	if earlier := now.changed.Get(name); earlier != nil && earlier.rewrites {
+		rewrites = true
+	}
+	return tx.set(name, &change{next, now.segments.Get(next.ID), rewrites})
 }
 
 // adopt notes in the next state of a table that it has the rows of the segments in a snapshot.
@@ -84,12 +84,14 @@ func (tx *Tx) setView(ctx context.Context, name, text string) error {
 
 var errIsView = sqlstate.New(sqlstate.WrongObjectType, "it is a view, which has no rows of its own")
 
-// set adds changes to those of tx.
-func (tx *Tx) set(c changes) error {
+// set changes the table that has a name. c may give it another one, and nil drops it.
+func (tx *Tx) set(name string, c *change) error {
 	now := tx.snapshot()
-	all := make(changes, len(now.changed)+len(c))
-	maps.Copy(all, now.changed)
-	maps.Copy(all, c)
+	all := now.changed
+	all.Set(name, nil)
+	if c != nil {
+		all.Set(c.Name, c)
+	}
 	if tx.logError() != nil {
 		if _, err := tx.singleChange(now, all); err != nil {
 			return err
@@ -283,7 +285,7 @@ func (tx *Tx) drop(ctx context.Context, name string) error {
 	if err := tx.checkSeenAll(name); err != nil {
 		return err
 	}
-	return tx.set(changes{name: nil})
+	return tx.set(name, nil)
 }
 
 func (tx *Tx) rename(ctx context.Context, from, to string) error {
@@ -312,8 +314,8 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 		}
 	}
 	state := p.newState()
-	state.View = w.entry.View
-	return tx.set(changes{w.name: {TableState: state}})
+	state.Name, state.View = w.name, w.entry.View
+	return tx.set(w.name, &change{TableState: state})
 }
 
 // append adds the rows that w has written to their table.

@@ -103,13 +103,14 @@ func (tx *Tx) rebase(next nameIndex) {
 		return
 	}
 	rebased := func(old changes) changes {
-		if old[name] == nil {
+		if old.Get(name) == nil {
 			return old
 		}
-		own := slices.DeleteFunc(slices.Clone(old[name].Chunks), func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil })
+		own := slices.DeleteFunc(slices.Clone(old.Get(name).Chunks), func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil })
 		t := *state
 		t.Name, t.Revision, t.Chunks = name, 0, slices.Concat(state.Chunks, own)
-		return changes{name: {TableState: &t}}
+		old.Set(name, &change{TableState: &t})
+		return old
 	}
 	tx.changed = rebased(tx.changed)
 	for p := range tx.savepoints {

@@ -40,7 +40,7 @@ type singleChange struct {
 // them.
 func (tx *Tx) singleChange(now Snapshot, all changes) (c singleChange, err error) {
 	several := false
-	for name, state := range all {
+	for name, state := range all.All() {
 		if now.ids.Get(name) != "" {
 			several, c.from = several || c.from != "", name
 		}

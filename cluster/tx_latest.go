@@ -10,13 +10,15 @@ func (tx *Tx) Refresh() error {
 	n := tx.node
 	n.mu.Lock()
 	tx.mu.Lock()
-	for name, v := range tx.read {
+	for _, name := range tx.newlyRead {
+		v := tx.read[name]
 		v.observed = false
 		tx.read[name] = v
 		if !tx.hasLocked(name) {
 			delete(tx.read, name)
 		}
 	}
+	tx.newlyRead = nil
 	var retained map[string]*stored
 	locked := len(tx.locks) > 0
 	if !locked && !tx.ended {

@@ -130,7 +130,7 @@ func (tx *Tx) validate(ctx context.Context, name string) (release func(), member
 // replace replaces a table by t, which is what tx has made of it.
 func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	n, name := tx.node, t.name
-	now.changed = nil
+	now.changed = changes{}
 	old, err := now.unobserved().Table(ctx, name)
 	if err != nil {
 		return err

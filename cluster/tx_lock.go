@@ -35,7 +35,7 @@ func (tx *Tx) lockOrBypass(ctx context.Context, name string) error {
 		return nil
 	}
 	err := tx.lock(ctx, name, false)
-	if errors.Is(err, ErrNoMajority) && len(tx.Preview(false).changed) == 0 {
+	if errors.Is(err, ErrNoMajority) && tx.Preview(false).changed.Len() == 0 {
 		tx.bypassLog(err)
 		return tx.lock(ctx, name, false)
 	}

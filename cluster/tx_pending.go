@@ -108,9 +108,9 @@ func (tx *Tx) keep(s *stored) error {
 	}
 	if len(tx.pending) > 2*tx.collected+compactionFanIn {
 		used := map[string]bool{}
-		tx.changed.notePieces(used)
+		notePieces(used, tx.changed)
 		for p := range tx.savepoints {
-			p.changed.notePieces(used)
+			notePieces(used, p.changed)
 		}
 		for id, s := range tx.pending {
 			if !used[id] {
@@ -125,8 +125,8 @@ func (tx *Tx) keep(s *stored) error {
 }
 
 // notePieces adds the ids of all pieces of the changed tables to a set.
-func (c changes) notePieces(set map[string]bool) {
-	for _, changed := range c {
+func notePieces(set map[string]bool, c changes) {
+	for _, changed := range c.All() {
 		if changed == nil {
 			continue
 		}
@@ -144,7 +144,7 @@ func (tx *Tx) isPending(id string) bool {
 
 // mergePending merges small pending chunks of a table, if that is due.
 func (tx *Tx) mergePending(ctx context.Context, name string) error {
-	state := tx.snapshot().changed[name]
+	state := tx.snapshot().changed.Get(name)
 	if state == nil || len(state.Chunks) < compactionFanIn || !tx.isPending(state.Chunks[len(state.Chunks)-compactionFanIn].Piece.ID) {
 		return nil
 	}
@@ -167,7 +167,9 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 		var logged map[string]bool
 		if mode != localLog {
 			logged = map[string]bool{g.state.ID: true}
-			changes{name: {TableState: now.logged.Get(g.state.ID)}}.notePieces(logged)
+			for _, id := range pieceIDs(now.logged.Get(g.state.ID)) {
+				logged[id] = true
+			}
 		}
 		for i, p := range g.pieces {
 			o := now.origins.Get(p.ID())
@@ -195,7 +197,7 @@ func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose fu
 		return err
 	}
 	defer t.Release()
-	if now.changed[name] == nil { // Rollback has ended tx
+	if now.changed.Get(name) == nil { // Rollback has ended tx
 		return errTxEnded
 	}
 	runs := choose(t.version)
@@ -214,5 +216,5 @@ func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose fu
 	if err != nil {
 		return err
 	}
-	return tx.set(changes{name: {next, now.changed[name].segments, now.changed[name].rewrites}})
+	return tx.set(name, &change{next, now.changed.Get(name).segments, now.changed.Get(name).rewrites})
 }

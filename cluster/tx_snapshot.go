@@ -68,7 +68,7 @@ func (tx *Tx) Preview(locks bool) Snapshot {
 		now.nameIndex, now.tx = *tx.base, tx
 	}
 	now.preview = true
-	if len(tx.changed) > 0 {
+	if tx.changed.Len() > 0 {
 		now.changed, now.tx = tx.changed, tx
 	}
 	return now
@@ -84,6 +84,7 @@ func (tx *Tx) noteRead(in nameIndex, name string, observed bool) {
 	}
 	v := in.readVersion(name)
 	v.observed, v.everObserved = observed, observed
+	tx.newlyRead = append(tx.newlyRead, name)
 	tx.read[name] = v
 }
 
@@ -113,9 +114,18 @@ func (tx *Tx) mayBeMerging(locking string) (names []string) {
 	if locking != "" {
 		names = append(names, locking)
 	}
-	for name, v := range tx.read {
-		if len(now.segments.Get(v.id)) > 0 && name != locking && tx.hasLocked(name) {
+	add := func(name string) {
+		if now.segments.Has(tx.read[name].id) && name != locking && tx.hasLocked(name) {
 			names = append(names, name)
+		}
+	}
+	if len(tx.read) <= now.segments.Len() { // either may be large
+		for name := range tx.read {
+			add(name)
+		}
+	} else {
+		for id := range now.segments.All() {
+			add(now.nameOf(id))
 		}
 	}
 	return names
@@ -136,6 +146,9 @@ func (tx *Tx) advance(locking string) error {
 		return errTxEnded
 	}
 	next := n.catalogue.nameIndex
+	if tx.base != nil && tx.base.serial == next.serial { // tx may have read thousands of tables
+		return nil
+	}
 	if err := tx.checkReads(next); err != nil {
 		return err
 	}
@@ -199,9 +212,9 @@ func (tx *Tx) checkSeenAll(name string) error {
 // takesAppends reports whether the present segments of a table fit what tx has made of it. v is
 // the version in its snapshot. tx.mu must be held.
 func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
-	c, changed := tx.changed[name]
+	c := tx.changed.Get(name)
 	switch {
-	case !changed:
+	case !tx.changed.Has(name):
 		return true
 	case c == nil || c.ID != v.id || c.SchemaVersion != schemaVersion(now.logged.Get(v.id)):
 		return false
