@@ -1,6 +1,9 @@
 package names
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
 const (
 	mark      = "\x1f" // no new name has it
@@ -25,6 +28,17 @@ func IsTemp(schema string) bool { return strings.HasPrefix(schema, Temp+"_") }
 
 // SameSchema reports whether two names stand for one schema.
 func SameSchema(a, b string) bool { return strings.EqualFold(a, b) || IsPublic(a) && IsPublic(b) }
+
+// Fold returns a key that is the same for two names exactly if strings.EqualFold holds for them.
+func Fold(name string) string {
+	return strings.Map(func(r rune) rune {
+		least := r
+		for other := unicode.SimpleFold(r); other != r; other = unicode.SimpleFold(other) {
+			least = min(least, other)
+		}
+		return least
+	}, name)
+}
 
 // Qualified returns a name as it is written with a schema.
 func Qualified(schema, own string) string { return schema + separator + own }

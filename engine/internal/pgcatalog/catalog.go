@@ -12,8 +12,8 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -42,7 +42,7 @@ type Source struct {
 	Attached        func() []string
 	AttachedColumns func(name string) collate.Schema
 	// Sequence returns the sequence with a stored name.
-	Sequence func(name string) objects.Sequence
+	Sequence func(name string) catalog.Sequence
 	// Activity returns the connections. Signal ends the statement of one, or all of it, and reports
 	// whether there is one with that id.
 	Activity func() []Activity
@@ -270,7 +270,7 @@ func (r *relation) open() *definition {
 		d.columns, declared = c.View(r.View)
 	}
 	if d.columns.Columns != nil {
-		_, comments := objects.SplitView(r.View)
+		comments := catalog.DecodeView(r.View).Comments
 		d.Columns, d.Comment = make([]cluster.Column, len(d.columns.Columns)), comments.View
 		for i, f := range d.columns.Columns {
 			d.Columns[i].Comment = comments.Columns[f.Name]

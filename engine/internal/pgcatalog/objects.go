@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -19,7 +19,7 @@ import (
 // sequence is a stored sequence, or the one that stands for the identity column of a table.
 type sequence struct {
 	*relation
-	objects.Sequence
+	catalog.Sequence
 	oid    int64
 	name   string
 	table  *relation // that owns it, or nil
@@ -42,7 +42,8 @@ func (r *relation) sequence() *sequence {
 		if c.Identity == cluster.NoIdentity {
 			continue
 		}
-		q := &sequence{relation: r, Sequence: objects.NewSequence(), oid: r.oid + identityOffset, name: objects.IdentitySequence(r.own, c.Name), table: r, column: i + 1}
+		q := &sequence{relation: r, Sequence: catalog.NewSequence(), oid: r.oid + identityOffset,
+			name: catalog.IdentitySequence(r.own, c.Name), table: r, column: i + 1}
 		q.Start, q.Last, q.Called = max(c.IdentityStart, 1), d.NextIdentity-1, d.NextIdentity > max(c.IdentityStart, 1)
 		if most := map[string]int64{"smallint": math.MaxInt16, "integer": math.MaxInt32}[c.Declared.Name]; most > 0 {
 			q.Type, q.Max = c.Declared.Name, most
@@ -83,7 +84,7 @@ func (q *sequence) get(column string) any {
 func (c *Catalog) labels() (rows []row) {
 	c.list()
 	for _, t := range c.types {
-		e, _ := objects.Decode[objects.Enum](t.View)
+		e, _ := catalog.DecodeEnum(t.View)
 		for i, label := range e.Labels {
 			rows = append(rows, record{"oid": t.oid + int64(i) + 1, "enumtypid": t.oid, "enumsortorder": float64(i + 1), "enumlabel": label})
 		}

@@ -3,7 +3,8 @@ package sql
 import (
 	"iter"
 	"strings"
-	"unicode"
+
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // columnIndex finds the columns of a wide scope by their names. Without it, a statement that names
@@ -36,9 +37,9 @@ func (sc *scope) indexed() bool {
 	}
 	*x = columnIndex{of: sc.cols, columns: make(map[string][]int, len(sc.cols)), tables: map[string]bool{}}
 	for i, c := range sc.cols {
-		key := foldKey(c.name)
+		key := names.Fold(c.name)
 		x.columns[key] = append(x.columns[key], i)
-		x.tables[foldKey(c.table)] = true
+		x.tables[names.Fold(c.table)] = true
 	}
 	return true
 }
@@ -47,7 +48,7 @@ func (sc *scope) indexed() bool {
 func (sc *scope) candidates(name string) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		if sc.indexed() {
-			for _, i := range sc.index.columns[foldKey(name)] {
+			for _, i := range sc.index.columns[names.Fold(name)] {
 				if !yield(i) {
 					return
 				}
@@ -70,15 +71,4 @@ func (sc *scope) first(name string) int {
 		}
 	}
 	return -1
-}
-
-// foldKey returns the same key for names that strings.EqualFold takes as equal, and only for them.
-func foldKey(name string) string {
-	return strings.Map(func(r rune) rune {
-		least := r
-		for other := unicode.SimpleFold(r); other != r; other = unicode.SimpleFold(other) {
-			least = min(least, other)
-		}
-		return least
-	}, name)
 }

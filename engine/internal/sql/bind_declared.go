@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -109,7 +109,7 @@ func (b *binder) enum(name string) (stored string, labels []string, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	e, _ := objects.Decode[objects.Enum](t.Traits().View)
+	e, _ := catalog.DecodeEnum(t.Traits().View)
 	return t.Name(), e.Labels, nil
 }
 

@@ -81,7 +81,7 @@ func (r *rel) as(alias string) *rel {
 	c.cols = make([]scopeCol, len(r.cols))
 	for i, col := range r.cols {
 		col.table = alias
-		col.origin = origin{}
+		col.origin, col.stored = origin{}, nil
 		c.cols[i] = col
 	}
 	return &c
@@ -144,7 +144,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		if err != nil {
 			return nil, err
 		}
-		return r.as(aliasOf(e, name)).ofTable(t), nil
+		return b.noteTable(r.as(aliasOf(e, name)).ofTable(t), e, t), nil
 	}
 	r, err := b.scanWithCTID(t, len(t.Fields()))
 	if err != nil {
@@ -153,7 +153,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	for i := range t.Fields() {
 		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
 	}
-	return r.as(aliasOf(e, name)).ofTable(t), b.charge(at, len(t.Fields()))
+	return b.noteTable(r.as(aliasOf(e, name)).ofTable(t), e, t), b.charge(at, len(t.Fields()))
 }
 
 // inPath returns a name of the query as the search path of the session must see it.

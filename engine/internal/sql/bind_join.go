@@ -173,6 +173,8 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 	var equal, merged []plan.Expr
 	for _, p := range pairs {
 		left, right := columnOf(r.cols, p.left), columnOf(r.cols, p.right)
+		b.noteColumn(&r.cols[p.left], p.tok, false)
+		b.noteColumn(&r.cols[p.right], p.tok, false)
 		sign := "="
 		if asOf && b.kind(p.tok+1) == closed {
 			sign = ">="

@@ -24,6 +24,8 @@ type Query struct {
 	change *Change // if it is set, the query has no body: see Change.For
 	target *Target
 
+	resolution *Resolution // nil unless the binder reports what it resolves
+
 	noValues  bool       // see BindTypes
 	inference *inference // nil unless it is bound to find the types of its parameters
 }

@@ -60,6 +60,7 @@ type scopeCol struct {
 	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
 
 	origin origin
+	stored *storedColumn // only for a Resolution
 }
 
 // belongsTo reports whether c is a column of a table, whose name may have a schema.
@@ -148,6 +149,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			c.Name = table + "." + sc.cols[i].name
 		}
 		b.tokenOf[c] = at
+		b.noteColumn(&sc.cols[i], at, true)
 		if b.kind(at) == doubleQuoted && b.dialect.Rules().doubleQuotedStrings {
 			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
 		}
@@ -309,7 +311,7 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 // hasTable reports whether a column of the scope belongs to table.
 func (sc *scope) hasTable(table string) bool {
 	if schema, _ := names.Split(table); schema == "" && sc.indexed() {
-		return sc.index.tables[foldKey(table)]
+		return sc.index.tables[names.Fold(table)]
 	}
 	for i := range sc.cols {
 		if sc.cols[i].belongsTo(table) {

@@ -99,6 +99,7 @@ func (s *selectBinder) list() error {
 		if err != nil {
 			return err
 		}
+		s.noteItems(e, items)
 		for _, it := range items {
 			if err := s.add(it); err != nil {
 				return err
@@ -136,14 +137,22 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		if col, ok := x.(*plan.Column); ok && strings.EqualFold(it.name, s.cols[col.Index].name) {
 			it.name = s.cols[col.Index].name
 		}
-	} else if s.dialect.Rules().shortColumnNames {
-		it.name, _ = s.resultName(a.X)
-	} else if s.dialect.Rules().canonicalNames {
-		it.name = s.canonicalName(a.X)
 	} else {
-		it.name = s.textOf(a.X)
+		it.name = s.exprName(a.X)
 	}
 	return []item{it}, nil
+}
+
+// exprName returns the name of an item without an alias. It needs only the text.
+func (b *binder) exprName(x ast.Expr) string {
+	switch rules := b.dialect.Rules(); {
+	case rules.shortColumnNames:
+		name, _ := b.resultName(x)
+		return name
+	case rules.canonicalNames:
+		return b.canonicalName(x)
+	}
+	return b.textOf(x)
 }
 
 // add appends an item to the SELECT list.
@@ -174,6 +183,7 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	for k, i := range cols {
 		x := columnOf(s.cols, i)
 		s.tokenOf[x] = tok
+		s.noteColumn(&s.cols[i], tok, false)
 		if err := s.charge(tok, 1); err != nil {
 			return nil, err
 		}

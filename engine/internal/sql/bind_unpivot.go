@@ -38,9 +38,10 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 	out := &rel{}
 	var kept []plan.Expr
 	for _, i := range s.starCols {
+		b.noteColumn(&in.cols[i], u.Lo, false) // its name may become a value
 		c := in.cols[i]
 		if !used[i] {
-			c.table = ""
+			c.table, c.stored = "", nil
 			kept, out.cols = append(kept, columnOf(in.cols, i)), append(out.cols, c)
 		}
 	}

@@ -124,6 +124,7 @@ func (b *binder) columnAt(e *ast.Position, sc *scope) (plan.Expr, error) {
 	n, _ := strconv.Atoi(b.raw(e.Hi))
 	for i, c := range sc.cols {
 		if !c.system {
+			b.noteColumn(&sc.cols[i], e.Lo, false)
 			n--
 			if n == 0 {
 				return columnOf(sc.cols, i), nil

@@ -60,6 +60,9 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("type") {
 		return p.alterType()
 	}
+	if p.accept("schema") {
+		return p.renameSchema()
+	}
 	if p.accept("index") {
 		return p.renameIndex()
 	}
@@ -79,19 +82,8 @@ func (p *parser) alter() (_ Statement, err error) {
 		rename.Of = names.Sequence
 	}
 	switch {
-	case p.is(p.i, "rename") && !p.is(p.i+1, "column") && !p.is(p.i+3, "to") && (!p.is(p.i+2, "to") || p.is(p.i+1, "to")):
-		p.i++
-		p.accept("to", "as")
-		if rename.To, err = p.table(alterUsage); err != nil {
-			return nil, err
-		}
-		return p.finish(rename, alterUsage)
-	case p.acceptWords("set", "schema"):
-		if rename.To, err = p.plainName("a schema", alterUsage); err != nil {
-			return nil, err
-		}
-		rename.To.Name = names.Qualified(rename.To.Name, "")
-		return p.finish(rename, alterUsage)
+	case p.startsRename():
+		return p.newName(rename, alterUsage)
 	case sequence:
 		return p.sequenceOptions(&DefineSequence{Name: st.Table, Alters: true, Optional: st.IfExists})
 	case view:
@@ -110,6 +102,43 @@ func (p *parser) alter() (_ Statement, err error) {
 		}
 	}
 	return p.finish(st, alterUsage)
+}
+
+// startsRename reports whether RENAME TO or SET SCHEMA follows the name of an object.
+func (p *parser) startsRename() bool {
+	hasOldName := p.is(p.i+3, "to") || p.is(p.i+2, "to") && !p.is(p.i+1, "to")
+	renames := p.is(p.i, "rename") && !p.is(p.i+1, "column") && !hasOldName
+	return renames || p.is(p.i, "set") && p.is(p.i+1, "schema")
+}
+
+// newName reads what startsRename has found.
+func (p *parser) newName(st *Rename, usage string) (_ Statement, err error) {
+	if p.acceptWords("set", "schema") {
+		st.To, err = p.plainName("a schema", usage)
+		st.To.Name = names.Qualified(st.To.Name, "")
+	} else {
+		p.i++
+		p.accept("to", "as")
+		st.To, err = p.table(usage)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}
+
+// renameSchema reads what follows ALTER SCHEMA.
+func (p *parser) renameSchema() (_ Statement, err error) {
+	const usage = "ALTER SCHEMA name RENAME TO other"
+	st := &Rename{Of: names.Schema}
+	if st.From, err = p.plainName("a schema", usage); err != nil {
+		return nil, err
+	} else if !p.acceptWords("rename", "to") {
+		return nil, p.expected("RENAME TO", usage)
+	} else if st.To, err = p.plainName("a schema", usage); err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
 }
 
 // alteration reads an action of ALTER TABLE on a column or a constraint.
@@ -136,7 +165,7 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		}
 		a.Optional = p.acceptWords("if", "exists")
 		a.Name, err = p.columnRef(alterUsage)
-		p.accept("cascade", "restrict")
+		a.Cascade = p.cascade()
 	case p.accept("rename"):
 		a.Action = RenameColumn
 		if !p.is(p.i+1, "to") && p.accept("constraint") {

@@ -15,6 +15,7 @@ type Alteration struct {
 	Action   Action
 	Name     Ref  // of the column or the key; a key need not have one
 	Optional bool // IF EXISTS, or IF NOT EXISTS
+	Cascade  bool // what depends on a dropped column or key is dropped, too
 	Text     string
 	Type     collate.Type
 	TypeName string // with a Type: see collate.Declaration.Name

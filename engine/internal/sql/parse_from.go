@@ -107,7 +107,7 @@ func (p *queryParser) table() ast.Node {
 		t.Of = p.anyName()
 	case p.is(p.i, "values") && p.kind(p.i+1) == open:
 		t.Of = selectAll(p.bareValues())
-	case p.kind(p.i) == word && p.kind(p.i+1) == open:
+	case p.kind(p.i+1) == open && (p.kind(p.i) == word || strings.Contains(p.value(p.i), "@")): // macro@node
 		p.fileSources = append(p.fileSources, p.i)
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")

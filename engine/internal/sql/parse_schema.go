@@ -185,6 +185,9 @@ func (p *parser) alterType() (_ Statement, err error) {
 	if st.Name, err = p.object("a type", typeUsage); err != nil {
 		return nil, err
 	}
+	if p.startsRename() {
+		return p.newName(&Rename{From: st.Name, Of: names.Type}, typeUsage)
+	}
 	if !p.acceptWords("add", "value") {
 		return nil, p.expected("ADD VALUE", typeUsage)
 	}

@@ -256,7 +256,7 @@ func (s *Drop) Properties() Properties {
 	return writer("DROP " + strings.ToUpper(s.Of.String()))
 }
 
-// Rename is ALTER TABLE [IF EXISTS] from RENAME TO to, or SET SCHEMA, also of a view or sequence.
+// Rename is ALTER TABLE [IF EXISTS] from RENAME TO to, or SET SCHEMA, also of other objects.
 type Rename struct {
 	From, To Ref // To may lack the schema, or have nothing else: the missing part stays
 	Of       names.Kind
@@ -264,7 +264,12 @@ type Rename struct {
 }
 
 // Properties implements Statement.
-func (*Rename) Properties() Properties { return writer("ALTER TABLE") }
+func (s *Rename) Properties() Properties {
+	if s.Of == names.Type || s.Of == names.Schema {
+		return writer("ALTER " + strings.ToUpper(s.Of.String()))
+	}
+	return writer("ALTER TABLE")
+}
 
 // NoOp is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.
 type NoOp struct {

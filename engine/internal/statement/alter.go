@@ -27,7 +27,7 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
 		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
-			for i = 1; i < len(parts) && goTogether(parts[0].Action, parts[i].Action); {
+			for i = 1; i < len(parts) && goTogether(parts[0], parts[i]); {
 				i++
 			}
 			changed, err := d.step(tx, parts[:i], st.Parts)
@@ -37,6 +37,9 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 			if changed {
 				r = done("%s altered", name)
 			}
+		}
+		if err := s.core.need(s.ctx, d.needs...); err != nil {
+			return nil, s.at(st.Table, err)
 		}
 		d.warn("ALTER TABLE " + sql.Name(name) + " SET (constraints = true)")
 		return r, nil
@@ -49,8 +52,9 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 
 // goTogether reports whether two parts of an ALTER TABLE are applied in one step. Options need each
 // other. Columns are added or dropped together because each step copies the whole schema.
-func goTogether(a, b sql.Action) bool {
-	return a == b && (a == sql.SetOption || a == sql.AddColumn || a == sql.DropColumn)
+func goTogether(a, b sql.Alteration) bool {
+	combines := a.Action == sql.SetOption || a.Action == sql.AddColumn || a.Action == sql.DropColumn
+	return combines && a.Action == b.Action && a.Cascade == b.Cascade
 }
 
 // step applies some of all parts to the stored table, and reports whether it has changed.
@@ -99,10 +103,25 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		}
 		return true, s.keepReferences(func(childKey) (string, bool) { return "", true }, d.old)
 	}
-	if err := d.store(tx, before); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
+	if err := d.storeWithDependents(tx, parts, before); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
 		return true, err
 	}
 	return true, d.checkRows(before)
+}
+
+// storeWithDependents is store for parts of one action, which views and sequences follow.
+func (d *definition) storeWithDependents(tx *cluster.Tx, parts []sql.Alteration, before cluster.Schema) error {
+	losesKey := len(d.Keys) < len(before.Keys) // GROUP BY may count on it
+	if len(d.Columns) == len(before.Columns) && parts[0].Action != sql.RenameColumn && !losesKey {
+		return d.store(tx, before)
+	}
+	views, err := d.s.viewsOn(d.table)
+	if err != nil {
+		return err
+	} else if err := d.store(tx, before); err != nil {
+		return err
+	}
+	return d.keepDependents(parts, before, views)
 }
 
 // store gives the table its new schema, and checks what only a strict table enforces.

@@ -133,7 +133,7 @@ func (s *statement) attach(st *sql.Attach) (*Result, error) {
 		return nil, errClientAttaches
 	case strings.Contains(name, ".") || !names.IsValid(name) || names.IsTemp(name) || slices.Contains(reservedDatabases, strings.ToLower(name)):
 		return nil, s.at(st.Name, errors.New("this name is reserved or has a dot: give the database another with AS"))
-	case findSchema(s.now(), name) != "":
+	case s.catalog().FindSchema(name) != "":
 		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateSchema, "%s is a schema: give the database another name with AS", name))
 	}
 	if st.Replace || !list.has(name) {

@@ -22,7 +22,7 @@ type attachedName struct {
 // engine comes first, which another node may have made.
 func (c *Core) isAttached(now cluster.Snapshot, schema string) bool {
 	database, _, _ := strings.Cut(schema, ".")
-	return c.attached.has(database) && findSchema(now, schema) == ""
+	return c.attached.has(database) && c.catalog(now).FindSchema(schema) == ""
 }
 
 // inAttached returns the objects of attached databases that a written name may mean, in the order
@@ -45,7 +45,7 @@ func (s *Session) inAttached(now cluster.Snapshot, written string) (all []attach
 			continue
 		}
 		for _, earlier := range path[:i] {
-			if stored, err := nameIn(now, names.Join(earlier, own)); err != nil || now.Has(stored) {
+			if stored, err := s.core.nameIn(now, names.Join(earlier, own)); err != nil || now.Has(stored) {
 				return all
 			}
 		}
@@ -70,7 +70,7 @@ func (s *statement) use(st *sql.Set) (*Result, error) {
 		}
 		st = st.Using(schema)
 	}
-	if findSchema(s.now(), schema) == "" && !s.core.isAttached(s.now(), schema) {
+	if s.catalog().FindSchema(schema) == "" && !s.core.isAttached(s.now(), schema) {
 		return nil, s.noSchema(sql.Ref{Name: schema, Pos: st.Uses.Pos})
 	}
 	return s.session.Set(st)

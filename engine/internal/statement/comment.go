@@ -2,7 +2,7 @@ package statement
 
 import (
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
@@ -25,7 +25,7 @@ func (s *statement) comment(st *sql.Comment) (*Result, error) {
 			}
 		}
 		if t.View() != "" {
-			err = s.replaceView(name, commented(t, col, st.Text))
+			err = s.editView(name, func(view *catalog.View) { setComment(view, col, st.Text) })
 		} else if col < 0 {
 			err = s.editSchema(name, func(schema *cluster.Schema) { schema.Comment = st.Text })
 		} else {
@@ -38,21 +38,19 @@ func (s *statement) comment(st *sql.Comment) (*Result, error) {
 	})
 }
 
-// commented returns the text of a view with another comment for a column, or for itself if col is
-// negative.
-func commented(view *cluster.Table, col int, text string) string {
-	query, c := objects.SplitView(view.View())
+// setComment sets the comment of a column of a view, or its own if col is negative.
+func setComment(view *catalog.View, col int, text string) {
+	c := &view.Comments
 	if c.Columns == nil {
 		c.Columns = map[string]string{}
 	}
 	if col < 0 {
 		c.View = text
 	} else if text == "" {
-		delete(c.Columns, view.Fields()[col].Name)
+		delete(c.Columns, view.Columns[col].Name)
 	} else {
-		c.Columns[view.Fields()[col].Name] = text
+		c.Columns[view.Columns[col].Name] = text
 	}
-	return objects.JoinView(query, c)
 }
 
 // commentStatements returns the statements that give a table or view its comments, each after a
@@ -60,7 +58,7 @@ func commented(view *cluster.Table, col int, text string) string {
 func commentStatements(t *cluster.Table) (text string) {
 	what, schema := "TABLE", t.Schema()
 	if t.View() != "" {
-		_, c := objects.SplitView(t.View())
+		c := catalog.DecodeView(t.View()).Comments
 		what, schema.Comment = "VIEW", c.View
 		for i := range schema.Columns {
 			schema.Columns[i].Comment = c.Columns[schema.Columns[i].Name]

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -74,6 +76,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 	switch a.Action {
 	case sql.AddCheck:
 		c := cluster.Check(a.Check)
+		c.Condition = d.storedExpr(c.Dialect, c.Condition)
 		columns := d.columnsIn(c.Dialect, c.Condition)
 		if len(columns) > 1 {
 			columns = nil
@@ -84,8 +87,12 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 		err = d.addForeignKey(a)
 	default:
 		x := cluster.Index(*a.Index)
+		x.Keys, x.Where = nil, d.storedExpr(x.Dialect, x.Where)
+		for _, key := range a.Index.Keys {
+			x.Keys = append(x.Keys, d.storedExpr(x.Dialect, key))
+		}
 		all := strings.Join(append(slices.Clip(x.Keys), cmp.Or(x.Where, "TRUE")), ", ")
-		x.Name = d.nameFor(a, d.columnsIn(x.Dialect, strings.Join(x.Keys, ", ")), "idx")
+		x.Name = d.nameFor(a, d.columnsIn(x.Dialect, x.Keys...), "idx")
 		if x.Unique {
 			err = d.checkRowExpr(a, x.Dialect, all)
 		}
@@ -104,11 +111,32 @@ func (d *definition) nameFor(a sql.Alteration, columns []string, suffix string) 
 	return name
 }
 
-// columnsIn returns the columns that an expression uses.
-func (d *definition) columnsIn(dialect, expr string) (columns []string) {
-	for _, name := range dialectOf(dialect).NamesIn(expr) {
-		if col := d.find(name); col >= 0 && !slices.Contains(columns, d.Columns[col].Name) {
-			columns = append(columns, d.Columns[col].Name)
+// rowExpr binds an expression to the present columns of d.
+func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
+	var columns collate.Schema
+	for _, c := range d.Columns {
+		columns.Add(c.Name, collate.NewType(c.Type, c.Declared.Kind))
+	}
+	tables := d.s.definitionTables()
+	defer tables.release()
+	return dialectOf(dialect).ResolveRow(d.s.ctx, expr, names.Own(d.table), columns, tables)
+}
+
+// storedExpr returns the expression of a new CHECK or index in a form that depends neither on the
+// search path nor on the name of the table.
+func (d *definition) storedExpr(dialect, expr string) string {
+	// The only error is an unknown sequence, and checkRowExpr allows none.
+	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, sql.Ref{})
+	return d.rowExpr(dialect, expr).Unqualified()
+}
+
+// columnsIn returns the columns that some expressions use.
+func (d *definition) columnsIn(dialect string, exprs ...string) (columns []string) {
+	for _, expr := range exprs {
+		for _, name := range d.rowExpr(dialect, expr).Columns() {
+			if !slices.Contains(columns, name) {
+				columns = append(columns, name)
+			}
 		}
 	}
 	return columns
@@ -199,8 +227,14 @@ func hasKey(s cluster.Schema, columns []string) bool {
 func (d *definition) checkStrict(ctx context.Context) error {
 	s := &statement{core: d.s.core, ctx: (*pendingKeys)(nil).context(ctx), session: d.s.session}
 	for ; len(d.parents) > 0; d.parents = d.parents[1:] {
-		if err := s.editSchema(d.parents[0], func(*cluster.Schema) {}); err != nil {
+		var parent cluster.Schema
+		if err := s.editSchema(d.parents[0], func(locked *cluster.Schema) { parent = *locked }); err != nil {
 			return err
+		}
+		for _, k := range d.ForeignKeys {
+			if k.Table == d.parents[0] && !hasKey(parent, k.Referenced) {
+				return sqlstate.Errorf(sqlstate.InvalidForeignKey, "%s has lost the key that %s needs", k.Table, k.Name)
+			}
 		}
 	}
 	t, err := s.peek(d.table)
@@ -243,7 +277,7 @@ func (d *definition) dropStrictOf(column string) {
 		}
 	}
 	for _, x := range d.Indexes {
-		if slices.Contains(d.columnsIn(x.Dialect, strings.Join(x.Keys, ", ")+", "+x.Where), column) {
+		if slices.Contains(d.columnsIn(x.Dialect, append(slices.Clip(x.Keys), x.Where)...), column) {
 			uses = append(uses, x.Name)
 		}
 	}
@@ -256,12 +290,12 @@ func (d *definition) dropStrictOf(column string) {
 // renameInStrict gives a column another name in the CHECKs, foreign keys and indexes of d.
 func (d *definition) renameInStrict(from, to string) {
 	for i, c := range d.Checks {
-		d.Checks[i].Condition = dialectOf(c.Dialect).RenameIn(c.Condition, from, to)
+		d.Checks[i].Condition = d.rowExpr(c.Dialect, c.Condition).Renamed(from, to)
 	}
 	for i, x := range d.Indexes {
-		d.Indexes[i].Where = dialectOf(x.Dialect).RenameIn(x.Where, from, to)
+		d.Indexes[i].Where = d.rowExpr(x.Dialect, x.Where).Renamed(from, to)
 		for k, key := range x.Keys {
-			x.Keys[k] = dialectOf(x.Dialect).RenameIn(key, from, to)
+			x.Keys[k] = d.rowExpr(x.Dialect, key).Renamed(from, to)
 		}
 	}
 	for _, k := range d.ForeignKeys {
@@ -286,9 +320,9 @@ func replace(columns []string, from, to string) {
 }
 
 // keepChildren is called before d is stored. It tells the children of the table of a column's new
-// name, and returns an error if one of them would lose the key that it refers to.
+// name. A foreign key that would lose its key is an error, or is dropped with CASCADE.
 func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error {
-	for _, k := range referringTo(d.s.now(), d.table) {
+	for _, k := range d.s.referringTo(d.table) {
 		switch own := k.child == d.table; {
 		case a.Action == sql.RenameColumn && !own:
 			from := before.Columns[d.find(a.Text)].Name
@@ -296,7 +330,16 @@ func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error
 				return err
 			}
 		case a.Action == sql.RenameColumn, own && !hasName(d.Schema, d.table, k.Name):
-		case !hasKey(d.Schema, k.Referenced):
+		case hasKey(d.Schema, k.Referenced):
+		case a.Cascade:
+			part := catalog.Dependency{Object: k.child, Part: catalog.ForeignKey, Name: k.Name}
+			d.s.warnings = append(d.s.warnings, part.String()+" was dropped with the key of "+d.table)
+			if own {
+				d.dropStrict(k.Name)
+			} else if _, err := d.s.dropPart(part); err != nil {
+				return err
+			}
+		default:
 			return d.codedErrorf(sqlstate.DependentObjectsStillExist, a.Name, "ALTER TABLE "+sql.Name(k.child)+" DROP CONSTRAINT "+sql.Name(k.Name)+" drops it",
 				"the foreign key %s of %s needs the key of %s", k.Name, k.child, d.table)
 		}
@@ -306,7 +349,7 @@ func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error
 
 // checkNoChildren returns an error if a table that is about to be replaced has children.
 func (s *statement) checkNoChildren(ref sql.Ref, name string) error {
-	for _, k := range referringTo(s.now(), name) {
+	for _, k := range s.referringTo(name) {
 		if k.child != name {
 			return sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "the foreign key "+k.Name+" of "+k.child+" depends on "+name, "DROP TABLE … CASCADE drops both", nil)
 		}

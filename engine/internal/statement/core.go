@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
@@ -17,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -68,6 +70,7 @@ type Core struct {
 	numbered    int            // statements that have got a number
 	active      sync.WaitGroup // counts the running statements
 	plans       planCache
+	index       *catalog.Index
 	definitions pgcatalog.Cache
 	files       *source.Cache
 	closing     []func() // the functions given to OnClose
@@ -85,6 +88,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		return nil, err
 	}
 	c := &Core{Node: node, Memory: memory, Logger: o.Logger, running: map[*running]bool{}}
+	c.index = catalog.NewIndex(sql.RewriteNames)
 	if warnings := node.Warnings(); len(warnings) > 0 {
 		c.unreported.Store(&warnings)
 		for _, warning := range warnings {

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -101,7 +100,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs, ref sql.Ref) (name strin
 	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
-	r, err := s.core.Node.Replacing(s.ctx, name)
+	r, err := s.replacing(s.ctx, ref, name)
 	if err != nil {
 		return "", 0, err
 	}
@@ -149,7 +148,7 @@ func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
 	}
 	d.rename(name)
 	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
-		r, err := s.core.Node.Replacing(ctx, name)
+		r, err := s.replacing(ctx, ref, name)
 		if err != nil {
 			return err
 		}
@@ -186,5 +185,17 @@ func (s *statement) replaceable(ref sql.Ref) (string, error) {
 	if err != nil {
 		return "", s.at(ref, err)
 	}
-	return name, cmp.Or(s.isView(ref, false), s.checkNoChildren(ref, name))
+	return name, s.isView(ref, false)
+}
+
+// replacing locks a table in order to replace it. No foreign key may refer to it then.
+func (s *statement) replacing(ctx context.Context, ref sql.Ref, name string) (*cluster.Replacement, error) {
+	r, err := s.core.Node.Replacing(ctx, name)
+	if err != nil {
+		return nil, err
+	} else if err := s.checkNoChildren(ref, name); err != nil {
+		r.End()
+		return nil, err
+	}
+	return r, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -30,6 +31,7 @@ type definition struct {
 	enforce     bool     // a constraint makes the table enforce all of its constraints
 	strict      bool     // a CHECK or foreign key makes the table strict
 	parents     []string // of the new foreign keys; see checkStrict
+	needs       []string // the types and sequences that the new parts use
 	needsStrict bool     // some of unchecked would have an effect in a strict table
 	insists     bool     // the statement has the option constraints
 	unchecked   []string // the constraints of the statement that have no effect
@@ -131,6 +133,9 @@ func (d *definition) declarations() []collate.Declaration {
 // commit gives the new table of w its constraints, and commits it.
 func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 	defer w.Abort()
+	if err := d.s.core.need(ctx, d.needs...); err != nil {
+		return err
+	}
 	w.Define(d.Schema)
 	if err := w.Commit(ctx); err != nil || !d.Strict {
 		return err
@@ -335,7 +340,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
 	case sql.SetDefault:
-		c.Default, err = d.withStoredSequences(a)
+		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: a.Text}, a.Name)
 		if err != nil {
 			return err
 		}
@@ -367,15 +372,25 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 	return d.checkValues(col, a.Name)
 }
 
-// withStoredSequences returns the default of a with the schemas of its sequences, which must exist.
-func (d *definition) withStoredSequences(a sql.Alteration) (text string, err error) {
-	text = sql.MapSequences(a.Text, func(written string) string {
-		ref := sql.Ref{Name: names.Sequence.Of(written), Pos: a.Name.Pos}
-		name, failed := d.s.nameOf(ref.Name)
-		if failed != nil || !d.s.now().Has(name) {
-			err = d.s.at(ref, cmp.Or(failed, cluster.ErrNoTable))
+// withStoredNames returns an expression with the schemas of its sequences and types. Sequences must
+// exist. The binder reports an unknown type. A type of public stays as it is written.
+func (d *definition) withStoredNames(expr catalog.SQL, at sql.Ref) (text string, err error) {
+	text = sql.RewriteNames(expr, func(written string) string {
+		if names.Macro.Has(written) {
+			return ""
 		}
-		return names.Qualified(names.SchemaOf(name), names.Own(name))
+		name, failed := d.s.nameOf(written)
+		if failed != nil || !d.s.now().Has(name) {
+			if names.Sequence.Has(written) {
+				err = d.s.at(sql.Ref{Name: written, Pos: at.Pos}, cmp.Or(failed, cluster.ErrNoTable))
+			}
+			return ""
+		}
+		d.needs = append(d.needs, name)
+		if names.Type.Has(name) && names.SchemaOf(name) == names.Public {
+			return ""
+		}
+		return names.Absolute(name)
 	})
 	return text, err
 }
@@ -418,6 +433,7 @@ func (d *definition) renameColumn(col int, a sql.Alteration) error {
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
 	}
 	old := d.Columns[col].Name
+	d.renameInStrict(old, a.Text)
 	d.Columns[col].Name = a.Text
 	if d.RetainBy == old {
 		d.RetainBy = a.Text
@@ -425,7 +441,6 @@ func (d *definition) renameColumn(col int, a sql.Alteration) error {
 	for _, k := range d.Keys {
 		replace(k.Columns, old, a.Text)
 	}
-	d.renameInStrict(old, a.Text)
 	return nil
 }
 

@@ -2,130 +2,146 @@ package statement
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// Nothing stores what depends on a table. A view's text says which tables it uses, and the schemas
-// of strict tables have their foreign keys and enum types.
+// A DROP or RENAME shares no lock with a statement that makes a dependent. Instead each has a
+// guard, which cluster checks at its commit: that there is no new dependent, or that what it needs
+// is still there. So the later of the two fails, or is planned again.
 
-// dependent is an object that cannot stay as it is without another.
-type dependent struct {
-	name string // stored
-	on   string
-	// part is what a table would lose: a foreign key or a column. A view has none.
-	part *sql.Alteration
+// errNewDependent means that a statement must be planned again.
+var errNewDependent = fmt.Errorf("%w: an object has got a new dependent meanwhile", cluster.ErrConflict)
+
+// dependents are those of an object, as a statement has seen them.
+type dependents struct {
+	all []catalog.Dependency
+	// check returns errNewDependent if a later snapshot has new ones of other transactions.
+	check func(context.Context, cluster.Snapshot) error
 }
 
-func (d dependent) String() string {
-	switch {
-	case d.part == nil:
-		return "view " + d.name
-	case d.part.Action == sql.DropKey:
-		return "the foreign key " + d.part.Name.Name + " of " + d.name
+// dependentsOf returns those of a stored name. Views are left out unless views is set.
+func (s *statement) dependentsOf(name string, views bool) dependents {
+	core, tx, now := s.core, cluster.TxOf(s.ctx), s.catalog()
+	all, queries := now.Dependents(s.ctx, name, views), map[catalog.Dependency]string{}
+	for _, d := range all {
+		queries[d] = now.View(d.Object).Query
 	}
-	return "column " + d.part.Name.Name + " of " + d.name
+	return dependents{all, func(ctx context.Context, latest cluster.Snapshot) error {
+		c := core.catalog(latest)
+		for _, d := range c.Dependents(ctx, name, views) {
+			query, seen := queries[d]
+			replaced := d.Part == catalog.Query && query != c.View(d.Object).Query
+			own := tx != nil && tx.Preview(true).Uncommitted(d.Object)
+			if !own && (!seen || replaced) {
+				return fmt.Errorf("%w: %s depends on %s", errNewDependent, d, name)
+			}
+		}
+		return nil
+	}}
 }
 
-// storedName returns the table that a name in a view stands for.
-func storedName(now cluster.Snapshot, written string) string {
-	name, _ := nameIn(now, names.Join(names.Split(written))) // an ambiguous one stands for none
-	return name
+// guarded calls change, which drops or renames an object, unless that has other dependents by then.
+func (s *statement) guarded(seen dependents, change func(context.Context) error) error {
+	if cluster.TxOf(s.ctx) == nil {
+		ctx, release := s.core.Node.Guard(s.ctx, seen.check)
+		defer release()
+		return change(ctx)
+	}
+	if err := change(s.ctx); err != nil {
+		return err
+	} else if err := seen.check(s.ctx, s.now()); err != nil { // it may have waited for a lock
+		return err
+	}
+	s.core.Node.Guard(s.ctx, seen.check)
+	return nil
 }
 
-// usedBy returns the tables and views in the text of a view.
-func usedBy(now cluster.Snapshot, view string) (stored []string) {
-	q, err := sql.ParseView(view)
-	if err != nil {
+// replanning calls f, and undoes it and calls it again while it meets new dependents.
+func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
+	undo := func() {}
+	if tx := cluster.TxOf(s.ctx); tx != nil {
+		before := tx.Savepoint()
+		defer tx.Release(before)
+		undo = func() { tx.RollbackTo(before) }
+	}
+	for {
+		if r, err := f(); !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
+			return r, err
+		}
+		undo()
+	}
+}
+
+// need makes the transaction of ctx, if there is one, fail at its commit if others have dropped or
+// renamed some objects by then, or have changed their columns.
+func (c *Core) need(ctx context.Context, objects ...string) error {
+	if cluster.TxOf(ctx) == nil {
 		return nil
 	}
-	for _, written := range q.Tables() {
-		if name := storedName(now, written); now.Has(name) && !slices.Contains(stored, name) {
-			stored = append(stored, name)
+	now := c.Node.SnapshotOf(ctx)
+	for _, name := range objects {
+		if now.Uncommitted(name) { // the transaction has its lock
+			continue
 		}
+		conflict := fmt.Errorf("%w: %s was dropped, renamed or altered meanwhile", cluster.ErrConflict, name)
+		t, err := now.Peek(ctx, name)
+		if errors.Is(err, cluster.ErrNoTable) || errors.Is(err, cluster.ErrStaleSnapshot) {
+			return conflict
+		} else if err != nil {
+			return err
+		}
+		was := needed{name: name, id: now.Lookup(name).BaseID, columns: t.Schema().Columns}
+		was.enum, _ = c.catalog(now).Enum(name)
+		t.Release()
+		c.Node.Guard(ctx, func(_ context.Context, latest cluster.Snapshot) error {
+			if !was.isIn(c, latest) {
+				return conflict
+			}
+			return nil
+		})
 	}
-	return stored
+	return nil
+}
+
+// needed is an object as a new dependent has seen it.
+type needed struct {
+	name, id string
+	columns  []cluster.Column
+	enum     catalog.Enum
+}
+
+// isIn reports whether a later snapshot still has what the dependent needs of the object.
+func (n needed) isIn(c *Core, latest cluster.Snapshot) bool {
+	if names.Type.Has(n.name) {
+		e, ok := c.catalog(latest).Enum(n.name)
+		isGone := func(label string) bool { return !slices.Contains(e.Labels, label) }
+		return ok && !slices.ContainsFunc(n.enum.Labels, isGone)
+	} else if schema := latest.LoggedSchema(n.name); schema != nil {
+		return slices.EqualFunc(schema.Columns, n.columns, func(a, b cluster.Column) bool { return a.Name == b.Name })
+	}
+	return latest.Lookup(n.name).BaseID == n.id
 }
 
 // viewUses reports whether the text of a view names a table, which need not exist.
 func viewUses(view, table string) bool {
 	q, err := sql.ParseView(view)
 	return err == nil && slices.ContainsFunc(q.Tables(), func(written string) bool {
-		return strings.EqualFold(names.Join(names.Split(written)), table)
+		return strings.EqualFold(catalog.StoredName(written), table)
 	})
 }
 
-// viewDependents returns the views that use each table or view.
-func viewDependents(now cluster.Snapshot) map[string][]dependent {
-	all := map[string][]dependent{}
-	for _, l := range now.ListOnly(names.Table.Has) {
-		if l.View == "" {
-			continue
-		}
-		for _, used := range usedBy(now, l.View) {
-			all[used] = append(all[used], dependent{name: l.Name, on: used})
-		}
-	}
-	return all
-}
-
-// tableDependents returns the foreign keys that refer to a table, or the columns of a type.
-func tableDependents(now cluster.Snapshot, name string) (all []dependent) {
-	for table, schema := range now.Strict {
-		for _, k := range schema.ForeignKeys {
-			if k.Table == name {
-				all = append(all, dependent{table, name, &sql.Alteration{Action: sql.DropKey, Name: sql.Ref{Name: k.Name}}})
-			}
-		}
-		for _, c := range schema.Columns {
-			if names.Type.Has(name) && c.Declared.Name == name {
-				all = append(all, dependent{table, name, &sql.Alteration{Action: sql.DropColumn, Name: sql.Ref{Name: c.Name}}})
-			}
-		}
-	}
-	slices.SortStableFunc(all, func(a, b dependent) int { return strings.Compare(a.name, b.name) })
-	return all
-}
-
-// dependentsOf returns what cannot stay if some objects are dropped, apart from these. With views,
-// that includes the views that use them, directly or through others.
-func dependentsOf(now cluster.Snapshot, dropped []string, views bool) (all []dependent) {
-	var uses map[string][]dependent
-	if views {
-		uses = viewDependents(now)
-	}
-	gone := map[string]bool{}
-	for _, name := range dropped {
-		gone[name] = true
-	}
-	for queue := slices.Clone(dropped); len(queue) > 0; queue = queue[1:] {
-		for _, d := range slices.Concat(uses[queue[0]], tableDependents(now, queue[0])) {
-			if gone[d.name] {
-				continue
-			}
-			all = append(all, d)
-			if d.part == nil {
-				gone[d.name], queue = true, append(queue, d.name)
-			}
-		}
-	}
-	return all
-}
-
-// ownedSequences returns the sequences of some tables' columns, by their stored names.
-func ownedSequences(now cluster.Snapshot, tables ...string) map[string]objects.Sequence {
-	owned := map[string]objects.Sequence{}
-	for _, l := range now.ListOnly(names.Sequence.Has) {
-		if q, _ := objects.Decode[objects.Sequence](l.View); slices.Contains(tables, q.Table) {
-			owned[l.Name] = q
-		}
-	}
-	return owned
+// ownedSequences returns the sequences of the columns of a table.
+func (s *statement) ownedSequences(table string) []catalog.Dependency {
+	isOther := func(d catalog.Dependency) bool { return d.Part != catalog.Owner }
+	return slices.DeleteFunc(s.catalog().Dependents(s.ctx, table, false), isOther)
 }
 
 // atomically runs f in a transaction, unless the cluster could not commit one. Errors refer to at.

@@ -1,13 +1,14 @@
 package statement
 
 import (
-	"cmp"
+	"context"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -16,6 +17,10 @@ import (
 // drop drops all objects of st with what depends on them, or none. Without a majority, where a
 // transaction changes only one table, it checks all names and then drops them in turn.
 func (s *statement) drop(st *sql.Drop) (*Result, error) {
+	return s.replanning(func() (*Result, error) { return s.tryDrop(st) })
+}
+
+func (s *statement) tryDrop(st *sql.Drop) (*Result, error) {
 	if len(st.Names) == 1 {
 		if p, err := s.planDrop(st); err != nil {
 			return nil, err
@@ -34,9 +39,10 @@ func (s *statement) drop(st *sql.Drop) (*Result, error) {
 
 // dropPlan is what a DROP does.
 type dropPlan struct {
-	objects  map[string]sql.Ref // by stored name; an implied one has the Ref of another
-	named    map[string]bool    // those that the statement names
-	altered  []dependent        // the parts that other tables lose
+	objects  map[string]sql.Ref    // by stored name; an implied one has the Ref of another
+	named    map[string]bool       // those that the statement names
+	altered  []catalog.Dependency  // the parts that other tables lose
+	seen     map[string]dependents // of objects
 	missing  []string
 	warnings []string
 }
@@ -53,7 +59,7 @@ func (p *dropPlan) needsMajority() bool {
 }
 
 func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
-	p, now := &dropPlan{objects: map[string]sql.Ref{}, named: map[string]bool{}}, s.now()
+	p := &dropPlan{objects: map[string]sql.Ref{}, named: map[string]bool{}, seen: map[string]dependents{}}
 	for _, ref := range st.Names {
 		name, err := s.nameToDrop(st, ref)
 		switch {
@@ -67,31 +73,61 @@ func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
 		if st.Of != names.Schema {
 			continue
 		}
-		for _, member := range inSchema(now, names.Own(name)) {
+		for _, member := range s.catalog().Members(names.Own(name)) {
 			if !st.Cascade {
 				return nil, s.stillNeeded(ref, "schema "+ref.Name+" has "+member)
 			}
 			p.objects[member] = ref
 		}
 	}
-	all := slices.Sorted(maps.Keys(p.objects))
-	for _, d := range dependentsOf(now, all, st.Cascade || s.tables.strict) {
-		switch {
-		case !st.Cascade:
-			return nil, s.stillNeeded(p.objects[d.on], d.String()+" depends on "+d.on)
-		case d.part != nil:
-			p.altered = append(p.altered, d)
-		default:
-			p.objects[d.name] = p.objects[d.on]
-		}
-		if st.Of != names.Schema || !slices.Contains(all, names.Schema.Of(names.SchemaOf(d.name))) {
-			p.warnings = append(p.warnings, d.String()+" was dropped with "+d.on)
+	return p, s.planDependents(st, p)
+}
+
+// planDependents adds to p what cannot stay without its objects.
+func (s *statement) planDependents(st *sql.Drop, p *dropPlan) error {
+	all := st.Cascade || s.tables.strict
+	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
+		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
+		p.seen[queue[0]] = seen
+		for _, d := range seen.all {
+			_, gone := p.objects[d.Object]
+			switch {
+			case gone, d.Part == catalog.Default && !all && !s.isStrictTable(d.Object):
+				continue
+			case d.Part != catalog.Owner && !st.Cascade:
+				return s.stillNeeded(ref, d.String()+" depends on "+d.On)
+			case d.Part == catalog.Owner, d.Part == catalog.Query:
+				p.objects[d.Object], queue = ref, append(queue, d.Object)
+			default:
+				p.altered = append(p.altered, d)
+			}
+			if d.Part != catalog.Owner {
+				p.warnings = append(p.warnings, d.String()+" was dropped with "+d.On)
+			}
 		}
 	}
-	for name, q := range ownedSequences(now, all...) {
-		p.objects[name] = cmp.Or(p.objects[name], p.objects[q.Table])
+	return nil
+}
+
+func (s *statement) isStrictTable(name string) bool {
+	schema := s.now().LoggedSchema(name)
+	return schema != nil && schema.Strict
+}
+
+// dropPart drops a dependent part of a table, and returns the warnings for what went with it.
+func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error) {
+	part := sql.Alteration{Action: sql.DropKey, Name: sql.Ref{Name: d.Name}, Optional: true, Cascade: true}
+	switch d.Part {
+	case catalog.ColumnType:
+		part.Action = sql.DropColumn
+	case catalog.Default:
+		part.Action = sql.SetDefault
 	}
-	return p, nil
+	_, err = s.nested(s.ctx, func(s *statement) (*Result, error) {
+		defer func() { warnings = s.warnings }()
+		return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(d.Object)}, Parts: []sql.Alteration{part}})
+	})
+	return warnings, err
 }
 
 func (s *statement) stillNeeded(ref sql.Ref, why string) error {
@@ -106,16 +142,17 @@ func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
 		}
 	}
 	for _, d := range p.altered {
-		alter := &sql.AlterTable{Table: sql.Ref{Name: names.Absolute(d.name)}, Parts: []sql.Alteration{*d.part}}
-		if _, err := s.nested(s.ctx, func(s *statement) (*Result, error) { return s.alter(alter) }); err != nil {
+		warnings, err := s.dropPart(d)
+		if err != nil {
 			return nil, err
 		}
+		p.warnings = append(p.warnings, warnings...)
 	}
 	var dropped []string
 	for _, name := range slices.Sorted(maps.Keys(p.objects)) {
 		ref := p.objects[name]
 		s.noteSequence(name)
-		err := s.core.Node.Drop(s.ctx, name)
+		err := s.guarded(p.seen[name], func(ctx context.Context) error { return s.core.Node.Drop(ctx, name) })
 		missing := errors.Is(err, cluster.ErrNoTable)
 		switch {
 		case missing && st.Of != names.Schema && p.named[name] && st.IfExists:
@@ -148,7 +185,7 @@ func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err erro
 	}
 	switch st.Of {
 	case names.Schema:
-		if name = findSchema(s.now(), names.Own(ref.Name)); name == "" {
+		if name = s.catalog().FindSchema(names.Own(ref.Name)); name == "" {
 			return "", cluster.ErrNoTable
 		}
 		return names.Schema.Of(name), nil

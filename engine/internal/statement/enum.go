@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -23,13 +23,13 @@ func (s *statement) defineType(st *sql.DefineType) (*Result, error) {
 	name, ref, err := s.newName(names.Type, st.Name, false)
 	if err != nil {
 		return nil, err
-	} else if strings.ContainsAny(name, "\t\n") { // the definitions of columns have it in a line
-		return nil, s.at(st.Name, errors.New("the name of a type cannot have a tab or a line break"))
+	} else if err := s.checkTypeName(name, st.Name); err != nil {
+		return nil, err
 	}
 	if sorted := slices.Sorted(slices.Values(st.Labels)); len(slices.Compact(sorted)) < len(st.Labels) {
 		return nil, s.at(st.Name, sqlstate.New(sqlstate.DuplicateObject, "two labels of the type are the same"))
 	}
-	err = s.core.Node.CreateView(s.ctx, name, objects.Encode(objects.Enum{Labels: st.Labels}), objects.Fields, false)
+	err = s.core.define(s.ctx, name, catalog.Enum{Labels: st.Labels}, false)
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
@@ -38,8 +38,17 @@ func (s *statement) defineType(st *sql.DefineType) (*Result, error) {
 	return done("type %s created", name), nil
 }
 
+// checkTypeName returns an error at ref if a stored name is that of a type, and does not fit into
+// the line that the definition of a column has for it.
+func (s *statement) checkTypeName(name string, ref sql.Ref) error {
+	if names.Type.Has(name) && strings.ContainsAny(name, "\t\n") {
+		return s.at(ref, errors.New("the name of a type cannot have a tab or a line break"))
+	}
+	return nil
+}
+
 func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
-	e, ok := objects.Decode[objects.Enum](s.now().Lookup(name).View)
+	e, ok := s.catalog().Enum(name)
 	label, at := st.Labels[0], len(e.Labels)
 	if beside := cmp.Or(st.Before, st.After); beside != nil && ok {
 		if at = slices.Index(e.Labels, *beside); at < 0 {
@@ -57,7 +66,7 @@ func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
 		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateObject, "%s has that label already", name))
 	}
 	e.Labels = slices.Insert(e.Labels, at, label)
-	if err := s.core.Node.CreateView(s.ctx, name, objects.Encode(e), objects.Fields, true); err != nil {
+	if err := s.core.define(s.ctx, name, e, true); err != nil {
 		return nil, s.at(st.Name, err)
 	}
 	return done("type %s altered", name), nil
@@ -77,5 +86,6 @@ func (d *definition) withUserType(a sql.Alteration) (sql.Alteration, error) {
 		return a, sql.UnknownType(d.s.text, a.UserType)
 	}
 	a.TypeName, d.Strict, d.strict = name, true, true
+	d.needs = append(d.needs, name)
 	return a, nil
 }

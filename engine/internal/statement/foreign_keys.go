@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -28,15 +29,18 @@ type childKey struct {
 }
 
 // referringTo returns the foreign keys whose parent is a table, in the order of their tables.
-func referringTo(now cluster.Snapshot, parent string) (all []childKey) {
-	for child, schema := range now.Strict {
-		for _, k := range schema.ForeignKeys {
-			if k.Table == parent {
-				all = append(all, childKey{child, k})
+func (s *statement) referringTo(parent string) (all []childKey) {
+	now := s.now()
+	for _, d := range s.core.catalog(now).Dependents(s.ctx, parent, false) {
+		if d.Part != catalog.ForeignKey {
+			continue
+		}
+		for _, k := range now.LoggedSchema(d.Object).ForeignKeys {
+			if k.Name == d.Name {
+				all = append(all, childKey{d.Object, k})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b childKey) int { return strings.Compare(a.child, b.child) })
 	return all
 }
 
@@ -157,7 +161,7 @@ func (s *statement) keepReferences(action func(childKey) (string, bool), before 
 	}
 	defer func() { p.depth-- }()
 	for _, parent := range before {
-		for _, k := range referringTo(s.now(), parent.Name()) {
+		for _, k := range s.referringTo(parent.Name()) {
 			if action, ok := action(k); ok {
 				if err := s.act(p.context(s.ctx), k, action, parent); err != nil {
 					return err

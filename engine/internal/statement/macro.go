@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -15,7 +15,8 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 		return s.tables.lookUp(func() error { return st.Check(s.ctx, s.tables) })
 	})
 	if err == nil {
-		err = s.core.Node.CreateView(s.ctx, sql.MacroName(st.Name.Name), st.Query.ViewText(), []column.Field{{Name: "macro"}}, st.Replace)
+		macro := catalog.Macro{Statement: st.Query.ViewText()}
+		err = s.core.define(s.ctx, sql.MacroName(st.Name.Name), macro, st.Replace)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:
@@ -33,7 +34,7 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 // macros describes the macros, each by its statement.
 func (s *statement) macros() (all []FunctionInfo) {
 	for _, t := range s.core.Stored(s.ctx, names.Macro.Has) {
-		if m, err := sql.ParseMacro(redact(s.now(), t.View)); err == nil {
+		if m, err := sql.ParseMacro(redact(s.now(), s.catalog().Macro(t.Name).Statement)); err == nil {
 			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", m.Usage(), m.Query.Text()})
 		}
 	}

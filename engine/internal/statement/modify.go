@@ -83,7 +83,7 @@ func (s *statement) truncate(st *sql.Truncate, action func(childKey) (string, bo
 				return nil, s.at(refs[0], err)
 			}
 			before, written, r.Affected = append(before, t), append(written, t.Name()), r.Affected+t.Rows()
-			for _, k := range referringTo(s.now(), t.Name()) {
+			for _, k := range s.referringTo(t.Name()) {
 				if st.Cascade {
 					refs = append(refs, sql.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
 				}
@@ -105,8 +105,10 @@ func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err e
 	if err != nil || !restart {
 		return err
 	}
-	for name := range ownedSequences(s.now(), t.Name()) {
-		if _, err := s.alterSequence(&sql.DefineSequence{Name: sql.Ref{Name: names.Qualified(names.SchemaOf(name), names.Own(name))}, Alters: true, Restarts: true}); err != nil {
+	for _, owned := range s.ownedSequences(t.Name()) {
+		_, name := names.KindOf(names.Absolute(owned.Object))
+		restart := &sql.DefineSequence{Name: sql.Ref{Name: name}, Alters: true, Restarts: true}
+		if _, err := s.alterSequence(restart); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -35,11 +35,11 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		},
 		View:  func(stored string) (collate.Schema, []string) { return s.describeView(ctx, stored) },
 		Query: func(stored string) string { return s.viewQuery(ctx, stored) },
-		Uses:  func(stored string) []string { return usedBy(s.snapshot(), stored) },
-		Sequence: func(name string) objects.Sequence {
-			q, ok := objects.Decode[objects.Sequence](s.core.Node.Snapshot().Lookup(name).View)
+		Uses:  func(stored string) []string { return s.core.catalog(s.snapshot()).Needs(catalog.Object{Text: stored}) },
+		Sequence: func(name string) catalog.Sequence {
+			q, ok := s.core.catalog(s.core.Node.Snapshot()).Sequence(name)
 			if !ok { // it is not committed yet
-				q, _ = objects.Decode[objects.Sequence](s.snapshot().Lookup(name).View)
+				q, _ = s.core.catalog(s.snapshot()).Sequence(name)
 			}
 			return s.core.sequences.state(name, q)
 		},
@@ -64,7 +64,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 	return s.catalog
 }
 
-// viewQuery returns the query of a stored view, with the schemas of those tables that the search
+// viewQuery returns the query of a stored view, with the schemas of those objects that the search
 // path would not find.
 func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 	shown := redact(s.snapshot(), stored)
@@ -77,7 +77,10 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 	}
 	now, hasPublic := s.snapshot(), slices.ContainsFunc(s.session.searchPath(), names.IsPublic)
 	return q.TextWith(func(written string) string {
-		name := storedName(now, written)
+		if names.Macro.Has(written) {
+			return ""
+		}
+		name, _ := s.core.nameIn(now, catalog.StoredName(written))
 		if found, _ := s.session.resolve(now, written); now.Has(name) && (found != name || !hasPublic) {
 			return names.Absolute(name)
 		}

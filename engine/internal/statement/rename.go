@@ -2,111 +2,165 @@ package statement
 
 import (
 	"cmp"
+	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// rename gives a table, view or sequence another name or schema. Foreign keys and sequences follow
-// it, and in a strict session so do the views that use it.
+// rename gives an object another name or schema. All that refers to it follows, but views do so
+// only in a strict session.
 func (s *statement) rename(st *sql.Rename) (*Result, error) {
 	ref := sql.Ref{Name: st.Of.Of(st.From.Name), Pos: st.From.Pos}
 	if st.Of == names.Table && !s.exists(ref.Name) && s.exists(names.Sequence.Of(ref.Name)) {
 		ref.Name = names.Sequence.Of(ref.Name)
 	}
-	run := func() (*Result, error) { return s.renameWithDependents(st, ref) }
-	from, _ := s.nameOf(ref.Name) // run reports the error
-	if referringTo(s.now(), from) == nil && len(ownedSequences(s.now(), from)) == 0 && (!s.tables.strict || viewDependents(s.now())[from] == nil) {
-		return run()
-	}
-	if err := s.core.Node.CatchUp(s.ctx); err != nil { // without a majority, the dependents could not follow
-		return nil, s.at(ref, err)
-	}
-	return s.atomically(ref, run)
+	return s.replanning(func() (*Result, error) {
+		p, err := s.planRename(st, ref)
+		if err != nil {
+			return nil, err
+		} else if names.Table.Has(p.from) && p.seen[p.from].all == nil {
+			return s.runRename(st, ref, p)
+		}
+		if err := s.core.Node.CatchUp(s.ctx); err != nil { // without a majority, nothing could follow
+			return nil, s.at(ref, err)
+		}
+		return s.atomically(ref, func() (*Result, error) {
+			if p, err = s.planRename(st, ref); err != nil {
+				return nil, err
+			}
+			return s.runRename(st, ref, p)
+		})
+	})
 }
 
-func (s *statement) renameWithDependents(st *sql.Rename, ref sql.Ref) (*Result, error) {
-	from, err := s.nameOf(ref.Name)
-	if err != nil {
-		return nil, s.at(ref, err)
+// renamePlan is what a RENAME does. All names are stored ones.
+type renamePlan struct {
+	from, to string
+	renamed  map[string]string     // the new names by the old ones; a schema has several
+	seen     map[string]dependents // by the old names
+}
+
+func (s *statement) planRename(st *sql.Rename, ref sql.Ref) (p renamePlan, err error) {
+	if p.from, err = s.nameOf(ref.Name); err != nil {
+		return p, s.at(ref, err)
+	}
+	if st.Of == names.Schema {
+		p.to = names.Schema.Of(st.To.Name)
+		p.renamed, err = s.renamedMembers(st)
+	} else {
+		p.to, err = s.renamedName(p.from, st.To)
+		p.renamed = map[string]string{p.from: p.to}
+	}
+	p.seen = map[string]dependents{}
+	for name := range p.renamed {
+		p.seen[name] = s.dependentsOf(name, s.tables.strict)
+	}
+	return p, err
+}
+
+// renamedName returns the new stored name of an object.
+func (s *statement) renamedName(from string, target sql.Ref) (string, error) {
+	if target.Name == "" {
+		return "", nil // Rename refuses it
 	}
 	kind, _ := names.KindOf(from)
-	target := st.To
 	if schema, own := names.Split(target.Name); schema == "" || own == "" {
 		target.Name = names.Qualified(cmp.Or(schema, names.SchemaOf(from)), cmp.Or(own, names.Own(from)))
 	}
-	to, toRef, err := s.newName(kind, target, false)
-	if st.To.Name == "" {
-		to = "" // Rename refuses it
+	to, _, err := s.newName(kind, target, false)
+	if !s.now().Has(from) { // which is the first mistake
+		return to, nil
 	}
-	if err != nil && s.now().Has(from) {
+	return to, cmp.Or(err, s.checkTypeName(to, target))
+}
+
+// renamedMembers returns the new names of the objects of a schema, and of its marker.
+func (s *statement) renamedMembers(st *sql.Rename) (map[string]string, error) {
+	from, to := s.catalog().FindSchema(st.From.Name), st.To.Name
+	switch err := s.checkSchemaName(st.To); {
+	case from == "":
+		return nil, s.noSchema(st.From)
+	case from == names.Public || names.IsTemp(from):
+		return nil, s.at(st.From, sqlstate.Errorf(sqlstate.FeatureNotSupported, "schema %s keeps its name", from))
+	case err != nil:
 		return nil, err
+	case s.catalog().FindSchema(to) != "":
+		return nil, s.at(st.To, sqlstate.Errorf(sqlstate.DuplicateSchema, "schema %s exists already", to))
 	}
+	renamed := map[string]string{}
+	if marker := names.Schema.Of(from); s.now().Has(marker) {
+		renamed[marker] = names.Schema.Of(to)
+	}
+	for _, name := range s.catalog().Members(from) {
+		kind, _ := names.KindOf(name)
+		renamed[name] = kind.Of(names.Join(to, names.Own(name)))
+		if err := s.checkTypeName(renamed[name], st.To); err != nil {
+			return nil, err
+		}
+	}
+	return renamed, nil
+}
+
+func (s *statement) runRename(st *sql.Rename, ref sql.Ref, p renamePlan) (*Result, error) {
 	if err := s.session.Tx.checkPending(s); err != nil { // they name tables
 		return nil, err
 	}
-	views := map[string]string{}
-	if s.tables.strict {
-		for _, d := range viewDependents(s.now())[from] {
-			views[d.name] = renamedIn(s.now(), s.now().Lookup(d.name).View, from, to)
+	existed, following := s.now().Has, map[string]catalog.Dependency{}
+	for _, from := range slices.Sorted(maps.Keys(p.renamed)) {
+		switch err := s.renameObject(from, p.renamed[from], p.seen[from]); {
+		case st.IfExists && errors.Is(err, cluster.ErrNoTable):
+			return done("there was no %s", st.From.Name), nil
+		case errors.Is(err, cluster.ErrTableExists):
+			return nil, s.at(sql.Ref{Name: p.renamed[from], Pos: st.To.Pos}, err)
+		case err != nil:
+			return nil, s.at(ref, err)
+		}
+		for _, d := range p.seen[from].all {
+			following[cmp.Or(p.renamed[d.Object], d.Object)] = d
 		}
 	}
-	s.noteSequence(to)
-	switch err = s.core.Node.Rename(s.ctx, from, to); {
-	case st.IfExists && errors.Is(err, cluster.ErrNoTable):
-		return done("there was no %s", st.From.Name), nil
-	case errors.Is(err, cluster.ErrTableExists):
-		return nil, s.at(sql.Ref{Name: to, Pos: toRef.Pos}, err)
-	case err == nil:
-		err = s.followRename(from, to, views)
+	follow := func(o catalog.Object) catalog.Object {
+		o, _ = o.Renamed(sql.RewriteNames, p.renamed, existed)
+		return o
 	}
-	if err != nil {
-		return nil, s.at(ref, err)
+	for _, name := range slices.Sorted(maps.Keys(following)) {
+		var err error
+		switch d := following[name]; d.Part {
+		case catalog.Owner:
+			err = s.setOwner(name, p.renamed[d.On], d.Name)
+		case catalog.Query:
+			err = s.editView(name, func(v *catalog.View) { v.Query = follow(catalog.Object{Text: v.Query}).Text })
+		default:
+			err = s.editSchema(name, func(t *cluster.Schema) { *t = *follow(catalog.Object{Schema: t}).Schema })
+		}
+		if errors.Is(err, cluster.ErrNoTable) && cluster.TxOf(s.ctx) != nil { // it may have another name now
+			return nil, fmt.Errorf("%w: %s was dropped or renamed meanwhile", cluster.ErrConflict, name)
+		} else if err != nil {
+			return nil, s.at(ref, err)
+		}
 	}
-	return done("%s renamed to %s", from, to), nil
+	return done("%s renamed to %s", p.from, p.to), nil
 }
 
-// renamedIn returns the text of a view with another name for one of its tables.
-func renamedIn(now cluster.Snapshot, view, from, to string) string {
-	query, comments := objects.SplitView(view)
-	q, _ := sql.ParseView(query) // viewDependents has parsed it
-	return objects.JoinView(q.ViewTextWith(func(written string) string {
-		if storedName(now, written) == from {
-			return names.Absolute(to)
-		}
-		return ""
-	}), comments)
-}
-
-// followRename makes all that refers to a table use its new name. views has their new texts.
-func (s *statement) followRename(from, to string, views map[string]string) error {
-	for _, name := range slices.Sorted(maps.Keys(views)) {
-		if err := s.replaceView(name, views[name]); err != nil {
-			return err
-		}
-	}
-	for _, d := range tableDependents(s.now(), from) {
-		err := s.editSchema(d.name, func(schema *cluster.Schema) {
-			for i := range schema.ForeignKeys {
-				if k := &schema.ForeignKeys[i]; k.Table == from {
-					k.Table = to
-				}
-			}
+func (s *statement) renameObject(from, to string, seen dependents) error {
+	if names.Sequence.Has(from) { // so that its reserved values leave no gap
+		s.noteSequence(from)
+		s.noteSequence(to)
+		_, err := s.core.editSequence(s.ctx, from, func(q *catalog.Sequence) error {
+			s.core.sequences.giveBack(from, q)
+			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	for name := range ownedSequences(s.now(), from) {
-		s.noteSequence(name)
-		if _, err := s.core.editSequence(s.ctx, name, func(q *objects.Sequence) error { q.Table = to; return nil }); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.guarded(seen, func(ctx context.Context) error { return s.core.Node.Rename(ctx, from, to) })
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
@@ -39,7 +39,7 @@ type violation struct {
 // types, a CHECK, a unique index or a foreign key. It binds all of them, even without rows.
 func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) error {
 	schema := t.Schema()
-	all := typeViolations(c.Node.SnapshotOf(ctx), t, schema)
+	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema)
 	for _, check := range schema.Checks {
 		all = append(all, checkViolation(t.Name(), check))
 	}
@@ -102,7 +102,7 @@ func fromGiven(table string) string {
 }
 
 // typeViolations returns one query for all columns, or none if their types hold by themselves.
-func typeViolations(now cluster.Snapshot, t *cluster.Table, schema cluster.Schema) []violation {
+func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema) []violation {
 	var items, conditions []string
 	var errs []func(value string) error
 	columns := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
@@ -131,7 +131,7 @@ func typeViolations(now cluster.Snapshot, t *cluster.Table, schema cluster.Schem
 
 // misfit returns the condition for a value of a column that is not of its type, and the SQLSTATE
 // for it. The condition is "" if there can be none.
-func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) (condition, code string) {
+func misfit(now catalog.Catalog, name string, t collate.Type, declared string) (condition, code string) {
 	var size, scale int
 	typ, sizes, _ := strings.Cut(declared, "(")
 	_, _ = fmt.Sscanf(sizes, "%d,%d", &size, &scale) // those that are missing stay 0
@@ -140,7 +140,7 @@ func misfit(now cluster.Snapshot, name string, t collate.Type, declared string) 
 	}
 	switch {
 	case names.Type.Has(declared):
-		e, _ := objects.Decode[objects.Enum](now.Lookup(declared).View)
+		e, _ := now.Enum(declared)
 		list, _ := json.Marshal(append([]string{}, e.Labels...))
 		return name + " IS NOT NULL AND NOT LIST_CONTAINS(CAST(" + sql.QuoteString(string(list)) + " AS STRING[]), " + name + ")", sqlstate.InvalidTextRepresentation
 	case typeLimits[typ] > 0:

@@ -2,7 +2,6 @@ package statement
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -55,9 +54,9 @@ func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, erro
 		schema = *temp
 	}
 	if !kind.HasSchema() {
-		return nameIn(now, written)
+		return s.core.nameIn(now, written)
 	} else if schema != "" {
-		return nameIn(now, kind.Of(names.Join(schema, own)))
+		return s.core.nameIn(now, kind.Of(names.Join(schema, own)))
 	}
 	path := s.lookupPath()
 	for _, schema := range path {
@@ -66,7 +65,7 @@ func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, erro
 		}
 	}
 	for _, schema := range path {
-		if stored, err := nameIn(now, kind.Of(names.Join(schema, own))); err != nil || now.Has(stored) {
+		if stored, err := s.core.nameIn(now, kind.Of(names.Join(schema, own))); err != nil || now.Has(stored) {
 			return stored, err
 		}
 	}
@@ -76,24 +75,12 @@ func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, erro
 	return written, nil
 }
 
-// nameIn returns name if now has it. Otherwise it returns the only one that differs in nothing but
-// upper and lower case, if there is one.
-func nameIn(now cluster.Snapshot, name string) (string, error) {
+// nameIn is catalog.Catalog.Find. It allocates nothing for an exact name, which most queries have.
+func (c *Core) nameIn(now cluster.Snapshot, name string) (string, error) {
 	if now.Has(name) {
 		return name, nil
 	}
-	switch same := now.ListOnly(func(t string) bool { return strings.EqualFold(t, name) }); len(same) {
-	case 0:
-		return name, nil
-	case 1:
-		return same[0].Name, nil
-	default:
-		var all []string
-		for _, t := range same {
-			all = append(all, t.Name)
-		}
-		return "", sqlstate.Errorf(sqlstate.AmbiguousColumn, "table %s is ambiguous: there are %s", name, strings.Join(all, " and "))
-	}
+	return c.catalog(now).Find(name)
 }
 
 // now returns the snapshot in which s changes tables.
@@ -130,7 +117,7 @@ func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (store
 		if s.core.isAttached(s.now(), candidate) {
 			return "", ref, s.at(ref, errAttached(candidate, own))
 		}
-		if found := findSchema(s.now(), candidate); found != "" {
+		if found := s.catalog().FindSchema(candidate); found != "" {
 			stored = kind.Of(names.Join(found, own))
 			return stored, sql.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil
 		}

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -18,6 +18,14 @@ import (
 
 // defineSequence makes or alters a sequence.
 func (s *statement) defineSequence(st *sql.DefineSequence) (*Result, error) {
+	if st.Owner == nil {
+		return s.storeSequence(st)
+	}
+	ref := sql.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
+	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // it needs its owner
+}
+
+func (s *statement) storeSequence(st *sql.DefineSequence) (*Result, error) {
 	if st.Alters {
 		return s.alterSequence(st)
 	}
@@ -25,12 +33,12 @@ func (s *statement) defineSequence(st *sql.DefineSequence) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := objects.NewSequence()
+	q := catalog.NewSequence()
 	if err := s.applyOptions(&q, st); err != nil {
 		return nil, s.at(st.Name, err)
 	}
 	s.noteSequence(name)
-	err = s.core.Node.CreateView(s.ctx, name, objects.Encode(q), objects.Fields, st.Replace)
+	err = s.core.define(s.ctx, name, q, st.Replace)
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
@@ -50,7 +58,7 @@ func (s *statement) alterSequence(st *sql.DefineSequence) (*Result, error) {
 		}
 	} else if err == nil {
 		s.noteSequence(name)
-		_, err = s.core.editSequence(s.ctx, name, func(q *objects.Sequence) error {
+		_, err = s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
 			s.core.sequences.giveBack(name, q)
 			return s.applyOptions(q, st)
 		})
@@ -67,7 +75,7 @@ func (s *statement) alterSequence(st *sql.DefineSequence) (*Result, error) {
 var typeLimits = map[string]int64{"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "integer": math.MaxInt32, "bigint": math.MaxInt64}
 
 // applyOptions changes q as st says, and begins a new epoch.
-func (s *statement) applyOptions(q *objects.Sequence, st *sql.DefineSequence) (err error) {
+func (s *statement) applyOptions(q *catalog.Sequence, st *sql.DefineSequence) (err error) {
 	was := typeLimits[q.Type]
 	q.Type, q.Increment, q.Cycle, q.Epoch = cmp.Or(st.Type, q.Type), *cmp.Or(st.Increment, &q.Increment), *cmp.Or(st.Cycle, &q.Cycle), rand.Text()
 	most, isNew := typeLimits[q.Type], !st.Alters
@@ -102,16 +110,26 @@ func (s *statement) applyOptions(q *objects.Sequence, st *sql.DefineSequence) (e
 		if q.Table, err = s.nameOf(st.Owner.Name); err != nil || !s.now().Has(q.Table) {
 			return s.at(*st.Owner, cmp.Or(err, cluster.ErrNoTable))
 		}
-		q.Column = st.OwnerColumn
+		q.Column, err = st.OwnerColumn, s.core.need(s.ctx, q.Table)
 	}
-	return cmp.Or(checkInRange(q, q.Start), checkInRange(q, q.Last))
+	return cmp.Or(err, checkInRange(q, q.Start), checkInRange(q, q.Last))
 }
 
-func checkInRange(q *objects.Sequence, value int64) error {
+func checkInRange(q *catalog.Sequence, value int64) error {
 	if value < q.Min || value > q.Max {
 		return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%d is not among the values of the sequence, from %d to %d", value, q.Min, q.Max)
 	}
 	return nil
+}
+
+// setOwner tells a sequence the new name of the table or column that owns it.
+func (s *statement) setOwner(sequence, table, column string) error {
+	s.noteSequence(sequence)
+	_, err := s.core.editSequence(s.ctx, sequence, func(q *catalog.Sequence) error {
+		q.Table, q.Column = table, column
+		return nil
+	})
+	return err
 }
 
 // noteSequence notes that the open transaction, if any, changes a sequence. It then has its lock,
@@ -124,26 +142,28 @@ func (s *statement) noteSequence(name string) {
 
 // editSequence changes a sequence in the transaction of ctx, or else in one of its own. It returns
 // what it has stored.
-func (c *Core) editSequence(ctx context.Context, name string, edit func(*objects.Sequence) error) (objects.Sequence, error) {
+func (c *Core) editSequence(ctx context.Context, name string,
+	edit func(*catalog.Sequence) error) (catalog.Sequence, error) {
 	tx := cluster.TxOf(ctx)
 	if tx == nil {
 		return c.editSequenceAlone(ctx, name, edit)
 	}
 	if err := tx.Lock(ctx, name); err != nil {
-		return objects.Sequence{}, err
+		return catalog.Sequence{}, err
 	}
-	q, ok := objects.Decode[objects.Sequence](c.Node.SnapshotOf(ctx).Lookup(name).View)
+	q, ok := c.catalog(c.Node.SnapshotOf(ctx)).Sequence(name)
 	if !ok {
 		return q, fmt.Errorf("sequence %s: %w", name, cluster.ErrNoTable)
 	}
 	if err := edit(&q); err != nil {
 		return q, err
 	}
-	return q, c.Node.CreateView(ctx, name, objects.Encode(q), objects.Fields, true)
+	return q, c.define(ctx, name, q, true)
 }
 
 // editSequenceAlone is editSequence in a transaction of its own, whatever ctx has.
-func (c *Core) editSequenceAlone(ctx context.Context, name string, edit func(*objects.Sequence) error) (q objects.Sequence, err error) {
+func (c *Core) editSequenceAlone(ctx context.Context, name string,
+	edit func(*catalog.Sequence) error) (q catalog.Sequence, err error) {
 	for again := true; again; again = errors.Is(err, cluster.ErrConflict) && ctx.Err() == nil {
 		tx := c.Node.Begin()
 		if q, err = c.editSequence(tx.Context(ctx), name, edit); err == nil {

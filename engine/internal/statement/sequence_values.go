@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -27,7 +27,7 @@ const maxBlock = 1024
 type block struct {
 	turn   chan struct{} // has an element while a goroutine gives out values
 	mu     sync.Mutex    // for the fields below
-	stored objects.Sequence
+	stored catalog.Sequence
 	left   int64 // the last values up to stored.Last, which are not given out yet
 	size   int64
 }
@@ -56,7 +56,7 @@ func (b *block) take(epoch string, values []int64) []int64 {
 
 // used returns q without the values that are reserved last, if these are the unused ones of b.
 // b.mu must be held.
-func (b *block) used(q objects.Sequence) objects.Sequence {
+func (b *block) used(q catalog.Sequence) catalog.Sequence {
 	if q.Epoch == b.stored.Epoch && q.Last == b.stored.Last {
 		q.Last -= b.left * q.Increment
 	}
@@ -64,7 +64,7 @@ func (b *block) used(q objects.Sequence) objects.Sequence {
 }
 
 // giveBack returns the unused values of this node to q, a sequence that is about to be stored.
-func (bs *blocks) giveBack(name string, q *objects.Sequence) {
+func (bs *blocks) giveBack(name string, q *catalog.Sequence) {
 	b := bs.of(name)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -77,7 +77,10 @@ func (c *Core) closeSequences() {
 	defer cancel()
 	for name, b := range c.sequences.all.Range {
 		if b.(*block).left > 0 && !c.Node.Clustered() { // after an error they stay unused
-			_, _ = c.editSequenceAlone(ctx, name.(string), func(q *objects.Sequence) error { c.sequences.giveBack(name.(string), q); return nil })
+			_, _ = c.editSequenceAlone(ctx, name.(string), func(q *catalog.Sequence) error {
+				c.sequences.giveBack(name.(string), q)
+				return nil
+			})
 		}
 	}
 }
@@ -119,16 +122,16 @@ type sequence struct {
 }
 
 // current returns the sequence as it is stored now.
-func (q *sequence) current() objects.Sequence {
+func (q *sequence) current() catalog.Sequence {
 	now := q.tables.core.Node.Snapshot()
 	if q.inTx {
 		now = q.tables.core.Node.SnapshotOf(q.ctx)
 	}
-	stored, _ := objects.Decode[objects.Sequence](now.Lookup(q.name).View)
+	stored, _ := q.tables.core.catalog(now).Sequence(q.name)
 	return stored
 }
 
-func (q *sequence) edit(f func(*objects.Sequence) error) (objects.Sequence, error) {
+func (q *sequence) edit(f func(*catalog.Sequence) error) (catalog.Sequence, error) {
 	if !q.inTx {
 		return q.tables.core.editSequenceAlone(q.ctx, q.name, f)
 	}
@@ -156,7 +159,7 @@ func (q *sequence) Next(values []int64) error {
 	}
 	for rest := b.take(q.current().Epoch, values); len(rest) > 0; {
 		size, count := max(int64(len(rest)), min(2*b.size, maxBlock)), int64(0)
-		stored, err := q.edit(func(stored *objects.Sequence) error {
+		stored, err := q.edit(func(stored *catalog.Sequence) error {
 			if _, count = stored.Reserve(size); count == 0 {
 				return sqlstate.Errorf(sqlstate.SequenceLimitExceeded, "sequence %s has no more values after %d", q.name, stored.Last)
 			}
@@ -189,7 +192,7 @@ func (q *sequence) Set(value int64, called bool) error {
 	} else if q.refusal != nil {
 		return q.refusal
 	}
-	_, err := q.edit(func(stored *objects.Sequence) error {
+	_, err := q.edit(func(stored *catalog.Sequence) error {
 		stored.Last, stored.Called, stored.Epoch = value, called, rand.Text()
 		return checkInRange(stored, value)
 	})
@@ -205,7 +208,7 @@ func (q *sequence) State() (int64, bool) {
 }
 
 // state returns a stored sequence as users see it: without the values that this node has not used.
-func (bs *blocks) state(name string, stored objects.Sequence) objects.Sequence {
+func (bs *blocks) state(name string, stored catalog.Sequence) catalog.Sequence {
 	b := bs.of(name)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -236,7 +239,8 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 		}
 		schema := t.Schema()
 		t.Release()
-		if col := slices.IndexFunc(schema.Columns, isIdentity); col >= 0 && strings.EqualFold(own, objects.IdentitySequence(own[:at], schema.Columns[col].Name)) {
+		col := slices.IndexFunc(schema.Columns, isIdentity)
+		if col >= 0 && strings.EqualFold(own, catalog.IdentitySequence(own[:at], schema.Columns[col].Name)) {
 			s.usesTx = s.usesTx || cluster.TxOf(ctx) != nil
 			return &identitySequence{s.sequenceUse(ctx), name, schema}, nil
 		}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/objects"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -195,7 +195,7 @@ func (s *statement) tablesFrom(from sql.Ref) ([]TableInfo, error) {
 			_, own, _ := strings.Cut(names.SchemaOf(t.Name), ".")
 			return t.Problem == "" && !names.SameSchema(own, schema)
 		}), nil
-	case findSchema(s.now(), schema) == "":
+	case s.catalog().FindSchema(schema) == "":
 		return nil, s.noSchema(from)
 	}
 	all := strings.EqualFold(from.Name, names.Main) // it is also the name of the database
@@ -406,7 +406,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			continue
 		}
 		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
-		info.View, _ = objects.SplitView(t.View())
+		info.View = catalog.DecodeView(t.View()).Query
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()
 		}

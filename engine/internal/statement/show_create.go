@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -21,7 +21,7 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Res
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
 		comments = commentStatements(stored)
-		if view, _ = objects.SplitView(stored.View()); view == "" {
+		if view = catalog.DecodeView(stored.View()).Query; view == "" {
 			s = stored.Schema()
 		}
 	}

@@ -123,6 +123,8 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 		t, err := open(ctx, name)
 		if errors.Is(err, cluster.ErrNoTable) {
 			err = fmt.Errorf("%w: %w", sql.ErrNoTable, err)
+		} else if s.peeks && s.tx != nil && errors.Is(err, cluster.ErrStaleSnapshot) { // its snapshot stays
+			err = fmt.Errorf("%w: %v", cluster.ErrConflict, err)
 		}
 		s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
 		return t, err

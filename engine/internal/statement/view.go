@@ -3,9 +3,10 @@ package statement
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/objects"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -19,8 +20,19 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
+	if !s.tables.strict || cluster.TxOf(s.ctx) != nil {
+		return s.storeView(st, name, ref)
+	}
+	return s.atomically(ref, func() (*Result, error) {
+		s.tables.dry, s.tables.peeks = true, true
+		return s.storeView(st, name, ref)
+	})
+}
+
+// storeView is createView with the results of newName.
+func (s *statement) storeView(st *sql.CreateView, name string, ref sql.Ref) (*Result, error) {
 	var b *sql.Bound
-	_, err = s.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
+	_, err := s.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
 		b, err = s.tables.bind(s.ctx, st.Query, nil)
 		return err
 	})
@@ -42,8 +54,9 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 	if temporary && !names.IsTemp(names.SchemaOf(name)) {
 		return nil, sql.NewError(s.text, st.Name.Pos, "a view that uses a temporary table must be temporary, too", "write CREATE TEMP VIEW", nil)
 	}
-	_, comments := objects.SplitView(s.now().Lookup(name).View)
-	err = s.core.Node.CreateView(s.ctx, name, objects.JoinView(text, comments), b.Plan.Fields(), st.Replace)
+	view := catalog.View{Query: s.withoutStars(text), Comments: s.catalog().View(name).Comments}
+	view.Columns = b.Plan.Fields()
+	err = s.defineView(name, view, st)
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
 		return done("%s exists already", name), nil
 	}
@@ -54,11 +67,49 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 	return done("view %s created", name), nil
 }
 
-// viewText returns the text of a view, in which each table that is not in public has its schema. It
-// also reports whether one of them is temporary.
+// maxExpandedView is the length up to which a view is stored with its columns in the place of *. It
+// leaves room for comments and later renames.
+const maxExpandedView = 1 << 16
+
+// withoutStars names the columns in the query of a new view, if it must keep them.
+func (s *statement) withoutStars(query string) string {
+	if !s.keepsViewColumns() || !strings.Contains(query, "*") {
+		return query
+	}
+	r, err := s.resolveView(query)
+	if err != nil {
+		return query
+	} else if expanded := r.WithoutStars(s.resolveView); expanded != "" && len(expanded) <= maxExpandedView {
+		return expanded
+	}
+	return query
+}
+
+// defineView stores a view. In a strict session, the views on one that it replaces follow it.
+func (s *statement) defineView(name string, view catalog.View, st *sql.CreateView) (err error) {
+	if s.tables.strict {
+		err = s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Text: view.Query})...)
+	}
+	var views []boundView
+	if err == nil && st.Replace && s.now().Has(name) {
+		views, err = s.viewsOn(name)
+	}
+	if err == nil {
+		err = s.core.define(s.ctx, name, view, st.Replace)
+	}
+	if err != nil {
+		return err
+	}
+	return s.keepViews(views, sql.ColumnChange{Table: name}, st.Name, false)
+}
+
+// viewText returns the text of a view, in which each object that is not in public has its schema.
+// It also reports whether one of them is temporary.
 func (s *statement) viewText(q *sql.Query) (text string, temporary bool) {
 	text = q.ViewTextWith(func(written string) string {
-		if t, absolute, _ := s.tables.attachedTable(s.ctx, written); t != nil {
+		if names.Macro.Has(written) {
+			return ""
+		} else if t, absolute, _ := s.tables.attachedTable(s.ctx, written); t != nil {
 			return absolute
 		}
 		name, _ := s.session.resolveOwn(s.tables.snapshot(), written) // the query is bound
@@ -71,14 +122,22 @@ func (s *statement) viewText(q *sql.Query) (text string, temporary bool) {
 	return text, temporary
 }
 
-// replaceView gives a view another text with the same columns.
-func (s *statement) replaceView(name, text string) error {
-	view, err := s.peek(name)
+// editView changes the query or the comments of a view.
+func (s *statement) editView(name string, edit func(*catalog.View)) error {
+	if tx := cluster.TxOf(s.ctx); tx != nil {
+		if err := tx.Lock(s.ctx, name); err != nil {
+			return err
+		}
+	}
+	t, err := s.peek(name)
 	if err != nil {
 		return err
 	}
-	defer view.Release()
-	return s.core.Node.CreateView(s.ctx, name, text, view.Fields(), true)
+	defer t.Release()
+	view := s.catalog().View(name)
+	view.Columns = t.Fields()
+	edit(&view)
+	return s.core.define(s.ctx, name, view, true)
 }
 
 // isView returns an error if ref is a view and should be a table, or the other way round.

@@ -1,4 +1,4 @@
-package objects
+package catalog
 
 import (
 	"math"
@@ -34,10 +34,11 @@ func TestBlocksOfAnySizeHaveTheSameValues(t *testing.T) {
 
 func TestCommentsOfViews(t *testing.T) {
 	query := "SELECT '" + commentsMark + "{}'"
-	if got, c := SplitView(query); got != query || c.View != "" {
-		t.Errorf("a string was taken for comments: %q", got)
+	if got := DecodeView(query); got.Query != query || got.Comments.View != "" {
+		t.Errorf("a string was taken for comments: %+v", got)
 	}
-	if got, c := SplitView(JoinView(query, Comments{View: "a\nb" + commentsMark})); got != query || c.View != "a\nb"+commentsMark {
-		t.Errorf("got %q and %+v", got, c)
+	text, _ := View{Query: query, Comments: Comments{View: "a\nb" + commentsMark}}.Encode()
+	if got := DecodeView(text); got.Query != query || got.Comments.View != "a\nb"+commentsMark {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -1,6 +1,10 @@
-package objects
+package catalog
 
-import "math"
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // Sequence is the definition of a sequence, and how far its values are reserved.
 type Sequence struct {
@@ -15,6 +19,9 @@ type Sequence struct {
 	// Epoch changes whenever values that were reserved before must no longer be used.
 	Epoch string
 }
+
+// Encode implements Definition.
+func (q Sequence) Encode() (string, []column.Field) { return encode(q) }
 
 // NewSequence returns a sequence that counts up from 1.
 func NewSequence() Sequence {

@@ -1,0 +1,111 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// parseExpr parses a stored expression. The tokens of the query are only those of x.
+func (d Dialect) parseExpr(text string) (q *Query, x ast.Expr, ok bool) {
+	st, err := d.Parse("SELECT (" + text + "\n)")
+	s, ok := st.(*Select)
+	if err != nil || !ok {
+		return nil, nil, false
+	}
+	q = s.Query
+	body, ok := q.body.Body.(*ast.Select)
+	if !ok {
+		return nil, nil, false
+	}
+	q.lo, q.hi, q.isView = q.lo+2, q.hi-1, true
+	return q, body.Items[0].X, true
+}
+
+// RowExpr is the expression of a CHECK or an index, with the columns that it uses.
+type RowExpr struct {
+	text  string
+	query *Query // nil if it cannot be parsed
+	uses  []columnUse
+}
+
+// ResolveRow binds an expression over the columns of a table, whose name has no schema.
+//
+// An index that is not unique is never computed, and may call functions that do not exist. In an
+// expression that cannot be bound, each name of a column in the syntax tree counts.
+func (d Dialect) ResolveRow(ctx context.Context, text, table string, columns collate.Schema, cat Catalogue) RowExpr {
+	q, x, ok := d.parseExpr(text)
+	if !ok {
+		return RowExpr{text: text}
+	}
+	r, b, sc := q.record(), newBinder(ctx, q, cat), &scope{clause: inWhere}
+	for i, f := range columns.Columns {
+		stored := &storedColumn{name: f.Name, position: i}
+		sc.cols = append(sc.cols, scopeCol{table: table, name: f.Name, t: columns.Type(i).Seen(), stored: stored})
+	}
+	if _, err := b.expr(x, sc); err != nil {
+		ast.Walk(x, func(n ast.Node) {
+			if name, ok := n.(*ast.Name); ok {
+				_, _ = b.dotted(sc, name) // it notes the column, if it is one
+			}
+		})
+	}
+	r.sortColumns()
+	return RowExpr{text, q, r.columns}
+}
+
+// Columns returns the exact name of the column at each place that uses one.
+func (e RowExpr) Columns() (all []string) {
+	for _, u := range e.uses {
+		all = append(all, u.name)
+	}
+	return all
+}
+
+// Renamed returns the expression with another name for a column.
+func (e RowExpr) Renamed(from, to string) string {
+	var edits []edit
+	for _, u := range e.uses {
+		if u.named && u.name == from {
+			edits = append(edits, e.query.replacing(u.at, u.at, e.query.dialect.quoteName(to)))
+		}
+	}
+	return e.with(edits)
+}
+
+// Unqualified returns the expression without the name of its table, which may change.
+func (e RowExpr) Unqualified() string {
+	var edits []edit
+	for _, u := range e.uses {
+		first := u.at
+		for e.query.kind(first-1) == dot {
+			first -= 2
+		}
+		if u.named && first < u.at {
+			edits = append(edits, e.query.replacing(first, u.at-1, ""))
+		}
+	}
+	return e.with(edits)
+}
+
+func (e RowExpr) with(edits []edit) string {
+	if edits == nil {
+		return e.text
+	}
+	return e.query.edited(edits)
+}
+
+// IsOfRow reports whether an expression depends on nothing but its row and the time.
+func (d Dialect) IsOfRow(expr string) bool {
+	escapes, _ := usesEscapes(expr, d)
+	s, _ := scan(expr, Limits{}, d, escapes)
+	for i := 0; s != nil && i < len(s.toks); i++ {
+		isSubquery := s.kind(i-1) == open && s.startsQuery(i)
+		usesSession := s.kind(i+1) == open && s.is(i, "getvariable", "nextval", "currval", "setval")
+		if s.kind(i) == param || isSubquery || usesSession {
+			return false
+		}
+	}
+	return s != nil
+}

@@ -1,0 +1,185 @@
+package statement
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// keepsViewColumns reports whether views keep their columns when s changes those of a table. The
+// dialect duckdb is strict, but like DuckDB it looks up the columns of a view at each use.
+func (s *statement) keepsViewColumns() bool {
+	return s.tables.strict && !s.session.Settings().Dialect.Rules().Strict
+}
+
+// resolveView is a sql.Resolver.
+func (s *statement) resolveView(view string) (r *sql.Resolution, err error) {
+	tables := s.definitionTables()
+	defer tables.release()
+	_, err = tables.files.Describe(func() error {
+		return tables.lookUp(func() (err error) {
+			r, err = sql.Resolve(s.ctx, view, tables)
+			return err
+		})
+	})
+	return r, err
+}
+
+// isTransient reports whether an error of binding a view says nothing about the view.
+func (s *statement) isTransient(err error) bool {
+	isOfCluster := errors.Is(err, cluster.ErrConflict) || errors.Is(err, cluster.ErrUnavailable)
+	return isOfCluster || err != nil && s.ctx.Err() != nil
+}
+
+// boundView is a view as it was before a change of columns.
+type boundView struct {
+	name, query string
+	*sql.Resolution
+}
+
+// viewsOn binds the views that must outlast a change of the columns of a table or view. Each comes
+// after those that it uses.
+func (s *statement) viewsOn(table string) (all []boundView, _ error) {
+	if !s.keepsViewColumns() || cluster.TxOf(s.ctx) == nil {
+		return nil, nil
+	}
+	seen := s.dependentsOf(table, true)
+	s.core.Node.Guard(s.ctx, seen.check)
+	for _, d := range seen.all {
+		if d.Part != catalog.Query {
+			continue
+		}
+		query := s.catalog().View(d.Object).Query
+		switch r, err := s.resolveView(query); {
+		case s.isTransient(err):
+			return nil, err
+		case err != nil:
+			s.warnings = append(s.warnings, d.String()+" cannot be read now, so it does not follow the change")
+		default:
+			all = append(all, boundView{d.Object, query, r})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b boundView) int { return cmp.Compare(a.Rank(), b.Rank()) })
+	return all, nil
+}
+
+// keepViews rewrites views after a change of columns. One that cannot be kept is an error at ref,
+// or is dropped with cascade.
+func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref sql.Ref, cascade bool) error {
+	for _, v := range views {
+		if !s.now().Has(v.name) {
+			continue
+		}
+		query, err := v.Follow(c, s.resolveView)
+		switch {
+		case s.isTransient(err):
+		case err != nil && cascade:
+			err = s.dropWith(v.name, ref, true)
+		case err != nil:
+			why, hint := "view "+v.name+" depends on "+c.Table+" as it is", "drop the view first"
+			err = sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, why, hint, nil)
+		case query != "":
+			err = s.replaceQuery(v, query)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replaceQuery gives a view another query, unless others have changed it since it was bound.
+func (s *statement) replaceQuery(v boundView, query string) error {
+	if err := cluster.TxOf(s.ctx).Lock(s.ctx, v.name); err != nil {
+		return err
+	} else if s.catalog().View(v.name).Query != v.query {
+		return fmt.Errorf("%w: view %s has changed meanwhile", cluster.ErrConflict, v.name)
+	}
+	return s.editView(v.name, func(view *catalog.View) { view.Query = query })
+}
+
+// dropWith drops a view or sequence that cannot stay without the column or key that ref names.
+func (s *statement) dropWith(name string, ref sql.Ref, cascade bool) error {
+	kind, written := names.KindOf(names.Absolute(name))
+	st := &sql.Drop{Of: kind, View: kind == names.Table, IfExists: true, Cascade: cascade}
+	st.Names = []sql.Ref{{Name: written, Pos: ref.Pos}}
+	r, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
+		inner.text = s.text
+		return inner.drop(st)
+	})
+	if err != nil {
+		return err
+	}
+	if st.View {
+		s.warnings = append(s.warnings, "view "+name+" was dropped with "+cmp.Or(ref.Name, "the key"))
+	}
+	s.warnings = append(s.warnings, r.Warnings...)
+	return nil
+}
+
+// keepDependents is called when d is stored with some parts of one action. The views and the owned
+// sequences of the table follow its columns, or are dropped with them.
+func (d *definition) keepDependents(parts []sql.Alteration, before cluster.Schema, views []boundView) error {
+	old, change := &definition{Schema: before}, sql.ColumnChange{Table: d.table}
+	for _, a := range parts {
+		var err error
+		switch col := old.find(a.Name.Name); {
+		case col < 0:
+		case a.Action == sql.RenameColumn:
+			change.From, change.To = old.Columns[col].Name, a.Text
+		case a.Action == sql.DropColumn:
+			err = d.dropViewsOf(old.Columns[col].Name, a, views)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := d.s.keepViews(views, change, parts[0].Name, parts[0].Cascade); err != nil {
+		return err
+	}
+	for _, a := range parts {
+		if err := d.keepSequences(a, old); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dropViewsOf drops the views that use a dropped column, if a allows that.
+func (d *definition) dropViewsOf(column string, a sql.Alteration, views []boundView) error {
+	for _, v := range views {
+		if !v.Uses(d.table, column) || !d.s.now().Has(v.name) {
+			continue
+		} else if !a.Cascade {
+			return d.s.stillNeeded(a.Name, "view "+v.name+" depends on column "+column+" of "+d.table)
+		} else if err := d.s.dropWith(v.name, a.Name, true); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepSequences renames the owner of the sequences of a column, or drops them with the column.
+func (d *definition) keepSequences(a sql.Alteration, old *definition) (err error) {
+	s, col := d.s, old.find(a.Name.Name)
+	for _, owned := range s.ownedSequences(d.table) {
+		switch {
+		case col < 0 || old.find(owned.Name) != col:
+		case a.Action == sql.RenameColumn:
+			err = s.setOwner(owned.Object, d.table, a.Text)
+		case a.Action == sql.DropColumn && d.strict:
+			err = s.dropWith(owned.Object, a.Name, a.Cascade)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
