@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -211,4 +212,24 @@ func (n *Node) renamedEntry(ctx context.Context, from, to string) (e Entry, s *s
 		return e, nil, storage.WithCleanup(err, s.release())
 	}
 	return e, s, nil
+}
+
+// Displaced returns the present name of the table that has last lost a name to another one, which
+// was made on a node that did not see it. It returns "" if there is none.
+func (n *Node) Displaced(name string) string {
+	others := slices.DeleteFunc(slices.Clone(n.Members()), func(m Member) bool { return m.ID == n.id })
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	c := &n.catalogue
+	var next Entry
+	for _, id := range c.claims[name] {
+		if e := c.effective(id); c.renamed[id] != "" && (next.ID == "" || c.keepsName(e, next)) {
+			next = e
+		}
+	}
+	// When two nodes found a log, the import of one's tables renames these without a claim.
+	if next.ID == "" && len(others) == 1 {
+		next.ID = c.ids.Get(storage.WithSuffix(name, "@"+others[0].Name))
+	}
+	return c.nameOf(next.ID)
 }

@@ -158,7 +158,7 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 		all := c.keys.All()
 		key, further = all[0], all[1:]
 	}
-	err = core.Node.Join(ctx, peers.Join(peers.Options{
+	err = core.Join(ctx, peers.Join(peers.Options{
 		Server: s,
 		Client: wire.ClientOptions{TLS: c.NodeTLS, Key: c.GossipKey, Keys: c.keys},
 		Gossip: gossip.Options{

@@ -87,7 +87,7 @@ func OpenMesh(t testing.TB, n, replicas int, o engine.Options) ([]*engine.Engine
 func JoinMesh(t testing.TB, e *engine.Engine, replicas int, join func(context.Context, cluster.Local) (cluster.Network, error)) {
 	t.Helper()
 	Core(e).Node.SetReplicas(replicas)
-	if err := Core(e).Node.Join(t.Context(), join); err != nil {
+	if err := Core(e).Join(t.Context(), join); err != nil {
 		t.Fatal(err)
 	}
 }
