@@ -110,6 +110,13 @@ func (c Catalog) Dependents(ctx context.Context, name string, views bool) (all [
 	return slices.Compact(all)
 }
 
+// MayHaveIndex returns the tables that have a key or an index with a name in any case, and those
+// that cannot be opened.
+func (c Catalog) MayHaveIndex(ctx context.Context, name string) []string {
+	c.index.openTables(ctx, c.store)
+	return c.index.withIndex(c.store, name)
+}
+
 // Needs returns the stored names of the existing objects to which o refers, without macros.
 func (c Catalog) Needs(o Object) (all []string) {
 	for _, d := range o.dependencies(c.index.rewrite) {

@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// Index finds the objects of a store by their names in any case, by their schemas, and by what they
-// refer to. Each question first moves it to the version that is asked, which may be an earlier one.
-// It reads a definition only when a question needs it, and again when it has changed.
+// Index finds the objects of a store by their names in any case, by their schemas, by their
+// indexes, and by what they refer to. Each question first moves it to the version that is asked,
+// which may be an earlier one. It reads a definition when a question needs it, and after a change.
 type Index struct {
 	rewrite Rewriter
 
@@ -21,6 +21,8 @@ type Index struct {
 	bySchema groups
 	byTarget groups                  // the objects that refer to a name, by targetKey
 	refers   map[string][]Dependency // of the objects that were read
+	byIndex  groups                  // tables, by the folded names of their keys and indexes
+	indexes  map[string][]string     // those names, by table
 
 	// The objects that were not read yet:
 	unread   set // those that were not looked at
@@ -53,7 +55,7 @@ func (s set) sorted() []string { return slices.Sorted(maps.Keys(s)) }
 func NewIndex(rewrite Rewriter) *Index {
 	return &Index{
 		rewrite: rewrite, byName: groups{}, bySchema: groups{}, byTarget: groups{}, refers: map[string][]Dependency{},
-		unread: set{}, unparsed: set{}, unopened: set{},
+		byIndex: groups{}, indexes: map[string][]string{}, unread: set{}, unparsed: set{}, unopened: set{},
 	}
 }
 
@@ -72,6 +74,10 @@ func (x *Index) moveTo(store Store) {
 		for _, d := range x.refers[name] {
 			x.byTarget.put(targetKey(d.On), name, false)
 		}
+		for _, index := range x.indexes[name] {
+			x.byIndex.put(index, name, false)
+		}
+		delete(x.indexes, name)
 		delete(x.refers, name)
 		delete(x.unread, name)
 		delete(x.unparsed, name)
@@ -116,6 +122,20 @@ func (x *Index) add(o Object) {
 		x.refers[o.Name] = append(x.refers[o.Name], d)
 		x.byTarget.put(targetKey(d.On), o.Name, true)
 	}
+	if o.Schema == nil {
+		return
+	}
+	for _, k := range o.Schema.Keys {
+		x.addIndex(o.Name, KeyName(o.Name, k))
+	}
+	for _, index := range o.Schema.Indexes {
+		x.addIndex(o.Name, index.Name)
+	}
+}
+
+func (x *Index) addIndex(table, index string) {
+	x.indexes[table] = append(x.indexes[table], names.Fold(index))
+	x.byIndex.put(names.Fold(index), table, true)
 }
 
 // openTables adds the dependencies of the tables that must be opened. That may need other nodes,
@@ -155,6 +175,14 @@ func (x *Index) inSchema(store Store, schema string) []string {
 	defer x.mu.Unlock()
 	x.moveTo(store)
 	return x.bySchema[names.Fold(schema)].sorted()
+}
+
+// withIndex returns the tables that have a key or an index, and those that were not opened.
+func (x *Index) withIndex(store Store, name string) []string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.read(store, false)
+	return append(x.byIndex[names.Fold(name)].sorted(), x.unopened.sorted()...)
 }
 
 // referring returns all dependencies of the objects that may refer to a name.

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -185,4 +186,12 @@ func (m mapper) schema(s cluster.Schema) *cluster.Schema {
 		}
 	}
 	return &s
+}
+
+// KeyName returns the name of a key of a table. One without a name has that of PostgreSQL.
+func KeyName(table string, k cluster.UniqueKey) string {
+	if k.Primary {
+		return cmp.Or(k.Name, names.Own(table)+"_pkey")
+	}
+	return cmp.Or(k.Name, names.Own(table)+"_"+strings.Join(k.Columns, "_")+"_key")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -18,14 +19,6 @@ type key struct {
 	primary, isConstraint bool
 }
 
-// KeyName returns the name of a key of a table. One without a name has that of PostgreSQL.
-func KeyName(table string, k cluster.UniqueKey) string {
-	if k.Primary {
-		return cmp.Or(k.Name, names.Own(table)+"_pkey")
-	}
-	return cmp.Or(k.Name, names.Own(table)+"_"+strings.Join(k.Columns, "_")+"_key")
-}
-
 // keys returns the keys and then the other indexes of r, as far as its block has OIDs.
 func (r *relation) keys() (keys []*key) {
 	if !r.isTable() {
@@ -33,7 +26,7 @@ func (r *relation) keys() (keys []*key) {
 	}
 	d := r.definition()
 	for _, k := range d.Keys {
-		x := cluster.Index{Name: KeyName(r.own, k), Keys: mapped(k.Columns, quote), Unique: true}
+		x := cluster.Index{Name: catalog.KeyName(r.own, k), Keys: mapped(k.Columns, quote), Unique: true}
 		for stored(r.c.relations, names.Join(r.schema, x.Name)) != nil || slices.ContainsFunc(keys, func(k *key) bool { return k.Index.Name == x.Name }) {
 			x.Name += "1"
 		}

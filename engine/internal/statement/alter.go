@@ -312,8 +312,10 @@ func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string, _ error) 
 	if err != nil && on.Name != "" {
 		return nil, s.at(on, err)
 	}
-	for _, name := range s.tables.Names() {
-		if on.Name != "" && name != only || schema != "" && !names.SameSchema(schema, names.SchemaOf(name)) {
+	for _, name := range s.catalog().MayHaveIndex(s.ctx, index) {
+		isOther := on.Name != "" && name != only
+		isElsewhere := schema != "" && !names.SameSchema(schema, names.SchemaOf(name))
+		if isOther || isElsewhere || !s.session.lists(name) {
 			continue
 		}
 		t, err := s.core.Node.Table(s.ctx, name)

@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -489,7 +488,7 @@ func isPrimary(k cluster.UniqueKey) bool { return k.Primary }
 
 // keyCalled returns the position of a key, or -1.
 func keyCalled(s cluster.Schema, table, name string) int {
-	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, pgcatalog.KeyName(table, k)) })
+	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, catalog.KeyName(table, k)) })
 }
 
 // dropKey drops a key, another constraint or an index. An unknown name is an error only in a strict

@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -79,7 +79,7 @@ func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, e
 
 // keyOf returns a key of t for the binder.
 func keyOf(t *cluster.Table, k cluster.UniqueKey) sql.Key {
-	key := sql.Key{Name: pgcatalog.KeyName(t.Name(), k)}
+	key := sql.Key{Name: catalog.KeyName(t.Name(), k)}
 	for _, name := range k.Columns {
 		key.Columns = append(key.Columns, slices.IndexFunc(t.Fields(), func(f column.Field) bool { return f.Name == name }))
 	}
