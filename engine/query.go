@@ -163,7 +163,7 @@ type FunctionInfo struct{ Name, Class, Usage, Doc string }
 // Functions lists all functions, aggregates and operators, by class and name.
 func (e *Engine) Functions(context.Context) ([]FunctionInfo, error) {
 	var fs []FunctionInfo
-	for _, f := range statement.Functions() {
+	for _, f := range sql.Functions() {
 		fs = append(fs, FunctionInfo(f))
 	}
 	return fs, nil

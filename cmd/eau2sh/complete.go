@@ -280,7 +280,8 @@ func (c *collector) addKeywords(words ...string) {
 func (c *collector) addFunctions(functions []engine.FunctionInfo) {
 	lower := c.word != "" && c.word == strings.ToLower(c.word)
 	for _, f := range functions {
-		if f.Class == "operator" {
+		crowds := f.Class == "system" && len(c.word) < 2 // dozens begin with pg_
+		if f.Class == "operator" || crowds {
 			continue
 		}
 		name := f.Name

@@ -104,6 +104,8 @@ func TestThePageSharesTheRulesOfTheShell(t *testing.T) {
 	w := p.web(t, "none", "numbers.parquet", "--load", "sales=sales.sor:"+salesColumns, "--param", "least=2", "-e", "CREATE TABLE first (x INT)")
 	w.want("tables", "", "", `"name":"first"`, `"name":"numbers","sql":"numbers","view":true`, `"name":"sales","sql":"sales","view":false`)
 	w.want("complete", "before", "SELECT * FROM sales WHERE p", `"candidates":[{"text":"price"`, `"pow("`)
+	w.want("complete", "before", "SELECT si", `"sinh("`)
+	w.want("complete", "before", "SELECT pg_t", `"pg_table_size("`)
 	w.want("query", "sql", "SELECT :least + 1", `[["3"]]`)
 	w.want("history", "", "", `["SELECT 'at the prompt'","SELECT :least + 1"]`)
 	for query, chart := range map[string]string{

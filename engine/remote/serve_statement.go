@@ -265,5 +265,5 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 
 // functions returns all functions.
 func (s *service) functions(context.Context, []byte) ([]byte, error) {
-	return json.Marshal(statement.Functions())
+	return json.Marshal(sql.Functions())
 }

@@ -95,7 +95,7 @@ func (e *encoder) call(x *plan.Call) {
 		e.fail(fmt.Errorf("function %s: %w", x.Func.Name, ErrNotPortable))
 		return
 	}
-	e.shared(x.Func.Name)
+	e.shared(x.Func.WireName())
 	e.count(n)
 	e.exprs(x.Args)
 	if x.Body != nil {
@@ -106,7 +106,7 @@ func (e *encoder) call(x *plan.Call) {
 // overload returns the number of the overload that x calls, or -1 if other processes do not know
 // the function.
 func overload(x *plan.Call) int {
-	if f, ok := function.Lookup(x.Func.Name); !ok || f != x.Func {
+	if f, ok := function.Lookup(x.Func.WireName()); !ok || f != x.Func {
 		return -1
 	}
 	for i := range x.Func.Overloads {

@@ -56,7 +56,7 @@ func functions() string {
 		if f.Class == function.User {
 			continue
 		}
-		fmt.Fprintf(&out, "%s:", f.Name)
+		fmt.Fprintf(&out, "%s:", f.WireName())
 		for _, o := range f.Overloads {
 			fmt.Fprintf(&out, " %v", o.Args)
 		}

@@ -32,11 +32,6 @@ type Aggregate struct {
 	Grows      bool // the state of a group grows with its rows
 	User       bool // it is user-defined
 
-	// Overridable says that a program may register the name or an alias. See Func.Overridable.
-	Overridable bool
-	// YieldsToMacro says that a macro may have the name or an alias. See Func.YieldsToMacro.
-	YieldsToMacro bool
-
 	// The next fields are for the rules of the binder and the optimizer. Most functions need none.
 
 	Composes     bool       // applied to its results for some parts of a group, it gives that of the group
@@ -142,11 +137,11 @@ var (
 	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC], …])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue, ByPosition: true}
 	GroupObject = &Aggregate{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
-		Args: 2, Types: textual, Ordered: true, Overridable: true}
+		Args: 2, Types: textual, Ordered: true}
 	Histogram = &Aggregate{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
 		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
 	QuantileDisc = &Aggregate{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
-		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, Overridable: true, New: func() PortableState { return &discrete{} }}
+		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return &discrete{} }}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true, New: newArgExtreme(true)}
 	Product = &Aggregate{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
@@ -244,12 +239,10 @@ func LookupAggregate(name string) (*Aggregate, bool) {
 	if own, ok := userAggregates.Lookup(name); ok {
 		return own, true
 	}
-	a, ok := aggregateByName[name]
-	if ok && a.Overridable {
-		if _, own := registered.Lookup(name); own {
-			return nil, false
-		}
+	if _, own := registered.Lookup(name); own {
+		return nil, false
 	}
+	a, ok := aggregateByName[name]
 	return a, ok
 }
 

@@ -1,7 +1,7 @@
 // Package function holds the functions and operators of SQL: their names, types, documentation and
 // implementations.
 //
-// A [Func] has [Overload]s by argument types. The binder calls [Lookup] and [Func.Resolve], inserts
+// A [Func] has [Overload]s by argument types. The binder finds it, calls [Func.Resolve], inserts
 // the casts that the overload asks for, and the evaluator calls Overload.Eval on vectors. To add a
 // function, add one entry to the table of its class (string.go, numeric.go, date.go, ...): binding,
 // SHOW FUNCTIONS and the documentation follow. A date function is written once, and the helpers in

@@ -15,62 +15,26 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// duckDBFunctions has the functions that only the dialect of DuckDB has, so that their names stay
-// free in the others. A plan names each with the word DUCKDB before it.
-var duckDBFunctions = []struct {
-	calls     string // the name, and the parameters of each overload
-	overloads []Overload
-}{
-	{"SINH(x)", real1(math.Sinh)},
-	{"COSH(x)", real1(math.Cosh)},
-	{"TANH(x)", real1(math.Tanh)},
-	{"ASINH(x)", real1(math.Asinh)},
-	{"ACOSH(x)", real1(math.Acosh)},
-	{"ATANH(x)", real1(math.Atanh)},
-	{"GAMMA(x)", real1(math.Gamma)},
-	{"LGAMMA(x)", real1(func(x float64) float64 { y, _ := math.Lgamma(x); return y })},
-	{"NEXTAFTER(x, y)", overloads(real2(math.Nextafter))},
-	{"SIGNBIT(x)", overloads(fn1(math.Signbit))},
-	{"FACTORIAL(n)", overloads(try1(factorial))},
-	{"TO_BASE(n, radix);TO_BASE(n, radix, width)", overloads(text2(func(dst []byte, n, radix int64) ([]byte, error) { return toBase(dst, n, radix, 0) }), text3(toBase))},
-	{"HAMMING(a, b)", overloads(try2(hamming))},
-	{"LEVENSHTEIN(a, b)", overloads(prepared(byteDistance))},
-	{"JACCARD(a, b)", overloads(try2(jaccard))},
-	{"PARSE_DIRNAME(path);PARSE_DIRNAME(path, separator)", ofPath(firstDirectory)},
-	{"PARSE_DIRPATH(path);PARSE_DIRPATH(path, separator)", ofPath(parentDirectory)},
-	{"PARSE_PATH(path, separator)", overloads(text2(pathParts))},
-	{"PATH_JOIN(a, b)", overloads(try2(joinPaths))},
-	{"BINOM(n, k)", overloads(try2(binomial))},
-	{"TRY_PARSE_FORMATTED_BYTES(s)", overloads(try1(parseBytes))},
-	{"LENGTH_GRAPHEME(s)", overloads(fn1(countGraphemes))},
-	{"LEFT_GRAPHEME(s, n)", overloads(fn2(leftGraphemes))},
-	{"RIGHT_GRAPHEME(s, n)", overloads(fn2(rightGraphemes))},
-	{"SUBSTRING_GRAPHEME(s, i);SUBSTRING_GRAPHEME(s, i, n)", overloads(fn2(func(s string, i int64) string { return substringGraphemes(s, i, math.MaxInt64) }), fn3(substringGraphemes))},
-	{"REVERSE(s)", overloads(text1(reverseGraphemes))},
-}
-
 // Glob is s GLOB pattern.
 var Glob = strict("GLOB", fn2(glob))
 
+// Formulas of package sql call these functions, with the word DUCKDB before their names.
 func init() {
 	WeekTime.Partial = true
-	for _, f := range duckDBFunctions {
-		name, _, _ := strings.Cut(f.calls, "(")
-		class := classString
-		if strings.Contains(f.calls, "(x") {
-			class = classNumeric
-		}
-		hide(&Func{Name: "DUCKDB " + name, Class: class, Partial: true, Usage: strings.ReplaceAll(f.calls, ";", " or "), Overloads: f.overloads})
+	add := func(usage string, o Overload) {
+		name, _, _ := strings.Cut(usage, "(")
+		hideAfter("DUCKDB", &Func{Name: name, Class: classString, Partial: true, Usage: usage, Overloads: overloads(o)})
 	}
+	add("LEVENSHTEIN(a, b)", prepared(byteDistance))
+	add("PARSE_PATH(path, separator)", text2(pathParts))
+	add("PATH_JOIN(a, b)", try2(joinPaths))
+	add("REVERSE(s)", text1(reverseGraphemes))
+	add("TRY_PARSE_FORMATTED_BYTES(s)", try1(parseBytes))
 }
 
-// DuckDBCalls returns the ways to call the functions of that dialect alone, such as HAMMING(a, b).
-func DuckDBCalls() (calls []string) {
-	for _, f := range duckDBFunctions {
-		calls = append(calls, strings.Split(f.calls, ";")...)
-	}
-	return calls
-}
+func graphemesFrom(s string, from int64) string { return substringGraphemes(s, from, math.MaxInt64) }
+
+func toBaseUnpadded(dst []byte, n, radix int64) ([]byte, error) { return toBase(dst, n, radix, 0) }
 
 func factorial(n int64) (int64, error) {
 	if n < 0 || n > 20 {

@@ -247,7 +247,7 @@ func timeFunctions() []*Func {
 		}))})
 	}
 	for _, f := range all {
-		f.Class, f.Overridable = classDate, true
+		f.Class = classDate
 	}
 	return all
 }

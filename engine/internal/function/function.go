@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,14 +23,9 @@ type Func struct {
 	Overloads []Overload
 	Varies    Volatility
 
-	// Overridable says that a program may register the name or an alias, and then keeps its own
-	// function. Every function that is added after a release needs it. OverridableAlias says the
-	// same of one of the Aliases alone.
-	Overridable      bool
-	OverridableAlias string
-	// YieldsToMacro says that a macro may have the name or an alias, and then comes first. Every
-	// function that is added after the release of macros needs it.
-	YieldsToMacro bool
+	// SentAs is empty, or another name that the function has in the plans that nodes send each
+	// other. It lets Name change while nodes of an earlier release are running.
+	SentAs string
 
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 
@@ -196,9 +192,22 @@ func init() {
 // hide lets plans name functions that SQL cannot name, because their names have a blank.
 func hide(fs ...*Func) {
 	for _, f := range fs {
-		byName[f.Name] = f
+		byName[f.WireName()] = f
 	}
 }
+
+// hideAfter hides f under a word and its name. Errors and EXPLAIN show the word only if another
+// function has that name.
+func hideAfter(word string, f *Func) {
+	f.SentAs = word + " " + f.Name
+	if byName[f.Name] != nil {
+		f.Name = f.SentAs
+	}
+	hide(f)
+}
+
+// WireName returns the name of f in the plans that nodes send each other. Lookup finds it.
+func (f *Func) WireName() string { return cmp.Or(f.SentAs, f.Name) }
 
 func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 	var all []*Func
@@ -210,7 +219,7 @@ func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 		}
 		for _, f := range class {
 			all = append(all, f)
-			names[f.Name] = f
+			names[f.Name], names[f.WireName()] = f, f
 			for _, a := range f.Aliases {
 				names[a] = f
 			}
@@ -222,12 +231,10 @@ func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 // Lookup returns the function with a name or alias, in upper or lower case.
 func Lookup(name string) (*Func, bool) {
 	name = strings.ToUpper(name)
-	f, ok := byName[name]
-	if !ok || f.yields(name) {
-		if own, ok := registered.Lookup(name); ok {
-			return own, true
-		}
+	if own, ok := registered.Lookup(name); ok {
+		return own, true
 	}
+	f, ok := byName[name]
 	return f, ok
 }
 

@@ -22,7 +22,7 @@ func init() {
 		"JSONB_EXISTS_ALL": {Args: texts, Result: column.Bool, Prepare: jsonbExistsOf(true)},
 		"JSONB_CONCAT":     text2(jsonbConcat),
 	} {
-		hide(&Func{Name: "POSTGRES " + name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: overloads(o)})
+		hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: overloads(o)})
 	}
 }
 

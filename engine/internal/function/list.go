@@ -88,11 +88,11 @@ var listFunctions = append([]*Func{
 		Overloads: overloads(movingSeveral(listConcat))},
 	{Name: "LIST_APPEND", Aliases: []string{"ARRAY_APPEND", "ARRAY_PUSH_BACK"}, Params: "lx", Usage: "LIST_APPEND(l, x)", Doc: "l with x at its end"},
 	{Name: "LIST_PREPEND", Aliases: []string{"ARRAY_PREPEND"}, Params: "xl", Usage: "LIST_PREPEND(x, l)", Doc: "l with x at its start"},
-	{Name: "LIST_SELECT", Aliases: []string{"ARRAY_SELECT"}, YieldsToMacro: true, Params: "ll", Usage: "LIST_SELECT(l, positions)", Doc: "the elements at these positions, from 1; NULL where there is none",
+	{Name: "LIST_SELECT", Aliases: []string{"ARRAY_SELECT"}, Params: "ll", Usage: "LIST_SELECT(l, positions)", Doc: "the elements at these positions, from 1; NULL where there is none",
 		Overloads: overloads(choosing(column.Int, byPosition))},
-	{Name: "LIST_WHERE", Aliases: []string{"ARRAY_WHERE"}, YieldsToMacro: true, Params: "ll", Usage: "LIST_WHERE(l, mask)", Doc: "the elements at the positions at which a list of BOOLs is true",
+	{Name: "LIST_WHERE", Aliases: []string{"ARRAY_WHERE"}, Params: "ll", Usage: "LIST_WHERE(l, mask)", Doc: "the elements at the positions at which a list of BOOLs is true",
 		Overloads: overloads(choosing(column.Bool, byMask))},
-	{Name: "LIST_RESIZE", Aliases: []string{"ARRAY_RESIZE"}, YieldsToMacro: true, Params: "lx x", Usage: "LIST_RESIZE(l, n[, x])", Doc: "l cut to n elements, or filled up with x or NULL",
+	{Name: "LIST_RESIZE", Aliases: []string{"ARRAY_RESIZE"}, Params: "lx x", Usage: "LIST_RESIZE(l, n[, x])", Doc: "l cut to n elements, or filled up with x or NULL",
 		Overloads: overloads(moving(listResize, column.String, column.String, column.Int))},
 	{Name: "FLATTEN", Usage: "FLATTEN(l)", Doc: "the elements of a list of lists, as one list",
 		Overloads: overloads(moving(flatten, column.String))},
@@ -142,7 +142,7 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 func init() {
 	hide(AnyElement, DistinctElements, SplitElement, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
-		f.Class, f.Overridable = ClassList, true
+		f.Class = ClassList
 	}
 	aggregateByName[MaxN.Name], aggregateByName[MinN.Name] = MaxN, MinN
 	aggregateByName[Collect.Name], aggregateByName[CollectJSON.Name] = Collect, CollectJSON

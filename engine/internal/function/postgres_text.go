@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// Only the dialect of PostgreSQL has these functions, so their names stay free in the others.
+// Package sql binds the calls of these functions, whose arguments or results need its help.
 func init() {
 	for name, o := range map[string]Overload{
 		"FORMAT":         {Args: []column.Type{column.String}, Variadic: true, AsText: true, NullSafe: true, Result: column.String, Eval: formatSQL},
@@ -26,24 +26,13 @@ func init() {
 		"SUBSTRING":      regexpOverload(column.String, nil, 0, -1, 1, firstGroup),
 		"PG_SLEEP":       {Args: []column.Type{column.Float}, Result: column.String, Eval: sleep},
 	} {
-		hide(&Func{Name: "POSTGRES " + name, Class: classString, Usage: name + "(…)", Overloads: overloads(o)})
+		hideAfter("POSTGRES", &Func{Name: name, Class: classString, Usage: name + "(…)", Overloads: overloads(o)})
 	}
 	OfPostgres("PG_SLEEP").Varies = PerRow
 }
 
-// OfPostgres returns the function that has a name in the dialect of PostgreSQL alone, or nil.
+// OfPostgres returns the hidden function that computes one of PostgreSQL, or nil.
 func OfPostgres(name string) *Func { return byName["POSTGRES "+name] }
-
-// PostgresNames returns the names for which OfPostgres has a function.
-func PostgresNames() []string {
-	var names []string
-	for hidden := range byName {
-		if name, ok := strings.CutPrefix(hidden, "POSTGRES "); ok {
-			names = append(names, name)
-		}
-	}
-	return names
-}
 
 // keywords has, in order, the words that PostgreSQL 15 does not take as a name everywhere.
 var keywords = strings.Fields(`all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case cast char

@@ -63,20 +63,14 @@ func (r *Registry[T]) Sorted() []T {
 
 var registered Registry[*Func] // by name in upper case
 
-// yields reports whether a program may register name, which is the name of f or an alias.
-func (f *Func) yields(name string) bool { return f.Overridable || name == f.OverridableAlias }
-
-// Overridable reports whether a program may register the name of a built-in function or aggregate,
-// and has no aggregate with it yet.
-func Overridable(name string) bool {
-	if _, own := userAggregates.Lookup(name); own {
-		return false
+// Registered returns the aggregate or else the function that the program has registered under a
+// name in upper case. Both are nil if there is none.
+func Registered(name string) (*Func, *Aggregate) {
+	if a, ok := userAggregates.Lookup(name); ok {
+		return nil, a
 	}
-	if f := byName[name]; f != nil {
-		return f.yields(name)
-	}
-	a := aggregateByName[name]
-	return a != nil && a.Overridable
+	f, _ := registered.Lookup(name)
+	return f, nil
 }
 
 var identifier = match.Regexp(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -87,7 +81,7 @@ func checkName(name string) error {
 		return fmt.Errorf("a function cannot be called %q: a name is letters, digits and _", name)
 	}
 	name = strings.ToUpper(name)
-	if f := byName[name]; f != nil && !f.yields(name) {
+	if IsReserved(name) {
 		return fmt.Errorf("%s is a function of SQL", name)
 	}
 	return nil

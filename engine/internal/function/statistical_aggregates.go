@@ -33,7 +33,6 @@ func regression(name, doc string) *Aggregate {
 func withStatistical(sorted []*Aggregate) []*Aggregate {
 	for _, a := range slices.Concat(bitwiseAggregates, higherMomentAggregates, []*Aggregate{ApproxTopK, Entropy, GeoMean, mad, WeightedAvg,
 		RegrAvgX, RegrAvgY, RegrCount, RegrIntercept, RegrR2, RegrSlope, RegrSXX, RegrSXY, RegrSYY}) {
-		a.Overridable, a.YieldsToMacro = true, true
 		at := slices.IndexFunc(sorted, func(b *Aggregate) bool { return b.Name > a.Name })
 		if at < 0 {
 			at = len(sorted)

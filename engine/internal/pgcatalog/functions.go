@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -22,6 +23,7 @@ type arguments [4]column.Value
 // is NULL.
 type routine struct {
 	names       string
+	params, doc string // for SHOW FUNCTIONS
 	least, most int
 	result      column.Type
 	eval        func(c *Catalog, a arguments) any // the result may be nil or an error
@@ -44,91 +46,124 @@ func ofRelation(ofKey any, f func(*relation) any) func(*Catalog, arguments) any 
 }
 
 var routines = []routine{
-	{"current_database current_catalog", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.Database }},
-	{"current_user session_user current_role", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.User }},
-	{"pg_get_userbyid", 1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
-	{"current_schema", 0, 0, column.String, func(c *Catalog, _ arguments) any {
-		for _, schema := range c.currentSchemas() {
-			return schema
-		}
-		return nil
-	}},
-	{"current_schemas", 1, 1, column.String, func(c *Catalog, a arguments) any {
-		return append([]string{"pg_catalog"}, c.currentSchemas()...)[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
-	}},
-	{"pg_table_is_visible pg_type_is_visible", 1, 1, column.Bool, func(c *Catalog, a arguments) any {
-		r := c.owner(number(a[0]))
-		return r == nil || r.isVisible()
-	}},
-	{"obj_description", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return r.comment(0) })},
-	{"col_description", 2, 2, column.String, func(c *Catalog, a arguments) any {
-		return ofRelation(nil, func(r *relation) any { return r.comment(number(a[1])) })(c, a)
-	}},
-	{"pg_get_serial_sequence", 2, 2, column.String, func(c *Catalog, a arguments) any {
-		return ofRelation(nil, func(r *relation) any { return r.serialSequence(a[1].Str) })(c, a)
-	}},
-	{"pg_cancel_backend", 1, 1, column.Bool, signal(false)},
-	{"pg_terminate_backend", 1, 2, column.Bool, signal(true)},
-	{"pg_advisory_lock", 1, 2, column.String, func(c *Catalog, a arguments) any {
-		_, err := c.Locks.Lock(lockKey(a), true)
-		return choose[any](err == nil, "", err)
-	}},
-	{"pg_try_advisory_lock", 1, 2, column.Bool, func(c *Catalog, a arguments) any {
-		taken, err := c.Locks.Lock(lockKey(a), false)
-		return choose[any](err == nil, taken, err)
-	}},
-	{"pg_advisory_unlock", 1, 2, column.Bool, func(c *Catalog, a arguments) any { return c.Locks.Unlock(lockKey(a)) }},
-	{"pg_advisory_unlock_all", 0, 0, column.String, func(c *Catalog, _ arguments) any {
-		c.Locks.UnlockAll()
-		return nil
-	}},
-	{"pg_encoding_to_char", 1, 1, column.String, always("UTF8")},
-	{"pg_client_encoding getdatabaseencoding", 0, 0, column.String, always("UTF8")},
-	{"pg_is_in_recovery", 0, 0, column.Bool, always(false)},
-	{"pg_my_temp_schema", 0, 0, column.Int, always(0)},
-	{"pg_relation_is_publishable pg_is_other_temp_schema", 1, 1, column.Bool, always(false)},
-	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", 1, 1, column.Bool, always(true)},
+	{"current_database current_catalog", "()", "the name of the database",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.Database }},
+	{"current_user session_user current_role", "()", "the name with which the client has logged in, or eau2",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"pg_get_userbyid", "(oid)", "CURRENT_USER, who owns everything",
+		1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"current_schema", "()", "the first schema of the search path",
+		0, 0, column.String, func(c *Catalog, _ arguments) any {
+			for _, schema := range c.currentSchemas() {
+				return schema
+			}
+			return nil
+		}},
+	{"current_schemas", "(implicit)", "the search path; with pg_catalog if implicit is true",
+		1, 1, column.String, func(c *Catalog, a arguments) any {
+			return append([]string{"pg_catalog"}, c.currentSchemas()...)[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
+		}},
+	{"pg_table_is_visible pg_type_is_visible", "(oid)", "whether the search path finds the object",
+		1, 1, column.Bool, func(c *Catalog, a arguments) any {
+			r := c.owner(number(a[0]))
+			return r == nil || r.isVisible()
+		}},
+	{"obj_description", "(table[, catalog])", "the comment on a table",
+		1, 2, column.String, ofRelation(nil, func(r *relation) any { return r.comment(0) })},
+	{"col_description", "(table, position)", "the comment on a column",
+		2, 2, column.String, func(c *Catalog, a arguments) any {
+			return ofRelation(nil, func(r *relation) any { return r.comment(number(a[1])) })(c, a)
+		}},
+	{"pg_get_serial_sequence", "(table, column)", "the sequence that a column owns",
+		2, 2, column.String, func(c *Catalog, a arguments) any {
+			return ofRelation(nil, func(r *relation) any { return r.serialSequence(a[1].Str) })(c, a)
+		}},
+	{"pg_cancel_backend", "(pid)", "whether the connection exists; it cancels its statement",
+		1, 1, column.Bool, signal(false)},
+	{"pg_terminate_backend", "(pid)", "whether the connection exists; it closes it",
+		1, 2, column.Bool, signal(true)},
+	{"pg_advisory_lock", "(key[, key])", "an empty string, once the session has this lock of its node",
+		1, 2, column.String, func(c *Catalog, a arguments) any {
+			_, err := c.Locks.Lock(lockKey(a), true)
+			return choose[any](err == nil, "", err)
+		}},
+	{"pg_try_advisory_lock", "(key[, key])", "whether the session has got the lock without waiting",
+		1, 2, column.Bool, func(c *Catalog, a arguments) any {
+			taken, err := c.Locks.Lock(lockKey(a), false)
+			return choose[any](err == nil, taken, err)
+		}},
+	{"pg_advisory_unlock", "(key[, key])", "whether the session had the lock, which it releases",
+		1, 2, column.Bool, func(c *Catalog, a arguments) any { return c.Locks.Unlock(lockKey(a)) }},
+	{"pg_advisory_unlock_all", "()", "NULL; it releases all advisory locks of the session",
+		0, 0, column.String, func(c *Catalog, _ arguments) any {
+			c.Locks.UnlockAll()
+			return nil
+		}},
+	{"pg_encoding_to_char", "(n)", "always UTF8",
+		1, 1, column.String, always("UTF8")},
+	{"pg_client_encoding getdatabaseencoding", "()", "always UTF8",
+		0, 0, column.String, always("UTF8")},
+	{"pg_is_in_recovery", "()", "always false",
+		0, 0, column.Bool, always(false)},
+	{"pg_my_temp_schema", "()", "always 0",
+		0, 0, column.Int, always(0)},
+	{"pg_relation_is_publishable pg_is_other_temp_schema", "(oid)", "always false",
+		1, 1, column.Bool, always(false)},
+	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", "(oid)", "always true",
+		1, 1, column.Bool, always(true)},
 	{"has_table_privilege has_any_column_privilege has_column_privilege has_schema_privilege has_database_privilege has_function_privilege " +
-		"has_sequence_privilege pg_has_role", 2, 4, column.Bool, (*Catalog).hasPrivilege},
+		"has_sequence_privilege pg_has_role",
+		"(…, privilege)", "true for reading, and else whether the session may write",
+		2, 4, column.Bool, (*Catalog).hasPrivilege},
 	{"acldefault shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
 		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
-		"pg_tablespace_location", 1, 2, column.String, always(nil)},
-	{"pg_partition_ancestors", 1, 1, column.Int, always(nil)},
-	{"pg_stat_get_numscans pg_indexes_size", 1, 1, column.Int, always(0)},
-	{"pg_table_size pg_relation_size pg_total_relation_size", 1, 2, column.Int, ofRelation(0, func(r *relation) any { return r.definition().bytes })},
-	{"pg_database_size", 1, 1, column.Int, func(c *Catalog, _ arguments) any {
-		var sum int64
-		for _, r := range c.list() {
-			sum += r.definition().bytes
-		}
-		return sum
-	}},
-	{"pg_get_viewdef", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.isView(), r.get("definition"), nil) })},
-	{"pg_get_expr", 2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
-	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any {
-		text, _ := c.constraintText(number(a[0])).(string)
-		if condition, ok := strings.CutPrefix(text, "CHECK "); ok && a[1] != column.BoolValue(true) && !strings.HasPrefix(condition, "((") {
-			return "CHECK (" + condition + ")" // unless it is to be pretty, the condition has its own
-		}
-		return choose[any](text == "", nil, text)
-	}},
-	{"pg_get_indexdef", 1, 3, column.String, func(c *Catalog, a arguments) any {
-		switch k, n := c.key(number(a[0])), number(a[1]); {
-		case k == nil:
-			return nil
-		case n == 0:
-			return k.indexText(a[2] != column.BoolValue(true))
-		case n > 0 && n <= int64(len(k.Keys)):
-			return k.Keys[n-1]
-		}
-		return ""
-	}},
-	{"format_type", 2, 2, column.String, func(c *Catalog, a arguments) any {
-		if oid := number(a[0]); oid >= firstOID {
-			return c.nameOf("regtype", oid)
-		}
-		return formatType(pgtype.OID(number(a[0])), number(a[1]))
-	}},
+		"pg_tablespace_location", "(x, …)", "always NULL",
+		1, 2, column.String, always(nil)},
+	{"pg_partition_ancestors", "(oid)", "always NULL",
+		1, 1, column.Int, always(nil)},
+	{"pg_stat_get_numscans pg_indexes_size", "(oid)", "always 0",
+		1, 1, column.Int, always(0)},
+	{"pg_table_size pg_relation_size pg_total_relation_size", "(table)", "the bytes of a table",
+		1, 2, column.Int, ofRelation(0, func(r *relation) any { return r.definition().bytes })},
+	{"pg_database_size", "(name)", "the bytes of all tables",
+		1, 1, column.Int, func(c *Catalog, _ arguments) any {
+			var sum int64
+			for _, r := range c.list() {
+				sum += r.definition().bytes
+			}
+			return sum
+		}},
+	{"pg_get_viewdef", "(view[, pretty])", "the query of a view",
+		1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.isView(), r.get("definition"), nil) })},
+	{"pg_get_expr", "(expression, table)", "the text of an expression in the catalogue",
+		2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
+	{"pg_get_constraintdef", "(oid[, pretty])", "the definition of a constraint",
+		1, 2, column.String, func(c *Catalog, a arguments) any {
+			text, _ := c.constraintText(number(a[0])).(string)
+			if condition, ok := strings.CutPrefix(text, "CHECK "); ok && a[1] != column.BoolValue(true) && !strings.HasPrefix(condition, "((") {
+				return "CHECK (" + condition + ")" // unless it is to be pretty, the condition has its own
+			}
+			return choose[any](text == "", nil, text)
+		}},
+	{"pg_get_indexdef", "(oid[, position, pretty])", "the definition of an index, or one of its keys",
+		1, 3, column.String, func(c *Catalog, a arguments) any {
+			switch k, n := c.key(number(a[0])), number(a[1]); {
+			case k == nil:
+				return nil
+			case n == 0:
+				return k.indexText(a[2] != column.BoolValue(true))
+			case n > 0 && n <= int64(len(k.Keys)):
+				return k.Keys[n-1]
+			}
+			return ""
+		}},
+	{"format_type", "(oid, modifier)", "the name of a type",
+		2, 2, column.String, func(c *Catalog, a arguments) any {
+			if oid := number(a[0]); oid >= firstOID {
+				return c.nameOf("regtype", oid)
+			}
+			return formatType(pgtype.OID(number(a[0])), number(a[1]))
+		}},
 }
 
 // currentSchemas returns those of the search path that exist, without the temporary one.
@@ -189,16 +224,20 @@ func findRoutine(name string) *routine {
 	return nil
 }
 
-// FunctionNames returns the names of the functions of the catalogue, in upper case.
-func FunctionNames() []string {
-	var names []string
-	for i := range routines {
-		names = append(names, strings.Fields(strings.ToUpper(routines[i].names))...)
+// Functions yields the signature and the description of each function of the catalogue.
+func Functions() iter.Seq2[string, string] {
+	return func(yield func(usage, doc string) bool) {
+		for _, r := range routines {
+			for name := range strings.FieldsSeq(strings.ToUpper(r.names)) {
+				if !yield(name+r.params, r.doc) {
+					return
+				}
+			}
+		}
 	}
-	return names
 }
 
-// Call returns a call of a function that FunctionNames lists.
+// Call returns a call of a function that Functions lists.
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
 	if len(args) < r.least || len(args) > r.most {

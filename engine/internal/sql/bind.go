@@ -153,6 +153,7 @@ type binder struct {
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound
+	defining    bool                         // the first of views is a macro that is being created
 	trying      bool                         // within TRY(…)
 	infinite    bool                         // the query has an infinite FLOAT, under the rule finiteResults
 	varies      *bool                        // see Bound

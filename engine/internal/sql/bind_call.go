@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -18,12 +17,16 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// call binds a function call. This is the precedence of all that can have its name: the early
-// bindings of the callTable, aggregates and window functions, forms, scalar functions, the fallback
-// of the table, and macros.
+// call binds a call of a program's function, or else of a macro, or else of a built-in function.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	tok, name := e.Lo, e.Name
-	entry := b.dialect.calls()[name]
+	if name == "COLUMNS" && e.Over == nil { // syntax, and no function
+		return b.columnsCall(e)
+	}
+	entry := b.lookup(e)
+	if entry.exists() && b.callsMacro(e) {
+		return b.macroCall(e, sc)
+	}
 	for _, bind := range entry.early {
 		if x, err := bind(b, e, sc); x != nil || err != nil {
 			return x, err
@@ -32,10 +35,10 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Over != nil {
 		return b.over(e, sc)
 	}
-	if a, ok := function.LookupAggregate(name); ok {
-		return b.ordered(a, e, sc)
+	if entry.aggregate != nil {
+		return b.ordered(entry.aggregate, e, sc)
 	}
-	if w := function.LookupWindow(name); w != nil && !b.dialect.isFunction(name) {
+	if w := entry.window; w != nil {
 		return nil, b.codedErrorf(sqlstate.WrongObjectType, tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
 	if err := b.noNulls(e); err != nil {
@@ -50,23 +53,21 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Distinct {
 		return nil, b.errorf(tok+2, "", "DISTINCT works only with aggregates, and %s is not one", name)
 	}
-	written, err := b.callArgs(e.Args, name, tok)
-	if err != nil {
+	if _, err := b.callArgs(e.Args, name, tok); err != nil {
 		return nil, err
 	}
 	if e.Side != "" {
 		return b.trim(e, sc)
 	}
-	if entry.form != nil {
-		return entry.form(b, tok, written, sc)
-	}
-	if f, ok := function.Lookup(name); ok {
-		return b.scalarCall(f, e, sc)
-	}
-	if entry.fallback != nil {
-		if x, err := entry.fallback(b, e, sc); x != nil || err != nil {
+	switch {
+	case entry.bind != nil:
+		if x, err := entry.bind(b, e, sc); x != nil || err != nil {
 			return x, err
 		}
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "",
+			"%s does not take these arguments: %s", name, entry.usage)
+	case entry.function != nil:
+		return b.scalarCall(entry.function, e, sc)
 	}
 	return b.macroCall(e, sc)
 }
@@ -82,7 +83,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	if x, err := b.byFormula(f.Name, e, args, sc); x != nil || err != nil {
+	if x, err := b.variant(f, e, args, sc); x != nil || err != nil {
 		return x, err
 	}
 	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
@@ -181,7 +182,7 @@ func (b *binder) withWidth(f *function.Func, e *ast.Call, sc *scope) (plan.Expr,
 		return nil, err
 	}
 	args = slices.Insert(args, 0, width)
-	if x, err := b.byFormula(f.Name, e, args, sc); x != nil || err != nil {
+	if x, err := b.variant(f, e, args, sc); x != nil || err != nil {
 		return x, err
 	}
 	return b.applyFunc(f, e.Lo, args)
@@ -223,15 +224,15 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
+	try := b.trying || !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
 	if unit := timestampUnits[strings.ToUpper(b.raw(e.Type))]; unit > 0 && b.dialect.Rules().sizedCasts {
-		return b.timestampCast(x, e, unit, try || b.trying)
+		return b.timestampCast(x, e, unit, try)
 	}
 	if b.isUserType(e.Type) {
 		return b.enumCast(x, e)
 	}
 	if b.dialect.Rules().sizedCasts {
-		return b.sizedCast(x, e, try || b.trying)
+		return b.sizedCast(x, e, try)
 	}
 	if b.strictCasts() && !try {
 		return b.strictCast(x, e)
@@ -507,8 +508,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 // uses it for something else.
 func FreeName(name string) error {
 	upper := strings.ToUpper(name)
-	_, aggregate := function.LookupAggregate(upper)
-	if Standard.calls()[upper].form != nil || aggregate && !function.Overridable(upper) || slices.Contains(castNames, upper) {
+	if _, own := function.Registered(upper); own != nil || function.IsReserved(upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
 	if _, err := Parse("SELECT " + name + "(1)"); err != nil {
@@ -516,41 +516,3 @@ func FreeName(name string) error {
 	}
 	return nil
 }
-
-// Form describes a call that the grammar defines, for SHOW FUNCTIONS and completion.
-type Form struct{ Name, Class, Usage, Doc string }
-
-var grammarForms = []Form{
-	{"AND", "operator", "a AND b, a && b", "whether both conditions are true"},
-	{"BETWEEN", "operator", "x [NOT] BETWEEN a AND b", "whether x lies from a to b, both included"},
-	{"CASE", "conditional", "CASE WHEN c THEN a … [ELSE b] END, CASE x WHEN v THEN a … END", "the result of the first condition that is true"},
-	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as a value of the type; NULL, with a warning, where a string is not one"},
-	{"DATE_PART", "date", "DATE_PART(unit, date)", "the part of a date that EXTRACT returns; WEEK is the ISO week"},
-	{"ERROR", "conditional", "ERROR(message)", "fails with this message, unless it is NULL; in CASE, IF and COALESCE, it fits any type"},
-	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
-	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
-	{"FILTER", "aggregate", "SUM(x) FILTER (WHERE condition)", "what an aggregate returns for the rows where the condition is true"},
-	{"GETVARIABLE", "conversion", "GETVARIABLE(name)", "the value that SET VARIABLE has given to a name, or NULL"},
-	{"IN", "operator", "x [NOT] IN (a, …), x IN (SELECT …)", "whether x is one of the values"},
-	{"INTERVAL", "date", "INTERVAL n unit, INTERVAL '1 day 02:30'", "an amount of time, to calculate with and to add to dates"},
-	{"IS", "operator", "x IS [NOT] NULL, TRUE or FALSE", "whether x is that; never NULL itself"},
-	{"NOT", "operator", "NOT a, !a", "whether the condition is false"},
-	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},
-	{"OR", "operator", "a OR b", "whether one of the conditions is true"},
-	{"||", "operator", "a || b", "a and b as one string or list; NULL if one of them is"},
-	{"SETSEED", "numeric", "SETSEED(x)", "NULL; RAND() then gives this session the sequence of x, a number from -1 to 1"},
-	{"SIMILAR TO", "operator", "s [NOT] SIMILAR TO pattern", "whether all of s matches the regular expression; in the dialect postgres, with % and _ as in LIKE, and ESCAPE"},
-	{"TRY_CAST", "conversion", "TRY_CAST(x AS type)", "the same as CAST, without the warning"},
-	{"TYPEOF", "conversion", "TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING"},
-}
-
-// Forms returns all forms. The caller must not change the list.
-func Forms() []Form { return allForms() }
-
-var allForms = sync.OnceValue(func() []Form {
-	all := slices.Clone(grammarForms)
-	for _, f := range nestedForms() {
-		all = append(all, f.describe())
-	}
-	return all
-})

@@ -1,39 +1,51 @@
 package sql
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// callTable has, by name in upper case, all calls that the binder does not simply pass to a
-// function of package function.
+// callTable has all built-in functions by their names and aliases in upper case. Each dialect has
+// one. They have the same functions, and differ in what some of these mean.
 type callTable map[string]binding
 
-// binding has the ways to bind the calls of one name, in the order of their precedence. Each may be
-// nil. See binder.call for where the functions of package function come between them.
+// binding says how to bind the calls of one name.
 type binding struct {
-	early    []bindCall // see every call, also with OVER, FILTER or DISTINCT
-	form     bindForm   // a program cannot register the name of a form
-	scalar   bindScalar // under the name of the function, and not under its aliases
-	fallback bindCall   // only if no function has the name, so a program may register it
-	last     bindCall   // only if no macro has the name either; it never returns nil
+	usage string
 
-	// These two adjust the calls of a built-in function or operator to the dialect. They stand under
-	// its name, and not under its aliases.
+	// One of these says what the function is. A special form may have both function and bind.
+	function  *function.Func
+	aggregate *function.Aggregate
+	window    *function.Aggregate
+	bind      bindCall // for plain calls; it returns nil if it does not take the arguments
+	same      string   // the parser puts this name in place of the written one
+
+	native string // see sameIn
+
+	early []bindCall // come first, and see every call, also with OVER, FILTER or DISTINCT
+	infer inferCall  // in place of the types that the overloads ask for
+
+	// These stand under the name of a function, and not under its aliases.
+	scalar    bindScalar
+	formulas  []sqlFormula
 	arguments adjustArguments
 	result    adjustResult
+}
 
-	formulas []sqlFormula // stand for a scalar function, or for a name that nothing else has
+// isScalar reports whether the name is that of a function of single rows.
+func (f binding) isScalar() bool { return f.function != nil || f.bind != nil }
 
-	infer inferCall // in place of the types that the overloads ask for
-
-	yields bool // a macro may have the name
+// exists reports whether the name is that of a function.
+func (f binding) exists() bool {
+	ofRows := f.aggregate != nil || f.window != nil
+	return f.isScalar() || ofRows || f.same != ""
 }
 
 type (
@@ -53,28 +65,28 @@ type (
 	inferCall func(b *binder, args []ast.Expr)
 )
 
-// newCallTable returns the table of a dialect. Of two early bindings for a name, the one that is
-// added first is tried first.
+// newCallTable returns the table of a dialect: builtInFunctions, with the variants of its rules. Of
+// two early bindings for a name, the one that is added first is tried first.
 func newCallTable(rules *Rules) callTable {
-	t := make(callTable, 128)
-	t.update(namesForMacros(), func(to *binding) { to.yields, to.early = true, []bindCall{(*binder).overridingMacro} })
+	t := make(callTable, 880)
+	for _, f := range builtInFunctions() {
+		t.define(f)
+	}
+	t.same("JSON_EACH", "JSONB_EACH")
 	if rules.catalog {
-		t.early(withCatalog((*binder).expandArray), "_PG_EXPANDARRAY")
 		t.early(withCatalog((*binder).withPrintedAliases), "FORMAT", "CONCAT")
-		t.early(withCatalog((*binder).toAlias), pgcatalog.AliasConversions()...)
-		t.early(withCatalog((*binder).catalogCall), pgcatalog.FunctionNames()...)
+		t.early(withCatalog((*binder).catalogCall), "CURRENT_DATABASE", "CURRENT_SCHEMA")
 	}
 	if rules.serverFunctions {
-		t.early(unlessOwn((*binder).jsonbCall), slices.Collect(maps.Keys(jsonbOperators))...)
-		t.early(unlessOwn((*binder).pathOperator), "#>", "#>>")
-		t.early(unlessOwn((*binder).extractPath), "JSON_EXTRACT_PATH", "JSON_EXTRACT_PATH_TEXT")
-		t.early(unlessOwn((*binder).strictResult), slices.Collect(maps.Keys(strictResults))...)
-		t.early(unlessOwn((*binder).postgresTypeOf), "PG_TYPEOF")
-		t.early(unlessOwn((*binder).postgresMacroCall), postgresMacroNames()...)
-		t.early(unlessOwn((*binder).postgresFunction), function.PostgresNames()...)
-		t.fallback((*binder).sessionCall, slices.Collect(maps.Keys(sessionFunctions))...)
+		t.early((*binder).pathOperator, "#>", "#>>")
+		t.early(ifPlain((*binder).strictResult), slices.Collect(maps.Keys(strictResults))...)
+		t.early(ifPlain((*binder).postgresFunction), "FORMAT", "SUBSTRING", "TRANSLATE")
+		for _, f := range postgresFormulas() {
+			t.early(ifPlain(f.postgresCall), nameIn(f.call))
+		}
 	}
 	if rules.strictFunctions {
+		t.native("ARRAY_TO_JSON", "ROW_TO_JSON", "TO_JSONB")
 		t.arguments((*binder).factors, "*", "/")
 		t.arguments((*binder).typedOperands, "+", "-", "%", "GREATEST", "LEAST")
 		t.arguments(padLength, "LPAD", "RPAD")
@@ -101,8 +113,9 @@ func newCallTable(rules *Rules) callTable {
 	}
 	t.addVariants(rules)
 
-	t.early((*binder).unnestOrNil, unnestFunc.Name, subscriptsFunc.Name)
-	t.early((*binder).columnsOrNil, "COLUMNS")
+	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")
+	t.early((*binder).arbitrary, "FIRST")
+	t.early((*binder).enumExtreme, "MIN", "MAX")
 	t.early(ofBuiltIn((*binder).seriesList), withAliases("RANGE", "GENERATE_SERIES")...)
 	t.early(ofBuiltIn((*binder).listTransform), withAliases("LIST_TRANSFORM")...)
 	t.early(ofBuiltIn((*binder).listFilter), withAliases("LIST_FILTER")...)
@@ -113,15 +126,9 @@ func newCallTable(rules *Rules) callTable {
 	t.form(coalesceForm, "COALESCE", "IFNULL", "NVL")
 	t.form(concatForm, "CONCAT")
 	t.form(dateForm, "DATE", "DATETIME")
-	t.form(datePartForm, "DATE_PART", "DATEPART")
-	t.form(decodeForm, "DECODE")
-	t.form(extractForm, "EXTRACT")
-	t.form(groupingForm, "GROUPING")
 	t.form(ifForm, "IF")
 	t.form(isNullForm, "ISNULL")
-	t.form(jsonForm, "JSON_OBJECT", "JSON_BUILD_OBJECT", "JSON_ARRAY", "JSON_BUILD_ARRAY")
 	t.form(nullIfForm, "NULLIF")
-	t.form(typeForm, "TYPEOF")
 
 	t.scalar((*binder).ageToday, "AGE")
 	t.scalar((*binder).roundEven, "ROUND_EVEN")
@@ -131,15 +138,43 @@ func newCallTable(rules *Rules) callTable {
 
 	t.infer((*binder).inferTimeAfterUnit, "EXTRACT", "DATE_PART", "DATE_TRUNC")
 
-	t.fallback((*binder).variable, "GETVARIABLE")
-	t.fallback((*binder).sequenceCall, "NEXTVAL", "CURRVAL", "SETVAL")
-	t.early((*binder).enumExtreme, "MIN", "MAX")
-	t.fallback((*binder).raise, "ERROR")
-	t.fallback((*binder).setSeed, "SETSEED")
-	for _, f := range nestedForms() {
-		t.fallback(f.call, f.names...)
-	}
+	t.formulas(
+		sqlFormula{"DECODE(b)", "b::STRING", nil},
+		sqlFormula{"PARSE_DIRNAME(path, separator)", "PARSE_DIRNAME(path)", endsWithNull},
+		sqlFormula{"PARSE_DIRPATH(path, separator)", "PARSE_DIRPATH(path)", endsWithNull},
+	)
 	return t
+}
+
+// define adds a function under all its names. One that begins with JSON_ may also begin with
+// JSONB_, unless that is another function.
+func (t callTable) define(f builtIn) {
+	if !f.as.exists() { // syntax
+		return
+	}
+	f.as.usage = f.usage
+	for _, name := range f.names() {
+		t[name] = f.as
+		if rest, ok := strings.CutPrefix(name, "JSON_"); ok && !t["JSONB_"+rest].exists() {
+			t.same(cmp.Or(f.as.same, name), "JSONB_"+rest)
+		}
+	}
+}
+
+// same makes some names synonyms of another.
+func (t callTable) same(as string, names ...string) {
+	t.update(names, func(to *binding) { *to = sameAs(as) })
+}
+
+// native makes plain synonyms of functions from sameIn, in a dialect that has their meaning.
+func (t callTable) native(names ...string) {
+	t.update(names, func(to *binding) { *to = sameAs(to.native) })
+}
+
+func (t callTable) formulas(all ...sqlFormula) {
+	for _, f := range all {
+		t.update([]string{nameIn(f.call)}, func(to *binding) { to.formulas = append(slices.Clip(to.formulas), f) })
+	}
 }
 
 func (t callTable) early(bind bindCall, names ...string) {
@@ -147,19 +182,11 @@ func (t callTable) early(bind bindCall, names ...string) {
 }
 
 func (t callTable) form(bind bindForm, names ...string) {
-	t.update(names, func(to *binding) { to.form = bind })
+	t.update(names, func(to *binding) { to.bind = byForm(bind).bind })
 }
 
 func (t callTable) scalar(bind bindScalar, names ...string) {
 	t.update(names, func(to *binding) { to.scalar = bind })
-}
-
-func (t callTable) fallback(bind bindCall, names ...string) {
-	t.update(names, func(to *binding) { to.fallback = bind })
-}
-
-func (t callTable) last(bind bindCall, names ...string) {
-	t.update(names, func(to *binding) { to.last = bind })
 }
 
 func (t callTable) arguments(adjust adjustArguments, names ...string) {
@@ -205,20 +232,53 @@ func (d Dialect) calls() callTable {
 	return t.table
 }
 
-// isFunction reports whether a scalar function or a form has a name in upper case.
-func (d Dialect) isFunction(name string) bool {
-	_, ok := function.Lookup(name)
-	return ok || d.calls()[name].form != nil
+// lookup returns the function that e calls unless a macro has its name: that of the program, or
+// else the built-in one.
+func (d Dialect) lookup(e *ast.Call) binding {
+	if f, a := function.Registered(writtenName(e)); f != nil || a != nil {
+		return binding{function: f, aggregate: a}
+	}
+	return d.builtIn(e.Name)
 }
 
-// formNames returns the sorted names of the special forms.
-func (t callTable) formNames() []string {
-	var names []string
-	for name, entry := range t {
-		if entry.form != nil {
-			names = append(names, name)
-		}
+// builtIn returns the built-in function with a name, or a hidden one such as `STRICT REFUSAL`.
+func (d Dialect) builtIn(name string) binding {
+	entry := d.calls()[name]
+	if !entry.exists() {
+		entry.function = function.BuiltIn(name)
 	}
-	slices.Sort(names)
-	return names
+	return entry
+}
+
+func (b *binder) lookup(e *ast.Call) binding {
+	if b.inFormula() {
+		return b.dialect.builtIn(e.Name)
+	}
+	return b.dialect.lookup(e)
+}
+
+// writtenName returns the name in the text of a call, in upper case.
+func writtenName(e *ast.Call) string { return cmp.Or(e.Synonym, e.Name) }
+
+// isOwn reports whether the program has registered a function or aggregate with a name in upper
+// case.
+func isOwn(name string) bool {
+	f, a := function.Registered(name)
+	return f != nil || a != nil
+}
+
+// isPlain reports whether e has no DISTINCT, FILTER, OVER, IGNORE NULLS or RESPECT NULLS.
+func isPlain(e *ast.Call) bool {
+	choosesRows := e.Distinct || e.Nulls != "" || e.Filter != nil
+	return !choosesRows && e.Over == nil
+}
+
+// ifPlain returns a binding for the plain calls.
+func ifPlain(bind bindCall) bindCall {
+	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		if !isPlain(e) {
+			return nil, nil
+		}
+		return bind(b, e, sc)
+	}
 }

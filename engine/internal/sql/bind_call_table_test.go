@@ -12,18 +12,63 @@ func TestEveryBindingOfACallCanBeReached(t *testing.T) {
 	for _, d := range Dialects() {
 		for name, entry := range d.calls() {
 			f := function.BuiltIn(name)
-			aggregate := function.BuiltInAggregate(name) != nil
 			switch {
 			case name != strings.ToUpper(name):
 				t.Errorf("%s: %s is not in upper case", d, name)
-			case aggregate && (entry.form != nil || entry.scalar != nil || entry.fallback != nil):
+			case entry.aggregate != nil && (entry.bind != nil || entry.scalar != nil):
 				t.Errorf("%s: an aggregate hides %s", d, name)
-			case entry.fallback != nil && (f != nil || entry.form != nil):
-				t.Errorf("%s: a function or form hides the fallback for %s", d, name)
-			case entry.scalar != nil && (f == nil || f.Name != name || entry.form != nil):
-				t.Errorf("%s: %s is not the name of a scalar function, or a form hides it", d, name)
+			case entry.scalar != nil && (f == nil || f.Name != name):
+				t.Errorf("%s: %s is not the name of a scalar function", d, name)
+			case entry.scalar != nil && entry.bind != nil:
+				t.Errorf("%s: a form hides %s", d, name)
+			case entry.same != "" && (entry.early != nil || d.calls()[entry.same].same != ""):
+				t.Errorf("%s: the synonym %s has a variant, or stands for a synonym", d, name)
 			}
 		}
+	}
+}
+
+func TestAllDialectsHaveTheFunctionsOfTheTableAndNoOthers(t *testing.T) {
+	listed := map[string]bool{"JSON_EACH": true} // it stands in FROM
+	for _, f := range builtInFunctions() {
+		for _, name := range f.names() {
+			if listed[name] && f.as.exists() || f.doc == "" {
+				t.Errorf("%s comes twice, or is not documented", name)
+			}
+			listed[name] = listed[name] || f.as.exists()
+			for _, d := range Dialects() {
+				if f.as.exists() && !d.calls()[name].exists() {
+					t.Errorf("%s lacks %s", d, name)
+				}
+			}
+		}
+	}
+	for _, d := range Dialects() {
+		for name, entry := range d.calls() {
+			known := listed[name] || listed[strings.Replace(name, "JSONB_", "JSON_", 1)]
+			if !known && function.IsIdentifier(name) {
+				t.Errorf("%s has %s, which the table lacks", d, name)
+			}
+			if entry.same != "" && !listed[entry.same] {
+				t.Errorf("%s: %s stands for the unknown %s", d, name, entry.same)
+			}
+		}
+	}
+}
+
+// A further name would break the programs and the macros that have it.
+func TestNoMoreNamesAreReserved(t *testing.T) {
+	var forPrograms, forMacros int
+	for name := range Standard.calls() {
+		if function.IsIdentifier(name) && FreeName(name) != nil {
+			forPrograms++
+		}
+		if function.IsIdentifier(name) && !isFreeForMacro(name) {
+			forMacros++
+		}
+	}
+	if forPrograms != 272 || forMacros != 416 {
+		t.Errorf("programs cannot have %d names, and macros %d", forPrograms, forMacros)
 	}
 }
 

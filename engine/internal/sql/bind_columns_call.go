@@ -204,11 +204,3 @@ func (b *binder) sameArguments(c, d *ast.Call) bool {
 	}
 	return true
 }
-
-// columnsOrNil binds COLUMNS(…), unless it has OVER.
-func (b *binder) columnsOrNil(e *ast.Call, _ *scope) (plan.Expr, error) {
-	if e.Over != nil {
-		return nil, nil
-	}
-	return b.columnsCall(e)
-}

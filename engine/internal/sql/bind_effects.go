@@ -4,7 +4,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // The functions in this file are called for their effect, and return no value.
@@ -22,18 +21,14 @@ func (b *binder) raise(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return plan.Raise(message), nil
 }
 
-// setSeed binds SETSEED(x).
+// setSeed binds SETSEED(x). The statement must have a session.
 func (b *binder) setSeed(e *ast.Call, sc *scope) (plan.Expr, error) {
-	session := b.cat.Session()
-	if session == nil {
-		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, e.Lo, "", "SETSEED needs a session")
-	}
 	b.want(floatType, e.Args...)
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
 	}
-	return b.applyFunc(session.Generator(true).SetSeed, e.Lo, args)
+	return b.applyFunc(b.cat.Session().Generator(true).SetSeed, e.Lo, args)
 }
 
 // seededRand binds RAND() in a session that has called SETSEED.

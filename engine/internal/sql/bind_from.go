@@ -51,9 +51,6 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 			return r, err
 		}
 	}
-	if r, err := b.formulaTable(e); r != nil || err != nil {
-		return r, err
-	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
 		return b.tableName(e, of, outer)

@@ -331,10 +331,10 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 		return
 	}
 	last := args[len(args)-1]
-	f, scalar := function.Lookup(e.Name)
-	window := function.LookupWindow(e.Name)
-	infer := b.dialect.calls()[e.Name].infer
-	switch agg, aggregate := function.LookupAggregate(e.Name); {
+	entry := b.lookup(e)
+	f, agg, window, infer := entry.function, entry.aggregate, function.LookupWindow(e.Name), entry.infer
+	switch aggregate := agg != nil; {
+	case entry.exists() && b.callsMacro(e):
 	case aggregate && agg.Param == function.RowLimit, window != nil && window.EndsWithInt:
 		b.want(intType, last)
 	case aggregate && (agg.Param == function.Fraction || e.Order != nil && len(args) == 1):
@@ -347,7 +347,7 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 		infer(b, args)
 	case sessionFunctions[e.Name].flag == len(args):
 		b.want(boolType, last)
-	case !scalar, f.Name == "FORMAT":
+	case f == nil, f.Name == "FORMAT":
 	case f.Class != function.ClassList:
 		b.inferByOverload(f, args, sc)
 	case len(args) == 2 && f.Params == "lx":

@@ -25,17 +25,12 @@ func (sc *scope) lambdaParam(name string) plan.Expr {
 	return nil
 }
 
-// ofBuiltIn returns a binding for the plain calls of a built-in function whose arguments are not
-// just values. It leaves out those of a function or aggregate that the program has registered.
-func ofBuiltIn(bind func(*binder, *function.Func, *ast.Call, *scope) (plan.Expr, error)) bindCall {
-	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-		f, _ := function.Lookup(e.Name)
-		_, aggregate := function.LookupAggregate(e.Name)
-		if aggregate || f.IsUser() || e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil {
-			return nil, nil
-		}
-		return bind(b, f, e, sc)
-	}
+// ofBuiltIn returns a binding for the plain calls of a scalar function whose arguments are not just
+// values.
+func ofBuiltIn(bind bindScalar) bindCall {
+	return ifPlain(func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		return bind(b, function.BuiltIn(e.Name), e, sc)
+	})
 }
 
 // namedGroups binds REGEXP_EXTRACT and REGEXP_EXTRACT_ALL if they have a list of names for the

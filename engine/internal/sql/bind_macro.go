@@ -22,6 +22,7 @@ func isOfText(e *Error) bool {
 func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
 	v := newBinder(ctx, m.Query, cat)
 	v.views, v.macro = []string{MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+	v.defining = true
 	for range m.params {
 		v.macro.args = append(v.macro.args, &plan.Const{})
 	}
@@ -47,7 +48,7 @@ type expansion struct {
 	used  bool        // one of them
 	depth int         // of the scopes to which they belong
 
-	builtIn bool // it defines a function of a dialect
+	builtIn bool // it is the formula of a built-in function
 }
 
 func (sc *scope) depth() (n int) {
@@ -80,7 +81,7 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 // expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
 // macro's text. It returns false if there is no macro of that name.
 func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
-	key, name := MacroName(e.Name), strings.ToLower(e.Name)
+	key, name := MacroName(writtenName(e)), strings.ToLower(writtenName(e))
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
 	switch {
 	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
@@ -150,7 +151,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 		return err
 	})
 	if !found {
-		return b.formulaCall(e, sc)
+		return nil, b.unknownFunction(e.Name, e.Lo)
 	}
 	return x, err
 }

@@ -9,36 +9,23 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// namesForMacros returns the names of the built-in functions that a macro may have too: see
-// function.Func.YieldsToMacro.
-func namesForMacros() []string {
-	names := []string{
-		"ERROR", "HOST", "PARQUET_METADATA", "REGEXP_MATCH", "SETSEED", "STRUCT_UPDATE", "UUID_GENERATE_V4",
-	}
-	for _, f := range function.All() {
-		if f.YieldsToMacro {
-			names = append(append(names, f.Name), f.Aliases...)
-		}
-	}
-	for _, a := range function.Aggregates() {
-		if a.YieldsToMacro {
-			names = append(append(names, a.Name), a.Aliases...)
-		}
-	}
-	return names
+// isFreeForMacro reports whether a macro can have a name in upper case.
+func isFreeForMacro(name string) bool {
+	return !isNeverMacro(name) && !isTableFunction(name) && FreeName(name) == nil
 }
 
-// yieldsToMacro reports whether a macro comes before the function with a name in upper case.
-func yieldsToMacro(name string) bool {
-	a, aggregate := function.LookupAggregate(name)
-	return Standard.calls()[name].yields && !isOwn(name) && !(aggregate && a.User)
-}
+// isNeverMacro reports whether a name in upper case is that of a function that no macro replaces.
+func isNeverMacro(name string) bool { return function.IsClosedToMacros(name) || isOwn(name) }
 
 // hasMacro reports whether a macro takes the place of a built-in function, in FROM or else in an
 // expression. Within the macro, the name is that of the function.
 func (b *binder) hasMacro(name string, table bool) bool {
+	if isNeverMacro(name) || b.inFormula() {
+		return false
+	}
 	key := MacroName(name)
-	if !yieldsToMacro(name) || slices.Contains(b.views, key) {
+	closesCycle := b.defining && len(b.views) > 1 && b.views[0] == key // the call refuses that
+	if slices.Contains(b.views, key) && !closesCycle {
 		return false
 	}
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
@@ -49,10 +36,9 @@ func (b *binder) hasMacro(name string, table bool) bool {
 	return err == nil && table == (m.expr == nil)
 }
 
-// overridingMacro binds a plain call as one of a macro, if there is one.
-func (b *binder) overridingMacro(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if e.Distinct || e.Filter != nil || e.Over != nil || e.Order != nil || e.Nulls != "" || !b.hasMacro(e.Name, false) {
-		return nil, nil
-	}
-	return b.macroCall(e, sc)
+// callsMacro reports whether e, which has the name of a built-in function, is a call of a macro.
+func (b *binder) callsMacro(e *ast.Call) bool {
+	isKeyword := e.Lo == e.Hi // such as CURRENT_USER without parentheses
+	plain := isPlain(e) && e.Order == nil
+	return plain && !isKeyword && b.hasMacro(writtenName(e), false)
 }

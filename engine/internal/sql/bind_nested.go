@@ -122,49 +122,6 @@ func (b *binder) mapLiteral(e *ast.Struct, sc *scope) (plan.Expr, error) {
 	return b.expr(&ast.Call{Span: e.Span, Name: "MAP", Args: []ast.Expr{&ast.List{Span: e.Span, Items: e.Keys}, &ast.List{Span: e.Span, Items: e.Values}}}, sc)
 }
 
-// nestedForm describes calls that stand for paths, literals and casts. A program may register a
-// function of such a name.
-type nestedForm struct {
-	names       []string // the name and its aliases
-	class       string
-	params, doc string
-	least, most int // number of arguments
-	bind        bindCall
-}
-
-func nestedForms() []nestedForm {
-	return []nestedForm{
-		{[]string{"ARRAY_LENGTH", "CARDINALITY"}, "list", "(list)", "the number of elements of a list, as LEN, or of the entries of a map", 1, 2, (*binder).cardinality},
-		{[]string{"LIST_EXTRACT", "ARRAY_EXTRACT", "LIST_ELEMENT"}, "list", "(list, i)", "list[i]: an element, from 1 or from the end", 2, 2, (*binder).indexCall},
-		{[]string{"LIST_SLICE", "ARRAY_SLICE"}, "list", "(list, from, to[, step])", "list[from:to:step]", 3, 4, (*binder).sliceCall},
-		{[]string{"LIST_VALUE", "ARRAY_VALUE"}, "list", "(a, …)", "[a, …]", 0, maxSize, (*binder).listValue},
-		{[]string{"ROW"}, "struct", "(a, …)", "a struct of v1, v2, …, which a CAST converts by position", 1, maxSize, (*binder).rowCall},
-		{[]string{"STRUCT_EXTRACT"}, "struct", "(struct, 'name')", "struct.name", 2, 2, (*binder).indexCall},
-		{[]string{"STRUCT_INSERT"}, "struct", "(struct, name := value, …)", "the struct with further members", 1, maxSize, (*binder).packed},
-		{[]string{"STRUCT_PACK"}, "struct", "(name := value, …)", "{name: value, …}", 1, maxSize, (*binder).packed},
-		{[]string{"STRUCT_UPDATE"}, "struct", "(struct, name := value, …)", "the struct with other values for these members, which are added if it lacks them", 2, maxSize, (*binder).structUpdate},
-		{[]string{"FROM_JSON", "JSON_TRANSFORM"}, "json", `(json, '{"a": "INT", "b": ["DATE"]}')`, "json as a value of this structure", 2, 2, (*binder).fromJSON},
-	}
-}
-
-func (f nestedForm) usage() string { return f.names[0] + f.params }
-
-func (f nestedForm) describe() Form {
-	doc := f.doc
-	if len(f.names) > 1 {
-		doc += "; also " + strings.Join(f.names[1:], ", ")
-	}
-	return Form{Name: f.names[0], Class: f.class, Usage: f.usage(), Doc: doc}
-}
-
-// call checks the number of arguments, and binds the call.
-func (f nestedForm) call(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage()); err != nil {
-		return nil, err
-	}
-	return f.bind(b, e, sc)
-}
-
 func (b *binder) indexCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return b.index(&ast.Index{Span: e.Span, X: e.Args[0], At: e.Args[1]}, sc)
 }

@@ -17,9 +17,6 @@ import (
 // sequenceCall binds NEXTVAL(name), CURRVAL(name) or SETVAL(name, value[, called]). The calls run
 // on the coordinator.
 func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if _, err := b.cat.Table(b.ctx, MacroName(e.Name)); err == nil { // from before there were sequences
-		return nil, nil
-	}
 	least, most, usage := 1, 1, e.Name+"(sequence)"
 	if e.Name == "SETVAL" {
 		least, most, usage = 2, 3, "SETVAL(sequence, value[, called])"

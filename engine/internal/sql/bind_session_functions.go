@@ -12,21 +12,17 @@ import (
 var sessionFunctions = map[string]struct {
 	least, most int
 	flag        int // the position of a last argument that is a BOOL, from 1, or 0
-	usage       string
 }{
-	"CURRENT_SETTING": {1, 2, 2, "CURRENT_SETTING(name[, missing_ok])"},
-	"SET_CONFIG":      {3, 3, 3, "SET_CONFIG(name, value, is_local)"},
-	"PG_BACKEND_PID":  {0, 0, 0, "PG_BACKEND_PID()"},
+	"CURRENT_SETTING": {1, 2, 2},
+	"SET_CONFIG":      {3, 3, 3},
+	"PG_BACKEND_PID":  {0, 0, 0},
 }
 
-// sessionCall binds a call of one of sessionFunctions, if the statement has a session.
+// sessionCall binds a call of one of sessionFunctions. The statement must have a session.
 func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 	session := b.cat.Session()
-	if session == nil {
-		return nil, nil
-	}
 	f := sessionFunctions[e.Name]
-	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage); err != nil {
+	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, b.lookup(e).usage); err != nil {
 		return nil, err
 	}
 	if e.Name == "SET_CONFIG" && isNamed(e.Args[0], "name") { // pg_dump does so for no row

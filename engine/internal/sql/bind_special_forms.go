@@ -33,7 +33,7 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 // decodeForm binds DECODE(x, a, b, …, otherwise) of Oracle, which is CASE x WHEN a THEN b … ELSE
 // otherwise END, but finds NULL, too.
 func decodeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
-	if len(args) == 1 && b.dialect.Rules().formulas { // the text in a BLOB
+	if len(args) == 1 { // the text in a BLOB
 		return b.formulaCall(&ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: "DECODE", Args: args}, sc)
 	}
 	if err := b.wantArgs(tok, 3, 1<<20, args, "DECODE(x, value, result, …[, otherwise])"); err != nil {

@@ -37,8 +37,7 @@ func toBlob(x plan.Expr) plan.Expr {
 // toBytea is toBlob in the dialect Postgres, where a text may have \x and digits, or escapes.
 // A built-in function that casts its result has the bytes already.
 func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
-	inBuiltIn := b.macro != nil && b.macro.builtIn
-	if inBuiltIn || !isText(x) || plan.SubtypeOf(x) == collate.Blob {
+	if b.inFormula() || !isText(x) || plan.SubtypeOf(x) == collate.Blob {
 		return toBlob(x), nil
 	}
 	call := plan.TypedCall(function.ToBytea, blobType, x)

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES, RANGE, UNNEST, JSON_EACH, READ_TEXT and GLOB"
@@ -22,15 +22,21 @@ func isTableFunction(name string) bool {
 func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *rel, err error) {
 	f := strings.ToLower(call.Name)
 	switch name := aliasOf(e, f); {
+	case !isTableFunction(writtenName(call)) && b.hasMacro(writtenName(call), true):
+		r, err = b.macroTable(call, outer)
+	case catalogViews[call.Name] != "":
+		return b.catalogViewCall(e, call)
+	case call.Name == "PG_GET_KEYWORDS":
+		r = relOf(keywordRows())
+	case emptyFunctions[call.Name] != nil:
+		r = relOf(&plan.Values{Schema: collate.Schema{Columns: emptyFunctions[call.Name]}})
 	case listTables[f]:
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
-	case b.hasMacro(call.Name, true):
-		r, err = b.macroTable(call, outer)
 	case f == "parquet_metadata":
 		r, err = b.parquetMetadata(call)
-	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (b.dialect.isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
+	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && b.lookup(call).isScalar():
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
 		r, err = b.macroTable(call, outer)

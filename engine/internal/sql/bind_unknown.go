@@ -3,7 +3,6 @@ package sql
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -12,16 +11,12 @@ const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in rea
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
-	"CURRENT_USER":          "there are no users",
 	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
 	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
 	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
-	"MAP_EXTRACT_VALUE":     "write m[key]",
-	"PG_SIZE_PRETTY":        "write ROUND(x / 1e6, 1) for megabytes",
 	"POSTGRES_SCAN":         "write ATTACH 'postgres://host/database' AS db, and then FROM db.t",
 	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",
 	"REGEXP_SPLIT_TO_TABLE": "write UNNEST(REGEXP_SPLIT_TO_ARRAY(s, pattern))",
-	"ROW_TO_JSON":           "write TO_JSON(t), also for the rows of a table t",
 	"SQLITE_SCAN":           "write ATTACH 'file' AS db, and then FROM db.t",
 	"SUMIF":                 "write SUM(x) FILTER (WHERE condition)",
 	"SUM_IF":                "write SUM(x) FILTER (WHERE condition)",
@@ -32,7 +27,7 @@ func (b *binder) unknownFunction(name string, tok int) error {
 	hint := foreignFunctions[name]
 	if hint == "" {
 		hint = "SHOW FUNCTIONS lists them"
-		if n := b.dialect.nearestFunction(name); n != "" {
+		if n := nearestFunction(name); n != "" {
 			hint = "did you mean " + n + "?"
 		}
 	}
@@ -41,32 +36,18 @@ func (b *binder) unknownFunction(name string, tok int) error {
 
 // nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype
 // the first letter, and many other functions have similar ends.
-func (d Dialect) nearestFunction(name string) string {
+func nearestFunction(name string) string {
 	if name == "" {
 		return ""
 	}
 	var names []string
-	add := func(all ...string) {
-		for _, n := range all {
-			if n[0] == name[0] {
+	for _, f := range allFunctions() {
+		isCalled := f.class != "operator" && (f.as.exists() || slices.Contains(castNames, f.name))
+		for _, n := range f.names() {
+			if isCalled && n[0] == name[0] {
 				names = append(names, n)
 			}
 		}
 	}
-	for _, f := range function.All() {
-		if f.Class != "operator" {
-			add(f.Name)
-			add(f.Aliases...)
-		}
-	}
-	for _, a := range slices.Concat(function.Aggregates(), function.Windows) {
-		add(a.Name)
-		add(a.Aliases...)
-	}
-	add(d.calls().formNames()...)
-	for _, f := range nestedForms() {
-		add(f.names...)
-	}
-	add(castNames...)
 	return match.Nearest(name, names)
 }

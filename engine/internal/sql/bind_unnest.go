@@ -46,15 +46,9 @@ func asUnnest(e plan.Expr) *plan.Call {
 
 // isUnnest reports whether e makes rows. A program may have a function of the same name.
 func (b *binder) isUnnest(e *ast.Call) bool {
-	return (e.Name == unnestFunc.Name || e.Name == subscriptsFunc.Name) && e.Over == nil && e.Filter == nil && e.Order == nil && !e.Distinct && !b.dialect.isFunction(e.Name)
-}
-
-// unnestOrNil binds e if it makes rows.
-func (b *binder) unnestOrNil(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if !b.isUnnest(e) {
-		return nil, nil
-	}
-	return b.unnestCall(e, sc)
+	named := e.Name == unnestFunc.Name || e.Name == subscriptsFunc.Name
+	plain := isPlain(e) && e.Order == nil
+	return named && plain && (b.inFormula() || !isOwn(e.Name))
 }
 
 // asList checks that x, which is written as e, can be unnested. A STRING without a shape can.

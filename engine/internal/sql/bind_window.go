@@ -41,9 +41,10 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if sc.windows == nil {
 		return nil, b.noWindow(e.Lo, e.Name, sc)
 	}
-	f, aggregate := function.LookupAggregate(e.Name)
+	entry := b.lookup(e)
+	f, aggregate := entry.aggregate, entry.aggregate != nil
 	switch f = cmp.Or(function.LookupWindow(e.Name), f); {
-	case f == nil && !b.dialect.isFunction(e.Name):
+	case f == nil && !entry.exists():
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
 		return nil, b.codedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)

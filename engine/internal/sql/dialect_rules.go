@@ -25,7 +25,7 @@ type Rules struct {
 	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are accepted, and do nothing
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
 	shorthands       bool // name: x, FILTER (c), TABLE t, more final commas, and richer macros
-	textKeywords     bool // s GLOB pattern, and OVERLAY(s PLACING t FROM i FOR n)
+	textKeywords     bool // s GLOB pattern
 	columnsInWhere   bool // a condition with COLUMNS(…) must hold for all of them
 	havingGroups     bool // HAVING makes one group, also without an aggregate
 	fewerNames       bool // a CTE may have fewer names than columns
@@ -75,14 +75,14 @@ type Rules struct {
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
-	serverFunctions     bool // the functions of postgres_functions.go, and those of the session
-	catalog             bool // the tables and functions of package pgcatalog
+	serverFunctions     bool // the variants of postgres_functions.go, and CURRENT_USER without ()
+	catalog             bool // the tables and types of package pgcatalog
 	concatKeepsNull     bool // CONCAT is NULL if an argument is
 	weeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
 	fractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
 	numericSums         bool // the SUM of 64-bit integers is numeric
 	textsOfServer       bool // PostgreSQL's texts, patterns and formats, and its rounding of numbers and dates
-	formulas            bool // the functions of duckdb_formulas.go
+	formulas            bool // the variants of duckdb_formulas.go and duckdb_forms.go
 	relativeSubstrings  bool // SUBSTRING counts from the end, or backwards, for negative numbers
 	firstKeepsNull      bool // FIRST and LAST respect NULLs
 	countIfIsSum        bool // COUNT_IF of no values is NULL

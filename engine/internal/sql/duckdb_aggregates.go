@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// This file has the aggregates of the dialect DuckDB that are written with others.
+// This file has the aggregates of DuckDB that are written with others.
 
 // orderedMode binds MODE(x ORDER BY y), in which the order breaks ties.
 func (b *binder) orderedMode(e *ast.Call, sc *scope) (plan.Expr, error) {
@@ -74,7 +74,7 @@ func (b *binder) noBins(e *ast.Call, x plan.Expr) error {
 
 // binnedHistogram binds HISTOGRAM(x, upper bounds) and HISTOGRAM_EXACT(x, values).
 func (b *binder) binnedHistogram(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if a, ok := function.LookupAggregate(e.Name); len(e.Args) != 2 || e.Distinct || e.Over != nil || ok && a.User || isOwn(e.Name) {
+	if len(e.Args) != 2 || e.Distinct || e.Over != nil {
 		return nil, nil
 	}
 	inner, err := b.aggScope(sc, e.Name, e.Lo)

@@ -31,14 +31,8 @@ func (t callTable) addVariants(rules *Rules) {
 	}
 	if rules.formulas {
 		t.addForms()
-		t.fallback((*binder).try, "TRY")
-		t.fallback((*binder).inStruct, "STRUCT_CONTAINS", "STRUCT_HAS", "STRUCT_POSITION", "STRUCT_INDEXOF")
-		t.fallback((*binder).structValues, "STRUCT_VALUES")
 		t.early(ofBuiltIn((*binder).reduceSome), withAliases("LIST_REDUCE")...)
-		for _, f := range formulas() {
-			name, _, _ := strings.Cut(f.call, "(")
-			t.update([]string{name}, func(to *binding) { to.formulas = append(to.formulas, f) })
-		}
+		t.formulas(duckDBFormulas()...)
 	}
 }
 
@@ -201,7 +195,7 @@ func (b *binder) inStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 			position.Whens = append(position.Whens, plan.When{Cond: same, Then: intConst(int64(i + 1))})
 		}
 	}
-	if e.Name == "STRUCT_POSITION" || e.Name == "STRUCT_INDEXOF" {
+	if e.Name == "STRUCT_POSITION" {
 		return position, nil
 	}
 	known := plan.And(&plan.IsNull{X: s, Negate: true}, &plan.IsNull{X: x, Negate: true})
@@ -239,6 +233,16 @@ func (s *selectBinder) whereCondition(sc *scope) (plan.Expr, error) {
 // keepsNull reports whether f respects NULLs unless its call says otherwise.
 func (b *binder) keepsNull(f *function.Aggregate) bool {
 	return b.dialect.Rules().firstKeepsNull && (f == function.First || f == function.Last)
+}
+
+// arbitrary binds ARBITRARY(x), which is a FIRST that respects NULLs in all dialects.
+func (b *binder) arbitrary(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if e.Synonym != "ARBITRARY" || e.Nulls != "" || b.keepsNull(function.First) {
+		return nil, nil
+	}
+	call := *e
+	call.Synonym, call.Nulls = "", "RESPECT"
+	return b.call(&call, sc)
 }
 
 // aggregateVariant binds a call of an aggregate that a rule gives another meaning, or returns nil.

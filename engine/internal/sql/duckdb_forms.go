@@ -3,7 +3,6 @@ package sql
 import (
 	"cmp"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -18,14 +17,13 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// addForms adds the functions of the rule formulas that a line of SQL cannot express.
+// addForms adds the variants of the rule formulas that a line of SQL cannot express.
 func (t callTable) addForms() {
 	t.early(ifPlain((*binder).dateParts), "DATE_PART", "DATEPART")
 	t.early(ifPlain((*binder).emptyStruct), "STRUCT_PACK")
 	t.early(ifPlain((*binder).currentSchema), "CURRENT_SCHEMA")
 	t.arguments(regexpFlags(2), "REGEXP_LIKE", "REGEXP_FULL_MATCH")
 	t.arguments(regexpFlags(3), "REGEXP_REPLACE", "REGEXP_EXTRACT_ALL")
-	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")
 	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
 	t.arguments(escapedBlobs, "FORMAT", "PRINTF")
 	t.result(bucketType, "TIME_BUCKET")
@@ -33,27 +31,21 @@ func (t callTable) addForms() {
 	t.result(zippedRows, "LIST_ZIP")
 	t.result(allMatches, "REGEXP_EXTRACT_ALL")
 	t.arguments(timeCodes, "STRFTIME")
-	t.last((*binder).invoke, "INVOKE")
-	t.last((*binder).joinedPaths, "PATH_JOIN")
-	t.last((*binder).structConcat, "STRUCT_CONCAT")
-	t.last((*binder).isOtherBin, "IS_HISTOGRAM_OTHER_BIN")
-	t.last((*binder).enumCall, slices.Collect(maps.Keys(enumFormulas))...)
+	t.native("AGGREGATE", "DATETRUNC", "EDITDIST3", "FROM_HEX", "TO_HEX")
+	t.same("CURRENT_DATABASE", "CURRENT_CATALOG")
+	t.same("FORMAT_BYTES", "PG_SIZE_PRETTY")
+	t.same("JSON_EXTRACT", "JSON_EXTRACT_PATH")
+	t.same("JSON_EXTRACT_STRING", "JSON_EXTRACT_PATH_TEXT")
+	t.early(ifPlain((*binder).lowerTypeOf), "PG_TYPEOF")
 }
 
-// ifPlain returns a binding for the calls that have nothing but arguments.
-func ifPlain(bind bindCall) bindCall {
-	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-		if e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil || isOwn(e.Name) {
-			return nil, nil
-		}
-		return bind(b, e, sc)
+// lowerTypeOf binds the PG_TYPEOF of DuckDB.
+func (b *binder) lowerTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
+	name, err := typeForm(b, e.Lo, e.Args, sc)
+	if err != nil {
+		return nil, err
 	}
-}
-
-// formula binds a body in the standard dialect for the call e. It calls the arguments a, b and c.
-func (b *binder) formula(body string, e *ast.Call, sc *scope, args ...plan.Expr) (plan.Expr, error) {
-	params := strings.Join([]string{"a", "b", "c"}[:len(args)], ", ")
-	return b.builtInMacro("CREATE MACRO m("+params+") AS "+body, e, args, sc)
+	return b.apply(e.Lo, "LOWER", name)
 }
 
 // computedUnits are the units that DATE_PART knows if they differ from row to row.
@@ -131,7 +123,7 @@ func (b *binder) emptyStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if len(args) > 1 {
 		if name, ok := b.quoted(args[1]); ok {
-			args[1] = stringConst(cmp.Or(functionSynonyms[strings.ToUpper(name)], name))
+			args[1] = stringConst(cmp.Or(b.dialect.calls()[strings.ToUpper(name)].same, name))
 		}
 	}
 	return args, nil
@@ -193,7 +185,7 @@ func (b *binder) joinedPaths(e *ast.Call, sc *scope) (plan.Expr, error) {
 	args, err := b.exprs(e.Args, sc)
 	var joined plan.Expr = stringConst("")
 	for i := 0; i < len(args) && err == nil; i++ {
-		joined, err = b.byFormula(e.Name, e, []plan.Expr{joined, args[i]}, sc)
+		joined, err = b.formula("`DUCKDB PATH_JOIN`(a, b)", e, sc, joined, args[i])
 	}
 	return joined, err
 }
@@ -218,27 +210,20 @@ func (b *binder) structConcat(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return x, b.at(e.Lo, err)
 }
 
-// enumFormulas has the functions of enums. a is the list of the labels, before the arguments.
-var enumFormulas = map[string]struct {
-	args int
-	body string
-}{
-	"ENUM_FIRST":          {1, "a[1]"},
-	"ENUM_LAST":           {1, "a[-1]"},
-	"ENUM_RANGE":          {1, "a"},
-	"ENUM_CODE":           {1, "LIST_POSITION(a, b) - 1"},
-	"ENUM_RANGE_BOUNDARY": {2, "a[COALESCE(LIST_POSITION(a, b), 1) : COALESCE(LIST_POSITION(a, c), -1)]"},
+// ofEnum defines a function of n values of an enum type. In its body, a is the list of the labels,
+// and b and c are the arguments.
+func ofEnum(n int, body string) binding {
+	return byCode(func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) { return b.enumCall(e, n, body, sc) })
 }
 
-func (b *binder) enumCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	f := enumFormulas[e.Name]
+func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr, error) {
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
 	}
 	at := slices.IndexFunc(args, func(x plan.Expr) bool { return names.Type.Has(b.declaredOf(x, sc.cols)) })
-	if at < 0 || len(args) != f.args {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes %s of an enum type", e.Name, count(f.args, "value"))
+	if at < 0 || len(args) != n {
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes %s of an enum type", e.Name, count(n, "value"))
 	}
 	_, labels, err := b.enum(names.Absolute(b.declaredOf(args[at], sc.cols)))
 	if err != nil {
@@ -246,7 +231,7 @@ func (b *binder) enumCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	text, _ := json.Marshal(append([]string{}, labels...))
 	list := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
-	return b.formula(f.body, e, sc, append([]plan.Expr{list}, args...)...)
+	return b.formula(body, e, sc, append([]plan.Expr{list}, args...)...)
 }
 
 func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {

@@ -5,24 +5,13 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// sqlFormula is a function of a dialect that is written with others. It stands for the calls of a
-// built-in function or, if neither a function nor a macro has its name, is a function of its own.
-type sqlFormula struct {
-	call string // the name of the function, and not an alias, with the parameters
-	body string // in the standard dialect
-	// applies is nil, or tells the calls that the formula stands for.
-	applies func(e *ast.Call, args []plan.Expr) bool
-}
-
-// formulas returns the formulas of the rule of that name. The first that fits a call is used.
-func formulas() []sqlFormula {
+// duckDBFormulas returns what functions mean under the rule formulas, where that differs.
+func duckDBFormulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	const otherFormat = "s || ' does not have the format ' || f"
 	const shifted = "(TIME_BUCKET((width), t - shift) + shift)"
@@ -36,23 +25,15 @@ func formulas() []sqlFormula {
 		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
 		{"WEEKDAY(d)", "ISODOW(d) % 7", nil},
 		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
-		{"NANOSECOND(t)", "SECOND(t) * 1000000000 + MICROSECOND(t) * 1000", nil},
 		{"UNIX_TIMESTAMP(t)", "EPOCH(t - TO_MICROSECONDS(MICROSECOND(t))) + MICROSECOND(t) / 1e6", ofInterval},
 		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
 		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
 		{"DATE_SUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
-		{"DATESUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
 		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
-		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
-		{"TO_QUARTERS(n)", "TO_MONTHS(3 * n)", nil},
-		{"TO_DECADES(n)", "TO_YEARS(10 * n)", nil},
-		{"TO_CENTURIES(n)", "TO_YEARS(100 * n)", nil},
-		{"TO_MILLENNIA(n)", "TO_YEARS(1000 * n)", nil},
 		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
 		{"MAKE_DATE(s)", "MAKE_DATE(s['year'], s['month'], s['day'])", ofStruct},
 		{"TIMEZONE(t)", "TIMEZONE_HOUR(t) * 3600", nil},
-		{"MAKE_TIMESTAMP_MS(n)", "EPOCH_MS(n)", nil},
 		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
 		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMP", both(calledAs("TRY_STRPTIME"), hasCodes("UWVG"))},
 		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMP", otherFormat), hasCodes("UWVG")},
@@ -70,80 +51,38 @@ func formulas() []sqlFormula {
 		{"REGEXP_EXTRACT(s, p)", "COALESCE(REGEXP_EXTRACT(s, p), LEFT(s, 0) || LEFT(p, 0))", nil},
 		{"REGEXP_EXTRACT(s, p, n)", "COALESCE(REGEXP_EXTRACT(s, p, n), LEFT(s, 0) || LEFT(p, 0))", nil},
 		{"REGEXP_EXTRACT(s, p, n, flags)", "COALESCE(REGEXP_EXTRACT(s, p, n, flags), LEFT(s, 0) || LEFT(p, 0))", nil},
-		{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(" + orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)") + ")", nil},
 		{"REGEXP_SPLIT_TO_ARRAY(s, p)", orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)"), mayEndWithNull},
 		{"REGEXP_SPLIT_TO_ARRAY(s, p, f)", orWhole("REGEXP_SPLIT_TO_ARRAY(s, p, TRANSLATE(f, 'np', ''))"), nil},
 		{"STRING_SPLIT(s, p)", "IF(s = '', [s], " + orWhole("STRING_SPLIT(s, p)") + ")", mayEndWithNothing},
 		{"ARRAY_TO_STRING(l, separator)", "ARRAY_TO_STRING(l, COALESCE(separator, ','))", mayEndWithNull},
-		{"OVERLAY(s, t, i)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + LENGTH(t), 1))", nil},
-		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + IF(n < 0, LENGTH(t), n), 1))", nil},
-		{"ENCODE(s)", "s::BLOB", nil},
-		{"DECODE(b)", "b::STRING", nil},
+		{"LEVENSHTEIN(a, b)", "`DUCKDB LEVENSHTEIN`(a, b)", nil},
+		{"REVERSE(s)", "`DUCKDB REVERSE`(s)", nil},
 		{"FROM_BASE64(s)", "FROM_BASE64(s)::BLOB", nil},
 		{"UNHEX(s)", "UNHEX(s)::BLOB", nil},
 		{"SPLIT_PART(s, separator, n)", "IF(separator = '', s[n], SPLIT_PART(s, separator, n))", maySplitCharacters},
-		{"PARSE_PATH(path)", "`DUCKDB PARSE_PATH`(path, '')::STRING[]", nil},
-		{"PARSE_PATH(path, separator)", "`DUCKDB PARSE_PATH`(path, COALESCE(separator, ''))::STRING[]", nil},
-		{"PARSE_DIRNAME(path, separator)", "`DUCKDB PARSE_DIRNAME`(path)", endsWithNull},
-		{"PARSE_DIRPATH(path, separator)", "`DUCKDB PARSE_DIRPATH`(path)", endsWithNull},
 		{"PARSE_FILENAME(path, separator)", "PARSE_FILENAME(path)", endsWithNull},
 		{"PARSE_FILENAME(path, cut, separator)", "PARSE_FILENAME(path, COALESCE(cut, FALSE))", endsWithNull},
 		{"PARSE_FILENAME(path, cut, separator)", "PARSE_FILENAME(path, COALESCE(cut, FALSE), separator)", nil},
-		{"PARSE_FORMATTED_BYTES(s)", orRefusal("`DUCKDB TRY_PARSE_FORMATTED_BYTES`(s)", "s || ' is not a size such as 1.5 MiB'"), nil},
 
 		{"GREATEST(x)", "x", nil},
 		{"LEAST(x)", "x", nil},
-		{"ADD(a, b)", "a + b", nil},
-		{"SUBTRACT(a, b)", "a - b", nil},
-		{"MULTIPLY(a, b)", "a * b", nil},
-		{"FDIV(a, b)", "FLOOR(a / b)", nil},
-		{"FMOD(a, b)", "a - b * FLOOR(a / b)", nil},
-		{"EVEN(x)", "SIGN(x) * CEIL(ABS(x) / 2) * 2e0", nil},
-		{"EQUI_WIDTH_BINS(lo, hi, n, nice)", "`STRICT EQUAL BINS`(lo, hi, n, nice)::INT[]", ofInts},
-		{"EQUI_WIDTH_BINS(lo, hi, n, nice)", "`STRICT EQUAL BINS`(lo::FLOAT, hi::FLOAT, n, nice)::FLOAT[]", ofNumber},
-		{"SWITCH(x, cases)", "MAP_EXTRACT(cases, x)[1]", nil},
-		{"SWITCH(x, cases, other)", "IF(MAP_CONTAINS(cases, x), MAP_EXTRACT(cases, x)[1], other)", nil},
-		{"CONSTANT_OR_NULL(c, x)", "IF(x IS NULL, NULL, c)", nil},
-		{"SEM(x)", "STDDEV_POP(x) / SQRT(COUNT(x))", nil},
-		{"ARG_MIN_NULL(x, y)", "ARG_MIN(x, y RESPECT NULLS)", nil},
-		{"ARG_MAX_NULL(x, y)", "ARG_MAX(x, y RESPECT NULLS)", nil},
 
 		{"LENGTH(l)", "LEN(l)", ofList},
 		{"CONTAINS(l, x)", "LIST_CONTAINS(l, x)", ofList},
 		{"CONTAINS(m, x)", "MAP_CONTAINS(m, x)", ofMap},
 		{"REPEAT(l, n)", "IF(l IS NULL, NULL, FLATTEN(LIST_TRANSFORM(RANGE(n), lambda i: l)))", ofList},
 		{"LIST_DISTANCE(a, b)", "IF(`STRICT REFUSAL`(LIST_COUNT(a) < LEN(a) OR LIST_COUNT(b) < LEN(b), 'a vector has a NULL element'), NULL, LIST_DISTANCE(a, b))", ofLists},
-		{"LIST_NEGATIVE_INNER_PRODUCT(a, b)", "-LIST_DOT_PRODUCT(a, b)", nil},
-		{"ARRAY_POP_BACK(l)", "l[1 : LEN(l) - 1]", nil},
-		{"ARRAY_POP_FRONT(l)", "l[2 : LEN(l)]", nil},
-		{"ARRAY_PUSH_FRONT(l, x)", "LIST_PREPEND(x, l)", nil},
-		{"ARRAY_CROSS_PRODUCT(a, b)", "IF(`STRICT REFUSAL`(LEN(a) <> 3 OR LEN(b) <> 3, 'a vector needs three elements') IS NULL, NULL, " +
-			"[a[2] * b[3] - a[3] * b[2], a[3] * b[1] - a[1] * b[3], a[1] * b[2] - a[2] * b[1]])", ofLists},
 		{"LIST_AGGREGATE(l, f)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", ofAggregate("sem")},
 		{"LIST_AGGREGATE(l, f)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", ofAggregate("entropy")},
 		{"LIST_AGGREGATE(l, f)", "IF(LEN(l) > 0, l, NULL)", ofAggregate("list", "array_agg")},
 		{"LIST_AGGREGATE(l, f, p)", "LIST_AGGREGATE(l, 'quantile_disc', p)", ofAggregate("quantile")},
 		{"LIST_MODE(l)", "l[`STRICT FIRST MODE`(l)]", ofList},
-		{"LIST_ENTROPY(l)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", nil},
 		{"LIST_CONCAT(a)", "NULL", ofNulls},
 		{"LIST_CONCAT(a, b)", "NULL", ofNulls},
-		{"LIST_SEM(l)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", nil},
-		{"MAP_EXTRACT_VALUE(m, k)", "MAP_EXTRACT(m, k)[1]", nil},
-		{"MAP_CONTAINS_VALUE(m, x)", "LIST_CONTAINS(MAP_VALUES(m), x)", nil},
-		{"MAP_CONTAINS_ENTRY(m, k, x)", "LIST_CONTAINS(MAP_EXTRACT(m, k), x)", nil},
 		{"LIST_HAS_ANY(a, b)", "LIST_HAS_ANY(a::INT[], b::INT[])", ofBoolsAndInts},
 		{"LIST_HAS_ALL(a, b)", "LIST_HAS_ALL(a::INT[], b::INT[])", ofBoolsAndInts},
-		{"STRUCT_KEYS(s)", "JSON_KEYS(s)", nil},
 	}
-	all = slices.Concat(all, jsonFormulas("(j)", "(j, '$')"), jsonFormulas("(j, path)", "(j, path)"))
-	for _, name := range []string{"APPROX_COUNT_DISTINCT", "HISTOGRAM", "STDDEV_POP", "VAR_POP", "VAR_SAMP", "BIT_AND", "BIT_OR", "BIT_XOR", "KURTOSIS", "MAD", "SKEWNESS"} {
-		all = append(all, sqlFormula{"LIST_" + name + "(l)", "LIST_AGGREGATE(l, '" + name + "')", nil})
-	}
-	for _, call := range function.DuckDBCalls() {
-		name, params, _ := strings.Cut(call, "(")
-		all = append(all, sqlFormula{call, "`DUCKDB " + name + "`(" + params, nil})
-	}
-	return all
+	return slices.Concat(all, jsonFormulas("(j)", "(j, '$')"), jsonFormulas("(j, path)", "(j, path)"))
 }
 
 // jsonFormulas returns the formulas of JSON with some parameters. args has them with a path.
@@ -160,15 +99,6 @@ func jsonFormulas(params, args string) []sqlFormula {
 		{"JSON_ARRAY_LENGTH" + params, length, both(calledAs("JSON_ARRAY_LENGTH"), ofOnePart)},
 		{"JSON_EXTRACT_STRING" + params, scalar, both(calledAs("JSON_VALUE"), ofOnePart)},
 	}
-}
-
-// functionSynonyms has the further names that functions have under the rule formulas.
-var functionSynonyms = map[string]string{
-	"ARBITRARY": "FIRST", "COUNT_STAR": "COUNT", "FAVG": "AVG", "FSUM": "SUM", "KAHAN_SUM": "SUM", "SUMKAHAN": "SUM", "GROUPING_ID": "GROUPING",
-	"PREFIX": "STARTS_WITH", "SUFFIX": "ENDS_WITH", "EDITDIST3": "LEVENSHTEIN", "MISMATCHES": "HAMMING", "UUIDV4": "UUID",
-	"BASE64": "TO_BASE64", "TO_HEX": "HEX", "FROM_HEX": "UNHEX", "DATETRUNC": "DATE_TRUNC", "GET_CURRENT_TIMESTAMP": "NOW", "TRANSACTION_TIMESTAMP": "NOW",
-	"FORMATREADABLESIZE": "FORMAT_BYTES", "RESERVOIR_QUANTILE": "QUANTILE_DISC",
-	"LIST_PACK": "LIST_VALUE", "AGGREGATE": "LIST_AGGREGATE", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON",
 }
 
 func calledAs(name string) func(*ast.Call, []plan.Expr) bool {
@@ -279,50 +209,6 @@ func mayEndWithNothing(_ *ast.Call, args []plan.Expr) bool {
 func mayEndWithNull(_ *ast.Call, args []plan.Expr) bool {
 	c, ok := args[len(args)-1].(*plan.Const)
 	return !ok || !c.Value.Valid
-}
-
-// byFormula binds e, a call of the function with a name, by its formula. It returns nil if there is
-// none for these arguments.
-func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
-	if b.trying && e.Name == "STRPTIME" {
-		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
-	}
-	if b.trying && b.dialect.calls()["TRY_"+name].formulas != nil {
-		name = "TRY_" + name
-	}
-	for _, f := range b.dialect.calls()[name].formulas {
-		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
-		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) && !isOwn(name) {
-			return b.builtInMacro("CREATE MACRO m"+f.call[len(name):]+" AS "+f.body, e, args, sc)
-		}
-	}
-	return nil, nil
-}
-
-func (f sqlFormula) arity() int {
-	if strings.HasSuffix(f.call, "()") {
-		return 0
-	}
-	return strings.Count(f.call, ",") + 1
-}
-
-// formulaCall binds a call whose name no function and no macro has.
-func (b *binder) formulaCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if bind := b.dialect.calls()[e.Name].last; bind != nil {
-		return bind(b, e, sc)
-	}
-	known := b.dialect.calls()[e.Name].formulas
-	if known == nil {
-		return nil, b.unknownFunction(e.Name, e.Lo)
-	}
-	args, err := b.exprs(e.Args, sc)
-	if err != nil {
-		return nil, err
-	}
-	if x, err := b.byFormula(e.Name, e, args, sc); x != nil || err != nil {
-		return x, err
-	}
-	return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s does not take these arguments: %s", e.Name, known[0].call)
 }
 
 func maySplitCharacters(_ *ast.Call, args []plan.Expr) bool {

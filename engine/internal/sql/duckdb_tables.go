@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// This file has the table functions of the rule formulas.
+// This file has the table functions with which DuckDB lists the catalogue.
 
 // Parts of catalogViews.
 const (
@@ -32,7 +32,7 @@ var catalogViews = map[string]string{
 		FROM pg_sequences s JOIN pg_namespace n ON n.nspname = s.schemaname`,
 }
 
-// catalogView returns the query for one of catalogViews, if the dialect has them, or "".
+// catalogView returns the query for one of catalogViews, if the dialect has it as a view, or "".
 func (s *tokens) catalogView(name string) string {
 	if !s.dialect.Rules().formulas {
 		return ""
@@ -41,22 +41,15 @@ func (s *tokens) catalogView(name string) string {
 }
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
-	r, err := b.view(e.Lo, "", name, Postgres.String()+" "+b.catalogView(name))
+	r, err := b.view(e.Lo, "", name, Postgres.String()+" "+catalogViews[strings.ToUpper(name)])
 	if err != nil {
 		return nil, err
 	}
 	return r.as(aliasOf(e, name)), nil
 }
 
-// formulaTable binds a call of one of these functions that no macro has, or returns nil.
-func (b *binder) formulaTable(e *ast.Source) (*rel, error) {
-	call, ok := e.Of.(*ast.Call)
-	if !ok || b.catalogView(call.Name) == "" {
-		return nil, nil
-	}
-	if _, err := b.cat.Table(b.ctx, MacroName(call.Name)); err == nil {
-		return nil, nil
-	}
+// catalogViewCall binds a call of one of catalogViews.
+func (b *binder) catalogViewCall(e *ast.Source, call *ast.Call) (*rel, error) {
 	if err := b.wantArgs(call.Lo, 0, 0, call.Args, call.Name+"()"); err != nil {
 		return nil, err
 	}

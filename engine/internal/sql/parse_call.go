@@ -14,16 +14,12 @@ import (
 // call reads a call of a function, with all that may follow it. first is the x of x.f().
 func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	lo := p.i
-	c := &ast.Call{Name: p.upper(), Args: first}
-	if p.dialect.Rules().serverFunctions {
-		c.Name = postgresName(c.Name)
-	} else if p.dialect.Rules().formulas && !isOwn(c.Name) {
-		c.Name = cmp.Or(functionSynonyms[c.Name], c.Name)
-	}
+	c := p.callName()
+	c.Args = first
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
 	}
-	_, aggregate := function.LookupAggregate(c.Name)
+	aggregate := p.dialect.lookup(c).aggregate != nil
 	p.i++
 	if c.Distinct = p.acceptWords("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
 		p.acceptWords("all") // the default
@@ -72,6 +68,16 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	return c
 }
 
+// callName reads the name of a function. It resolves a synonym, whose arguments have the syntax of
+// the function that it stands for.
+func (p *queryParser) callName() *ast.Call {
+	name := p.upper()
+	if same := p.dialect.calls()[name].same; same != "" && !isOwn(name) {
+		return &ast.Call{Name: same, Synonym: name}
+	}
+	return &ast.Call{Name: name}
+}
+
 // plainCalls look like calls of functions, but the binder reads only their arguments.
 var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS", "UNNEST"}
 
@@ -116,7 +122,7 @@ func (p *queryParser) arguments(c *ast.Call) {
 		p.argument(c)
 		switch {
 		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
-		case c.Name == "OVERLAY" && p.dialect.Rules().textKeywords && p.accept("placing", "from", "for"):
+		case c.Name == "OVERLAY" && p.accept("placing", "from", "for"):
 		case c.Name == "TRIM" && p.acceptWords("from"):
 			c.Side = cmp.Or(c.Side, "BOTH")
 		case !part || !p.acceptWords("for"):

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -37,7 +36,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}
 	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-	if name := p.upper(); !yieldsToMacro(name) && (p.dialect.isFunction(name) || function.Overridable(name) || isTableFunction(name) || Standard.calls()[name].fallback != nil || FreeName(name) != nil) {
+	if name := p.upper(); !isFreeForMacro(name) {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
 	p.macroOverload(m)

@@ -1,21 +1,24 @@
 package sql
 
 import (
-	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // The calls themselves are made in the module internal/tools/bench, which has the peers.
 func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 	entry := regexp.MustCompile(`(?m)^(?:call|rows|absent|skip) ([^:]+):\s+\S`)
 	isWord := regexp.MustCompile(`^\w+$`).MatchString
-	for d, synonyms := range map[Dialect]map[string]string{Postgres: postgresNames, DuckDB: functionSynonyms} {
+	var names []string
+	for _, f := range builtInFunctions() {
+		if f.as.exists() {
+			names = append(names, f.names()...)
+		}
+	}
+	for _, d := range []Dialect{Postgres, DuckDB} {
 		var listed, missing []string
 		for _, name := range []string{"common", d.String()} {
 			text, err := os.ReadFile("../../testdata/peers/" + name + ".txt")
@@ -26,7 +29,7 @@ func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 				listed = append(listed, strings.Fields(m[1])...)
 			}
 		}
-		for _, name := range slices.AppendSeq(functionNames(d), maps.Keys(synonyms)) {
+		for _, name := range names {
 			name = strings.ToLower(name)
 			if isWord(name) && !slices.Contains(listed, name) {
 				missing = append(missing, name)
@@ -37,22 +40,4 @@ func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 			t.Errorf("engine/testdata/peers/%s.txt lacks %s", d, slices.Compact(missing))
 		}
 	}
-}
-
-func functionNames(d Dialect) []string {
-	names := slices.Collect(maps.Keys(d.calls()))
-	for _, f := range function.All() {
-		if !f.IsUser() {
-			names = append(append(names, f.Name), f.Aliases...)
-		}
-	}
-	for _, a := range function.Aggregates() {
-		if !a.User {
-			names = append(append(names, a.Name), a.Aliases...)
-		}
-	}
-	for _, w := range function.Windows {
-		names = append(names, w.Name)
-	}
-	return names
 }

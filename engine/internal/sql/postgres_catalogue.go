@@ -30,22 +30,21 @@ var emptyFunctions = map[string][]column.Field{
 	"PG_PARTITION_ANCESTORS": {{Name: "relid", Type: column.Int}},
 }
 
-// catalogTable binds a virtual table, or a function of the catalogue that returns rows. It returns
-// nil for all others.
-func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
-	if call, ok := e.Of.(*ast.Call); ok && call.Name == "PG_GET_KEYWORDS" {
-		v := &plan.Values{}
-		for _, name := range []string{"word", "catcode", "catdesc"} {
-			v.Add(name, stringType)
-		}
-		for _, word := range slices.Sorted(maps.Keys(reserved)) {
-			v.Rows = append(v.Rows, []column.Value{column.StringValue(word), column.StringValue("R"), column.StringValue("reserved")})
-		}
-		return relOf(v).as(aliasOf(e, "pg_get_keywords")), nil
-	} else if ok && emptyFunctions[call.Name] != nil {
-		v := &plan.Values{Schema: collate.Schema{Columns: emptyFunctions[call.Name]}}
-		return relOf(v).as(aliasOf(e, strings.ToLower(call.Name))), nil
+// keywordRows returns the rows of PG_GET_KEYWORDS().
+func keywordRows() *plan.Values {
+	v := &plan.Values{}
+	for _, name := range []string{"word", "catcode", "catdesc"} {
+		v.Add(name, stringType)
 	}
+	code, description := column.StringValue("R"), column.StringValue("reserved")
+	for _, word := range slices.Sorted(maps.Keys(reserved)) {
+		v.Rows = append(v.Rows, []column.Value{column.StringValue(word), code, description})
+	}
+	return v
+}
+
+// catalogTable binds a virtual table. It returns nil for all others.
+func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	n, ok := e.Of.(*ast.Name)
 	if !ok || b.isFile(n.Hi) {
 		return nil, nil
@@ -141,8 +140,15 @@ func (b *binder) expandArray(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) != 1 {
 		return nil, nil
 	}
-	return b.expr(&ast.Struct{Span: e.Span, Keys: []ast.Expr{&ast.Name{Name: "x"}, &ast.Name{Name: "n"}}, Values: []ast.Expr{
-		&ast.Call{Span: e.Span, Name: unnestFunc.Name, Args: e.Args}, &ast.Call{Span: e.Span, Name: subscriptsFunc.Name, Args: e.Args}}}, sc)
+	s := &ast.Struct{Span: e.Span, Keys: []ast.Expr{&ast.Name{Name: "x"}, &ast.Name{Name: "n"}}}
+	for _, name := range []string{unnestFunc.Name, subscriptsFunc.Name} {
+		x, err := b.unnestCall(&ast.Call{Span: e.Span, Name: name, Args: e.Args}, sc)
+		if err != nil {
+			return nil, err
+		}
+		s.Values = append(s.Values, &bound{e.Span, x})
+	}
+	return b.expr(s, sc)
 }
 
 // withPrintedAliases binds a call that prints its arguments, if one of them has an alias type.
@@ -159,7 +165,7 @@ func (b *binder) withPrintedAliases(e *ast.Call, sc *scope) (_ plan.Expr, err er
 
 // toAlias binds TO_REGCLASS(name) and the like.
 func (b *binder) toAlias(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if len(e.Args) != 1 || e.Over != nil {
+	if len(e.Args) != 1 {
 		return nil, nil
 	}
 	x, err := b.expr(e.Args[0], sc)
@@ -167,6 +173,9 @@ func (b *binder) toAlias(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	x, err = b.catalog().Cast(x, strings.TrimPrefix(strings.ToLower(e.Name), "to_"), true)
+	if err == nil && !b.hasCatalog() { // the dialect has no alias types
+		x = b.printed(x)
+	}
 	return x, b.at(e.Lo, err)
 }
 

@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,61 +15,49 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// postgresNames has the functions that PostgreSQL knows by another name. For those that begin with
-// JSONB_, see postgresName.
-var postgresNames = map[string]string{
-	"BTRIM": "TRIM", "JSON_OBJECT_AGG": "JSON_GROUP_OBJECT", "ROW_TO_JSON": "TO_JSON", "ARRAY_TO_JSON": "TO_JSON", "TO_JSONB": "TO_JSON",
-	"TRANSACTION_TIMESTAMP": "NOW", "STATEMENT_TIMESTAMP": "NOW", "CLOCK_TIMESTAMP": "NOW", "USER": "CURRENT_USER",
-}
-
-// postgresName returns the name under which the binder knows a function of PostgreSQL.
-func postgresName(name string) string {
-	if isOwn(name) || jsonbOperators[name] != "" {
-		return name
+// postgresFormulas returns what functions mean under the rule serverFunctions, where that differs.
+// The number of arguments alone chooses among them.
+func postgresFormulas() []sqlFormula {
+	return []sqlFormula{
+		{"ARRAY_LENGTH(a, b)", "ARRAY_UPPER(a, b)", nil},
+		{"ARRAY_TO_STRING(a, b, c)", "ARRAY_TO_STRING(LIST_FILTER(" +
+			"LIST_TRANSFORM(a, lambda x: COALESCE(x::STRING, c)), lambda x: x IS NOT NULL), b)", nil},
+		{"GENERATE_SERIES(a, b)", "UNNEST(GENERATE_SERIES(a, b))", nil},
+		{"GENERATE_SERIES(a, b, c)", "UNNEST(GENERATE_SERIES(a, b, c))", nil},
+		{"OVERLAY(s, t, i, n)", "LEFT(s, i - 1) || t || SUBSTRING(s, GREATEST(i + n, 1))", nil},
+		{"REGEXP_MATCHES(a, b)", "UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, ''), FALSE)::STRING[][])", nil},
+		{"REGEXP_MATCHES(a, b, c)",
+			"UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, c), CONTAINS(c, 'g'))::STRING[][])", nil},
+		{"REGEXP_SPLIT_TO_TABLE(a, b)", "REGEXP_SPLIT_TO_TABLE(a, b, '')", nil},
+		{"STRING_TO_ARRAY(a, b)",
+			"IF(a = '', []::STRING[], IF(b = '' AND a <> '', [a], STRING_SPLIT(a, COALESCE(b, ''))))", nil},
+		{"TO_HEX(n)", "LOWER(HEX(n))", nil},
+		{"VERSION()", "'PostgreSQL 15.0 (' || VERSION() || ')'", nil},
 	}
-	if rest, ok := strings.CutPrefix(name, "JSONB_"); ok {
-		name = "JSON_" + rest
+}
+
+// postgresCall binds a call by one of postgresFormulas, or returns nil.
+func (f sqlFormula) postgresCall(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // as in the other dialects
+	if f.arity() != len(e.Args) || isCondition {
+		return nil, nil
 	}
-	return cmp.Or(postgresNames[name], name)
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.builtInMacro(f.macro(), e, args, sc)
 }
 
-// isOwn reports whether the program has registered a function with a name.
-func isOwn(name string) bool {
-	f, ok := function.Lookup(name)
-	return ok && f.IsUser()
-}
-
-// postgresMacros has the functions of PostgreSQL that are written with others, in the standard
-// dialect.
-var postgresMacros = map[string]string{
-	"ARRAY_LENGTH(a, b)":          "IF(b = 1, NULLIF(CARDINALITY(a), 0), NULL)",
-	"ARRAY_UPPER(a, b)":           "IF(b = 1, NULLIF(CARDINALITY(a), 0), NULL)",
-	"ARRAY_LOWER(a, b)":           "IF(b = 1 AND CARDINALITY(a) > 0, 1, NULL)",
-	"ARRAY_REMOVE(a, b)":          "LIST_FILTER(a, lambda x: x IS DISTINCT FROM b)",
-	"STRING_TO_ARRAY(a, b)":       "IF(a = '', []::STRING[], IF(b = '' AND a <> '', [a], STRING_SPLIT(a, COALESCE(b, ''))))",
-	"PARSE_IDENT(a)":              "`POSTGRES PARSE_IDENT`(a)::STRING[]",
-	"QUOTE_NULLABLE(a)":           "`POSTGRES FORMAT`('%L', a)",
-	"QUOTE_LITERAL(a)":            "NULLIF(`POSTGRES FORMAT`('%L', a), 'NULL')",
-	"JSON_TYPEOF(a)":              "IF(JSON_TYPE(a) IN ('INTEGER', 'DOUBLE'), 'number', LOWER(JSON_TYPE(a)))",
-	"JSON_ARRAY_ELEMENTS(a)":      "COALESCE(UNNEST(a::JSON[]), 'null'::JSON)",
-	"JSON_ARRAY_ELEMENTS_TEXT(a)": "UNNEST(a::JSON[]) ->> '$'",
-	"JSON_OBJECT_KEYS(a)":         "UNNEST(JSON_KEYS(a))",
-	"GENERATE_SERIES(a, b)":       "UNNEST(GENERATE_SERIES(a, b))",
-	"GENERATE_SERIES(a, b, c)":    "UNNEST(GENERATE_SERIES(a, b, c))",
-	"HOST(a)":                     "SPLIT_PART(a, '/', 1)",
-	"UUID_GENERATE_V4()":          "UUID()::UUID",
-	"VERSION()":                   "'PostgreSQL 15.0 (' || VERSION() || ')'",
-
-	"ARRAY_TO_STRING(a, b, c)": "ARRAY_TO_STRING(LIST_FILTER(LIST_TRANSFORM(a, lambda x: COALESCE(x::STRING, c)), " +
-		"lambda x: x IS NOT NULL), b)",
-
-	"REGEXP_MATCH(a, b)":      "`STRICT FIRST MATCH`(a, `STRICT PATTERN`(b, ''))::STRING[]",
-	"REGEXP_MATCH(a, b, c)":   "`STRICT FIRST MATCH`(a, `STRICT PATTERN`(b, c))::STRING[]",
-	"REGEXP_MATCHES(a, b)":    "UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, ''), FALSE)::STRING[][])",
-	"REGEXP_MATCHES(a, b, c)": "UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, c), CONTAINS(c, 'g'))::STRING[][])",
-
-	"REGEXP_SPLIT_TO_TABLE(a, b)":    "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, `STRICT PATTERN`(b, '')))",
-	"REGEXP_SPLIT_TO_TABLE(a, b, c)": "UNNEST(REGEXP_SPLIT_TO_ARRAY(a, `STRICT PATTERN`(b, c)))",
+// ofText defines a function of the text of a value, which its body calls a.
+func ofText(body string) binding {
+	return withArgs(1, 1, func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		x, err := b.expr(e.Args[0], sc)
+		if err != nil {
+			return nil, err
+		}
+		return b.formula(body, e, sc, asText(x))
+	})
 }
 
 // strictResults has the functions whose result has another type in a strict session of the dialect
@@ -85,38 +72,6 @@ func (b *binder) strictResult(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, nil
 	}
 	return b.builtInMacro("CREATE MACRO m() AS "+strictResults[e.Name], e, nil, sc)
-}
-
-// postgresMacro returns the statement that creates the macro for a call, or "" if there is none.
-func postgresMacro(e *ast.Call) string {
-	params := "(" + strings.Join([]string{"a", "b", "c", "d", "more"}[:min(len(e.Args), 5)], ", ") + ")"
-	if body := postgresMacros[e.Name+params]; body != "" {
-		return "CREATE MACRO m" + params + " AS " + body
-	}
-	return ""
-}
-
-// postgresMacroNames returns the names in postgresMacros.
-func postgresMacroNames() []string {
-	var names []string
-	for signature := range postgresMacros {
-		name, _, _ := strings.Cut(signature, "(")
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// unlessOwn returns bind for the calls without DISTINCT, FILTER and OVER, unless the program has
-// registered a function of their name.
-func unlessOwn(bind bindCall) bindCall {
-	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-		if isOwn(e.Name) || e.Distinct || e.Filter != nil || e.Over != nil {
-			return nil, nil
-		}
-		return bind(b, e, sc)
-	}
 }
 
 // jsonbCall binds a call of one of jsonbOperators.
@@ -140,7 +95,7 @@ func (b *binder) extractPath(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) < 2 {
 		return nil, nil
 	}
-	return b.jsonPath(e.Args[0], &ast.List{Span: e.Span, Items: e.Args[1:]}, e.Name == "JSON_EXTRACT_PATH_TEXT", sc)
+	return b.jsonPath(e.Args[0], &ast.List{Span: e.Span, Items: e.Args[1:]}, strings.HasSuffix(e.Name, "_TEXT"), sc)
 }
 
 // postgresTypeOf binds PG_TYPEOF(x).
@@ -178,40 +133,6 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 		args[i] = asText(args[i])
 	}
 	return b.applyFunc(function.OfPostgres(e.Name), e.Lo, args)
-}
-
-// postgresMacroCall binds a call that postgresMacros has, with this number of arguments.
-func (b *binder) postgresMacroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	macro := postgresMacro(e)
-	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // as in the other dialects
-	if macro == "" || isCondition {
-		return nil, nil
-	}
-	args, err := b.exprs(e.Args, sc)
-	if err != nil {
-		return nil, err
-	}
-	if strings.HasPrefix(e.Name, "QUOTE_") {
-		args[0] = asText(args[0])
-	}
-	return b.builtInMacro(macro, e, args, sc)
-}
-
-// builtInMacro binds e as a call of the macro that a statement in the standard dialect creates.
-func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
-	m, err := ParseMacro(macro)
-	if err != nil {
-		return nil, err
-	}
-	v := b.nested(m.Query, e.Name)
-	v.macro = &expansion{CreateMacro: m, args: args, builtIn: true}
-	v.sizes, v.depth, v.inExpr = b.sizes, b.depth, true
-	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
-	x, err := v.expr(m.expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg})
-	if err != nil {
-		return nil, b.within(e.Lo, "function", strings.ToLower(b.value(e.Lo)), err)
-	}
-	return x, nil
 }
 
 // callTable binds a scalar function in FROM, as the query that selects it.

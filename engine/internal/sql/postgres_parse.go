@@ -11,7 +11,9 @@ var bareCalls = wordSet("user", "current_user", "session_user", "current_role", 
 func (p *queryParser) postgresOperand(w string) ast.Expr {
 	lo, next := p.i, p.kind(p.i+1)
 	if bareCalls[w] && next != open && p.dialect.Rules().serverFunctions {
-		return &ast.Call{Name: postgresName(p.upper()), Span: p.span(lo)}
+		c := p.callName()
+		c.Span = p.span(lo)
+		return c
 	}
 	after := lo + 1
 	if next == open {

@@ -109,7 +109,7 @@ func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 	text := f.lookUp(MacroName(name))
 	if text == "" { // an unknown name in FROM may be that of a dropped macro
 		makesRows := listTables[name] || keywordIn(name, "generate_series", "range")
-		isScalar := !isTableFunction(name) && Postgres.isFunction(strings.ToUpper(name))
+		isScalar := !isTableFunction(name) && isNeverMacro(strings.ToUpper(name))
 		return inFrom && !makesRows && !isScalar
 	}
 	if _, known := f.reads[name]; !known {

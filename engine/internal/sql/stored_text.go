@@ -256,7 +256,7 @@ func (r *renamer) call(c *ast.Call) {
 	}
 	if keywordIn(c.Name, "NEXTVAL", "CURRVAL", "SETVAL") && len(c.Args) > 0 {
 		r.sequence(c)
-	} else if name := r.rename(MacroName(c.Name)); name != "" {
+	} else if name := r.rename(MacroName(writtenName(c))); name != "" {
 		r.replace(c.Lo, c.Lo, name)
 	}
 }

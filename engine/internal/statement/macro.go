@@ -32,10 +32,11 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 }
 
 // macros describes the macros, each by its statement.
-func (s *statement) macros() (all []FunctionInfo) {
+func (s *statement) macros() (all []sql.FunctionInfo) {
 	for _, t := range s.core.Stored(s.ctx, names.Macro.Has) {
 		if m, err := sql.ParseMacro(redact(s.now(), s.catalog().Macro(t.Name).Statement)); err == nil {
-			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", m.Usage(), m.Query.Text()})
+			name := strings.ToUpper(m.Name.Name)
+			all = append(all, sql.FunctionInfo{Name: name, Class: "macro", Usage: m.Usage(), Doc: m.Query.Text()})
 		}
 	}
 	return all

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -100,10 +101,14 @@ type template struct {
 type tableVersion struct {
 	name, id  string // the name as the query has it
 	onlyTexts bool
+	absent    bool // no macro takes the place of a built-in function
 }
 
 func versionOf(name string, t *cluster.Table) tableVersion {
-	return tableVersion{name, t.ID(), t.OnlyTexts()}
+	if t == nil {
+		return tableVersion{name: name, absent: true}
+	}
+	return tableVersion{name: name, id: t.ID(), onlyTexts: t.OnlyTexts()}
 }
 
 // argType is all that a plan assumes about the value of a parameter.
@@ -198,7 +203,10 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, declared: s.declared}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
-		t.tables, tables = append(t.tables, versionOf(a.name, a.table)), append(tables, a.table)
+		t.tables = append(t.tables, versionOf(a.name, a.table))
+		if a.table != nil {
+			tables = append(tables, a.table)
+		}
 	}
 	for _, a := range s.args {
 		t.args = append(t.args, typeOf(a))
@@ -220,13 +228,16 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 
 // versions returns some tables, or nil if one has another version by now.
 func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
-	tables := make([]plan.Table, len(of))
-	for i, v := range of {
+	tables := make([]plan.Table, 0, len(of))
+	for _, v := range of {
 		table, err := s.Table(ctx, v.name)
+		if v.absent && errors.Is(err, sql.ErrNoTable) {
+			continue
+		}
 		if stored, ok := table.(*cluster.Table); err != nil || !ok || versionOf(v.name, stored) != v {
 			return nil
 		}
-		tables[i] = table
+		tables = append(tables, table)
 	}
 	return tables
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -230,7 +229,7 @@ func (s *statement) showChunks(st *sql.ShowChunks) (*Result, error) {
 
 func (s *statement) showFunctions(st *sql.ShowFunctions) *Result {
 	var rows [][]any
-	for _, f := range append(Functions(), s.macros()...) {
+	for _, f := range append(sql.Functions(), s.macros()...) {
 		if match.Name(st.Like, f.Name) {
 			rows = append(rows, []any{f.Name, f.Class, f.Usage, f.Doc})
 		}
@@ -414,34 +413,4 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 		t.Release()
 	}
 	return infos
-}
-
-// FunctionInfo documents a function, aggregate or operator.
-type FunctionInfo struct{ Name, Class, Usage, Doc string }
-
-// Functions returns all functions, aggregates and operators, ordered by class and name.
-func Functions() []FunctionInfo {
-	var fs []FunctionInfo
-	for _, f := range function.All() {
-		name := f.Name
-		if name == "NEG" {
-			name = "-" // as it is written in SQL
-		}
-		fs = append(fs, FunctionInfo{name, f.Class, f.Usage, f.Doc})
-	}
-	for _, a := range function.Aggregates() {
-		fs = append(fs, FunctionInfo{a.Name, "aggregate", a.Usage, a.Doc})
-	}
-	for _, w := range function.Windows {
-		fs = append(fs, FunctionInfo{w.Name, "window", w.Usage, w.Doc})
-	}
-	for _, f := range sql.Forms() {
-		name := f.Name
-		if name == "NEG" {
-			name = "-" // as it is written in SQL
-		}
-		fs = append(fs, FunctionInfo{name, f.Class, f.Usage, f.Doc})
-	}
-	sort.SliceStable(fs, func(i, j int) bool { return fs[i].Class < fs[j].Class })
-	return fs
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -67,7 +68,7 @@ var _ sql.Catalogue = (*Tables)(nil)
 // askedTable is a table of the engine, with the name that the statement has for it.
 type askedTable struct {
 	name  string
-	table *cluster.Table
+	table *cluster.Table // nil for a macro that does not exist
 }
 
 func (c *Core) newTables() *Tables {
@@ -85,7 +86,13 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	t, err := s.table(ctx, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil {
+	switch {
+	case errors.Is(err, sql.ErrNoTable) && names.Macro.Has(name): // a built-in function is called
+		if absent := (askedTable{name: name}); !slices.Contains(s.asked, absent) {
+			s.asked = append(s.asked, absent)
+		}
+		return nil, err
+	case err != nil:
 		s.uncacheable = true
 		return nil, err
 	}

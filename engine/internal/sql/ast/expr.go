@@ -119,6 +119,7 @@ type Case struct {
 type Call struct {
 	Span
 	Name      string // in upper case
+	Synonym   string // the name that is written, if that stands for Name; else ""
 	Distinct  bool
 	Args      []Expr
 	Side      string // of TRIM with FROM: BOTH, LEADING or TRAILING

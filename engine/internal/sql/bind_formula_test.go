@@ -1,18 +1,23 @@
 package sql
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 func TestFormulasParseAndStandUnderTheNamesOfTheirFunctions(t *testing.T) {
-	for _, f := range formulas() {
-		name, params, _ := strings.Cut(f.call, "(")
-		if _, err := ParseMacro("CREATE MACRO m(" + params + " AS " + f.body); err != nil {
+	var all []sqlFormula
+	for _, entry := range DuckDB.calls() {
+		all = append(all, entry.formulas...)
+	}
+	for _, f := range append(postgresFormulas(), all...) {
+		if _, err := ParseMacro(f.macro()); err != nil {
 			t.Errorf("%s: %v", f.call, err)
 		}
+	}
+	for _, f := range all {
+		name := nameIn(f.call)
 		if own, ok := function.Lookup(name); ok && own.Name != name {
 			t.Errorf("%s is an alias of %s", name, own.Name)
 		}
