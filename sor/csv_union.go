@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // csvUnion has the columns of several CSV files with different headers, matched by their names.
@@ -192,7 +193,7 @@ func (u *csvUnion) differs() bool {
 func headerLine(names []string, delimiter byte) []byte {
 	quoted := make([]string, len(names))
 	for i, name := range names {
-		quoted[i] = `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
+		quoted[i] = sqltext.DoubleQuote(name)
 	}
 	return []byte(strings.Join(quoted, string([]byte{delimiter})))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -67,7 +68,7 @@ func numericType(modifier int) collate.Type {
 // sql returns the expression that is read. The cast costs nothing if the type is the same, and
 // guards against an ALTER TABLE since the table was described.
 func (a *attribute) sql() string {
-	name := foreign.QuoteName(a.name)
+	name := sqltext.DoubleQuote(a.name)
 	switch a.stored {
 	case inet:
 		return "pg_catalog.abbrev(" + name + ")"
@@ -88,7 +89,7 @@ func (a *attribute) condition(c foreign.Cond, utf8 bool) (sql string, exact bool
 	case c.Typed && a.unit != 0:
 		literal = a.timeLiteral
 	case c.Typed:
-		return wideCondition(foreign.QuoteName(a.name), c, a.typ.AnyScale), false
+		return wideCondition(sqltext.DoubleQuote(a.name), c, a.typ.AnyScale), false
 	case oid == pgtype.Bool, oid == pgtype.Int2, oid == pgtype.Int4, oid == pgtype.Int8:
 		literal, exact = column.Value.String, true
 	case oid == pgtype.Float8, oid == pgtype.Numeric: // a numeric has at most 15 digits here

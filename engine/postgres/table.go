@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -35,7 +36,7 @@ func (t *table) shortName() foreign.Name {
 }
 
 func (t *table) quotedName() string {
-	return foreign.QuoteName(t.name.Schema) + "." + foreign.QuoteName(t.name.Table)
+	return sqltext.DoubleQuote(t.name.Schema) + "." + sqltext.DoubleQuote(t.name.Table)
 }
 
 func (t *table) Schema() (s collate.Schema, rows int64) {

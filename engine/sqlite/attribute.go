@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 var (
@@ -74,7 +75,7 @@ func (a *attribute) infer(widest sqlite3.Datatype) {
 // condition implements foreign.Scanner.Condition for what field.add makes of the values. Times are
 // not pushed down, since they have any spelling.
 func (a *attribute) condition(c foreign.Cond, utf8 bool) string {
-	name := foreign.QuoteName(a.name)
+	name := sqltext.DoubleQuote(a.name)
 	text := func(v column.Value) string { return foreign.QuoteString(v.Str) }
 	switch {
 	case c.Op == foreign.IsNull && a.typ.Storage != column.String:

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -28,7 +29,7 @@ func (t *table) describe() error {
 	if t.columns != nil {
 		return nil
 	}
-	s, _, err := t.catalog.conn.Prepare("SELECT * FROM " + foreign.QuoteName(t.name))
+	s, _, err := t.catalog.conn.Prepare("SELECT * FROM " + sqltext.DoubleQuote(t.name))
 	if err != nil {
 		return err
 	}
@@ -56,7 +57,7 @@ func (t *table) open() error {
 	}
 	t.rows = 100_000
 	if t.stored { // the query fails for one WITHOUT ROWID
-		_ = t.catalog.each("SELECT max(_rowid_) FROM "+foreign.QuoteName(t.name), func(row *sqlite3.Stmt) bool {
+		_ = t.catalog.each("SELECT max(_rowid_) FROM "+sqltext.DoubleQuote(t.name), func(row *sqlite3.Stmt) bool {
 			t.rows = min(max(row.ColumnInt64(0), 1), 1e9)
 			return false
 		})
@@ -106,13 +107,14 @@ func (t *table) Condition(c foreign.Cond) (sql string, exact bool) {
 func (t *table) query(r foreign.Request) string {
 	list := make([]string, len(r.Cols))
 	for i, col := range r.Cols {
-		list[i] = "t." + foreign.QuoteName(t.columns[col].name) // so that it is never taken for a string
+		list[i] = "t." + sqltext.DoubleQuote(t.columns[col].name) // so that it is never taken for a string
 	}
-	return "SELECT " + strings.Join(list, ", ") + " FROM " + foreign.QuoteName(t.name) + " t" + r.Clauses()
+	return "SELECT " + strings.Join(list, ", ") + " FROM " + sqltext.DoubleQuote(t.name) + " t" + r.Clauses()
 }
 
 func (t *table) Count(ctx context.Context, limit int64) (rows int64, err error) {
-	query := "SELECT count(*) FROM (SELECT 1 FROM " + foreign.QuoteName(t.name) + foreign.Request{Limit: limit}.Clauses() + ")"
+	source := sqltext.DoubleQuote(t.name) + foreign.Request{Limit: limit}.Clauses()
+	query := "SELECT count(*) FROM (SELECT 1 FROM " + source + ")"
 	err = t.catalog.do(ctx, func() error {
 		return t.catalog.each(query, func(row *sqlite3.Stmt) bool {
 			rows = row.ColumnInt64(0)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -27,7 +28,7 @@ func (t Type) name(full bool) string {
 		var parts []string
 		for _, m := range t.Members() {
 			if !plainName().MatchString(m.Name) {
-				m.Name = `"` + strings.ReplaceAll(m.Name, `"`, `""`) + `"`
+				m.Name = sqltext.DoubleQuote(m.Name)
 			}
 			parts = append(parts, m.Name+" "+m.Type.name(full))
 		}

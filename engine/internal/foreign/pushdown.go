@@ -43,9 +43,6 @@ func (c Cond) SQL(operand string, literal func(column.Value) string) string {
 	return strings.TrimSpace(operand + " " + c.Op + " " + list)
 }
 
-// QuoteName returns a name in the quotes of standard SQL.
-func QuoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
-
 // QuoteString returns a literal of standard SQL, or "" if s is no text that one can have.
 func QuoteString(s string) string {
 	if !utf8.ValidString(s) || strings.Contains(s, "\x00") {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // Package sql binds the calls of these functions, whose arguments or results need its help.
@@ -49,7 +50,7 @@ func QuoteIdent(s string) string {
 	if _, keyword := slices.BinarySearch(keywords, s); !keyword && s != "" && s[0] > '9' && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz_0123456789") == "" {
 		return s
 	}
-	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+	return sqltext.DoubleQuote(s)
 }
 
 func quoteLiteral(s string) string {

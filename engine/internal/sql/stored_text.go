@@ -21,7 +21,7 @@ func (d Dialect) quoteName(name string) string {
 	if d.Rules().doubleQuotedStrings {
 		return sqltext.QuoteName(name)
 	} else if reserved[name] {
-		return `"` + name + `"`
+		return sqltext.DoubleQuote(name)
 	}
 	return function.QuoteIdent(name)
 }
