@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"strconv"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // maxExponent limits the numbers that Parse reads. It is far beyond the range of a float64.
@@ -43,15 +45,12 @@ func parsePlain(s string) (_ Number, ok bool) {
 
 // leadingDigits returns the value and the number of the digits that s begins with, up to 19.
 func leadingDigits(s string) (value uint64, n int) {
-	const ones = 0x0101010101010101
 	for ; n < 16 && n+8 <= len(s); n += 8 {
-		w := binary.LittleEndian.Uint64([]byte(s[n:n+8])) ^ '0'*ones
-		if (w|(w+0x76*ones))&(0x80*ones) != 0 {
+		eight, ok := kernel.EightDigits(binary.LittleEndian.Uint64([]byte(s[n:n+8])), 8)
+		if !ok {
 			break
 		}
-		w = (w*10 + w>>8) & 0x00ff00ff00ff00ff
-		w = (w*100 + w>>16) & 0x0000ffff0000ffff
-		value = value*1e8 + (w*1e4+w>>32)&0xffffffff
+		value = value*1e8 + eight
 	}
 	for ; n < min(len(s), wordDigits) && s[n]-'0' <= 9; n++ {
 		value = value*10 + uint64(s[n]-'0')

@@ -195,18 +195,19 @@ func Dense(leaves []Leaf, kinds collate.Kinds, texts func(col int) *column.Array
 			}
 			parsed[l.Col] = a
 		}
-		return a == nil || !hasChild(a, l.Path)
+		path, err := jsontext.ParsePath(l.Path)
+		return a == nil || err != nil || ChildAt(a, path) == nil
 	})
 }
 
-func hasChild(a *column.Array, path string) bool {
-	steps, err := jsontext.ParsePath(path)
-	for _, step := range steps {
+// ChildAt returns the child of a at a path through structs, or nil.
+func ChildAt(a *column.Array, path jsontext.Path) *column.Array {
+	for _, step := range path {
 		k := slices.Index(a.Names, step.Key)
-		if k < 0 {
-			return false
+		if k < 0 || step.Array {
+			return nil
 		}
 		a = a.Children[k]
 	}
-	return err == nil
+	return a
 }

@@ -2,7 +2,6 @@ package storage
 
 import (
 	"context"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
@@ -87,7 +86,11 @@ func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, 
 // Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
 func (v *DirectoryValues) Cached(i, col int) bool {
 	cached := !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
-	return cached && !slices.ContainsFunc(v.children(i, col), func(leaf int) bool { return !v.Cached(i, leaf) })
+	for k := 0; cached && k < len(v.manifest.Leaves); k++ {
+		leaf, ok := v.child(i, col, k)
+		cached = !ok || v.Cached(i, leaf)
+	}
+	return cached
 }
 
 // IsNested reports whether an array of the i-th chunk is a nested array.
@@ -99,14 +102,13 @@ func (v *DirectoryValues) IsNested(i, col int) bool {
 	return l.isPacked() && l.nested.Load()
 }
 
-// children returns the columns that may be children of an array of the i-th chunk.
-func (v *DirectoryValues) children(i, col int) (leaves []int) {
-	for k, l := range v.manifest.Leaves {
-		if l.Col == col && !l.Length && !l.IsValue() && !l.Unused && v.IsNested(i, col) {
-			leaves = append(leaves, len(v.manifest.Columns())+k)
-		}
+// child returns the column of leaf k, and whether it may be a child of an array of the i-th chunk.
+func (v *DirectoryValues) child(i, col, k int) (leaf int, ok bool) {
+	l := &v.manifest.Leaves[k]
+	if l.Col != col || l.Length || l.Unused {
+		return 0, false
 	}
-	return leaves
+	return len(v.manifest.Columns()) + k, !l.IsValue() && v.IsNested(i, col)
 }
 
 // Uncache removes an unpacked array of the i-th chunk from the cache.

@@ -187,8 +187,10 @@ func (v *DirectoryValues) ArraySize(i, col int) int64 {
 		return 0
 	}
 	size := v.arrays[i*len(v.manifest.Fields)+col].unpackedSize()
-	for _, leaf := range v.children(i, col) {
-		size += v.ArraySize(i, leaf)
+	for k := range v.manifest.Leaves {
+		if leaf, ok := v.child(i, col, k); ok {
+			size += v.ArraySize(i, leaf)
+		}
 	}
 	return size
 }

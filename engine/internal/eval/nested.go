@@ -49,10 +49,9 @@ func (n *formatted) eval(b *vector.Batch) (*vector.Vec, error) {
 	n.out.Own()
 	n.out.Type = column.String
 	n.out.For(b)
-	if err := n.out.Take(int(v.Weight())); err != nil {
+	if err := n.out.FormatFor(&n.out, v); err != nil {
 		return nil, err
 	}
-	n.out.Format(v)
 	return &n.out, nil
 }
 

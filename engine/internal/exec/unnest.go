@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // unnestWorker returns the elements of lists, a batch at a time.
@@ -208,7 +209,7 @@ func (u *unnestWorker) flush(b *vector.Batch, rows, indexes []int32) error {
 // fill makes v a part of the elements.
 func (u *unnestWorker) fill(b *vector.Batch, v *vector.Vec, p *plan.Part, path jsontext.Path) {
 	l := &u.lists[p.List]
-	if a := memberOf(l.Elements, path); a != nil && u.dense && p.Of == plan.Value {
+	if a := shapes.ChildAt(l.Elements, path); a != nil && u.dense && p.Of == plan.Value {
 		nested.Load(v, a, int(l.Start[0])+u.passed, len(u.rows), nil, &p.Type)
 		if len(v.Lost) == 0 {
 			return
@@ -236,18 +237,6 @@ func (u *unnestWorker) fill(b *vector.Batch, v *vector.Vec, p *plan.Part, path j
 			lose(b, p, p.Name, "UNNEST gave NULL for", texts.Text(int(i)), "it is not of the type "+p.Type.String())
 		}
 	}
-}
-
-// memberOf returns the child of a at a path through structs, or nil.
-func memberOf(a *column.Array, path jsontext.Path) *column.Array {
-	for _, step := range path {
-		k := slices.Index(a.Names, step.Key)
-		if k < 0 || step.Array {
-			return nil
-		}
-		a = a.Children[k]
-	}
-	return a
 }
 
 // spellNulls makes v, which has the elements of l as JSON, their texts. That of a NULL is null.

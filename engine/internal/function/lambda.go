@@ -58,6 +58,7 @@ type lambda struct {
 	all, text   vector.Vec
 	order, kept []int32 // scratch
 	words       []uint64
+	sums        vector.Vec
 	aggregate   *Aggregate
 	stateArgs   []*vector.Vec
 	others      nested.Lists // of makeMap
@@ -217,10 +218,9 @@ func (l *lambda) flat(v *vector.Vec) (*vector.Vec, error) {
 	if !v.IsNested() {
 		return v, nil
 	}
-	if err := l.out.Take(int(v.Weight())); err != nil {
+	if err := l.text.FormatFor(l.out, v); err != nil {
 		return nil, err
 	}
-	l.text.Format(v)
 	return &l.text, nil
 }
 

@@ -32,8 +32,7 @@ var (
 var Collect, CollectJSON = collecting("COLLECT LIST"), collecting("COLLECT JSON")
 
 func collecting(name string) *Aggregate {
-	anyType := Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}
-	return &Aggregate{Name: name, Usage: "LIST(x)", Args: 2, Types: anyType, Ordered: true, Joins: true}
+	return &Aggregate{Name: name, Usage: "LIST(x)", Args: 2, Types: asText, Ordered: true, Joins: true}
 }
 
 // CollectedComma is the separator of LIST(x).

@@ -245,8 +245,8 @@ func (l *lambda) sumInts() bool {
 		l.out.Int[l.spans[0].row] = kernel.Sum(values)
 		return true
 	}
-	l.text.Reset(column.Int, len(values)+1)
-	before := l.text.Int // the sum of the values before each
+	l.sums.Reset(column.Int, len(values)+1)
+	before := l.sums.Int // the sum of the values before each
 	before[0] = 0
 	for i, x := range values {
 		before[i+1] = before[i] + x

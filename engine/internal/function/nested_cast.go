@@ -151,16 +151,21 @@ func isUsualNumber(s string, t *collate.Type) bool {
 	return t.Storage == column.Float && t.Of == column.NoKind && s[point] == '.' && end == len(s) && s[end-1] > '0'
 }
 
+// memberIndex returns which member of to takes that of from with a name. It may be out of range.
+func memberIndex(name string, from, to *collate.Tree, byPosition bool) int {
+	if byPosition {
+		return from.Index(name)
+	}
+	return to.Find(name)
+}
+
 // pushMembers puts the members of an object on the stack, in the order of the struct to.
 func (c *caster) pushMembers(next func() (key, value string), from, to *collate.Tree) {
 	base, byPosition := len(c.stack), from.IsRowFor(to)
 	c.stack = append(c.stack, make([]string, 2*len(to.Names))...) // a name and a value for each
 	for key, part := next(); part != ""; key, part = next() {
 		name := jsontext.Text(key)
-		i := to.Find(name)
-		if byPosition {
-			i = from.Index(name)
-		}
+		i := memberIndex(name, from, to, byPosition)
 		if at := base + 2*i; i >= 0 && i < len(to.Names) && (c.stack[at+1] == "" || name == to.Names[i] && name != c.stack[at]) {
 			c.stack[at], c.stack[at+1] = name, part
 		}

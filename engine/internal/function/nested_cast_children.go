@@ -57,11 +57,9 @@ func membersFor(a *column.Array, from, to *collate.Tree) []int {
 	for i := range members {
 		members[i] = -1
 	}
+	byPosition := from.IsRowFor(to)
 	for k, name := range a.Names {
-		i := to.Find(name)
-		if from.IsRowFor(to) {
-			i = from.Index(name)
-		}
+		i := memberIndex(name, from, to, byPosition)
 		if i < 0 || i >= len(members) {
 			continue
 		}

@@ -38,11 +38,10 @@ func asPart(t collate.Type) Kernel {
 				out.ReplaceByNested(v.Nested.Array, v.Nested.Rows)
 				return nil
 			}
-			if err := out.Take(int(v.Weight())); err != nil {
+			texts.Own()
+			if err := texts.FormatFor(out, v); err != nil {
 				return err
 			}
-			texts.Own()
-			texts.Format(v)
 			v = &texts
 		}
 		return eachString(out, func(dst []byte, i int) ([]byte, error) { return nested.Append(dst, v, i, &t), nil })

@@ -78,11 +78,11 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 	valid := v.Valid()
 	switch {
 	case v.Type == column.Bool:
-		a = column.Bools(zeroed(v.Bool, v.Null), valid)
+		a = column.Bools(vector.ZeroNulls(slices.Clone(v.Bool), v.Null), valid)
 	case v.Type == column.Int:
-		a = column.Ints(zeroed(v.Int, v.Null), valid)
+		a = column.Ints(vector.ZeroNulls(slices.Clone(v.Int), v.Null), valid)
 	case v.Type == column.Float:
-		a = column.Floats(zeroed(v.Float, v.Null), valid)
+		a = column.Floats(vector.ZeroNulls(slices.Clone(v.Float), v.Null), valid)
 	case (t.IsNested() || t.Of == column.JSON) && v.Const && v.Len() > 1 && v.Null == nil:
 		return repeatedChild(v, t), nil
 	case t.IsNested() || t.Of == column.JSON:
@@ -90,7 +90,7 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 	case t.Sub == collate.Blob:
 		a = BlobChild(v)
 	case v.Dict != nil:
-		a = column.NarrowCodes(zeroed(v.Code, v.Null), valid, v.Dict)
+		a = column.NarrowCodes(vector.ZeroNulls(slices.Clone(v.Code), v.Null), valid, v.Dict)
 	default:
 		a = textChild(v, func(dst []byte, s string) []byte { return append(dst, s...) })
 	}
@@ -119,18 +119,6 @@ func weightOf(v *vector.Vec) int64 {
 		}
 	}
 	return weight
-}
-
-// zeroed returns a copy of values with zeros where they are null.
-func zeroed[T any](values []T, null []bool) []T {
-	var zero T
-	values = slices.Clone(values)
-	for i, isNull := range null {
-		if isNull {
-			values[i] = zero
-		}
-	}
-	return values
 }
 
 // textChild returns what appendText makes of the strings of v.

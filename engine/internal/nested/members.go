@@ -15,9 +15,7 @@ func (l *Lists) OpenSplit(v, out *vector.Vec, separator string) error {
 		if err := out.TakeElements(int64(len(s) + 4*strings.Count(s, separator))); err != nil {
 			return err
 		}
-		for part := range strings.SplitSeq(s, separator) {
-			parts.Add(part)
-		}
+		parts.AddParts(s, separator)
 		return nil
 	})
 	l.Elements, l.Keys = parts.Child(false), nil

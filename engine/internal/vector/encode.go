@@ -14,28 +14,15 @@ func (v *Vec) Encode() *column.Array {
 // Array is like Encode, but copies strings without a dictionary. They must have less than 2 GB.
 func (v *Vec) Array() *column.Array {
 	valid := v.Valid()
-	for i, null := range v.Null {
-		switch {
-		case !null:
-		case v.Type == column.Bool:
-			v.Bool[i] = false
-		case v.Type == column.Int:
-			v.Int[i] = 0
-		case v.Type == column.Float:
-			v.Float[i] = 0
-		case v.Dict != nil:
-			v.Code[i] = 0
-		}
-	}
 	switch {
 	case v.Type == column.Bool:
-		return column.Bools(v.Bool, valid)
+		return column.Bools(ZeroNulls(v.Bool, v.Null), valid)
 	case v.Type == column.Int:
-		return column.NarrowInts(v.Int, valid)
+		return column.NarrowInts(ZeroNulls(v.Int, v.Null), valid)
 	case v.Type == column.Float:
-		return column.Floats(v.Float, valid)
+		return column.Floats(ZeroNulls(v.Float, v.Null), valid)
 	case v.Dict != nil:
-		return column.NarrowCodes(v.Code, valid, v.Dict)
+		return column.NarrowCodes(ZeroNulls(v.Code, v.Null), valid, v.Dict)
 	}
 	off, text := make([]int32, len(v.Str)+1), make([]byte, 0, v.TextLen())
 	for i, s := range v.Str {
@@ -242,4 +229,15 @@ func (v *Vec) Coded() *column.Array {
 	}
 	coded.Dict = column.NewDict(known.Strings)
 	return coded.Encode()
+}
+
+// ZeroNulls sets the values that are null to zero, and returns values.
+func ZeroNulls[T any](values []T, null []bool) []T {
+	var zero T
+	for i, isNull := range null {
+		if isNull {
+			values[i] = zero
+		}
+	}
+	return values
 }

@@ -49,6 +49,15 @@ func (v *Vec) ReplaceByNested(a *column.Array, rows []int32) {
 	v.Lost, v.made = lost, made
 }
 
+// FormatFor is Format after it has charged the memory of the texts to payer.
+func (v *Vec) FormatFor(payer, nested *Vec) error {
+	if err := payer.Take(int(nested.Weight())); err != nil {
+		return err
+	}
+	v.Format(nested)
+	return nil
+}
+
 // Weight returns the WeightOf the values of a nested vector. A constant counts once.
 func (v *Vec) Weight() int64 {
 	rows := v.Nested.Rows

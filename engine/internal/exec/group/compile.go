@@ -486,7 +486,10 @@ func (p *program) extreme(ph int, a *plan.Agg) result {
 func (p *program) concat(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
 	f := &concat{args: p.need(ph, o), keys: a.OrderBy}
-	f.value = p.carry(ph, p.operand(a.Args[len(a.Args)-1]))[0]
+	if last := len(a.Args) - 1; last > 0 {
+		o = p.operand(a.Args[last])
+	}
+	f.value = p.carry(ph, o)[0]
 	if !p.local || a.Func != function.CollectJSON { // state has texts
 		p.need(ph, f.value)
 	}
