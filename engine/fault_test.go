@@ -90,7 +90,8 @@ func TestFilesThatAreCutShortAreDamage(t *testing.T) {
 	}
 }
 
-// The page in which a file now ends reads as zeros, without a fault. Here they are offsets of strings.
+// The page in which a file now ends reads as zeros, without a fault. Here they are offsets of
+// strings.
 func TestZerosAfterTheEndOfAFileAreDamage(t *testing.T) {
 	e, dir := openWide(t, 3000, false)
 	RowsOf(t, e, "SELECT * FROM t") // everything is mapped and checked

@@ -42,7 +42,8 @@ func (c *Cursor) NextValid() (key, value string) {
 	return key, rest[:n]
 }
 
-// nextKey returns the key of the next member, and the text from its value on, or "" if there is none.
+// nextKey returns the key of the next member, and the text from its value on, or "" if there is
+// none.
 func (c *Cursor) nextKey() (key, rest string) {
 	if !c.more {
 		return "", ""

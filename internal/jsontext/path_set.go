@@ -89,7 +89,8 @@ func (b *branch) search(found []Found, c *Cursor) (missing uint64) {
 	return missing
 }
 
-// choose returns the bit of the branch that leads to a member, if it is among some, and otherwise 0.
+// choose returns the bit of the branch that leads to a member, if it is among some, and otherwise
+// 0.
 func (b *branch) choose(among uint64, object bool, name string, index int64) uint64 {
 	for ; among != 0; among &= among - 1 {
 		next := b.branches[bits.TrailingZeros64(among)]
@@ -100,8 +101,8 @@ func (b *branch) choose(among uint64, object bool, name string, index int64) uin
 	return 0
 }
 
-// enter sets the results of the paths through b from the value at the start of s, and returns end(s).
-// It reads each byte once.
+// enter sets the results of the paths through b from the value at the start of s, and returns
+// end(s). It reads each byte once.
 func (b *branch) enter(found []Found, s string) (n int) {
 	var c Cursor
 	missing := uint64(1)<<len(b.branches) - 1

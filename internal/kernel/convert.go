@@ -41,8 +41,9 @@ func Fill[T Integer | float64](dst, src []T, null []bool, value T) {
 	}
 }
 
-// ExpandBits sets the first values of dst to the bits of a bitmap, or with invert to their opposites.
-// It returns their number. The caller sets the others, which are all if there is no assembly.
+// ExpandBits sets the first values of dst to the bits of a bitmap, or with invert to their
+// opposites. It returns their number. The caller sets the others, which are all if there is no
+// assembly.
 func ExpandBits(dst []bool, bitmap []byte, invert bool) int {
 	n := blocks(min(len(dst), 8*len(bitmap)))
 	if n > 0 {

@@ -91,8 +91,8 @@ func (m *Mapped) fail(fault error) error {
 	return m.Err()
 }
 
-// findTruncated returns the error of a watched file that has become shorter, or nil. The rest of the
-// page in which such a file now ends reads as zeros, without a fault. Code that takes these for
+// findTruncated returns the error of a watched file that has become shorter, or nil. The rest of
+// the page in which such a file now ends reads as zeros, without a fault. Code that takes these for
 // offsets fails with a run-time error, whose cause is the damage.
 func findTruncated() error {
 	m, cause := firstTruncated()

@@ -81,7 +81,8 @@ func (s *Scale) formOf(t Time, text string) int {
 	return slices.IndexFunc(s.Forms, func(f Form) bool { return string(f.Append(nil, t)) == text })
 }
 
-// Find returns the number and the code for which AppendText appends text. ok is false if s lacks it.
+// Find returns the number and the code for which AppendText appends text. ok is false if s lacks
+// it.
 func (s *Scale) Find(text string) (n int64, code int, ok bool) {
 	if s.OfLengths() {
 		iv, _ := ParseInterval(text)

@@ -11,8 +11,9 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// fused returns the node of a call. Where one kernel can also do the work of an argument, the strings
-// of that are never made. Plans do not show this, so they stay the same for all nodes of a cluster.
+// fused returns the node of a call. Where one kernel can also do the work of an argument, the
+// strings of that are never made. Plans do not show this, so they stay the same for all nodes of a
+// cluster.
 func (c compiler) fused(e *plan.Call) node {
 	args := e.Args
 	switch {
@@ -51,8 +52,8 @@ func (c compiler) appendOperands(args []plan.Expr, e *plan.Call) []plan.Expr {
 	return args
 }
 
-// partOfMultiple is a part of a multiple of a constant interval, such as TO_MINUTES(n). It makes the
-// texts of the intervals only for a batch that may need a warning.
+// partOfMultiple is a part of a multiple of a constant interval, such as TO_MINUTES(n). It makes
+// the texts of the intervals only for a batch that may need a warning.
 type partOfMultiple struct {
 	part     *call // NULL stands in for its first argument
 	multiple *call

@@ -34,8 +34,8 @@ func (n *call) recycleArgs() {
 	}
 }
 
-// forgets reports whether only the result of a call refers to its strings and those of its arguments.
-// A function of a program may keep them, and those of JSON share them with each other.
+// forgets reports whether only the result of a call refers to its strings and those of its
+// arguments. A function of a program may keep them, and those of JSON share them with each other.
 func forgets(e *plan.Call) bool {
 	class := e.Func.Class
 	return !e.Overload.Nested && (class == "string" || class == "operator" || class == "date" || class == "numeric")

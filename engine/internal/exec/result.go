@@ -7,11 +7,12 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
-	"golang.org/x/sync/semaphore"
 )
 
 // Stream is the result of a running plan, in batches in the order of the rows. It must be

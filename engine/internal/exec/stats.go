@@ -25,8 +25,8 @@ type NodeStats struct {
 	Busy    atomic.Int64 // nanoseconds of its own work, summed over the workers
 	Memory  atomic.Int64 // peak bytes of materialized rows
 	Spilled atomic.Int64 // bytes that it spilled
-	// RuntimeFilters are the runtime filters that joins pushed down to a scan. They do not change after
-	// the query.
+	// RuntimeFilters are the runtime filters that joins pushed down to a scan. They do not change
+	// after the query.
 	RuntimeFilters []plan.Expr
 
 	owner plan.Node // the operator that has made this one to spill, or nil

@@ -15,12 +15,13 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+	flatbuffers "github.com/google/flatbuffers/go"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
-	flatbuffers "github.com/google/flatbuffers/go"
 )
 
 // arrowReader reads an Arrow IPC stream, or a file, which has a stream after its magic. The columns

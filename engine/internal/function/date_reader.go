@@ -148,8 +148,8 @@ func (p *dateParts) setNumber(code byte, n int) {
 	}
 }
 
-// read returns the microseconds of s since 1970-01-01, in UTC if it has a time zone. ok is false if s
-// has another format, or the date does not exist. Without hasDate, only the time of day counts.
+// read returns the microseconds of s since 1970-01-01, in UTC if it has a time zone. ok is false if
+// s has another format, or the date does not exist. Without hasDate, only the time of day counts.
 func (r *dateReader) read(s string) (micros int64, ok bool) {
 	p := r.missing
 	if !r.parse(&p, s) {
@@ -214,8 +214,8 @@ func (l *formatLanguage) reading() Overload {
 // ParsesTimes reports whether an overload of f reads a string in a format.
 func (f *Func) ParsesTimes(o *Overload) bool { return f.format != nil && len(o.Args) == 2 }
 
-// SampleDate returns a string from which f, which ParsesTimes, reads a date in a format. ok is false
-// if there is none, and then the native form does not take the format.
+// SampleDate returns a string from which f, which ParsesTimes, reads a date in a format. ok is
+// false if there is none, and then the native form does not take the format.
 func (f *Func) SampleDate(format string) (s string, ok bool) {
 	s, kind := f.format.sample(format)
 	return s, kind.IsTime()

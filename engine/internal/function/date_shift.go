@@ -117,8 +117,8 @@ func shiftWithinRange(dst, src, counts []int64, step, most int64) bool {
 	return lo >= firstMicro && hi <= lastMicro
 }
 
-// shiftEachDay sets dst to the moved times of src, and calls move only once for each day. It returns
-// false if src spans too many days for that, or some result is no time.
+// shiftEachDay sets dst to the moved times of src, and calls move only once for each day. It
+// returns false if src spans too many days for that, or some result is no time.
 func shiftEachDay(dst, src []int64, move func(micros int64) (int64, bool)) bool {
 	var offsets [256]int64
 	src = src[:len(dst)]

@@ -195,8 +195,8 @@ func PartOfMultiples(dst []int64, unit times.Interval, factors []float64, name s
 	return true
 }
 
-// partOfDurations is intervalPart for the numbers of times.Durations. The parts that the binder adds
-// have loops of their own.
+// partOfDurations is intervalPart for the numbers of times.Durations. The parts that the binder
+// adds have loops of their own.
 func partOfDurations(dst, micros []int64, name string) {
 	switch part := intervalParts[name]; name {
 	case MonthsPart:

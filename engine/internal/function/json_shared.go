@@ -10,8 +10,8 @@ import (
 
 // sharedSearch lets the calls that take paths from the same JSON texts read them once. The first
 // call for a batch offers its search to the others. These add their paths, and from the next batch
-// on they find their parts there. So the plan needs no rule for it, and a call that sees other rows,
-// as in a branch of CASE, is left alone.
+// on they find their parts there. So the plan needs no rule for it, and a call that sees other
+// rows, as in a branch of CASE, is left alone.
 type sharedSearch struct {
 	paths jsontext.PathSet
 	docs  []string         // of the current batch
@@ -26,8 +26,8 @@ func (s *sharedSearch) Release() {
 	s.docs, s.found = s.docs[:0], s.found[:0]
 }
 
-// find returns what is at a path in docs: for row i in found[i*stride]. It returns nil if the caller
-// must search for itself.
+// find returns what is at a path in docs: for row i in found[i*stride]. It returns nil if the
+// caller must search for itself.
 func (s *sharedSearch) find(path jsontext.Path, docs []string, out *vector.Vec) (found []jsontext.Found, stride int, err error) {
 	for _, offer := range out.Shared() {
 		if other, ok := offer.(*sharedSearch); ok && slices.EqualFunc(other.docs, docs, sameMemory) {

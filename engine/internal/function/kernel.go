@@ -206,8 +206,8 @@ func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) erro
 
 func overloads(os ...Overload) []Overload { return os }
 
-// loop1 and loop2 are fn1 and fn2 for operations that take less time than a call. f computes a whole
-// vector. Its slices have one length.
+// loop1 and loop2 are fn1 and fn2 for operations that take less time than a call. f computes a
+// whole vector. Its slices have one length.
 func loop1[A, R value](f func(r []R, a []A)) Overload {
 	return Overload{Args: []column.Type{typeOf[A]()}, Result: typeOf[R](), Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		r := of[R](out)

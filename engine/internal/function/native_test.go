@@ -117,8 +117,8 @@ func TestNativeFormsComputeWhatTextsDo(t *testing.T) {
 	}
 }
 
-// checkNativePromises checks the Resolution of the native form of text and its NativeSlack, at a row
-// for which it has a result.
+// checkNativePromises checks the Resolution of the native form of text and its NativeSlack, at a
+// row for which it has a result.
 func checkNativePromises(t *testing.T, r *rand.Rand, f *Func, text *Overload, row []column.Value, result column.Value) {
 	t.Helper()
 	_, native := f.Native(text)

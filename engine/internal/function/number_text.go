@@ -15,7 +15,8 @@ func signLength(s string) int {
 	return 0
 }
 
-// readDigits continues n with the digits of s from at on, and returns where they end. n may overflow.
+// readDigits continues n with the digits of s from at on, and returns where they end. n may
+// overflow.
 func readDigits(s string, at int, n int64) (_ int64, end int) {
 	for ; at < len(s) && s[at]-'0' <= 9; at++ {
 		n = 10*n + int64(s[at]-'0')
@@ -98,7 +99,8 @@ func appendUnits(dst []byte, units int64, scale int) []byte {
 	return dst
 }
 
-// hexDigits returns the hexadecimal digit for each byte of a word, which is below 16. ten is 'a' or 'A'.
+// hexDigits returns the hexadecimal digit for each byte of a word, which is below 16. ten is 'a' or
+// 'A'.
 func hexDigits(values uint64, ten byte) uint64 {
 	letters := (values + 6*lowBits) >> 4 & lowBits
 	return values + '0'*lowBits + letters*uint64(ten-'0'-10)

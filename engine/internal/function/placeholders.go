@@ -11,8 +11,9 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// placeholderSyntax matches what stands between the braces of FORMAT: the number of an argument, and
-// after a colon the fill, alignment, sign, #, 0, width, separator of thousands, precision and type.
+// placeholderSyntax matches what stands between the braces of FORMAT: the number of an argument,
+// and after a colon the fill, alignment, sign, #, 0, width, separator of thousands, precision and
+// type.
 var placeholderSyntax = match.Regexp(`^(\d{0,4})(?::(?:(.)??([<>^]))?([-+ ]?)(#?)(0?)(\d{0,4})([,_]?)(\.\d{1,3})?([bdeEfFgGosxX%]?))?$`)
 
 func compilePlaceholders(t *template, format string, n int, placeholders *formatCache[*placeholder]) error {

@@ -18,8 +18,8 @@ func width(s string) int {
 	return w
 }
 
-// eightBytesAt returns the bytes of s from at on, up to eight. Missing ones are 0. s must have at least
-// eight bytes.
+// eightBytesAt returns the bytes of s from at on, up to eight. Missing ones are 0. s must have at
+// least eight bytes.
 func eightBytesAt(s string, at int) uint64 {
 	from := min(at, len(s)-8)
 	return word(s, from) >> (8 * uint(at-from) & 63)

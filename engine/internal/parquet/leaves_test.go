@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	other "github.com/apache/arrow-go/v18/parquet"
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"

@@ -156,7 +156,8 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 	return all
 }
 
-// maxSolvedSize limits the expressions that solve makes, which double with each FLOAT that it moves.
+// maxSolvedSize limits the expressions that solve makes, which double with each FLOAT that it
+// moves.
 const maxSolvedSize = 200
 
 // withMargin widens a limit by more than the rounding errors of a calculation with some FLOATs.

@@ -113,7 +113,8 @@ func combineLimits(n *Limit, limit, offset int64) (int64, int64) {
 	return l, o
 }
 
-// sortEachInput gives the large scans in a union below a top-k one of their own, which skips chunks.
+// sortEachInput gives the large scans in a union below a top-k one of their own, which skips
+// chunks.
 func sortEachInput(s *Sort) Node {
 	const factor = 1 << 10
 	u, ok := s.Input.(*Union)

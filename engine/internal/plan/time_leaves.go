@@ -77,8 +77,8 @@ func wantedInstants(e Expr) (wanted []part) {
 	return wanted
 }
 
-// useInstants returns replaced, which is e over other columns, with leaves in place of the arguments
-// whose instants it takes.
+// useInstants returns replaced, which is e over other columns, with leaves in place of the
+// arguments whose instants it takes.
 func (leaves leafColumns) useInstants(e, replaced Expr) Expr {
 	c, _ := e.(*Call)
 	for i := 0; c != nil && len(leaves) > 0 && i < len(c.Args); i++ {

@@ -234,8 +234,8 @@ func shifted(minus bool, x, by Expr) Expr {
 	return x
 }
 
-// inOneUnit returns a whole multiple of a constant interval as a FLOAT that counts a unit, or nil if
-// e is something else.
+// inOneUnit returns a whole multiple of a constant interval as a FLOAT that counts a unit, or nil
+// if e is something else.
 func inOneUnit(e Expr) (n Expr, unit string) {
 	c, ok := e.(*Call)
 	if !ok || len(c.Args) == 0 {

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -24,7 +26,6 @@ import (
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
-	"github.com/zeebo/xxh3"
 )
 
 // kindOpen is the request to open the files of a description. The response is one block, and stays

@@ -1,7 +1,7 @@
 // Command bench compares eau2 with DuckDB on one machine: on a wide table of page views, TPC-H,
 // one-shots on files, nested events, the group-by and join queries of the h2o.ai database
-// benchmark, scans, windows, times, decimals, loads, small statements and changes, and on a sweep of
-// small queries over all operators and functions.
+// benchmark, scans, windows, times, decimals, loads, small statements and changes, and on a sweep
+// of small queries over all operators and functions.
 //
 // A query has the name suite/mode/query, and -only takes a regular expression for these names.
 // suites.go lists the suites and their modes.

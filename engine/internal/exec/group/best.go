@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// best has the values in the n rows with the best keys, for ARG_MIN, LAST, MAX(x, n) and the like. A
-// row has a word for each criterion, and then the plain word of the value. The worst comes first.
+// best has the values in the n rows with the best keys, for ARG_MIN, LAST, MAX(x, n) and the like.
+// A row has a word for each criterion, and then the plain word of the value. The worst comes first.
 type best struct {
 	slot
 	n         int // 1 unless the aggregation is local

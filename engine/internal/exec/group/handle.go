@@ -154,7 +154,8 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 	return w.wordBuf, nil
 }
 
-// text returns the string of a handle from any worker. That worker must not make one at the same time.
+// text returns the string of a handle from any worker. That worker must not make one at the same
+// time.
 func (a *Aggregation) text(operand int, h uint64) string {
 	if h&pooled == 0 {
 		return a.baseDicts[operand].Load().Value(handleCode(h))

@@ -213,8 +213,8 @@ func (r *reader) emitHandles(operand int, handles []uint64, out *vector.Vec) {
 	}
 }
 
-// anyResult is the value of one row. After skip words, the accumulator has a word that is 0 if there
-// was no row, and the plain word.
+// anyResult is the value of one row. After skip words, the accumulator has a word that is 0 if
+// there was no row, and the plain word.
 type anyResult struct {
 	of            *slot
 	skip, operand int

@@ -1,5 +1,5 @@
-// Package join implements plan.Join: a hash join if there are equality keys, a range join for inequalities,
-// also among the rows of a key, and otherwise a nested-loop join.
+// Package join implements plan.Join: a hash join if there are equality keys, a range join for
+// inequalities, also among the rows of a key, and otherwise a nested-loop join.
 //
 // A [Join] belongs to a node of a plan. It materializes its build side in memory, and probes it
 // with the rows of the other side. First, each worker gives its batches of the build side to Build.

@@ -19,8 +19,8 @@ const operator = "a join"
 
 // Join is a running join.
 type Join struct {
-	// Interleave lets unmatched probe rows keep their positions among the others, and gives the matches
-	// of a row the order of the build side. It must not change while Probers run.
+	// Interleave lets unmatched probe rows keep their positions among the others, and gives the
+	// matches of a row the order of the build side. It must not change while Probers run.
 	Interleave bool
 	// Reserved says that the build batches refer to rows whose memory the caller has reserved.
 	Reserved bool

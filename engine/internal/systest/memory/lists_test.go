@@ -2,12 +2,12 @@ package memory
 
 import (
 	"fmt"
-	"github.com/eau2db/eau2/internal/tools/testsize"
 	"strings"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestAListOfTenMillionElementsFitsOrIsRefused(t *testing.T) {

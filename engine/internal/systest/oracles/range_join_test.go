@@ -13,7 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// spanTables have NULLs and ties in all columns but id, the extreme INTs in big, and sparse keys in far.
+// spanTables have NULLs and ties in all columns but id, the extreme INTs in big, and sparse keys in
+// far.
 var spanTables = []string{
 	`CREATE TABLE many AS SELECT i id, NULLIF(h % 4, 3) k, h // 4 % 5 * 1000000007123 far, NULLIF(h % 61, 7) - 20 lo,
 		IF(h % 11 = 0, NULL, h % 61 - 20 + IF(i % 29 = 0, 50, h // 61 % 6)) hi, NULLIF(h % 97, 5) / 10 - 3 f, (h % 89 / 4)::DECIMAL(9, 2) price,
