@@ -106,7 +106,7 @@ func (tx *Tx) keep(s *stored) error {
 		garbage = append(garbage, s)
 		return errTxEnded
 	}
-	if len(tx.pending) > 2*tx.collected+compactionFanIn {
+	if len(tx.pending) > 2*tx.collected+compactionFanIn+tx.changed.Len()/2 { // it visits all changes
 		used := map[string]bool{}
 		notePieces(used, tx.changed)
 		for p := range tx.savepoints {
