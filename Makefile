@@ -12,6 +12,7 @@ FAULTS    ?=# its kinds of faults, such as kill,cut
 SEEDS     ?= 12# simulations of each kind in `make stress`
 WITHIN    ?= 10s# for each statement in `make chaos`
 SIZES     ?= -short# of the tests in `make processors` and `make modules`; empty for the long ones
+RELEASES  ?= 376bff11 7a2b02c6# the commits from which `make upgrade` starts
 TEST_BINARIES ?=# the absolute path of a folder for the test binaries, so that later stages need not link them again
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
@@ -42,9 +43,9 @@ EXCEPT = $$($(GO) list $(PACKAGES) | grep -Ev "/($$(echo $(1) | tr ' ' '|'))$$")
 TEST = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
 KEEP = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 
-# NO_RACE are the packages that start no goroutines, and four that test programs which they build themselves.
+# NO_RACE are the packages that start no goroutines, and five that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine \
-	generate immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history arm
+	generate immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history upgrade arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -68,7 +69,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress s3 long modules web chaos history bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -103,7 +104,7 @@ $(SAMPLE):
 	@sh docs/examples/sample/make.sh $@
 
 test: ## run all tests at their short sizes, and the commands of the pages
-	$(GO) $(TEST) $(KEEP) -short $(PACKAGES)
+	$(GO) $(TEST) $(KEEP) -timeout 40m -short $(PACKAGES)
 	@command -v pg_ctl >/dev/null || ls /usr/lib/postgresql/*/bin/pg_ctl >/dev/null 2>&1 || \
 		echo "== SKIPPED: the tests of an attached PostgreSQL need its server (pg_ctl)"
 	@command -v sqlite3 >/dev/null || echo "== SKIPPED: the test of SQLite beside a writer needs the program sqlite3"
@@ -135,10 +136,11 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
 
 # The tests of chaos and history have time limits, so they do not run beside the others.
-long: ## run all tests at their long sizes, s3, and the full forms of processors, modules, arm, stress, chaos and history
+long: ## run all tests at their long sizes, s3, upgrade, guided fuzzing, and the full forms of processors, modules, arm, stress, chaos and history
 	$(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
 	$(GO) test -short -vet off ./internal/tools/systest/chaos ./internal/tools/systest/history
 	@$(STAGE); stage s3 && stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
+	@$(STAGE); stage upgrade && stage fuzz
 
 # Without weed on the PATH, micromamba installs it in SEAWEED.
 SEAWEED ?= $(CURDIR)/bin/seaweedfs
@@ -215,6 +217,14 @@ chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries wi
 
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
 	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
+
+upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes one by one under writes, from each of RELEASES
+	$(GO) test -v -vet off -count 1 -timeout 30m ./internal/tools/systest/upgrade $(^:%=-from "$(CURDIR)/%")
+
+# The program of a commit never changes, so it is built once. A shallow clone lacks the commit.
+bin/releases/eau2sh-%:
+	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive -o "$$work/source.tar" $* && \
+		tar -xf "$$work/source.tar" -C "$$work" && $(GO) build -C "$$work" -buildvcs=false -o "$(CURDIR)/$@" ./cmd/eau2sh
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.

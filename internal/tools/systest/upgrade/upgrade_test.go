@@ -1,0 +1,197 @@
+package upgrade
+
+import (
+	"flag"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/eau2db/eau2/internal/tools/proctest"
+)
+
+var releases []string
+
+func init() {
+	flag.Func("from", "the `program` of an earlier release; may be repeated", func(program string) error {
+		releases = append(releases, program)
+		return nil
+	})
+}
+
+func TestRollingUpgrade(t *testing.T) {
+	if releases == nil {
+		t.Skip("it needs the programs of earlier releases: run make upgrade")
+	}
+	current, err := proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, old := range releases {
+		t.Run(filepath.Base(old), func(t *testing.T) {
+			u := &upgrade{t: t, old: old, current: current, drawn: map[string]bool{}}
+			u.run()
+		})
+	}
+}
+
+// upgrade is a cluster on its way from one program to another.
+type upgrade struct {
+	t            *testing.T
+	old, current string
+	nodes        []*node
+	writers      *writers
+
+	tables     int
+	answers    []answer
+	hasSchemas bool            // all nodes have sequences, strict tables and the details of types
+	drawn      map[string]bool // values of the sequence
+}
+
+// answer is what a query must return from now on.
+type answer struct {
+	query string
+	rows  *regexp.Regexp
+}
+
+func (u *upgrade) run() {
+	t, seed := u.t, ""
+	for _, name := range []string{"a", "b", "c"} {
+		n := newNode(t, name, seed)
+		n.start(t, u.old)
+		u.nodes, seed = append(u.nodes, n), n.gossip
+	}
+	u.awaitMembers()
+	u.writers = startWriters(t, u.old, u.nodes)
+	defer u.writers.stop()
+	u.hasSchemas = proctest.Command(t, u.old, "-e", "CREATE SEQUENCE s").Run() == nil
+	u.makeLargeTable()
+	u.work()
+	for i, n := range u.nodes {
+		u.replace(n)
+		if i == len(u.nodes)-1 {
+			u.awaitLog()
+			u.hasSchemas = true
+		}
+		u.work()
+	}
+	u.writers.stop()
+	u.restartAll()
+	u.check()
+	t.Logf("%d answers, %d acknowledged rows, %d values of a sequence", len(u.answers), len(u.writers.ids()), len(u.drawn))
+}
+
+// replace stops a node, and starts the current program in its place.
+func (u *upgrade) replace(n *node) {
+	u.t.Logf("upgrading node %s from format %d", n.name, n.format(u.t))
+	u.writers.setRestarting(true)
+	n.stop(u.t)
+	u.writers.awaitProgress(u.t)
+	n.start(u.t, u.current)
+	u.awaitMembers()
+	u.writers.setRestarting(false)
+}
+
+// restartAll makes the nodes read everything from their directories.
+func (u *upgrade) restartAll() {
+	for _, n := range u.nodes {
+		n.stop(u.t)
+	}
+	for _, n := range u.nodes {
+		n.start(u.t, u.current)
+	}
+	u.awaitMembers()
+}
+
+// awaitMembers waits until all nodes tell each other the numbers of their chunks.
+func (u *upgrade) awaitMembers() { u.awaitShown(`,(true|false),\d+,`, len(u.nodes)) }
+
+func (u *upgrade) awaitLog() { u.awaitShown(",leader,", 1) }
+
+// awaitShown waits until SHOW NODES matches a pattern so many times, at each node.
+func (u *upgrade) awaitShown(pattern string, times int) {
+	for _, n := range u.nodes {
+		await(u.t, fmt.Sprintf("node %s to show %q %d times", n.name, pattern, times), func() bool {
+			return len(regexp.MustCompile(pattern).FindAllString(n.run(u.t, "SHOW NODES"), -1)) == times
+		})
+	}
+}
+
+// makeLargeTable makes a table with chunks on all nodes, for queries in stages.
+func (u *upgrade) makeLargeTable() {
+	u.nodes[0].run(u.t, `CREATE TABLE large AS SELECT i, CONCAT('k', i % 1000) AS k,
+		CAST(CONCAT('2024-01-1', i % 10) AS DATE) AS day FROM range(400000) r (i)`)
+	u.expect("SELECT COUNT(DISTINCT k), SUM(DAY(day)) FROM large", "1000,5800000")
+	u.expect("SELECT COUNT(*) FROM large a JOIN large b ON a.i = b.i + 1000 AND a.k = b.k", "399000")
+	u.expect("SELECT MAX(n) FROM (SELECT ROW_NUMBER() OVER (PARTITION BY k ORDER BY i) n FROM large) w", "400")
+}
+
+func (u *upgrade) expect(query, rows string) { u.expectMatch(query, "^"+regexp.QuoteMeta(rows)+"$") }
+
+func (u *upgrade) expectMatch(query, pattern string) {
+	u.answers = append(u.answers, answer{query, regexp.MustCompile(pattern)})
+}
+
+// work lets each node make tables that the next one changes, and checks all answers.
+func (u *upgrade) work() {
+	for i, maker := range u.nodes {
+		changer := u.nodes[(i+1)%len(u.nodes)]
+		u.tables++
+		u.useTypes(maker, changer)
+		if u.hasSchemas {
+			u.useSchemas(maker, changer)
+		}
+	}
+	u.writers.awaitProgress(u.t)
+	u.check()
+}
+
+// numbered puts the number of the latest tables in the place of each #.
+func (u *upgrade) numbered(sql string) string {
+	return strings.ReplaceAll(sql, "#", fmt.Sprint(u.tables))
+}
+
+// useTypes uses what all releases have.
+func (u *upgrade) useTypes(maker, changer *node) {
+	maker.run(u.t, u.numbered(`CREATE TABLE new# (id SMALLINT, price DECIMAL(9, 2), day DATE, tags INT[]);
+		INSERT INTO new# VALUES (1, 1.5, '2024-01-31', [1, 2]), (2, 2.25, '2024-02-29', [3, 4])`))
+	changer.run(u.t, u.numbered(`INSERT INTO new# VALUES (3, 0.1, '2025-03-01', [5, 6]);
+		ALTER TABLE new# RENAME TO typed#;
+		CREATE VIEW view# AS SELECT SUM(price) total, MAX(day) latest, SUM(LEN(tags)) tags FROM typed#`))
+	u.expect(u.numbered("SELECT * FROM view#"), "3.85,2025-03-01,6")
+}
+
+// useSchemas uses a sequence, the commit log, and types with details.
+func (u *upgrade) useSchemas(maker, changer *node) {
+	const uuid = "123e4567-e89b-12d3-a456-426614174000"
+	maker.run(u.t, u.numbered(`CREATE SEQUENCE IF NOT EXISTS ids;
+		CREATE TABLE detailed# (id INT, u UUID, wide DECIMAL(30, 2));
+		INSERT INTO detailed# VALUES (1, '`+uuid+`', 12345678901234567890.25), (2, NULL, 0);
+		CREATE TABLE copy# AS FROM detailed#`))
+	changer.run(u.t, u.numbered(`DELETE FROM detailed# WHERE id = 2;
+		ALTER TABLE detailed# ADD COLUMN b BLOB;
+		UPDATE detailed# SET wide = wide + 1`))
+	u.expect(u.numbered("SELECT u, CAST(wide AS STRING) FROM detailed#"), uuid+",12345678901234567891.25")
+	u.expectMatch(u.numbered("DESCRIBE detailed#"), `(?s),UUID.*,BLOB`)
+	u.expectMatch(u.numbered("DESCRIBE copy#"), `,UUID`)
+	value := changer.run(u.t, "SELECT nextval('ids')")
+	if u.drawn[value] {
+		u.t.Errorf("node %s draws %s again", changer.name, value)
+	}
+	u.drawn[value] = true
+}
+
+// check asks each node for all answers, with both shells.
+func (u *upgrade) check() {
+	for _, n := range u.nodes {
+		u.writers.check(u.t, n)
+		for _, shell := range []string{u.old, u.current} {
+			for _, a := range u.answers {
+				if rows, err := n.try(u.t, shell, a.query); err != nil || !a.rows.MatchString(rows) {
+					u.t.Fatalf("%s at node %s: %s\ngot %q, %v\nwant %q", shell, n.name, a.query, rows, err, a.rows)
+				}
+			}
+		}
+	}
+}
