@@ -39,6 +39,7 @@ const (
 	kindVersions = "versions" // Call: names of tables; a tableReport for each
 	kindPurge    = "purge"    // Call: nothing; see Node.purge
 	kindRelay    = "relay"    // Call: entries, which this node announces; see Node.relay
+	kindProtocol = "protocol" // Call: a version; see Node.confirmProtocol
 
 	// Since feature.Log. All but the first have one block as their answer; see Node.exchange.
 	kindWriteLock = "write lock" // Fetch: the name of a lock; see Node.serveWriteLock
@@ -131,6 +132,8 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		return n.reportLate(ctx, string(request))
 	case kindVersions:
 		return n.reportVersions(ctx, request)
+	case kindProtocol:
+		return nil, n.confirmProtocol(request)
 	case kindPurge:
 		return nil, n.purge(ctx)
 	case kindRelay:

@@ -253,7 +253,7 @@ func (n *Node) prepareIncoming(id string, s storage.Sink, sizes []int64, body []
 	if err != nil {
 		return err
 	}
-	m, err := storage.ReadManifest(b)
+	m, err := n.readManifest(b)
 	if err != nil {
 		return err
 	}

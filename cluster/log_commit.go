@@ -24,6 +24,7 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	n.change.Lock() // which orders a local commit among the changes of entries
 	r, err := n.buildRecord(ctx, mode, build)
 	if err == nil && mode == localLog {
+		n.tagEdits(ctx, r.edits)
 		err = n.commitLocally(r.edits, pieces)
 	}
 	if err != nil {
@@ -37,6 +38,7 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	if err != nil {
 		return err
 	}
+	n.tagEdits(ctx, r.edits)
 	return g.Commit(ctx, storage.Proposal{Reads: r.reads, Record: storage.EncodeEdits(r.edits)})
 }
 

@@ -28,23 +28,6 @@ func (n *Node) stopLog() {
 	}
 }
 
-// protocolGate is a Network that can keep out the nodes which cannot replicate the log. They would
-// show deleted rows.
-type protocolGate interface {
-	// RequireProtocol sets the oldest protocol of new members. It may be called before Serve.
-	RequireProtocol(oldest byte)
-}
-
-// requireLog sets whether new members must be able to replicate the log.
-func (n *Node) requireLog(required bool) {
-	gate, ok := n.net.(protocolGate)
-	if ok && required {
-		gate.RequireProtocol(firstProtocol[feature.Log])
-	} else if ok {
-		gate.RequireProtocol(0)
-	}
-}
-
 // serveLog answers a request of the group of another node.
 func (n *Node) serveLog(ctx context.Context, request []byte) ([]byte, error) {
 	g := n.group.Load()

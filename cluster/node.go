@@ -79,6 +79,7 @@ type Node struct {
 	aloneUntil    atomic.Pointer[<-chan struct{}] // see servesAlone
 	stalled       atomic.Pointer[error]           // why it cannot store the commits of the others, or nil
 	revisions     revisions
+	required      requirements
 	compactor     compactor
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster

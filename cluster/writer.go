@@ -274,6 +274,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
 	m.Declared, m.Leaves = w.declared, leaves
+	m.Tagged = m.HasFields() && w.node.enableFields(ctx)
 	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)
 	if err != nil {

@@ -13,6 +13,7 @@ const (
 	NativeParsers                // STRPTIME and its relatives return numbers
 	BlockDicts                   // the blocks of an exchange have dictionaries of their own
 	EvenParts                    // the chunks of a local data frame are spread evenly, and not by their numbers
+	TaggedFields                 // manifests and records of the log have the fields of format 12
 
 	Count // the number of features
 )

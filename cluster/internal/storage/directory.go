@@ -30,6 +30,9 @@ type Directory struct {
 	unpacked *Cache
 	mapped   atomic.Int64 // packs of tables
 
+	tagged        atomic.Bool // the node file is written with TaggedFormat
+	taggedDurably atomic.Bool // it and its copy have that
+
 	entries  []Entry                // of the catalogue, when the directory was opened
 	damaged  map[string]EntryDamage // tables, by id, when the directory was opened
 	obsolete map[string]bool        // ids whose entries were obsolete when the directory was opened
@@ -149,6 +152,7 @@ func (d *Directory) recover() error {
 		return nodeErr
 	}
 	d.log.announced = d.log.half > 0 && nodeErr == nil // the sync follows
+	d.taggedDurably.Store(d.Tagged() && nodeErr == nil)
 	d.readEntries(files)
 	if err := d.PutEntries(d.unfinished); err != nil {
 		return err

@@ -22,7 +22,7 @@ type commitLog struct {
 	mu sync.Mutex // comes before that of the Directory
 	logContent
 	file      vfs.File // nil if the next commit must write a new one
-	announced bool     // the node file and its copy have LogFormat, durably
+	announced bool     // the node file and its copy say that there is a log, durably
 }
 
 const logSize = 128 << 10
@@ -50,6 +50,11 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	record := appendRecord(nil, l.state, edits)
 	if _, _, err := apply(l.state, record); err != nil { // the directory would never open again
 		return nil, fmt.Errorf("the commit cannot be stored: %w", err)
+	}
+	if isTaggedRecord(record) {
+		if err := d.raiseFormat(); err != nil {
+			return nil, err
+		}
 	}
 	if l.replica != nil {
 		err = d.commitAsSole(record)

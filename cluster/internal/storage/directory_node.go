@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -19,15 +20,16 @@ import (
 //	format 6
 //	node vhkq3bd6nfx2jza5yrt4cwmeso
 //	cluster 3wz5r6mbqk…                 once it is one of several
+//	log                                 from format 12 on, while there is a logFile
 //	xxh3 0123456789abcdef
 //
 // The checksum covers the lines before it. Other versions keep the first two lines as they are
 // here. If the node file is damaged its copy is used, because no other file says which node the
 // directory belongs to.
 //
-// Raise DirectoryFormat when the last release would misread or lose something in a directory of
-// this one. It then refuses the directory with ErrVersion. This release must read all formats
-// before.
+// Add a format when the last release would misread or lose something in a directory of this one,
+// and a field (see fields.go) will not do. That release then refuses the directory with ErrVersion.
+// This one must read all formats before.
 const (
 	nodeCopy  = nodeFile + ".copy"
 	nodeTitle = "eau2 store"
@@ -36,15 +38,19 @@ const (
 	// replicated log.
 	DirectoryFormat = 9
 	LogFormat       = 11 // DirectoryFormat with a logFile
+	// TaggedFormat replaces both for good, before the first tagged field is stored.
+	TaggedFormat = 12
 )
 
-// logFormats are all formats with a logFile.
+// logFormats are the formats before TaggedFormat that have a logFile.
 var logFormats = []int{8, 10, LogFormat}
 
 // writeNode writes the node file and its copy, unless they are up to date. The log must be locked.
 func (d *Directory) writeNode() error {
 	text := FormatNode(d.NodeIdentity, DirectoryFormat)
-	if d.log.half > 0 {
+	if d.Tagged() {
+		text = nodeInfo{d.NodeIdentity, TaggedFormat, d.log.half > 0}.encode()
+	} else if d.log.half > 0 {
 		text = FormatNode(d.NodeIdentity, LogFormat)
 	}
 	for _, name := range []string{nodeFile, nodeCopy} {
@@ -58,18 +64,46 @@ func (d *Directory) writeNode() error {
 	return nil
 }
 
-// needsLog reports whether the node file or its copy has a format with a log.
+func (d *Directory) Tagged() bool { return d.tagged.Load() }
+
+// raiseFormat gives the directory TaggedFormat, durably. The log must be locked.
+func (d *Directory) raiseFormat() error {
+	if d.taggedDurably.Load() {
+		return nil
+	}
+	if err := d.writable(); err != nil {
+		return err
+	}
+	d.tagged.Store(true)
+	// An earlier attempt may have left the right text, but not durably.
+	err := cmp.Or(d.withReserve(d.writeNode), InFile(d.path, d.fs.SyncDir(d.path)))
+	d.taggedDurably.Store(err == nil)
+	return err
+}
+
+// raiseFormatFor calls raiseFormat if a manifest needs that.
+func (d *Directory) raiseFormatFor(m *Manifest) error {
+	if !m.Tagged || d.taggedDurably.Load() {
+		return nil
+	}
+	d.log.mu.Lock()
+	defer d.log.mu.Unlock()
+	return d.raiseFormat()
+}
+
+// needsLog reports whether the node file or its copy says that there is a log.
 func (d *Directory) needsLog() (bool, error) {
 	b, err := d.fs.ReadFile(d.file(nodeFile))
 	copied, copyErr := d.fs.ReadFile(d.file(nodeCopy))
 	if err != nil && copyErr != nil && d.NodeID != "" {
 		return false, InFile(d.file(nodeFile), err)
 	}
-	says := func(b []byte) bool {
-		i, err := parseNode(string(b))
-		return err == nil && slices.ContainsFunc(logFormats, func(format int) bool { return bytes.Equal(b, FormatNode(i, format)) })
+	i, err := parseNode(string(b))
+	if errors.Is(err, ErrVersion) { // a later release has opened the directory beside this reader
+		return false, InFile(d.file(nodeFile), err)
 	}
-	return says(b) || says(copied), nil
+	same, copyErr := parseNode(string(copied))
+	return err == nil && i.hasLog || copyErr == nil && same.hasLog, nil
 }
 
 // NodeIdentity is the node and the cluster that the directory belongs to.
@@ -84,10 +118,25 @@ func (d *Directory) SetClusterID(id string) error {
 	return d.writeNode()
 }
 
+// nodeInfo is what a node file says.
+type nodeInfo struct {
+	NodeIdentity
+	format int
+	hasLog bool
+}
+
+// FormatNode returns a node file of a format.
 func FormatNode(i NodeIdentity, format int) []byte {
-	text := fmt.Sprintf("%s\nformat %d\nnode %s\n", nodeTitle, format, i.NodeID)
+	return nodeInfo{NodeIdentity: i, format: format}.encode()
+}
+
+func (i nodeInfo) encode() []byte {
+	text := fmt.Sprintf("%s\nformat %d\nnode %s\n", nodeTitle, i.format, i.NodeID)
 	if i.Cluster != "" {
 		text += "cluster " + i.Cluster + "\n"
+	}
+	if i.hasLog && i.format >= TaggedFormat {
+		text += "log\n"
 	}
 	return fmt.Appendf(nil, "%sxxh3 %016x\n", text, xxh3.HashString(text))
 }
@@ -104,17 +153,21 @@ func (d *Directory) readNode() (NodeIdentity, error) {
 	return i, err
 }
 
+// readNodeFile also notes whether the file has TaggedFormat.
 func (d *Directory) readNodeFile(name string) (i NodeIdentity, err error) {
 	file := d.file(name)
 	b, err := d.fs.ReadFile(file)
 	if err != nil {
 		return i, InFile(file, err)
 	}
-	i, err = parseNode(string(b))
-	return i, InFile(file, err)
+	info, err := parseNode(string(b))
+	if err == nil && info.format >= TaggedFormat {
+		d.tagged.Store(true)
+	}
+	return info.NodeIdentity, InFile(file, err)
 }
 
-func parseNode(text string) (i NodeIdentity, err error) {
+func parseNode(text string) (i nodeInfo, err error) {
 	title, rest, _ := strings.Cut(text, "\n")
 	if title != nodeTitle {
 		return i, fmt.Errorf("%w: the file does not begin with %q", ErrForeign, nodeTitle)
@@ -125,17 +178,18 @@ func parseNode(text string) (i NodeIdentity, err error) {
 	if !ok || err != nil {
 		return i, fmt.Errorf("%w: %q in place of a format", ErrCorrupt, line)
 	}
-	if format > LogFormat {
-		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d", ErrVersion, format, LogFormat)
+	if format > TaggedFormat {
+		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d",
+			ErrVersion, format, TaggedFormat)
 	}
 	line, rest, _ = strings.Cut(rest, "\n")
 	i.NodeID, ok = strings.CutPrefix(line, "node ")
 	line, _, _ = strings.Cut(rest, "\n")
-	i.Cluster, _ = strings.CutPrefix(line, "cluster ")
-	if strings.HasPrefix(line, "xxh3 ") {
-		i.Cluster = ""
+	if cluster, found := strings.CutPrefix(line, "cluster "); found {
+		i.Cluster = cluster
 	}
-	if !ok || !IsID(i.NodeID) || text != string(FormatNode(i, format)) {
+	i.format, i.hasLog = format, slices.Contains(logFormats, format) || strings.Contains(text, "\nlog\n")
+	if !ok || !IsID(i.NodeID) || text != string(i.encode()) {
 		return i, fmt.Errorf("%w: the file is not as it was written", ErrCorrupt)
 	}
 	return i, nil

@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 func (d *Directory) Replica() *Replica { return d.log.currentReplica.Load() }
@@ -13,6 +14,11 @@ func (d *Directory) Restore(r Replica, s *State) error {
 	defer l.mu.Unlock()
 	if err := d.writable(); err != nil {
 		return err
+	}
+	if s.tagged || slices.ContainsFunc(r.Tail, LogEntry.isTagged) {
+		if err := d.raiseFormat(); err != nil {
+			return err
+		}
 	}
 	old := l.logContent
 	l.closeFile()
@@ -54,6 +60,11 @@ func (d *Directory) save(b Batch) ([]Outcome, error) {
 	l := &d.log
 	if err := l.replica.check(b); err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(b.Entries, LogEntry.isTagged) {
+		if err := d.raiseFormat(); err != nil {
+			return nil, err
+		}
 	}
 	if len(b.Entries) > 0 || b.Term != l.replica.Term || b.Vote != l.replica.Vote {
 		if err := d.appendToLog(appendBatch(nil, b), 0); err != nil {

@@ -264,6 +264,9 @@ func PackDicts(m *Manifest, dicts []*column.Dict) ([][]byte, error) {
 }
 
 func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
+	if err := s.d.raiseFormatFor(m); err != nil {
+		return err
+	}
 	frames, err := PackDicts(m, dicts)
 	if err != nil {
 		return err

@@ -80,6 +80,12 @@
 // A directory has [LogFormat] while it has a log. Unless that is replicated, it goes when its last
 // table does.
 //
+// # Tagged fields
+//
+// Manifests and records grow by fields, each with a tag that says whether a release may ignore it.
+// The caller sets Tagged in a [Manifest] or an [Edit] if all nodes read fields. The directory gets
+// [TaggedFormat] before it stores the first of these. Its node file then says if there is a log.
+//
 // # Order of writing
 //
 // A change is durable when its method returns nil, and after a crash a table is complete or absent:

@@ -81,13 +81,14 @@ func withoutNaN(m *Manifest) *Manifest {
 func FuzzParseNode(f *testing.F) {
 	f.Add(string(FormatNode(NodeIdentity{NewID(), ""}, 1)))
 	f.Add(string(FormatNode(NodeIdentity{NewID(), "some cluster"}, DirectoryFormat)))
+	f.Add(string(nodeInfo{NodeIdentity{NewID(), ""}, TaggedFormat, true}.encode()))
 	for _, s := range []string{"", nodeTitle, nodeTitle + "\nformat 1\n", nodeTitle + "\nformat 2\n", nodeTitle + "\nformat -1\nnode \n", "x\n"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		id, err := parseNode(text)
-		if err == nil && text != string(FormatNode(id, 1)) && text != string(FormatNode(id, DirectoryFormat)) && text != string(FormatNode(id, LogFormat)) {
-			t.Fatalf("%q has node %s", text, id)
+		if err == nil && text != string(id.encode()) {
+			t.Fatalf("%q has node %v", text, id)
 		}
 		if err != nil && !errors.Is(err, ErrForeign) {
 			onlyOurErrors(t, err)

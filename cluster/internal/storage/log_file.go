@@ -72,7 +72,7 @@ func snapshotRecord(s *State, dropped map[string]bool) []byte {
 	for _, id := range slices.Sorted(maps.Keys(dropped)) {
 		edits = append(edits, Edit{ID: id})
 	}
-	return appendRecord(nil, &State{}, edits)
+	return appendEdits(nil, &State{}, edits, s.tagged)
 }
 
 // begin makes c the content of a new file with some room, and returns the first bytes of a half.
@@ -182,6 +182,9 @@ func (c *logContent) replayReplica(record []byte, size int) error {
 }
 
 func (c *logContent) misfit(err error) error {
+	if errors.Is(err, ErrVersion) {
+		return err
+	}
 	return fmt.Errorf("%w: the record at byte %d does not fit those before: %v", ErrCorrupt, c.end, err)
 }
 
@@ -283,7 +286,7 @@ func (d *Directory) mapLog(f func(file []byte) error) error {
 }
 
 // readLog reads what is new in the log, and reports whether there was something. Only a directory
-// of LogFormat needs a log.
+// whose node file says so needs a log.
 func (d *Directory) readLog() (changed bool, err error) {
 	l := &d.log
 	for range 5 { // another process may remove the log and make it again

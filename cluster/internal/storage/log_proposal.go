@@ -60,7 +60,7 @@ func decodeProposal(b []byte) (Proposal, error) {
 // apply returns the state after p, and its edits. An error means that p is rejected.
 func (p Proposal) apply(s *State) (*State, []Edit, error) {
 	if p.Fence {
-		next := &State{Tables: s.Tables, ids: s.ids, Epochs: map[string]uint64{}}
+		next := &State{Tables: s.Tables, ids: s.ids, tagged: s.tagged, Epochs: map[string]uint64{}}
 		maps.Copy(next.Epochs, s.Epochs)
 		next.Epochs[p.Node]++
 		return next, nil, nil
@@ -100,7 +100,7 @@ func readState(r *codec.Reader) (*State, []Edit, error) {
 		s.Epochs[node] = r.Uvarint()
 	}
 	if r.Err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrCorrupt, r.Err)
+		return nil, nil, undecodable(r.Err)
 	}
 	return apply(s, r.B)
 }

@@ -19,6 +19,8 @@ type Edit struct {
 	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
 	// says the same.
 	Release bool
+	// Tagged means that the record of the edit is written with fields; see TaggedFormat.
+	Tagged bool
 }
 
 func (e Edit) drops() bool { return e.New == nil && !e.Release }
@@ -32,6 +34,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 			return nil, fmt.Errorf("%w: table %s has changed", ErrConflict, cmp.Or(now, e.Old, &TableState{Name: e.ID}).Name)
 		}
 		edited[e.ID] = true
+		next.tagged = next.tagged || e.Tagged
 		if e.New == nil {
 			next.Tables.Delete(e.ID)
 		} else {
@@ -65,7 +68,8 @@ func (t *TableState) hasName() bool { return t != nil && !t.HasEnded() }
 //	name, whether the view follows, the view, the counters, whether the schema follows, the schema
 //	steps that make the new list of chunks of the old one, each with a number n
 //
-// The revision says which list that is, so the steps need not name the old chunks.
+// The revision says which list that is, so the steps need not name the old chunks. In a tagged
+// record, what appendRecordFields writes comes first.
 const (
 	stepEnd    = iota // the remaining chunks go
 	stepKeep          // n chunks stay
@@ -78,6 +82,13 @@ const (
 
 // appendRecord appends the record of edits that s.with accepts.
 func appendRecord(b []byte, s *State, edits []Edit) []byte {
+	return appendEdits(b, s, edits, slices.ContainsFunc(edits, func(e Edit) bool { return e.Tagged }))
+}
+
+func appendEdits(b []byte, s *State, edits []Edit, tagged bool) []byte {
+	if tagged {
+		b = appendRecordFields(b, s, edits)
+	}
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables.Get(e.ID), &TableState{}), e.New
 		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
@@ -97,7 +108,10 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 		if t.Schema != old.Schema {
 			b = codec.AppendFlag(b, t.Schema != nil)
 			if t.Schema != nil {
-				b = appendSchemaDetails(appendSchema(b, t.Schema), t.Schema)
+				b = appendSchema(b, t.Schema)
+			}
+			if t.Schema != nil && !tagged {
+				b = appendSchemaDetails(b, t.Schema)
 			}
 		}
 		return appendSteps(b, old.Chunks, t.Chunks)
@@ -223,17 +237,24 @@ func appendDeletions(b []byte, old, d *Deletions) []byte {
 }
 
 // apply returns the state after a record, and its edits. It changes nothing. The error is
-// ErrConflict if the record was made for another state, or else ErrCorrupt.
+// ErrConflict if the record was made for another state, or else ErrCorrupt or ErrVersion.
 func apply(s *State, record []byte) (*State, []Edit, error) {
 	r := recordReader{manifestReader: manifestReader{codec.Reader{B: record}}}
+	fields := readRecordFields(&r.Reader)
 	edits := readList(&r.Reader, func() Edit { return r.edit(s) })
+	for _, f := range fields {
+		f.readValue(&r.Reader, func(value *codec.Reader) { readEditField(value, f.tag, s, edits) })
+	}
 	if r.missing {
 		return nil, nil, fmt.Errorf("%w: a chunk that the commit changes is gone", ErrConflict)
 	}
 	if err := r.End(); err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrCorrupt, err)
+		return nil, nil, undecodable(err)
 	}
 	next, err := s.with(edits)
+	if err == nil && isTaggedRecord(record) {
+		next.tagged = true
+	}
 	return next, edits, err
 }
 

@@ -84,12 +84,15 @@ func (r *Replica) StateAtEnd(s *State) *State {
 	return c.state
 }
 
-// check returns an error if the entries of b do not continue those of r.
+// check returns an error if the entries of b do not continue those of r, or are too new.
 func (r *Replica) check(b Batch) error {
 	last, _ := r.Last()
 	for i, e := range b.Entries {
 		if e.Index <= r.Applied || e.Index > last+1 || i > 0 && e.Index <= last {
 			return fmt.Errorf("%w: entry %d of the log follows entry %d", ErrCorrupt, e.Index, last)
+		}
+		if err := e.checkFields(); err != nil {
+			return err
 		}
 		last = e.Index
 	}

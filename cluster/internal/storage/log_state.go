@@ -15,7 +15,8 @@ type State struct {
 	Tables immutable.Map[*TableState] // by id
 	Epochs map[string]uint64          // how often each node was fenced, by its id; see Proposal
 
-	ids immutable.Map[string] // of the tables that have not ended, by name
+	ids    immutable.Map[string] // of the tables that have not ended, by name
+	tagged bool                  // a record was, so snapshots are, too
 }
 
 // StateOf returns a state with only one table.

@@ -31,6 +31,7 @@ type Manifest struct {
 
 	Declared []collate.Declaration // by column; may be nil
 	Legacy   bool                  // it is written without kinds
+	Tagged   bool                  // it is written with fields; see TaggedFormat
 	Leaves   []shapes.Leaf         // what the last of the Fields are
 	Schema   *Schema               // with which the table was made; nil if it has no constraints or defaults
 }
@@ -128,6 +129,7 @@ func bound(v column.Value) column.Value {
 //	from format 4 on, what appendKinds writes
 //	from format 7 on, what appendLeaves writes
 //	if there is a Schema: 1 more than the number of columns, and what appendSchema writes
+//	if it is Tagged: 2 more than the number of columns, and what appendFields writes
 //
 // A type is its SQL name. A minimum or maximum is 0 if it is unknown. Otherwise it is 1 and the
 // value: a signed varint for BOOL and INT, eight bytes for FLOAT, a string for STRING.
@@ -159,6 +161,9 @@ func (m *Manifest) Encode() []byte {
 	b = m.appendLeaves(m.appendKinds(b))
 	if m.Schema != nil {
 		b = appendSchema(appendCount(b, len(m.Fields)+1), m.Schema)
+	}
+	if m.Tagged {
+		b = appendFields(appendCount(b, len(m.Fields)+2), m.taggedFields())
 	}
 	if m.Typed() {
 		return column.AppendTypedManifest(nil, b)
@@ -211,7 +216,7 @@ func ReadManifest(frame []byte) (*Manifest, error) {
 	r := manifestReader{codec.Reader{B: payload}}
 	m := r.manifest()
 	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("read manifest: %w: %w", ErrCorrupt, err)
+		return nil, fmt.Errorf("read manifest: %w", undecodable(err))
 	}
 	return m, nil
 }
@@ -243,7 +248,9 @@ func (r *manifestReader) manifest() *Manifest {
 		r.column(m)
 	}
 	r.kinds(m)
-	m.takeDetails()
+	if !m.Tagged {
+		m.takeDetails()
+	}
 	return m
 }
 

@@ -66,10 +66,18 @@ func (r *manifestReader) kinds(m *Manifest) {
 		}
 	}
 	for next := 0; len(r.B) > 0 && r.Err == nil; {
-		col := r.Count(len(m.Fields) + 1)
-		if col > len(m.Fields) {
-			m.Schema = r.schema()
+		col := r.Count(len(m.Fields) + 2)
+		if col == len(m.Fields)+2 {
+			r.fields(m)
 			return
+		}
+		if m.Schema != nil {
+			r.Failf("only fields may follow the schema")
+			return
+		}
+		if col == len(m.Fields)+1 {
+			m.Schema = r.schema()
+			continue
 		}
 		if col == len(m.Fields) {
 			if next > col {

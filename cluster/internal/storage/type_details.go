@@ -4,14 +4,65 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Releases before protocol 6 refuse a manifest or a record of the log that has more than they
-// expect. So the details of types (see collate.Kind.Coarse) and the declared names are a text in a
-// place that these releases read and do not use: after the Name of a manifest, and in a record as
-// the id of a piece without chunks. Such a release sees the coarse types, and drops the details if
-// it changes the definition of the table.
+// typeFields returns the fields for the details of types (see collate.Kind.Coarse) and for their
+// declared names, as far as the columns have some.
+func typeFields(columns []collate.Declaration) (fields []field) {
+	var details, names []byte
+	for col, d := range columns {
+		if d.HasDetails() {
+			details = codec.AppendText(appendCount(details, col), d.Details())
+		}
+		if d.Name != "" {
+			names = codec.AppendText(appendCount(names, col), d.Name)
+		}
+	}
+	if details != nil {
+		fields = append(fields, field{tagTypeDetails, details})
+	}
+	if names != nil {
+		fields = append(fields, field{tagTypeNames, names})
+	}
+	return fields
+}
+
+// readTypeField adds one of the typeFields to the declarations of n columns.
+func readTypeField(value *codec.Reader, t tag, n int, declaration func(col int) *collate.Declaration) {
+	for len(value.B) > 0 {
+		col, text := value.Count(n), value.Text()
+		switch {
+		case col == n || text == "":
+			value.Failf("column %d has the type %q", col, text)
+		case t == tagTypeNames:
+			declaration(col).Name = text
+		default:
+			declaration(col).Kind = declaration(col).WithDetails(text)
+		}
+	}
+}
+
+// declarationAt returns the declaration of a column, for the reader of m to complete.
+func (m *Manifest) declarationAt(col int) *collate.Declaration {
+	if m.Declared == nil {
+		m.Declared = make([]collate.Declaration, len(m.Fields))
+	}
+	return &m.Declared[col]
+}
+
+func declarationsOf(s *Schema) []collate.Declaration {
+	declared := make([]collate.Declaration, len(s.Columns))
+	for col, c := range s.Columns {
+		declared[col] = c.Declared
+	}
+	return declared
+}
+
+// Before TaggedFormat, details and declared names are a text in a place that releases before
+// protocol 6 read and do not use: after the Name of a manifest, and in a record as the id of a
+// piece without chunks. That is written only while a node may lack feature.TaggedFields.
 //
 // The text begins with detailsMark. A line follows for each column that has details: its position,
 // the details of its kind, and its declared name, with tabs between them.
@@ -47,7 +98,7 @@ func addDetails(lines string, n int, declaration func(col int) *collate.Declarat
 
 // nameWithDetails returns what is stored as the Name of m.
 func (m *Manifest) nameWithDetails() string {
-	if m.Legacy && m.Schema == nil {
+	if m.Tagged || m.Legacy && m.Schema == nil {
 		return m.Name
 	}
 	return m.Name + encodeDetails(m.Declared)
@@ -57,21 +108,12 @@ func (m *Manifest) nameWithDetails() string {
 func (m *Manifest) takeDetails() {
 	var lines string
 	m.Name, lines, _ = strings.Cut(m.Name, detailsMark)
-	addDetails(lines, len(m.Fields), func(col int) *collate.Declaration {
-		if m.Declared == nil {
-			m.Declared = make([]collate.Declaration, len(m.Fields))
-		}
-		return &m.Declared[col]
-	})
+	addDetails(lines, len(m.Fields), m.declarationAt)
 }
 
 // appendSchemaDetails appends the step that follows a schema with details in a record.
 func appendSchemaDetails(b []byte, s *Schema) []byte {
-	declared := make([]collate.Declaration, len(s.Columns))
-	for col, c := range s.Columns {
-		declared[col] = c.Declared
-	}
-	details := encodeDetails(declared)
+	details := encodeDetails(declarationsOf(s))
 	if details == "" {
 		return b
 	}

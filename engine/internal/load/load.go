@@ -138,7 +138,8 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	invalid := invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)
+	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalid), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the

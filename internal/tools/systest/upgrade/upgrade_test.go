@@ -78,8 +78,10 @@ func (u *upgrade) run() {
 	}
 	u.writers.stop()
 	u.restartAll()
+	u.checkFormat()
 	u.check()
-	t.Logf("%d answers, %d acknowledged rows, %d values of a sequence", len(u.answers), len(u.writers.ids()), len(u.drawn))
+	t.Logf("%d answers, %d acknowledged rows, %d values of a sequence",
+		len(u.answers), len(u.writers.ids()), len(u.drawn))
 }
 
 // replace stops a node, and starts the current program in its place.
@@ -88,9 +90,38 @@ func (u *upgrade) replace(n *node) {
 	u.writers.setRestarting(true)
 	n.stop(u.t)
 	u.writers.awaitProgress(u.t)
+	if n == u.nodes[len(u.nodes)-1] {
+		u.returnAsOld(n)
+	}
 	n.start(u.t, u.current)
 	u.awaitMembers()
 	u.writers.setRestarting(false)
+}
+
+// returnAsOld checks that the last old node can read what the others write while it is stopped,
+// although they see only nodes of the current release.
+func (u *upgrade) returnAsOld(n *node) {
+	u.nodes[0].run(u.t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
+	u.expect("SELECT n FROM meanwhile", "7")
+	n.start(u.t, u.old)
+	u.awaitMembers()
+	if rows := n.run(u.t, "SELECT n FROM meanwhile"); rows != "7" {
+		u.t.Errorf("the old node reads %q", rows)
+	}
+	n.stop(u.t)
+}
+
+// checkFormat checks that the nodes have begun to write the latest format, and refuse older ones.
+func (u *upgrade) checkFormat() {
+	for _, n := range u.nodes {
+		if format := n.format(u.t); format != 12 {
+			u.t.Errorf("node %s has format %d", n.name, format)
+		}
+	}
+	late := newNode(u.t, "late", u.nodes[0].gossip)
+	if late.tryStart(u.t, u.old) || late.Logged("do not work together") == nil {
+		u.t.Error("an old node is not told that it cannot join")
+	}
 }
 
 // restartAll makes the nodes read everything from their directories.
@@ -186,12 +217,26 @@ func (u *upgrade) useSchemas(maker, changer *node) {
 func (u *upgrade) check() {
 	for _, n := range u.nodes {
 		u.writers.check(u.t, n)
-		for _, shell := range []string{u.old, u.current} {
-			for _, a := range u.answers {
-				if rows, err := n.try(u.t, shell, a.query); err != nil || !a.rows.MatchString(rows) {
-					u.t.Fatalf("%s at node %s: %s\ngot %q, %v\nwant %q", shell, n.name, a.query, rows, err, a.rows)
-				}
-			}
+		u.checkAnswers(n, u.old)
+		u.checkAnswers(n, u.current)
+	}
+}
+
+// checkAnswers runs all queries in one process, each after a result that separates them.
+func (u *upgrade) checkAnswers(n *node, shell string) {
+	var script strings.Builder
+	for _, a := range u.answers {
+		fmt.Fprintf(&script, "SELECT 'BEGIN' AS ended; %s;\n", a.query)
+	}
+	out, err := n.try(u.t, shell, script.String())
+	results := strings.Split(strings.ReplaceAll(out, "ended\n", ""), "BEGIN\n")[1:]
+	if err != nil || len(results) != len(u.answers) {
+		u.t.Fatalf("%d results of %d queries: %v", len(results), len(u.answers), err)
+	}
+	for i, a := range u.answers {
+		_, rows, _ := strings.Cut(strings.TrimSpace(results[i]), "\n")
+		if !a.rows.MatchString(rows) {
+			u.t.Fatalf("%s at node %s: %s\ngot %q\nwant %s", shell, n.name, a.query, rows, a.rows)
 		}
 	}
 }

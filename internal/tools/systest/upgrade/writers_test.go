@@ -31,7 +31,7 @@ func startWriters(t *testing.T, shell string, nodes []*node) *writers {
 	}}
 	for _, n := range nodes {
 		running.Go(func() {
-			for tick := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-tick {
+			for tick := time.Tick(250 * time.Millisecond); ctx.Err() == nil; <-tick {
 				w.insert(t, shell, n)
 			}
 		})

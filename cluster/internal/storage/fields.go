@@ -1,0 +1,163 @@
+package storage
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// From TaggedFormat on, a manifest or a record of the log may have a list of fields: their number,
+// and of each its tag, the length of its value, and the value. A tag may come several times.
+// docs/contributing.md says how to add one.
+
+// A tag says what a field is. Its meaning never changes, and its number is never used again.
+type tag uint64
+
+// The lowest bit of a tag says what a release does that does not know it.
+const (
+	ignorable = 0 // it skips the field, and loses it if it writes the table again
+	required  = 1 // it returns ErrVersion
+)
+
+// The value of each of these is a list of columns, each as its position and a text.
+const (
+	tagTypeDetails tag = 1<<1 | required  // see collate.Kind.Details
+	tagTypeNames   tag = 2<<1 | ignorable // see collate.Declaration.Name
+)
+
+func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames }
+
+type field struct {
+	tag   tag
+	value []byte
+}
+
+func appendFields(b []byte, fields []field) []byte {
+	return appendList(b, fields, func(b []byte, f field) []byte {
+		return append(appendCount(binary.AppendUvarint(b, uint64(f.tag)), len(f.value)), f.value...)
+	})
+}
+
+// readFields reads what appendFields wrote, and returns the known fields. They point into r.B.
+func readFields(r *codec.Reader) (known []field) {
+	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
+		f := field{tag(r.Uvarint()), r.Bytes()}
+		if f.tag.isKnown() {
+			known = append(known, f)
+		} else if f.tag&required != 0 {
+			r.Fail(fmt.Errorf("%w: it needs field %d, which this program does not know", ErrVersion, f.tag>>1))
+		}
+	}
+	return known
+}
+
+// readValue calls read for the value of f, and makes r fail unless that reads all of it.
+func (f field) readValue(r *codec.Reader, read func(value *codec.Reader)) {
+	value := codec.Reader{B: f.value}
+	read(&value)
+	if err := value.End(); err != nil {
+		r.Failf("field %d: %w", f.tag>>1, err)
+	}
+}
+
+// undecodable returns the error of a decoder as ErrCorrupt, unless it is ErrVersion.
+func undecodable(err error) error {
+	if errors.Is(err, ErrVersion) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrCorrupt, err)
+}
+
+// HasFields reports whether Tagged makes a difference to m.
+func (m *Manifest) HasFields() bool { return len(m.taggedFields()) > 0 }
+
+func (m *Manifest) taggedFields() []field {
+	return typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
+}
+
+// fields reads the fields at the end of a manifest.
+func (r *manifestReader) fields(m *Manifest) {
+	m.Tagged = true
+	for _, f := range readFields(&r.Reader) {
+		f.readValue(&r.Reader, func(value *codec.Reader) {
+			readTypeField(value, f.tag, len(m.Fields), m.declarationAt)
+		})
+	}
+}
+
+// HasFields reports whether Tagged makes a difference to e.
+func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
+
+// taggedFields returns the fields for what differs from a state of the table, which may be nil.
+func (e Edit) taggedFields(old *TableState) []field {
+	hasSchema := e.New != nil && e.New.Schema != nil
+	if !hasSchema || old != nil && old.Schema == e.New.Schema {
+		return nil
+	}
+	return typeFields(declarationsOf(e.New.Schema))
+}
+
+// appendRecordFields begins a tagged record: with a zero, which alone is a record without edits,
+// and the fields. Each value begins with the position of its edit. So a node can tell without a
+// State whether it understands the record.
+func appendRecordFields(b []byte, s *State, edits []Edit) []byte {
+	var all []field
+	for i, e := range edits {
+		for _, f := range e.taggedFields(s.Tables.Get(e.ID)) {
+			all = append(all, field{f.tag, append(appendCount(nil, i), f.value...)})
+		}
+	}
+	return appendFields(append(b, 0), all)
+}
+
+func isTaggedRecord(record []byte) bool { return len(record) > 1 && record[0] == 0 }
+
+// readRecordFields reads what appendRecordFields wrote, if the record begins with that.
+func readRecordFields(r *codec.Reader) []field {
+	if !isTaggedRecord(r.B) {
+		return nil
+	}
+	r.Byte()
+	return readFields(r)
+}
+
+// readEditField adds a field to one of the edits that were just read for s.
+func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
+	i := value.Count(len(edits))
+	if i == len(edits) || edits[i].New == nil {
+		value.Failf("edit %d has no table", i)
+		return
+	}
+	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)
+	if schema == nil || old != nil && old.Schema == schema { // that of s must not change
+		value.Failf("edit %d has no schema", i)
+		return
+	}
+	declaration := func(col int) *collate.Declaration { return &schema.Columns[col].Declared }
+	readTypeField(value, t, len(schema.Columns), declaration)
+}
+
+// record returns that of the proposal in e, or nil.
+func (e LogEntry) record() []byte {
+	if e.IsConfig || len(e.Data) == 0 {
+		return nil
+	}
+	p, _ := decodeProposal(e.Data) // all nodes reject a garbled one alike
+	return p.Record
+}
+
+func (e LogEntry) isTagged() bool { return isTaggedRecord(e.record()) }
+
+// checkFields returns ErrVersion if e has a required field that is unknown. The node must then stop
+// following the log: if it only rejected the proposal, its state would differ from that of others.
+func (e LogEntry) checkFields() error {
+	r := codec.Reader{B: e.record()}
+	readRecordFields(&r)
+	if errors.Is(r.Err, ErrVersion) {
+		return fmt.Errorf("entry %d of the log: %w", e.Index, r.Err)
+	}
+	return nil
+}
