@@ -110,7 +110,8 @@ func TestResolvingOnlyChangesIsLikeResolvingAll(t *testing.T) {
 		c := catalogueOf(nil)
 		for range 40 {
 			before := Snapshot{nameIndex: c.nameIndex}
-			if e := drawAnyEntry(t, c); rapid.IntRange(0, 3).Draw(t, "stays") == 0 {
+			e := drawAnyEntry(t, c)
+			if rapid.IntRange(0, 3).Draw(t, "stays") == 0 {
 				c.remove(e.ID)
 			} else {
 				c.set(e)

@@ -20,6 +20,10 @@ type provisionalChange struct {
 	applies bool // the table still has its name, and no foreign key refers to it
 }
 
+// ids returns those of the entries that must travel together. The successor comes first: without
+// it, a replacement would look like a DROP.
+func (p provisionalChange) ids() []string { return []string{p.Successor, p.Next.ID, p.entry.ID} }
+
 // resolveProvisional applies the provisional changes among the entries, in their order.
 func (c *catalogue) resolveProvisional() {
 	var entries []Entry

@@ -86,11 +86,10 @@ func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange
 		return nil
 	}
 	request := entryRequest{AllTables: true}
-	var entries []Entry
 	for _, p := range changes {
-		request.More, entries = append(request.More, p.entry.ID, p.Next.ID), append(entries, p.entry)
+		request.More = append(request.More, p.ids()...)
 	}
-	if err := n.announceEntries(ctx, entries); err != nil {
+	if err := n.announceEntries(ctx, n.entriesFor(entryRequest{})); err != nil {
 		return err
 	}
 	status := n.LogStatus()
@@ -147,6 +146,7 @@ func (n *Node) makeFinal(ctx context.Context, changes []provisionalChange, table
 			return err
 		}
 	}
+	entries = append(n.entriesFor(entryRequest{}), entries...) // a member that is just back lacks the successors
 	if err := n.announceEntries(ctx, entries); err != nil {
 		return err
 	}

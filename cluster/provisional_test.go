@@ -179,3 +179,23 @@ func TestChangesOfASequenceLeaveNoFiles(t *testing.T) {
 		}
 	})
 }
+
+// A node that heard only of the change would have no table with that name.
+func TestAProvisionalReplacementTravelsWithItsNewTable(t *testing.T) {
+	withEmptyTableOn(t, 3, func(t *testing.T, m *mesh) {
+		heard := catalogueOf(m.nodes[1].entries())
+		m.stop(1)
+		m.stop(2)
+		lone := m.nodes[0]
+		replaceByItself(t, lone, func() {})
+		replaceByItself(t, lone, func() {})
+		reply, err := lone.serveEntries(Encode(entryRequest{Name: "other"}))
+		must(t, err)
+		entries, err := decodeEntries(reply)
+		must(t, err)
+		heard.put(entries...)
+		if got, want := heard.ids.Get("t"), lone.Snapshot().ids.Get("t"); got != want {
+			t.Errorf("t has the id %q, want %q", got, want)
+		}
+	})
+}

@@ -161,12 +161,17 @@ func (n *Node) serveEntries(request []byte) ([]byte, error) {
 	if err := Decode(request, &r); err != nil {
 		return nil, err
 	}
+	return Encode(n.entriesFor(r)), nil
+}
+
+// entriesFor returns the entries that r asks for, and those of all provisional changes.
+func (n *Node) entriesFor(r entryRequest) []Entry {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	c := &n.catalogue
 	ids := slices.Concat([]string{r.ID, c.ids.Get(r.Name)}, c.segments.Get(c.ids.Get(r.Name)), r.More)
 	for _, p := range c.provisional { // the names depend on them
-		ids = append(ids, p.entry.ID, p.Next.ID)
+		ids = append(append(ids, c.ids.Get(p.Name)), p.ids()...)
 	}
 	if r.AllTables {
 		for _, id := range c.ids.All() {
@@ -175,11 +180,11 @@ func (n *Node) serveEntries(request []byte) ([]byte, error) {
 	}
 	var entries []Entry
 	for _, id := range ids {
-		if e, _ := c.entries.Get(id); e.Dropped && n.catalogue.state.Tables.Get(id) == nil || c.gossips(id) {
+		if e, _ := c.entries.Get(id); e.Dropped && !c.state.Tables.Has(id) || c.gossips(id) {
 			entries = append(entries, e)
 		}
 	}
-	return Encode(entries), nil
+	return entries
 }
 
 // holdAppends takes lockSchema or lockAppending of a table on the members that answer. After the
