@@ -61,7 +61,8 @@ var routines = []routine{
 		}},
 	{"current_schemas", "(implicit)", "the search path; with pg_catalog if implicit is true",
 		1, 1, column.String, func(c *Catalog, a arguments) any {
-			return append([]string{"pg_catalog"}, c.currentSchemas()...)[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
+			all := append([]string{"pg_catalog"}, c.currentSchemas()...)
+			return all[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
 		}},
 	{"pg_table_is_visible pg_type_is_visible", "(oid)", "whether the search path finds the object",
 		1, 1, column.Bool, func(c *Catalog, a arguments) any {
@@ -134,13 +135,16 @@ var routines = []routine{
 			return sum
 		}},
 	{"pg_get_viewdef", "(view[, pretty])", "the query of a view",
-		1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.isView(), r.get("definition"), nil) })},
+		1, 2, column.String, ofRelation(nil, func(r *relation) any {
+			return choose(r.isView(), r.get("definition"), nil)
+		})},
 	{"pg_get_expr", "(expression, table)", "the text of an expression in the catalogue",
 		2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
 	{"pg_get_constraintdef", "(oid[, pretty])", "the definition of a constraint",
 		1, 2, column.String, func(c *Catalog, a arguments) any {
 			text, _ := c.constraintText(number(a[0])).(string)
-			if condition, ok := strings.CutPrefix(text, "CHECK "); ok && a[1] != column.BoolValue(true) && !strings.HasPrefix(condition, "((") {
+			condition, ok := strings.CutPrefix(text, "CHECK ")
+			if ok && a[1] != column.BoolValue(true) && !strings.HasPrefix(condition, "((") {
 				return "CHECK (" + condition + ")" // unless it is to be pretty, the condition has its own
 			}
 			return choose[any](text == "", nil, text)

@@ -223,7 +223,8 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	}
 	at := slices.IndexFunc(args, func(x plan.Expr) bool { return names.Type.Has(b.declaredOf(x, sc.cols)) })
 	if at < 0 || len(args) != n {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes %s of an enum type", e.Name, count(n, "value"))
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
+			"%s takes %s of an enum type", e.Name, count(n, "value"))
 	}
 	_, labels, err := b.enum(names.Absolute(b.declaredOf(args[at], sc.cols)))
 	if err != nil {
