@@ -50,6 +50,9 @@ func (e *ConnError) Unwrap() error { return e.Err }
 
 // unavailable returns an ErrUnavailable with the cause.
 func unavailable(addr string, cause error) error {
+	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
+		cause = errors.New(cause.Error()) // that context was the dialler's, not the caller's
+	}
 	return &ConnError{Addr: addr, Err: fmt.Errorf("%w: %w", ErrUnavailable, cause)}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"strings"
 	"testing"
 
@@ -74,5 +75,13 @@ func TestErrorsKeepTheirIdentity(t *testing.T) {
 	var d *detailed
 	if !errors.As(err, &d) || d.Detail() != "line 1: what\xff" {
 		t.Errorf("error %v", err)
+	}
+}
+
+func TestATimeoutOfDiallingIsNotThatOfTheCaller(t *testing.T) {
+	_, dialling := (&net.Dialer{Timeout: -1}).Dial("tcp", "127.0.0.1:0")
+	err := unavailable("a:1", dialling)
+	if !errors.Is(err, ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("%v must count as unavailable, and not as a deadline", err)
 	}
 }
