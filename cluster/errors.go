@@ -95,6 +95,7 @@ var registry = struct {
 		"no table": ErrNoTable, "replaced": ErrReplaced, "table exists": ErrTableExists, "no value": ErrNoValue, "value exists": ErrValueExists, "no node": ErrNoNode,
 		"moved": ErrMoved, "read only": ErrReadOnly, "corrupt": ErrCorrupt, "version": ErrVersion, "garbled": ErrGarbled, "node closed": ErrClosed, "node unavailable": ErrUnavailable,
 		"conflict": ErrConflict, "constraint": ErrConstraint, "unknown outcome": ErrUnknownOutcome, "no majority": ErrNoMajority,
+		"log not started": errStarting,
 	},
 	types: map[string]errorType{},
 }

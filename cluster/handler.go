@@ -54,11 +54,7 @@ const (
 // handler is a Node as other nodes see it.
 type handler Node
 
-func (h *handler) Merge(entries []Entry) error {
-	n := (*Node)(h)
-	n.awaitSuccessors(entries)
-	return n.merge(entries)
-}
+func (h *handler) Merge(entries []Entry) error { return (*Node)(h).mergeAfterSuccessors(entries) }
 
 func (h *handler) Entries() []Entry {
 	h.mu.RLock()

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -18,7 +17,13 @@ func (n *Node) startLog(ctx context.Context) error {
 	}
 	g := consensus.New((*logHost)(n), n.backend)
 	n.group.Store(&g)
-	return g.Start(ctx)
+	if err := g.Start(ctx); err != nil {
+		return err
+	}
+	if n.backend.Replica() != nil && n.needsStartingMember(ctx) { // its gossip may be ahead of this log
+		n.awaitStartingMembers(ctx)
+	}
+	return nil
 }
 
 // stopLog ends that. It may be called again.
@@ -32,7 +37,7 @@ func (n *Node) stopLog() {
 func (n *Node) serveLog(ctx context.Context, request []byte) ([]byte, error) {
 	g := n.group.Load()
 	if g == nil {
-		return nil, fmt.Errorf("%w: it has not joined yet", ErrUnavailable)
+		return nil, errStarting
 	}
 	return (*g).Handle(ctx, request)
 }

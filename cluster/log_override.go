@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -157,45 +156,4 @@ const maxEnded = 256
 func (c *catalogue) gossips(id string) bool {
 	e, live := c.live()[id]
 	return live && (c.logged.Get(id) == nil || c.logged.Get(id).OverriddenBy(e))
-}
-
-// awaitSuccessors lets a node catch up with the log before entries free a name. Gossip may bring
-// the end of a table first, whose successor only the log has. The wait is shorter than the patience
-// of an announcement.
-func (n *Node) awaitSuccessors(entries []Entry) {
-	if n.backend.Replica() == nil || !n.freesName(entries) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
-	defer cancel()
-	if g := n.group.Load(); g != nil && !n.LogStatus().HasMajority() {
-		(*g).CatchUpWithLive(ctx)
-		return
-	}
-	for errors.Is(n.catchUpWithLog(ctx), ErrNoMajority) && n.LogStatus().HasMajority() {
-		select { // after a pause, connections take a moment to come back
-		case <-time.After(lockTimeout / 20):
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// freesName reports whether entries end a table, and have no other one with its name.
-func (n *Node) freesName(entries []Entry) bool {
-	n.mu.RLock()
-	defer n.mu.RUnlock()
-	freed := map[string]bool{}
-	for _, e := range entries {
-		applies := func(p provisionalChange) bool { return p.entry.ID == e.ID && p.applies }
-		if e.Dropped && slices.ContainsFunc(n.catalogue.provisional, applies) { // the log may have confirmed it
-			return true
-		} else if !storage.HasValues(e) && n.catalogue.isNamed(e.ID) {
-			freed[n.catalogue.name(e.ID)] = true
-		}
-	}
-	for _, e := range entries {
-		delete(freed, e.Name)
-	}
-	return len(freed) > 0
 }

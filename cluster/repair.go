@@ -31,6 +31,7 @@ type repairer struct {
 
 	supersessions chan struct{} // the same for a table that is superseded
 	provisional   chan struct{} // the same for a provisional change
+	postponing    chan struct{} // the same for postponed entries
 
 	// Only one goroutine uses these:
 	members []Member        // for which healthy and valuesHealthy hold
@@ -43,8 +44,9 @@ type repairer struct {
 	drainOnce sync.Once
 	drained   chan struct{} // closed when this node is leaving, and others have all that it had
 
-	mu       sync.Mutex
-	progress Repair
+	mu        sync.Mutex
+	progress  Repair
+	postponed []Entry // see mergeAfterSuccessors
 }
 
 // Repair says how far a node is with copying the chunks that it lacks.
@@ -65,6 +67,7 @@ type Repair struct {
 func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
 	r.supersessions, r.provisional = make(chan struct{}, 1), make(chan struct{}, 1)
+	r.postponing = make(chan struct{}, 1)
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
@@ -75,6 +78,7 @@ func (n *Node) startRepair(delay time.Duration) {
 		background.Go(r.scrub)
 		background.Go(r.recoverOwn)
 		background.Go(r.confirm)
+		background.Go(r.mergePostponed)
 		r.run()
 		background.Wait()
 	}()
