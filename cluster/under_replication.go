@@ -36,6 +36,7 @@ func (s UnderReplication) String() string {
 type underReplicated struct {
 	mu     sync.Mutex
 	ids    map[string]bool
+	pruned int // the size of ids after those of dropped tables were last removed
 	report func(context.Context, UnderReplication)
 }
 
@@ -59,7 +60,10 @@ func (n *Node) checkReplication(ctx context.Context, table, id string, copies in
 	if n.underReplicated.ids == nil {
 		n.underReplicated.ids = map[string]bool{}
 	}
-	maps.DeleteFunc(n.underReplicated.ids, func(id string, _ bool) bool { return !n.isLive(id) })
+	if u := &n.underReplicated; len(u.ids) > 2*u.pruned {
+		maps.DeleteFunc(u.ids, func(id string, _ bool) bool { return !n.isLive(id) })
+		u.pruned = len(u.ids)
+	}
 	n.underReplicated.ids[id] = true
 	n.underReplicated.mu.Unlock()
 	if err == nil {
