@@ -163,7 +163,8 @@ func (in *installation) putTable(t *storage.TableState) {
 	entry := t.EntryWith(own)
 	c.putEntry(entry)
 	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
-	in.reshaped = in.reshaped || entry != own || len(c.renamed) > 0 || len(c.segments.Get(t.ID))+len(c.hidden[t.ID]) > 0
+	renames, hasSegments := entry != own || len(c.renamed) > 0, c.segments.Has(t.ID) || len(c.hidden[t.ID]) > 0
+	in.reshaped = in.reshaped || renames || hasSegments
 	if in.tables[t.ID] == nil {
 		in.tables[t.ID], in.reshaped = newHead(t.ID, in.Node), true
 	}

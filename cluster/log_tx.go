@@ -149,8 +149,10 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 		id := now.ids.Get(name)
 		next := byID[id]
 		// Segments that tx has not seen would be dropped, or have other columns.
-		unseen := (next == nil || next.SchemaVersion != schemaVersion(now.logged.Get(id))) && tx.hasGrown(tx.base.readVersion(name), now)
-		if unseen || now.logged.Get(id) != tx.base.logged.Get(id) || c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone) {
+		redefined := next == nil || next.SchemaVersion != schemaVersion(now.logged.Get(id))
+		unseen := redefined && tx.hasGrown(tx.base.readVersion(name), now)
+		lacksPiece := c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone)
+		if unseen || lacksPiece || now.logged.Get(id) != tx.base.logged.Get(id) {
 			return now, changes{}, nil, errChanged(name)
 		}
 	}

@@ -119,7 +119,10 @@ func (n *Node) sweep() {
 			} else if n.catalogue.state.Tables.Get(e.Of) != nil {
 				ttl = dropRetentionTime
 			}
-			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil || n.catalogue.state.Tables.Get(e.Of) != nil); kept[id] {
+			hasTable := n.tables[e.Of] != nil || n.prepared[e.Of] != nil || n.catalogue.state.Tables.Has(e.Of)
+			readable := s != nil && (e.Of == "" || hasTable)
+			kept[id] = n.net != nil && readable
+			if kept[id] {
 				n.retain(s, ttl, false)
 				s = nil
 			}

@@ -84,7 +84,8 @@ func (tx *Tx) canRebase(name string, now nameIndex) bool {
 	if name != tx.deferred || v.observed {
 		return false
 	}
-	return len(tx.pending) == 0 || now.ids.Get(name) == v.id && schemaVersion(now.logged.Get(v.id)) == schemaVersion(tx.base.logged.Get(v.id))
+	return len(tx.pending) == 0 ||
+		now.ids.Get(name) == v.id && schemaVersion(now.logged.Get(v.id)) == schemaVersion(tx.base.logged.Get(v.id))
 }
 
 // rebase puts these rows after those that the table has in the next snapshot of tx. tx.mu must be
@@ -106,7 +107,8 @@ func (tx *Tx) rebase(next nameIndex) {
 		if old.Get(name) == nil {
 			return old
 		}
-		own := slices.DeleteFunc(slices.Clone(old.Get(name).Chunks), func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil })
+		isCommitted := func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil }
+		own := slices.DeleteFunc(slices.Clone(old.Get(name).Chunks), isCommitted)
 		t := *state
 		t.Name, t.Revision, t.Chunks = name, 0, slices.Concat(state.Chunks, own)
 		old.Set(name, &change{TableState: &t})

@@ -159,7 +159,9 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	}
 	if kind == lockDeferred {
 		return n.locks.share(ctx, lockSchema+name)
-	} else if kind == lockChanging || kind == lockReplacing && tx.logError() != nil || !tx.isLegacy() && n.commitsAlone() {
+	}
+	local := kind == lockChanging || kind == lockReplacing && tx.logError() != nil
+	if local || !tx.isLegacy() && n.commitsAlone() {
 		return n.locks.lock(ctx, kind+name)
 	}
 	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement

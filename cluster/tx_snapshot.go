@@ -31,7 +31,10 @@ type readVersion struct {
 
 func (n nameIndex) readVersion(name string) readVersion {
 	id := n.ids.Get(name)
-	v := readVersion{id: id, commit: n.commits.Get(id), watermark: n.watermarks.Get(id), segments: n.segments.Get(id), origins: n.origins}
+	v := readVersion{
+		id: id, commit: n.commits.Get(id), watermark: n.watermarks.Get(id),
+		segments: n.segments.Get(id), origins: n.origins,
+	}
 	if state := n.logged.Get(id); state != nil {
 		v.version = state.Version
 	}
