@@ -97,7 +97,7 @@ func (n *Node) needsStartingMember(ctx context.Context) bool {
 	return asking.Wait() != nil
 }
 
-// awaitStartingMembers is awaitSuccessors after the starting members have begun to serve their logs.
+// awaitStartingMembers is awaitSuccessors once the starting members serve their logs.
 func (n *Node) awaitStartingMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()

@@ -6,14 +6,16 @@ import (
 	"go/token"
 	"go/types"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
-// TestTheHeaderOfAnIfHoldsWhatItTests looks for statements such as `if done = true; n > 0`.
-func TestTheHeaderOfAnIfHoldsWhatItTests(t *testing.T) {
+// eachGoFile calls f with each Go file of the project, and its text.
+func eachGoFile(t *testing.T, f func(files *token.FileSet, file *ast.File, text string)) {
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && (d.Name() == "node_modules" || d.Name() == ".git") {
 			return filepath.SkipDir
@@ -21,21 +23,80 @@ func TestTheHeaderOfAnIfHoldsWhatItTests(t *testing.T) {
 		if err != nil || !strings.HasSuffix(path, ".go") {
 			return err
 		}
-		files := token.NewFileSet()
-		file, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)
+		text, err := os.ReadFile(path)
 		if err != nil {
 			return err
 		}
+		files := token.NewFileSet()
+		file, err := parser.ParseFile(files, path, text, parser.SkipObjectResolution)
+		if err == nil {
+			f(files, file, string(text))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The most that the code outside tests may have. Lower these as the counts fall; never raise them.
+const (
+	maxLongLines      = 2390 // of more than 120 characters
+	maxLongConditions = 1212 // of four or more terms
+)
+
+func TestLongLinesAndConditionsDoNotIncrease(t *testing.T) {
+	lines, conditions := 0, 0
+	eachGoFile(t, func(files *token.FileSet, file *ast.File, text string) {
+		if strings.HasSuffix(files.File(file.Pos()).Name(), "_test.go") {
+			return
+		}
+		for line := range strings.SplitSeq(text, "\n") {
+			if utf8.RuneCountInString(line) > 120 {
+				lines++
+			}
+		}
+		ast.Inspect(file, func(n ast.Node) bool {
+			long := terms(n) >= 4
+			if long {
+				conditions++
+			}
+			return !long
+		})
+	})
+	t.Logf("%d long lines, %d long conditions", lines, conditions)
+	if lines > maxLongLines {
+		t.Errorf("break %d lines of more than 120 characters", lines-maxLongLines)
+	}
+	if conditions > maxLongConditions {
+		t.Errorf("name the parts of %d conditions of four or more terms", conditions-maxLongConditions)
+	}
+}
+
+// terms counts the operands that && and || join in n.
+func terms(n ast.Node) int {
+	switch n := n.(type) {
+	case *ast.ParenExpr:
+		return terms(n.X)
+	case *ast.UnaryExpr:
+		return terms(n.X)
+	case *ast.BinaryExpr:
+		if n.Op == token.LAND || n.Op == token.LOR {
+			return terms(n.X) + terms(n.Y)
+		}
+	}
+	return 1
+}
+
+// TestTheHeaderOfAnIfHoldsWhatItTests looks for statements such as `if done = true; n > 0`.
+func TestTheHeaderOfAnIfHoldsWhatItTests(t *testing.T) {
+	eachGoFile(t, func(files *token.FileSet, file *ast.File, _ string) {
 		for n := range ast.Preorder(file) {
 			if s, ok := n.(*ast.IfStmt); ok && s.Init != nil && !isTested(s.Init, s.Cond) {
 				t.Errorf("%s: the condition does not test what the header does: give that its own line", files.Position(s.Pos()))
 			}
 		}
-		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // isTested reports whether a condition uses what a statement sets: one of the variables that it
