@@ -10,6 +10,7 @@ SEED      ?= 0# of their random choices; 0 takes a new one
 NODES     ?= 0# of `make history`; 0 means one, and then three
 FAULTS    ?=# its kinds of faults, such as kill,cut
 SEEDS     ?= 12# simulations of each kind in `make stress`
+REPEATS   ?= 100# of each test in `make repeat`
 WITHIN    ?= 10s# for each statement in `make chaos`
 SIZES     ?= -short# of the tests in `make processors` and `make modules`; empty for the long ones
 RELEASES  ?= 376bff11 7a2b02c6# the commits from which `make upgrade` starts
@@ -41,11 +42,13 @@ EXCEPT = $$($(GO) list $(PACKAGES) | grep -Ev "/($$(echo $(1) | tr ' ' '|'))$$")
 
 # Tests of real processes often wait. On a small machine, one more package at a time keeps the cores busy.
 TEST = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
+# SLOWEST runs a go test, and then lists its twenty slowest tests.
+SLOWEST = $(GO) run ./internal/tools/slowest
 KEEP = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 
 # NO_RACE are the packages that start no goroutines, and five that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine \
-	generate immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history upgrade arm
+	generate slowest immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history upgrade arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -69,7 +72,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress repeat s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -104,7 +107,7 @@ $(SAMPLE):
 	@sh docs/examples/sample/make.sh $@
 
 test: ## run all tests at their short sizes, and the commands of the pages
-	$(GO) $(TEST) $(KEEP) -timeout 40m -short $(PACKAGES)
+	$(SLOWEST) $(GO) $(TEST) $(KEEP) -timeout 40m -short $(PACKAGES)
 	@command -v pg_ctl >/dev/null || ls /usr/lib/postgresql/*/bin/pg_ctl >/dev/null 2>&1 || \
 		echo "== SKIPPED: the tests of an attached PostgreSQL need its server (pg_ctl)"
 	@command -v sqlite3 >/dev/null || echo "== SKIPPED: the test of SQLite beside a writer needs the program sqlite3"
@@ -136,11 +139,11 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
 
 # The tests of chaos and history have time limits, so they do not run beside the others.
-long: ## run all tests at their long sizes, s3, upgrade, guided fuzzing, and the full forms of processors, modules, arm, stress, chaos and history
-	$(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
+long: ## run all tests at their long sizes, s3, upgrade, repeat, guided fuzzing, and the full forms of processors, modules, arm, stress, chaos and history
+	$(SLOWEST) $(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
 	$(GO) test -short -vet off ./internal/tools/systest/chaos ./internal/tools/systest/history
 	@$(STAGE); stage s3 && stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
-	@$(STAGE); stage upgrade && stage fuzz
+	@$(STAGE); stage upgrade && stage fuzz && stage repeat
 
 # Without weed on the PATH, micromamba installs it in SEAWEED.
 SEAWEED ?= $(CURDIR)/bin/seaweedfs
@@ -158,7 +161,8 @@ wasm: ## build package engine for WebAssembly
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
 # start hundreds of them. GODEBUG: `make test` has run the kernels for AVX-512, so this runs those for AVX2.
 race: ## run the tests with concurrency under the race detector, at sizes of their own
-	GORACE=atexit_sleep_ms=10 $(if $(AVX512),GODEBUG=cpu.avx512f=off) $(CGO) test -short -vet off -race -timeout 20m $(call EXCEPT,$(NO_RACE))
+	$(SLOWEST) env GORACE=atexit_sleep_ms=10 $(if $(AVX512),GODEBUG=cpu.avx512f=off) \
+		$(CGO) test -short -vet off -race -timeout 20m $(call EXCEPT,$(NO_RACE))
 
 # This compiles what `make race` needs, and neither links nor runs it.
 race-packages:
@@ -189,6 +193,11 @@ stress: ## attack a node, insert for a day, and simulate clusters for hours, wit
 	$(GO) test -vet off ./cmd/eau2sh -run UnderAttack
 	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds $(SEEDS)
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds $(SEEDS)
+
+# Elections and gossip are random, so these tests take another course each time.
+repeat: ## run the tests of the commit log REPEATS (100) times
+	$(GO) test -short -vet off -timeout 0 -count $(REPEATS) ./cluster \
+		-run "^($$(grep -hEo '^func Test[A-Za-z0-9_]+' cluster/log*_test.go | cut -d' ' -f2 | paste -sd'|' -))\$$"
 
 # TEST_MODULE vets and tests the module in a folder, with a go command. Go compiles eau2 again for a module that
 # requires it, but not in a workspace with both. `go list` checks the module's own go.mod and go.sum.
