@@ -208,9 +208,10 @@
 // the old table is not dropped, but superseded: it loses its name and its values, and its entry
 // lists the segments that the replacement has seen, which are obsolete. Other segments are late.
 // Their rows are copied to the table NAME@recovered, by the node that made them as soon as it hears
-// of the supersession, or else by any node at its next repair. The superseded table is dropped when
-// all nodes have said that they have no late segments, usually before Commit returns. To nodes of
-// earlier releases a superseded table is a view called NAME@replaced, whose segments they retain.
+// of the supersession, or if it is away, by one other at its next repair. The superseded table is
+// dropped when all nodes have said that they have no late segments, usually before Commit returns.
+// To nodes of earlier releases a superseded table is a view called NAME@replaced, whose segments
+// they retain.
 //
 // Two nodes that do not see each other can give two tables the same name. The names of tables
 // follow from the set of entries alone. Among live entries with the same name, the one that has it

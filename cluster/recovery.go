@@ -91,7 +91,7 @@ func (n *Node) awaitCommits(ctx context.Context) error {
 }
 
 // recoverOwn recovers the late segments of this node as soon as it hears that their table is
-// superseded. If that fails, or the node is gone, the next repair of any node does it.
+// superseded. If that fails, or the node is gone, the next repair does it.
 func (r *repairer) recoverOwn() {
 	for r.ctx.Err() == nil {
 		if r.node.awaitCommits(r.ctx) == nil {
@@ -101,14 +101,14 @@ func (r *repairer) recoverOwn() {
 	}
 }
 
-// recoverLate copies the rows of late segments to tables that users see: of all, or only of those
-// that this node has made.
+// recoverLate copies the rows of late segments to tables that users see: of those that this node has
+// made, and unless own is set, of those that it inherits.
 func (n *Node) recoverLate(ctx context.Context, own bool) error {
 	_ = n.reconcile(ctx) // so that a table with missed commits gets the rows; else they go to another
 	var errs []error
 	for _, table := range n.mayHaveLateSegments() {
 		for _, e := range n.lateSegments(table.ID) {
-			if !own || e.Made.Node == n.id {
+			if e.Made.Node == n.id || !own && n.inherits(e) {
 				errs = append(errs, failTable("recover rows of", table.Name, n.recoverSegment(ctx, table, e)))
 			}
 		}
@@ -116,15 +116,27 @@ func (n *Node) recoverLate(ctx context.Context, own bool) error {
 	return errors.Join(errs...)
 }
 
+// inherits reports whether this node recovers a segment in place of its absent maker. Only one node
+// may, because a lock at another is not always granted, and the rows would be copied twice.
+func (n *Node) inherits(e Entry) bool {
+	heirs := Rank(n.Members(), lockRecovering+e.Of)
+	return !n.isMember(e.Made.Node) && len(heirs) > 0 && heirs[0].ID == n.id
+}
+
 // recoverSegment copies the late rows of a segment, and then marks it. If the node ends in between,
 // they are copied again.
 func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
-	release, err := n.lock(ctx, lockRecovering+table.ID)
+	unlock, err := n.locks.lock(ctx, lockRecovering+e.ID) // against this node's other goroutines
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	release, err := n.lock(ctx, lockRecovering+table.ID) // so that only one node makes the table
 	if err != nil {
 		return err
 	}
 	defer release()
-	if now, _ := n.entry(e.ID); now != e { // another node was faster
+	if now, _ := n.entry(e.ID); now != e { // it was recovered meanwhile
 		return nil
 	}
 	t, err := n.TableOf(ctx, e.ID)

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -241,6 +242,30 @@ func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
 				t.Errorf("after %d rows: %d rows with the hash %x, want %d with %x", skip, copied.Rows(), got, done, want)
 			}
 			must(t, storage.WithCleanup(errWant, errGot, copied.Release()))
+		}
+	})
+}
+
+// Just after a partition, the manager of a lock may still be out of reach.
+func TestLateRowsAreRecoveredOnceWithoutLocksAtOtherNodes(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		m, nets := startFlawed(t, true)
+		nets[1].unheard.Store(true)
+		for i := range 10 {
+			appendNumbers(t, t.Context(), m.nodes[1], 3+i, 4+i)
+		}
+		nets[1].unheard.Store(false)
+		late := m.nodes[1].entries()
+		table, _ := m.nodes[0].entry(m.nodes[0].Snapshot().ids.Get("t"))
+		must(t, m.nodes[0].announceEntries(t.Context(), append(late, m.nodes[0].supersede(t.Context(), table, nil))))
+		var repairs sync.WaitGroup
+		for _, n := range slices.Repeat(m.nodes, 2) {
+			repairs.Go(func() { _ = n.recoverLate(t.Context(), false) }) // after an error, the next repair does it
+		}
+		repairs.Wait()
+		time.Sleep(3 * repairDelay)
+		if got := intsOf(t, m.nodes[0], "t@recovered"); !slices.Equal(got, upTo(3, 13)) {
+			t.Errorf("the recovered rows are %v", got)
 		}
 	})
 }
