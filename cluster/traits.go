@@ -10,7 +10,7 @@ var (
 	_ contract.HintedCursor = (*cursor)(nil)
 )
 
-// Traits describes t to the engine. Programs have ID, BaseID, View and OnlyTexts.
+// Traits describes t to the engine. Programs have ID, BaseID and View.
 func (t *Table) Traits() contract.Traits {
 	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View()}
 }

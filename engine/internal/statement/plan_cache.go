@@ -99,16 +99,15 @@ type template struct {
 
 // tableVersion is all that a plan assumes about a table or view.
 type tableVersion struct {
-	name, id  string // the name as the query has it
-	onlyTexts bool
-	absent    bool // no macro takes the place of a built-in function
+	name, id string // the name as the query has it
+	absent   bool   // no macro takes the place of a built-in function
 }
 
 func versionOf(name string, t *cluster.Table) tableVersion {
 	if t == nil {
 		return tableVersion{name: name, absent: true}
 	}
-	return tableVersion{name: name, id: t.ID(), onlyTexts: t.OnlyTexts()}
+	return tableVersion{name: name, id: t.ID()}
 }
 
 // argType is all that a plan assumes about the value of a parameter.
