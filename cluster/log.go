@@ -50,9 +50,10 @@ func (n *Node) Clustered() bool { return n.hasPeers() }
 
 // hasPeers reports whether other nodes have the tables of this one, or may come back with them.
 func (n *Node) hasPeers() bool {
-	if n.net != nil {
-		return !n.servesAlone()
-	} else if r := n.backend.Replica(); r != nil {
+	r := n.backend.Replica()
+	if n.net != nil { // after a full disk, only the log may remember them
+		return !n.servesAlone() || r != nil && !r.IsSole()
+	} else if r != nil {
 		return !r.IsSole()
 	} else if n.backend.ClusterID() == "" || n.hasLog() {
 		return false

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -241,4 +242,36 @@ func TestAFirstNodeWithAnEmptyDiskWarnsOfTheOtherCluster(t *testing.T) {
 			t.Errorf("after it has joined: %+v, %v", h, err)
 		}
 	})
+}
+
+func TestANodeKnowsOfThoseThatJoinedWhileItsDiskWasFull(t *testing.T) {
+	for _, recovers := range []bool{false, true} {
+		t.Run(fmt.Sprint("the disk recovers: ", recovers), func(t *testing.T) {
+			inWorld(t, 1, func(t *testing.T, w *world, m []*machine) {
+				m[0].disk.Fail(func(op vfstest.Op) error {
+					if op.Changes() && strings.Contains(op.String(), "eau2.members") {
+						return syscall.ENOSPC
+					}
+					return nil
+				})
+				other := w.add()
+				must(t, other.start())
+				w.wantVoters(2, 2)
+				m[0].delete(0)
+				must(t, m[0].node.CreateView(t.Context(), "v", "t", intField, false))
+				must(t, m[0].node.Drop(t.Context(), "v")) // after a crash, only the last commit needs a majority to show
+				if recovers {
+					m[0].disk.Fail(nil)
+					time.Sleep(time.Minute)
+					if count, _ := m[0].node.storedMembers(); count != 2 {
+						t.Errorf("%d members are stored", count)
+					}
+				}
+				m[0].crash()
+				other.crash()
+				must(t, m[0].start())
+				m[0].wantRead("only 1 of the 2 voters", 1, 2, 3)
+			})
+		})
+	}
 }

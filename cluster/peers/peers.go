@@ -308,15 +308,16 @@ func (p *peers) watchKeys(ctx context.Context) {
 func (p *peers) watch() {
 	g := p.gossip.Load()
 	alive := map[string]gossip.Member{}
-	kept := p.local.Known
+	kept, failed := p.local.Known, false
 	for {
 		ended := g.Err()
 		members, changed := g.WatchMembers()
-		if known := encodeKnown(members); !bytes.Equal(known, kept) {
-			if err := p.local.SetKnown(known); err != nil {
+		if known := encodeKnown(members); failed || !bytes.Equal(known, kept) {
+			err := p.local.SetKnown(known)
+			if err != nil && !failed {
 				p.log.Warn("the list of known nodes could not be stored for the next start", "error", err)
 			}
-			kept = known
+			kept, failed = known, err != nil
 		}
 		for _, m := range members {
 			old, known := alive[m.ID]
@@ -339,7 +340,12 @@ func (p *peers) watch() {
 			}
 			return
 		}
+		var retry <-chan time.Time
+		if failed { // the disk may get room again
+			retry = time.After(time.Second)
+		}
 		select {
+		case <-retry:
 		case <-changed:
 		case <-p.ended:
 			return
