@@ -38,13 +38,16 @@ func isMetadata(lines, table [][]headField, width int) bool {
 		return false
 	}
 	columns := summarize(table, width)
+	// A column with a single value, or a ditto mark, says little about its next rows.
+	hasFigures := slices.ContainsFunc(columns, func(c columnSummary) bool { return c.figures() && c.only == "" })
 	signs, pairs, plausible := 0, 0, 0
 	for _, r := range lines {
 		n := filled(r)
 		keyed := hasMetadataKey(r) && 2*keys < len(table)
 		short := n < most || len(r) < width
 		fitting, clashing := columns.compare(r)
-		odd := clashing > 0 && fitting == 0
+		telling := hasFigures || keyed
+		odd := telling && clashing > 0 && fitting == 0
 		switch {
 		case n == 0:
 		case n == 1:

@@ -20,6 +20,7 @@ func TestMetadataBelowATable(t *testing.T) {
 		{narrow + strings.Repeat("Aue,7 / ", 200) + " / Owner:,Ann", "town, n", 202, dropped},
 		{"a,b / 1,2 / 3,4 / 5,6 /  / Exported by x / Date:,2026", "a, b", 3, dropped},
 
+		{"town,code / Ulm,3-7 /  / Aue,ab / Zell,cd", "town, code", 3, ""},
 		{narrow + " / Aue,pending", "town, n", 3, ""},
 		{narrow + " / South: / Aue,pending / Zell,4", "town, n", 5, ""},
 		{wide + " / Aue,7 / Zell,8", "town, n, m", 4, ""},
