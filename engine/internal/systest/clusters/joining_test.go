@@ -30,11 +30,16 @@ func TestReferencesFollowWhenAJoinRenamesObjects(t *testing.T) {
 			return answer
 		}
 		for node, tables := range earlier {
-			last = enginetest.OpenEngine(t, engine.Options{Strict: true})
+			o := engine.Options{Dir: t.TempDir(), Strict: true}
+			last = enginetest.OpenEngine(t, o)
 			for i := range tables {
 				run(fmt.Sprintf("CREATE TABLE t#_%d (a INT PRIMARY KEY)", i), node)
 			}
 			run(sameNames, node)
+			if err := last.Close(); err != nil { // only a newly opened node may join
+				t.Fatal(err)
+			}
+			last = enginetest.OpenEngine(t, o)
 			enginetest.JoinMesh(t, last, 2, mesh.Join(fmt.Sprint("node", node)))
 		}
 		for node := range earlier {
