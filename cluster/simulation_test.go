@@ -460,12 +460,13 @@ func (s *simulation) check() {
 	m := s.pick(s.running())
 	for id, data := range s.made {
 		e, known := m.node.entry(id)
+		gone := !storage.HasValues(e) // after a provisional DROP, it may wait for the rows of a lost node
 		switch {
-		case !known || e.Dropped && !s.dropping[id]:
+		case !known || gone && !s.dropping[id]:
 			s.t.Errorf("table %s was acknowledged and is lost: %+v", id, e)
 		case !e.Dropped && s.dropped[id]:
 			s.t.Errorf("table %s was dropped and is back", id)
-		case !e.Dropped:
+		case !gone:
 			t, err := m.node.TableOf(ctx, id)
 			must(s.t, err)
 			if err := data.compare(t); err != nil {
