@@ -72,7 +72,8 @@ type recordSetup struct {
 	memory, onDisk *engine.Engine
 }
 
-func newRecordSetup(t *testing.T, columns []recordColumn) *recordSetup {
+// newRecordSetup fills the tables in the standard dialect, which takes all values.
+func newRecordSetup(t *testing.T, columns []recordColumn, dialect string) *recordSetup {
 	s := &recordSetup{dir: filepath.ToSlash(t.TempDir())}
 	texts, plain := columnsWith(columns, inText), columnsWith(columns, inPlainCSV)
 	s.names = strings.NewReplacer("DIR/", s.dir+"/", "'TYPES'", typesOption(plain), "'ALL TYPES'", typesOption(texts))
@@ -110,6 +111,12 @@ func newRecordSetup(t *testing.T, columns []recordColumn) *recordSetup {
 	chunks, err := engine.Collect[chunk](s.onDisk.Query(t.Context(), "SHOW CHUNKS FROM declared"))
 	if err != nil || len(chunks) < 2 {
 		t.Fatalf("the table in the directory has the chunks %v, want several: %v", chunks, err)
+	}
+	if dialect != "standard" {
+		for _, e := range []*engine.Engine{s.memory, s.onDisk} {
+			_, err := e.Exec(t.Context(), "SET dialect = '"+dialect+"'")
+			mustWork(t, err)
+		}
 	}
 	return s
 }

@@ -15,21 +15,35 @@ import (
 // package, so that they also compile in the tree of the release that makes the record.
 
 var (
-	recordUpdate  = flag.Bool("update", false, "write "+recordFile+"; only for the release that it is a record of")
+	recordUpdate  = flag.Bool("update", false, "write the record; only for the release that it is a record of")
+	recordDialect = flag.String("record-dialect", "standard", "the dialect of -update and -record-out")
 	recordOut     = flag.String("record-out", "", "write the full outcomes to this file, and do not compare them with the record")
 	recordSeed    = flag.Uint64("record-seed", 1, "seed of the table and the queries for -record-out")
 	recordQueries = flag.Int("record-queries", recordedQueries, "number of queries for -record-out")
 	recordOnly    = flag.Int("record-only", -1, "run only the query with this number")
 )
 
-const (
-	recordedQueries = 7000
+const recordedQueries = 7000
 
-	// recordFile has a digest of the table and the queries, and then one of each query's outcome.
-	recordFile = "testdata/record.txt"
-	// acceptedFile lists the queries whose outcome has changed on purpose.
-	acceptedFile = "testdata/record_accepted.txt"
-)
+// record is what a release has answered to the first queries, in one dialect.
+type record struct {
+	dialect string
+	name    string // of its files
+	queries int
+}
+
+var records = []record{
+	{"standard", "record", recordedQueries},
+	{"duckdb", "record_duckdb", 700},
+	{"postgres", "record_postgres", 700},
+	{"mysql", "record_mysql", 700},
+}
+
+// file has a digest of the table and the queries, and then one of each query's outcome.
+func (r record) file() string { return "testdata/" + r.name + ".txt" }
+
+// acceptedFile lists the queries whose outcome has changed on purpose.
+func (r record) acceptedFile() string { return "testdata/" + r.name + "_accepted.txt" }
 
 // TestValuesBehaveAsRecorded compares the rows, warnings, errors and types of random queries with
 // those of an earlier release.
@@ -40,21 +54,28 @@ func TestValuesBehaveAsRecorded(t *testing.T) {
 		return
 	case *recordSeed != 1 || *recordQueries != recordedQueries:
 		t.Fatal("-record-seed and -record-queries need -record-out")
-	case *recordUpdate:
-		writeRecord(t)
-		return
 	}
+	for _, r := range records {
+		if !*recordUpdate {
+			t.Run(r.dialect, r.compare)
+		} else if r.dialect == *recordDialect {
+			r.write(t)
+		}
+	}
+}
+
+func (r record) compare(t *testing.T) {
 	columns := recordColumns(1)
-	data, err := os.ReadFile(recordFile)
+	data, err := os.ReadFile(r.file())
 	mustWork(t, err)
 	lines := strings.Split(strings.TrimSpace(string(data)), "\n")
-	if lines[0] != recordHeader(columns) || len(lines) != 1+recordedQueries {
-		t.Fatalf("%s is a record of other queries; docs/testing.md says how to make it again", recordFile)
+	if lines[0] != recordHeader(columns) || len(lines) != 1+r.queries {
+		t.Fatalf("%s is a record of other queries; docs/testing.md says how to make it again", r.file())
 	}
 	recorded := lines[1:]
-	acceptDifferences(t, recorded)
+	acceptDifferences(t, r.acceptedFile(), recorded)
 
-	setup := newRecordSetup(t, columns)
+	setup := newRecordSetup(t, columns, r.dialect)
 	step := testsize.Of(100, 10, 1)
 	var changed []string
 	for i, want := range recorded {
@@ -73,7 +94,8 @@ func TestValuesBehaveAsRecorded(t *testing.T) {
 		}
 	}
 	if len(changed) > 0 {
-		t.Errorf("%d outcomes differ. Those that are right belong in %s:\n%s", len(changed), acceptedFile, strings.Join(changed, "\n"))
+		t.Errorf("%d outcomes differ. Those that are right belong in %s:\n%s",
+			len(changed), r.acceptedFile(), strings.Join(changed, "\n"))
 	}
 }
 
@@ -89,7 +111,7 @@ func differingParts(got, want string) string {
 
 // acceptDifferences replaces recorded digests by those of acceptedFile. Each paragraph of that file
 // has a reason, in lines that begin with "#", and then lines with a query's number and its digest.
-func acceptDifferences(t *testing.T, recorded []string) {
+func acceptDifferences(t *testing.T, acceptedFile string, recorded []string) {
 	data, err := os.ReadFile(acceptedFile)
 	mustWork(t, err)
 	hasReason, seen := false, map[int]bool{}
@@ -125,20 +147,20 @@ func recordHeader(columns []recordColumn) string {
 	return "queries " + digestOfLines(lines, 8)
 }
 
-func writeRecord(t *testing.T) {
+func (r record) write(t *testing.T) {
 	columns := recordColumns(1)
-	setup := newRecordSetup(t, columns)
+	setup := newRecordSetup(t, columns, r.dialect)
 	lines := []string{recordHeader(columns)}
-	for i := range recordedQueries {
+	for i := range r.queries {
 		lines = append(lines, setup.run(t.Context(), newRecordQuery(columns, 1, i)).digest())
 	}
-	mustWork(t, os.WriteFile(recordFile, []byte(strings.Join(lines, "\n")+"\n"), 0o644))
+	mustWork(t, os.WriteFile(r.file(), []byte(strings.Join(lines, "\n")+"\n"), 0o644))
 }
 
 // writeOutcomes writes each query before it runs, so that the file shows which one has crashed.
 func writeOutcomes(t *testing.T) {
 	columns := recordColumns(*recordSeed)
-	setup := newRecordSetup(t, columns)
+	setup := newRecordSetup(t, columns, *recordDialect)
 	out, err := os.Create(*recordOut)
 	mustWork(t, err)
 	defer out.Close()
