@@ -71,9 +71,9 @@
 // The first run makes the data in the folder -data, and later ones reuse it. It is the same for the
 // same -n and -scale. DuckDB generates TPC-H, and with the scripts in sql/make the page views and
 // the orders (0.3 n rows each), the shipments and documents of the suites values and nested (0.2 n)
-// and the events and baskets (0.1 n). DuckDB's databases and the sums of its large answers are
-// kept, too, so remove the folder after a change of DuckDB or of a generator. eau2's directories
-// are written anew by each run of the program.
+// and the events, baskets and ledger (0.1 n). DuckDB's databases and the sums of its large answers
+// are kept, too, so remove the folder after a change of DuckDB or of a generator. eau2's
+// directories are written anew by each run of the program.
 //
 // The sweep looks for cliffs. Each system computes its tables, of 0.1 n rows at most, with
 // sql/sweep/tables.sql. Its queries were written before they were measured, and none is dropped

@@ -76,6 +76,7 @@ func (o options) suites() []suite {
 		shipments = generated("shipments", o.rows/5, "shipments=shipments.parquet", "hours=hours.parquet",
 			"american=american.csv,seconds.parquet", "offsets=offsets.csv,seconds.parquet", "placeholder=placeholder.csv,placeholder.parquet")
 		documents = generated("documents", o.rows/5, "documents=documents.parquet", "embeddings=embeddings.parquet")
+		ledger    = generated("ledger", o.rows/10, "ledger=ledger.parquet")
 		many      = cmp.Or(o.beyondRows, 4*o.rows)
 		beyond    = computed("beyond", many, max(10*many, 400e6), beyondTables...)
 
@@ -113,6 +114,10 @@ func (o options) suites() []suite {
 		{"times", "Times", fromFiles, trips, timeQueries},
 		{"times", "Times", again, trips, timeQueries},
 		{"values", "Calculations with times and decimals", hot, shipments, queriesIn("shipments", 0)},
+		{"types", "Wide decimals, rare times and UUIDs", hot, ledger, queriesIn("ledger", 0)},
+		{"types", "Wide decimals, rare times and UUIDs", fromFiles, ledger, queriesIn("ledger", 0)},
+		{"types_load", "Load of wide decimals, rare times and UUIDs", stored, source{}, []query{
+			{Name: "ledger", Load: &ledger}}},
 		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
