@@ -1,0 +1,4 @@
+// Package types tests that a value keeps its type, its text and its order wherever it goes. The
+// test is a matrix of dialects, types and routes, such as CASE, a list or a cluster. A new type
+// takes a row of sampleTypes.
+package types

@@ -1,0 +1,184 @@
+package types
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+)
+
+var update = flag.Bool("update", false, "write "+failingFile)
+
+// failingFile has a line for each cell that fails, with what it loses.
+const failingFile = "testdata/failing.txt"
+
+// spillingDialect is the only one that spills, which costs more than all other routes together.
+const spillingDialect = "duckdb"
+
+func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }
+
+// With -v the test shows the query and the outcome of each cell that fails.
+func TestValuesKeepTheirTypeTextAndOrder(t *testing.T) {
+	failing := readFailing(t)
+	for d, dialect := range []string{"standard", "postgres", "duckdb"} {
+		t.Run(dialect, func(t *testing.T) {
+			m := newMatrix(t, dialect, failing)
+			for i, s := range sampleTypes {
+				if InShare(d+i, 6, 1) {
+					t.Run(s.name, func(t *testing.T) { m.checkType(t, s, fmt.Sprint("t", i)) })
+				}
+			}
+		})
+	}
+	if *update {
+		writeFailing(t, failing)
+	} else if t.Failed() {
+		t.Log("go test ./engine/internal/systest/types -update rewrites " + failingFile + ", which should only shrink")
+	}
+}
+
+// matrix has the engines of a dialect.
+type matrix struct {
+	dialect            string
+	roomy, tight, node *Engine
+	failing            map[string]string
+}
+
+func newMatrix(t *testing.T, dialect string, failing map[string]string) *matrix {
+	o := Options{Dialect: dialect, Strict: dialect != "standard", Threads: 1}
+	nodes := OpenNodes(t, 3, 1, o)
+	ForcePlans(nodes)
+	m := &matrix{dialect: dialect, roomy: OpenEngine(t, o), node: nodes[0], failing: failing}
+	o.Memory = 1 << 20
+	m.tight = OpenEngine(t, o)
+	m.onAll(t, "CREATE TYPE level AS ENUM ('low', 'mid', 'high')")
+	return m
+}
+
+func (m *matrix) onAll(t *testing.T, statement string) {
+	for _, e := range []*Engine{m.roomy, m.tight, m.node} {
+		QueryAll(t, e, statement)
+	}
+}
+
+func (m *matrix) checkType(t *testing.T, s sampleType, table string) {
+	m.onAll(t, fmt.Sprintf("CREATE TABLE %s (id INTEGER, x %s)", table, s.name))
+	m.onAll(t, fmt.Sprintf("INSERT INTO %s VALUES %s", table, strings.Join(s.rows(), ", ")))
+	QueryAll(t, m.roomy, fmt.Sprintf("CREATE VIEW %s_view AS SELECT * FROM %[1]s", table))
+	want := read(t, m.roomy, m.query(column, table))
+	if m.dialect == "duckdb" {
+		want.typeOf = cmp.Or(s.inDuckDB, s.name)
+	}
+	spills := CountSpills(t, m.tight)
+	engines := map[route]*Engine{spilling: m.tight, onNodes: m.node}
+	for _, r := range routes {
+		if r == spilling && m.dialect != spillingDialect {
+			continue
+		}
+		query := m.query(r, table)
+		got := read(t, cmp.Or(engines[r], m.roomy), query)
+		cell, lost := s.name+", "+m.dialect+", "+r.name, got.lostOf(want)
+		details := fmt.Sprintf("%s\n got %+v\nwant %+v", query, got, want)
+		switch {
+		case *update:
+			m.failing[cell] = lost
+		case lost != m.failing[cell]:
+			t.Errorf("%s loses [%s], but is listed with [%s]\n%s", cell, lost, m.failing[cell], details)
+		case lost != "" && testing.Verbose():
+			t.Logf("%s loses [%s]\n%s", cell, lost, details)
+		}
+	}
+	if m.dialect == spillingDialect && spills.Load() == 0 {
+		t.Error("nothing has spilled")
+	}
+}
+
+// query sorts values that count as equal against their ranks.
+func (m *matrix) query(r route, table string) string {
+	typeOf := "TYPEOF"
+	if m.dialect == "postgres" {
+		typeOf = "PG_TYPEOF"
+	}
+	query := fmt.Sprintf("SELECT id, %s(%s), CAST(%[2]s AS TEXT), %[2]s FROM %s ORDER BY 4, 1 DESC",
+		typeOf, r.value, r.from)
+	return strings.ReplaceAll(query, "$t", table)
+}
+
+// outcome is what a route makes of the values of a type.
+type outcome struct {
+	typeOf, logicalType string
+	values              map[int64]string // by rank: as a cast to text, and as programs get it
+	ranks               []int64
+	warnings            []string
+	failure             string
+}
+
+func read(t *testing.T, e *Engine, query string) outcome {
+	rows, err := e.Query(t.Context(), query)
+	if err != nil {
+		return outcome{failure: err.Error()}
+	}
+	defer rows.Close()
+	o := outcome{logicalType: rows.LogicalType(3), values: map[int64]string{}}
+	for row := range rows.All() {
+		o.typeOf = row[1].String()
+		o.ranks = append(o.ranks, row[0].Int)
+		o.values[row[0].Int] += fmt.Sprintf("%q=%#v", row[2].String(), row[3].Any())
+	}
+	if err := rows.Err(); err != nil {
+		return outcome{failure: err.Error()}
+	}
+	o.warnings = rows.Warnings()
+	return o
+}
+
+// lostOf names what o lacks of the outcome of the plain column.
+func (o outcome) lostOf(want outcome) string {
+	if o.failure != "" {
+		return "answer"
+	}
+	var lost []string
+	if o.typeOf != want.typeOf || o.logicalType != want.logicalType {
+		lost = append(lost, "type")
+	}
+	if !maps.Equal(o.values, want.values) || len(o.warnings) > 0 {
+		lost = append(lost, "value")
+	}
+	if !slices.IsSorted(o.ranks) {
+		lost = append(lost, "order")
+	}
+	return strings.Join(lost, " ")
+}
+
+func readFailing(t *testing.T) map[string]string {
+	data, err := os.ReadFile(failingFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	failing := map[string]string{}
+	for line := range strings.Lines(string(data)) {
+		cell, lost, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		failing[cell] = lost
+	}
+	return failing
+}
+
+func writeFailing(t *testing.T, failing map[string]string) {
+	var text []byte
+	for _, cell := range slices.Sorted(maps.Keys(failing)) {
+		if failing[cell] != "" {
+			text = fmt.Appendf(text, "%s: %s\n", cell, failing[cell])
+		}
+	}
+	if err := os.WriteFile(failingFile, text, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
