@@ -262,7 +262,7 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 			n.Aggs = append(n.Aggs, b)
 			n.Names = append(n.Names, a.name)
 		}
-		return plan.ExactAggregate(n), nil
+		return plan.Grouped(n), nil
 	})
 }
 

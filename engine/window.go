@@ -100,11 +100,7 @@ func (d *DataFrame) Over(w Window, calls ...Agg) *DataFrame {
 			if a.ignoreNulls && c.Func.WindowOnly() && c.Func.Picks() {
 				c.Only = c.Args[0]
 			}
-			x, _ := plan.Exactly(c.Agg, func(g plan.Agg) (plan.Expr, error) {
-				c.Agg = g
-				return n.Add(c, n.Result), nil
-			})
-			p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, a.name)
+			p.Exprs, p.Names = append(p.Exprs, n.Add(c, n.Result)), append(p.Names, a.name)
 		}
 		return p, nil
 	})

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
@@ -141,6 +142,8 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 		return append(dst, keyFalse)
 	case s == "true":
 		return append(dst, keyTrue)
+	case t.IsWide():
+		return appendWideKey(dst, s)
 	case s[0] != '[' && s[0] != '{':
 		return appendFloatKey(dst, s)
 	case depth > 0 && len(s) > 1:
@@ -229,6 +232,24 @@ func appendFloatKey(dst []byte, s string) []byte {
 		s = strconv.FormatFloat(f, 'f', 0, 64)
 	}
 	return appendTextKey(dst, keyNumber, string(Kind{Of: column.LongDigits}.AppendKey(nil, s)))
+}
+
+// appendWideKey appends the key of the FLOAT that is nearest to a number. If that has other digits,
+// those of the number follow, after a byte that is below or above the first one of any key.
+func appendWideKey(dst []byte, s string) []byte {
+	n, _, ok := decimal.Parse(s)
+	if !ok || !n.ExponentWithin(300) {
+		return appendFloatKey(dst, s)
+	}
+	x, exact := n.Float64()
+	dst = appendNumberBits(dst, x)
+	switch {
+	case exact:
+		return dst
+	case n.Cmp(decimal.OfFloat(x)) < 0:
+		return n.AppendKey(append(dst, keyEnd-1))
+	}
+	return n.AppendKey(append(dst, keyNull+1))
 }
 
 // shortWhole returns the number that s spells, if it is up to 15 digits and nothing else.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
@@ -348,6 +349,11 @@ func (b *leafBuilder) add(part string) {
 		f, err := strconv.ParseFloat(part, 64)
 		b.AppendFloat(f)
 		b.Unused = b.Unused || err != nil || math.IsNaN(f) || math.IsInf(f, 0)
+		if b.Leaf.Type.IsWide() && !b.Unused {
+			n, _, _ := decimal.Parse(part)
+			_, exact := n.Float64()
+			b.Unused = !exact
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -114,7 +115,7 @@ func (ev *Evaluator) condition() condition {
 	return ev.cond
 }
 
-// Constant returns the value of an expression without columns.
+// Constant returns the value of a bound expression without columns.
 func Constant(e plan.Expr) (column.Value, error) { return exactConstant(e, vector.NewBatch(1, nil)) }
 
 // Cell is Constant for a value of the named column. It adds what is lost to losses.
@@ -135,7 +136,10 @@ var errLost = errors.New("a value cannot be converted")
 
 // ShortConstant is Constant for callers that can do without the value. It returns an error if the
 // value needs long strings, or a warning, which is given only if a row uses the value.
-func ShortConstant(e plan.Expr) (column.Value, error) {
+func ShortConstant(e plan.Expr) (column.Value, error) { return Fold(lower.Expr(e)) }
+
+// Fold is ShortConstant for an expression of a plan that has been lowered.
+func Fold(e plan.Expr) (column.Value, error) {
 	b := vector.NewBatch(1, nil)
 	b.Within(vector.ShortRoom(64 << 10))
 	b.Losses = new(loss.Tally)
@@ -151,7 +155,7 @@ func exactConstant(e plan.Expr, b *vector.Batch) (column.Value, error) {
 	if c, ok := e.(*plan.Const); ok {
 		return c.Value, nil
 	}
-	e, isKey := plan.WithWideDecimals(e)
+	e, isKey := lower.Result(e)
 	v, err := constantOf(e, b)
 	switch {
 	case !isKey || err != nil:

@@ -17,6 +17,7 @@ type Options struct {
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
 	OnText      bool                  // a node lacks native date functions, so fragments call those on text
 	ParseToText bool                  // the same for only the functions that parse times
+	Rounds      bool                  // some node lacks feature.ExactDecimals
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -30,7 +31,8 @@ type Options struct {
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the
 // coordinator. It returns n itself if no other node has anything to do.
 func Split(n plan.Node, o Options) (plan.Node, error) {
-	if o.OnText && plan.NeedsProtocol6(n) { // the coordinator reads all chunks
+	wouldRound := o.Rounds && plan.NeedsExactDecimals(n)
+	if wouldRound || o.OnText && plan.NeedsProtocol6(n) { // the coordinator reads all chunks
 		o.Remote = func(*plan.Scan) bool { return false }
 	}
 	p := newPlanner(o)

@@ -147,4 +147,4 @@ func (f *Func) Effect() string {
 	return f.Name + " gave NULL for"
 }
 
-const decimalAdvice = "DECIMAL(38, s) keeps 38 digits, except in lists, structs and MEDIAN"
+const decimalAdvice = "DECIMAL(38, s) keeps 38 digits"

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// ClassWide has the functions that compute with 38 digits; plan.UseWideDecimals calls them. An
+// ClassWide has the functions that compute with 38 digits; package lower calls them. An
 // operand is an INT, a FLOAT that stands for its shortest digits, or a wide number: a STRING that
 // decimal.OfKey reads. Only the results of WideKey can be compared.
 const ClassWide = "wide"
@@ -63,7 +63,7 @@ var (
 	}))
 	// ScaleOfText returns the display scale of the text of a number.
 	ScaleOfText = hiddenWide("SCALE OF TEXT", fn1(func(s string) int64 { return int64(decimal.DisplayScale(s)) }))
-	// DisplayScale stands for the display scale of a NUMERIC, until plan.UseWideDecimals replaces it.
+	// DisplayScale stands for the display scale of a NUMERIC, until package lower replaces it.
 	DisplayScale = hiddenWide("SCALE", fn1(func(float64) int64 { return 0 }))
 	// WholeInt returns the result of Units as an INT.
 	WholeInt = hiddenWide("WHOLE", Overload{Args: []column.Type{column.Float}, Result: column.Int, Eval: wholeInt})
@@ -303,12 +303,18 @@ func wideText(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 			return xs[i].AppendFixed(dst, scale), nil
 		}
 		if scale == AsFloat {
-			if x, exact := xs[i].Float64(); exact && math.Abs(x) < maxPlain {
-				return column.AppendFloat(dst, x), nil
-			}
+			return appendAsFloat(dst, xs[i]), nil
 		}
 		return xs[i].Append(dst), nil
 	})
+}
+
+// appendAsFloat appends n as a FLOAT is written if one holds it, and else all its digits.
+func appendAsFloat(dst []byte, n decimal.Number) []byte {
+	if x, exact := n.Float64(); exact && math.Abs(x) < maxPlain {
+		return column.AppendFloat(dst, x)
+	}
+	return n.Append(dst)
 }
 
 func wideOfText() Kernel {

@@ -13,6 +13,8 @@ type discrete struct {
 	words []int64
 	texts []string
 	grown int64
+
+	interpolates bool // it is the state of WideQuantile
 }
 
 func (s *discrete) Add(args []*vector.Vec, i int) error {
@@ -47,6 +49,10 @@ func (s *discrete) Merge(other State) {
 }
 
 func (s *discrete) Result(out *vector.Vec, i int) error {
+	if s.interpolates {
+		out.Str[i] = WideQuantileOf(s.p, len(s.texts), func(k int) string { return kernel.SelectNth(s.texts, k) })
+		return nil
+	}
 	k := DiscreteIndex(s.p, len(s.words)+len(s.texts))
 	if out.Type == column.String {
 		out.Str[i] = kernel.SelectNth(s.texts, k)

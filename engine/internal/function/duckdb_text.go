@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
@@ -73,9 +74,8 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 		s := w.text(jsontext.Text(value))
 		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
 	case w.t.Of == column.Decimal && !w.t.AnyScale:
-		if x, ok := ParseFloat(value); ok {
-			dst, _ = floatToText(dst, x, int64(w.t.Scale))
-			return dst
+		if n, _, ok := decimal.Parse(value); ok {
+			return n.AppendFixed(dst, int(w.t.Scale))
 		}
 	case w.t.Storage == column.Float && w.t.Of == column.NoKind && strings.Trim(value, "-0123456789") == "":
 		return append(append(dst, value...), ".0"...)

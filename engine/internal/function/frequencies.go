@@ -184,7 +184,10 @@ func (s *frequencies) mode() (column.Value, error) {
 }
 
 // histogram returns an object in JSON that has the number of rows for each value.
-func (s *frequencies) histogram() (column.Value, error) {
+func (s *frequencies) histogram() (column.Value, error) { return s.histogramOf(column.Value.String) }
+
+// histogramOf returns the counts as a map, in the order of the values. name gives its keys.
+func (s *frequencies) histogramOf(name func(column.Value) string) (column.Value, error) {
 	order := vector.Range(0, len(s.counts))
 	slices.SortFunc(order, func(a, b int32) int { return s.value(int(a)).Compare(s.value(int(b))) })
 	b := []byte{'{'}
@@ -192,7 +195,7 @@ func (s *frequencies) histogram() (column.Value, error) {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		b = append(jsontext.AppendString(b, s.value(int(k)).String()), ": "...)
+		b = append(jsontext.AppendString(b, name(s.value(int(k)))), ": "...)
 		b = strconv.AppendInt(b, s.counts[k].rows, 10)
 		if err := column.CheckString(len(b)); err != nil {
 			return column.Value{}, err

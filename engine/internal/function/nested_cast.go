@@ -210,6 +210,8 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		var b bool
 		b, ok = ParseBool(s)
 		dst = strconv.AppendBool(dst, b)
+	case to.IsWide():
+		dst, ok = appendWide(dst, s, to)
 	case to.Storage == column.Int:
 		var n int64
 		n, ok = ParseInt(s)
@@ -228,6 +230,16 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		return c.lose(dst[:before])
 	}
 	return dst
+}
+
+// appendWide appends the number s with the scale of a wide type.
+func appendWide(dst []byte, s string, to collate.Type) (_ []byte, ok bool) {
+	n, _, ok := ParseNumber(s)
+	n, _ = to.Rounded(n)
+	if to.Storage == column.Float {
+		return appendAsFloat(dst, n), ok
+	}
+	return n.Append(dst), ok
 }
 
 // string is leaf for a STRING that is no time.

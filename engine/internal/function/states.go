@@ -30,6 +30,8 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 		return &quantile{p: p}
 	case QuantileDisc:
 		return &discrete{p: p}
+	case WideQuantile:
+		return &discrete{p: p, interpolates: true}
 	case GroupConcat:
 		return &groupConcat{separator: separator}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -20,6 +21,7 @@ type Agg struct {
 	Separator string
 	OrderBy   []SortKey // for GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
+	As        collate.Kind // of the result, where a dialect gives it more digits than the function does
 }
 
 // NewAgg returns a with its arguments cast to the types that the function takes, and with the type
@@ -38,6 +40,7 @@ func NewAgg(a Agg) (Agg, error) {
 	a.T = f.Types[column.Int] // for COUNT(*)
 	args := make([]Expr, len(a.Args))
 	for i, x := range a.Args {
+		x = ExactArgument(f, x)
 		t, ok := f.Takes(x.Type())
 		if !ok {
 			x = AsNumber(x)

@@ -24,8 +24,8 @@
 // [Grouped] write the collation keys of the kinds into the plan (type_collate.go). [UseScales] then
 // replaces the strings of times and their keys by integers (time_*.go, view.go): time_scales.go
 // carries them through the operators, time_native.go through date functions, and time_merge.go
-// through CASE, COALESCE and UNION. Before all rules, [UseWideDecimals] gives 38 digits to the
-// DECIMALs that a FLOAT may not hold (decimal_*.go).
+// through CASE, COALESCE and UNION. Before all rules, package lower chooses the forms in which
+// DECIMALs are computed.
 //
 // [Origin] says where the values of a column come from. [Shared] finds the common subplans that
 // should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.

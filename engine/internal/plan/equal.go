@@ -1,6 +1,10 @@
 package plan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // Equal reports whether a and b are the same expression: the same functions over the same columns
 // and constants. It compares columns by their index, not by their name.
@@ -17,10 +21,12 @@ func Equal(a, b Expr) bool {
 		return ok && a.Value == b.Value && a.Kind.Of == b.Kind.Of
 	case *Call:
 		b, ok := b.(*Call)
-		return ok && a.Func == b.Func && a.Overload == b.Overload && equalAll(a.Args, b.Args) && Equal(a.Body, b.Body)
+		sameKernel := ok && a.Func == b.Func && a.Overload == b.Overload
+		return sameKernel && a.IsExact() == b.IsExact() && equalAll(a.Args, b.Args) && Equal(a.Body, b.Body)
 	case *Cast:
 		b, ok := b.(*Cast)
-		return ok && a.To == b.To && Equal(a.X, b.X)
+		sameType := ok && a.To == b.To && (a.Kind.Of == column.Decimal) == (b.Kind.Of == column.Decimal)
+		return sameType && Equal(a.X, b.X)
 	case *Logic:
 		b, ok := b.(*Logic)
 		return ok && a.Or == b.Or && equalAll(a.Args, b.Args)
@@ -99,7 +105,7 @@ func equalAll(a, b []Expr) bool { return slices.EqualFunc(a, b, Equal) }
 
 // EqualAgg reports whether a and b are the same aggregate over the same input.
 func EqualAgg(a, b Agg) bool {
-	return a.Func == b.Func && a.Distinct == b.Distinct && a.Param == b.Param && a.K == b.K &&
+	return a.Func == b.Func && a.Distinct == b.Distinct && a.Param == b.Param && a.K == b.K && a.As == b.As &&
 		a.Separator == b.Separator && a.T == b.T && equalAll(a.Args, b.Args) && Reporters(a.Args...) == Reporters(b.Args...) &&
 		slices.EqualFunc(a.OrderBy, b.OrderBy, equalKey)
 }

@@ -66,7 +66,7 @@ func (l *Lambda) Call(f *function.Func, result collate.Type, list, body Expr, mo
 	l.args = append([]Expr{Convert(list, column.String), TypeArg(l.elem), TypeArg(TypeOf(body))}, more...)
 	c := TypedCall(f, result, l.args...)
 	body = rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
-	c.Body = Simplify(l.capture(body, false))
+	c.Body = l.capture(body, false)
 	if VariesPerRow(c.Body) || CallsUser(c.Body) { // rules see only Args, and must not repeat the call
 		l.args = append(l.args, mustCall(lookup("RAND")))
 	}

@@ -371,19 +371,17 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && l.elem != collate.Unknown {
 		c.failf("%s does not take the elements of %s; CAST the list, as in l::FLOAT[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
 	}
-	return c.check(Exactly(g, func(g Agg) (Expr, error) {
-		g, err := NewAgg(g)
-		if err != nil {
-			return nil, err
-		}
-		result := collate.NewType(g.T, g.Kind())
-		g, sortable := keyed(g)
-		x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], text(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
-		if sortable {
-			x = WithKind(mustCall(function.Original, x), result.Kind)
-		}
-		return x, err
-	}))
+	g, err := NewAgg(g)
+	if err != nil {
+		return c.check(nil, err)
+	}
+	result := collate.NewType(g.T, g.Kind())
+	g, sortable := keyed(g)
+	x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], text(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
+	if sortable {
+		x = WithKind(mustCall(function.Original, x), result.Kind)
+	}
+	return c.check(x, err)
 }
 
 // Transform returns LIST_TRANSFORM of a list and a body.

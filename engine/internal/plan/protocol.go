@@ -62,3 +62,36 @@ func anyAggregate(n Node, f func(Agg) bool) bool {
 	}
 	return false
 }
+
+// UsesWideDecimals reports whether n calculates with wide numbers.
+func UsesWideDecimals(n Node) bool {
+	return anyNode(n, func(n Node) bool {
+		return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) ||
+			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
+	})
+}
+
+// NeedsExactDecimals reports whether n computes what a node without feature.ExactDecimals would
+// refuse or round.
+func NeedsExactDecimals(n Node) bool {
+	isNew := func(g Agg) bool { return g.Func == function.WideQuantile || g.Func == function.WideHistogram }
+	isKey := func(b Bound) bool { return b.Value != nil && b.Value.Type() == column.String }
+	hasKeys := func(c WindowCall) bool { return isKey(c.Frame.From) || isKey(c.Frame.To) }
+	return anyNode(n, func(n Node) bool {
+		w, isWindow := n.(*Window)
+		return isWindow && slices.ContainsFunc(w.Calls, hasKeys) || anyAggregate(n, isNew) || anyCall(n, keepsAllDigits)
+	})
+}
+
+// keepsAllDigits is NeedsExactDecimals for a call.
+func keepsAllDigits(c *Call) bool {
+	switch c.Func {
+	case function.NestedCast, function.BareText, function.Key, function.Sortable:
+		k := collate.OfArg(constAt(c, len(c.Args)-1))
+		return k.IsNested() && k.HasWideParts()
+	}
+	return c.Body != nil && anySubexpr(c.Body, func(e Expr) bool {
+		inner, ok := e.(*Call)
+		return ok && (inner.Func.Class == function.ClassWide || keepsAllDigits(inner))
+	})
+}

@@ -22,7 +22,7 @@ func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 		return operator("COALESCE", add(g, function.Sum), integer(0))
 	case function.Avg:
 		sum := add(Agg{Func: function.Sum, Args: []Expr{Convert(g.Args[0], column.Float)}, T: column.Float}, function.Sum)
-		return operator("/", sum, add(Agg{Func: function.Count, Args: g.Args, T: column.Int}, function.Sum))
+		return mean(sum, add(Agg{Func: function.Count, Args: g.Args, T: column.Int}, function.Sum))
 	}
 	return nil
 }

@@ -77,9 +77,20 @@ func simplifyOne(e Expr) Expr {
 		if len(e.Args) == 2 && e.Func.IsComparison() {
 			return simplifyComparison(e)
 		}
+		if e.Body != nil {
+			return simplifyBody(e)
+		}
 		return simplifyScaled(e)
 	}
 	return e
+}
+
+func simplifyBody(e *Call) Expr {
+	c := *e
+	if c.Body = Simplify(e.Body); c.Body == e.Body {
+		return e
+	}
+	return &c
 }
 
 // convertConst replaces a Cast that needs no computing.

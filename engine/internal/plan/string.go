@@ -69,7 +69,7 @@ func (e *Call) String() string {
 func wideString(e *Call) string {
 	name := e.Func.Name[strings.LastIndexByte(e.Func.Name, ' ')+1:]
 	switch {
-	case wideOperators[name] != nil:
+	case isArithmetic(name) || name == "DIV":
 		return "(" + e.Args[0].String() + " " + name + " " + e.Args[1].String() + ")"
 	case e.Func == function.WideRound || e.Func == function.WideAbs:
 		return name + "(" + e.Args[0].String() + ")"

@@ -52,10 +52,8 @@ func addedAmounts(a Agg) Expr {
 		return nil
 	}
 	x := a.Args[0]
-	for _, f := range []*function.Func{function.Units, function.AsDecimal} {
-		if args := callOf(f, x); args != nil {
-			x = args[0]
-		}
+	if args := callOf(function.AsDecimal, x); args != nil {
+		x = args[0]
 	}
 	if args := callOf(function.AmountOf, x); args != nil && a.T == column.Float {
 		return args[0]

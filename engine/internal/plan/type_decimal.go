@@ -31,16 +31,28 @@ func ToDecimal(x Expr, t collate.Type) Expr {
 }
 
 // Numeric returns the INT x as a DECIMAL.
-func Numeric(x Expr) Expr { return ofUnits(Convert(x, column.Float), decimalType(maxScale, 0)) }
+func Numeric(x Expr) Expr { return &Cast{X: x, To: column.Float, Kind: decimalType(maxScale, 0).Kind} }
 
 // WholeOf returns the INT that Numeric has made x of, with all its digits, or nil.
 func WholeOf(x Expr) Expr {
-	if args := callOf(function.OfUnits, x); args != nil && constAt(x.(*Call), 1).Float == 1 {
-		if c, ok := args[0].(*Cast); ok && c.X.Type() == column.Int {
-			return c.X
-		}
+	if c, ok := x.(*Cast); ok && c.X.Type() == column.Int && kindOf(c).Of == column.Decimal {
+		return c.X
 	}
 	return nil
+}
+
+// ExactType returns the type that e has next to a DECIMAL. ok is false unless its values are exact.
+func ExactType(e Expr) (_ collate.Type, ok bool) { return decimalOf(e, TypeOf(e)) }
+
+// isArithmetic reports whether the function with a name is an operator that is exact for DECIMALs.
+func isArithmetic(name string) bool { return slices.Contains([]string{"+", "-", "*", "%"}, name) }
+
+// Operator returns the name of the function of e, or of the one whose strict variant that is.
+func (e *Call) Operator() string { return strings.TrimPrefix(e.Func.Name, "STRICT ") }
+
+// IsExact reports whether e is arithmetic whose type says with which scale it is computed.
+func (e *Call) IsExact() bool {
+	return (e.Kind.Precision > 0 || e.Kind.AnyScale) && e.Type() == column.Float && isArithmetic(e.Operator())
 }
 
 // Inexact returns the FLOAT x as one that is neither a DECIMAL nor a literal.
@@ -96,8 +108,8 @@ func computedLiterals(e Expr) collate.Kind {
 	case *Subquery:
 		return LiteralsOf(e.Plan, 0)
 	case *Call:
-		if e.Func == function.OfUnits {
-			return decimalType(maxScale, scaleOfUnits(e)).Kind
+		if e.IsExact() {
+			return decimalType(maxScale, int(e.Kind.Scale)).Kind
 		}
 	}
 	return collate.Kind{}
@@ -230,10 +242,10 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	switch {
 	case !some && constants:
 		return foldLiterals(f.Name, xs, scale)
-	case !some && (len(args) != 2 || wideOperators[f.Name] == nil || f.Name == "DIV" || scale > 15):
+	case !some && (len(args) != 2 || !isArithmetic(f.Name) || scale > 15):
 		return nil
 	case !some:
-		return WithKind(fixedScale(f, plain, a, decimalType(whole, scale)), collate.Kind{})
+		return WithKind(plain, collate.Kind{Precision: maxScale, Scale: uint8(scale)})
 	case a.AnyScale || b.AnyScale || scale > maxScale:
 		return anyScale(f, plain)
 	}
@@ -245,14 +257,12 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
 	xs, whole, scale := plain.(*Call).Args, int(t.Precision-t.Scale), int(t.Scale)
 	switch f.Name {
-	case "*":
-		return Try(ofUnits(inUnits(plain, scale), t), inUnits(plain, scale))
-	case "%": // no remainder is -0
-		return ofUnits(inUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), 0), t)
+	case "*", "%":
+		return WithKind(plain, t.Kind)
 	case "+", "-":
-		return ofUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), decimalType(whole+1, scale))
+		return WithKind(plain, decimalType(whole+1, scale).Kind)
 	case "DIV":
-		return mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale))
+		return mustCall(f, WithKind(xs[0], t.Kind), WithKind(xs[1], t.Kind))
 	case "NEG", "ABS":
 		return WithKind(plain, first.Kind)
 	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
@@ -264,8 +274,7 @@ func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
 	return nil
 }
 
-// anyScale is fixedScale for DECIMALs without one. Only UseWideDecimals makes their arithmetic
-// exact.
+// anyScale is fixedScale for DECIMALs without one.
 func anyScale(f *function.Func, plain Expr) Expr {
 	switch f.Name {
 	case "+", "-", "*", "%", "NEG", "ABS":
@@ -324,139 +333,80 @@ func LiteralValue(n decimal.Number) column.Value {
 	return v
 }
 
-func inUnits(x Expr, scale int) Expr { return mustCall(function.Units, x, integer(int64(scale))) }
-
-func ofUnits(x Expr, t collate.Type) Expr {
-	return TypedCall(function.OfUnits, t, x, &Const{Value: column.FloatValue(math.Pow10(int(t.Scale)))})
+// decimalKind returns the kind of the result of a if that is computed from DECIMALs, and is one.
+func (a Agg) decimalKind() collate.Kind {
+	isMedian := a.Func == function.Quantile && a.Param == 0.5
+	if a.Func != function.Sum && !isMedian {
+		return collate.Kind{}
+	}
+	switch k := kindOf(a.Args[0]); {
+	case k.Of != column.Decimal, k.AnyScale && isMedian:
+		return collate.Kind{}
+	case k.AnyScale:
+		return k
+	case isMedian: // it may lie between two values
+		return decimalType(int(k.Precision-k.Scale), int(k.Scale)+1).Kind
+	default:
+		return decimalType(maxScale, int(k.Scale)).Kind
+	}
 }
 
-// Exactly returns the result of g. add must compute an aggregate and return its result. DECIMALs
-// are added as whole units, whose sums do not depend on the order of the rows.
-func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
-	if len(g.Args) != 1 || g.Func != function.Sum && g.Func != function.Avg && (g.Func != function.Quantile || g.Param != 0.5) {
-		return add(g)
-	}
-	if x := g.Args[0]; g.Func == function.Sum && KindOf(x).Of == column.LongDigits {
+// ExactArgument returns x for the aggregate f: LONG_DIGITS as a DECIMAL, if f keeps all its digits.
+func ExactArgument(f *function.Aggregate, x Expr) Expr {
+	k := KindOf(x)
+	interpolates := f == function.Avg || f == function.Quantile
+	if k.Of == column.LongDigits && f == function.Sum || k.RoundsDigits() && interpolates {
 		t, _ := decimalOf(x, TypeOf(x))
-		g.Args = []Expr{OfDigits(x, t)}
+		return OfDigits(x, t)
 	}
-	t := TypeOf(g.Args[0])
-	whole, scale := int(t.Precision-t.Scale), int(t.Scale)
-	if t.Of != column.Decimal {
-		return add(g)
+	return x
+}
+
+// mean returns sum / count. That of a DECIMAL is rounded only once, as its AVG is.
+func mean(sum, count Expr) Expr {
+	if k := kindOf(sum); k.Of == column.Decimal && k.Scale > 0 {
+		one := &Const{Value: LiteralValue(decimal.OfInt(1).Shift(int(k.Scale)))}
+		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), operator("*", count, one)
 	}
-	if t.AnyScale {
-		x, err := add(g)
-		if err == nil && g.Func == function.Sum {
-			x = WithKind(x, t.Kind)
-		}
-		return x, err
+	return operator("/", sum, count)
+}
+
+// hugeKind marks a Cast to INT whose result is a HUGEINT: arithmetic on it does not overflow.
+var hugeKind = collate.Decimal(maxScale, 0).Kind
+
+// Huge returns the number x as a HUGEINT.
+func Huge(x Expr) Expr { return &Cast{X: x, To: column.Int, Kind: hugeKind} }
+
+// OfDigits returns the number of type t, a DECIMAL or an INT, that the STRING x has the digits of.
+// They must have no more than the scale of t. An INT counts as HUGEINT.
+func OfDigits(x Expr, t collate.Type) Expr {
+	if t.Storage == column.Int {
+		return Huge(x)
 	}
-	units := func(x Expr) Expr {
-		c := inUnits(x, scale).(*Call)
-		c.Try = g.Func == function.Avg // its result is a FLOAT
-		return c
+	return &Cast{X: x, To: column.Float, Kind: t.Kind}
+}
+
+// DigitsOf returns all digits of a number, without an exponent or zeros at the end of a fraction.
+func DigitsOf(x Expr) Expr {
+	if c, ok := x.(*Const); ok && c.Value.Valid {
+		return text(function.NumberOf(c.Value).String())
 	}
-	sum := g
-	sum.Args = []Expr{units(g.Args[0])}
-	if c, ok := g.Args[0].(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) { // rules know this form of FILTER
-		sum.Args[0] = &Case{Whens: []When{{c.Whens[0].Cond, units(c.Whens[0].Then)}}, Else: c.Else, T: c.T}
-	}
-	count := sum
-	count.Func, count.T = function.Count, column.Int
-	if g.Func == function.Avg {
-		sum.Func = function.Sum
-	}
-	x, err := add(sum)
+	return mustCall(function.WideText, x, integer(0), integer(function.AllDigits))
+}
+
+// Spelled is DigitsOf with zeros up to the display scale of x.
+func Spelled(x Expr) Expr {
+	k := kindOf(x)
+	c, constant := x.(*Const)
 	switch {
-	case err != nil:
-		return nil, err
-	case g.Func == function.Sum:
-		return ofUnits(x, decimalType(maxScale, scale)), nil
-	case g.Func == function.Quantile: // it may lie between two units
-		return ofUnits(operator("*", x, integer(10)), decimalType(whole, scale+1)), nil
+	case k.Of != column.Decimal || VariesPerRow(x):
+		return DigitsOf(x)
+	case constant && c.Value.Valid:
+		return text(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
+	case !k.AnyScale:
+		return mustCall(function.WidePad, DigitsOf(x), integer(int64(k.Scale)))
+	case hasSubquery(x):
+		return DigitsOf(x)
 	}
-	n, err := add(count)
-	if err != nil {
-		return nil, err
-	}
-	return operator("/", x, operator("*", n, &Const{Value: column.FloatValue(math.Pow10(scale))})), nil
-}
-
-// ExactAggregate returns a plan with the columns of a, in which Exactly computes the aggregates.
-func ExactAggregate(a *Aggregate) Node {
-	r := &Aggregate{Input: a.Input, Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}
-	p := &Project{Exprs: ColumnsOf(a), Names: a.Names}
-	for i, g := range a.Aggs {
-		name := a.Names[len(a.Keys)+i]
-		p.Exprs[len(a.Keys)+i], _ = Exactly(g, func(g Agg) (Expr, error) {
-			r.Aggs, r.Names = append(r.Aggs, g), append(r.Names, name)
-			return NewColumn(len(r.Names)-1, name, collate.NewType(g.T, g.Kind())), nil
-		})
-	}
-	p.Input = Grouped(r)
-	if slices.EqualFunc(a.Aggs, r.Aggs, EqualAgg) {
-		return p.Input
-	}
-	return p
-}
-
-// RoundOnce computes with DECIMALs as with FLOATs, and rounds only the result, where statistics
-// show that the errors stay far below its last digit.
-func RoundOnce(n Node) Node {
-	return Transform(n, func(n Node) Node {
-		ins := n.Inputs()
-		if len(ins) != 1 {
-			return n
-		}
-		return MapExprs(n, func(e Expr) Expr {
-			return rewrite(e, func(e Expr) Expr {
-				args := callOf(function.Units, e)
-				if args == nil {
-					return e
-				}
-				steps := 1
-				x := unrounded(args[0], 1, &steps)
-				if scale := int(constAt(e.(*Call), 1).Int); float64(steps)*magnitude(ins[0], x)*math.Pow10(scale) < function.MaxUnits {
-					return Try(inUnits(x, scale), x)
-				}
-				return e
-			})
-		})
-	})
-}
-
-// unrounded returns e / p without the conversions to and from units in its sums and products. It
-// counts their operations in steps.
-func unrounded(e Expr, p float64, steps *int) Expr {
-	switch c := e.(type) {
-	case *Const:
-		return &Const{Value: column.Value{Type: column.Float, Valid: c.Value.Valid, Float: c.Value.Float / p}}
-	case *Call:
-		switch name := c.Func.Name; {
-		case c.Func == function.Units && p > 1:
-			return unrounded(c.Args[0], 1, steps)
-		case name == "+", name == "-", name == "*" && p == 1:
-			*steps++
-			return withChildren(c, []Expr{unrounded(c.Args[0], p, steps), unrounded(c.Args[1], p, steps)})
-		case c.Func == function.OfUnits:
-			return unrounded(c.Args[0], constAt(c, 1).Float, steps)
-		}
-	}
-	if p > 1 {
-		return operator("/", e, &Const{Value: column.FloatValue(p)})
-	}
-	return e
-}
-
-// SmallUnits returns the column whose units e is, and how many of them make 1. It returns 0 unless
-// the rows of n are so few and small that their precise sum can be rounded in place of each value.
-func SmallUnits(n Node, e Expr) (x Expr, unit float64) {
-	if args := callOf(function.Units, e); args != nil && isColumn(args[0]) {
-		b := BoundsOf(n, e)
-		if b.Min.Valid && max(-b.Min.Float, b.Max.Float)*float64(MaxRows(n)) < function.MaxUnits {
-			return args[0], math.Pow10(int(constAt(e.(*Call), 1).Int))
-		}
-	}
-	return nil, 0
+	return mustCall(function.WidePad, DigitsOf(x), mustCall(function.DisplayScale, x))
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -103,7 +104,7 @@ func (a Agg) Kind() collate.Kind {
 	if a.Func == function.Histogram {
 		return collate.MapOf(TypeOf(a.Args[0]), intType).Kind
 	}
-	return collate.Kind{}
+	return cmp.Or(a.As, a.decimalKind())
 }
 
 // Kinds returns the kinds of the columns of a plan that no rule has changed yet.
@@ -179,6 +180,9 @@ func WithKind(e Expr, k collate.Kind) Expr {
 	case *Const:
 		return &Const{Value: e.Value, Kind: k}
 	case *Call:
+		if e.IsExact() && e.Kind != k {
+			break
+		}
 		c := *e
 		c.Kind = k
 		return &c

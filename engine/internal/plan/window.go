@@ -74,8 +74,8 @@ const Unbounded = 1 << 40
 type Bound struct {
 	Offset int64 // from the current row, in the unit of the frame
 	// Value is used instead of Offset unless it is nil. It is the limit for the last key of the
-	// order, an INT or FLOAT. A row whose key is NULL has its peers as the bound. A NULL limit
-	// lies beyond all keys: before them if Offset is negative, and after them if it is positive.
+	// order, a number or the key of a wide one. A row whose key is NULL has its peers as the bound.
+	// A NULL limit lies before all keys if Offset is negative, and after them if it is positive.
 	Value Expr
 }
 
@@ -157,7 +157,7 @@ func (c WindowCall) Check(order []SortKey) error {
 		if b.Value == nil {
 			continue
 		}
-		if t := b.Value.Type(); len(order) == 0 || t != order[len(order)-1].Expr.Type() || t != column.Int && t != column.Float {
+		if t := b.Value.Type(); len(order) == 0 || t != order[len(order)-1].Expr.Type() || t == column.Bool {
 			return errors.New("RANGE with a distance needs an order by one number or time")
 		}
 	}

@@ -99,7 +99,7 @@ func (s *SlicedWindow) resultOf(c WindowCall) func(carries []Expr) Expr {
 	case function.Min, function.Max:
 		return s.total(c.Func, c)
 	case function.Sum: // that of a slice must not overflow where that of the partition would not
-		if in := s.local.Input; c.T == column.Float || magnitude(in, c.Args[0])*float64(MaxRows(in)) < maxIntUnits {
+		if in := s.local.Input; c.T == column.Float || magnitude(in, c.Args[0])*float64(MaxRows(in)) < 9e18 {
 			return s.total(c.Func, c)
 		}
 	}

@@ -127,7 +127,8 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		}
 		g.Args = append([]plan.Expr{onlyIf(sc.filter, g.Args[0])}, g.Args[1:]...)
 	}
-	x, err := plan.Exactly(g, func(g plan.Agg) (plan.Expr, error) { return b.addTo(sc, g, tok) })
+	g = b.withAllDigits(g)
+	x, err := b.addTo(sc, g, tok)
 	if err != nil {
 		return nil, err
 	}

@@ -76,3 +76,14 @@ func withDecimals(sides ...*rel) (l, r *rel) {
 	}
 	return out[0], out[1]
 }
+
+// withAllDigits returns g with the kind of its result, if the dialect gives that more digits.
+func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
+	if g.Func == function.Quantile && b.dialect.Rules().quantilesKeepScale {
+		g.Args = []plan.Expr{plan.ExactArgument(g.Func, g.Args[0])}
+		if isDecimal(g.Args[0]) && g.Kind().Of != column.Decimal {
+			g.As = collate.Numeric.Kind
+		}
+	}
+	return g
+}

@@ -289,7 +289,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 
 // constantElements returns the elements of a literal or short constant list, and else nil.
 func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
-	if !isConstant(list) {
+	if !isConstant(list) || t.IsWide() {
 		return nil
 	}
 	v, err := eval.ShortConstant(list)

@@ -101,7 +101,7 @@ func strictly(f *function.Func, x plan.Expr) plan.Expr {
 		if y, err := plan.NewCallOf(variant, c.Args...); err == nil {
 			return plan.WithKind(y, c.Kind)
 		}
-	} else if ok && (c.Func == function.Units || c.Func == function.OfUnits || c.Func == function.Original) {
+	} else if ok && c.Func == function.Original {
 		around := *c
 		around.Args = append([]plan.Expr{strictly(f, c.Args[0])}, c.Args[1:]...)
 		return &around
@@ -125,7 +125,7 @@ func isDouble(x plan.Expr) bool {
 	case *windowRef:
 		return isDouble(&x.aggRef)
 	case *plan.Call:
-		if x.Func == function.Units {
+		if x.IsExact() {
 			return false
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -16,7 +17,7 @@ func (c *Core) forTable(n plan.Node) (_ plan.Node, stored collate.Schema) {
 	if !c.Loader.StoresDigits() {
 		return n, seen
 	}
-	wide := plan.WideColumns(n)
+	wide := lower.WideColumns(n)
 	for i, f := range seen.Columns {
 		t := seen.Type(i)
 		if t.Stored().StoresDigits() || wide != nil && wide[i] {

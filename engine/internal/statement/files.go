@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -33,7 +34,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 	var b *sql.Bound
 	run := source.Runner{
 		SampleSuffices: func(n plan.Node) (bool, bool) { return s.sampleSuffices(n, len(b.Warnings) > 0) },
-		Fold:           func(n plan.Node) plan.Node { return fold(s.ctx, n) },
+		Fold:           func(n plan.Node) plan.Node { return fold(s.ctx, lower.Plan(n)) },
 		Restarts:       s.restarts,
 	}
 	if !s.restarts && !s.planOnly {
@@ -101,7 +102,7 @@ func (s *statement) materializeResult(n plan.Node) (_ plan.Node, err error) {
 			s.tables.steps = steps
 		}
 	}()
-	st, err := s.core.newStep(s.ctx, n, s.tables)
+	st, err := s.core.newStep(s.ctx, lower.Plan(n), s.tables)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +152,7 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 
 // returnsExactly reports whether n returns the given number of rows.
 func (s *statement) returnsExactly(n plan.Node, rows int64) bool {
-	st, err := s.core.newStep(s.ctx, n, s.tables)
+	st, err := s.core.newStep(s.ctx, lower.Plan(n), s.tables)
 	if err == nil {
 		err = s.core.runStep(s.ctx, st, func(b *vector.Batch) error {
 			rows -= int64(b.Len())

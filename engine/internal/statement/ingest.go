@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -102,7 +103,7 @@ func (st *Ingest) append(m *modifier, n plan.Node) error {
 	}
 	values, cols := make([]*eval.Evaluator, len(p.Exprs)), make([]*vector.Vec, len(p.Exprs))
 	for i, x := range p.Exprs {
-		values[i] = eval.New(x)
+		values[i] = eval.New(lower.Expr(x))
 	}
 	return st.each(m.statement, columns, func(b *vector.Batch) (err error) {
 		for i, value := range values {

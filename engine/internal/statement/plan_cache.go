@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -171,7 +172,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 			if n == nil {
 				return resultPlan{}, nil
 			}
-			n, wide := plan.UseWideDecimals(n, true)
+			n, wide := lower.Results(n)
 			return newResultPlan(bound, plan.Optimize(fold(s.ctx, plan.AddChecks(n))), wide), nil
 		})
 	}
@@ -192,7 +193,7 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 	if !slices.ContainsFunc(s.args, func(a sql.Arg) bool { return a.Value.Type == column.Float }) {
 		return false
 	}
-	n, _ := plan.UseWideDecimals(bound, true)
+	n, _ := lower.Results(bound)
 	return plan.UsesWideDecimals(n)
 }
 

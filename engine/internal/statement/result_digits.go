@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -38,7 +39,7 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 func (s *statement) withDisplayScales(bound plan.Node, optimize func(plan.Node) (resultPlan, error)) (resultPlan, error) {
 	var numerics []int
 	if s.session.Settings().Dialect.Rules().DisplayScales {
-		bound, numerics = plan.WithDisplayScales(bound)
+		bound, numerics = lower.WithDisplayScales(bound)
 	}
 	p, err := optimize(bound)
 	if p.root != nil && numerics != nil {

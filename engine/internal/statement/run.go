@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -121,13 +122,12 @@ func (c *Core) start(ctx context.Context, p resultPlan, tables *Tables, end func
 
 // optimize makes a bound plan ready to run. The wide decimals of its columns are rounded.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, _ = plan.UseWideDecimals(n, false) // first, so that the steps of n keep all digits
-	return c.rewrite(ctx, n, tables)
+	return c.rewrite(ctx, lower.Plan(n), tables)
 }
 
 // optimizeResult is optimize for a plan whose rows go to a user or a file, with all digits.
 func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tables) (resultPlan, error) {
-	n, wide := plan.UseWideDecimals(bound, true)
+	n, wide := lower.Results(bound)
 	n, err := c.rewrite(ctx, n, tables)
 	if err != nil {
 		return resultPlan{}, err
@@ -135,8 +135,8 @@ func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tabl
 	return newResultPlan(bound, n, wide), nil
 }
 
-// rewrite replaces the subqueries of n by their results or by joins, folds constants, and applies
-// the rules.
+// rewrite replaces the subqueries of a lowered plan by their results or by joins, folds constants,
+// and applies the rules.
 func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
@@ -182,7 +182,7 @@ func fold(ctx context.Context, n plan.Node) plan.Node {
 		if err := ctx.Err(); err != nil || long > 10 {
 			return column.Value{}, cmp.Or(err, vector.ErrRoom)
 		}
-		v, err := eval.ShortConstant(e)
+		v, err := eval.Fold(e)
 		if errors.Is(err, vector.ErrRoom) {
 			long++
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -25,9 +26,9 @@ type step struct {
 	trace     *distribute.Trace
 }
 
-// newStep prepares n as the next step of a statement.
+// newStep prepares a lowered plan as the next step of a statement.
 func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step, error) {
-	n, err := c.optimize(ctx, n, tables)
+	n, err := c.rewrite(ctx, n, tables)
 	if err != nil {
 		return nil, err
 	}
@@ -72,13 +73,18 @@ func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)
 	s.planOnly = false
-	st, err := s.core.newStep(ctx, n, s)
+	lowered, wide := lower.Results(n)
+	st, err := s.core.newStep(ctx, lowered, s)
 	if err != nil {
 		return nil, err
 	}
 	err = s.core.runStep(ctx, st, func(b *vector.Batch) error {
+		v := b.Col(0)
+		if wide != nil && wide[0] {
+			v = vector.OfKeys(v, n.Fields()[0].Type)
+		}
 		for row := range b.Len() {
-			values = append(values, b.Col(0).Value(row))
+			values = append(values, v.Value(row))
 		}
 		return nil
 	})
@@ -117,7 +123,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 // materialize runs n as a step unless it is deferred, and returns a plan that reads its rows.
 func (c *Core) materialize(ctx context.Context, n plan.Node, exact, readBySteps bool, tables *Tables) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
-	n, err := c.optimize(ctx, n, tables)
+	n, err := c.rewrite(ctx, n, tables)
 	if err != nil {
 		return nil, err
 	}

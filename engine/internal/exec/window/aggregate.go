@@ -22,7 +22,7 @@ func (r *run) aggregate() {
 		r.countDistinct(args, counts)
 	case f == function.Mode:
 		r.modes(args, counts)
-	case f == function.Quantile || f == function.QuantileDisc:
+	case f == function.Quantile || f == function.QuantileDisc || f == function.WideQuantile:
 		r.quantiles(args, counts)
 	case r.picking:
 		r.best(args, counts)

@@ -1,6 +1,8 @@
 package window
 
 import (
+	"cmp"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -31,10 +33,13 @@ func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
 		k := r.node.Order[len(r.node.Order)-1]
 		keys, limits := r.values(k.Expr), r.values(b.Value)
 		for lo, hi := range r.partitions {
-			if keys.Type == column.Int {
+			switch keys.Type {
+			case column.Int:
 				search(dst, span{lo, hi}, keys.Int, limits.Int, keys, limits, b.Offset, k.Desc, after == 1)
-			} else {
+			case column.Float:
 				search(dst, span{lo, hi}, keys.Float, limits.Float, keys, limits, b.Offset, k.Desc, after == 1)
+			default:
+				search(dst, span{lo, hi}, keys.Strings(), limits.Strings(), keys, limits, b.Offset, k.Desc, after == 1)
 			}
 		}
 	case r.call.Frame.Unit == plan.ByRows || b.Offset == plan.Unbounded || b.Offset == -plan.Unbounded:
@@ -54,7 +59,7 @@ func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
 
 // search is bounds for a RANGE in one partition. k and l have the NULLs of keys and limits. side
 // is the Offset of the bound.
-func search[T int64 | float64](dst []int32, all span, keys, limits []T, k, l *vector.Vec, side int64, desc, after bool) {
+func search[T cmp.Ordered](dst []int32, all span, keys, limits []T, k, l *vector.Vec, side int64, desc, after bool) {
 	edge := func(s span) int32 {
 		if after {
 			return s.hi

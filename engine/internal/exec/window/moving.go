@@ -141,6 +141,7 @@ func (r *run) quantiles(args []*vector.Vec, counts counter) {
 		}
 		return v.Float[row]
 	}
+	nthKey := func(k int) string { return v.Text(int(examples[inFrame.nth(k)])) }
 	n, changed, discrete := 0, false, r.call.Func == function.QuantileDisc
 	for i := range r.movingIDs(counts, ids, len(examples), r.call.Distinct, func(id, by int32) {
 		changed = true
@@ -154,6 +155,8 @@ func (r *run) quantiles(args []*vector.Vec, counts counter) {
 			r.from[i] = r.numbers[examples[inFrame.nth(function.DiscreteIndex(r.call.Param, n))]]
 		case discrete:
 			r.from[i] = r.from[i-1]
+		case v.Type == column.String:
+			r.out.Str[i] = function.WideQuantileOf(r.call.Param, n, nthKey)
 		case changed:
 			r.out.Float[i] = function.QuantileOf(r.call.Param, n, nth)
 		default:

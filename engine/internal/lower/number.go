@@ -1,30 +1,33 @@
-package plan
+package lower
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// number is an expression after UseWideDecimals, and what is known of its values.
+// number is an expression after lowering, and what is known of its values.
 type number struct {
 	// x has the values. If they are wide, it is an operand of function.ClassWide, and the values are
 	// those of x times 10^shift.
-	x     Expr
-	wide  bool
-	shift int
-	isKey bool // x has keys, so it can be compared
+	x      plan.Expr
+	wide   bool
+	shift  int
+	isKey  bool // x has keys, so it can be compared
+	inline bool // it describes a column, and x takes the place of each reference to that
 
 	storage column.Type // of the expression as it was written
 	exact   bool        // it is no approximation: a DECIMAL, a whole number or a literal
 	huge    bool        // it is a HUGEINT
-	units   bool        // x is a result of function.Units that a FLOAT holds
+	short   bool        // it is nested, and the storage types of its parts hold all their digits
 	// source is nil, or the INTs or the digits that the FLOATs of x were converted from.
-	source Expr
+	source plan.Expr
 	// asFloat is nil, or the fastest way to the FLOATs that are nearest to wide values.
-	asFloat Expr
+	asFloat plan.Expr
 	// bound is nil, or returns a limit for the absolute values. It may read statistics.
 	bound func() float64
 }
@@ -59,6 +62,9 @@ func (n number) most() float64 {
 // unitsAt returns a limit for the values of n in units of a scale.
 func (n number) unitsAt(scale int) float64 { return n.most() * math.Pow10(scale) }
 
+// fitsFloat reports whether n has its storage type, and FLOATs surely hold its units of a scale.
+func (n number) fitsFloat(scale int) bool { return !n.wide && n.unitsAt(scale) < maxFloatUnits }
+
 // mayBeLong reports whether n may have digits that its FLOATs lack.
 func (n number) mayBeLong() bool { return n.wide || n.source != nil && n.most() >= 1<<53 }
 
@@ -84,21 +90,21 @@ func largest(ns []number) func() float64 {
 }
 
 // with returns the wide number that x and shift make, with what is known of the values of n.
-func (n number) with(x Expr, shift int) number {
+func (n number) with(x plan.Expr, shift int) number {
 	return number{x: x, wide: true, shift: shift, storage: n.storage, exact: n.exact, huge: n.huge, bound: n.bound}
 }
 
 // keyConst returns a constant as its key.
-func keyConst(v column.Value) *Const {
+func keyConst(v column.Value) *plan.Const {
 	if !v.Valid {
-		return &Const{Value: column.Null(column.String)}
+		return &plan.Const{Value: column.Null(column.String)}
 	}
-	return &Const{Value: column.StringValue(string(function.NumberOf(v).AppendKey(nil))), Shown: v.String()}
+	return &plan.Const{Value: column.StringValue(string(function.NumberOf(v).AppendKey(nil))), Shown: v.String()}
 }
 
 // widened returns n as a wide number.
 func (n number) widened() number {
-	c, constant := n.x.(*Const)
+	c, constant := n.x.(*plan.Const)
 	switch {
 	case n.wide:
 		return n
@@ -109,36 +115,36 @@ func (n number) widened() number {
 	case n.source != nil && n.source.Type() == column.String:
 		return n.with(ofText(n.source, n.x), 0)
 	case n.source != nil:
-		return n.with(Convert(n.source, column.Int), 0)
+		return n.with(plan.Convert(n.source, column.Int), 0)
 	case n.storage == column.Bool:
-		return n.with(Convert(n.x, column.Int), 0)
+		return n.with(plan.Convert(n.x, column.Int), 0)
 	}
 	return n.with(n.x, 0)
 }
 
 // ofText returns the wide numbers that a text spells. It warns or fails as cast, its conversion.
-func ofText(x, cast Expr) Expr {
+func ofText(x, cast plan.Expr) plan.Expr {
 	if callOf(function.FromText, uncast(cast)) != nil {
 		return mustCall(function.WideOfText.Strict, x)
 	}
-	c := mustCall(function.WideOfText, x).(*Call)
+	c := mustCall(function.WideOfText, x).(*plan.Call)
 	c.Try = isTried(cast)
 	return c
 }
 
 // uncast returns e without the casts around it that only give it a kind.
-func uncast(e Expr) Expr {
-	if c, ok := e.(*Cast); ok && c.X.Type() == c.To {
+func uncast(e plan.Expr) plan.Expr {
+	if c, ok := e.(*plan.Cast); ok && c.X.Type() == c.To {
 		return uncast(c.X)
 	}
 	return e
 }
 
-func isTried(e Expr) bool {
+func isTried(e plan.Expr) bool {
 	switch e := e.(type) {
-	case *Cast:
+	case *plan.Cast:
 		return e.Try
-	case *Call:
+	case *plan.Call:
 		return e.Try
 	}
 	return false
@@ -147,13 +153,13 @@ func isTried(e Expr) bool {
 // inUnits returns n, which has at most scale digits after the point, as a wide number. It is an INT
 // if that surely holds it, because INTs are faster.
 func (n number) inUnits(scale int) number {
-	c, constant := n.x.(*Const)
+	c, constant := n.x.(*plan.Const)
 	switch {
 	case n.wide:
 		return n
 	case constant && c.Value.Valid:
 		if units, ok := function.NumberOf(c.Value).Shift(scale).Int64(); ok {
-			return n.with(&Const{Value: column.IntValue(units), Shown: c.String()}, -scale)
+			return n.with(&plan.Const{Value: column.IntValue(units), Shown: c.String()}, -scale)
 		}
 	case n.source == nil && n.storage == column.Float && n.unitsAt(scale) < maxFloatUnits:
 		return n.with(mustCall(function.WholeInt, inUnits(n.x, scale)), -scale)
@@ -162,12 +168,12 @@ func (n number) inUnits(scale int) number {
 }
 
 // as returns the values of a wide number in the form that f makes.
-func (n number) as(f *function.Func, others ...Expr) Expr {
-	return mustCall(f, append([]Expr{n.x, integer(int64(n.shift))}, others...)...)
+func (n number) as(f *function.Func, others ...plan.Expr) plan.Expr {
+	return mustCall(f, append([]plan.Expr{n.x, integer(int64(n.shift))}, others...)...)
 }
 
 // key returns the keys of the values of n.
-func (n number) key() Expr {
+func (n number) key() plan.Expr {
 	if n = n.widened(); n.isKey && n.shift == 0 {
 		return n.x
 	}
@@ -191,7 +197,7 @@ func (n number) comparable() number {
 
 // nearest returns n in its storage type. A FLOAT is rounded without a warning, and an INT fails if
 // it overflows.
-func (n number) nearest() Expr {
+func (n number) nearest() plan.Expr {
 	switch {
 	case !n.wide:
 		return n.x
@@ -204,15 +210,15 @@ func (n number) nearest() Expr {
 }
 
 // narrowed is nearest with a warning if digits are lost.
-func (n number) narrowed() Expr {
-	if c, ok := n.asFloat.(*Const); n.wide && n.storage == column.Float && (!ok || c.Kind.Of == column.Decimal) {
+func (n number) narrowed() plan.Expr {
+	if c, ok := n.asFloat.(*plan.Const); n.wide && n.storage == column.Float && (!ok || c.Kind.Of == column.Decimal) {
 		return n.as(function.WideFloat)
 	}
 	return n.nearest()
 }
 
 // narrow returns n with x, which has its values in their storage type.
-func (n number) narrow(x Expr) number {
+func (n number) narrow(x plan.Expr) number {
 	return number{x: x, storage: n.storage, exact: n.exact, huge: n.huge, bound: n.bound}
 }
 
@@ -226,9 +232,9 @@ func (n number) settled(scale int) number {
 }
 
 // rounded returns the wide number n with some digits after the point.
-func (n number) rounded(digits Expr, to decimal.Rounding) number {
+func (n number) rounded(digits plan.Expr, to decimal.Rounding) number {
 	step, shift := math.Inf(1), n.shift
-	if c, ok := digits.(*Const); ok && c.Value.Valid && max(c.Value.Int, -c.Value.Int) < 300 {
+	if c, ok := digits.(*plan.Const); ok && c.Value.Valid && max(c.Value.Int, -c.Value.Int) < 300 {
 		step, digits = math.Pow10(-int(c.Value.Int)), integer(c.Value.Int+int64(shift))
 	} else if shift != 0 {
 		n, shift = n.keyed(), 0
@@ -239,13 +245,17 @@ func (n number) rounded(digits Expr, to decimal.Rounding) number {
 }
 
 // alike returns numbers that can be compared, or be the values of one column, and what is known of
-// that column. If one is wide, all are keys, unless some are approximations: then all are FLOATs.
-func alike(ns []number) (xs []Expr, all number) {
+// that column. If one is wide, all are, unless some are approximations: then all are FLOATs.
+func alike(ns []number) (xs []plan.Expr, all number) {
 	all = number{storage: ns[0].storage, exact: true, bound: largest(ns)}
 	for _, n := range ns {
 		all.wide, all.exact, all.huge = all.wide || n.wide, all.exact && n.exact, all.huge || n.huge
 	}
 	all.wide = all.wide && all.exact
+	if xs, shift := commonInts(ns); all.wide && xs != nil {
+		all.shift = shift
+		return xs, all
+	}
 	all.isKey = all.wide
 	for _, n := range ns {
 		if all.wide {
@@ -255,4 +265,28 @@ func alike(ns []number) (xs []Expr, all number) {
 		}
 	}
 	return xs, all
+}
+
+// commonInts returns ns as INTs with one shift, if one is such a wide number, and the others need
+// no conversion. Otherwise it returns nil.
+func commonInts(ns []number) (xs []plan.Expr, shift int) {
+	first := slices.IndexFunc(ns, number.isWide)
+	if first < 0 {
+		return nil, 0
+	}
+	shift = ns[first].shift
+	for _, n := range ns {
+		c, constant := n.x.(*plan.Const)
+		switch {
+		case isNull(n.x):
+			n = n.with(&plan.Const{Value: column.Null(column.Int)}, shift)
+		case constant && function.NumberOf(c.Value).Scale() <= -shift:
+			n = n.inUnits(-shift)
+		}
+		if n = n.widened(); n.x.Type() != column.Int || n.shift != shift {
+			return nil, 0
+		}
+		xs = append(xs, n.x)
+	}
+	return xs, shift
 }

@@ -1,70 +1,72 @@
-package plan
+package lower
 
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// operation is arithmetic on two DECIMALs with a fixed scale, as applyDecimal writes it.
-type operation struct {
-	call  *Call // of the operator
-	a, b  Expr
-	scale int // of a product, and else of both operands
+// fixedScale returns the scale in which e is computed, if it is arithmetic on DECIMALs that have
+// one: that of a product, and else of both operands.
+func fixedScale(e *plan.Call) (scale int, ok bool) {
+	if e.Operator() != "DIV" {
+		return int(e.Kind.Scale), e.IsExact() && !e.Kind.AnyScale
+	}
+	a, b := kindOf(e.Args[0]), kindOf(e.Args[1])
+	return int(max(a.Scale, b.Scale)), hasScale(a) && hasScale(b)
 }
 
-// operatorName returns the name of the function of c, or of the one whose strict variant that is.
-func operatorName(c *Call) string { return strings.TrimPrefix(c.Func.Name, "STRICT ") }
+// hasScale reports whether k is that of a DECIMAL with a fixed scale.
+func hasScale(k collate.Kind) bool { return k.Of == column.Decimal && !k.AnyScale }
 
-// operationOf returns the operation whose result e is.
-func operationOf(e *Call) (op operation, ok bool) {
-	c := e
-	if e.Func == function.OfUnits {
-		c, _ = e.Args[0].(*Call)
-		if c != nil && c.Func == function.Units {
-			op.scale = int(constAt(c, 1).Int)
-			c, _ = c.Args[0].(*Call)
-			if c != nil && operatorName(c) == "*" {
-				return operation{c, c.Args[0], c.Args[1], op.scale}, true
-			}
-		}
-	} else if operatorName(e) != "DIV" {
-		return op, false
-	}
-	if c == nil || len(c.Args) != 2 || c.Func.IsUser() {
-		return op, false
-	}
-	a, b := callOf(function.Units, c.Args[0]), callOf(function.Units, c.Args[1])
-	if a == nil || b == nil {
-		return op, false
-	}
-	return operation{c, a[0], b[0], int(constAt(c.Args[0].(*Call), 1).Int)}, true
-}
-
-// operation returns e, the result of op.
-func (s rowScope) operation(e *Call, op operation) number {
-	a, b, name := s.number(op.a), s.number(op.b), operatorName(op.call)
-	n := plain(e)
-	n.exact, n.bound = true, boundOfCall(op.call, []number{a, b})
-	scales := [2]int{op.scale, op.scale}
+// arithmetic returns e, which has a fixedScale, for the operands a and b.
+func arithmetic(e *plan.Call, scale int, a, b number) number {
+	n, name := plain(e), e.Operator()
+	n.exact, n.bound = true, boundOfCall(e, []number{a, b})
+	scales := [2]int{scale, scale}
 	if name == "*" {
-		scales = [2]int{scaleOf(op.a, a, op.scale), scaleOf(op.b, b, op.scale)}
+		scales = [2]int{scaleOf(e.Args[0], a, scale), scaleOf(e.Args[1], b, scale)}
 	}
-	operands := max(a.unitsAt(scales[0]), b.unitsAt(scales[1]))
-	if !a.wide && !b.wide && operands < maxFloatUnits && (name == "DIV" || n.unitsAt(op.scale) < maxFloatUnits) {
-		n.x = withOperands(e, op, a.x, b.x)
+	operandsFit := a.fitsFloat(scales[0]) && b.fitsFloat(scales[1])
+	if operandsFit && (name == "DIV" || n.fitsFloat(scale)) {
+		n.x = onFloats(e, scale, a.x, b.x)
 		return n
 	}
-	return wideOperation(op.call, n, a.inUnits(scales[0]), b.inUnits(scales[1]))
+	return wideOperation(e, n, a.inUnits(scales[0]), b.inUnits(scales[1]))
+}
+
+// onFloats is arithmetic on units, which whole FLOATs hold.
+func onFloats(e *plan.Call, scale int, a, b plan.Expr) plan.Expr {
+	if e.Operator() == "*" {
+		units := inUnits(mustCall(e.Func, a, b), scale)
+		return plan.Try(ofUnits(units, scale), units)
+	}
+	x := mustCall(e.Func, inUnits(a, scale), inUnits(b, scale))
+	switch e.Operator() {
+	case "DIV":
+		return x
+	case "%": // no remainder is -0
+		x = inUnits(x, 0)
+	}
+	return ofUnits(x, scale)
+}
+
+func inUnits(x plan.Expr, scale int) plan.Expr {
+	return mustCall(function.Units, x, integer(int64(scale)))
+}
+
+func ofUnits(x plan.Expr, scale int) plan.Expr {
+	return mustCall(function.OfUnits, x, float(math.Pow10(scale)))
 }
 
 // scaleOf returns the scale of a factor e with the number n, which is at most that of its product.
-func scaleOf(e Expr, n number, most int) int {
-	if t, ok := decimalOf(e, TypeOf(e)); ok && !t.AnyScale {
+func scaleOf(e plan.Expr, n number, most int) int {
+	if t, ok := plan.ExactType(e); ok && !t.AnyScale {
 		return min(int(t.Scale), most)
 	} else if n.source != nil && n.source.Type() != column.String {
 		return 0
@@ -72,25 +74,11 @@ func scaleOf(e Expr, n number, most int) int {
 	return most
 }
 
-// withOperands returns e, a part of op, over other operands.
-func withOperands(e Expr, op operation, a, b Expr) Expr {
-	x, _ := MapChildren(e, func(k Expr) (Expr, error) {
-		switch k {
-		case op.a:
-			return a, nil
-		case op.b:
-			return b, nil
-		}
-		return withOperands(k, op, a, b), nil
-	})
-	return x
-}
-
 var wideOperators = map[string]*function.Func{"+": function.WideAdd, "-": function.WideSub, "*": function.WideMul, "%": function.WideMod, "DIV": function.WideDiv}
 
 // wideOperation returns n as the result of the operator of c for two wide numbers.
-func wideOperation(c *Call, n, a, b number) number {
-	name, shift := operatorName(c), a.shift
+func wideOperation(c *plan.Call, n, a, b number) number {
+	name, shift := c.Operator(), a.shift
 	switch name {
 	case "*":
 		shift += b.shift
@@ -126,7 +114,7 @@ func onInts(name string, n, a, b number) (_ number, ok bool) {
 	if n.unitsAt(-shift) >= maxIntUnits || max(a.shift, b.shift)-shift > 18 {
 		return n, false
 	}
-	units := func(x number) Expr {
+	units := func(x number) plan.Expr {
 		if x.shift == shift {
 			return x.x
 		}
@@ -138,13 +126,13 @@ func onInts(name string, n, a, b number) (_ number, ok bool) {
 var roundings = map[string]decimal.Rounding{"ROUND": decimal.HalfAway, "TRUNCATE": decimal.ToZero, "FLOOR": decimal.Floor, "CEIL": decimal.Ceiling}
 
 // numeric returns a call of a function of numbers, if that must be computed with all digits.
-func numeric(e *Call, args []number) (_ number, ok bool) {
-	name, n, x := operatorName(e), plain(e), args[0]
+func numeric(e *plan.Call, args []number) (_ number, ok bool) {
+	name, n, x := e.Operator(), plain(e), args[0]
 	n.bound = boundOfCall(e, args)
 	n.huge = e.Type() == column.Int && slices.ContainsFunc(args, func(a number) bool { return a.huge })
 	someWide := slices.ContainsFunc(args, number.isWide)
 	if wideOperators[name] != nil && len(args) == 2 && x.exact && args[1].exact {
-		isDecimal := e.Kind.Of == column.Decimal || name == "DIV" && slices.ContainsFunc(e.Args, func(x Expr) bool { return kindOf(x).Of == column.Decimal })
+		isDecimal := e.Kind.Of == column.Decimal || name == "DIV" && slices.ContainsFunc(e.Args, func(x plan.Expr) bool { return kindOf(x).Of == column.Decimal })
 		if !isDecimal && !(n.huge && (someWide || n.most() >= maxIntUnits)) {
 			return n, false
 		}
@@ -175,9 +163,9 @@ func numeric(e *Call, args []number) (_ number, ok bool) {
 }
 
 // boundOfCall returns the bound of a function of numbers, or nil.
-func boundOfCall(e *Call, args []number) func() float64 {
+func boundOfCall(e *plan.Call, args []number) func() float64 {
 	a, b := args[0], args[len(args)-1]
-	switch name := operatorName(e); name {
+	switch name := e.Operator(); name {
 	case "+", "-":
 		return once(func() float64 { return a.most() + b.most() })
 	case "*":
@@ -189,7 +177,7 @@ func boundOfCall(e *Call, args []number) func() float64 {
 	case "ROUND", "FLOOR", "CEIL": // to tens, 5 becomes 10
 		return once(func() float64 { return float64(a.most()*float64(len(args))) + 1 })
 	case "/", "DIV":
-		if c, ok := b.x.(*Const); ok && !b.wide && c.Value.Valid {
+		if c, ok := b.x.(*plan.Const); ok && !b.wide && c.Value.Valid {
 			return once(func() float64 { return a.most() / b.most() })
 		}
 	case "RAND", "SIGN":

@@ -1,4 +1,4 @@
-package plan
+package lower
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // Each value of a NUMERIC without a declared scale has a display scale: 0.1 and 0.10 are equal, but
@@ -17,30 +17,13 @@ import (
 // A display scale only adds zeros. So 0 is a safe value wherever it is not known. It is NULL only
 // where its number is.
 
-// Spelled is DigitsOf with zeros up to the display scale of x.
-func Spelled(x Expr) Expr {
-	k := kindOf(x)
-	c, constant := x.(*Const)
-	switch {
-	case k.Of != column.Decimal || VariesPerRow(x):
-		return DigitsOf(x)
-	case constant && c.Value.Valid:
-		return text(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
-	case !k.AnyScale:
-		return mustCall(function.WidePad, DigitsOf(x), integer(int64(k.Scale)))
-	case hasSubquery(x):
-		return DigitsOf(x)
-	}
-	return mustCall(function.WidePad, DigitsOf(x), mustCall(function.DisplayScale, x))
-}
-
 // WithDisplayScales returns a bound plan with a further column for each NUMERIC of n, which has its
 // display scales, and the indexes of the NUMERICs.
-func WithDisplayScales(n Node) (_ Node, numerics []int) {
+func WithDisplayScales(n plan.Node) (_ plan.Node, numerics []int) {
 	if numerics = numericColumns(n); numerics == nil {
 		return n, nil
 	}
-	p := &Project{Input: n, Exprs: ColumnsOf(n), Names: NamesOf(n)}
+	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	for _, i := range numerics {
 		p.Exprs, p.Names = append(p.Exprs, mustCall(function.DisplayScale, p.Exprs[i])), append(p.Names, scaleName)
 	}
@@ -50,8 +33,8 @@ func WithDisplayScales(n Node) (_ Node, numerics []int) {
 const scaleName = "scale"
 
 // numericColumns returns the indexes of the columns of n that have display scales.
-func numericColumns(n Node) (cols []int) {
-	for i, k := range Kinds(n) {
+func numericColumns(n plan.Node) (cols []int) {
+	for i, k := range plan.Kinds(n) {
 		if k.Of == column.Decimal && k.AnyScale {
 			cols = append(cols, i)
 		}
@@ -60,51 +43,51 @@ func numericColumns(n Node) (cols []int) {
 }
 
 // displayScales has the expressions for the display scales of some columns, by their indexes.
-type displayScales map[int]Expr
+type displayScales map[int]plan.Expr
 
 // of returns the display scale of e, by the rules of PostgreSQL.
-func (s displayScales) of(e Expr) Expr {
+func (s displayScales) of(e plan.Expr) plan.Expr {
 	if k := kindOf(e); k.Of == column.Decimal && !k.AnyScale {
-		if _, varies := e.(*Param); !varies { // a template runs with values of any scale
+		if _, varies := e.(*plan.Param); !varies { // a template runs with values of any scale
 			return integer(int64(k.Scale))
 		}
 	}
-	if e.Type() != column.Float || VariesPerRow(e) || hasSubquery(e) { // it must run only once
+	if e.Type() != column.Float || plan.VariesPerRow(e) || hasSubquery(e) { // it must run only once
 		return integer(0)
 	}
 	switch e := e.(type) {
-	case *Column:
+	case *plan.Column:
 		if x := s[e.Index]; x != nil {
 			return x
 		}
-	case *Cast:
+	case *plan.Cast:
 		if e.X.Type() == column.String {
 			return mustCall(function.ScaleOfText, e.X)
 		} else if e.Kind.Of == column.Decimal {
 			return s.of(e.X)
 		}
-	case *Case:
-		c := &Case{Else: s.of(e.Else), T: column.Int}
+	case *plan.Case:
+		c := &plan.Case{Else: s.of(e.Else), T: column.Int}
 		for _, w := range e.Whens {
-			c.Whens = append(c.Whens, When{w.Cond, s.of(w.Then)})
+			c.Whens = append(c.Whens, plan.When{Cond: w.Cond, Then: s.of(w.Then)})
 		}
 		return c
-	case *Call:
+	case *plan.Call:
 		return s.ofCall(e)
 	}
 	return integer(0)
 }
 
-func (s displayScales) ofCall(e *Call) Expr {
+func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 	switch {
 	case e.Func == function.FromText:
 		return mustCall(function.ScaleOfText, e.Args[0])
-	case e.Func == function.OfUnits:
-		return integer(int64(scaleOfUnits(e)))
+	case e.IsExact() && !e.Kind.AnyScale:
+		return integer(int64(e.Kind.Scale))
 	case e.Kind.Of != column.Decimal:
 		return integer(0)
 	}
-	switch operatorName(e) {
+	switch e.Operator() {
 	case "NEG", "ABS", "NULLIF":
 		return s.of(e.Args[0])
 	case "+", "-", "%":
@@ -112,9 +95,9 @@ func (s displayScales) ofCall(e *Call) Expr {
 	case "*":
 		return operator("+", s.of(e.Args[0]), s.of(e.Args[1]))
 	case "COALESCE":
-		c := &Case{Else: integer(0), T: column.Int}
+		c := &plan.Case{Else: integer(0), T: column.Int}
 		for _, x := range e.Args {
-			c.Whens = append(c.Whens, When{&IsNull{X: x, Negate: true}, s.of(x)})
+			c.Whens = append(c.Whens, plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: s.of(x)})
 		}
 		return c
 	}
@@ -122,46 +105,48 @@ func (s displayScales) ofCall(e *Call) Expr {
 }
 
 // ofAgg returns the aggregate that computes the display scale of g.
-func (s displayScales) ofAgg(g Agg) (_ Agg, ok bool) {
+func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
 	if len(g.Args) != 1 || !kindOf(g.Args[0]).AnyScale || g.T != column.Float {
-		return Agg{}, false
+		return plan.Agg{}, false
 	}
 	x, scale := g.Args[0], s.of(g.Args[0])
-	if _, constant := scale.(*Const); constant {
-		return Agg{}, false
+	if _, constant := scale.(*plan.Const); constant {
+		return plan.Agg{}, false
 	}
 	switch g.Func {
 	case function.Sum:
 		return largestScale(scale), true
 	case function.Min:
-		return Agg{Func: function.ArgMin, Args: []Expr{scale, x}, T: column.Int}, true
+		return plan.Agg{Func: function.ArgMin, Args: []plan.Expr{scale, x}, T: column.Int}, true
 	case function.Max:
-		return Agg{Func: function.ArgMax, Args: []Expr{scale, x}, T: column.Int}, true
+		return plan.Agg{Func: function.ArgMax, Args: []plan.Expr{scale, x}, T: column.Int}, true
 	}
-	return Agg{}, false
+	return plan.Agg{}, false
 }
 
-func largestScale(scale Expr) Agg { return Agg{Func: function.Max, Args: []Expr{scale}, T: column.Int} }
+func largestScale(scale plan.Expr) plan.Agg {
+	return plan.Agg{Func: function.Max, Args: []plan.Expr{scale}, T: column.Int}
+}
 
 // scaledRows is an operator whose first columns are those of the original one.
 type scaledRows struct {
-	node   Node
+	node   plan.Node
 	scales displayScales // over node
 }
 
 // withScales returns the first width columns of r, and the display scales of some.
-func (r scaledRows) withScales(width int, cols []int) Node {
+func (r scaledRows) withScales(width int, cols []int) plan.Node {
 	if widthOf(r.node) == width && cols == nil {
 		return r.node
 	}
-	p := &Project{Input: r.node, Exprs: ColumnsOf(r.node)[:width], Names: NamesOf(r.node)[:width]}
+	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node)[:width], Names: plan.NamesOf(r.node)[:width]}
 	for _, i := range cols {
 		p.Exprs, p.Names = append(p.Exprs, r.scales.of(p.Exprs[i])), append(p.Names, scaleName)
 	}
 	return p
 }
 
-func scaleColumn(i int) Expr { return &Column{Index: i, Name: scaleName, T: column.Int} }
+func scaleColumn(i int) plan.Expr { return &plan.Column{Index: i, Name: scaleName, T: column.Int} }
 
 // scalesAfter returns the display scales of cols if they follow width other columns.
 func scalesAfter(width int, cols []int) displayScales {
@@ -174,20 +159,20 @@ func scalesAfter(width int, cols []int) displayScales {
 
 // scaler replaces the calls of function.DisplayScale. It has the operators that it has seen, since
 // one with several readers must stay one.
-type scaler map[Node]scaledRows
+type scaler map[plan.Node]scaledRows
 
 // useDisplayScales returns a bound plan in which display scales come from the tables.
-func useDisplayScales(n Node) Node {
-	asks := func(e Expr) bool { return callOf(function.DisplayScale, e) != nil }
-	if !anyBound(n, map[Node]bool{}, func(Node) bool { return false }, asks) {
+func useDisplayScales(n plan.Node) plan.Node {
+	asks := func(e plan.Expr) bool { return callOf(function.DisplayScale, e) != nil }
+	if !anyBound(n, map[plan.Node]bool{}, func(plan.Node) bool { return false }, asks) {
 		return n
 	}
 	return scaler{}.sameColumns(n)
 }
 
-func (s scaler) sameColumns(n Node) Node { return s.rows(n).withScales(widthOf(n), nil) }
+func (s scaler) sameColumns(n plan.Node) plan.Node { return s.rows(n).withScales(widthOf(n), nil) }
 
-func (s scaler) rows(n Node) scaledRows {
+func (s scaler) rows(n plan.Node) scaledRows {
 	r, ok := s[n]
 	if !ok {
 		r = s.scale(n)
@@ -197,13 +182,13 @@ func (s scaler) rows(n Node) scaledRows {
 }
 
 // resolve returns n without calls of function.DisplayScale, given the scales of its input.
-func (s scaler) resolve(n Node, in displayScales) Node {
-	return MapExprs(n, func(e Expr) Expr {
-		return rewrite(e, func(e Expr) Expr {
+func (s scaler) resolve(n plan.Node, in displayScales) plan.Node {
+	return plan.MapExprs(n, func(e plan.Expr) plan.Expr {
+		return rewrite(e, func(e plan.Expr) plan.Expr {
 			if args := callOf(function.DisplayScale, e); args != nil {
 				return in.of(args[0])
 			}
-			if q, ok := e.(*Subquery); ok && q.Step == "" && s.rows(q.Plan).node != q.Plan {
+			if q, ok := e.(*plan.Subquery); ok && q.Step == "" && s.rows(q.Plan).node != q.Plan {
 				own := *q
 				own.Plan = s.sameColumns(q.Plan)
 				return &own
@@ -213,33 +198,33 @@ func (s scaler) resolve(n Node, in displayScales) Node {
 	})
 }
 
-func (s scaler) scale(n Node) scaledRows {
+func (s scaler) scale(n plan.Node) scaledRows {
 	switch n := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		return scanWithDigits(n)
-	case *Recursion:
+	case *plan.Recursion:
 		return scaledRows{node: n}
-	case *Join:
+	case *plan.Join:
 		return s.join(n)
-	case *Union:
+	case *plan.Union:
 		width, cols := widthOf(n), numericColumns(n)
-		return scaledRows{mapInputs(n, func(in Node) Node { return s.rows(in).withScales(width, cols) }), scalesAfter(width, cols)}
-	case *Filter, *Sort, *Limit, *Project, *Aggregate, *Window, *FlatMap:
-		if m, ok := n.(*FlatMap); ok && m.Func != nil && m.Func != function.Repeat { // it sees all columns
+		return scaledRows{mapInputs(n, func(in plan.Node) plan.Node { return s.rows(in).withScales(width, cols) }), scalesAfter(width, cols)}
+	case *plan.Filter, *plan.Sort, *plan.Limit, *plan.Project, *plan.Aggregate, *plan.Window, *plan.FlatMap:
+		if m, ok := n.(*plan.FlatMap); ok && m.Func != nil && m.Func != function.Repeat { // it sees all columns
 			break
 		}
 		in := s.rows(n.Inputs()[0])
-		return scaledOver(mapInputs(s.resolve(n, in.scales), func(Node) Node { return in.node }), widthOf(n.Inputs()[0]), in.scales)
+		return scaledOver(mapInputs(s.resolve(n, in.scales), func(plan.Node) plan.Node { return in.node }), widthOf(n.Inputs()[0]), in.scales)
 	}
 	return scaledRows{node: mapInputs(n, s.sameColumns)}
 }
 
 // scanWithDigits adds the digits of the NUMERICs that n reads as number leaves.
-func scanWithDigits(n *Scan) scaledRows {
+func scanWithDigits(n *plan.Scan) scaledRows {
 	scan, scales := *n, displayScales{}
 	for _, i := range numericColumns(n) {
 		if own := n.TableColumn(i); own != n.Cols[i] {
-			scales[i] = mustCall(function.ScaleOfText, &Column{Index: len(scan.Cols), Name: n.Table.Fields()[own].Name, T: column.String})
+			scales[i] = mustCall(function.ScaleOfText, &plan.Column{Index: len(scan.Cols), Name: n.Table.Fields()[own].Name, T: column.String})
 			scan.Cols = append(slices.Clip(scan.Cols), own)
 		}
 	}
@@ -250,22 +235,22 @@ func scanWithDigits(n *Scan) scaledRows {
 }
 
 // scaledOver adds display scales to an operator whose input has them after width other columns.
-func scaledOver(n Node, width int, in displayScales) scaledRows {
+func scaledOver(n plan.Node, width int, in displayScales) scaledRows {
 	scales := displayScales{}
 	switch n := n.(type) {
-	case *Project:
+	case *plan.Project:
 		cols := numericColumns(n)
 		if cols == nil {
 			return scaledRows{node: n}
 		}
-		p := &Project{Input: n.Input, Exprs: slices.Clip(n.Exprs), Names: slices.Clip(n.Names)}
+		p := &plan.Project{Input: n.Input, Exprs: slices.Clip(n.Exprs), Names: slices.Clip(n.Names)}
 		for _, i := range cols {
 			p.Exprs, p.Names = append(p.Exprs, in.of(n.Exprs[i])), append(p.Names, scaleName)
 		}
 		return scaledRows{p, scalesAfter(len(n.Exprs), cols)}
-	case *Aggregate:
-		a := &Aggregate{Input: n.Input, Keys: n.Keys, Aggs: slices.Clip(n.Aggs), Names: slices.Clip(n.Names)}
-		add := func(col int, g Agg) {
+	case *plan.Aggregate:
+		a := &plan.Aggregate{Input: n.Input, Keys: n.Keys, Aggs: slices.Clip(n.Aggs), Names: slices.Clip(n.Names)}
+		add := func(col int, g plan.Agg) {
 			scales[col] = scaleColumn(len(a.Names))
 			a.Aggs, a.Names = append(a.Aggs, g), append(a.Names, scaleName)
 		}
@@ -280,15 +265,15 @@ func scaledOver(n Node, width int, in displayScales) scaledRows {
 			}
 		}
 		return scaledRows{a, scales}
-	case *FlatMap:
+	case *plan.FlatMap:
 		return withoutGap(n, width, widthOf(n.Input), in)
-	case *Window:
+	case *plan.Window:
 		w, end := *n, widthOf(n.Input)
 		maps.Copy(scales, in)
 		for i, c := range n.Calls {
 			if g, ok := in.ofAgg(c.Agg); ok && c.Func == function.Sum {
 				scales[width+i] = scaleColumn(end + len(w.Calls))
-				w.Calls = append(slices.Clip(w.Calls), WindowCall{Agg: g, Frame: c.Frame})
+				w.Calls = append(slices.Clip(w.Calls), plan.WindowCall{Agg: g, Frame: c.Frame})
 			}
 		}
 		return withoutGap(&w, width, end, scales)
@@ -296,38 +281,31 @@ func scaledOver(n Node, width int, in displayScales) scaledRows {
 	return scaledRows{n, in}
 }
 
-func (s scaler) join(n *Join) scaledRows {
+func (s scaler) join(n *plan.Join) scaledRows {
 	if n.Domain != nil || n.AsOf { // rules rely on the form of its right side
 		return scaledRows{node: n}
 	}
 	left, right := s.rows(n.Left), s.rows(n.Right)
 	width, end := widthOf(n.Left), widthOf(left.node)
-	j := MapExprs(s.resolve(n, nil), func(e Expr) Expr {
-		return rewrite(e, func(e Expr) Expr {
-			if c, ok := e.(*Column); ok && c.Index >= width {
-				moved := *c
-				moved.Index += end - width
-				return &moved
-			}
-			return e
-		})
-	}).WithInputs([]Node{left.node, right.node})
+	j := plan.MapExprs(s.resolve(n, nil), func(e plan.Expr) plan.Expr {
+		return shift(e, width, end-width)
+	}).WithInputs([]plan.Node{left.node, right.node})
 	scales := displayScales{}
 	maps.Copy(scales, left.scales)
-	if n.Kind == Inner || n.Kind == Single {
+	if n.Kind == plan.Inner || n.Kind == plan.Single {
 		for i, x := range right.scales {
-			scales[width+i] = shift(x, end)
+			scales[width+i] = shift(x, 0, end)
 		}
 	}
 	return withoutGap(j, width, end, scales)
 }
 
 // withoutGap returns the rows of n without its columns from lo to hi, which only scales refer to.
-func withoutGap(n Node, lo, hi int, scales displayScales) scaledRows {
+func withoutGap(n plan.Node, lo, hi int, scales displayScales) scaledRows {
 	if lo == hi {
 		return scaledRows{n, scales}
 	}
-	p := &Project{Input: n, Exprs: slices.Delete(ColumnsOf(n), lo, hi), Names: slices.Delete(NamesOf(n), lo, hi)}
+	p := &plan.Project{Input: n, Exprs: slices.Delete(plan.ColumnsOf(n), lo, hi), Names: slices.Delete(plan.NamesOf(n), lo, hi)}
 	width, cols := len(p.Exprs), slices.Sorted(maps.Keys(scales))
 	for _, i := range cols {
 		p.Exprs, p.Names = append(p.Exprs, scales[i]), append(p.Names, scaleName)

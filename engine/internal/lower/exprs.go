@@ -1,4 +1,4 @@
-package plan
+package lower
 
 import (
 	"math"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
@@ -18,14 +19,14 @@ type rowScope struct {
 func (w *widener) over(cols []number) rowScope { return rowScope{w, cols} }
 
 // narrowed returns e in its storage type. e may be nil.
-func (s rowScope) narrowed(e Expr) Expr {
+func (s rowScope) narrowed(e plan.Expr) plan.Expr {
 	if e == nil {
 		return nil
 	}
 	return s.number(e).narrowed()
 }
 
-func (s rowScope) numbers(es []Expr) []number {
+func (s rowScope) numbers(es []plan.Expr) []number {
 	ns := make([]number, len(es))
 	for i, e := range es {
 		ns[i] = s.number(e)
@@ -34,63 +35,61 @@ func (s rowScope) numbers(es []Expr) []number {
 }
 
 // plain returns the number of an expression of which only the type is known.
-func plain(e Expr) number {
+func plain(e plan.Expr) number {
 	t := e.Type()
-	return number{x: e, storage: t, exact: t < column.Float || t == column.Float && isDecimal(e)}
-}
-
-// rebuilt returns e with other children, or e itself if they are the same.
-func rebuilt(e Expr, kids ...Expr) Expr {
-	if slices.Equal(kids, Children(e)) {
-		return e
-	}
-	return withChildren(e, kids)
+	return number{x: e, storage: t, exact: t < column.Float || t == column.Float && hasDecimalType(e)}
 }
 
 // number returns e with exact DECIMALs.
-func (s rowScope) number(e Expr) number {
+func (s rowScope) number(e plan.Expr) number {
 	switch e := e.(type) {
-	case *Column:
-		return reference(e, s.cols, e.Index, func(t column.Type) Expr { return &Column{Index: e.Index, Name: e.Name, T: t} })
-	case *Param:
-		return reference(e, s.params, e.Index, func(t column.Type) Expr { return &Param{Index: e.Index, Name: e.Name, T: t} })
-	case *Const:
+	case *plan.Column:
+		return reference(e, s.cols, e.Index, func(t column.Type) plan.Expr { return &plan.Column{Index: e.Index, Name: e.Name, T: t} })
+	case *plan.Param:
+		return reference(e, s.params, e.Index, func(t column.Type) plan.Expr { return &plan.Param{Index: e.Index, Name: e.Name, T: t} })
+	case *plan.Const:
 		return constantNumber(e)
-	case *Cast:
+	case *plan.Cast:
 		return s.cast(e)
-	case *Call:
+	case *plan.Call:
 		return s.call(e)
-	case *Case:
+	case *plan.Case:
 		return s.choice(e)
-	case *In:
+	case *plan.In:
 		return s.in(e)
-	case *Subquery:
+	case *plan.Subquery:
 		return s.subquery(e)
-	case *IsNull:
+	case *plan.IsNull:
 		x := e.X
 		if args := callOf(function.SameID, x); args != nil { // only a use of the value loses digits
 			x = args[1]
 		}
 		return plain(rebuilt(e, s.number(x).x))
 	}
-	return s.onNarrow(e, s.numbers(Children(e)), number.narrowed)
+	return s.onNarrow(e, s.numbers(plan.Children(e)), number.narrowed)
 }
 
 // onNarrow returns e over its children in their storage types.
-func (rowScope) onNarrow(e Expr, kids []number, convert func(number) Expr) number {
-	xs := make([]Expr, len(kids))
+func (rowScope) onNarrow(e plan.Expr, kids []number, convert func(number) plan.Expr) number {
+	xs := make([]plan.Expr, len(kids))
 	for i, k := range kids {
 		xs[i] = convert(k)
 	}
-	return plain(rebuilt(e, xs...))
+	n := plain(rebuilt(e, xs...))
+	n.short = staysShort(e, kids)
+	return n
 }
 
 // reference returns the number of e, which refers to one of known. retyped returns e in a type.
-func reference(e Expr, known []number, i int, retyped func(column.Type) Expr) number {
+func reference(e plan.Expr, known []number, i int, retyped func(column.Type) plan.Expr) number {
 	if i >= len(known) {
 		return plain(e)
 	}
 	n := known[i]
+	if n.inline {
+		n.inline = false
+		return n
+	}
 	n.exact = n.exact || plain(e).exact
 	if n.wide {
 		e = retyped(n.x.Type())
@@ -99,7 +98,7 @@ func reference(e Expr, known []number, i int, retyped func(column.Type) Expr) nu
 	return n
 }
 
-func constantNumber(c *Const) number {
+func constantNumber(c *plan.Const) number {
 	n := plain(c)
 	n.exact = n.storage != column.String
 	n.bound = func() float64 { return math.Abs(c.Value.Float + float64(c.Value.Int)) }
@@ -109,7 +108,7 @@ func constantNumber(c *Const) number {
 	return n
 }
 
-func (s rowScope) cast(e *Cast) number {
+func (s rowScope) cast(e *plan.Cast) number {
 	x, decimalKind := s.number(e.X), e.Kind.Of == column.Decimal
 	n := plain(e)
 	n.bound, n.huge = x.bound, decimalKind && e.To == column.Int
@@ -119,7 +118,7 @@ func (s rowScope) cast(e *Cast) number {
 	case e.To == column.String && x.wide && kindOf(e.X).Of == column.Decimal:
 		return plain(x.as(function.WideText, integer(function.AsFloat)))
 	case e.To == column.String || e.To == column.Bool:
-		return plain(rebuilt(e, x.nearest()))
+		return s.onNarrow(e, []number{x}, number.nearest)
 	case x.storage == column.String:
 		return castText(e, x.x, n)
 	case e.To == column.Float && x.storage == column.Float && !decimalKind && !e.Try: // see Inexact
@@ -135,7 +134,7 @@ func (s rowScope) cast(e *Cast) number {
 		if x.storage != column.Float {
 			n.source = x.x
 		}
-		if e.Kind.AnyScale && n.mayBeLong() {
+		if e.Kind.IsWide() && n.mayBeLong() {
 			return n.widened()
 		}
 		return n
@@ -156,9 +155,9 @@ func (s rowScope) cast(e *Cast) number {
 }
 
 // castText returns n, the number of a cast, for the text x.
-func castText(e *Cast, x Expr, n number) number {
+func castText(e *plan.Cast, x plan.Expr, n number) number {
 	n.x, n.bound = rebuilt(e, x), nil
-	if c, ok := x.(*Const); ok {
+	if c, ok := x.(*plan.Const); ok {
 		if value, _, ok := function.ParseNumber(c.Value.Str); ok {
 			n.bound = func() float64 { return math.Abs(value.Nearest()) }
 		}
@@ -168,24 +167,24 @@ func castText(e *Cast, x Expr, n number) number {
 		return n.with(ofText(x, e), 0).rounded(integer(0), decimal.HalfAway).settled(0)
 	case e.Kind.Of == column.Decimal:
 		w := n.with(ofText(x, e), 0)
-		w.asFloat = &Cast{X: x, To: column.Float, Try: e.Try}
+		w.asFloat = &plan.Cast{X: x, To: column.Float, Try: e.Try}
 		return w
-	case e.To == column.Float && KindOf(e.X).Of == column.LongDigits:
+	case e.To == column.Float && plan.KindOf(e.X).Of == column.LongDigits:
 		n.source, n.exact = x, true
 	}
 	return n
 }
 
 // oneOf is alike for the results of CASE and the like, which is e.
-func oneOf(e Expr, results []number) ([]Expr, number) {
+func oneOf(e plan.Expr, results []number) ([]plan.Expr, number) {
 	if i := slices.IndexFunc(results, number.mayBeLong); i >= 0 && kindOf(e).Of == column.Decimal {
 		results[i] = results[i].widened()
 	}
 	return alike(results)
 }
 
-func (s rowScope) choice(e *Case) number {
-	kids := Children(e) // conditions and results in turn, and then Else
+func (s rowScope) choice(e *plan.Case) number {
+	kids := plan.Children(e) // conditions and results in turn, and then Else
 	var results []number
 	for i, k := range kids {
 		if i%2 == 1 || i == len(kids)-1 {
@@ -194,40 +193,39 @@ func (s rowScope) choice(e *Case) number {
 			kids[i] = s.narrowed(k)
 		}
 	}
-	var xs []Expr
+	var xs []plan.Expr
 	var n number
 	if len(results) == 2 && isNull(e.Else) && results[0].wide { // the form of FILTER, which rules know
 		first := results[0]
-		xs, n = []Expr{first.x, &Const{Value: column.Null(first.x.Type())}}, first.with(nil, first.shift)
+		xs, n = []plan.Expr{first.x, &plan.Const{Value: column.Null(first.x.Type())}}, first.with(nil, first.shift)
 		n.isKey = first.isKey
 	} else {
 		xs, n = oneOf(e, results)
-		n.units = len(results) == 2 && isNull(e.Else) && results[0].units
 	}
 	for i, x := range xs {
 		kids[min(2*i+1, len(kids)-1)] = x
 	}
-	if n.x = rebuilt(e, kids...); n.x != Expr(e) {
-		n.x.(*Case).T = xs[0].Type()
+	if n.x = rebuilt(e, kids...); n.x != plan.Expr(e) {
+		n.x.(*plan.Case).T = xs[0].Type()
 	}
 	return n
 }
 
-func (s rowScope) in(e *In) number {
+func (s rowScope) in(e *plan.In) number {
 	x := s.number(e.X)
 	if !x.wide || e.Set != nil {
 		return plain(rebuilt(e, x.nearest()))
 	}
-	keys := &In{X: x.key(), HasNull: e.HasNull, Shown: e.List}
+	keys := &plan.In{X: x.key(), HasNull: e.HasNull, Shown: e.List}
 	for _, v := range e.List {
 		keys.List = append(keys.List, keyConst(v).Value)
 	}
 	return plain(keys)
 }
 
-func (s rowScope) subquery(e *Subquery) number {
+func (s rowScope) subquery(e *plan.Subquery) number {
 	if e.Step != "" {
-		return s.onNarrow(e, s.numbers(Children(e)), number.narrowed)
+		return s.onNarrow(e, s.numbers(plan.Children(e)), number.narrowed)
 	}
 	q, args := *e, s.numbers(e.Args)
 	q.Args = nil
@@ -240,16 +238,16 @@ func (s rowScope) subquery(e *Subquery) number {
 	r, n := within.node(e.Plan), plain(&q)
 	q.Plan = r.node
 	switch e.Kind {
-	case Scalar:
+	case plan.Scalar:
 		n = r.cols[0]
 		n.x, q.T = &q, r.cols[0].x.Type()
-	case InRows:
+	case plan.InRows:
 		xs, _ := alike([]number{s.number(e.X), r.column(0)})
 		q.X = xs[0]
-		if _, same := xs[1].(*Column); !same {
-			q.Plan = r.project(func(int, number) Expr { return xs[1] })
+		if _, same := xs[1].(*plan.Column); !same {
+			q.Plan = r.project(func(int, number) plan.Expr { return xs[1] })
 		}
-	case AnyRow:
+	case plan.AnyRow:
 		q.X, q.Test = s.narrowed(e.X), within.over(r.cols).narrowed(e.Test)
 	}
 	if q.Plan == e.Plan && q.X == e.X && q.Test == e.Test && slices.Equal(q.Args, e.Args) {
@@ -258,19 +256,22 @@ func (s rowScope) subquery(e *Subquery) number {
 	return n
 }
 
-func (s rowScope) call(e *Call) number {
-	if op, ok := operationOf(e); ok {
-		return s.operation(e, op)
-	}
+func (s rowScope) call(e *plan.Call) number {
 	if e.Func == function.DisplayScale { // no column has one here
 		return s.number(displayScales{}.of(e.Args[0]))
 	}
 	args, f := s.numbers(e.Args), e.Func
+	if scale, ok := fixedScale(e); ok {
+		return arithmetic(e, scale, args[0], args[1])
+	}
+	if n, ok := s.nested(e, args); ok {
+		return n
+	}
 	someWide := slices.ContainsFunc(args, number.isWide)
 	switch {
 	case f.IsUser() || len(args) == 0:
-	case f == function.Units || f == function.OfUnits:
-		return rescaled(e, args[0])
+	case f == function.AppendSortKey && someWide:
+		return plain(plan.TypedCall(f, textType, args[0].x, args[1].comparable().x, args[2].x))
 	case f == function.FromText && e.Type() == column.Float:
 		n := s.onNarrow(e, args, number.narrowed)
 		n.source = args[0].x
@@ -317,7 +318,7 @@ func (s rowScope) call(e *Call) number {
 }
 
 // conditional returns a call of a function that returns one of its arguments.
-func conditional(e *Call, args []number) number {
+func conditional(e *plan.Call, args []number) number {
 	first := min(e.Func.Conditions, len(args)-1)
 	xs, n := oneOf(e, args[first:])
 	for i := first - 1; i >= 0; i-- {
@@ -331,32 +332,11 @@ func conditional(e *Call, args []number) number {
 	return n
 }
 
-// rescaled returns a call of Units or OfUnits.
-func rescaled(e *Call, x number) number {
-	digits := int(constAt(e, 1).Int)
-	if e.Func == function.OfUnits {
-		digits = -scaleOfUnits(e)
-	}
-	n := plain(e)
-	n.exact, n.bound = true, once(func() float64 { return x.unitsAt(digits) })
-	if !x.wide && x.unitsAt(max(0, digits)) < maxFloatUnits || !x.wide && e.Func == function.OfUnits && x.source == nil {
-		n.x, n.units = rebuilt(e, x.x, e.Args[1]), e.Func == function.Units
-		return n
-	}
-	x = x.widened()
-	n = n.with(x.x, x.shift+digits)
-	n.isKey = x.isKey
-	return n
-}
-
-// scaleOfUnits returns the scale of a call of OfUnits.
-func scaleOfUnits(e *Call) int { return int(math.Round(math.Log10(constAt(e, 1).Float))) }
-
 // asDecimal returns a call of AsDecimal. A type of up to 15 digits stays a FLOAT.
-func asDecimal(e *Call, args []number) number {
-	x, scale, n := args[0], int(constAt(e, 1).Int), plain(e)
+func asDecimal(e *plan.Call, args []number) number {
+	x, scale, n := args[0], int(e.Args[1].(*plan.Const).Value.Int), plain(e)
 	if len(args) > 2 && !x.wide {
-		if c, ok := x.x.(*Cast); ok && c.X.Type() == column.String { // an amount has no more digits than its FLOAT
+		if c, ok := x.x.(*plan.Cast); ok && c.X.Type() == column.String { // an amount has no more digits than its FLOAT
 			x.source = args[2].x
 		}
 	}
@@ -365,13 +345,13 @@ func asDecimal(e *Call, args []number) number {
 		r := x.widened().rounded(e.Args[1], decimal.HalfAway)
 		return n.with(r.x, r.shift).settled(scale)
 	}
-	kids := []Expr{x.x}
+	kids := []plan.Expr{x.x}
 	for _, a := range args[1:] {
 		kids = append(kids, a.x)
 	}
 	n.x = rebuilt(e, kids...)
 	if x.source == nil && len(args) == 2 && !e.Try && x.most() >= 1<<53 { // a FLOAT has no digits to lose
-		quiet := *n.x.(*Call)
+		quiet := *n.x.(*plan.Call)
 		quiet.Try, n.x = true, &quiet
 	}
 	return n

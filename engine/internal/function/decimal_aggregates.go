@@ -1,0 +1,57 @@
+package function
+
+import (
+	"math/big"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/decimal"
+)
+
+// These aggregates take the keys of wide numbers.
+var (
+	// WideQuantile is QUANTILE. Its result is a key, too.
+	WideQuantile = &Aggregate{Name: "DECIMAL QUANTILE", Usage: Quantile.Usage, Args: 1, Types: textual,
+		Param: Fraction, Grows: true, New: func() PortableState { return &discrete{interpolates: true} }}
+	// WideHistogram is HISTOGRAM.
+	WideHistogram = &Aggregate{Name: "DECIMAL HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
+		Grows: true, New: newFrequencies(wideHistogram)}
+)
+
+func init() {
+	aggregateByName[WideQuantile.Name] = WideQuantile
+	aggregateByName[WideHistogram.Name] = WideHistogram
+}
+
+// WideQuantileOf is QuantileOf for keys. It cuts a result of more than 38 digits toward zero.
+func WideQuantileOf(p float64, n int, nth func(k int) string) string {
+	position, _ := decimal.OfFloat(p).Mul(decimal.OfInt(int64(n - 1)))
+	whole, part := position.QuoRem(decimal.OfInt(1))
+	k, _ := whole.Int64()
+	if part.Sign() == 0 {
+		return nth(int(k))
+	}
+	lo, hi := decimal.OfKey(nth(int(k))), decimal.OfKey(nth(int(k)+1))
+	return string(between(lo, hi, part).AppendKey(nil))
+}
+
+// between returns lo + (hi - lo) * part.
+func between(lo, hi, part decimal.Number) decimal.Number {
+	distance, distanceFits := hi.Sub(lo)
+	step, stepFits := distance.Mul(part)
+	x, fits := lo.Add(step)
+	if distanceFits && stepFits && fits {
+		return x
+	}
+	rat := func(n decimal.Number) *big.Rat {
+		r, _ := new(big.Rat).SetString(n.String())
+		return r
+	}
+	r, scale := rat(hi), decimal.MaxDigits-x.Magnitude()
+	r.Sub(r, rat(lo)).Mul(r, rat(part)).Add(r, rat(lo)).Mul(r, rat(decimal.OfInt(1).Shift(scale)))
+	x, _, _ = decimal.Parse(new(big.Int).Quo(r.Num(), r.Denom()).String())
+	return x.Shift(-scale)
+}
+
+func wideHistogram(s *frequencies) (column.Value, error) {
+	return s.histogramOf(func(key column.Value) string { return string(appendAsFloat(nil, decimal.OfKey(key.Str))) })
+}

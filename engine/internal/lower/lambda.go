@@ -1,0 +1,100 @@
+package lower
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// The arguments of a call with a lambda that have the types of the elements and of the body.
+const (
+	elementTypeArg = 1
+	bodyTypeArg    = 2
+)
+
+// usualElements is the length of a list up to which its sum surely keeps all digits.
+// function.OfUnits warns if that of a longer one does not.
+const usualElements = 1000
+
+// lambda returns a call with a body.
+func (s rowScope) lambda(e *plan.Call, args []number) number {
+	c, cols := *e, slices.Clone(args)
+	c.Args = make([]plan.Expr, len(args))
+	for i, x := range args {
+		cols[i] = x.asColumn()
+		c.Args[i] = cols[i].x
+	}
+	elem, result := typeAt(e, elementTypeArg), plan.TypeOf(e.Body)
+	cols[function.LambdaElement] = parameter(e.Body, function.LambdaElement, args[0].short)
+	cols[function.LambdaElement].bound = declaredBound(elem.Kind)
+	cols[function.LambdaIndex] = constantNumber(&plan.Const{Value: column.IntValue(math.MaxInt32)})
+	cols[function.LambdaResult] = parameter(e.Body, function.LambdaResult, false)
+	if cols[function.LambdaElement].wide {
+		c.Args[elementTypeArg] = plan.TypeArg(textType)
+	}
+	if e.Func.Name == "LIST_AGGREGATE" {
+		return s.over(cols).ofElements(&c)
+	}
+	switch body := s.over(cols).number(e.Body); {
+	case e.Func.Name == "LIST_REDUCE" && result.IsWide():
+		return ofDigits(withBody(&c, body.asPart(), textType, column.String), result)
+	case e.Func.Name == "LIST_TRANSFORM" && body.needsDigits(result):
+		return plain(withBody(&c, body.asPart(), collate.AnyJSON, column.String))
+	case e.Func.Name == "LIST_TRANSFORM", e.Func.Name == "LIST_REDUCE", !body.wide:
+		c.Body = body.narrowed()
+	default: // the function only compares its values
+		return plain(withBody(&c, body.key(), textType, e.Type()))
+	}
+	if c.Body == e.Body && slices.Equal(c.Args, e.Args) {
+		return plain(e)
+	}
+	return plain(&c)
+}
+
+// parameter returns the number of a parameter of a lambda. A wide one comes as its digits, unless
+// it is short.
+func parameter(body plan.Expr, index int, short bool) (n number) {
+	plan.Walk(body, func(e plan.Expr) bool {
+		if c, ok := e.(*plan.Column); ok && c.Index == index {
+			n = plain(c)
+			if c.Kind.IsWide() && !short {
+				n = ofDigits(plan.NewColumn(index, c.Name, textType), plan.TypeOf(c))
+				n.inline = true
+			}
+		}
+		return n.x == nil
+	})
+	n.short = short
+	return n
+}
+
+// withBody returns c with a body of the type t, and with a result of a storage type.
+func withBody(c *plan.Call, body plan.Expr, t collate.Type, result column.Type) *plan.Call {
+	r := *c
+	r.Overload = plan.TypedCall(c.Func, collate.Type{Storage: result}, c.Args[:len(c.Overload.Args)]...).Overload
+	r.Args, r.Body = slices.Clone(c.Args), body
+	r.Args[bodyTypeArg] = plan.TypeArg(t)
+	return &r
+}
+
+// ofElements returns a call of LIST_AGGREGATE, of which all but the body is lowered.
+func (s rowScope) ofElements(c *plan.Call) number {
+	const name, fraction = function.LambdaParams, function.LambdaParams + 1
+	g := plan.Agg{Func: function.BuiltInAggregate(c.Args[name].(*plan.Const).Value.Str), Args: []plan.Expr{c.Body}, T: c.Type()}
+	g.Param = c.Args[fraction].(*plan.Const).Value.Float
+	if !anySubexpr(c.Body, isDecimal) {
+		return plain(c)
+	}
+	add := func(g plan.Agg) plan.Expr {
+		r := withBody(c, g.Args[0], collate.Type{Storage: g.Args[0].Type()}, g.T)
+		r.Args[name], r.Kind = text(g.Func.Name), collate.Kind{}
+		return r
+	}
+	n := aggregator{s, func() float64 { return usualElements }, add}.result(g)
+	n.bound = nil
+	return n
+}

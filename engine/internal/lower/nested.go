@@ -1,0 +1,170 @@
+package lower
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// A list, a struct or a map has all digits of a wide number in its text, as a number of JSON. So a
+// wide number enters it as a part of the type JSON, and leaves it as a STRING.
+
+var textType = collate.Type{Storage: column.String}
+
+// asPart returns the text that n has within a nested value.
+func (n number) asPart() plan.Expr {
+	scale := int64(function.AsFloat)
+	if n.storage == column.Int {
+		scale = 0
+	}
+	return n.widened().as(function.WideText, integer(scale))
+}
+
+// asJSON is asPart with null for NULL.
+func (n number) asJSON() plan.Expr { return operator("COALESCE", n.asPart(), text("null")) }
+
+// needsDigits reports whether n, a value of the type t, must enter a nested value by asPart.
+func (n number) needsDigits(t collate.Type) bool { return t.IsWide() && n.mayBeLong() }
+
+// ofDigits returns the numbers of the type t whose digits are in the STRING x.
+func ofDigits(x plan.Expr, t collate.Type) number {
+	n := plain(plan.NewColumn(0, "", t)).with(mustCall(function.WideOfText, x), 0)
+	if t.Storage == column.Float {
+		n.asFloat = &plan.Cast{X: x, To: column.Float}
+	}
+	return n
+}
+
+// staysShort reports whether e is short, if it gets its children in their storage types.
+func staysShort(e plan.Expr, kids []number) bool {
+	if e.Type() != column.String || callOf(function.NestedCast, e) != nil {
+		return false
+	}
+	return !slices.ContainsFunc(kids, func(n number) bool {
+		_, constant := n.x.(*plan.Const)
+		mayBeNested := n.storage == column.String && (!constant || kindOf(n.x).IsNested())
+		return mayBeNested && !n.short
+	})
+}
+
+// hasShortLeaves reports whether a table has a leaf of FLOATs for each wide part of a column.
+func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
+	var covers func(path string, k collate.Kind) bool
+	covers = func(path string, k collate.Kind) bool {
+		switch {
+		case !k.HasWideParts():
+			return true
+		case k.IsList():
+			return covers(path+shapes.Elements, k.Elem().Kind)
+		case k.IsStruct():
+			return !slices.ContainsFunc(k.Members(), func(m collate.Member) bool {
+				return !covers(path+jsontext.Path{{Key: m.Name}}.String()[1:], m.Type.Kind)
+			})
+		}
+		return slices.ContainsFunc(plan.LeavesOf(t), func(l shapes.Leaf) bool {
+			isShort := l.Type.Storage != column.String || l.Type.Elem().IsWide()
+			usable := isShort && !l.Unused && !l.Length
+			return usable && l.Col == col && l.Path == path
+		})
+	}
+	return k.IsNested() && k.HasWideParts() && covers("$", k)
+}
+
+// typeAt returns the type in an argument of a call.
+func typeAt(e *plan.Call, arg int) collate.Type {
+	t, _ := collate.DecodeType(e.Args[arg].(*plan.Const).Value.Str)
+	return t
+}
+
+// nested returns a call that has a lambda, or that puts wide numbers into a nested value or takes
+// them out.
+func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
+	switch f, t := e.Func, plan.TypeOf(e); {
+	case e.Body != nil:
+		return s.lambda(e, args), true
+	case f == function.Path || f == function.Element:
+		if t.IsWide() && !args[0].short {
+			return ofDigits(plan.TypedCall(f, textType, args[0].x, args[1].narrowed(), plan.TypeArg(textType)), t), true
+		}
+	case f == function.MakeList || f == function.MakeStruct:
+		if slices.ContainsFunc(args, number.mayBeLong) {
+			return literal(e, args[1:]), true
+		}
+	case f == function.BuiltIn("TO_JSON") && args[0].needsDigits(plan.TypeOf(e.Args[0])):
+		return plain(args[0].asJSON()), true
+	}
+	return number{}, false
+}
+
+// literal returns the list or struct e of some parts.
+func literal(e *plan.Call, parts []number) number {
+	t := typeAt(e, 0)
+	members, asDigits := t.Members(), t.Elem().IsWide()
+	xs := make([]plan.Expr, len(parts))
+	for i, x := range parts {
+		switch {
+		case asDigits:
+			xs[i] = x.asPart()
+		case members != nil && x.needsDigits(members[i].Type):
+			xs[i], members[i].Type = x.asPart(), collate.AnyJSON
+		default:
+			xs[i] = x.narrowed()
+		}
+	}
+	if members != nil {
+		t = collate.StructOf(members...)
+	} else if asDigits {
+		t = collate.ListOf(collate.AnyJSON)
+	}
+	return plain(rebuilt(e, slices.Insert(xs, 0, plan.TypeArg(t))...))
+}
+
+// collecting returns g with all digits, if it puts wide numbers into a list or a map.
+func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
+	at := 0
+	if g.Func == function.Collect {
+		at = 1
+	}
+	if len(args) == 0 || !args[at].needsDigits(plan.TypeOf(g.Args[at])) {
+		return g, false
+	}
+	g.Args = arguments(g, args)
+	switch x := args[at]; g.Func {
+	case function.Collect:
+		g.Func, g.Args[1] = function.CollectJSON, x.asJSON()
+	case function.MinN, function.MaxN:
+		g.Args[0], g.Args[3] = x.asPart(), &plan.Const{Value: column.BoolValue(true)}
+	case function.Histogram:
+		g.Func, g.Args[0] = function.WideHistogram, x.key()
+	default:
+		return g, false
+	}
+	return g, true
+}
+
+// unnest reads the wide parts of the elements as their digits.
+func (w *widener) unnest(n *plan.FlatMap, in relation) relation {
+	short := true
+	f := withInputs(plan.MapExprs(n, func(e plan.Expr) plan.Expr {
+		list := w.over(in.cols).number(e)
+		short = short && list.short
+		return list.x
+	}), in).(*plan.FlatMap)
+	cols := append(in.columns(), unknownColumns(n)[len(in.cols):]...)
+	for i, p := range n.Parts {
+		at := len(in.cols) + i
+		cols[at].short = short
+		if p.Type.IsWide() && !short {
+			f = new(*f)
+			f.Parts = slices.Clone(f.Parts)
+			f.Parts[i].Type = textType
+			cols[at] = ofDigits(plan.NewColumn(at, p.Name, textType), p.Type)
+		}
+	}
+	return computed(f, cols, plan.NamesOf(n))
+}

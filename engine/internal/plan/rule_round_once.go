@@ -1,0 +1,68 @@
+package plan
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// RoundOnce computes with DECIMALs as with FLOATs, and rounds only the result, where statistics
+// show that the errors stay far below its last digit.
+func RoundOnce(n Node) Node {
+	return Transform(n, func(n Node) Node {
+		ins := n.Inputs()
+		if len(ins) != 1 {
+			return n
+		}
+		return MapExprs(n, func(e Expr) Expr {
+			return rewrite(e, func(e Expr) Expr {
+				args := callOf(function.Units, e)
+				if args == nil {
+					return e
+				}
+				steps := 1
+				x := unrounded(args[0], 1, &steps)
+				if scale := int(constAt(e.(*Call), 1).Int); float64(steps)*magnitude(ins[0], x)*math.Pow10(scale) < function.MaxUnits {
+					return Try(mustCall(function.Units, x, args[1]), x)
+				}
+				return e
+			})
+		})
+	})
+}
+
+// unrounded returns e / p without the conversions to and from units in its sums and products. It
+// counts their operations in steps.
+func unrounded(e Expr, p float64, steps *int) Expr {
+	switch c := e.(type) {
+	case *Const:
+		return &Const{Value: column.Value{Type: column.Float, Valid: c.Value.Valid, Float: c.Value.Float / p}}
+	case *Call:
+		switch name := c.Func.Name; {
+		case c.Func == function.Units && p > 1:
+			return unrounded(c.Args[0], 1, steps)
+		case name == "+", name == "-", name == "*" && p == 1:
+			*steps++
+			return withChildren(c, []Expr{unrounded(c.Args[0], p, steps), unrounded(c.Args[1], p, steps)})
+		case c.Func == function.OfUnits:
+			return unrounded(c.Args[0], constAt(c, 1).Float, steps)
+		}
+	}
+	if p > 1 {
+		return operator("/", e, &Const{Value: column.FloatValue(p)})
+	}
+	return e
+}
+
+// SmallUnits returns the column whose units e is, and how many of them make 1. It returns 0 unless
+// the rows of n are so few and small that their precise sum can be rounded in place of each value.
+func SmallUnits(n Node, e Expr) (x Expr, unit float64) {
+	if args := callOf(function.Units, e); args != nil && isColumn(args[0]) {
+		b := BoundsOf(n, e)
+		if b.Min.Valid && max(-b.Min.Float, b.Max.Float)*float64(MaxRows(n)) < function.MaxUnits {
+			return args[0], math.Pow10(int(constAt(e.(*Call), 1).Int))
+		}
+	}
+	return nil, 0
+}
