@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // A plain append holds no lock while it writes, so its table may be rewritten meanwhile: by Vacuum,
@@ -134,7 +133,7 @@ func (w *Writer) fits(t *Table) bool {
 	for col := range w.fields {
 		was, is := w.kinds.At(col), kinds.At(col)
 		inferred := !w.Declared(col).Given
-		undecided := inferred && w.first && was == collate.Kind{}
+		undecided := inferred && w.first && was.IsPlain()
 		widened := inferred && was.IsNested() && is.IsNested() && !t.Declaration(col).Given
 		if was != is && !undecided && !widened {
 			return false

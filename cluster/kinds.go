@@ -36,7 +36,7 @@ func (w *Writer) SetNested(columns []bool) {
 // Deprecated: Use Kinds.
 func (t *Table) Nested(col int) bool {
 	k := t.Kinds().At(col)
-	return k == collate.JSON || k.IsNested()
+	return k.Is(collate.JSON) || k.IsNested()
 }
 
 // Kinds returns the kinds of the table to which w appends, or those that were declared.
@@ -65,7 +65,7 @@ func (t *Table) Declared() []collate.Declaration {
 		all[col].Name = t.Declaration(col).Name
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
 			all[col] = t.Declaration(col)
-		} else if all[col].IsNested() {
+		} else if all[col].IsNested() || all[col].Name != "" {
 			all[col].Given = t.Declaration(col).Given
 		}
 	}
@@ -73,7 +73,23 @@ func (t *Table) Declared() []collate.Declaration {
 }
 
 // Declaration returns what the maker of t has said about a column.
+// The integers of a table that a query has made are as wide as their values need by now.
 func (t *Table) Declaration(col int) collate.Declaration {
+	d := t.storedDeclaration(col)
+	if d.Given || d.Name == "" || d.IsNested() {
+		return d
+	}
+	declared := collate.Type{Storage: column.Int}.AsDeclared(d.Name)
+	for s := range t.statsOf(len(t.pieces()), col) {
+		if s.Min.Valid && !(declared.Holds(s.Min.Int) && declared.Holds(s.Max.Int)) {
+			d.Name = ""
+			break
+		}
+	}
+	return d
+}
+
+func (t *Table) storedDeclaration(col int) collate.Declaration {
 	if state := t.state(); state != nil && col < len(state.Schema.Columns) {
 		return state.Schema.Columns[col].Declared
 	}
@@ -94,7 +110,7 @@ func (t *Table) Kinds() collate.Kinds {
 func (t *Table) decideKinds(fields []column.Field) (kinds collate.Kinds) {
 	pieces := t.pieces()
 	for col, f := range fields {
-		d := t.Declaration(col)
+		d := t.storedDeclaration(col)
 		if f.Type != column.String {
 			kinds.Set(col, collate.NewType(f.Type, d.Kind).Kind)
 			continue

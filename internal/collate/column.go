@@ -14,25 +14,31 @@ import (
 type Declaration struct {
 	Kind       // its Order counts in any case
 	Given bool // Of counts even if the values are times
-	// Name is the type as PostgreSQL's catalogue spells what was declared, such as smallint or
-	// character varying(20), if the logical type does not say so. Only catalogues use it.
+	// Name has the domains of the type, of which Kind is the Base: see Kind.DeclaredName. Unless
+	// Given, that of an integer widens to hold the values of the column.
 	Name string
+}
+
+// Declaration returns the one that gives a column the kind k.
+func (k Kind) Declaration() Declaration {
+	return Declaration{Kind: k.Base(), Given: true, Name: k.DeclaredName()}
 }
 
 // Declarations returns those that give the columns of a new table the kinds of s.
 func (s Schema) Declarations() []Declaration {
 	all := make([]Declaration, len(s.Columns))
 	for i := range all {
-		all[i] = Declaration{Kind: s.Kinds.At(i), Given: true}
+		all[i] = s.Kinds.At(i).Declaration()
 	}
 	return all
 }
 
-// OfResult is Declarations for a table of the rows of a query. Later rows may widen its shapes.
+// OfResult is Declarations for a table of the rows of a query. Later rows may widen its shapes
+// and its integers.
 func (s Schema) OfResult() []Declaration {
 	all := s.Declarations()
 	for i := range all {
-		all[i].Given = !all[i].IsNested()
+		all[i].Given = !all[i].IsNested() && (s.Columns[i].Type != column.Int || all[i].Name == "")
 	}
 	return all
 }

@@ -11,8 +11,9 @@ import (
 // encoded type that has more, so manifests, messages and files hold the coarse type where they look
 // for it, and the full encoding in a place that they pass over.
 
-// Coarse returns k without its details.
+// Coarse returns the Base of k without its details.
 func (k Kind) Coarse() Kind {
+	k = k.Base()
 	if k.IsNested() {
 		return k.coarseShape()
 	}
@@ -29,8 +30,8 @@ func (k Kind) Coarse() Kind {
 // Coarse returns t without its details.
 func (t Type) Coarse() Type { return Type{t.Storage, t.Kind.Coarse()} }
 
-// HasDetails reports whether k is more than its Coarse kind.
-func (k Kind) HasDetails() bool { return k != k.Coarse() }
+// HasDetails reports whether the Base of k is more than its Coarse kind.
+func (k Kind) HasDetails() bool { return k.Base() != k.Coarse() }
 
 const detailsFormat = "%d,%d,%d,%t,%d"
 
@@ -40,7 +41,7 @@ func (t Type) EncodeFull() string {
 		return t.Encode()
 	}
 	if t.IsNested() {
-		return t.Shape
+		return t.Base().Shape
 	}
 	return t.Encode() + ";" + fmt.Sprintf(detailsFormat, t.Sub, t.Precision, t.Scale, t.AnyScale, t.SeenAs)
 }
@@ -56,7 +57,7 @@ func (t Type) EncodeForParts() string {
 
 // decodeFull decodes what EncodeFull returns, without checking it.
 func decodeFull(s string) Type {
-	if t := partType(s); t.IsNested() {
+	if t := partType(s); t.IsNested() || t.Domain != NoDomain {
 		return t
 	}
 	coarse, details, found := strings.Cut(s, ";")

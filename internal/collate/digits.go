@@ -41,6 +41,7 @@ func (t Type) AsDigits() Type {
 	stored := WideNumbers(int(t.Precision), int(t.Scale))
 	stored.AnyScale, stored.SeenAs = t.AnyScale, t.Storage
 	if t.Storage == column.Int {
+		stored = stored.inCommonDomain(t, t)
 		stored.Precision = decimal.MaxDigits
 	}
 	return stored

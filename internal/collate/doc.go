@@ -6,6 +6,11 @@
 // never changes a value. Whatever else a type must know, as dates know their order of day and
 // month, belongs into its Kind, and then travels with it.
 //
+// A type may have a [Domain], which says which of its values were declared: integers of 16 bits,
+// texts of 20 characters, the labels of an enum. So may the parts of a nested type. Without these
+// it is its [Type.Base], which is all that operators and chunks know. The table of types in
+// definitions.go has a [Definition] for each type that SQL can name.
+//
 // A [Schema] has the names and types of the columns of a plan or a result. A table stores a
 // [Declaration] for each STRING column in its manifest, and its values decide what that leaves
 // open. Plans, manifests, messages and files have a type as [Type.Encode], beside the [Kind.Byte]

@@ -9,17 +9,19 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // String returns t as it is written in CREATE TABLE.
-func (t Type) String() string { return t.name(false) }
+func (t Type) String() string { return t.name(func(Type) string { return "" }) }
 
-func (t Type) name(full bool) string {
-	switch {
-	case full && t.Sub != NoSubtype:
-		return t.Sub.String()
+// name is String, but takes the name that full returns for t or a part, unless that is "".
+func (t Type) name(full func(Type) string) string {
+	switch own := full(t); {
+	case own != "":
+		return own
 	case t.IsList():
 		return t.Elem().name(full) + "[]"
 	case t.IsMap():
@@ -46,7 +48,21 @@ func (t Type) name(full bool) string {
 }
 
 // FullName is String with the subtypes, which have names of their own.
-func (t Type) FullName() string { return t.name(true) }
+func (t Type) FullName() string { return t.name(func(t Type) string { return t.Sub.String() }) }
+
+// DeclaredText is FullName with the domains. quote writes the name of an enum type.
+func (t Type) DeclaredText(quote func(name string) string) string {
+	return t.name(func(t Type) string {
+		switch t.Domain {
+		case NoDomain, Inet, Cidr:
+			return t.Sub.String()
+		case Enum:
+			_, name := names.KindOf(t.EnumName())
+			return quote(name)
+		}
+		return strings.ToUpper(t.domainName())
+	})
+}
 
 var plainName = match.Regexp(`^[\pL_][\pL\pN_]*$`)
 
@@ -70,10 +86,15 @@ func flag(b bool) int {
 	return 0
 }
 
-// DecodeType is the inverse of Encode and EncodeFull. It checks s, which may come from a file.
+// DecodeType is the inverse of Encode, EncodeFull and EncodeDomains. It checks s, which may come
+// from a file.
 func DecodeType(s string) (Type, error) {
 	t := decodeFull(s)
-	if !t.valid(MaxDepth) || !t.validDetails() || t.EncodeFull() != s {
+	encode := Type.EncodeFull
+	if t.HasDomains() {
+		encode = Type.EncodeDomains
+	}
+	if !t.valid(MaxDepth) || !t.validDetails() || encode(t) != s {
 		return Type{Storage: column.String}, fmt.Errorf("%.100q is not a type that this version knows", s)
 	}
 	return t, nil
@@ -114,6 +135,10 @@ func (t Type) valid(depth int) bool {
 func partType(s string) Type {
 	if t := shaped(s); t.IsList() || t.IsStruct() || t.IsMap() || t == AnyJSON || t == Unknown {
 		return t
+	}
+	if base, quoted, ok := strings.Cut(s, string(domainMark)); ok {
+		name, _ := strconv.Unquote(quoted) // DecodeType notices an error
+		return partType(base).inNamedDomain(name)
 	}
 	if coarse, number, ok := strings.Cut(s, subtypeMark); ok {
 		t := partType(coarse)
@@ -222,8 +247,12 @@ func OfBytes(b []byte) (ks Kinds) {
 
 // Arg returns k, without most details, as a constant argument of a function in a plan: its Byte as
 // an INT if that has all of it, because older nodes know only that, and else its encoding as a
-// STRING.
+// STRING. It has domains only if an enum needs them for its order.
 func (k Kind) Arg() column.Value {
+	if k.HasEnums() {
+		return column.StringValue(k.Type().EncodeDomains())
+	}
+	k = k.Base()
 	if k.IsNested() && strings.Contains(k.Shape, subtypeMark+strconv.Itoa(int(Blob))) {
 		return column.StringValue(k.Shape)
 	}

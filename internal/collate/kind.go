@@ -30,6 +30,10 @@ type Kind struct {
 
 	Sub Subtype
 
+	Domain Domain
+	Length uint32 // the most characters or digits in the Domain, or 0
+	enum   string // see enum.go
+
 	Shape string // of nested values: see shape.go
 }
 
@@ -47,13 +51,16 @@ func (k Kind) Type() Type {
 	if k.Of == column.Decimal || k.Sub == Float32 {
 		return Type{column.Float, k}
 	}
+	if k.Of == column.NoKind && k.Domain != NoDomain {
+		return Type{byDomain[k.Domain].Storage, k}
+	}
 	return Type{column.String, k}
 }
 
 // Collation returns the kind by which strings are compared. JSON is text there, and a DECIMAL needs
-// none. No subtype counts.
+// none. No subtype counts, and a domain only in a part. See enum.go for the order of an enum.
 func (k Kind) Collation() Kind {
-	k.Sub = NoSubtype
+	k.Sub, k.Domain, k.Length, k.enum = NoSubtype, NoDomain, 0, ""
 	if k.Of == column.JSON || k.Of == column.Decimal {
 		return Kind{}
 	}
@@ -95,6 +102,10 @@ func (k Kind) NumberType() column.Type {
 // of the other side, and kinds that do not mix give text. It is JSON only if both are. So it is
 // with subtypes, but a BLOB holds any text.
 func (k Kind) With(o Kind) Kind {
+	if k.Domain != NoDomain || o.Domain != NoDomain {
+		storage := min(k.Type().Storage, o.Type().Storage) // a plain kind does not tell it
+		return Type{storage, k}.With(Type{storage, o}).Kind
+	}
 	if k == o || k.Sub == Blob && o.Collation() == (Kind{}) {
 		return k
 	}
@@ -136,6 +147,8 @@ func (k Kind) Beside(o Kind) Kind {
 // AppendKey appends the key of a value to dst.
 func (k Kind) AppendKey(dst []byte, s string) []byte {
 	switch {
+	case k.IsEnum():
+		return appendRankKey(dst, k.Rank(s), s)
 	case k.Of == column.Amount:
 		return k.appendAmountKey(dst, s)
 	case k.Of.IsNumber():

@@ -57,6 +57,9 @@ func StructOf(members ...Member) Type {
 }
 
 func (t Type) inShape() string {
+	if t.Domain != NoDomain {
+		return string(appendDomain([]byte(t.In(NoDomain).inShape()), t.domainName()))
+	}
 	if t.Of == column.JSON {
 		return anyShape
 	}
@@ -183,6 +186,8 @@ func Merge(a, b Type) Type {
 		return a
 	case a == Unknown:
 		return b
+	case a.Domain != NoDomain || b.Domain != NoDomain:
+		return Merge(a.In(NoDomain), b.In(NoDomain)).inCommonDomain(a, b)
 	case a.IsList() && b.IsList():
 		return ListOf(Merge(a.Elem(), b.Elem()))
 	case a.IsStruct() && b.IsStruct():

@@ -21,7 +21,7 @@ type Tree struct {
 	Names []string // of the members of a struct
 	Parts []*Tree  // of the same
 
-	at, folded map[string]int // by name, and by name in lower case
+	at, folded map[string]int // by name or label, and by name in lower case
 	row        bool           // the members are v1, v2 and so on
 	upper      bool           // some name may differ from its lower case
 	values     []string       // of the members, while a key is made
@@ -44,6 +44,9 @@ func NewTree(t Type) *Tree {
 		tree.Names, tree.Parts, tree.at[m.Name] = append(tree.Names, m.Name), append(tree.Parts, NewTree(m.Type)), i
 		tree.folded[strings.ToLower(m.Name)], tree.row = i, tree.row && m.Name == RowMember(i)
 		tree.upper = tree.upper || !isLowerASCII(m.Name)
+	}
+	for i, label := range t.Labels() {
+		tree.at[label] = i
 	}
 	tree.values = make([]string, len(tree.Names))
 	return tree
@@ -119,6 +122,9 @@ const (
 // their members in the order of the type, and other objects by their sorted entries. NULL comes
 // last.
 func (t *Tree) AppendKey(dst []byte, s string) []byte {
+	if t.IsEnum() {
+		return t.appendScalarKey(dst, s)
+	}
 	if s = jsontext.Trim(s); s != "" && s[0] == '"' && !jsontext.IsValue(s) {
 		return appendTextKey(dst, keyMalformed, s)
 	}
@@ -134,8 +140,8 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 		if t.Sub == Blob {
 			s = BlobOfText(s)
 		}
-		if t.Shown() != column.NoKind && !t.IsNested() {
-			s = string(t.Kind.AppendKey(nil, s))
+		if t.hasScalarKeys() {
+			s = string(t.appendScalarKey(nil, s))
 		}
 		return appendTextKey(dst, keyString, s)
 	case s == "false":
@@ -154,6 +160,22 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 		}
 	}
 	return appendTextKey(dst, keyMalformed, s)
+}
+
+// hasScalarKeys reports whether the values are strings without parts that are not their own keys.
+func (t *Tree) hasScalarKeys() bool {
+	return t.Domain == Enum || t.Shown() != column.NoKind && !t.IsNested()
+}
+
+func (t *Tree) appendScalarKey(dst []byte, s string) []byte {
+	if t.Domain != Enum {
+		return t.Kind.AppendKey(dst, s)
+	}
+	rank, ok := t.at[s]
+	if !ok {
+		rank = -1
+	}
+	return appendRankKey(dst, rank, s)
 }
 
 // appendParts appends the keys of the parts of an array or object, and returns the last part.

@@ -45,7 +45,7 @@ func (t *Tree) rowKeyer(a *column.Array, depth int) *RowKeyer {
 		}
 	case a.Layout.IsNested() || a.JSON || t.IsNested():
 	case a.Type == column.String:
-		k.direct = t.Storage == column.String && t.Sub != Blob && t.Shown() == column.NoKind && !a.HasNumbers()
+		k.direct = t.Storage == column.String && t.Sub != Blob && !t.IsNested() && !t.hasScalarKeys() && !a.HasNumbers()
 	default:
 		k.direct = t.Storage != column.String
 	}

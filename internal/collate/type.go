@@ -9,7 +9,7 @@ import (
 )
 
 // Type is the logical type of a column or an expression: how its values are stored, and what they
-// mean. Types can be compared with ==.
+// mean. Two types are equal in all respects if they are ==; predicates.go has the other questions.
 type Type struct {
 	Storage column.Type
 	Kind
@@ -17,10 +17,14 @@ type Type struct {
 
 // NewType returns a Type. It drops a kind that the storage type cannot have.
 func NewType(storage column.Type, k Kind) Type {
-	if k.Type().Storage != storage {
-		k = Kind{}
+	t := Type{storage, k}.In(NoDomain)
+	if t.Kind.Type().Storage != storage {
+		t.Kind = Kind{}
 	}
-	return Type{storage, k}
+	if k.Domain != NoDomain && k.Domain.fits(t) {
+		t.Kind = t.InDomainOf(k)
+	}
+	return t
 }
 
 // Decimal returns the type DECIMAL(precision, scale).
@@ -37,7 +41,7 @@ func (t Type) Seen() Type {
 	case column.Float:
 		return Kind{Of: column.Decimal, Precision: t.Precision, Scale: t.Scale, AnyScale: t.AnyScale}.Type()
 	case column.Int:
-		return Type{Storage: column.Int}
+		return intIn(t.Domain)
 	}
 	return t
 }
@@ -45,6 +49,9 @@ func (t Type) Seen() Type {
 // With returns the type of a column that has values of both types, which are both strings or both
 // not. A DECIMAL stays one beside whole numbers and other DECIMALs.
 func (t Type) With(o Type) Type {
+	if t.Domain != NoDomain || o.Domain != NoDomain {
+		return t.In(NoDomain).With(o.In(NoDomain)).inCommonDomain(t, o)
+	}
 	if t.Storage < o.Storage {
 		t, o = o, t
 	}

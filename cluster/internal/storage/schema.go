@@ -120,5 +120,5 @@ func IsExtended(s *Schema) bool {
 func ChecksRows(s *Schema) bool {
 	return s != nil && s.Strict && (len(s.Checks) > 0 || len(s.ForeignKeys) > 0 ||
 		slices.ContainsFunc(s.Indexes, func(x Index) bool { return x.Unique }) ||
-		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Declared.Name != "" || c.Declared.Kind != collate.Kind{} }))
+		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Declared.Name != "" || !c.Declared.Kind.IsPlain() }))
 }
