@@ -17,7 +17,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.BlockDicts:    7,
 	feature.EvenParts:     7,
 	feature.TaggedFields:  8,
-	feature.ExactDecimals: 8,
+	feature.FullTypes:     8,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

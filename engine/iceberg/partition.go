@@ -126,7 +126,7 @@ func (t transform) endOfTruncated(f *parquet.Field, d datum) column.Value {
 	case f.Type.Of == column.Decimal:
 		units, _ := d.units()
 		v = decimalBound(units+t.width-1, f.Type)
-	case f.Type == collate.Type{Storage: column.String}:
+	case f.Type.IsOnly(column.String):
 		v.Str += "\xff" // which no UTF-8 has
 	default:
 		v.Valid = false
@@ -176,7 +176,7 @@ func hashOf(f *parquet.Field, v column.Value) (hash uint32, ok bool) {
 	case v.Type == column.String && t.Sub == collate.UUID:
 		id, isUUID := collate.ParseUUID(v.Str)
 		b, ok = id[:], isUUID
-	case v.Type == column.String && (t == collate.Type{Storage: column.String} || t.Sub == collate.Blob):
+	case v.Type == column.String && (t.IsOnly(column.String) || t.Sub == collate.Blob):
 		b, ok = []byte(v.Str), true
 	}
 	return murmur3.Sum32(b), ok

@@ -52,7 +52,7 @@ func newAttribute(name string, oid pgtype.OID, modifier int, isArray bool) attri
 // isText reports whether the engine has nothing better for a type than its text.
 func isText(oid pgtype.OID) bool {
 	t, _ := pgtype.Engine(oid)
-	return t == collate.Type{Storage: column.String}
+	return t.IsOnly(column.String)
 }
 
 // numericType returns the type for a numeric. Its modifier, less 4, has the precision in the upper

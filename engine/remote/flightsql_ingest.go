@@ -43,7 +43,7 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 		names, types := make([]string, len(rows.Columns)), make([]collate.Type, len(rows.Columns))
 		for i, col := range rows.Columns {
 			names[i], types[i] = sqltext.QuoteName(col.Name), rows.Type(i)
-			if types[i] == collate.Unknown {
+			if types[i].IsUnknown() {
 				st.New.Add(col.Name, collate.Type{Storage: col.Type})
 			} else {
 				st.New.Add(col.Name, types[i])

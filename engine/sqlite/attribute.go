@@ -79,11 +79,11 @@ func (a *attribute) condition(c foreign.Cond, utf8 bool) string {
 	text := func(v column.Value) string { return foreign.QuoteString(v.Str) }
 	switch {
 	case c.Op == foreign.IsNull && a.typ.Storage != column.String:
-	case len(c.Values) == 0, a.typ == intType:
+	case len(c.Values) == 0, a.typ.Is(intType):
 		return c.SQL(name, column.Value.String)
-	case a.typ == floatType:
+	case a.typ.Is(floatType):
 		return floatCondition(name, c)
-	case a.typ != textType || !utf8:
+	case !a.typ.Is(textType) || !utf8:
 	case a.noNumbers: // an index can serve both parts, of which the second finds the blobs
 		if sql := c.SQL(name+" COLLATE BINARY", text); sql != "" {
 			return "(" + sql + " OR " + name + " >= x'')"

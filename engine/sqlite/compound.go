@@ -32,7 +32,7 @@ func (c *catalog) rowsToCheck(query string) (limit int64, err error) {
 func (t *table) widenTypes() error {
 	var cols []int
 	for i, a := range t.columns {
-		if !a.inferred && (a.typ.Storage == column.Bool || a.typ == intType) {
+		if !a.inferred && (a.typ.Storage == column.Bool || a.typ.Is(intType)) {
 			cols = append(cols, i)
 		}
 	}
@@ -52,7 +52,7 @@ func (t *table) widenTypes() error {
 			case class <= sqlite3.FLOAT && a.typ.Storage == column.Bool && uint64(row.ColumnInt64(i)) > 1:
 				a.typ = intType
 			}
-			more = more || a.typ != floatType
+			more = more || !a.typ.Is(floatType)
 		}
 		return more
 	})

@@ -14,7 +14,7 @@ const (
 	BlockDicts                   // the blocks of an exchange have dictionaries of their own
 	EvenParts                    // the chunks of a local data frame are spread evenly, and not by their numbers
 	TaggedFields                 // manifests and records of the log have the fields of format 12
-	ExactDecimals                // quantiles, RANGE frames and nested values keep 38 digits
+	FullTypes                    // plans have enums, 38 digits everywhere, and functions marked Protocol8
 
 	Count // the number of features
 )

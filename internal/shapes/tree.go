@@ -106,7 +106,7 @@ func (t *Tree) Widen(by collate.Type) { t.widen(&t.root, by) }
 
 func (n *node) typ() collate.Type {
 	switch {
-	case n.given != collate.Type{}:
+	case !n.given.IsZero():
 		return n.given
 	case n.seen == 0:
 		return collate.Unknown
@@ -136,8 +136,8 @@ func (n *node) typ() collate.Type {
 
 func (t *Tree) widen(n *node, by collate.Type) {
 	switch {
-	case by == collate.Unknown:
-	case by == collate.AnyJSON:
+	case by.IsUnknown():
+	case by.IsAnyJSON():
 		n.seen = ^class(0)
 	case by.IsList():
 		t.widen(t.list(n), by.Elem())
@@ -146,7 +146,7 @@ func (t *Tree) widen(n *node, by collate.Type) {
 		for _, m := range by.Members() {
 			t.widen(t.member(n, m.Name), m.Type)
 		}
-	case by.IsMap() && by.KeyType() == collate.Type{Storage: column.String}:
+	case by.IsMap() && by.KeyType().IsOnly(column.String):
 		n.seen |= isObject
 		t.widen(t.toMap(n), by.Elem())
 	default:

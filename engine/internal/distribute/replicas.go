@@ -351,10 +351,7 @@ func (r *Runner) Streams(n plan.Node) bool {
 	if o.ParseToText && plan.WithoutNativeParsers(n) != n {
 		return false
 	}
-	if o.Rounds && plan.NeedsExactDecimals(n) {
-		return false
-	}
-	allCanRun := !o.OnText || plan.WithoutNative(n) == n && !plan.NeedsProtocol6(n)
+	allCanRun := (!o.OnText || plan.WithoutNative(n) == n) && !o.IsTooNew(n)
 	return len(r.Node.Members()) > 1 && allCanRun && fragment.Streams(n, shared)
 }
 

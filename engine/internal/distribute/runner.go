@@ -90,7 +90,7 @@ func (r *Runner) places() fragment.Options {
 		Remote:      sharedOrFile,
 		OnText:      cluster.AnyLacks(members, feature.NativeTimes),
 		ParseToText: cluster.AnyLacks(members, feature.NativeParsers),
-		Rounds:      cluster.AnyLacks(members, feature.ExactDecimals),
+		BaseTypes:   cluster.AnyLacks(members, feature.FullTypes),
 	}
 }
 

@@ -64,7 +64,7 @@ func (s *ArrowStream) nextRecord(first bool) error {
 		if first {
 			s.Columns[i].Type = t.Storage
 			s.Kinds.Set(i, t.Kind)
-		} else if t != s.Type(i) {
+		} else if !t.Is(s.Type(i)) {
 			return fmt.Errorf("column %s has numbers with more digits than those of the first batch: send it as text", s.Columns[i].Name)
 		}
 		if id := a.DataType().ID(); !arrow.IsPrimitive(id) && !arrow.IsBaseBinary(id) && s.Columns[i].Type == column.String {

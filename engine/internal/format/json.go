@@ -37,7 +37,7 @@ func jsonObject(columns []column.Field, kinds collate.Kinds) func(b []byte, colu
 			// JSON has no infinite numbers and no NaN.
 			if v.IsNull(i) || v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)) && v.DigitsAt(i) == "" {
 				b = append(b, "null"...)
-			} else if k := kinds.At(c); k == collate.AnyJSON.Kind || (k == collate.JSON || k.IsNested()) && jsontext.BeginsNested(v.Text(i)) {
+			} else if k := kinds.At(c); k.IsAnyJSON() || (k.Is(collate.JSON) || k.IsNested()) && jsontext.BeginsNested(v.Text(i)) {
 				b = jsontext.AppendNested(b, v.Text(i))
 			} else {
 				b = appendValue(b, v, i, jsontext.AppendString)

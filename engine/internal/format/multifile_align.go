@@ -83,7 +83,7 @@ func (f *columnForm) rewriteOf(at place, t collate.Type, own units) (collate.Typ
 	to, isDuration := f.units[folded(at)]
 	from, hasUnit := own[at]
 	switch {
-	case !isDuration || t == collate.Unknown:
+	case !isDuration || t.IsUnknown():
 	case !hasUnit || t.Storage != column.Int:
 		f.unitless = true
 	case from != to:

@@ -177,7 +177,7 @@ func (c *Converter) written(col int) (encoded, details string) {
 	if c.Converts(k) {
 		k.Order = 0
 	}
-	if k.Coarse() == (collate.Kind{}) {
+	if k.Coarse().IsPlain() {
 		return "", k.Details()
 	}
 	return k.Type().Encode(), k.Details()

@@ -32,7 +32,7 @@ func mayBeWide(f arrow.Field) bool {
 
 // widened returns t, the type of a, with the leaves that the numbers in a need.
 func widened(t collate.Type, a arrow.Array) collate.Type {
-	if t.Coarse() == longDigits || t == collate.AnyJSON || !mayBeWide(arrow.Field{Type: a.DataType()}) {
+	if t.Coarse().Is(longDigits) || t.IsAnyJSON() || !mayBeWide(arrow.Field{Type: a.DataType()}) {
 		return t
 	}
 	switch a := a.(type) {
@@ -108,8 +108,8 @@ func (t *multiFile) widen() {
 				own := collate.NewType(r.Fields()[from].Type, r.Kinds().At(from))
 				digits = digits.With(collate.Decimal(int(own.Precision), int(own.Scale)))
 				declared = declared && own.Precision > 0
-				wide, whole = wide || own.Coarse() == longDigits, whole && own.Of == column.Decimal && own.Scale == 0
-				numbers = own.Storage == column.Float || own.Coarse() == longDigits
+				wide, whole = wide || own.Coarse().Is(longDigits), whole && own.Of == column.Decimal && own.Scale == 0
+				numbers = own.Storage == column.Float || own.Coarse().Is(longDigits)
 			}
 		}
 		if numbers && mixed && (wide || f.Type == column.Float && slices.ContainsFunc(ints, func(file int) bool { return hasWideInts(t.readers[file], t.columns[file][col]) })) {

@@ -17,7 +17,7 @@ type Options struct {
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
 	OnText      bool                  // a node lacks native date functions, so fragments call those on text
 	ParseToText bool                  // the same for only the functions that parse times
-	Rounds      bool                  // some node lacks feature.ExactDecimals
+	BaseTypes   bool                  // a node lacks what plan.NeedsProtocol8 looks for
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -28,11 +28,18 @@ type Options struct {
 	ChunkRows int
 }
 
+// IsTooNew reports whether a node lacks a function or a type of n for which there is no older form.
+func (o *Options) IsTooNew(n plan.Node) bool {
+	if o.OnText && plan.NeedsProtocol6(n) {
+		return true
+	}
+	return o.BaseTypes && plan.NeedsProtocol8(n)
+}
+
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the
 // coordinator. It returns n itself if no other node has anything to do.
 func Split(n plan.Node, o Options) (plan.Node, error) {
-	wouldRound := o.Rounds && plan.NeedsExactDecimals(n)
-	if wouldRound || o.OnText && plan.NeedsProtocol6(n) { // the coordinator reads all chunks
+	if o.IsTooNew(n) { // the coordinator reads all chunks
 		o.Remote = func(*plan.Scan) bool { return false }
 	}
 	p := newPlanner(o)

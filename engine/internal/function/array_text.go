@@ -73,7 +73,7 @@ func appendArrayElement(dst []byte, s string, to *collate.Tree) (_ []byte, rest 
 	switch {
 	case !quoted && !escaped && strings.EqualFold(text, "null"):
 		return append(dst, "null"...), s, ok
-	case to.Type == collate.AnyJSON:
+	case to.IsAnyJSON():
 		return append(dst, text...), s, ok && jsontext.Valid(text)
 	}
 	return jsontext.AppendString(dst, text), s, ok

@@ -26,6 +26,8 @@ type Func struct {
 	// SentAs is empty, or another name that the function has in the plans that nodes send each
 	// other. It lets Name change while nodes of an earlier release are running.
 	SentAs string
+	// Protocol8 says that nodes before that protocol lack the function.
+	Protocol8 bool
 
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 
@@ -46,6 +48,9 @@ type Func struct {
 	// conditional function returns this type.
 	Alike      bool
 	Conditions int
+	// WidthOfFirst is not 0 if an integer result has the common width of so many first arguments.
+	WidthOfFirst int
+
 	// Slopes is nil unless the function is monotonic. It returns for each argument of a call of o
 	// whether the result rises with it (1), falls (-1) or may do either (0). It returns nil for a
 	// call that is not monotonic.
@@ -120,7 +125,7 @@ const (
 )
 
 // HasShape reports whether the result of f always has the nested type Shape.
-func (f *Func) HasShape() bool { return f.Shape != collate.Type{} }
+func (f *Func) HasShape() bool { return !f.Shape.IsZero() }
 
 // IsComparison reports whether f is one of =, <>, <, <=, >, >= and <=>.
 func (f *Func) IsComparison() bool { return f.Flipped != "" }

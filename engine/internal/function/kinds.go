@@ -64,6 +64,9 @@ func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) erro
 		var plain []byte
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			v := args[0]
+			if t.IsEnum() {
+				return enumKeys(tree, v.Strings(), out, sortable)
+			}
 			if !v.IsNested() || !t.IsNested() {
 				return ofTexts(t.Kind, v.Strings(), out)
 			}
@@ -89,6 +92,18 @@ func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) erro
 		}
 	})
 	return f
+}
+
+// enumKeys computes Key or Sortable for the values of an enum type.
+func enumKeys(enum *collate.Tree, texts []string, out *vector.Vec, sortable bool) error {
+	var key []byte
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
+		if !sortable {
+			return enum.AppendKey(dst, texts[i]), nil
+		}
+		key = enum.AppendKey(key[:0], texts[i])
+		return AppendSortable(dst, key, texts[i]), nil
+	})
 }
 
 // WithType returns the Prepare of an overload whose argument at is a constant from plan.TypeArg.

@@ -39,7 +39,7 @@ func castKernel(from, to *collate.Tree) Kernel {
 			if c.lost {
 				out.Lost = append(out.Lost, int32(i))
 			}
-			if string(dst) == "null" && (c.lost || to.Type != collate.AnyJSON) {
+			if string(dst) == "null" && (c.lost || !to.IsAnyJSON()) {
 				out.SetNull(i)
 			}
 			return dst, nil
@@ -60,7 +60,7 @@ func (c *caster) lose(dst []byte) []byte {
 
 // text appends what a string spells, as a value of the nested type to.
 func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
-	if to.Type == collate.AnyJSON {
+	if to.IsAnyJSON() {
 		if !jsontext.Valid(s) {
 			return c.lose(dst)
 		}
@@ -91,7 +91,7 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	switch {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
-	case from.Type == to.Type || to.Type == collate.AnyJSON || to.Type == collate.Unknown:
+	case from.Type == to.Type || to.IsAnyJSON() || to.IsUnknown():
 		return append(dst, s...)
 	case from == collate.AnyTree && isUsualNumber(s, &to.Type):
 		return append(dst, s...)

@@ -26,7 +26,7 @@ func (c *caster) children(v, out *vector.Vec, from, to *collate.Tree) (done bool
 func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree) (_ *column.Array, err error) {
 	var inner *column.Array
 	switch {
-	case from.Type == to.Type || to.Type == collate.AnyJSON || to.Type == collate.Unknown || a.AllNull():
+	case from.Type == to.Type || to.IsAnyJSON() || to.IsUnknown() || a.AllNull():
 		return a, nil
 	case a.Layout == column.List && to.IsList():
 		inner, err = c.child(a.Children[0], out, from.Inner, to.Inner)

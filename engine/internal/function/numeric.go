@@ -57,13 +57,13 @@ func real2(f func(x, y float64) float64) Overload { return realResults(fn2(f)) }
 
 var numericFunctions = []*Func{
 	{Name: "ABS", Class: classNumeric, Usage: "ABS(x)", Doc: "x without its sign",
-		Overloads: overloads(withFastPath(try1(absInt), absInts), loop1(absFloats))},
+		WidthOfFirst: 1, Overloads: overloads(withFastPath(try1(absInt), absInts), loop1(absFloats))},
 	{Name: "SIGN", Class: classNumeric, Usage: "SIGN(x)", Doc: "-1, 0 or 1, as x is negative, zero or positive",
 		Overloads: overloads(loop1(signs[int64]), loop1(signs[float64]))},
 	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
-		Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt), withFastPath(try2(roundFloat), roundFloats))},
+		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt), withFastPath(try2(roundFloat), roundFloats))},
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
-		Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
+		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
 	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
 		Overloads: overloads(loop1(sameInts), loop1(floors))},
 	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: classNumeric, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",

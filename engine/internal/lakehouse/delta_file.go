@@ -61,7 +61,7 @@ func (f *deltaFile) Bounds(col int) Bounds {
 		b.Min, b.Max = timeNumber(jsontext.Text(lo), field.Unit), timeNumber(jsontext.Text(hi), field.Unit)
 		b.Min.Int -= int64(60 * times.Second / field.Unit) // the offsets of old time zones lack their seconds
 		b.Max.Int += int64(60 * times.Second / field.Unit) // and timestamps are cut to milliseconds
-	case field.Type == collate.Type{Storage: column.String}:
+	case field.Type.IsOnly(column.String):
 		b.Min, b.Max = column.StringValue(safePrefix(jsontext.Text(lo))), column.StringValue(safePrefix(jsontext.Text(hi))+"\xff")
 	}
 	return b

@@ -101,7 +101,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	for i := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 		k := fileKinds.At(i)
-		c.isNested = append(c.isNested, k.IsNested() && k != collate.AnyJSON.Kind && c.shapes.At(i) == k)
+		c.isNested = append(c.isNested, k.IsNested() && !k.IsAnyJSON() && c.shapes.At(i) == k)
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))

@@ -96,7 +96,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			changed, err = c.respelled(col, &a)
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
-		case c.shapes[col] != nil || t == collate.AnyJSON:
+		case c.shapes[col] != nil || t.IsAnyJSON():
 			own := shapeOf(&a, from, t, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
 			c.mu.Lock()
 			if c.shapes[col] != nil {
@@ -144,7 +144,7 @@ func otherSeparator(a *column.Array, point byte) (k collate.Kind) {
 // shapeOf returns the type of nested values, which have the type from or are plain text. It passes
 // those to wrong that are no JSON. to is the type of their column.
 func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) collate.Type {
-	if from.IsNested() && from != collate.AnyJSON {
+	if from.IsNested() && !from.IsAnyJSON() {
 		return from
 	}
 	own := shapes.Tree{Depth: to.Depth()}

@@ -139,7 +139,7 @@ func (t *Writer) Warnings() []string { return t.warnings }
 // From says that the values of a column have a kind, and are not plain text.
 func (t *Writer) From(col int, k collate.Kind) {
 	if t.conformer != nil {
-		t.conformer.from.Set(col, k)
+		t.conformer.from.Set(col, k.Base())
 	}
 }
 

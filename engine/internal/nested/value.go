@@ -97,5 +97,5 @@ func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
 // isValue reports whether s is one JSON value of a kind. Any other text becomes a string, so that
 // it cannot add members to the value around it.
 func isValue(s string, k collate.Kind) bool {
-	return jsontext.IsValue(s) && (k == collate.AnyJSON.Kind || jsontext.BeginsNested(s))
+	return jsontext.IsValue(s) && (k.IsAnyJSON() || jsontext.BeginsNested(s))
 }

@@ -97,11 +97,11 @@ func (p *part) project(f *Field) error {
 		if p.canBe(t) {
 			return nil
 		}
-	case t == collate.AnyJSON && p.variant == nil && p.members != nil: // not all writers mark variants
+	case t.IsAnyJSON() && p.variant == nil && p.members != nil: // not all writers mark variants
 		p.logical = variantType
 		p.findVariants()
 		return nil
-	case t == collate.AnyJSON:
+	case t.IsAnyJSON():
 		return nil
 	case t.IsMap() && p.key != nil:
 		return errors.Join(p.key.project(f.Children[0]), p.elem.project(f.Children[1]))
@@ -139,9 +139,9 @@ func (n *node) adapt(t collate.Type) {
 	case n.logical != noLogical:
 	case t.Sub == collate.UUID && n.kind == fixedArrays && n.length == collate.UUIDBytes:
 		n.logical = uuid
-	case t == collate.Type{Storage: column.String}:
+	case t.IsOnly(column.String):
 		n.isText = true
-	case t == collate.Type{Storage: column.Float}:
+	case t.IsOnly(column.Float):
 		n.promoted = n.kind == floats
 	}
 }

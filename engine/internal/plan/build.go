@@ -116,7 +116,7 @@ func Unify(es ...Expr) (t column.Type, at int, ok bool) {
 func unify(es []Expr) (t column.Type, at int, ok bool) {
 	first, nulls := true, column.Bool
 	for i, e := range es {
-		if FitsAnyType(e) || e.Type() == column.String && TypeOf(e) == collate.Unknown {
+		if FitsAnyType(e) || e.Type() == column.String && TypeOf(e).IsUnknown() {
 			nulls = max(nulls, e.Type())
 			continue
 		}

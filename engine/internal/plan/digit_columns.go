@@ -36,6 +36,7 @@ func Seen(n *Scan) Node {
 		case t.SeenAs == column.Int:
 			p.Exprs[i] = Huge(x)
 		}
+		p.Exprs[i] = InDomain(p.Exprs[i], n.Kinds.At(n.Cols[i]))
 	}
 	return p
 }

@@ -31,6 +31,8 @@ type Const struct {
 	Value column.Value
 	Kind  collate.Kind
 	Shown string // for EXPLAIN, if Value is the key or the number of what was written
+	// Adapts says that it is an integer that takes the width of those beside it, if it fits.
+	Adapts bool
 }
 
 // Call applies a scalar function or operator. The types of Args are exactly those of the overload.

@@ -62,7 +62,7 @@ const (
 
 // NewList returns the List with the elements of x, and the Part that has them whole.
 func NewList(x Expr) (List, Part) {
-	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem() == stringType && constAt(x.(*Call), 1).Str != "" {
+	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem().Is(stringType) && constAt(x.(*Call), 1).Str != "" {
 		return List{X: args[0], Separator: constAt(x.(*Call), 1).Str}, Part{Of: Text, Type: stringType}
 	}
 	return List{X: x}, Part{Path: "$", Type: TypeOf(x).Elem()}

@@ -1,6 +1,10 @@
 package plan
 
-import "math"
+import (
+	"math"
+
+	"github.com/eau2db/eau2/internal/collate"
+)
 
 // Foreign is a table of another system. It has no sample, so only a Read can read it.
 type Foreign interface {
@@ -13,8 +17,11 @@ type Foreign interface {
 }
 
 // AllOf returns a plan for all rows of t, with the types that queries see.
-func AllOf(t Table) Node {
-	n := Seen(NewScan(t))
+func AllOf(t Table) Node { return RowsOf(t, t.Kinds()) }
+
+// RowsOf is AllOf for columns with some kinds, whose Base is that of the table.
+func RowsOf(t Table, kinds collate.Kinds) Node {
+	n := Seen(&Scan{Table: t, Kinds: kinds, Cols: identity(len(t.Fields()))})
 	if f, ok := t.(Foreign); ok {
 		return ReadInstead(n, t, f, t.Rows())
 	}

@@ -35,7 +35,7 @@ func NewLambda(elem collate.Type, once bool) *Lambda { return &Lambda{elem: elem
 
 // Param returns a parameter, such as function.LambdaIndex, with a name and a type.
 func (l *Lambda) Param(index int, name string, t collate.Type) Expr {
-	if t == collate.Unknown {
+	if t.IsUnknown() {
 		return &Const{Value: column.Null(column.Bool)}
 	}
 	return &variable{l, NewColumn(index, name, t)}

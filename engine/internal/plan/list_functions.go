@@ -25,7 +25,7 @@ func ElementType(list Expr, beside collate.Type) collate.Type {
 	switch t := TypeOf(list).Elem(); {
 	case IsAlwaysNull(list):
 		return collate.Unknown
-	case t != collate.AnyJSON || beside == collate.Unknown:
+	case !t.IsAnyJSON() || beside.IsUnknown():
 		return t
 	}
 	return beside
@@ -175,7 +175,7 @@ func (c *listCall) fromEntries() Expr {
 		l := NewLambda(c.elem(0), true)
 		lists = append(lists, c.check(l.Transform(entries, NewPath(l.Element("x"), jsontext.Path{{Key: m.Name}}, m.Type))))
 	}
-	if c.elem(0) == collate.Unknown {
+	if c.elem(0).IsUnknown() {
 		lists = []Expr{entries, entries}
 	} else if len(lists) != 2 {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(entries).Brief()))
@@ -197,7 +197,7 @@ func (c *listCall) concatMaps() Expr {
 // ofEntries returns a call that makes an element of a list of each entry of a map.
 func (c *listCall) ofEntries(elem collate.Type) Expr {
 	key := TypeOf(c.args[0]).KeyType()
-	quoted := key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)
+	quoted := key.Storage == column.String && (!key.IsNested() || key.IsAnyJSON())
 	return c.typed(collate.ListOf(elem), c.args[0], boolean(quoted))
 }
 
@@ -278,7 +278,7 @@ func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem
 	l := NewLambda(elem, true)
 	key := KeyOf(l.ElementOf(c.args[0]))
 	if ordered {
-		key = checkOrder(nil, key)
+		key = checkOrder(nil, OrderKeyOf(l.ElementOf(c.args[0])))
 	}
 	return c.check(l.Call(f, result, list, key, more...))
 }
@@ -288,7 +288,7 @@ func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem
 func (c *listCall) hasAnyConstant() Expr {
 	const few = 8
 	literal, t := callOf(function.MakeList, c.args[1]), c.elem(0)
-	if len(literal) < 2 || len(literal) > 1+few || t != c.elem(1) || t != stringType && t != intType {
+	if len(literal) < 2 || len(literal) > 1+few || !t.Is(c.elem(1)) || !t.Is(stringType) && !t.Is(intType) {
 		return nil
 	}
 	l := NewLambda(t, true)
@@ -306,7 +306,7 @@ func (c *listCall) hasAnyConstant() Expr {
 func (c *listCall) ofTwo(result collate.Type) Expr {
 	a, b := ElementType(c.args[0], c.elem(1)), ElementType(c.args[1], c.elem(0))
 	switch {
-	case a == collate.Unknown || b == collate.Unknown:
+	case a.IsUnknown() || b.IsUnknown():
 		a = collate.Merge(a, b)
 	case (a.Storage == column.String) == (b.Storage == column.String):
 		a = a.With(b)
@@ -320,7 +320,7 @@ func (c *listCall) ofTwo(result collate.Type) Expr {
 
 func (c *listCall) flatten() Expr {
 	t := c.elem(0)
-	if !t.IsList() && t != collate.AnyJSON && t != collate.Unknown {
+	if !t.IsList() && !t.IsAnyJSON() && !t.IsUnknown() {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "FLATTEN takes a list of lists, but %s is %s", c.args[0], TypeOf(c.args[0])))
 	} else if !t.IsList() {
 		t = collate.ListOf(t)
@@ -368,7 +368,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	}
 	l := NewLambda(ElementType(list, beside), true)
 	g.Args = []Expr{l.ElementOf(list)}
-	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && l.elem != collate.Unknown {
+	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && !l.elem.IsUnknown() {
 		c.failf("%s does not take the elements of %s; CAST the list, as in l::FLOAT[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
 	}
 	g, err := NewAgg(g)
@@ -392,7 +392,7 @@ func (l *Lambda) Transform(list, body Expr) (Expr, error) {
 // singleton returns the list of one element. A plain string takes the kind of the elements beside
 // it.
 func (c *listCall) singleton(x Expr, beside collate.Type) Expr {
-	if _, constant := x.(*Const); constant && TypeOf(x) == stringType && beside.Storage == column.String && !beside.IsNested() {
+	if _, constant := x.(*Const); constant && TypeOf(x).Is(stringType) && beside.Storage == column.String && !beside.IsNested() {
 		x = WithKind(x, beside.Kind)
 	}
 	return c.check(ListLiteral([]Expr{x}))

@@ -15,7 +15,7 @@ func NewPath(x Expr, path jsontext.Path, t collate.Type) Expr {
 	if of, before, _, ok := PathOf(x); ok {
 		x, path = of, slices.Concat(before, path)
 	}
-	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t == stringType {
+	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t.Is(stringType) {
 		return mustCall(function.SplitElement, args[0], args[1], integer(path[0].Index))
 	}
 	return TypedCall(function.Path, t, x, text(path.String()), TypeArg(t))

@@ -35,6 +35,19 @@ func isTypeWithDetails(e Expr) bool {
 	return err == nil && t.HasDetails()
 }
 
+// NeedsProtocol8 reports whether n has functions or types that came with that protocol.
+func NeedsProtocol8(n Node) bool {
+	return NeedsExactDecimals(n) || anyNode(n, func(n Node) bool { return anyCall(n, isOfProtocol8) })
+}
+
+func isOfProtocol8(c *Call) bool {
+	isKey := c.Func == function.Key || c.Func == function.Sortable
+	if c.Func.Protocol8 || isKey && collate.OfArg(constAt(c, 1)).HasDomains() {
+		return true
+	}
+	return c.Body != nil && anyCall(&Project{Exprs: []Expr{c.Body}}, isOfProtocol8)
+}
+
 // anyNode reports whether f is true for n, or for a node below it, also in deferred tables.
 func anyNode(n Node, f func(Node) bool) bool {
 	if t := DeferredOf(n); t != nil && anyNode(t.Plan, f) {
@@ -71,7 +84,7 @@ func UsesWideDecimals(n Node) bool {
 	})
 }
 
-// NeedsExactDecimals reports whether n computes what a node without feature.ExactDecimals would
+// NeedsExactDecimals reports whether n computes what a node without feature.FullTypes would
 // refuse or round.
 func NeedsExactDecimals(n Node) bool {
 	isNew := func(g Agg) bool { return g.Func == function.WideQuantile || g.Func == function.WideHistogram }

@@ -144,7 +144,7 @@ func countedByMembers(g Agg) Agg {
 	}
 	var tuple []Expr
 	for _, x := range scalarParts(g.Args[0]) {
-		if isUnrepeatable(x) || TypeOf(x) != (collate.Type{Storage: x.Type()}) {
+		if isUnrepeatable(x) || !TypeOf(x).IsOnly(x.Type()) {
 			return g
 		}
 		zero := &Const{Value: column.Value{Type: x.Type(), Valid: true}}

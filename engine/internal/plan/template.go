@@ -1,9 +1,6 @@
 package plan
 
-import (
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
-)
+import "github.com/eau2db/eau2/column"
 
 // A template is an optimized plan in the plan cache. A Slot stands for each of its tables, so that
 // it keeps none alive, and a Param for each value that may change.
@@ -28,7 +25,7 @@ func WithParams(n Node, constants map[*Const]int) Node {
 			c, _ := x.(*Const)
 			index, isArg := constants[c]
 			other := call.Args[1-i]
-			if _, both := other.(*Const); isArg && !both && c.Value.Valid && CommonKind(c, other) == (collate.Kind{}) {
+			if _, both := other.(*Const); isArg && !both && c.Value.Valid && CommonKind(c, other).IsPlain() {
 				args := []Expr{other, other}
 				args[i], replaced[c] = &Param{Index: index, Name: "?", T: c.Type()}, true
 				return withChildren(call, args)

@@ -23,7 +23,7 @@ type scaled struct {
 func scaledOf(e Expr) (t scaled, ok bool) {
 	if args := callOf(function.LengthText, e); args != nil {
 		t.n, t.Scale = args[0], times.LengthScale(constAt(e.(*Call), 1).Int)
-		if form, ok := args[1].(*Const); ok && form.Kind == collate.TimeOfDay {
+		if form, ok := args[1].(*Const); ok && form.Kind.Is(collate.TimeOfDay) {
 			t.Scale = times.ShortDurations
 		}
 		return t, t.Scale != nil

@@ -57,7 +57,11 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 	case f.Class == function.ClassList:
 		return applyList(f, args)
 	case f.Class == "conditional":
-		return applyConditional(f, args)
+		x, err := applyConditional(f, args)
+		if err != nil {
+			return nil, err
+		}
+		return InDomain(x, CommonDomain(args[min(f.Conditions, len(args)):]...)), nil
 	case f.TakesTimes():
 		return applyToTimes(f, args)
 	}
@@ -112,7 +116,8 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 // unified returns es in one type if some have a kind, so that numeric strings mix with numbers.
 func unified(es []Expr) []Expr {
 	t, _, ok := Unify(es...)
-	if !ok || CommonKind(es...).Of == column.NoKind {
+	hasEnum := t == column.String && slices.ContainsFunc(es, func(e Expr) bool { return kindOf(e).IsEnum() })
+	if !ok || CommonKind(es...).Of == column.NoKind && !hasEnum {
 		return es
 	}
 	es = slices.Clone(es)
@@ -127,7 +132,7 @@ func unified(es []Expr) []Expr {
 
 // asNumbers returns args with numbers in place of numeric strings, where f takes numbers.
 func asNumbers(f *function.Func, args []Expr) []Expr {
-	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind }) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k.IsUnknown() }) {
 		return args
 	}
 	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
@@ -156,7 +161,7 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 // AsNumber returns the number that a numeric string stands for, and any other e as it is. A part of
 // a nested value that has only been null counts as a number.
 func AsNumber(e Expr) Expr {
-	if k := KindOf(e); k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind {
+	if k := KindOf(e); k.Of.IsNumber() || k.Days || k.IsUnknown() {
 		return Convert(e, k.NumberType())
 	}
 	return e
@@ -214,10 +219,14 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 		return nil, err
 	}
 	all := CommonKind(es...)
-	if all.Of == column.NoKind || slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }) {
+	switch {
+	case slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }):
 		return nil, nil
-	}
-	if all.IsNested() {
+	case all.Of == column.NoKind && ordered:
+		return enumKinds(es)
+	case all.Of == column.NoKind:
+		return nil, nil
+	case all.IsNested():
 		return nestedKinds(all, es)
 	}
 	kinds := make([]collate.Kind, len(es))
@@ -284,7 +293,7 @@ func key(e Expr, k collate.Kind) Expr {
 	return &Const{Value: column.StringValue(string(k.AppendKey(nil, c.Value.Str))), Shown: c.String()}
 }
 
-// KeyOf returns the collation key by which the values of e are grouped and sorted.
+// KeyOf returns the collation key by which the values of e are grouped. See also OrderKeyOf.
 func KeyOf(e Expr) Expr {
 	if !needsKey(e) {
 		return e
@@ -318,7 +327,8 @@ func needsKey(e Expr) bool {
 // Grouped returns a plan with the columns of a that respects the kinds of its keys and arguments. A
 // group shows the smallest string of its rows.
 func Grouped(a *Aggregate) Node {
-	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, AddsAmounts) {
+	hasKeys := slices.ContainsFunc(Exprs(a), needsKey) || slices.ContainsFunc(a.Aggs, Agg.ordersEnums)
+	if !hasKeys && !slices.ContainsFunc(a.Aggs, AddsAmounts) {
 		return a
 	}
 	if n := groupedByMembers(a); n != nil {
@@ -359,6 +369,10 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 	a.Args = slices.Clone(a.Args)
 	for j, x := range a.Args {
 		switch f, k := a.Func, KindOf(x); {
+		case a.ordersEnum(j) && j == 1:
+			a.Args[j] = OrderKeyOf(x)
+		case a.ordersEnum(j):
+			a.Args[j], sortable = wrap(function.Sortable, x, kindOf(x)), true
 		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f.Counts && !f.User:
 			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())

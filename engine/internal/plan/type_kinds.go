@@ -16,10 +16,15 @@ import (
 func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
 
 // KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.
-func KindOf(e Expr) collate.Kind { return kindOf(e).Collation() }
+func KindOf(e Expr) collate.Kind {
+	if e.Type() != column.String {
+		return collate.Kind{}
+	}
+	return kindOf(e).Collation()
+}
 
 func kindOf(e Expr) collate.Kind {
-	if t := e.Type(); t >= column.Float {
+	if t := e.Type(); t != column.Bool {
 		return collate.NewType(t, ownKind(e)).Kind
 	}
 	return collate.Kind{}
@@ -70,11 +75,21 @@ func CommonType(es ...Expr) (_ collate.Type, at int, ok bool) {
 
 // commonKind returns the kind of a column with the values of all es. A plain NULL has no say.
 func commonKind(es []Expr) collate.Kind {
-	var common collate.Type
-	first, types := true, make([]collate.Type, len(es))
+	types := make([]collate.Type, len(es))
 	for i, e := range es {
 		types[i] = TypeOf(e)
 	}
+	domain := commonDomain(es, types)
+	for i, t := range types {
+		types[i] = t.In(collate.NoDomain)
+	}
+	return commonBase(es, types).InDomainOf(domain)
+}
+
+// commonBase is commonKind for types without domains of their own.
+func commonBase(es []Expr, types []collate.Type) collate.Kind {
+	var common collate.Type
+	first := true
 	if slices.ContainsFunc(types, func(t collate.Type) bool { return t.Of == column.Decimal }) {
 		common, _ = commonDecimal(es, types)
 		return common.Kind
@@ -82,7 +97,7 @@ func commonKind(es []Expr) collate.Kind {
 	for i, e := range es {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && FitsAnyType(e):
-		case t.Kind.Coarse() == collate.Kind{} && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t collate.Type) bool { return t.IsNested() }):
+		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t collate.Type) bool { return t.IsNested() }):
 			return collate.Kind{} // it may have any text
 		case first:
 			common, first = t, false

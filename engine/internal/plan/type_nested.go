@@ -17,7 +17,7 @@ var stringType = collate.Type{Storage: column.String}
 // AsJSON returns x with the type JSON if its strings are JSON of no shape: those of a column of an
 // old table, and the results of JSON_EXTRACT on a plain string.
 func AsJSON(x Expr) Expr {
-	if kindOf(x) == collate.JSON || isExtract(x) {
+	if kindOf(x).Is(collate.JSON) || isExtract(x) {
 		return WithKind(x, collate.AnyJSON.Kind)
 	}
 	return x
@@ -53,11 +53,11 @@ func ListLiteral(elems []Expr) (Expr, error) {
 	elems = slices.Clone(elems)
 	for i, x := range elems {
 		elems[i] = AsJSON(x)
-		if PartType(x) != collate.Unknown {
+		if !PartType(x).IsUnknown() {
 			elem = PartType(x)
 		}
 	}
-	if elem != collate.Unknown {
+	if !elem.IsUnknown() {
 		elem, _, _ = CommonType(elems...)
 	}
 	for i, x := range elems {
@@ -140,11 +140,11 @@ func ConvertNested(x Expr, to collate.Type) (Expr, error) {
 	switch {
 	case IsAlwaysNull(x):
 		return &Cast{X: Convert(x, column.String), To: column.String, Kind: to.Kind}, nil
-	case from == to:
-		return x, nil
-	case to == collate.AnyJSON && from.IsNested():
+	case from.Is(to):
+		return InDomain(x, to.Kind), nil
+	case to.IsAnyJSON() && from.IsNested():
 		return WithKind(x, to.Kind), nil
-	case to == collate.AnyJSON && (from.Storage != column.String || from.Shown() != column.NoKind):
+	case to.IsAnyJSON() && (from.Storage != column.String || from.Shown() != column.NoKind):
 		return TypedCall(function.NestedCast, to, ToJSON(x), TypeArg(to), TypeArg(collate.Unknown)), nil // null is NULL again
 	case !castable(collate.NewTree(from), collate.NewTree(to)):
 		return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "cannot convert %s to %s", from.Brief(), to.Brief())
@@ -155,7 +155,7 @@ func ConvertNested(x Expr, to collate.Type) (Expr, error) {
 // castable reports whether values of one type may convert to another.
 func castable(from, to *collate.Tree) bool {
 	open := func(t *collate.Tree) bool {
-		return t.Type == collate.AnyJSON || t.Type == collate.Unknown || t.Storage == column.String && t.Shown() == column.NoKind
+		return t.IsAnyJSON() || t.IsUnknown() || t.Storage == column.String && t.Shown() == column.NoKind
 	}
 	switch {
 	case open(from) || open(to) || !from.IsNested() && !to.IsNested():
@@ -182,7 +182,7 @@ func castable(from, to *collate.Tree) bool {
 // Unquoted returns a JSON value as a CAST to a scalar type reads it: a string without its quotes,
 // and null as NULL. It returns any other x as it is.
 func Unquoted(x Expr) Expr {
-	if t := TypeOf(x); t != collate.AnyJSON && t != collate.Unknown {
+	if t := TypeOf(x); !t.IsAnyJSON() && !t.IsUnknown() {
 		return x
 	}
 	return NewPath(x, nil, stringType)
@@ -197,7 +197,7 @@ func nestedKinds(all collate.Kind, es []Expr) ([]collate.Kind, error) {
 	}
 	for _, e := range es {
 		c, constant := es[plain].(*Const)
-		if _, _, t, path := PathOf(e); path && t == collate.AnyJSON && !(constant && json.Valid([]byte(c.Value.Str))) {
+		if _, _, t, path := PathOf(e); path && t.IsAnyJSON() && !(constant && json.Valid([]byte(c.Value.Str))) {
 			return nil, fmt.Errorf("%s is JSON, whose strings have quotes; compare CAST(%[1]s AS STRING)", e)
 		}
 	}
@@ -235,7 +235,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	case f.HasShape():
 		return WithKind(x, f.Shape.Kind), nil
 	case f.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
-		return WithKind(x, collate.AnyJSON.Kind), nil
+		return WithKind(x, collate.AnyJSON.InDomainOf(kindOf(args[0]))), nil
 	}
 	return x, nil
 }

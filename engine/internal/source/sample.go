@@ -101,7 +101,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 // shapes may differ.
 func sameKind(a, b collate.Kind) bool {
 	a.Order = b.Order
-	return a == b || b.IsNested() && (a.IsNested() || a == collate.JSON)
+	return a == b || b.IsNested() && (a.IsNested() || a.Is(collate.JSON))
 }
 
 // readOptions returns the options that convert only some columns of the files.
