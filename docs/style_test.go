@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -86,6 +87,33 @@ func terms(n ast.Node) int {
 		}
 	}
 	return 1
+}
+
+// constantType matches the constants of collate.Type and collate.Kind, as the code names them.
+var constantType = regexp.MustCompile(`^\(?(collate\.(Type|Kind)\{.*|collate\.(ListOf|Decimal)\([^()]*\)|` +
+	`(collate\.(AnyJSON|Unknown|Numeric|JSON|Date|Timestamp|TimeOfDay|Interval)|` +
+	`(bool|int|float|string|wide|blob|uuid|zoned)Type)(\.Kind)?)$`)
+
+// A field that collate.Kind gains would silently change such a comparison.
+func TestNoTypeIsComparedWithAConstant(t *testing.T) {
+	eachGoFile(t, func(files *token.FileSet, file *ast.File, _ string) {
+		if strings.HasSuffix(files.File(file.Pos()).Name(), "_test.go") {
+			return
+		}
+		for n := range ast.Preorder(file) {
+			var operands []ast.Expr
+			if e, ok := n.(*ast.BinaryExpr); ok {
+				operands = []ast.Expr{e.X, e.Y}
+			} else if c, ok := n.(*ast.CaseClause); ok {
+				operands = c.List
+			}
+			for _, x := range operands {
+				if text := types.ExprString(x); constantType.MatchString(text) {
+					t.Errorf("%s: use a predicate of package collate for %s", files.Position(x.Pos()), text)
+				}
+			}
+		}
+	})
 }
 
 // TestTheHeaderOfAnIfHoldsWhatItTests looks for statements such as `if done = true; n > 0`.

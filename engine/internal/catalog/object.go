@@ -181,9 +181,10 @@ func (m mapper) schema(s cluster.Schema) *cluster.Schema {
 	for i := range s.Columns {
 		c := &s.Columns[i]
 		m.text(Default, c.Name, "", &c.Default)
-		if names.Type.Has(c.Declared.Name) {
-			m.name(ColumnType, c.Name, &c.Declared.Name)
-		}
+		c.Declared = c.Declared.RenameEnums(func(name string) string {
+			m.name(ColumnType, c.Name, &name)
+			return name
+		})
 	}
 	return &s
 }

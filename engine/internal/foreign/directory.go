@@ -120,9 +120,5 @@ func (t *storedTable) Traits() contract.Traits {
 
 // Declaration names an enum type with its database.
 func (t *storedTable) Declaration(col int) collate.Declaration {
-	d := t.Table.Declaration(col)
-	if names.Type.Has(d.Name) {
-		d.Name = names.InDatabase(t.database, d.Name)
-	}
-	return d
+	return t.Table.Declaration(col).RenameEnums(func(name string) string { return names.InDatabase(t.database, name) })
 }

@@ -32,8 +32,8 @@ type Source struct {
 	MayWrite       bool
 	// Settings returns the name and the value of each setting.
 	Settings func() [][2]string
-	// View returns the columns of a stored view if they can be bound, and maybe their declared types.
-	View func(stored string) (columns collate.Schema, declared []string)
+	// View returns the columns of a stored view if they can be bound.
+	View func(stored string) collate.Schema
 	// Query returns the query of a stored view, and Uses the stored names of its tables.
 	Query func(stored string) string
 	Uses  func(stored string) []string
@@ -265,18 +265,17 @@ func (r *relation) open() *definition {
 	if c.ctx.Err() != nil {
 		return d
 	}
-	var declared []string
 	if r.View != "" {
-		d.columns, declared = c.View(r.View)
+		d.columns = c.View(r.View)
 	}
 	if d.columns.Columns != nil {
 		comments := catalog.DecodeView(r.View).Comments
 		d.Columns, d.Comment = make([]cluster.Column, len(d.columns.Columns)), comments.View
 		for i, f := range d.columns.Columns {
 			d.Columns[i].Comment = comments.Columns[f.Name]
-		}
-		for i, name := range declared {
-			d.Columns[i].Declared.Name = name
+			if c.Strict {
+				d.Columns[i].Declared.Name = d.columns.Type(i).DeclaredName()
+			}
 		}
 		return d
 	}

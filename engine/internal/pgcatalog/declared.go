@@ -55,7 +55,7 @@ func typesOf(t collate.Type, name string) (sent, declared columnType) {
 // sentStrictly returns the type of a column for pg_attribute in a strict session, which gets most
 // declared types. For the others it is usual.
 func sentStrictly(t collate.Type, name string, usual columnType) columnType {
-	if oid, modifier, ok := pgtype.Declared(t, name); ok {
+	if oid, modifier, ok := pgtype.Declared(t.AsDeclared(name)); ok {
 		usual.Type, _ = pgtype.ByOID(oid)
 		usual.modifier = modifier
 	}

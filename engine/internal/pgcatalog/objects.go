@@ -1,7 +1,6 @@
 package pgcatalog
 
 import (
-	"math"
 	"net"
 	"slices"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -45,7 +45,8 @@ func (r *relation) sequence() *sequence {
 		q := &sequence{relation: r, Sequence: catalog.NewSequence(), oid: r.oid + identityOffset,
 			name: catalog.IdentitySequence(r.own, c.Name), table: r, column: i + 1}
 		q.Start, q.Last, q.Called = max(c.IdentityStart, 1), d.NextIdentity-1, d.NextIdentity > max(c.IdentityStart, 1)
-		if most := map[string]int64{"smallint": math.MaxInt16, "integer": math.MaxInt32}[c.Declared.Name]; most > 0 {
+		named, _ := collate.Lookup(c.Declared.Name, 0)
+		if _, most, narrow := named.Range(); narrow && named.Postgres != "" {
 			q.Type, q.Max = c.Declared.Name, most
 		}
 		return q

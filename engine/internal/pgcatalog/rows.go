@@ -256,6 +256,9 @@ func (a *attribute) get(column string) any {
 		return typeRow(sent.Type).with(sent.modifier, column)
 	case "data_type", "udt_name", "character_maximum_length", "numeric_precision", "numeric_precision_radix", "numeric_scale", "datetime_precision":
 		_, declared := typesOf(d.columns.Type(a.index), c.Declared.Name)
+		if a.c.Strict {
+			declared = sentStrictly(d.columns.Type(a.index), c.Declared.Name, declared)
+		}
 		return typeRow(declared.Type).with(declared.modifier, column)
 	}
 	if a.key != nil {

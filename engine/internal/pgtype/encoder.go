@@ -19,7 +19,7 @@ import (
 
 var be = binary.BigEndian
 
-// Encoder writes the values of a result in the types that Of gives. It is for one goroutine.
+// Encoder writes the values of a result in the types that Declared gives. It is for one goroutine.
 type Encoder struct {
 	columns []writer
 	losses  loss.Tally
@@ -31,16 +31,8 @@ func NewEncoder(s collate.Schema, binary []bool) *Encoder {
 	e := &Encoder{columns: make([]writer, len(s.Columns))}
 	for i, f := range s.Columns {
 		e.columns[i] = newWriter(s.Type(i), len(binary) > 0 && binary[min(i, len(binary)-1)], reporter{f.Name, &e.losses})
-	}
-	return e
-}
-
-// Declare makes e write the types that Declared gives for the names of the columns' types, and
-// returns it. names may be nil.
-func (e *Encoder) Declare(names []string) *Encoder {
-	for i, name := range names {
 		w := &e.columns[i]
-		w.oid, _, _ = Declared(w.typ, name)
+		w.oid, _, _ = Declared(w.typ)
 		if w.elem != nil {
 			t, _ := ByOID(w.oid)
 			w.elem.oid = t.Elem

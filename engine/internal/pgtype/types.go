@@ -2,7 +2,6 @@ package pgtype
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -116,9 +115,9 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 		return Numeric, int32(max(t.Precision, t.Scale, 1))<<16 + int32(t.Scale) + 4
 	case t.Storage != column.String:
 		return [...]OID{column.Bool: Bool, column.Int: Int8, column.Float: Float8}[t.Storage], -1
-	case t == collate.Unknown:
+	case t.IsUnknown():
 		return Text, -1
-	case t.IsList() && (!t.Elem().IsNested() || t.Elem() == collate.Unknown):
+	case t.IsList() && (!t.Elem().IsNested() || t.Elem().IsUnknown()):
 		oid, modifier = Of(t.Elem())
 		elem, _ := ByOID(oid)
 		return elem.Array, modifier
@@ -129,31 +128,29 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 	return Text, -1
 }
 
-// Declared returns the type that the clients of a strict session see for a column whose declared
-// type has a name: see collate.Declaration.Name. If that makes no difference, it returns what Of
-// does, and ok is false.
-func Declared(t collate.Type, name string) (oid OID, modifier int32, ok bool) {
+// Declared is Of with regard to the domain of t, or of its elements. If that makes no difference,
+// ok is false.
+func Declared(t collate.Type) (oid OID, modifier int32, ok bool) {
 	oid, modifier = Of(t)
-	name, size, _ := strings.Cut(strings.TrimSuffix(name, ")"), "(")
-	if elem, isArray := strings.CutSuffix(name, "[]"); isArray && t.IsList() && oid != JSON {
-		of, _, ok := Declared(t.Elem(), elem)
+	if t.IsList() && oid != JSON {
+		of, modifier, ok := Declared(t.Elem())
 		typ, _ := ByOID(of)
 		return typ.Array, modifier, ok
 	}
-	declared, ok := declaredTypes[name]
-	if !ok || declared[0] != oid {
+	if t.Domain == collate.TinyInt {
+		return Int2, modifier, true
+	}
+	if t.Domain == collate.NoDomain || t.Definition().Exact {
 		return oid, modifier, false
 	}
-	if n, err := strconv.ParseInt(size, 10, 31); err == nil {
-		modifier = int32(n) + 4
+	declared, ok := ByName(t.Definition().Postgres)
+	if !ok {
+		return oid, modifier, false
 	}
-	return declared[1], modifier, true
-}
-
-// declaredTypes has the type that Of gives for each declared one, and the declared one itself.
-var declaredTypes = map[string][2]OID{
-	"tinyint": {Int8, Int2}, "smallint": {Int8, Int2}, "integer": {Int8, Int4}, "real": {Float8, Float4}, "jsonb": {JSON, JSONB},
-	"character varying": {Text, Varchar}, "character": {Text, Bpchar}, "name": {Text, Name}, "oid": {Int8, Oid},
+	if t.Length > 0 && t.Length < 1<<30 {
+		modifier = int32(t.Length) + 4
+	}
+	return declared.OID, modifier, true
 }
 
 var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timestamp, column.Time: Time, column.Interval: Interval, column.Nested: JSON}

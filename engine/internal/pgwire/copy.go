@@ -158,7 +158,6 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 	if err != nil {
 		return 0, err
 	}
-	w.Declare(r.Declared)
 	c.passWarnings(r)
 	all, each := copyFormats(st, r.Schema)
 	c.send(&pgproto3.CopyOutResponse{OverallFormat: all, ColumnFormatCodes: each})

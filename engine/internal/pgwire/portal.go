@@ -189,7 +189,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		return err
 	}
 	if p.Description == nil {
-		p.Description = &statement.Description{Schema: p.result.Schema, Declared: p.result.Declared}
+		p.Description = &statement.Description{Schema: p.result.Schema}
 	} else if !sameColumns(p.Schema, p.result.Schema) {
 		p.result.Fail(errChanged)
 		return errChanged
@@ -222,7 +222,7 @@ func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, 
 		if err != nil {
 			return 0, err
 		}
-		encoder = pgtype.NewEncoder(r.Schema, binary).Declare(p.Declared)
+		encoder = pgtype.NewEncoder(r.Schema.InDomainsOf(p.Schema), binary)
 		defer func() { c.warn(encoder.Warnings()) }()
 	}
 	for n < limit && err == nil {

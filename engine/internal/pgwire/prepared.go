@@ -207,10 +207,7 @@ func (c *conn) sendColumns(d *statement.Description, codes []int16) error {
 	}
 	fields := make([]pgproto3.FieldDescription, len(d.Columns))
 	for i, column := range d.Columns {
-		oid, modifier := pgtype.Of(d.Type(i))
-		if d.Declared != nil {
-			oid, modifier, _ = pgtype.Declared(d.Type(i), d.Declared[i])
-		}
+		oid, modifier, _ := pgtype.Declared(d.Type(i))
 		t, _ := pgtype.ByOID(oid)
 		f := &fields[i]
 		f.Name, f.DataTypeOID, f.DataTypeSize, f.TypeModifier = []byte(clean(column.Name)), uint32(oid), t.Len, modifier

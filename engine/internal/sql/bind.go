@@ -1,17 +1,15 @@
 package sql
 
 import (
-	"cmp"
 	"context"
 	"slices"
-
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -47,10 +45,6 @@ type Bound struct {
 	// Args has the constants that were made of the values of parameters, with the index of each
 	// value. It is nil if a value was used in another way.
 	Args map[*plan.Const]int
-
-	// Declared has the declared type of each column of the result or of RETURNING, or "": see
-	// collate.Declaration.Name. It is nil unless the session is strict.
-	Declared []string
 
 	Changes *Changes // of the query of a Change
 }
@@ -114,7 +108,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 		nulls[i] = c.null
 	}
 	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(),
-		Declared: b.declaredTypes(cmp.Or(b.returned, r)), Changes: b.changes}, nil
+		Changes: b.changes}, nil
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
@@ -157,7 +151,6 @@ type binder struct {
 	trying      bool                         // within TRY(…)
 	infinite    bool                         // the query has an infinite FLOAT, under the rule finiteResults
 	varies      *bool                        // see Bound
-	declared    map[plan.Expr]string         // see declareAs; may be nil
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string
@@ -174,9 +167,17 @@ type binder struct {
 	macro       *expansion        // whose text is being bound, or nil
 	budget      int               // remainder of maxSize; a CTE counts each time it is used
 	changes     *Changes          // see Bound
-	returned    *rel              // the columns of RETURNING, or nil
+	targetKinds collate.Kinds     // the declaredKinds of the table of a Change that reads it
 	losses      *loss.Tally       // of the values that a Change computes while it is bound
 }
+
+func (b *binder) isStrict() bool {
+	session := b.cat.Session()
+	return session != nil && session.Strict()
+}
+
+// strictCasts reports whether a cast that fails is an error.
+func (b *binder) strictCasts() bool { return b.dialect.Rules().strictCasts || b.isStrict() }
 
 const materializeHint = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"
 

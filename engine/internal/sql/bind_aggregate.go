@@ -132,7 +132,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 	if err != nil {
 		return nil, err
 	}
-	return b.scaled(g, b.summed(g, x, sc)), nil
+	return b.scaled(g, b.summed(g, x)), nil
 }
 
 // addTo adds g to the aggregates or the window of sc, and returns its result.

@@ -19,6 +19,15 @@ import (
 
 // call binds a call of a program's function, or else of a macro, or else of a built-in function.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
+	x, err := b.callOfBase(e, sc)
+	if d := b.dialect.calls()[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
+		x = plan.InDomain(x, collate.Kind{Domain: d})
+	}
+	return x, err
+}
+
+// callOfBase is call without the domain that the function declares.
+func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 	tok, name := e.Lo, e.Name
 	if name == "COLUMNS" && e.Over == nil { // syntax, and no function
 		return b.columnsCall(e)
@@ -224,12 +233,22 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	try := b.trying || !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
-	if unit := timestampUnits[strings.ToUpper(b.raw(e.Type))]; unit > 0 && b.dialect.Rules().sizedCasts {
-		return b.timestampCast(x, e, unit, try)
+	t, err := b.resolved(e.Type)
+	if err != nil {
+		return nil, err
 	}
-	if b.isUserType(e.Type) {
-		return b.enumCast(x, e)
+	try := b.trying || e.Try
+	if x, err = b.castToBase(x, e, try); err != nil {
+		return nil, err
+	}
+	x, err = b.inCastDomain(x, t, try)
+	return x, b.at(start(e.X), err)
+}
+
+// castToBase returns x in the Base of the type of e.
+func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
+	if unit := e.Type.Named.Unit; unit > 0 {
+		return b.timestampCast(x, e, max(1, unit/1000), try)
 	}
 	if b.dialect.Rules().sizedCasts {
 		return b.sizedCast(x, e, try)
@@ -246,59 +265,56 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 
 // converted returns x in the type of e.
 func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
-	tok := e.Lo
-	if b.isOp(e.Type-1, "::") {
-		tok = e.Type
-	}
-	c, _, _ := b.parseCastType(e.Type) // the parser has checked it
-	if c.t.IsNested() {
-		to, err := plan.ConvertNested(x, c.t)
+	tok, c := e.At, *e.Type
+	c.Type = c.Base()
+	if c.IsNested() {
+		to, err := plan.ConvertNested(x, c.Type)
 		return to, b.at(tok, err)
 	}
-	if _, _, _, path := plan.PathOf(x); path || c.t != stringType { // json::STRING is its text
+	if _, _, _, path := plan.PathOf(x); path || !c.Is(stringType) { // json::STRING is its text
 		x = plan.Unquoted(x)
 	}
-	if c.t.Of == column.Interval {
+	if c.Of == column.Interval {
 		if x = plan.AsInterval(x); plan.KindOf(x).Of == column.Interval {
-			return plan.WithKind(x, c.t.Kind), nil
+			return plan.WithKind(x, c.Kind), nil
 		}
 	}
-	if c.date != "" {
-		y, err := b.apply(tok, c.date, x)
-		if err == nil && c.t == zonedType {
+	if timeCasts[c.Of] != "" {
+		y, err := b.apply(tok, timeCasts[c.Of], x)
+		if err == nil && c.Is(zonedType) {
 			y = plan.WithKind(y, zonedType.Kind)
 		}
 		return y, err
 	}
-	switch c.t {
-	case uuidType:
+	switch c.Sub {
+	case collate.UUID:
 		return plan.ToUUID(x, false), nil
-	case blobType:
+	case collate.Blob:
 		return toBlob(x), nil
 	}
-	if c.decimal {
-		return toDecimal(x, c), nil
+	if c.IsExact() {
+		return toDecimal(x, &c), nil
 	}
 	if plan.IsAlwaysNull(x) {
-		return &plan.Cast{X: plan.Convert(x, c.t.Storage), To: c.t.Storage}, nil
+		return &plan.Cast{X: plan.Convert(x, c.Storage), To: c.Storage}, nil
 	}
 	switch from := plan.KindOf(x).Of; {
-	case c.t.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):
-		c.t.Point = '.'
-	case from == column.Amount && c.t.Of.IsNumber():
+	case c.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):
+		c.Point = '.'
+	case from == column.Amount && c.Of.IsNumber():
 		x = plan.AsNumber(x)
 	}
-	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of || plan.SubtypeOf(x) != collate.NoSubtype {
-		x = plan.WithKind(x, c.t.Kind)
+	if x = plan.Convert(x, c.Storage); plan.KindOf(x).Of != c.Of || plan.SubtypeOf(x) != collate.NoSubtype {
+		x = plan.WithKind(x, c.Kind)
 	}
-	if c.t == floatType {
+	if c.Is(floatType) {
 		x = plan.Inexact(x)
 	}
 	switch {
-	case c.unsigned:
+	case c.Named.Unsigned && c.Named.Bits == 0:
 		return b.apply(tok, "UNSIGNED", x)
-	case c.size > 0 && !b.dialect.Rules().sizedCasts:
-		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.size))})
+	case c.Size > 0 && !b.dialect.Rules().sizedCasts:
+		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.Size))})
 	}
 	return x, nil
 }
@@ -486,22 +502,6 @@ func isNullForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 		return nil, err
 	}
 	return &plan.IsNull{X: x}, nil
-}
-
-// typeForm binds TYPEOF(x), which does not depend on the value.
-func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
-	if err := b.wantArgs(tok, 1, 1, args, "TYPEOF(x)"); err != nil {
-		return nil, err
-	}
-	x, err := b.expr(args[0], sc)
-	if err != nil {
-		return nil, err
-	}
-	*b.showsTypes = true
-	if b.dialect.Rules().sqlTypeNames {
-		return stringConst(b.sqlTypeOf(args[0], x)), nil
-	}
-	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
 }
 
 // FreeName returns an error if name cannot be the name of a registered Go function, because SQL

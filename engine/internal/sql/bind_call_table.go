@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // callTable has all built-in functions by their names and aliases in upper case. Each dialect has
@@ -29,8 +30,9 @@ type binding struct {
 
 	native string // see sameIn
 
-	early []bindCall // come first, and see every call, also with OVER, FILTER or DISTINCT
-	infer inferCall  // in place of the types that the overloads ask for
+	early  []bindCall     // come first, and see every call, also with OVER, FILTER or DISTINCT
+	infer  inferCall      // in place of the types that the overloads ask for
+	domain collate.Domain // of the result, if that can be in it
 
 	// These stand under the name of a function, and not under its aliases.
 	scalar    bindScalar
@@ -115,7 +117,6 @@ func newCallTable(rules *Rules) callTable {
 
 	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")
 	t.early((*binder).arbitrary, "FIRST")
-	t.early((*binder).enumExtreme, "MIN", "MAX")
 	t.early(ofBuiltIn((*binder).seriesList), withAliases("RANGE", "GENERATE_SERIES")...)
 	t.early(ofBuiltIn((*binder).listTransform), withAliases("LIST_TRANSFORM")...)
 	t.early(ofBuiltIn((*binder).listFilter), withAliases("LIST_FILTER")...)
@@ -143,6 +144,11 @@ func newCallTable(rules *Rules) callTable {
 		sqlFormula{"PARSE_DIRNAME(path, separator)", "PARSE_DIRNAME(path)", endsWithNull},
 		sqlFormula{"PARSE_DIRPATH(path, separator)", "PARSE_DIRPATH(path)", endsWithNull},
 	)
+	for name := range t {
+		if strings.HasPrefix(name, "JSONB_") || name == "TO_JSONB" {
+			t.domain(collate.JSONB, name)
+		}
+	}
 	return t
 }
 
@@ -195,6 +201,10 @@ func (t callTable) arguments(adjust adjustArguments, names ...string) {
 
 func (t callTable) result(adjust adjustResult, names ...string) {
 	t.update(names, func(to *binding) { to.result = adjust })
+}
+
+func (t callTable) domain(d collate.Domain, names ...string) {
+	t.update(names, func(to *binding) { to.domain = d })
 }
 
 func (t callTable) infer(infer inferCall, names ...string) {

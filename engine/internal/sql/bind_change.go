@@ -46,10 +46,19 @@ type Target struct {
 
 	Defaults []string // by column: an expression, or ""; may be nil
 	Declared []string // by column: a collate.Declaration.Name; may be nil
-	Identity int      // the identity column, or -1
-	Always   bool     // it refuses given values
+	Strict   bool
+	Identity int  // the identity column, or -1
+	Always   bool // it refuses given values
 	Keys     []Key
 	Rows     plan.Table // the table, with the ids of its rows as a last column
+}
+
+// length returns the most characters that a column takes, or 0.
+func (t *Target) length(col int) uint32 {
+	if !t.Strict || !t.Type(col).Is(stringType) {
+		return 0
+	}
+	return stringType.AsDeclared(t.Declared[col]).Length
 }
 
 // Key is a unique key of a Target.
@@ -128,6 +137,12 @@ func (b *binder) changeBody() (*changedRows, error) {
 // bindChange binds the query of a Change, and sets b.changes.
 func (b *binder) bindChange() (*rel, error) {
 	b.losses = new(loss.Tally)
+	var err error
+	if b.target.Rows != nil && !b.change.Appends {
+		if b.targetKinds, err = b.declaredKinds(b.target.Rows); err != nil {
+			return nil, err
+		}
+	}
 	rows, err := b.changeBody()
 	if err != nil {
 		return nil, err
@@ -160,8 +175,10 @@ func (b *binder) bindChange() (*rel, error) {
 		return &rel{node: p}, nil
 	}
 	in, sources := relOf(&plan.Values{Schema: b.target.Seen()}).as(b.change.alias), slices.Clip(rows.values)
-	for i, declared := range b.target.Declared {
-		in.cols[i].declared = declared
+	for i, name := range b.target.Declared {
+		if in.cols[i].t.Kind, err = b.withLabels(in.cols[i].t.AsDeclared(name).Kind); err != nil {
+			return nil, err
+		}
 	}
 	table := &scope{cols: slices.Clip(in.cols)}
 	if rows.tableFirst {
@@ -204,7 +221,6 @@ func (b *binder) bindChange() (*rel, error) {
 			}
 		}
 	}
-	b.returned = list
 	if c.Repeats {
 		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
@@ -212,7 +228,7 @@ func (b *binder) bindChange() (*rel, error) {
 }
 
 // targetRows returns the rows of the table. No name refers to the last column, which has their ids.
-func (b *binder) targetRows() *rel { return b.asTarget(scanOf(b.target.Rows)) }
+func (b *binder) targetRows() *rel { return b.asTarget(scanOf(b.target.Rows, b.targetKinds)) }
 
 // asTarget is targetRows for a scan, which may have system columns after the ids.
 func (b *binder) asTarget(scan *rel) *rel {
@@ -298,7 +314,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	if err != nil {
 		return nil, err
 	}
-	if c, ok := x.(*plan.Const); ok && literal && t.AnyScale && plan.TypeOf(c) == floatType {
+	if c, ok := x.(*plan.Const); ok && literal && t.AnyScale && plan.TypeOf(c).Is(floatType) {
 		v, err := t.Convert(c.Value) // outside the dialect postgres, the constant has no scale
 		return &plan.Const{Value: b.withWrittenScale(v, t, start(ast.Bare(e))), Kind: t.Kind}, err
 	}
@@ -327,7 +343,7 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	if err != nil {
 		return v, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
-	return v, nil
+	return b.valueWithoutPadding(v, col), nil
 }
 
 // assignable returns x for a column of the table, which its type must fit.
@@ -339,5 +355,5 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 	if err != nil {
 		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
 	}
-	return x, nil
+	return b.withoutPadding(x, col), nil
 }

@@ -59,13 +59,7 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		strings.HasPrefix(c.Value.Str, "[") && !json.Valid([]byte(c.Value.Str)) {
 		b.warn("a list is compared with a string by its JSON text; write a list such as ['a', 'b'], or CAST the string")
 	}
-	sides := []plan.Expr{l, r}
-	if name == "<" || name == "<=" || name == ">" || name == ">=" {
-		if err := b.rankAll(sides, sc, opAfter(e.Left)); err != nil {
-			return nil, err
-		}
-	}
-	return b.compare(name, sides[0], sides[1], opAfter(e.Left))
+	return b.compare(name, l, r, opAfter(e.Left))
 }
 
 func negate(x plan.Expr, not bool, err error) (plan.Expr, error) {
@@ -305,9 +299,6 @@ func (b *binder) between(e *ast.Between, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	at := opAfter(e.X)
-	if err := b.rankAll(args, sc, at); err != nil {
-		return nil, err
-	}
 	lo, err := b.compare(">=", args[0], args[1], at)
 	if err != nil {
 		return nil, err

@@ -137,7 +137,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 				*v = d
 			}
 			t := into.Type(n - 1)
-			isSpelled := (t.Of.IsTime() || t.IsList()) && b.kind(at) != param || t == blobType && b.kind(at) == stringLit
+			isSpelled := (t.Of.IsTime() || t.IsList()) && b.kind(at) != param || t.Is(blobType) && b.kind(at) == stringLit
 			if b.strictCasts() && (v.Type != t.Seen().Storage || isSpelled) {
 				c := &plan.Const{Value: *v}
 				if b.kind(at) != param {
@@ -151,7 +151,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
 			}
-			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type || t.StoresDigits() || t == uuidType {
+			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type || t.StoresDigits() || t.Is(uuidType) {
 				if *v, err = t.Convert(*v); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}

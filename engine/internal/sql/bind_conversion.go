@@ -21,6 +21,9 @@ import (
 // numberConst returns the constant of a number that is written as digits. In the dialect Postgres,
 // one with a point is a DECIMAL. So is a whole number beyond INT, in all dialects.
 func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
+	if v.Type == column.Int {
+		return b.integerLiteral(v)
+	}
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "+-0"), ".")
 	n := len(whole) + len(fraction)
 	isDecimal := b.dialect.Rules().decimalLiterals || v.Str != "" && !strings.Contains(digits, ".")
@@ -36,12 +39,12 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
 }
 
-func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse() == stringType && !plan.IsAlwaysNull(x) }
+func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse().Is(stringType) && !plan.IsAlwaysNull(x) }
 
 // quoted returns the text of x if it is a literal in quotes whose type is open.
 func (b *binder) quoted(x plan.Expr) (string, bool) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype {
+	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype || c.Kind.IsEnum() {
 		return "", false
 	}
 	_, parameter := b.fromArgs[c]
@@ -161,55 +164,49 @@ func asInt(x plan.Expr) plan.Expr {
 
 // strictCast is converted in the dialect Postgres.
 func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
-	c, next, _ := b.parseCastType(e.Type)
-	name, text := b.typeName(e.Type), isText(x)
-	if c.t.IsList() {
-		name = "" // it is that of the elements
-	}
+	c, name, text := e.Type, e.Type.Named.Postgres, isText(x)
 	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
 	switch {
-	case plan.IsAlwaysNull(x) && b.isBareNumeric(c, next):
+	case plan.IsAlwaysNull(x) && b.isBareNumeric(c):
 		return &plan.Const{Value: column.Null(column.Float), Kind: collate.Numeric.Kind}, nil
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
-	case c.t == uuidType:
+	case c.Is(uuidType):
 		return plan.ToUUID(plan.Unquoted(x), true), nil
-	case c.t == blobType:
+	case c.Is(blobType):
 		x, err = b.toBytea(plan.Unquoted(x))
 		return x, b.at(start(e.X), err)
-	case c.t.IsList():
-		if x, err = b.arrayLiteral(x, c.t); err != nil {
+	case c.IsList():
+		if x, err = b.arrayLiteral(x, c.Type); err != nil {
 			return nil, b.wrap(start(e.X), "", err)
 		}
-	case text && number && c.t.Storage != column.String && (!c.decimal || c.t.Storage == column.Float):
-		if x, err = b.fromText(x, c.t.Storage); err != nil {
+	case text && number && c.Storage != column.String && (!c.IsExact() || c.Storage == column.Float):
+		if x, err = b.fromText(x, c.Storage); err != nil {
 			return nil, b.wrap(start(e.X), "", err)
 		}
-	case c.t == intType && x.Type() == column.Float:
+	case c.Is(intType) && x.Type() == column.Float:
 		x = asInt(x)
-	case c.t == stringType && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
+	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = asText(x)
 	}
-	if b.isBareNumeric(c, next) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
+	if b.isBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
 	}
 	y, err := b.converted(x, e)
-	switch most := map[string]int64{"int2": math.MaxInt16, "int4": math.MaxInt32}[name]; {
+	switch least, most, narrow := c.Named.Range(); {
 	case err != nil:
-	case c.date != "" && text:
-		y = strictly(function.BuiltIn(c.date), y)
-	case name == "numeric" && c.decimal && y.Type() == column.Int:
+	case timeCasts[c.Of] != "" && text:
+		y = strictly(function.BuiltIn(timeCasts[c.Of]), y)
+	case name == "numeric" && c.IsExact() && y.Type() == column.Int:
 		y = plan.Numeric(y)
-	case c.t.Of == column.Decimal && c.size > 0:
-		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
-		y = plan.TypedCall(function.InRange, c.t, y, &plan.Const{Value: column.FloatValue(-limit)}, &plan.Const{Value: column.FloatValue(limit)})
-	case most > 0 && y.Type() == column.Int:
-		if k, ok := y.(*plan.Const); !ok || k.Value.Int > most || k.Value.Int < -most {
-			y = plan.TypedCall(function.InRange, intType, y, intConst(-most-1), intConst(most))
-		}
+	case c.Of == column.Decimal && c.Size > 0:
+		limit := math.Nextafter(math.Pow10(c.Size-int(c.Scale)), 0)
+		y = plan.TypedCall(function.InRange, c.Type, y, &plan.Const{Value: column.FloatValue(-limit)}, &plan.Const{Value: column.FloatValue(limit)})
+	case narrow && name != "" && y.Type() == column.Int:
+		y = within(y, column.IntValue(least), column.IntValue(most), false)
 	case name == "int8" && isSmall(y) && b.kind(start(e.X)) != param:
 		y = &plan.Cast{X: y, To: column.Int}
-	case c.t == floatType && !isDouble(y):
+	case c.Is(floatType) && !isDouble(y):
 		y = asDouble(y)
 	}
 	return y, err
@@ -223,13 +220,13 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return b.storedDigits(x)
 	case isText(x) && t.Storage != column.String:
 		return b.fromText(x, t.Storage)
-	case t == intType && x.Type() == column.Float:
+	case t.Is(intType) && x.Type() == column.Float:
 		return asInt(x), nil
-	case t == blobType && b.isQuoted(x):
+	case t.Is(blobType) && b.isQuoted(x):
 		return b.toBytea(x)
-	case t == stringType && b.dialect.Rules().canonicalText:
+	case t.Is(stringType) && b.dialect.Rules().canonicalText:
 		return canonicalText(x), nil
-	case t.Coarse() == stringType && x.Type() != column.String:
+	case t.Coarse().Is(stringType) && x.Type() != column.String:
 		return asText(x), nil
 	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
 		return plan.ConvertNested(x, t)

@@ -7,31 +7,32 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
 // unless a simpler one is known to hold x.
-func toDecimal(x plan.Expr, c castType) plan.Expr {
+func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
 	k, constant := x.(*plan.Const)
 	short := x.Type() == column.Float || constant && len(k.Value.String()) <= 15
 	switch long := plan.KindOf(x).Of == column.LongDigits; {
-	case c.t.Of == column.Decimal:
-		return plan.ToDecimal(x, c.t)
-	case short && c.size > 0:
-		return plan.ToDecimal(x, collate.Decimal(c.size, 0))
+	case c.Of == column.Decimal:
+		return plan.ToDecimal(x, c.Type)
+	case short && c.Size > 0:
+		return plan.ToDecimal(x, collate.Decimal(c.Size, 0))
 	case constant && x.Type() == column.String:
 		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
 			return plan.Huge(plan.Convert(x, column.Int))
 		}
-	case x.Type() != column.String, c.t == intType && plan.TypeOf(x) == stringType:
+	case x.Type() != column.String, c.Is(intType) && plan.TypeOf(x).Is(stringType):
 		return plan.Huge(x)
-	case c.t == intType && !long:
+	case c.Is(intType) && !long:
 		return plan.Huge(plan.Convert(x, column.Int))
 	}
 	whole := wideType
-	whole.Precision = uint8(max(c.size, decimal.MaxDigits))
+	whole.Precision = uint8(max(c.Size, decimal.MaxDigits))
 	return plan.TypedCall(function.AsWhole, whole, plan.Convert(x, column.Float), x)
 }
 
@@ -42,8 +43,8 @@ func (b *binder) keepsDigits(i int) bool {
 	if b.longNumbers || !cast && !b.isOp(i+1, "::") {
 		return b.longNumbers
 	}
-	c := castTypes[strings.ToUpper(b.value(i+2))]
-	return c.decimal || c.t.Of.IsNumber()
+	named, _ := collate.Lookup(b.value(i+2), b.vocabulary())
+	return named.Exact || named.Of.IsNumber()
 }
 
 // withDecimals returns the two sides of a set operation with one type in the columns where a
@@ -64,7 +65,7 @@ func withDecimals(sides ...*rel) (l, r *rel) {
 		t, _, ok := plan.CommonType(xs...)
 		for k, side := range sides {
 			x := plan.Expr(columnOf(side.cols, i))
-			if !ok || t.Of != column.Decimal || side.cols[i].t == t {
+			if !ok || t.Of != column.Decimal || side.cols[i].t.Is(t) {
 				continue
 			}
 			x = plan.ToDecimal(plan.CodeAsNumber(x), t)

@@ -13,7 +13,7 @@ import (
 
 // isDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
 func (a Arg) isDecimal() bool {
-	return a.Value.Valid && a.Value.Type != column.String && (a.Kind == collate.Numeric.Kind || a.Value.Str != "")
+	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(collate.Numeric.Kind) || a.Value.Str != "")
 }
 
 // decimalConst returns the value of a decimal parameter as a DECIMAL with its own scale.

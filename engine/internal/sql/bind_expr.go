@@ -86,17 +86,9 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Case:
 		return b.caseExpr(e, sc)
 	case *ast.Cast:
-		x, err := b.cast(e, sc)
-		if err == nil {
-			b.noteJSONB(x, e.Type)
-		}
-		return x, err
+		return b.cast(e, sc)
 	case *ast.Call:
-		x, err := b.call(e, sc)
-		if err == nil {
-			b.noteJSONB(x, e.Lo)
-		}
-		return x, err
+		return b.call(e, sc)
 	case *ast.Subquery:
 		return b.subquery(e, sc)
 	case *ast.Quantified:
@@ -249,7 +241,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 		e.Msg = fmt.Sprintf("there is no %s%s", b.raw(at), x.Type())
 		return nil, e
 	}
-	return r, nil
+	return b.withResultWidth(r, function.BuiltIn(name), x), nil
 }
 
 func (b *binder) is_(e *ast.Is, sc *scope) (plan.Expr, error) {

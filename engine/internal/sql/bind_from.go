@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	address "github.com/eau2db/eau2/internal/objstore"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
+	address "github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -177,7 +177,7 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	if err != nil {
 		return nil, b.wrap(at, "", err)
 	}
-	r := scanOf(t)
+	r := scanOf(t, t.Kinds())
 	sample := t.Traits().Sample // later rows may have values
 	for i := range r.cols {     // a column without values has no declared type
 		r.cols[i].null = !sample && !t.Traits().Typed && isEmpty(t, i)
@@ -271,8 +271,25 @@ func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, e
 	return t, err
 }
 
-// scanOf returns a scan of all columns of a table.
-func scanOf(t plan.Table) *rel { return relOf(plan.AllOf(t)) }
+// scanOf returns a scan of all columns of a table, which have some kinds.
+func scanOf(t plan.Table, kinds collate.Kinds) *rel { return relOf(plan.RowsOf(t, kinds)) }
+
+// declaredScan is scanOf with the declaredKinds.
+func (b *binder) declaredScan(t plan.Table) (*rel, error) {
+	kinds, err := b.declaredKinds(t)
+	return scanOf(t, kinds), err
+}
+
+// ofTable returns r, the columns of t, with their origin and their schema.
+func (r *rel) ofTable(t plan.Table) *rel {
+	for i := range r.cols {
+		r.cols[i].schema = names.SchemaOf(t.Name())
+		if t.Traits().View == "" && !r.cols[i].system {
+			r.cols[i].origin = origin{&t, i}
+		}
+	}
+	return r
+}
 
 // isEmpty reports whether t has no value in column i that shows its type. A file without rows may
 // have types of its own, other than STRING.
@@ -291,7 +308,7 @@ func relOf(n plan.Node) *rel {
 	r := &rel{node: n, cols: make([]scopeCol, len(s.Columns))}
 	for i, f := range s.Columns {
 		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
-		if r.cols[i].t == floatType {
+		if r.cols[i].t.Is(floatType) {
 			r.cols[i].literals = plan.LiteralsOf(n, i)
 		}
 	}

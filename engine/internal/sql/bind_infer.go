@@ -26,9 +26,9 @@ func paramType(t collate.Type) collate.Type {
 	switch of := t.Shown(); {
 	case t.StoresDigits():
 		return t.Seen()
-	case t == collate.Unknown:
+	case t.IsUnknown():
 		return stringType
-	case t.IsList() && (!t.Elem().IsNested() || t.Elem() == collate.Unknown):
+	case t.IsList() && (!t.Elem().IsNested() || t.Elem().IsUnknown()):
 		return collate.ListOf(paramType(t.Elem()))
 	case t.IsNested():
 		return collate.AnyJSON
@@ -45,12 +45,12 @@ func paramType(t collate.Type) collate.Type {
 // wantAt gives a type to token i, if that is an open parameter.
 func (b *binder) wantAt(i int, t collate.Type) {
 	if b.isOpenAt(i) {
-		b.inference.types[b.params[i].index] = paramType(t)
+		b.inference.types[b.params[i].index] = paramType(t.Base())
 	}
 }
 
 func (b *binder) isOpenAt(i int) bool {
-	return b.inference != nil && b.kind(i) == param && b.inference.types[b.params[i].index] == collate.Unknown
+	return b.inference != nil && b.kind(i) == param && b.inference.types[b.params[i].index].IsUnknown()
 }
 
 // want gives a type to those of es that are open.
@@ -229,13 +229,13 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 			b.same(sc, append(slices.Clip(e.Whens), e.X)...)
 		}
 	case *ast.Cast:
-		c, next, _ := b.parseCastType(e.Type)
-		if b.aliasType(e) != "" || b.isUserType(e.Type) { // a name or a label
-			c.t = stringType
-		} else if b.isBareNumeric(c, next) {
-			c.t = collate.Numeric
+		t := e.Type.Type
+		if b.aliasType(e) != "" { // a name
+			t = stringType
+		} else if b.isBareNumeric(e.Type) {
+			t = collate.Numeric
 		}
-		b.want(c.t, e.X)
+		b.want(t, e.X)
 	case *ast.Interval:
 		b.want(intType, e.X)
 	case *ast.Index:
@@ -310,7 +310,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	t, ok := b.typeOf(sc, e.Left, e.Right)
 	switch of := t.Shown(); {
 	case e.Op == "||":
-		if !t.IsList() && (t != collate.AnyJSON || !b.dialect.Rules().jsonOperators) {
+		if !t.IsList() && (!t.IsAnyJSON() || !b.dialect.Rules().jsonOperators) {
 			t = stringType
 		}
 	case !ok, e.Op == "POWER", of == column.Interval && shifts[e.Op] == "":

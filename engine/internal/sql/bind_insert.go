@@ -122,6 +122,9 @@ func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 		v.Rows[i] = make([]column.Value, len(of))
 		if r.Exprs == nil {
 			err = b.row(v.Rows[i], r.At, into)
+			for k := 0; k < len(of) && b.target.Strict; k++ {
+				v.Rows[i][k] = b.valueWithoutPadding(v.Rows[i][k], of[k])
+			}
 		} else if len(r.Exprs) != len(of) {
 			err = b.codedErrorf(sqlstate.SyntaxError, r.At, "", "a row has %s, for %s", count(len(r.Exprs), "value"), count(len(of), "column"))
 		}
@@ -159,10 +162,12 @@ func (b *binder) copyIn(st *CopyStream) (*changedRows, error) {
 		}
 		sent.Add(f.Name, t)
 		values[of[i]] = plan.NewColumn(i, f.Name, t)
-		if t == collate.Unknown {
+		if t.IsUnknown() {
 			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
 		} else if st.Types != nil {
 			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
+		} else {
+			values[of[i]] = b.withoutPadding(values[of[i]], of[i])
 		}
 	}
 	if err != nil {

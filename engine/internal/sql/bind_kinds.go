@@ -3,14 +3,12 @@ package sql
 import (
 	"fmt"
 	"slices"
-	"strings"
-
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -28,7 +26,8 @@ func (b *binder) kindAt(i int) collate.Kind {
 	case b.kind(i+1) == stringLit:
 		word = b.raw(i)
 	}
-	return castTypes[strings.ToUpper(word)].t.Kind
+	named, _ := collate.Lookup(word, 0)
+	return named.Kind
 }
 
 // withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
@@ -36,7 +35,7 @@ func (b *binder) kindAt(i int) collate.Kind {
 func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
 	cols = slices.Clone(cols)
 	for i := range cols {
-		if passed.At(i) != collate.JSON {
+		if !passed.At(i).Is(collate.JSON) {
 			cols[i].t.Kind = cols[i].t.Computed()
 		}
 	}

@@ -139,7 +139,7 @@ func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scop
 	if err := plan.CheckList(f.Name, list); err != nil {
 		return nil, nil, b.callError(start(args[0]), err)
 	}
-	if plan.ElementType(list, collate.AnyJSON) == collate.AnyJSON && !plan.KindOf(list).IsNested() {
+	if plan.ElementType(list, collate.AnyJSON).IsAnyJSON() && !plan.KindOf(list).IsNested() {
 		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::INT[]")
 	}
 	return e, xs, nil
@@ -211,14 +211,14 @@ func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first [
 		}
 		wider := collate.Merge(t, plan.PartType(body))
 		switch {
-		case wider == collate.AnyJSON && t != wider && !t.IsNested() || t == collate.AnyJSON:
+		case wider.IsAnyJSON() && !t.Is(wider) && !t.IsNested() || t.IsAnyJSON():
 			wider = plan.TypeOf(body)
 		case wider.Of == column.Decimal && t.Of == column.Decimal && wider.Scale == t.Scale:
 			t = wider
 		case wider.Of == column.Decimal && round > 0: // products have ever more digits
 			wider = floatType
 		}
-		if wider == t {
+		if wider.Is(t) {
 			x, err := l.Call(f, t, list, plan.WithKind(plan.Convert(body, t.Storage), t.Kind))
 			return x, b.at(e.Lo, err)
 		}

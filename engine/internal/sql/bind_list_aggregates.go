@@ -86,7 +86,7 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	}
 	x, key := plan.AsJSON(args[0]), args[f.Args-1]
 	b.warnIfUnclear(key)
-	g := plan.Agg{Func: f.Best, Args: []plan.Expr{x, plan.KeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
+	g := plan.Agg{Func: f.Best, Args: []plan.Expr{x, plan.OrderKeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
 	list, err := b.addAggregate(g, e.Lo, sc)
 	if err != nil {
 		return nil, err

@@ -122,9 +122,8 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 		} else if v.macro.args[i] == nil && err == nil {
 			v.macro.args[i], err = v.expr(p.X, &scope{clause: inMacroDefault})
 		}
-		if at, typed := m.types[i]; typed && err == nil {
-			span := ast.Span{Lo: at, Hi: at}
-			v.macro.args[i], err = v.cast(&ast.Cast{Span: span, X: &bound{span, v.macro.args[i]}, Type: at}, sc)
+		if t, typed := m.types[i]; typed && err == nil {
+			v.macro.args[i], err = v.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, v.macro.args[i]}, Type: t, At: t.Lo}, sc)
 		}
 	}
 	if err == nil {

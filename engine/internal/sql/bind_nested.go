@@ -194,11 +194,11 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		if err != nil || name.is(0, "null") {
 			return collate.AnyJSON, err
 		}
-		t, next, err := name.parseType(0)
-		if err != nil || name.kind(next) != eof || t.Depth() > depth {
+		written, err := name.parseBuiltInType(0)
+		if err != nil || name.kind(written.Hi+1) != eof || written.Depth() > depth {
 			return t, sqlstate.New(sqlstate.UndefinedObject, "unknown type "+s)
 		}
-		return t, nil
+		return written.Type, nil
 	}
 	var members []collate.Member
 	for key, part := range jsontext.Members(s) {

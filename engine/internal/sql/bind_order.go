@@ -12,27 +12,16 @@ type orderKey struct {
 	expr plan.Expr
 	by   *ast.Key // nil for DISTINCT ON
 	tok  int
-
-	declared string // the type of expr; see declaredOf
 }
 
 // sortKeys returns the keys that sort by x as o says. A SortKey has NULLs first if ascending, and
 // last if descending. For the other NULL order, an IS NULL key comes before it.
 func sortKeys(o *ast.Key, x plan.Expr) []plan.SortKey {
-	k := plan.SortKey{Expr: plan.KeyOf(x), Desc: o.Desc}
+	k := plan.SortKey{Expr: plan.OrderKeyOf(x), Desc: o.Desc}
 	if o.NullsFirst == o.Desc {
 		return []plan.SortKey{{Expr: &plan.IsNull{X: x}, Desc: o.Desc}, k}
 	}
 	return []plan.SortKey{k}
-}
-
-// sortExpr binds an expression of an ORDER BY that has no SELECT list.
-func (b *binder) sortExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
-	x, err := b.expr(e, sc)
-	if err != nil {
-		return nil, err
-	}
-	return b.ranked(x, b.declaredOf(x, sc.cols), start(e))
 }
 
 // isAll reports whether e is the word ALL of ORDER BY ALL.
@@ -91,7 +80,6 @@ func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause clause, sc *scope
 		if k.expr, err = s.expr(e, sc); err != nil {
 			return err
 		}
-		k.declared = s.declaredOf(k.expr, s.cols)
 	}
 	s.order = append(s.order, k)
 	return nil

@@ -109,7 +109,7 @@ func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (pl
 // innerOrder binds the ORDER BY in a call.
 func (b *binder) innerOrder(e *ast.Call, sc *scope) (keys []plan.SortKey, err error) {
 	for _, o := range e.Order {
-		k, err := b.sortExpr(o.X, sc)
+		k, err := b.expr(o.X, sc)
 		if err != nil {
 			return nil, err
 		}
@@ -228,7 +228,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		if err != nil {
 			return nil, err
 		}
-		return b.typedList(e, x, b.declaredOf(args[0], inner.cols))
+		return b.listOrJSON(e, x), nil
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}
@@ -240,4 +240,14 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		return nil, err
 	}
 	return b.addAggregate(g, tok, sc)
+}
+
+// listOrJSON returns x, the result of ARRAY_AGG, as JSON if the name in e means that in the dialect.
+func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
+	rules := b.dialect.Rules()
+	isServerJSON := e.Name == "JSON_AGG" && rules.serverFunctions && b.isStrict()
+	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.formulas {
+		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
+	}
+	return x
 }

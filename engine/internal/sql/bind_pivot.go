@@ -195,7 +195,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		return nil, b.codedErrorf(sqlstate.SyntaxError, q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
 	}
 	x := columnOf(r.cols, 0)
-	n, order := r.node, plan.KeyOf(x)
+	n, order := r.node, plan.OrderKeyOf(x)
 	if k.Query != nil { // the first row of each value
 		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
 		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}}, w.Result)

@@ -52,7 +52,6 @@ const (
 type scopeCol struct {
 	table, name string
 	schema      string // of the table, if that is stored; else ""
-	declared    string // see declaredOf
 	t           collate.Type
 	literals    collate.Kind // see plan.Column.Literals
 	null        bool         // it is the constant NULL, which fits any type
@@ -105,7 +104,6 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
-	declared  string   // see declaredOf
 	inherited bool     // the name is that of the column which COLUMNS(…) stands for in expr
 	written   ast.Expr // the expression if it is not bound yet
 }

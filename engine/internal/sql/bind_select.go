@@ -25,7 +25,7 @@ func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*re
 	}
 	sel := &selectBinder{binder: b, stmt: s, enclosing: around, source: in.node, node: in.node, cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
 	sel.windows.named = s.Windows
-	steps := []func() error{sel.where, sel.list, sel.declare, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.unnest, sel.project}
+	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.unnest, sel.project}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, err
@@ -335,14 +335,7 @@ func (s *selectBinder) project() error {
 			continue
 		}
 		s.warnIfUnclear(x)
-		if k.item >= 0 {
-			k.declared = s.items[k.item].declared
-		}
-		rank, err := s.ranked(x, k.declared, k.tok)
-		if err != nil {
-			return err
-		}
-		keys = append(keys, sortKeys(k.by, rank)...)
+		keys = append(keys, sortKeys(k.by, x)...)
 	}
 	s.node = p
 	switch {
@@ -390,7 +383,7 @@ func (s *selectBinder) dropHidden() {
 func (s *selectBinder) result() *rel {
 	r := relOf(s.node)
 	for i, it := range s.items {
-		r.cols[i].null, r.cols[i].declared = plan.IsAlwaysNull(it.expr), it.declared
+		r.cols[i].null = plan.IsAlwaysNull(it.expr)
 	}
 	return r
 }

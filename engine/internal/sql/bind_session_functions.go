@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // sessionFunctions are the functions of PostgreSQL that are about the session. Their arguments are
@@ -73,6 +74,12 @@ func (b *binder) notForRows(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	refusal := b.errorf(start(e.Args[0]), "", "this argument must be a constant")
 	f := &function.Func{Name: e.Name, Class: function.Closure, Varies: function.PerRow}
-	f.Overloads = []function.Overload{{Args: []column.Type{x.Type()}, Result: column.String, Eval: eachValue(func(v column.Value) (column.Value, error) { return v, refusal })}}
+	refuse := func(_ []*vector.Vec, out *vector.Vec) error {
+		if out.Len() == 0 {
+			return nil
+		}
+		return refusal
+	}
+	f.Overloads = []function.Overload{{Args: []column.Type{x.Type()}, Result: column.String, Eval: refuse}}
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: []plan.Expr{x}}, nil
 }

@@ -26,5 +26,5 @@ func (b *binder) tableAt(e *ast.Source, written string, at int) (*rel, error) {
 	case !t.Traits().Typed:
 		return nil, b.errorf(at, "", onlyLakehouse)
 	}
-	return scanOf(t).as(aliasOf(e, b.value(at))), b.charge(at, len(t.Fields()))
+	return scanOf(t, t.Kinds()).as(aliasOf(e, b.value(at))), b.charge(at, len(t.Fields()))
 }

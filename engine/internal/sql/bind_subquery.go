@@ -35,7 +35,6 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	if e.Array {
 		return b.array(e, q)
 	}
-	b.declareAs(q, r.cols[0].declared)
 	return q, nil
 }
 

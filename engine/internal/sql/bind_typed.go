@@ -50,7 +50,7 @@ func BindTypes(ctx context.Context, q *Query, cat Catalogue, types []collate.Typ
 // TextForUnknown replaces collate.Unknown by text.
 func TextForUnknown(types []collate.Type) {
 	for i, t := range types {
-		if t == collate.Unknown {
+		if t.IsUnknown() {
 			types[i] = stringType
 		}
 	}
@@ -94,7 +94,7 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 func (b *binder) revealed(x plan.Expr) plan.Expr {
 	if cast, ok := x.(*plan.Cast); ok {
 		c, _ := cast.X.(*plan.Const)
-		if _, ok := b.fromArgs[c]; ok && c.Value.Valid && (plan.TypeOf(c) == plan.TypeOf(x) || isDecimal(c) && cast.Kind.AnyScale) {
+		if _, ok := b.fromArgs[c]; ok && c.Value.Valid && (plan.TypeOf(c).Is(plan.TypeOf(x)) || isDecimal(c) && cast.Kind.AnyScale) {
 			return c
 		}
 	}

@@ -76,10 +76,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	for i := range types {
 		t := collate.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
-		if l.cols[i].declared == r.cols[i].declared {
-			out.cols[i].declared = l.cols[i].declared
-		}
-		if t == floatType {
+		if t.Is(floatType) {
 			out.cols[i].literals = plan.LiteralsOf(out.node, i)
 		}
 	}
@@ -106,11 +103,15 @@ func respelled(r, l *rel, how int) *rel {
 	out, exprs := r, plan.ColumnsOf(r.node)
 	for i, c := range l.cols[:min(len(l.cols), len(r.cols))] {
 		switch own := r.cols[i].t; {
-		case own.IsNested() && c.t.Coarse() == stringType && !c.null && !isLiteralColumn(l.node, i):
+		case own.IsNested() && c.t.Coarse().Is(stringType) && !c.null && !isLiteralColumn(l.node, i):
 			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
+		case r.cols[i].null && !c.null && c.t.Domain != collate.NoDomain:
+			exprs[i] = &plan.Const{Value: column.Null(c.t.Storage), Kind: c.t.Kind}
+		case c.t.IsEnum() && isLiteralColumn(r.node, i):
+			exprs[i] = plan.InDomain(exprs[i], plan.CommonDomain(columnOf(l.cols, i), r.node.(*plan.Project).Exprs[i]))
 		case how != textOnly && c.t.Clashes(own.Kind):
 			exprs[i] = plan.Respell(exprs[i], c.t.Kind)
-		case how == asAnchor && c.t.Of == column.Decimal && own != c.t && own.Storage != column.String:
+		case how == asAnchor && c.t.Of == column.Decimal && !own.Is(c.t) && own.Storage != column.String:
 			exprs[i] = plan.ToDecimal(exprs[i], c.t)
 		default:
 			continue
@@ -261,11 +262,7 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 				exprs, names = append(exprs, e), append(names, e.String())
 			}
 		}
-		rank, err := b.ranked(plan.ColumnFor(exprs[at], at, names[at]), b.declaredOf(exprs[at], r.cols), start(o.X))
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, sortKeys(o, rank)...)
+		keys = append(keys, sortKeys(o, plan.ColumnFor(exprs[at], at, names[at]))...)
 	}
 	if len(exprs) > visible {
 		r.node = &plan.Project{Input: r.node, Exprs: exprs, Names: names}

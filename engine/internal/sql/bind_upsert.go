@@ -66,7 +66,7 @@ func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
 		}
 		// The plan does not see the values that the writer generates or respells.
 		guaranteed[k] = !slices.ContainsFunc(b.target.Keys[k].Columns, func(col int) bool {
-			return col == b.target.Identity || plan.TypeOf(given.values[col]) != b.target.Type(col)
+			return col == b.target.Identity || !plan.TypeOf(given.values[col]).Is(b.target.Type(col))
 		})
 	}
 	if u.Update.Set == nil && !u.Replaces {
@@ -184,7 +184,7 @@ func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	switch {
 	case t.StoresDigits():
 		y = digitsAsStored(x, t)
-	case from == t:
+	case from.Is(t):
 	case t.Of == column.Decimal:
 		y = plan.ToDecimal(x, t)
 	case t.IsNested():

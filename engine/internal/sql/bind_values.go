@@ -69,7 +69,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)
 		}
-		if common == floatType {
+		if common.Is(floatType) {
 			v.Literals.Set(i, plan.Literals(all...))
 		}
 		if slices.ContainsFunc(all, needsRows) {
@@ -125,7 +125,7 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 		return nil, b.wrap(start(e), "", err)
 	}
 	c := &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}
-	if plan.TypeOf(x) == floatType && v.Valid && plan.Literals(x).Of != column.Decimal {
+	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.Literals(x).Of != column.Decimal {
 		return plan.Inexact(c), nil
 	}
 	return c, nil

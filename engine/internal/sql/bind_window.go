@@ -125,7 +125,7 @@ func (b *binder) window(w *ast.Window, sc *scope) (*over, error) {
 		o.Partition = append(o.Partition, plan.KeyOf(x))
 	}
 	for _, k := range w.Order {
-		x, err := b.sortExpr(k.X, sc)
+		x, err := b.expr(k.X, sc)
 		if err != nil {
 			return nil, err
 		}

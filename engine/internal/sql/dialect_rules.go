@@ -1,5 +1,7 @@
 package sql
 
+import "github.com/eau2db/eau2/internal/collate"
+
 // Rules are all that dialects differ in. A field is named for its rule, so that any dialect can
 // have it. In the standard dialect, each has its zero value.
 type Rules struct {
@@ -63,6 +65,7 @@ type Rules struct {
 	timesPassMidnight  bool // a time of day plus an interval can be 25:00:00
 	decimalHasMills    bool // DECIMAL without a precision is DECIMAL(18, 3)
 	sizedCasts         bool // casts know TINYINT to UINTEGER, round '1.5' to 2, and do not cut texts
+	literalsAdapt      bool // 1 is a TINYINT beside a TINYINT
 	canonicalText      bool // results and texts have times in ISO form; a DECIMAL's text has its scale
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
@@ -91,7 +94,7 @@ type Rules struct {
 	secondsInSmallUnits bool // EPOCH has a fraction, and MICROSECOND includes the seconds
 	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
 	anyOrderedAggregate bool // SUM(x ORDER BY y) is SUM(x), and no error
-	sqlTypeNames        bool // TYPEOF returns VARCHAR or DATE, and not STRING
+	fullTypeOf          bool // TYPEOF returns VARCHAR or DATE, and not STRING
 	absentGroupsAreNull bool // in the structs of REGEXP_EXTRACT_ALL, and not empty
 	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
 	SummaryCountsRows bool
@@ -112,6 +115,10 @@ type Rules struct {
 	Strict bool
 	// UncheckedKeys lets a cluster accept a key that it cannot enforce, with a warning.
 	UncheckedKeys bool
+
+	typeNames collate.Vocabulary
+	// leastResultBits is not 0 if arithmetic has the width of its integers, but at least this one.
+	leastResultBits int
 }
 
 // backslashRule says what a backslash means in a string without a prefix.
@@ -176,6 +183,8 @@ var dialects = [...]Rules{
 		strictCasts:        true,
 		arrays:             true,
 		catalogTypes:       true,
+		typeNames:          collate.OfPostgres,
+		leastResultBits:    32,
 		charIsOneCharacter: true,
 
 		strictFunctions:   true,
@@ -237,6 +246,9 @@ func duckDB(name string, nullsFirst bool) Rules {
 		strictCasts:     true,
 		decimalHasMills: true,
 		sizedCasts:      true,
+		literalsAdapt:   true,
+		typeNames:       collate.OfDuckDB,
+		leastResultBits: 8,
 		canonicalText:   true,
 		wholeIntervals:  true,
 		nestedLiterals:  true,
@@ -254,7 +266,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		secondsInSmallUnits: true,
 		seriesIsList:        true,
 		anyOrderedAggregate: true,
-		sqlTypeNames:        true,
+		fullTypeOf:          true,
 		absentGroupsAreNull: true,
 		SummaryCountsRows:   true,
 

@@ -55,7 +55,7 @@ func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 
 func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		if t := plan.TypeOf(x); t.Of == column.Decimal || timeCasts[t.Shown()] != "" || t.IsNested() && t != collate.AnyJSON {
+		if t := plan.TypeOf(x); t.Of == column.Decimal || timeCasts[t.Shown()] != "" || t.IsNested() && !t.IsAnyJSON() {
 			args[i] = canonicalText(x)
 		}
 	}

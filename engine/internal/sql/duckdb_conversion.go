@@ -3,6 +3,7 @@ package sql
 import (
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -17,31 +18,6 @@ import (
 
 // This file has the conversions of the rules sizedCasts, canonicalText and wholeIntervals.
 
-// intRange has the least and the greatest value of a type.
-type intRange struct{ least, greatest int64 }
-
-// intRanges has the types of integers with fewer values than INT has here.
-var intRanges = map[string]intRange{
-	"TINYINT": {math.MinInt8, math.MaxInt8}, "INT1": {math.MinInt8, math.MaxInt8},
-	"SMALLINT": {math.MinInt16, math.MaxInt16}, "INT2": {math.MinInt16, math.MaxInt16}, "INT16": {math.MinInt16, math.MaxInt16}, "SHORT": {math.MinInt16, math.MaxInt16},
-	"INTEGER": {math.MinInt32, math.MaxInt32}, "INT": {math.MinInt32, math.MaxInt32}, "INT4": {math.MinInt32, math.MaxInt32}, "INT32": {math.MinInt32, math.MaxInt32},
-	"UTINYINT": {0, math.MaxUint8}, "UINT8": {0, math.MaxUint8},
-	"USMALLINT": {0, math.MaxUint16}, "UINT16": {0, math.MaxUint16},
-	"UINTEGER": {0, math.MaxUint32}, "UINT32": {0, math.MaxUint32},
-}
-
-// typeSynonyms has further names of the types in castTypes.
-var typeSynonyms = map[string]string{"UINT64": "UBIGINT", "INT128": "HUGEINT", "UINT128": "UHUGEINT", "TIMESTAMP_US": "TIMESTAMP", "BINARY": "BLOB", "GUID": "UUID"}
-
-// sizedType returns a type that only the rule sizedCasts knows, by its name in upper case.
-func sizedType(name string) (castType, bool) {
-	if _, ok := intRanges[name]; ok {
-		return castType{t: intType}, true
-	}
-	c, ok := castTypes[typeSynonyms[name]]
-	return c, ok
-}
-
 // readText returns the strict cast of the text x to t, which is not STRING.
 func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 	if t == column.Int && b.dialect.Rules().sizedCasts {
@@ -52,33 +28,32 @@ func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 
 // sizedCast binds CAST or TRY_CAST under the rule sizedCasts.
 func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
-	c, next, _ := b.parseCastType(e.Type)
-	from := x
+	c, from := e.Type, x
 	*b.varies = *b.varies || b.isArg(x) // the check of its range depends on its value
-	switch whole := c.t == intType && !c.decimal; {
+	switch whole := c.Is(intType) && !c.IsExact(); {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
-	case c.t == stringType && b.isInfinite(x):
+	case c.Is(stringType) && b.isInfinite(x):
 		return b.formula("IF(a < 0, '-inf', 'inf')", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
-	case c.t == collate.ListOf(stringType) && isList(x) && plan.TypeOf(x).Elem().Depth() > 0:
+	case c.Is(collate.ListOf(stringType)) && isList(x) && plan.TypeOf(x).Elem().Depth() > 0:
 		l := plan.NewLambda(plan.TypeOf(x).Elem(), true)
 		if x, err = l.Transform(x, canonicalText(l.Element("x"))); err != nil {
 			return nil, b.at(e.Lo, err)
 		}
-	case c.t == stringType:
+	case c.Is(stringType):
 		return b.converted(canonicalText(x), e)
-	case c.t.Depth() > 0 && isText(x):
-		x = plan.TypedCall(function.ReadBareText, stringType, x, plan.TypeArg(c.t))
-	case c.t == blobType && plan.SubtypeOf(x) == collate.UUID:
+	case c.Depth() > 0 && isText(x):
+		x = plan.TypedCall(function.ReadBareText, stringType, x, plan.TypeArg(c.Type))
+	case c.Is(blobType) && plan.SubtypeOf(x) == collate.UUID:
 		return b.formula("UNHEX(REPLACE(a::STRING, '-', ''))::BLOB", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
-	case c.t == uuidType && plan.SubtypeOf(x) == collate.Blob:
+	case c.Is(uuidType) && plan.SubtypeOf(x) == collate.Blob:
 		x, _ = plan.NewCallOf(function.BuiltIn("HEX"), x)
-	case c.t.Of == column.Interval && try && isText(x):
+	case c.Of == column.Interval && try && isText(x):
 		if s, ok := b.quoted(x); ok {
 			x = stringConst(b.signedParts(s))
 		}
-		return plan.Try(plan.TypedCall(function.ToInterval, c.t, x), x), nil
-	case c.t == floatType && b.isQuoted(x):
+		return plan.Try(plan.TypedCall(function.ToInterval, c.Type, x), x), nil
+	case c.Is(floatType) && b.isQuoted(x):
 		x = stringConst(groupedDigits().ReplaceAllStringFunc(x.(*plan.Const).Value.Str, func(s string) string { return strings.ReplaceAll(s, "_", "") }))
 	case whole && isText(x) && try:
 		x = plan.TypedCall(function.TryRoundedInt, intType, x)
@@ -90,20 +65,19 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = asInt(x)
 	case whole && isDouble(x):
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
-	case c.t == blobType && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
+	case c.Is(blobType) && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
 		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
-	case c.t.Of == column.Time && isText(x):
+	case c.Of == column.Time && isText(x):
 		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
-	case c.t.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
+	case c.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
 		x = stringConst("1970-01-01")
-	case c.t.Of == column.Interval && b.isQuoted(x):
+	case c.Of == column.Interval && b.isQuoted(x):
 		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
-	case c.t.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
+	case c.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
 		x = onlyIf(&plan.IsNull{X: b.readText(x, column.Float), Negate: true}, x)
 	}
-	limits, limited := intRanges[strings.ToUpper(b.value(e.Type))]
-	limited = limited && c.t == intType
-	if try || limited || c.t.Of == column.Decimal {
+	least, greatest, limited := c.Named.Range()
+	if try || limited || c.Of == column.Decimal {
 		y, err = b.converted(x, e)
 	} else {
 		y, err = b.strictCast(x, e)
@@ -113,20 +87,20 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	}
 	if try {
 		y = plan.Try(y, from)
-	} else if (c.t.IsNested() || c.decimal && c.t.Of != column.Decimal) && isText(from) { // these have no strict variants
-		y = orFailure(y, from, b.tokens.between(e.Type, next))
+	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) { // these have no strict variants
+		y = orFailure(y, from, b.textOf(c))
 	}
-	if c.t.IsList() {
-		return b.withLengths(y, e, next, try)
+	if c.IsList() {
+		return b.withLengths(y, e, try)
 	}
 	if limited {
-		return within(y, column.IntValue(limits.least), column.IntValue(limits.greatest), try), nil
+		return within(y, column.IntValue(least), column.IntValue(greatest), try), nil
 	}
-	if c.t.Of == column.Decimal && c.size > 0 && c.size <= 15 {
-		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
+	if c.Of == column.Decimal && c.Size > 0 && c.Size <= 15 {
+		limit := math.Nextafter(math.Pow10(c.Size-int(c.Scale)), 0)
 		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
 	}
-	if test := b.wideRange(c, e.Type, from, try); test != "" {
+	if test := b.wideRange(c, from, try); test != "" {
 		fits, err := b.builtInMacro("CREATE MACRO m(x) AS x "+test, &ast.Call{Span: e.Span, Name: "CAST"}, []plan.Expr{y}, &scope{})
 		if err != nil {
 			return nil, err
@@ -134,32 +108,32 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		if try {
 			return onlyIf(fits, y), nil
 		}
-		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.tokens.between(e.Type, next), y), nil
+		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.textOf(c), y), nil
 	}
 	return y, nil
 }
 
-// wideRange returns the test for the range of the type c at token at, if a FLOAT cannot tell it and
+// wideRange returns the test for the range of the type c, if a FLOAT cannot tell it and
 // x may be outside. Otherwise it returns "".
-func (b *binder) wideRange(c castType, at int, x plan.Expr, try bool) string {
+func (b *binder) wideRange(c *ast.Type, x plan.Expr, try bool) string {
 	nines := func(n int) string { return strings.Repeat("9", n) }
-	switch scale := int(c.t.Scale); {
-	case c.t.IsNested():
-	case c.decimal && c.size > 15 && c.size <= decimal.MaxDigits:
-		if from := plan.TypeOf(x); from.Of == column.Decimal && !from.AnyScale && int(from.Precision)-int(from.Scale) < c.size-scale {
+	switch scale := int(c.Scale); {
+	case c.IsNested():
+	case c.IsExact() && c.Size > 15 && c.Size <= decimal.MaxDigits:
+		if from := plan.TypeOf(x); from.Of == column.Decimal && !from.AnyScale && int(from.Precision)-int(from.Scale) < c.Size-scale {
 			return ""
 		}
-		greatest := strings.TrimSuffix(nines(c.size-scale)+"."+nines(scale), ".")
+		greatest := strings.TrimSuffix(nines(c.Size-scale)+"."+nines(scale), ".")
 		return "BETWEEN -" + greatest + " AND " + greatest
-	case b.is(at, "ubigint", "uint64"):
+	case c.Domain == collate.UBigInt:
 		return "BETWEEN 0 AND 18446744073709551615"
-	case b.is(at, "uhugeint", "uint128") && isText(x):
+	case c.Domain == collate.UHugeInt && isText(x):
 		return digitsBetween("0", "340282366920938463463374607431768211455")
-	case b.is(at, "hugeint", "int128") && isText(x) && try:
+	case c.Domain == collate.HugeInt && isText(x) && try:
 		return digitsBetween("-170141183460469231731687303715884105728", "170141183460469231731687303715884105727")
-	case b.is(at, "uhugeint", "uint128"):
+	case c.Domain == collate.UHugeInt:
 		return ">= 0"
-	case b.is(at, "hugeint", "int128") && isText(x) && !try: // calculations would round a 39th digit
+	case c.Domain == collate.HugeInt && isText(x) && !try: // calculations would round a 39th digit
 		return "BETWEEN -" + nines(decimal.MaxDigits) + " AND " + nines(decimal.MaxDigits)
 	}
 	return ""
@@ -179,7 +153,7 @@ func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
 // nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among
 // them, under the rule of that name. Rows get the names of a struct. Errors refer to token at.
 func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
-	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && plan.TypeOf(x) != collate.AnyJSON })
+	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && !plan.TypeOf(x).IsAnyJSON() })
 	named := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && !isRow(plan.TypeOf(x)) && !hasRows(x) })
 	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
 		if b.isQuoted(xs[i]) {
@@ -346,27 +320,23 @@ func digitsBetween(least, greatest string) string {
 // isQuotient reports whether x is a / b as a FLOAT, whose halves a cast rounds to even numbers.
 func isQuotient(x plan.Expr) bool {
 	c, ok := x.(*plan.Call)
-	return ok && c.Func.Name == "/" && plan.TypeOf(x) == floatType
+	return ok && c.Func.Name == "/" && plan.TypeOf(x).Is(floatType)
 }
 
-// withLengths checks the list x against the lengths in a type such as INT[3][2], which ends before
-// token next. With try, a list of another length becomes NULL.
-func (b *binder) withLengths(x plan.Expr, e *ast.Cast, next int, try bool) (plan.Expr, error) {
-	first := next
-	for b.kind(first-1) == closed && b.kind(b.mate(first-1)) == bracket {
-		first = b.mate(first - 1)
-	}
+// withLengths checks the list x against the lengths in a type such as INT[3][2]. With try, a list
+// of another length becomes NULL.
+func (b *binder) withLengths(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
 	body := "a"
-	for i := first; i < next; i = b.skip(i) {
+	for _, length := range e.Type.Lengths {
 		if body != "a" {
 			body = "LIST_TRANSFORM(a, lambda a: " + body + ")"
 		}
-		if b.kind(i+1) != number {
+		if length < 0 {
 			continue
 		}
-		differs := "LEN(a) <> " + b.raw(i+1)
+		differs := "LEN(a) <> " + strconv.Itoa(length)
 		if !try {
-			differs = "`STRICT REFUSAL`(" + differs + ", 'an array needs " + b.raw(i+1) + " elements')"
+			differs = "`STRICT REFUSAL`(" + differs + ", 'an array needs " + strconv.Itoa(length) + " elements')"
 		}
 		body = "IF(" + differs + ", NULL, " + body + ")"
 	}
@@ -376,10 +346,8 @@ func (b *binder) withLengths(x plan.Expr, e *ast.Cast, next int, try bool) (plan
 	return b.formula(body, &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
 }
 
-// timestampUnits has the types that only casts know, with their unit in microseconds.
-var timestampUnits = map[string]int64{"TIMESTAMP_S": 1e6, "TIMESTAMP_MS": 1e3, "TIMESTAMP_NS": 1}
-
-// timestampCast binds a cast to one of timestampUnits. It rounds, but refuses to lose nanoseconds.
+// timestampCast binds a cast to a timestamp with a unit, in microseconds. It rounds, but refuses
+// to lose nanoseconds.
 func (b *binder) timestampCast(x plan.Expr, e *ast.Cast, unit int64, try bool) (plan.Expr, error) {
 	call, cast := &ast.Call{Span: e.Span, Name: "CAST"}, "TRY_CAST(a AS TIMESTAMP)"
 	if !try {
@@ -402,7 +370,7 @@ func (b *binder) timestampCast(x plan.Expr, e *ast.Cast, unit int64, try bool) (
 func withFiniteFloats(n plan.Node) plan.Node {
 	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	for i, x := range p.Exprs {
-		if plan.TypeOf(x) == floatType {
+		if plan.TypeOf(x).Is(floatType) {
 			size, _ := plan.NewCall("ABS", x)
 			huge, _ := plan.NewCall(">", size, &plan.Const{Value: column.FloatValue(1e290)})
 			p.Exprs[i] = unless(huge, "a result is infinite, which a FLOAT cannot be", x)

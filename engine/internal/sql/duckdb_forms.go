@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -221,16 +220,12 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(args, func(x plan.Expr) bool { return names.Type.Has(b.declaredOf(x, sc.cols)) })
+	at := slices.IndexFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x).IsEnum() })
 	if at < 0 || len(args) != n {
 		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
 			"%s takes %s of an enum type", e.Name, count(n, "value"))
 	}
-	_, labels, err := b.enum(names.Absolute(b.declaredOf(args[at], sc.cols)))
-	if err != nil {
-		return nil, b.at(e.Lo, err)
-	}
-	text, _ := json.Marshal(append([]string{}, labels...))
+	text, _ := json.Marshal(plan.TypeOf(args[at]).Labels())
 	list := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
 	return b.formula(body, e, sc, append([]plan.Expr{list}, args...)...)
 }

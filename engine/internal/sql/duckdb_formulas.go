@@ -132,7 +132,7 @@ func ofTimeOfDay(_ *ast.Call, args []plan.Expr) bool {
 
 func ofBoolsAndInts(_ *ast.Call, args []plan.Expr) bool {
 	has := func(elem collate.Type) bool {
-		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x) == collate.ListOf(elem) })
+		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x).Is(collate.ListOf(elem)) })
 	}
 	return has(boolType) && has(intType)
 }

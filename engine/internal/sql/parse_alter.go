@@ -209,7 +209,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		a.Action = DropIdentity
 		p.acceptWords("if", "exists")
 	case p.accept("type"), p.acceptWords("set", "data", "type"), p.acceptWords("set", "type"):
-		if err = p.declaredType(a); err != nil {
+		if err = p.columnType(a); err != nil {
 			return err
 		}
 		from := sqltext.QuoteName(a.Name.Name)

@@ -42,9 +42,11 @@ func (p *parser) defaultText(usage string) (string, error) {
 		raw := p.raw(i)
 		switch {
 		case p.isOp(i, "::") && p.kind(i-1) == stringLit && (p.isUserType(i+1) || p.is(i+1, "regclass")): // the text is enough
-			typ := &parser{p.tokens, i + 1, p.i}
-			_, _ = typ.object("a type", "")
-			i = typ.i - 1
+			t, err := p.parseType(i + 1)
+			if err != nil {
+				return "", err
+			}
+			i = t.Hi
 			continue
 		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
 			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
@@ -75,7 +77,7 @@ func DefaultFor(text string, t collate.Type) string {
 	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
 	case err == nil && t.Storage == column.Bool:
 		return strconv.FormatBool(on)
-	case plainNumber().MatchString(bare) && t.Coarse() == stringType:
+	case plainNumber().MatchString(bare) && t.Coarse().Is(stringType):
 		return QuoteString(bare)
 	case plainNumber().MatchString(bare) && t.Storage != column.String:
 		return bare

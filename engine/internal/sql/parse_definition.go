@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table
@@ -18,8 +17,7 @@ type Alteration struct {
 	Cascade  bool // what depends on a dropped column or key is dropped, too
 	Text     string
 	Type     collate.Type
-	TypeName string // with a Type: see collate.Declaration.Name
-	UserType Ref    // if it has a name, the Type is text, and must be this enum type
+	Enums    []Ref // the enum types in Type, which has their names as they are written
 	Columns  []Ref
 	Primary  bool
 	Always   bool
@@ -57,52 +55,32 @@ const (
 	RenameKey // or another constraint or index; Text is the new name
 )
 
-// columnTypes has the names of types that only a column can have.
-var columnTypes = map[string]collate.Type{
-	"SERIAL": intType, "BIGSERIAL": intType, "SMALLSERIAL": intType, "SERIAL4": intType, "SERIAL8": intType, "UINT64": intType,
-	"CLOB": stringType, "MEDIUMTEXT": stringType, "LONGTEXT": stringType,
-}
-
-// columnType reads the type of a column.
-func (p *parser) columnType() (collate.Type, error) {
-	t, ok := columnTypes[strings.ToUpper(p.raw(p.i))]
-	switch {
-	case ok:
-		p.i++
-	case p.is(p.i, "tinyint", "smallint", "int", "integer", "bigint") && p.kind(p.i+1) == open: // MySQL's width
-		t, p.i = intType, p.skip(p.i+1)
+// columnType reads the type of a column into a.
+func (p *parser) columnType(a *Alteration) error {
+	named, known := collate.Lookup(p.raw(p.i), p.vocabulary()|collate.OfColumns)
+	inCasts, _ := collate.Lookup(p.raw(p.i), p.vocabulary())
+	switch isInt := named.Bits > 0 && !named.Exact; {
+	case known && named != inCasts:
+		a.Type, p.i = named.Type, p.i+1
+	case isInt && p.kind(p.i+1) == open: // MySQL's width
+		a.Type, p.i = named.Type, p.skip(p.i+1)
 	default:
-		c, next, err := p.parseColumnType(p.i)
-		t, p.i = c, next
+		t, err := p.parseType(p.i)
+		if err == nil {
+			err = p.notOnlyInCasts(t)
+		}
 		if err != nil {
-			return t, err
+			return err
+		}
+		a.Type, p.i = p.ofColumn(t), t.Hi+1
+		for _, n := range t.Enums {
+			a.Enums = append(a.Enums, Ref{Name: n.Name, Pos: p.pos(n.Hi)})
 		}
 	}
-	if t.Seen() == intType {
-		p.accept("unsigned")
+	if a.Type.Seen().Is(intType) && p.accept("unsigned") {
+		a.Type = a.Type.Base()
 	}
-	return t, nil
-}
-
-// declaredType reads the type of a column into a.
-func (p *parser) declaredType(a *Alteration) (err error) {
-	lo := p.i
-	if p.isUserType(lo) && columnTypes[strings.ToUpper(p.raw(lo))] == (collate.Type{}) {
-		a.Type = stringType
-		a.UserType, err = p.object("a type", "")
-	} else if a.Type, err = p.columnType(); err == nil {
-		a.TypeName = p.declaredName(lo, a.Type)
-	}
-	return err
-}
-
-// isUserType reports whether token i begins the name of a type that is not built in.
-func (s *tokens) isUserType(i int) bool {
-	if !s.isName(i) || s.isReserved(i) || s.isSchema(i, "pg_catalog") || s.kind(i+1) == open {
-		return false
-	}
-	_, _, err := s.parseScalarType(i)
-	return s.kind(i+1) == dot || s.kind(i) != word && err != nil || sqlstate.Of(err) == sqlstate.UndefinedObject
+	return nil
 }
 
 // columnRef reads the name of a column.
@@ -116,10 +94,10 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if !p.isName(p.i) {
 		return c, p.errorf(p.i-1, "write "+c.Name.Name+" INT; "+typesHint, "column %s needs a type", c.Name.Name)
 	}
-	if name := strings.ToUpper(p.raw(p.i)); strings.Contains(name, "SERIAL") && columnTypes[name] == intType {
+	if named, _ := collate.Lookup(p.raw(p.i), collate.OfColumns); named.Serial {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
-	for err = p.declaredType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
+	for err = p.columnType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
 		if p.isNamed(p.i) && p.is(p.i+2, "default", "generated") {
 			p.i += 2
 		}

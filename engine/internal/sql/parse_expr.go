@@ -186,8 +186,7 @@ func (p *queryParser) operand() ast.Expr {
 	for p.i < p.end {
 		switch at := p.i; {
 		case p.isOp(at, "::"):
-			p.castType()
-			x = &ast.Cast{Span: p.span(lo), X: x, Type: at + 1}
+			x = &ast.Cast{X: x, Type: p.castType(), At: at + 1, Span: p.span(lo)}
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
 			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == number {
 				p.i++
@@ -201,8 +200,7 @@ func (p *queryParser) operand() ast.Expr {
 			steps := p.primary()
 			typ := p.i + 1
 			if p.isOp(p.i, "::") {
-				p.castType()
-				steps = &ast.Cast{Span: p.span(at + 1), X: steps, Type: typ}
+				steps = &ast.Cast{X: steps, Type: p.castType(), At: typ, Span: p.span(at + 1)}
 			}
 			x = &ast.Call{Name: p.raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
 		case p.kind(at) == dot:
@@ -229,17 +227,12 @@ func (p *queryParser) path() ast.Expr {
 	return p.primary()
 }
 
-// castType skips ::, AS or a comma, and the type after it.
-func (p *queryParser) castType() {
-	if p.isUserType(p.i + 1) { // the binder looks it up
-		p.i++
-		_, err := p.object("a type", "")
-		p.check(err)
-		return
-	}
-	_, next, err := p.parseCastType(p.i + 1)
+// castType reads ::, AS or a comma, and the type after it.
+func (p *queryParser) castType() *ast.Type {
+	t, err := p.parseType(p.i + 1)
 	p.check(err)
-	p.i = next
+	p.i = t.Hi + 1
+	return t
 }
 
 // literal reads one token as a literal.
@@ -441,8 +434,7 @@ func (p *queryParser) cast() *ast.Cast {
 	if !p.peekWord("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
 		p.fail(c.Hi, "write CAST(x AS type); "+typesHint, "%s needs a type", name)
 	}
-	c.Type = p.i + 1
-	p.castType()
+	c.Type, c.Try, c.At = p.castType(), name == "TRY_CAST", c.Lo
 	if !p.acceptKind(closed) {
 		p.fail(p.i, typesHint, "unexpected %s after the type", p.raw(p.i))
 	}

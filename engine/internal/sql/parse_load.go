@@ -59,12 +59,12 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 		seen[c.Name] = true
 		p.i++
 		if p.i < p.end && p.kind(p.i) == word {
-			t, next, err := p.parseColumnType(p.i)
+			written, err := p.parseBuiltInType(p.i)
 			if err != nil {
 				return nil, err
 			}
-			t = t.Seen()
-			c.Type, c.Typed, p.i = t.Storage, true, next
+			t := p.ofColumn(written).Seen()
+			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
 			if t.Of == column.Decimal || t.RoundsDigits() || t.IsNested() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}

@@ -15,8 +15,8 @@ type CreateMacro struct {
 	Replace, IfNotExists, Temporary bool
 	Query                           *Query // all of the statement; it has a body if the macro is a table
 
-	params []*ast.Named // X is the default, or nil
-	types  map[int]int  // the token of the type of each parameter that has one
+	params []*ast.Named      // X is the default, or nil
+	types  map[int]*ast.Type // the type of each parameter that has one
 	expr   ast.Expr
 	next   *CreateMacro // an overload with another number of parameters, or nil
 }
@@ -65,7 +65,7 @@ func (m *CreateMacro) overload(n int) *CreateMacro {
 
 // macroOverload reads parameters and a body.
 func (p *queryParser) macroOverload(m *CreateMacro) {
-	m.types = map[int]int{}
+	m.types = map[int]*ast.Type{}
 	for p.i++; !p.acceptKind(closed); {
 		if m.params != nil {
 			p.expectKind(comma)
@@ -76,9 +76,8 @@ func (p *queryParser) macroOverload(m *CreateMacro) {
 		}
 		m.params = append(m.params, &ast.Named{Name: name.Name})
 		if p.kind(p.i) == word && p.dialect.Rules().shorthands {
-			m.types[len(m.params)-1] = p.i
 			p.i-- // castType skips a token
-			p.castType()
+			m.types[len(m.params)-1] = p.castType()
 		}
 		if p.acceptKind(assign) {
 			p.expr(&m.params[len(m.params)-1].X)

@@ -47,8 +47,8 @@ func TestWrittenTypes(t *testing.T) {
 		"struct()": "", "struct(a)": "", "struct(a int, a int)": "", "map(int)": "", "map(int[], int)": "", "int" + strings.Repeat("[]", 65): "",
 	} {
 		s, _ := scan(text, Limits{}, Standard, false)
-		got, next, err := s.parseType(0)
-		if (err != nil) != (want == "") || err == nil && (got.String() != want || s.kind(next) != eof) {
+		got, err := s.parseBuiltInType(0)
+		if (err != nil) != (want == "") || err == nil && (got.String() != want || s.kind(got.Hi+1) != eof) {
 			t.Errorf("%s is %s, %v; want %s", text, got, err, want)
 		}
 	}

@@ -1,8 +1,10 @@
 package sql
 
 import (
+	"cmp"
 	"strconv"
-	"strings"
+
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // DefineSequence is CREATE SEQUENCE or ALTER SEQUENCE. An option that is nil was not given.
@@ -46,13 +48,9 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 	for p.i < p.end && err == nil {
 		switch {
 		case p.accept("as"):
-			st.Type = declaredNames[strings.ToUpper(p.value(p.i))]
-			if p.is(p.i, "int") {
-				st.Type = "integer"
-			} else if p.is(p.i, "bigint", "int8") {
-				st.Type = "bigint"
-			}
-			if !keywordIn(st.Type, "smallint", "integer", "bigint") {
+			named, _ := collate.Lookup(p.value(p.i), collate.OfPostgres)
+			st.Type = cmp.Or(named.Declared, "bigint")
+			if named.Bits == 0 || named.Postgres == "" {
 				return nil, p.expected("SMALLINT, INTEGER or BIGINT", sequenceUsage)
 			}
 			p.i++

@@ -1,81 +1,148 @@
 package sql
 
 import (
+	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// parseCastType reads the type of CAST(x AS type), x::type or a column, which starts at token lo.
-// It returns the type and the token after it.
-func (s *tokens) parseCastType(lo int) (c castType, next int, err error) {
-	if s.is(lo, "struct", "row", "map") && s.kind(lo+1) == open {
-		c.t, next, err = s.parseMembers(lo)
-	} else {
-		c, next, err = s.parseScalarType(lo)
+const (
+	typesHint = "the types are BOOL, INT, FLOAT and STRING"
+	tooDeep   = "more than %d lists, structs and maps within each other"
+)
+
+// vocabulary returns the further names of types that the dialect has.
+func (s *tokens) vocabulary() collate.Vocabulary { return s.dialect.Rules().typeNames }
+
+// parseType reads the type that starts at token lo.
+func (s *tokens) parseType(lo int) (t *ast.Type, err error) {
+	switch {
+	case s.is(lo, "struct", "row", "map") && s.kind(lo+1) == open:
+		t, err = s.parseMembers(lo)
+	case s.isUserType(lo):
+		t, err = s.parseEnumType(lo)
+	default:
+		t, err = s.parseScalarType(lo)
 	}
-	for depth := c.t.Depth(); err == nil; depth++ {
-		if depth > collate.MaxDepth {
-			return c, next, s.codedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
-		}
-		t, from := c.t, next
+	if err != nil {
+		return nil, err
+	}
+	for depth := t.Depth(); depth <= collate.MaxDepth; depth++ {
+		next, length := t.Hi+1, -1
 		if s.is(next, "array") {
 			next++
 		}
-		// The length of INT[3] is not checked.
-		if n := s.mate(next) - next; s.kind(next) == bracket && (n == 1 || n == 2 && s.kind(next+1) == number) {
-			next += n + 1
+		if s.kind(next) == bracket && s.mate(next) == next+1 {
+			next += 2
+		} else if s.kind(next) == bracket && s.kind(next+1) == number && s.mate(next) == next+2 {
+			length, _ = strconv.Atoi(s.raw(next + 1))
+			next += 3
 		}
-		if next == from {
-			break
+		if next == t.Hi+1 {
+			return t, nil
+		} else if err := s.notOnlyInCasts(t); err != nil {
+			return nil, err
 		}
-		c = castType{t: collate.ListOf(t)}
+		t.Type, t.Named, t.Size = collate.ListOf(t.Type), &collate.Definition{}, 0
+		t.Hi, t.Lengths = next-1, append(t.Lengths, length)
 	}
-	return c, next, err
+	return nil, s.codedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
 }
 
-const tooDeep = "more than %d lists, structs and maps within each other"
+// parseBuiltInType is parseType where no enum can stand.
+func (s *tokens) parseBuiltInType(lo int) (*ast.Type, error) {
+	t, err := s.parseType(lo)
+	if err != nil {
+		return nil, err
+	} else if t.Enums != nil {
+		return nil, s.unknownType(t.Enums[0].Lo)
+	}
+	return t, s.notOnlyInCasts(t)
+}
 
-// parseType is parseCastType for the logical type alone.
-func (s *tokens) parseType(lo int) (t collate.Type, next int, err error) {
-	c, next, err := s.parseCastType(lo)
-	return c.t, next, err
+func (s *tokens) unknownType(i int) error {
+	return s.codedErrorf(sqlstate.UndefinedObject, i, typesHint, "unknown type %s", s.raw(i))
+}
+
+// notOnlyInCasts returns an error if no column and no part of a value can have the type t.
+func (s *tokens) notOnlyInCasts(t *ast.Type) error {
+	if t.Named.Unit == 0 {
+		return nil
+	}
+	return s.codedErrorf(sqlstate.UndefinedObject, t.Lo, "write TIMESTAMP", "only a cast takes %s", t.Word)
+}
+
+// isUserType reports whether token i begins the name of a type that is not built in.
+func (s *tokens) isUserType(i int) bool {
+	isFree := s.isName(i) && !s.isReserved(i)
+	if !isFree || s.isSchema(i, "pg_catalog") || s.kind(i+1) == open {
+		return false
+	}
+	_, builtIn := collate.Lookup(s.value(i), s.vocabulary())
+	return s.kind(i+1) == dot || !s.isTypeWord(i) || !builtIn
+}
+
+func (s *tokens) isTypeWord(i int) bool {
+	return s.kind(i) == word || s.kind(i) == doubleQuoted && s.dialect.Rules().catalogTypes
+}
+
+// parseEnumType reads the name of a type that the binder looks up.
+func (s *tokens) parseEnumType(lo int) (*ast.Type, error) {
+	p := &parser{s, lo, len(s.toks)}
+	ref, err := p.object("a type", "")
+	if err == nil && strings.Contains(ref.Name, "\n") {
+		err = s.unknownType(lo)
+	}
+	name := ast.Name{Span: ast.Span{Lo: lo, Hi: p.i - 1}, Name: ref.Name}
+	enum := collate.EnumOf(names.Type.Of(ref.Name), nil)
+	return &ast.Type{Span: name.Span, Type: enum, Named: &collate.Definition{}, Word: s.value(name.Hi),
+		Enums: []ast.Name{name}}, err
 }
 
 // parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.
-func (s *tokens) parseMembers(lo int) (t collate.Type, next int, err error) {
+func (s *tokens) parseMembers(lo int) (*ast.Type, error) {
 	var members []collate.Member
-	isMap, end, seen := s.is(lo, "map"), s.mate(lo+1), map[string]bool{}
-	for next = lo + 1; next < end; {
-		var m collate.Member
+	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.mate(lo + 1)}, Named: &collate.Definition{}, Word: s.value(lo)}
+	isMap, seen := s.is(lo, "map"), map[string]bool{}
+	for next := lo + 1; next < t.Hi; {
+		name := ""
 		next++
 		if !isMap {
-			m.Name = s.value(next)
+			name = s.value(next)
 			if !s.isName(next) && s.kind(next) != stringLit {
-				return t, next, s.errorf(next, "", "a member of a STRUCT needs a name and a type")
+				return nil, s.errorf(next, "", "a member of a STRUCT needs a name and a type")
 			}
-			if seen[m.Name] {
-				return t, next, s.errorf(next, "", "two members are called %s", m.Name)
+			if seen[name] {
+				return nil, s.errorf(next, "", "two members are called %s", name)
 			}
-			seen[m.Name] = true
+			seen[name] = true
 			next++
 		}
-		if m.Type, next, err = s.parseType(next); err != nil {
-			return t, next, err
+		member, err := s.parseType(next)
+		if err == nil {
+			err = s.notOnlyInCasts(member)
 		}
-		members = append(members, m)
-		if next < end && s.kind(next) != comma {
-			return t, next, s.errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
+		if err != nil {
+			return nil, err
+		}
+		members, t.Enums = append(members, collate.Member{Name: name, Type: member.Type}), append(t.Enums, member.Enums...)
+		if next = member.Hi + 1; next < t.Hi && s.kind(next) != comma {
+			return nil, s.errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
 		}
 	}
 	switch {
 	case !isMap:
-		return collate.StructOf(members...), end + 1, nil
+		t.Type = collate.StructOf(members...)
 	case len(members) != 2 || members[0].Type.IsNested():
-		return t, next, s.errorf(lo, "", "a MAP has a type of keys, which is not nested, and a type of values")
+		return nil, s.errorf(lo, "", "a MAP has a type of keys, which is not nested, and a type of values")
+	default:
+		t.Type = collate.MapOf(members[0].Type, members[1].Type)
 	}
-	return collate.MapOf(members[0].Type, members[1].Type), end + 1, nil
+	return t, nil
 }
 
 // castsToList reports whether token i is the :: of a cast to a list.
@@ -83,6 +150,32 @@ func (s *tokens) castsToList(i int) bool {
 	if !s.isOp(i, "::") {
 		return false
 	}
-	t, _, err := s.parseType(i + 1)
+	t, err := s.parseType(i + 1)
 	return err == nil && t.IsList()
+}
+
+// ofColumn returns the type of a column that is declared as t. A column remembers more of a type of
+// numbers than a cast does.
+func (s *tokens) ofColumn(t *ast.Type) collate.Type {
+	var own collate.Type
+	switch {
+	case t.Domain == collate.UBigInt:
+		own = collate.WideNumbers(20, 0)
+	case t.Domain == collate.UHugeInt:
+		own = collate.WideNumbers(39, 0)
+	case t.Domain == collate.HugeInt:
+		return t.AsDigits()
+	case t.Is(wideType):
+		own = collate.WideNumbers(t.Size, 0)
+	case s.isBareNumeric(t):
+		return collate.Numeric
+	default:
+		return t.Type
+	}
+	return own.InDomainOf(t.Kind).Type()
+}
+
+// isBareNumeric reports whether t is a NUMERIC without a scale in a dialect in which that is exact.
+func (s *tokens) isBareNumeric(t *ast.Type) bool {
+	return t.IsBareNumeric() && s.dialect.Rules().decimalLiterals
 }

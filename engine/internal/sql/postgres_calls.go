@@ -18,6 +18,15 @@ import (
 
 // applied is plan.Apply in the dialect of the statement. The operator or function is token at.
 func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
+	x, err := b.appliedToBase(f, at, args)
+	if err != nil || len(args) == 0 {
+		return x, err
+	}
+	return b.withResultWidth(x, b.division(f, args), args...), nil
+}
+
+// appliedToBase is applied without the width of the result.
+func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan.Expr, error) {
 	if f.IsUser() || len(args) == 0 {
 		return plan.Apply(f, args...)
 	}
@@ -148,10 +157,10 @@ func asNumeric(x plan.Expr) plan.Expr {
 }
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
-func (b *binder) summed(g plan.Agg, x plan.Expr, sc *scope) plan.Expr {
+func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
 	if !b.dialect.Rules().numericSums || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
 		return x
-	} else if b.isStrict() && b.isNarrow(g.Args[0], sc.cols) {
+	} else if _, _, narrow := plan.TypeOf(g.Args[0]).Definition().Range(); narrow && b.isStrict() {
 		return x
 	}
 	return plan.Numeric(x)
@@ -211,7 +220,7 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 		return strings.ToLower(e.Name), false
 	case *ast.Cast:
 		if name, weak = b.resultName(e.X); weak {
-			name = b.typeName(e.Type)
+			name = b.typeName(e.Type.Word)
 		}
 		return name, weak
 	case *ast.Case:
@@ -227,7 +236,7 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 		return "interval", true
 	case *ast.Literal:
 		if e.Lo < e.Hi && b.kind(e.Lo) == word {
-			return b.typeName(e.Lo), true
+			return b.typeName(b.value(e.Lo)), true
 		}
 	case *ast.Subquery:
 		if e.Exists || e.Array {
@@ -252,21 +261,8 @@ func folded(name string) string {
 	}, name)
 }
 
-// typeNames has PostgreSQL's own names for those of the standard.
-var typeNames = map[string]string{"smallint": "int2", "int": "int4", "integer": "int4", "bigint": "int8", "real": "float4", "float": "float8",
-	"double": "float8", "decimal": "numeric", "dec": "numeric", "boolean": "bool", "char": "bpchar", "character": "bpchar"}
-
-// typeName returns PostgreSQL's name of the type at token i.
-func (b *binder) typeName(i int) string {
-	if b.kind(i+1) == dot {
-		i += 2
-	}
-	if b.is(i+1, "varying") {
-		return "varchar"
-	}
-	name := folded(b.value(i))
-	if name == "int" && !b.dialect.Rules().catalogTypes { // eau2's own
-		return "int8"
-	}
-	return cmp.Or(typeNames[name], name)
+// typeName returns PostgreSQL's name of the type that a word names.
+func (b *binder) typeName(word string) string {
+	named, _ := collate.Lookup(word, b.vocabulary())
+	return cmp.Or(named.Postgres, folded(word))
 }

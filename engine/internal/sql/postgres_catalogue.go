@@ -62,7 +62,11 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		return nil, nil
 	}
 	t := b.catalog().Table(schema, n.Name)
-	r := scanOf(t).ofTable(t)
+	r, err := b.declaredScan(t)
+	if err != nil {
+		return nil, err
+	}
+	r.ofTable(t)
 	tableoid := len(r.cols) - 1
 	r.star, r.cols[tableoid].system = r.starIndexes()[:tableoid], true
 	return r.as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
@@ -197,8 +201,8 @@ func (b *binder) catalogCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // aliasType returns the type in lower case if e is a cast to regclass or the like, and else "".
 func (b *binder) aliasType(e ast.Expr) string {
-	if c, ok := ast.Bare(e).(*ast.Cast); ok && b.kind(c.Type+1) != bracket {
-		if name := strings.ToLower(b.value(c.Type)); pgcatalog.IsAlias(name) || strings.HasPrefix(name, "regproc") {
+	if c, ok := ast.Bare(e).(*ast.Cast); ok && !c.Type.IsList() {
+		if name := strings.ToLower(c.Type.Word); pgcatalog.IsAlias(name) || strings.HasPrefix(name, "regproc") {
 			return name
 		}
 	}
@@ -216,7 +220,7 @@ func (b *binder) catalogCast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch to, _, _ := b.parseCastType(e.Type); {
+	switch {
 	case pgcatalog.IsAlias(alias):
 		x, err = b.catalog().Cast(x, alias, false)
 		return x, b.at(start(e), err)
@@ -225,10 +229,12 @@ func (b *binder) catalogCast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 			return &plan.Const{Value: column.StringValue(strings.TrimPrefix(c.Value.Str, "pg_catalog."))}, nil
 		}
 		return plan.Convert(x, column.String), nil
-	case to.t.Storage == column.String:
+	case e.Type.Storage == column.String:
 		x = b.printed(x)
 	}
-	return b.cast(&ast.Cast{Span: e.Span, X: &bound{Span: e.X.Place(), x: pgcatalog.Unwrap(x)}, Type: e.Type}, sc)
+	cast := *e
+	cast.X = &bound{Span: e.X.Place(), x: pgcatalog.Unwrap(x)}
+	return b.cast(&cast, sc)
 }
 
 // printed returns the name for x if it has an alias type, and otherwise x.
@@ -252,7 +258,7 @@ func (b *binder) printedAll(es []ast.Expr, sc *scope) (all []ast.Expr, err error
 func (b *binder) keepOIDs(operand ast.Node, before []scopeCol) {
 	s, ok := operand.(*ast.Select)
 	for i := 0; ok && b.hasCatalog() && i < min(len(s.Items), len(before)); i++ {
-		if before[i].t == intType && b.aliasType(s.Items[i].X) != "" {
+		if before[i].t.Is(intType) && b.aliasType(s.Items[i].X) != "" {
 			if b.asOID == nil {
 				b.asOID = map[ast.Expr]bool{}
 			}
@@ -268,7 +274,7 @@ func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 		return x, nil
 	case s.asOID[e]:
 		return pgcatalog.Unwrap(x), nil
-	case s.depth == 1 && isVector(e) && plan.TypeOf(x) == collate.ListOf(intType):
+	case s.depth == 1 && isVector(e) && plan.TypeOf(x).Is(collate.ListOf(intType)):
 		return s.apply(start(e), "ARRAY_TO_STRING", x, &plan.Const{Value: column.StringValue(" ")})
 	}
 	return s.printed(x), nil

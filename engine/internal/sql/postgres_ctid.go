@@ -18,14 +18,18 @@ func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 	stored, ok := t.(contract.AddressTable)
 	isCTID := func(f column.Field) bool { return f.Name == ctid }
 	if !ok || t.Traits().Database != "" || !b.hasCatalog() || !b.mentionsCTID() || slices.ContainsFunc(t.Fields(), isCTID) {
-		return scanOf(t), nil
+		return b.declaredScan(t)
 	}
 	addressed, err := stored.WithAddresses(b.ctx)
 	if err != nil {
 		return nil, err
 	}
 	*b.varies = true // the plan cache knows only stored tables
-	in, last := plan.Seen(plan.NewScan(addressed)), len(t.Fields())
+	scan, err := b.declaredScan(addressed)
+	if err != nil {
+		return nil, err
+	}
+	in, last := scan.node, len(t.Fields())
 	p := &plan.Project{Input: in, Exprs: plan.ColumnsOf(in), Names: plan.NamesOf(in)}
 	p.Exprs[last] = plan.TypedCall(function.TID, stringType, p.Exprs[last])
 	r := relOf(p)

@@ -107,10 +107,14 @@ func (b *binder) postgresTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	oid, _ := pgtype.Of(plan.TypeOf(x))
-	t, _ := pgtype.ByOID(oid)
+	t := plan.TypeOf(x)
+	if !b.isStrict() {
+		t = t.Base()
+	}
+	oid, _, _ := pgtype.Declared(t)
+	named, _ := pgtype.ByOID(oid)
 	*b.showsTypes = true
-	return &plan.Const{Value: column.StringValue(t.SQLName)}, nil
+	return &plan.Const{Value: column.StringValue(named.SQLName)}, nil
 }
 
 // postgresFunction binds a call of a function that function.OfPostgres has. SUBSTRING(s, from) and
@@ -151,12 +155,12 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 // PostgreSQL and t is the type of a list, and else as it is.
 func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.dialect.Rules().arrays || plan.TypeOf(c) != stringType || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
+	if !ok || !b.dialect.Rules().arrays || !plan.TypeOf(c).Is(stringType) || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
 	*b.varies = *b.varies || parameter
-	if t.Elem().IsNested() && t.Elem() != collate.Unknown {
+	if t.Elem().IsNested() && !t.Elem().IsUnknown() {
 		return nil, &pgtype.Error{Code: "0A000", Message: "an array of nested values is written ARRAY[a, b]"}
 	}
 	oid, _ := pgtype.Of(t)

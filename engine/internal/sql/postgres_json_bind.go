@@ -42,12 +42,12 @@ func areArrays(x, other plan.Expr) bool {
 	case o.IsList():
 		return true
 	}
-	return !o.IsNested() && (!t.Elem().IsNested() || t.Elem() == collate.Unknown)
+	return !o.IsNested() && (!t.Elem().IsNested() || t.Elem().IsUnknown())
 }
 
 // concatsJSON reports whether x is JSON, and makes || join the other operand as JSON, too.
 func (b *binder) concatsJSON(x, other plan.Expr) bool {
-	if !b.dialect.Rules().jsonOperators || plan.TypeOf(x) != collate.AnyJSON {
+	if !b.dialect.Rules().jsonOperators || !plan.TypeOf(x).IsAnyJSON() {
 		return false
 	}
 	if c, ok := other.(*plan.Const); ok && isText(c) {
@@ -55,7 +55,7 @@ func (b *binder) concatsJSON(x, other plan.Expr) bool {
 		*b.varies = *b.varies || parameter
 		return json.Valid([]byte(c.Value.Str))
 	}
-	return plan.TypeOf(other) == collate.AnyJSON || plan.TypeOf(other).IsStruct() || plan.IsAlwaysNull(other)
+	return plan.TypeOf(other).IsAnyJSON() || plan.TypeOf(other).IsStruct() || plan.IsAlwaysNull(other)
 }
 
 // jsonb binds one of jsonbOperators, which is written at token at.
@@ -69,7 +69,7 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 	case "?":
 		name = "JSONB_EXISTS"
 	case "||":
-		name, result = "JSONB_CONCAT", collate.AnyJSON
+		name, result = "JSONB_CONCAT", collate.AnyJSON.In(collate.JSONB)
 	default:
 		name = map[string]string{"?|": "JSONB_EXISTS_ANY", "?&": "JSONB_EXISTS_ALL"}[sign]
 		if r, err = b.arrayLiteral(r, collate.ListOf(stringType)); err != nil {

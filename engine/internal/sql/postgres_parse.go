@@ -23,12 +23,12 @@ func (p *queryParser) postgresOperand(w string) ast.Expr {
 		return nil
 	}
 	// A type before a string is a cast.
-	_, end, err := p.parseScalarType(lo)
-	if err != nil || end >= p.end || p.kind(end) != stringLit {
+	t, err := p.parseScalarType(lo)
+	if err != nil || t.Hi+1 >= p.end || p.kind(t.Hi+1) != stringLit {
 		return nil
 	}
-	p.i = end
-	return &ast.Cast{X: p.literal(), Type: lo, Span: p.span(lo)}
+	p.i = t.Hi + 1
+	return &ast.Cast{X: p.literal(), Type: t, At: lo, Span: p.span(lo)}
 }
 
 // noColumns reports whether the SELECT that was just read is that of EXISTS (SELECT FROM …).

@@ -240,13 +240,10 @@ func (r *renamer) qualifier(n *ast.Name) {
 }
 
 func (r *renamer) castType(c *ast.Cast) {
-	if !r.isUserType(c.Type) {
-		return
-	}
-	p := &parser{r.tokens, c.Type, len(r.toks)}
-	typ, _ := p.object("", "") // the parser has checked it
-	if name := r.rename(names.Type.Of(typ.Name)); name != "" {
-		r.replace(c.Type, p.i-1, name)
+	for _, n := range c.Type.Enums {
+		if name := r.rename(names.Type.Of(n.Name)); name != "" {
+			r.replace(n.Lo, n.Hi, name)
+		}
 	}
 }
 
@@ -264,7 +261,7 @@ func (r *renamer) call(c *ast.Call) {
 // sequence renames that of a call. A name that is computed is looked up at each use.
 func (r *renamer) sequence(c *ast.Call) {
 	arg := ast.Bare(c.Args[0])
-	if cast, ok := arg.(*ast.Cast); ok && r.is(cast.Type, "regclass") {
+	if cast, ok := arg.(*ast.Cast); ok && strings.EqualFold(cast.Type.Word, "regclass") {
 		arg = ast.Bare(cast.X)
 	}
 	at := start(arg)

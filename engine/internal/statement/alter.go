@@ -79,11 +79,11 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 			return false, err
 		}
 	}
-	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == s.core.Loader.Stored(a.Type) {
-		if d.Columns[col].Declared.Name == a.TypeName {
+	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col).Is(s.core.Loader.Stored(a.Type)) {
+		if d.Columns[col].Declared.Name == a.Type.DeclaredName() {
 			return false, nil
 		}
-		d.Columns[col].Declared.Name = a.TypeName
+		d.Columns[col].Declared.Name = a.Type.DeclaredName()
 		return true, d.store(tx, before)
 	}
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -78,8 +79,27 @@ func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Sche
 		return nil, schema, err
 	}
 	n, schema = s.core.forTable(n)
+	schema = s.domainsForTable(schema)
 	n, err = s.optimized(n)
 	return n, schema, err
+}
+
+// domainsForTable returns the columns of a query with the domains that a table of its rows keeps:
+// all in a strict session, except for the enum types of other databases.
+func (s *statement) domainsForTable(schema collate.Schema) collate.Schema {
+	if !s.tables.strict {
+		return schema.Base()
+	}
+	schema.Kinds = slices.Clone(schema.Kinds)
+	for i, k := range schema.Kinds {
+		schema.Kinds[i] = k.MapEnums(func(name string) collate.Type {
+			if !s.now().Has(name) {
+				return collate.Type{Storage: column.String}
+			}
+			return collate.EnumOf(name, nil)
+		})
+	}
+	return schema
 }
 
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes

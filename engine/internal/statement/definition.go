@@ -153,7 +153,7 @@ func (d *definition) decide(parts []sql.Alteration) {
 			d.enforce = d.enforce || d.strict
 		}
 		d.enforce = d.enforce || a.Action == sql.AddIdentity
-		d.strict = d.strict || a.UserType.Name != ""
+		d.strict = d.strict || a.Enums != nil
 		d.decide(a.Parts)
 	}
 }
@@ -289,7 +289,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	fill, varies, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, a.Type)
+	fill, varies, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, a.Type.Base())
 	switch {
 	case err != nil:
 		return err
@@ -298,7 +298,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 	case varies:
 		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
-	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
+	fill, warnings, err := load.Conform(c.Name, a.Type.Base(), fill)
 	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
 	return err
 }
@@ -306,7 +306,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 // newColumn returns a column of the type that a gives.
 func newColumn(name string, a sql.Alteration) cluster.Column {
 	t := a.Type
-	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: collate.Declaration{Kind: t.Kind, Given: true, Name: a.TypeName}, Fill: column.Null(t.Storage)}
+	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: t.Declaration(), Fill: column.Null(t.Storage)}
 }
 
 // alterColumn applies a part to an existing column.
@@ -520,7 +520,7 @@ func (d *definition) setOption(a sql.Alteration) error {
 			d.Keys[i].Unchecked = false
 		}
 	case a.Name.Name == "strict":
-		isEnum := func(c cluster.Column) bool { return names.Type.Has(c.Declared.Name) }
+		isEnum := func(c cluster.Column) bool { return declaredType(c).HasEnums() }
 		if a.Text != "true" && (len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) > 0 || slices.ContainsFunc(d.Columns, isEnum)) {
 			return d.errorf(a.Name, "drop them first", "a table with a CHECK, a foreign key, an index or an enum stays strict")
 		}

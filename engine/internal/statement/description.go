@@ -23,8 +23,6 @@ type Description struct {
 	collate.Schema          // no columns if the statement returns no rows
 	Origins        []Origin // by column
 
-	Declared []string // see Result
-
 	strict   bool
 	declared []collate.Type
 	tables   []tableVersion // for which it holds
@@ -182,7 +180,10 @@ func (d *Description) setColumns(st sql.Statement, b *sql.Bound) bool {
 		n = b.Changes.Returning
 	}
 	if n != nil {
-		d.Schema, d.Declared = plan.SchemaOf(n), b.Declared
+		d.Schema = plan.SchemaOf(n)
+	}
+	if !d.strict {
+		d.Schema = d.Schema.Base()
 	}
 	d.Origins = make([]Origin, len(d.Columns))
 	for i := range d.Origins {

@@ -8,7 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -52,7 +54,7 @@ func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
 	label, at := st.Labels[0], len(e.Labels)
 	if beside := cmp.Or(st.Before, st.After); beside != nil && ok {
 		if at = slices.Index(e.Labels, *beside); at < 0 {
-			return nil, s.at(st.Name, sql.NoLabel(*beside, name))
+			return nil, s.at(st.Name, function.OutsideDomain(*beside, collate.EnumOf(name, nil)))
 		} else if st.After != nil {
 			at++
 		}
@@ -72,20 +74,26 @@ func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
 	return done("type %s altered", name), nil
 }
 
-// withUserType returns a with the stored name of its enum type as the declared one. Such a column
-// makes the table strict.
+// withUserType returns a with the stored names of its enum types. These make the table strict.
 func (d *definition) withUserType(a sql.Alteration) (sql.Alteration, error) {
-	if a.TypeName == "inet" || a.TypeName == "cidr" {
-		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.TypeName)
+	if a.Type.Domain == collate.Inet || a.Type.Domain == collate.Cidr {
+		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
 	}
-	if a.UserType.Name == "" {
-		return a, nil
+	stored := map[string]string{}
+	for _, written := range a.Enums {
+		name, err := d.s.nameOf(names.Type.Of(written.Name))
+		if err != nil || !d.s.now().Has(name) {
+			return a, sql.UnknownType(d.s.text, written)
+		}
+		stored[names.Type.Of(written.Name)], d.Strict, d.strict = name, true, true
+		d.needs = append(d.needs, name)
 	}
-	name, err := d.s.nameOf(names.Type.Of(a.UserType.Name))
-	if err != nil || !d.s.now().Has(name) {
-		return a, sql.UnknownType(d.s.text, a.UserType)
-	}
-	a.TypeName, d.Strict, d.strict = name, true, true
-	d.needs = append(d.needs, name)
+	a.Type.Kind = a.Type.MapEnums(func(name string) collate.Type { return collate.EnumOf(cmp.Or(stored[name], name), nil) })
+	a.Enums = nil
 	return a, nil
+}
+
+// declaredType returns the type of a column with its domains. Its enums have no labels.
+func declaredType(c cluster.Column) collate.Type {
+	return collate.NewType(c.Type, c.Declared.Kind).AsDeclared(c.Declared.Name)
 }

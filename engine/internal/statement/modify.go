@@ -157,6 +157,7 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	if schema == nil {
 		return t
 	}
+	t.Strict = schema.Strict
 	for i, c := range schema.Columns {
 		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
 		if c.Identity != cluster.NoIdentity {
@@ -250,7 +251,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, err
 	}
 	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
-	m.Changes, m.declared = b.Changes, b.Declared
+	m.Changes = b.Changes
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {
 			return nil, err

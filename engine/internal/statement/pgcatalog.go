@@ -33,7 +33,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return all
 		},
-		View:  func(stored string) (collate.Schema, []string) { return s.describeView(ctx, stored) },
+		View:  func(stored string) collate.Schema { return s.describeView(ctx, stored) },
 		Query: func(stored string) string { return s.viewQuery(ctx, stored) },
 		Uses:  func(stored string) []string { return s.core.catalog(s.snapshot()).Needs(catalog.Object{Text: stored}) },
 		Sequence: func(name string) catalog.Sequence {
@@ -90,17 +90,17 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 
 // describeView returns the columns of a stored view, unless that needs a file or another view's
 // columns.
-func (s *Tables) describeView(ctx context.Context, stored string) (columns collate.Schema, declared []string) {
+func (s *Tables) describeView(ctx context.Context, stored string) (columns collate.Schema) {
 	q, err := sql.ParseView(stored)
 	if err != nil {
-		return columns, nil
+		return columns
 	}
 	own, now := s.core.newTables(), s.snapshot()
 	defer own.release()
 	own.taken, own.noFiles, own.noNodeFiles, own.dry, own.strict = &now, errOnlyTables, errOnlyTables, true, s.strict
-	own.PGCatalog(ctx).View = func(string) (collate.Schema, []string) { return collate.Schema{}, nil }
+	own.PGCatalog(ctx).View = func(string) collate.Schema { return collate.Schema{} }
 	if b, err := sql.Bind(ctx, q, own, nil); err == nil {
-		return plan.SchemaOf(b.Plan), b.Declared
+		return plan.SchemaOf(b.Plan)
 	}
-	return columns, nil
+	return columns
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -95,7 +96,6 @@ type template struct {
 	args     []argType
 	warnings []string
 	strict   bool
-	declared []string // see Result
 }
 
 // tableVersion is all that a plan assumes about a table or view.
@@ -128,8 +128,8 @@ func typeOf(a sql.Arg) argType {
 	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
 	return argType{
 		name: a.Name, typ: a.Value.Type, typed: a.Typed,
-		plain: one && a.Kind == collate.Kind{Sub: a.Kind.Sub},
-		exact: one && a.Kind == collate.Numeric.Kind,
+		plain: one && a.Kind.Is(collate.Kind{Sub: a.Kind.Sub}),
+		exact: one && a.Kind.Is(collate.Numeric.Kind),
 		sub:   a.Kind.Sub, otherUUID: usual != a.Value.Str,
 	}
 }
@@ -200,7 +200,7 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
 func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, declared: s.declared}
+	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
 		t.tables = append(t.tables, versionOf(a.name, a.table))
@@ -212,7 +212,8 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 		t.args = append(t.args, typeOf(a))
 	}
 	t.plan.root = plan.Template(p.root, func(table plan.Table) int { return slices.Index(tables, table) })
-	if len(tables) == 1 {
+	isNoEnum := func(t plan.Table) bool { return !names.Type.Has(t.Name()) }
+	if len(tables) > 0 && isNoEnum(tables[0]) && !slices.ContainsFunc(tables[1:], isNoEnum) {
 		t.lookup = exec.NewLookup(t.plan.root)
 	}
 	return t, tables
@@ -244,7 +245,7 @@ func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
 
 // runTemplate runs a template with the values of s.
 func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, error) {
-	s.warnings, s.declared = append(s.warnings, t.warnings...), t.declared
+	s.warnings = append(s.warnings, t.warnings...)
 	values := make([]column.Value, len(s.args))
 	for i, a := range s.args {
 		values[i] = a.Value

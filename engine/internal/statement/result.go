@@ -22,11 +22,8 @@ import (
 // Result is the result of a statement: a message, or rows, which may still be computed while they
 // are read. Only one goroutine may use it.
 type Result struct {
-	collate.Schema // no columns if the statement returns no rows
-
-	// Declared is nil, or has for each column what a strict session knows of its type beyond Schema:
-	// see collate.Declaration.Name.
-	Declared []string
+	// Schema has no columns if the statement returns no rows, and domains only in a strict session.
+	collate.Schema
 
 	Typing   format.Typing // of the session, for Arrow
 	Message  string        // of a statement that is no query, such as "t: 1,000 rows loaded"

@@ -3,7 +3,6 @@ package statement
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
@@ -107,14 +107,20 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 	var errs []func(value string) error
 	columns := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
 	for col, c := range schema.Columns {
-		name, typ := sqltext.QuoteName(c.Name), columns.Type(col)
-		condition, code := misfit(now, name, typ, c.Declared.Name)
+		name, typ := sqltext.QuoteName(c.Name), columns.Type(col).AsDeclared(c.Declared.Name)
+		typ.Kind = typ.MapEnums(func(name string) collate.Type {
+			e, _ := now.Enum(name)
+			return collate.EnumOf(name, e.Labels)
+		})
+		condition, code := misfit(name, typ)
 		if condition == "" {
 			continue
 		}
 		items, conditions = append(items, "IF("+condition+", "+name+", NULL)"), append(conditions, "("+condition+")")
 		if typ.Of == column.LongDigits {
 			c.Declared.Name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
+		} else if typ.Depth() > 0 {
+			c.Declared.Name = typ.DeclaredText(sql.Name)
 		}
 		errs = append(errs, func(value string) error {
 			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typeText(typ)))
@@ -131,36 +137,31 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 
 // misfit returns the condition for a value of a column that is not of its type, and the SQLSTATE
 // for it. The condition is "" if there can be none.
-func misfit(now catalog.Catalog, name string, t collate.Type, declared string) (condition, code string) {
-	var size, scale int
-	typ, sizes, _ := strings.Cut(declared, "(")
-	_, _ = fmt.Sscanf(sizes, "%d,%d", &size, &scale) // those that are missing stay 0
-	if t.Precision > 0 && !t.AnyScale && (t.Of == column.Decimal || t.Of == column.LongDigits) {
-		typ, size, scale = "numeric", int(t.Precision), int(t.Scale)
+func misfit(name string, t collate.Type) (condition, code string) {
+	size, scale := int(t.Precision), int(t.Scale)
+	if t.Domain == collate.OtherNumeric {
+		size = int(t.Length)
 	}
-	switch {
-	case names.Type.Has(declared):
-		e, _ := now.Enum(declared)
-		list, _ := json.Marshal(append([]string{}, e.Labels...))
-		return name + " IS NOT NULL AND NOT LIST_CONTAINS(CAST(" + sql.QuoteString(string(list)) + " AS STRING[]), " + name + ")", sqlstate.InvalidTextRepresentation
-	case typeLimits[typ] > 0:
-		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, -typeLimits[typ]-1, typeLimits[typ]), sqlstate.NumericValueOutOfRange
-	case typeLimits[strings.TrimPrefix(typ, "u")] > 0:
-		return fmt.Sprintf("%s NOT BETWEEN 0 AND %d", name, 2*typeLimits[typ[1:]]+1), sqlstate.NumericValueOutOfRange
-	case typ == "numeric" && size > 0:
+	switch least, greatest, narrow := t.Definition().Range(); {
+	case t.IsEnum(), t.HasDomains() && t.Domain == collate.NoDomain:
+		checked := "`" + function.InDomains.Name + "`(" + name + ", " + sql.QuoteString(t.EncodeDomains()) + ", TRUE)"
+		return name + " IS NOT NULL AND " + checked + " IS NULL", sqlstate.InvalidTextRepresentation
+	case narrow:
+		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, least, greatest), sqlstate.NumericValueOutOfRange
+	case size > 0 && !t.AnyScale:
 		if size-scale >= 38 { // no literal has more digits
 			return "LENGTH(SPLIT_PART(LTRIM(" + name + "::STRING, '-'), '.', 1)) > " + strconv.Itoa(size-scale), sqlstate.NumericValueOutOfRange
 		}
 		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
-	case strings.HasPrefix(typ, "character") && size > 0:
-		return fmt.Sprintf("LENGTH(%s) > %d", name, size), sqlstate.StringDataRightTruncation
+	case t.Length > 0:
+		return fmt.Sprintf("LENGTH(%s) > %d", name, t.Length), sqlstate.StringDataRightTruncation
 	case t.Of == column.Interval:
 		return name + " IS NOT NULL AND TRY_CAST(" + name + " || '' AS INTERVAL) IS NULL", sqlstate.InvalidDatetimeFormat
 	case t.Of.IsTime() || t.Of == column.Time:
 		return name + " IS NOT NULL AND TRY_CAST(" + name + " AS " + t.Of.String() + ") IS NULL", sqlstate.InvalidDatetimeFormat
 	case t.Sub == collate.UUID:
 		return name + " IS NOT NULL AND TRY_CAST(CAST(" + name + " AS STRING) AS UUID) IS NULL", sqlstate.InvalidTextRepresentation
-	case t == collate.AnyJSON:
+	case t.IsAnyJSON():
 		return "NOT JSON_VALID(CAST(" + name + " AS STRING))", sqlstate.InvalidTextRepresentation
 	}
 	return "", ""

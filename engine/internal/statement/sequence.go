@@ -6,12 +6,12 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -71,14 +71,18 @@ func (s *statement) alterSequence(st *sql.DefineSequence) (*Result, error) {
 	return done("sequence %s altered", st.Name.Name), nil
 }
 
-// typeLimits has the largest value of each declared type of whole numbers.
-var typeLimits = map[string]int64{"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "integer": math.MaxInt32, "bigint": math.MaxInt64}
+// greatestOf returns the greatest value of the type of a sequence.
+func greatestOf(q *catalog.Sequence) int64 {
+	named, _ := collate.Lookup(q.Type, 0)
+	_, greatest, _ := named.Range()
+	return greatest
+}
 
 // applyOptions changes q as st says, and begins a new epoch.
 func (s *statement) applyOptions(q *catalog.Sequence, st *sql.DefineSequence) (err error) {
-	was := typeLimits[q.Type]
+	was := greatestOf(q)
 	q.Type, q.Increment, q.Cycle, q.Epoch = cmp.Or(st.Type, q.Type), *cmp.Or(st.Increment, &q.Increment), *cmp.Or(st.Cycle, &q.Cycle), rand.Text()
-	most, isNew := typeLimits[q.Type], !st.Alters
+	most, isNew := greatestOf(q), !st.Alters
 	lo, hi := int64(1), most
 	if q.Increment < 0 {
 		lo, hi = -most-1, -1

@@ -54,11 +54,11 @@ func typeText(t collate.Type) string {
 func definitionText(columns collate.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
-		text := sql.Name(columns.Columns[i].Name) + " " + typeText(columns.Type(i))
-		if kind, declared := names.KindOf(c.Declared.Name); kind == names.Type {
-			text = sql.Name(c.Name) + " " + sql.Name(declared)
-		} else if s.Strict && declared != "" && declared != "inet" && declared != "cidr" {
-			text = sql.Name(c.Name) + " " + strings.ToUpper(declared)
+		t := columns.Type(i).AsDeclared(c.Declared.Name)
+		text := sql.Name(columns.Columns[i].Name) + " " + typeText(t)
+		isWide := t.Definition().Exact && t.Definition().Bits > 0
+		if t.HasDomains() && (s.Strict || isWide) {
+			text = sql.Name(c.Name) + " " + t.DeclaredText(sql.Name)
 		}
 		switch {
 		case isIdentity(c):

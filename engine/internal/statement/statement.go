@@ -77,8 +77,8 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	for i, w := range result.Warnings {
 		result.Warnings[i] = names.Show(w)
 	}
-	if hasOwnColumns(st) && len(s.declared) == len(result.Columns) {
-		result.Declared = s.declared
+	if !s.tables.strict {
+		result.Schema = result.Schema.Base()
 	}
 	result.Typing = session.Settings().Typing
 	result.ShowsScales = session.Settings().Dialect.Rules().ShowsScales
@@ -145,11 +145,10 @@ type statement struct {
 	session *Session
 
 	warnings []string
-	declared []string // see Result
-	planOnly bool     // the plan does not run
-	restarts bool     // see restarting
-	consumes bool     // it has read rows of its client, and so cannot be retried
-	retrying bool     // it is retried because others replaced its table
+	planOnly bool // the plan does not run
+	restarts bool // see restarting
+	consumes bool // it has read rows of its client, and so cannot be retried
+	retrying bool // it is retried because others replaced its table
 
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
@@ -338,7 +337,6 @@ func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
-		s.declared = b.Declared
 		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
 	}
 	return b, err

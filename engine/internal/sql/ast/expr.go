@@ -130,11 +130,13 @@ type Call struct {
 	Over      *Window
 }
 
-// Cast is CAST(x AS t), TRY_CAST, CONVERT, or x::t. Type is the first token of t.
+// Cast is CAST(x AS t), TRY_CAST, CONVERT, or x::t.
 type Cast struct {
 	Span
 	X    Expr
-	Type int
+	Type *Type
+	Try  bool
+	At   int // the token for errors of the conversion
 }
 
 // Interval is INTERVAL x unit, whose last token is the unit. X is nil in INTERVAL '7 days'.

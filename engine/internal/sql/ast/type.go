@@ -1,0 +1,23 @@
+package ast
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Type is a type as a statement writes it. Its enums have their written names, and no labels.
+type Type struct {
+	Span
+	collate.Type
+	Named   *collate.Definition // what its word means; empty for lists, structs, maps and enums
+	Word    string              // that word, or the one of the elements of a list
+	Size    int                 // the n of CHAR(n) or the p of DECIMAL(p, s); 0 if there is no limit
+	Lengths []int               // of the lists, the innermost first; -1 where none is written
+	Enums   []Name              // the enum types in it
+}
+
+// IsExact reports whether t is a DECIMAL with a scale, or an integer that may be beyond INT.
+func (t *Type) IsExact() bool { return t.Named.Exact && !t.IsOnly(column.Float) }
+
+// IsBareNumeric reports whether t is a NUMERIC without a precision and a scale.
+func (t *Type) IsBareNumeric() bool { return t.Named.Exact && t.IsOnly(column.Float) }

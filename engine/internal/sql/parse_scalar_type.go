@@ -1,0 +1,128 @@
+package sql
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// The types without a kind, and that of numbers with any number of digits.
+var (
+	intType    = collate.Type{Storage: column.Int}
+	floatType  = collate.Type{Storage: column.Float}
+	stringType = collate.Type{Storage: column.String}
+	wideType   = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
+)
+
+func kindType(of column.TextKind) collate.Type {
+	return collate.NewType(column.String, collate.Kind{Of: of})
+}
+
+// parseScalarType is parseType for a row of the table of types.
+func (s *tokens) parseScalarType(lo int) (*ast.Type, error) {
+	at := lo
+	if s.dialect.Rules().catalogTypes && s.isSchema(at, "pg_catalog") {
+		at += 2
+	}
+	if !s.isTypeWord(at) {
+		return nil, s.errorf(at, typesHint, "a type is missing")
+	}
+	written := strings.ToUpper(s.value(at))
+	name, next := s.furtherTypeWords(written, at+1)
+	named, ok := collate.Lookup(name, s.vocabulary())
+	if !ok {
+		return nil, s.unknownType(at)
+	}
+	t := &ast.Type{Span: ast.Span{Lo: lo}, Type: named.Type, Named: named, Word: name}
+	if s.dialect.Rules().charIsOneCharacter && (name == "CHAR" || name == "CHARACTER") {
+		t.Size = 1
+	}
+	if t.Domain == collate.OtherNumeric {
+		if next, ok = s.decimalSizes(t, next); !ok {
+			return nil, s.errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point",
+				"malformed %s", written)
+		}
+	}
+	if s.isSize(next) {
+		n, err := strconv.Atoi(s.raw(next + 1))
+		takesLength := t.Storage == column.String && !t.Of.IsTime()
+		if err != nil || !takesLength || n == 0 {
+			return nil, s.errorf(next, "", "%s takes no length", written)
+		}
+		t.Size, next = n, next+3
+		if t.Domain == collate.Varchar || t.Domain == collate.Char {
+			t.Length = uint32(min(n, math.MaxInt32))
+		}
+	}
+	t.Hi = next - 1
+	return t, nil
+}
+
+// isSize reports whether token i begins a number in parentheses.
+func (s *tokens) isSize(i int) bool {
+	return s.kind(i) == open && s.kind(i+1) == number && s.kind(i+2) == closed
+}
+
+// furtherTypeWords reads what belongs to the first word of a type, from token i on. It returns one
+// word for all of that, and the next token.
+func (s *tokens) furtherTypeWords(first string, i int) (name string, next int) {
+	named, _ := collate.Lookup(first, s.vocabulary())
+	hasFraction := named.Of == column.Timestamp || named.Of == column.Time || named.Of == column.Interval
+	if first == "FLOAT" && s.isSize(i) {
+		return "DOUBLE", i + 3
+	} else if hasFraction && s.isSize(i) {
+		i += 3 // all digits of a fraction are kept
+	}
+	saysZone := s.is(i, "with", "without") && s.is(i+1, "time") && s.is(i+2, "zone")
+	switch {
+	case keywordIn(first, "SIGNED", "UNSIGNED") && s.is(i, "integer", "int"), first == "DOUBLE" && s.is(i, "precision"):
+		return first, i + 1
+	case keywordIn(first, "CHAR", "CHARACTER") && s.is(i, "varying"):
+		return "VARCHAR", i + 1
+	case saysZone && first == "TIMESTAMP" && s.is(i, "with"):
+		return "TIMESTAMPTZ", i + 3
+	case saysZone && keywordIn(first, "TIMESTAMP", "TIME"):
+		return first, i + 3
+	}
+	return first, i
+}
+
+// decimalSizes reads the (p, s) of the DECIMAL t at token i, which may be missing, and returns the
+// next token. Whole numbers that may be too long for a FLOAT get a type that holds them.
+func (s *tokens) decimalSizes(t *ast.Type, i int) (next int, ok bool) {
+	numbers := []int{10, 0}
+	switch {
+	case s.kind(i) == open:
+		for k := range numbers {
+			n, err := strconv.Atoi(s.raw(i + 1))
+			if err != nil || n > 65 || s.kind(i+1) != number {
+				return i + 1, false
+			}
+			numbers[k] = n
+			if i += 2; s.kind(i) != comma {
+				break
+			}
+		}
+		if s.kind(i) != closed || numbers[1] > numbers[0] {
+			return i, false
+		}
+		i++
+	case s.dialect.Rules().decimalHasMills:
+		numbers = []int{18, 3}
+	case !s.dialect.Rules().decimalIsWhole: // the others keep all digits
+		return i, true
+	}
+	t.Type, t.Size = collate.Decimal(numbers[0], numbers[1]), numbers[0]
+	if t.Scale == 0 && t.Size > 15 {
+		t.Type = intType
+		if t.Size > 18 {
+			t.Type = wideType
+		}
+		t.Domain, t.Length = collate.OtherNumeric, uint32(t.Size)
+	}
+	return i, true
+}
