@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // annotations are what a file says about its columns beyond their types in eau2.
@@ -18,6 +19,8 @@ type annotations struct {
 	warnings []string // about types that are not read
 	// durations returns the units of the durations in each column, by its name.
 	durations func() map[string]units
+	// declared returns the type of a column with the widths of its integers.
+	declared func(col int) collate.Type
 }
 
 // units has the unit of each duration in a column, by its place.
@@ -34,14 +37,19 @@ func (p place) element() place { return p + "\x01" }
 // annotationsOf returns those of a Reader of one file.
 func annotationsOf(r Reader) annotations {
 	a, schema := annotations{}, func() *arrow.Schema { return nil }
+	widths := func(t collate.Type, _ int) collate.Type { return t }
 	switch r := r.(type) {
 	case named:
 		return r.annotations
 	case *parquet.File:
 		a.warnings, schema = r.Warnings(), func() *arrow.Schema { return decodeSchema(r.ArrowSchema()) }
+		widths = r.WithWidths
 	case *arrowReader:
 		a.warnings, schema = unknownExtensions(r.schema), func() *arrow.Schema { return r.schema }
+		widths = func(t collate.Type, col int) collate.Type { return withWidths(t, r.schema.Field(col).Type) }
 	}
+	kinds := sync.OnceValue(r.Kinds)
+	a.declared = func(col int) collate.Type { return widths(collate.NewType(r.Fields()[col].Type, kinds().At(col)), col) }
 	a.durations = sync.OnceValue(func() map[string]units { return durationsOf(schema()) })
 	return a
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -25,7 +26,8 @@ type ColumnFile struct {
 	Incomplete *atomic.Bool
 
 	name        string
-	typed       bool // see contract.Traits
+	typed       bool     // see contract.Traits
+	declared    sync.Map // the collate.Declaration of each column, once it is asked for
 	in          *sor.Input
 	rows        int64
 	memory      *exec.Memory                 // for the cache
@@ -283,4 +285,18 @@ func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
 	complete := *a
 	complete.Dict = c.latest
 	return &complete
+}
+
+// Declaration returns the widths of the integers of a column. The files of a table may have
+// narrower ones than the table, so these do not count.
+func (f *ColumnFile) Declaration(col int) collate.Declaration {
+	if f.typed {
+		return collate.Declaration{}
+	}
+	d, ok := f.declared.Load(col)
+	if !ok {
+		d = collate.Declaration{Name: format.DeclaredName(f.Reader, col)}
+		f.declared.Store(col, d)
+	}
+	return d.(collate.Declaration)
 }

@@ -76,6 +76,7 @@ type element struct {
 	scale      int // of decimal
 	unit       int // of times: the number of digits of fractional seconds
 	unsigned   bool
+	bits       int    // of an integer, if the file says it
 	isText     bool   // only its ConvertedType says so
 	inUTC      bool   // of timestamps: they are instants
 	unread     string // the name of its logical type, if that is unknown or does not fit its values
@@ -161,6 +162,8 @@ func (t *thrift) logical(e *element) {
 				})
 			case e.logical == timestamp && id == 1:
 				e.inUTC = kind == kindTrue
+			case e.logical == integer && id == 1:
+				e.bits = int(t.byte())
 			case e.logical == integer && id == 2:
 				e.unsigned = kind == kindFalse
 			default:
@@ -197,7 +200,9 @@ func (e *element) convert(converted, scale int) {
 	case 10:
 		e.logical, e.unit, e.inUTC = timestamp, 6, true
 	case 11, 12, 13, 14:
-		e.logical, e.unsigned = integer, true
+		e.logical, e.unsigned, e.bits = integer, true, 8<<(converted-11)
+	case 15, 16:
+		e.bits = 8 << (converted - 15)
 	case 19:
 		e.logical = jsonType
 	case 20:

@@ -1,6 +1,8 @@
 package parquet
 
 import (
+	"cmp"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
@@ -16,6 +18,31 @@ func (f *File) Kinds() (kinds collate.Kinds) {
 		}
 	}
 	return kinds
+}
+
+// WithWidths returns t, the type of a column, with the widths of its integers.
+func (f *File) WithWidths(t collate.Type, col int) collate.Type {
+	return f.columns[col].part().withWidths(t)
+}
+
+func (p *part) withWidths(t collate.Type) collate.Type {
+	isInteger := p.logical == integer || p.logical == noLogical && p.kind == int32s
+	switch members := t.Members(); {
+	case t.IsMap() && p.key != nil:
+		return collate.MapOf(p.key.withWidths(t.KeyType()), p.elem.withWidths(t.Elem()))
+	case t.IsList() && p.elem != nil:
+		return collate.ListOf(p.elem.withWidths(t.Elem()))
+	case t.IsStruct() && len(members) == len(p.members):
+		for i, m := range members {
+			members[i].Type = p.members[i].withWidths(m.Type)
+		}
+		return collate.StructOf(members...)
+	case isInteger && p.kind == int32s:
+		return t.AsDeclared(collate.IntegerOf(cmp.Or(p.bits, 32), p.unsigned).Declared)
+	case isInteger:
+		return t.AsDeclared(collate.IntegerOf(64, p.unsigned).Declared)
+	}
+	return t
 }
 
 // leafType returns the logical type of the values of a flat column, or of a leaf.

@@ -177,7 +177,10 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	if err != nil {
 		return nil, b.wrap(at, "", err)
 	}
-	r := scanOf(t, t.Kinds())
+	r, err := b.declaredScan(t)
+	if err != nil {
+		return nil, b.wrap(at, "", err)
+	}
 	sample := t.Traits().Sample // later rows may have values
 	for i := range r.cols {     // a column without values has no declared type
 		r.cols[i].null = !sample && !t.Traits().Typed && isEmpty(t, i)

@@ -1,0 +1,50 @@
+package format
+
+import (
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// DeclaredName returns the collate.Declaration.Name of a column: the widths of its integers.
+func DeclaredName(r Reader, col int) string {
+	files, several := r.(*multiFile)
+	if !several {
+		return annotationsOf(r).declared(col).DeclaredName()
+	}
+	common := collate.Unknown
+	for file, own := range files.readers {
+		if from, constant := files.locate(file, col); from >= 0 {
+			common = collate.Merge(common, annotationsOf(own).declared(from))
+		} else if constant.Valid {
+			return ""
+		}
+	}
+	return common.DeclaredName()
+}
+
+// withWidths returns t, the type of the values of an Arrow type, with the widths of its integers.
+func withWidths(t collate.Type, of arrow.DataType) collate.Type {
+	switch of := valuesOf(of).(type) {
+	case *arrow.MapType:
+		if t.IsMap() {
+			return collate.MapOf(withWidths(t.KeyType(), of.KeyType()), withWidths(t.Elem(), of.ItemType()))
+		}
+	case arrow.ListLikeType:
+		if t.IsList() {
+			return collate.ListOf(withWidths(t.Elem(), of.Elem()))
+		}
+	case *arrow.StructType:
+		if members := t.Members(); t.IsStruct() && len(members) == of.NumFields() {
+			for i, m := range members {
+				members[i].Type = withWidths(m.Type, of.Field(i).Type)
+			}
+			return collate.StructOf(members...)
+		}
+	case arrow.FixedWidthDataType:
+		if arrow.IsInteger(of.ID()) {
+			return t.AsDeclared(collate.IntegerOf(of.BitWidth(), arrow.IsUnsignedInteger(of.ID())).Declared)
+		}
+	}
+	return t
+}
