@@ -132,7 +132,7 @@ func CommonDomain(a, b Type) Type {
 	}
 	x, y := a.Definition(), b.Definition()
 	switch {
-	case b.Storage == column.Bool, a.Domain == Real && y.Bits > 0:
+	case b.Storage == column.Bool:
 		return a
 	case x.Bits == 0 || y.Bits == 0:
 		return Type{Storage: column.String}

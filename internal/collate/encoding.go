@@ -253,7 +253,7 @@ func (k Kind) Arg() column.Value {
 		return column.StringValue(k.Type().EncodeDomains())
 	}
 	k = k.Base()
-	if k.IsNested() && strings.Contains(k.Shape, subtypeMark+strconv.Itoa(int(Blob))) {
+	if k.HasPart(Blob) {
 		return column.StringValue(k.Shape)
 	}
 	if k.FitsByte() {

@@ -92,6 +92,11 @@ func (k Kind) coarseShape() Kind {
 	return StructOf(members...).Kind
 }
 
+// HasPart reports whether a part of the nested values may have a subtype.
+func (k Kind) HasPart(s Subtype) bool {
+	return strings.Contains(k.Shape, subtypeMark+strconv.Itoa(int(s)))
+}
+
 // IsNested reports whether the values are JSON text: lists, structs, maps or AnyJSON.
 func (k Kind) IsNested() bool { return k.Of == column.Nested }
 

@@ -56,6 +56,8 @@ type Aggregate struct {
 	// exec/group computes itself, several at a time and with a few machine words of state: see
 	// NewState.
 	New func() PortableState
+
+	KeepsWidth bool // the result is an integer of the width of the argument
 }
 
 // State is what an aggregate knows about a group, or about a frame of a window. Several workers,

@@ -9,11 +9,11 @@ import (
 )
 
 var bitwiseAggregates = []*Aggregate{
-	{Name: "BIT_AND", Usage: "BIT_AND(n)", Doc: "the bits that are set in all INTs",
+	{Name: "BIT_AND", Usage: "BIT_AND(n)", Doc: "the bits that are set in all INTs", KeepsWidth: true,
 		Args: 1, Types: Types{column.Int: column.Int}, Idempotent: true, New: newBitwise(-1, func(a, b int64) int64 { return a & b })},
-	{Name: "BIT_OR", Usage: "BIT_OR(n)", Doc: "the bits that are set in some INT",
+	{Name: "BIT_OR", Usage: "BIT_OR(n)", Doc: "the bits that are set in some INT", KeepsWidth: true,
 		Args: 1, Types: Types{column.Int: column.Int}, Idempotent: true, New: newBitwise(0, func(a, b int64) int64 { return a | b })},
-	{Name: "BIT_XOR", Usage: "BIT_XOR([DISTINCT] n)", Doc: "the bits that are set in an odd number of INTs",
+	{Name: "BIT_XOR", Usage: "BIT_XOR([DISTINCT] n)", Doc: "the bits that are set in an odd number of INTs", KeepsWidth: true,
 		Args: 1, Types: Types{column.Int: column.Int}, New: newBitwise(0, func(a, b int64) int64 { return a ^ b })},
 }
 

@@ -48,7 +48,8 @@ type Func struct {
 	// conditional function returns this type.
 	Alike      bool
 	Conditions int
-	// WidthOfFirst is not 0 if an integer result has the common width of so many first arguments.
+	// WidthOfFirst is not 0 if the result has the common width of that number of first arguments,
+	// if these are integers or FLOAT32s.
 	WidthOfFirst int
 
 	// Slopes is nil unless the function is monotonic. It returns for each argument of a call of o

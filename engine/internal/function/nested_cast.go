@@ -51,6 +51,8 @@ func castKernel(from, to *collate.Tree) Kernel {
 type caster struct {
 	lost  bool     // a part has become NULL
 	stack []string // the values of the members of the structs that are being converted
+
+	shortens bool // it computes ShortDigits
 }
 
 func (c *caster) lose(dst []byte) []byte {
@@ -91,9 +93,14 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	switch {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
-	case from.Type == to.Type || to.IsAnyJSON() || to.IsUnknown():
+	case c.shortens && to.Sub == collate.Float32:
+		if x, ok := ParseFloat(s); ok {
+			return column.AppendFloat(dst, shortDigits(x))
+		}
 		return append(dst, s...)
-	case from == collate.AnyTree && isUsualNumber(s, &to.Type):
+	case from.Type == to.Type && !(c.shortens && to.HasPart(collate.Float32)), to.IsAnyJSON(), to.IsUnknown():
+		return append(dst, s...)
+	case from == collate.AnyTree && to.Sub != collate.Float32 && isUsualNumber(s, &to.Type):
 		return append(dst, s...)
 	case !to.IsNested():
 		return c.leaf(dst, jsontext.Text(s), from.Type, to.Type)
@@ -220,6 +227,8 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		var f float64
 		if f, ok = ParseFloat(s); ok && to.Of == column.Decimal {
 			f, _ = roundFloat(f, int64(to.Scale))
+		} else if ok && to.Sub == collate.Float32 {
+			f, ok = RoundFloat32(f)
 		}
 		dst = column.AppendFloat(dst, f)
 	default:

@@ -40,7 +40,7 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree)
 		}
 	}
 	isNumber := a.Type == column.Int || a.Type == column.Float
-	if !isNumber || to.Of != column.NoKind || to.Storage != column.Float && to.Storage != a.Type {
+	if !isNumber || !to.IsPlain() || to.Storage != column.Float && to.Storage != a.Type {
 		if a, err = c.eachPart(a, out, from, to); err != nil || to.IsNested() || to.IsWide() {
 			return a, err
 		}

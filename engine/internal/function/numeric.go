@@ -65,9 +65,9 @@ var numericFunctions = []*Func{
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
 		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
 	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
-		Overloads: overloads(loop1(sameInts), loop1(floors))},
+		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(floors))},
 	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: classNumeric, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
-		Overloads: overloads(loop1(sameInts), loop1(ceilings))},
+		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(ceilings))},
 
 	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: classNumeric, Partial: true, Usage: "PARSE_NUMBER(s, decimal_mark)",
 		Doc: "the number in an amount such as $1,250.00, (20.25) or 12%, with the mark '.' or ','; NULL if s is none", Overloads: overloads(try2(parseNumber))},

@@ -16,7 +16,7 @@ var operators = []*Func{
 	{Name: "*", Class: classOperator, Usage: "a * b", Doc: "product; an error beyond INT or FLOAT",
 		WidthOfFirst: 2, Overloads: overloads(intOp(kernel.MulInts, mulInt), floatOp(kernel.MulFloats))},
 	{Name: "/", Class: classOperator, strictError: divisionByZero, Usage: "a / b", Doc: "quotient as FLOAT, also of INTs; NULL if b is 0",
-		Overloads: overloads(Overload{Args: twoFloats, Result: column.Float, Eval: divide})},
+		WidthOfFirst: 2, Overloads: overloads(Overload{Args: twoFloats, Result: column.Float, Eval: divide})},
 	{Name: "DIV", Class: classOperator, strictError: divisionByZero, Usage: "a DIV b", Doc: "whole part of the quotient as INT; NULL if b is 0",
 		WidthOfFirst: 2, Overloads: overloads(withFastPath(try2(divInt), divInts), try2(divFloatToInt))},
 	{Name: "%", Aliases: []string{"MOD"}, Class: classOperator, strictError: divisionByZero, Usage: "a % b, a MOD b or MOD(a, b)", Doc: "remainder, with the sign of a; NULL if b is 0",

@@ -61,7 +61,7 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 // digits are cheap enough to go without.
 func (c *conformer) needsAllRows() bool {
 	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool {
-		return k.Of > column.JSON || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
+		return k.Of > column.JSON || k.Sub == collate.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
 	})
 }
 
@@ -109,6 +109,11 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		}
 		if changed != nil {
 			arrays[col] = changed
+		}
+	}
+	for col := 0; col < len(c.Columns) && err == nil; col++ {
+		if c.isFloat32(col) && arrays[col].Type == column.Float {
+			arrays[col], err = c.float32Column(col, arrays[col])
 		}
 	}
 	return arrays, err
@@ -177,7 +182,7 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 
 // typeName returns the type of a column as its maker has written it.
 func typeName(t collate.Type) string {
-	if t.Sub == collate.UUID {
+	if t.Sub == collate.UUID || t.Sub == collate.Float32 {
 		return t.FullName()
 	}
 	if t.RoundsDigits() && !t.StoresDigits() {

@@ -2,6 +2,7 @@ package load
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -36,6 +37,33 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 			}
 			if x.Valid && !ok {
 				c.note(col, "cannot read", "they stay as they are", x)
+			}
+			to.Append(x)
+		}
+		return nil
+	})
+}
+
+// isFloat32 reports whether a column was declared with 32 bits. One that has them only from a file
+// takes any FLOAT.
+func (c *conformer) isFloat32(col int) bool {
+	t := c.Type(col)
+	if t.Sub == collate.Float32 {
+		t = t.AsDeclared(c.w.Declared(col).Name)
+	}
+	return t.Sub == collate.Float32 && t.Domain == collate.Real
+}
+
+// float32Column returns FLOATs rounded to 32 bits. Those beyond their range stay.
+func (c *conformer) float32Column(col int, a *column.Array) (*column.Array, error) {
+	return rebuild(a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
+		for i := range v.Len() {
+			x := v.Value(i)
+			if short, _ := function.RoundFloat32(x.Float); short != x.Float {
+				if _, fits := collate.ToFloat32(x.Float); !fits {
+					c.note(col, "has rounded", "CAST(… AS FLOAT) does so without a warning, and DOUBLE has more digits", x)
+				}
+				x.Float = short
 			}
 			to.Append(x)
 		}

@@ -113,11 +113,11 @@ func SchemaOf(n Node) collate.Schema { return collate.Schema{Columns: n.Fields()
 
 // Kind returns the kind of the result.
 func (a Agg) Kind() collate.Kind {
-	if a.Func.Picks() {
+	if a.Func.Picks() || a.Func.KeepsWidth {
 		return kindOf(a.Args[0]).Computed()
 	}
 	if a.Func == function.Histogram {
-		return collate.MapOf(TypeOf(a.Args[0]), intType).Kind
+		return collate.MapOf(TypeOf(a.Args[0]), intType.In(collate.UBigInt)).Kind
 	}
 	return cmp.Or(a.As, a.decimalKind())
 }

@@ -122,15 +122,15 @@ func ListFor(x Expr, list []column.Value) []column.Value {
 	return list
 }
 
-// withUsualUUIDs returns the operands of a comparison. If one is a UUID, the constants that are
-// UUIDs get their usual text.
+// withUsualUUIDs returns the operands of a comparison. If one is a UUID, the texts that are UUIDs
+// get their usual spelling.
 func withUsualUUIDs(es []Expr) []Expr {
 	if !slices.ContainsFunc(es, func(e Expr) bool { return SubtypeOf(e) == collate.UUID }) {
 		return es
 	}
 	es = slices.Clone(es)
 	for i, e := range es {
-		if isConst(e) {
+		if isConst(e) || TypeOf(e).Is(stringType) {
 			es[i] = storedUUID(e)
 		}
 	}

@@ -247,6 +247,15 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 
 // castToBase returns x in the Base of the type of e.
 func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
+	if e.Type.Sub == collate.Float32 {
+		wide, double := *e, *e.Type
+		wide.Type, double.Type = &double, floatType
+		x, err := b.castToBase(x, &wide, try)
+		if err != nil {
+			return nil, err
+		}
+		return toFloat32(x, try), nil
+	}
 	if unit := e.Type.Named.Unit; unit > 0 {
 		return b.timestampCast(x, e, max(1, unit/1000), try)
 	}

@@ -112,6 +112,7 @@ func newCallTable(rules *Rules) callTable {
 		t.result(onlyDate, "TO_DATE")
 		t.result(centuriesFromOne, "DATE_TRUNC")
 		t.scalar((*binder).serverToChar, "TO_CHAR")
+		t.domain(collate.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
 	}
 	t.addVariants(rules)
 

@@ -53,12 +53,20 @@ type Target struct {
 	Rows     plan.Table // the table, with the ids of its rows as a last column
 }
 
+// declaredType returns the type of a column with its domains. Its enums have no labels.
+func (t *Target) declaredType(col int) collate.Type {
+	if t.Declared == nil {
+		return t.Type(col)
+	}
+	return t.Type(col).AsDeclared(t.Declared[col])
+}
+
 // length returns the most characters that a column takes, or 0.
 func (t *Target) length(col int) uint32 {
 	if !t.Strict || !t.Type(col).Is(stringType) {
 		return 0
 	}
-	return stringType.AsDeclared(t.Declared[col]).Length
+	return t.declaredType(col).Length
 }
 
 // Key is a unique key of a Target.

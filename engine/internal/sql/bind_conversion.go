@@ -82,6 +82,8 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	} else if err := b.byteaLiterals(at, xs); err != nil {
 		return err
 	}
+	b.uuidLiterals(xs)
+	b.asFloat32s(xs)
 	for i := range xs {
 		if own := xs[i].Type(); own != column.String && !plan.FitsAnyType(xs[i]) && (t == column.String || own > t) {
 			t = own

@@ -47,7 +47,8 @@ func (b *binder) integerLiteral(v column.Value) *plan.Const {
 // withResultWidth returns x, which is f of args, with the width that follows from theirs.
 func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Expr) plan.Expr {
 	least := b.dialect.Rules().leastResultBits
-	if f.WidthOfFirst == 0 || least == 0 || x.Type() == column.String {
+	isNumber := x.Type() == column.Int || isDecimal(x)
+	if f.WidthOfFirst == 0 || least == 0 || !isNumber {
 		return x
 	}
 	t := collate.NewType(x.Type(), plan.CommonDomain(args[:min(f.WidthOfFirst, len(args))]...))

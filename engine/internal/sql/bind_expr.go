@@ -241,6 +241,13 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 		e.Msg = fmt.Sprintf("there is no %s%s", b.raw(at), x.Type())
 		return nil, e
 	}
+	rules := b.dialect.Rules()
+	if rules.shortFloats && isFloat32(x) {
+		return plan.WithKind(r, float32Type.Kind), nil
+	}
+	if least, all, _ := plan.TypeOf(x).Definition().Range(); name == "~" && least == 0 && rules.sizedCasts {
+		r, _ = plan.NewCall("&", r, intConst(all))
+	}
 	return b.withResultWidth(r, function.BuiltIn(name), x), nil
 }
 

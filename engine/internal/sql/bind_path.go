@@ -166,8 +166,8 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 			return b.member(x, members[c.Value.Int-1].Name, tok)
 		}
 		return nil, b.errorf(tok, "a MAP takes computed keys", "a member of a STRUCT is chosen by a constant name or position")
-	case t.IsMap() && (t.KeyType().Collation().Shown() != column.NoKind || t.KeyType().Storage == column.Int && key.Type() == column.Float):
-		x, err = plan.ValueAt(x, key) // one key has several texts
+	case t.IsMap() && hasOtherTexts(t.KeyType(), key):
+		x, err = plan.ValueAt(x, key)
 		return x, b.at(tok, err)
 	case t.IsMap():
 		key = mapKey(key, t.KeyType())
@@ -189,6 +189,12 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 		}
 	}
 	return plan.TypedCall(function.Element, t.Elem(), plan.Convert(x, column.String), key, plan.TypeArg(t.Elem())), nil
+}
+
+// hasOtherTexts reports whether a map with keys of type t may have a key in another text than its own.
+func hasOtherTexts(t collate.Type, key plan.Expr) bool {
+	isConverted := t.Storage == column.Int && key.Type() == column.Float
+	return isConverted || t.Collation().Shown() != column.NoKind || t.Sub != collate.NoSubtype
 }
 
 // mapKey returns the text that key has in a map whose keys have the type t.
@@ -244,11 +250,11 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 // belowKey returns e as a path in one of the keys of GROUP BY, or nil if it is none. A path of a
 // path is one call, so that key is no subexpression of e.
 func belowKey(e plan.Expr, a *aggregates) plan.Expr {
-	x, path, t, ok := plan.PathOf(e)
+	x, path, _, ok := plan.PathOf(e)
 	for i := 0; ok && i < len(a.keys); i++ {
 		of, before, kt, isPath := plan.PathOf(a.keys[i])
 		if isPath && kt.IsNested() && len(before) <= len(path) && slices.Equal(before, path[:len(before)]) && plan.Equal(of, x) {
-			return plan.NewPath(plan.ColumnFor(a.keys[i], i, a.names[i]), path[len(before):], t)
+			return plan.NewPath(plan.ColumnFor(a.keys[i], i, a.names[i]), path[len(before):], plan.TypeOf(e))
 		}
 	}
 	return nil

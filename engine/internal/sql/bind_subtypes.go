@@ -64,3 +64,17 @@ func (b *binder) byteaLiterals(at int, xs []plan.Expr) (err error) {
 	}
 	return b.at(at, err)
 }
+
+// uuidLiterals makes UUIDs of the literals in quotes among xs that spell one, if another is one.
+func (b *binder) uuidLiterals(xs []plan.Expr) {
+	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.UUID }) {
+		return
+	}
+	for i, x := range xs {
+		if s, quoted := b.quoted(x); quoted {
+			if _, ok := collate.ParseUUID(s); ok {
+				xs[i] = plan.ToUUID(x, false)
+			}
+		}
+	}
+}

@@ -42,6 +42,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
+	l, r = b.withFloat32s(l, r)
 	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
@@ -105,7 +106,7 @@ func respelled(r, l *rel, how int) *rel {
 		switch own := r.cols[i].t; {
 		case own.IsNested() && c.t.Coarse().Is(stringType) && !c.null && !isLiteralColumn(l.node, i):
 			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
-		case r.cols[i].null && !c.null && c.t.Domain != collate.NoDomain:
+		case r.cols[i].null && !c.null && c.t != c.t.Coarse():
 			exprs[i] = &plan.Const{Value: column.Null(c.t.Storage), Kind: c.t.Kind}
 		case c.t.IsEnum() && isLiteralColumn(r.node, i):
 			exprs[i] = plan.InDomain(exprs[i], plan.CommonDomain(columnOf(l.cols, i), r.node.(*plan.Project).Exprs[i]))

@@ -170,7 +170,7 @@ func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 	}
 	stored := &plan.Project{Input: p, Exprs: plan.ColumnsOf(p), Names: slices.Clone(p.Names)}
 	for col, x := range plan.ColumnsOf(p) {
-		if stored.Exprs[col] = asStored(x, b.target.Type(col)); stored.Exprs[col] != x {
+		if stored.Exprs[col] = asStored(x, b.target.declaredType(col)); stored.Exprs[col] != x {
 			col, stored.Exprs, stored.Names = len(stored.Exprs), append(stored.Exprs, x), append(stored.Names, p.Names[col])
 		}
 		written = append(written, col)
@@ -184,11 +184,13 @@ func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	switch {
 	case t.StoresDigits():
 		y = digitsAsStored(x, t)
+	case t.Sub == collate.Float32 && t.Domain == collate.Real:
+		y = toFloat32(x, true)
 	case from.Is(t):
 	case t.Of == column.Decimal:
 		y = plan.ToDecimal(x, t)
 	case t.IsNested():
-		y, err = plan.ConvertNested(x, t)
+		y, err = plan.ConvertNested(x, t.Base())
 	case (t.Of == column.Date || t.Of == column.Time) && from.Of != t.Of:
 		read := x
 		if from.Of == column.NoKind {

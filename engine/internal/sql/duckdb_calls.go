@@ -55,7 +55,7 @@ func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 
 func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		if t := plan.TypeOf(x); t.Of == column.Decimal || timeCasts[t.Shown()] != "" || t.IsNested() && !t.IsAnyJSON() {
+		if t := plan.TypeOf(x); t.Storage == column.Float || timeCasts[t.Shown()] != "" || t.IsNested() && !t.IsAnyJSON() {
 			args[i] = canonicalText(x)
 		}
 	}
@@ -270,7 +270,9 @@ func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
 		return x
 	}
 	t := plan.TypeOf(g.Args[0])
-	if t.Of != column.Decimal || t.AnyScale {
+	if t.Sub == collate.Float32 {
+		return toFloat32(x, false)
+	} else if t.Of != column.Decimal || t.AnyScale {
 		return x
 	}
 	// The further digits keep the error of a FLOAT from being cut to the number below.

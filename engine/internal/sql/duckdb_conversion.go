@@ -225,11 +225,11 @@ func canonicalTime(x plan.Expr) plan.Expr {
 // timeCasts has the function that writes each kind of times.
 var timeCasts = map[column.TextKind]string{column.Date: "DATE", column.Timestamp: "TIMESTAMP", column.Time: "TIME", column.Interval: "CAST AS INTERVAL"}
 
-// withCanonicalTimes returns the rows of n with canonicalTime of each column.
+// withCanonicalTimes returns the rows of n with canonicalTime and withShortDigits of each column.
 func withCanonicalTimes(n plan.Node) plan.Node {
 	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
 	for i, x := range p.Exprs {
-		p.Exprs[i] = canonicalTime(x)
+		p.Exprs[i] = withShortDigits(canonicalTime(x))
 		changed = changed || p.Exprs[i] != x
 	}
 	if !changed {
@@ -240,6 +240,7 @@ func withCanonicalTimes(n plan.Node) plan.Node {
 
 // canonicalText returns the text of x under the rule of that name.
 func canonicalText(x plan.Expr) plan.Expr {
+	x = withShortDigits(x)
 	switch t := plan.TypeOf(x); {
 	case plan.IsAlwaysNull(x):
 		return x
@@ -370,7 +371,7 @@ func (b *binder) timestampCast(x plan.Expr, e *ast.Cast, unit int64, try bool) (
 func withFiniteFloats(n plan.Node) plan.Node {
 	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	for i, x := range p.Exprs {
-		if plan.TypeOf(x).Is(floatType) {
+		if plan.TypeOf(x).Is(floatType) || isFloat32(x) {
 			size, _ := plan.NewCall("ABS", x)
 			huge, _ := plan.NewCall(">", size, &plan.Const{Value: column.FloatValue(1e290)})
 			p.Exprs[i] = unless(huge, "a result is infinite, which a FLOAT cannot be", x)

@@ -3,6 +3,7 @@ package sql
 import (
 	"cmp"
 	"encoding/json"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -36,6 +37,26 @@ func (t callTable) addForms() {
 	t.same("JSON_EXTRACT", "JSON_EXTRACT_PATH")
 	t.same("JSON_EXTRACT_STRING", "JSON_EXTRACT_PATH_TEXT")
 	t.early(ifPlain((*binder).lowerTypeOf), "PG_TYPEOF")
+	t.arguments(wholeAsDouble, "FLOOR", "CEIL")
+	t.arguments(ownBits, "BIT_COUNT")
+	t.domain(collate.TinyInt, "SIGN", "BIT_COUNT")
+	t.domain(collate.Integer, withAliases("ASCII", "UNICODE", "LIST_POSITION")...)
+}
+
+// wholeAsDouble converts the argument of a function that DuckDB does not have for integers.
+func wholeAsDouble(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if t := plan.TypeOf(args[0]); t.Definition().Bits > 0 {
+		args[0] = asDouble(args[0])
+	}
+	return args, nil
+}
+
+// ownBits leaves a negative integer only the bits of its width.
+func ownBits(_ *binder, _ int, args []plan.Expr) (_ []plan.Expr, err error) {
+	if least, greatest, narrow := plan.TypeOf(args[0]).Definition().Range(); narrow {
+		args[0], err = plan.NewCall("&", args[0], intConst(greatest-least))
+	}
+	return args, err
 }
 
 // lowerTypeOf binds the PG_TYPEOF of DuckDB.
@@ -225,9 +246,14 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
 			"%s takes %s of an enum type", e.Name, count(n, "value"))
 	}
-	text, _ := json.Marshal(plan.TypeOf(args[at]).Labels())
+	labels := plan.TypeOf(args[at]).Labels()
+	text, _ := json.Marshal(labels)
 	list := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
-	return b.formula(body, e, sc, append([]plan.Expr{list}, args...)...)
+	x, err := b.formula(body, e, sc, append([]plan.Expr{list}, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	return plan.InDomain(x, collate.IntegerOf(bits.Len(uint(len(labels))|1), true).Kind), nil // if it is a code
 }
 
 func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {

@@ -18,9 +18,16 @@ import (
 
 // applied is plan.Apply in the dialect of the statement. The operator or function is token at.
 func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
+	short := false
+	if f.WidthOfFirst > 0 && b.dialect.Rules().shortFloats {
+		args = slices.Clone(args)
+		short = b.asFloat32s(args[:min(f.WidthOfFirst, len(args))])
+	}
 	x, err := b.appliedToBase(f, at, args)
 	if err != nil || len(args) == 0 {
 		return x, err
+	} else if short && x.Type() == column.Float {
+		return toFloat32(x, b.trying), nil
 	}
 	return b.withResultWidth(x, b.division(f, args), args...), nil
 }

@@ -298,7 +298,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 	case varies:
 		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
-	fill, warnings, err := load.Conform(c.Name, a.Type.Base(), fill)
+	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
 	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
 	return err
 }

@@ -1,0 +1,67 @@
+package function
+
+import (
+	"math"
+	"strconv"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// A FLOAT32 is a FLOAT with the exact value of its 32 bits, so 0.1 is 0.10000000149011612.
+var (
+	// ToFloat32 rounds to 32 bits. It returns NULL beyond their range.
+	ToFloat32 = withKind("CAST AS FLOAT32", try1(func(x float64) (float64, error) {
+		if short, ok := RoundFloat32(x); ok {
+			return short, nil
+		}
+		return 0, errNull
+	}))
+	// ShortDigits returns the FLOAT with the fewest digits that rounds to a FLOAT32, for output. It
+	// also takes a nested value and its type, and does so for its parts.
+	ShortDigits = withKind("SHORT DIGITS", fn1(shortDigits), Overload{
+		Args: []column.Type{column.String, column.String}, Result: column.String,
+		Prepare: WithType(1, func(t collate.Type) Kernel {
+			c, tree := caster{shortens: true}, collate.NewTree(t)
+			return func(args []*vector.Vec, out *vector.Vec) error {
+				texts := args[0].Strings()
+				return eachString(out, func(dst []byte, i int) ([]byte, error) {
+					c.lost = !jsontext.IsValue(texts[i])
+					if !c.lost {
+						if short := c.value(dst, texts[i], tree, tree); !c.lost {
+							return short, nil
+						}
+					}
+					return append(dst, texts[i]...), nil
+				})
+			}
+		}),
+	})
+)
+
+func init() {
+	hide(ToFloat32, ShortDigits)
+	addFailing(ToFloat32, &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"})
+	ToFloat32.Partial = true
+	ToFloat32.Protocol8, ToFloat32.Strict.Protocol8, ShortDigits.Protocol8 = true, true, true
+}
+
+// RoundFloat32 returns x rounded to 32 bits. ok is false beyond their range. The greatest FLOAT
+// stands for infinity, and stays.
+func RoundFloat32(x float64) (_ float64, ok bool) {
+	if short := float64(float32(x)); !math.IsInf(short, 0) {
+		return short, true
+	}
+	return x, math.Abs(x) == math.MaxFloat64
+}
+
+func shortDigits(x float64) float64 {
+	if float64(float32(x)) != x {
+		return x
+	}
+	short, _ := strconv.ParseFloat(stringOf(strconv.AppendFloat(make([]byte, 0, 24), x, 'e', -1, 32)), 64)
+	return short
+}
