@@ -72,7 +72,11 @@ func (c *Core) followRenames(ctx context.Context, side joinSide) (err error) {
 		c.Logger.Warn("two objects had the same name", "name", names.Show(from), "renamed", names.Show(to))
 	}
 	for _, name := range side.objects {
-		if failed := c.followIn(ctx, side, name); failed != nil {
+		failed := c.followIn(ctx, side, name)
+		for errors.Is(failed, cluster.ErrConflict) && ctx.Err() == nil {
+			failed = c.followIn(ctx, side, name)
+		}
+		if failed != nil {
 			err = errors.Join(err, fmt.Errorf("%s: %w", name, failed))
 		}
 	}
