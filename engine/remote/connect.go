@@ -241,6 +241,9 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	default:
 		q.Dialect = dialect.String()
 	}
+	if settings.Zone() != "UTC" {
+		q.Postgres, q.Dialect = nil, dialect.String()+zoneMark+settings.TimeZone
+	}
 	if q.Variables, err = encodeParams(settings.Variables); err != nil {
 		return nil, err
 	}
@@ -325,6 +328,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	settings := cmp.Or(q.session, c.session).Settings()
 	r.Typing = settings.Typing
 	r.ShowsScales = settings.Dialect.Rules().ShowsScales
+	r.LocalTimes = settings.Dialect.Rules().SessionZones
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

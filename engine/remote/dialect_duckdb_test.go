@@ -3,6 +3,7 @@ package remote_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
@@ -26,6 +27,14 @@ func TestTheDialectDuckDBHoldsForClientsAndRepeatedStatements(t *testing.T) {
 			{text: "SELECT s FROM t WHERE s LIKE ?", args: []any{`5\%`}, want: `5\x`},
 			{text: "SELECT s FROM t WHERE substring(s, ?) = '5%'", args: []any{1}, want: "5%"},
 			{text: "SELECT s FROM t WHERE substring(s, ?) = '5%'", args: []any{-9}, want: "5%"},
+			{text: "CREATE OR REPLACE TABLE z AS SELECT TIMESTAMPTZ '2024-05-01 03:00:00' AS t"},
+			{text: "SELECT t, t::DATE FROM z", want: "2024-05-01 03:00:00+00,2024-05-01"},
+			{text: "SET TIME ZONE 'America/Denver'"},
+			{text: "SELECT t, t::DATE FROM z", want: "2024-04-30 21:00:00-06,2024-04-30"},
+			{text: "SELECT count(*) FROM z WHERE t = ?", args: []any{"2024-04-30 21:00"}, want: "1"},
+			{text: "SELECT count(*) FROM z WHERE t = ?", args: []any{time.Unix(1714532400, 0)}, want: "1"},
+			{text: "RESET TimeZone"},
+			{text: "SELECT t, t::DATE FROM z", want: "2024-05-01 03:00:00+00,2024-05-01"},
 		} {
 			for range 3 { // the plan cache takes a statement that is repeated
 				rows, err := db.Query(t.Context(), c.text, c.args...)

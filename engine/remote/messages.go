@@ -53,6 +53,10 @@ type query struct {
 	session *statement.Session // of the client, with the settings of its transaction
 }
 
+// zoneMark stands in Dialect before the setting TimeZone, unless that is UTC. So an older node
+// knows no such dialect, and does not run the statement in the wrong zone.
+const zoneMark = " in "
+
 // MarshalJSON leaves Text out in the dialects that an older node would take for the standard one.
 func (q query) MarshalJSON() ([]byte, error) {
 	type plain query

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 	"sync"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -35,6 +36,7 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 		return q, nil, nil, release, err
 	}
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
+	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
 	if q.MySQL {
 		session.Defaults.Dialect = sql.MySQL

@@ -44,7 +44,7 @@ func (s Schema) OfResult() []Declaration {
 }
 
 // Decide returns the kind of a column. The values at the start of the chunks first decide whether
-// it has times, and all chunks whether the day or the month comes first.
+// it has times and zones, and all chunks whether the day or the month comes first.
 func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	k := d.Kind
 	d.Given = d.Given || k.Sub != NoSubtype
@@ -53,7 +53,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		return k
 	}
 	var seen, clear, needOrder, ofDay float64
-	clock := false
+	clock, zoned := false, false
 	for s := range first {
 		n := cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
 		part := min(1, (times.SampleSize-seen)/float64(max(n.Seen, 1)))
@@ -67,6 +67,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 			break
 		}
 		clock = clock || n.Clock
+		zoned = zoned || !d.Given && hasZones(s)
 	}
 	switch {
 	case d.Given:
@@ -74,6 +75,8 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		return TimeOfDay
 	case 2*(clear+needOrder) <= seen:
 		return Kind{Of: k.Of}
+	case zoned:
+		k.Of, k.Sub = column.Timestamp, WithZone
 	case clock:
 		k.Of = column.Timestamp
 	default:

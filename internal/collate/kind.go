@@ -100,7 +100,7 @@ func (k Kind) NumberType() column.Type {
 
 // With returns the collation of a STRING column that has values of both kinds. Text takes the kind
 // of the other side, and kinds that do not mix give text. It is JSON only if both are. So it is
-// with subtypes, but a BLOB holds any text.
+// with subtypes, but a BLOB holds any text, and a TIMESTAMPTZ any time.
 func (k Kind) With(o Kind) Kind {
 	if k.Domain != NoDomain || o.Domain != NoDomain {
 		storage := min(k.Type().Storage, o.Type().Storage) // a plain kind does not tell it
@@ -111,6 +111,9 @@ func (k Kind) With(o Kind) Kind {
 	}
 	if o.Sub == Blob && k.Collation() == (Kind{}) {
 		return o
+	}
+	if k.IsInstant() || o.IsInstant() {
+		return k.Collation().With(o.Collation()).WithZoneOf(k, o)
 	}
 	switch k, o = k.Collation(), o.Collation(); {
 	case k.Of == column.NoKind:

@@ -203,6 +203,8 @@ func Merge(a, b Type) Type {
 		return Merge(asMap(a.Members()), b)
 	case a.IsMap() && b.IsStruct():
 		return Merge(a, asMap(b.Members()))
+	case a.Of.IsTime() && b.Of.IsTime():
+		return a.With(b)
 	case a.Sub != b.Sub && !a.IsNested() && !b.IsNested():
 		return Merge(a.Coarse(), b.Coarse())
 	case a.IsNested() || b.IsNested() || a.Storage == column.Bool || b.Storage == column.Bool:

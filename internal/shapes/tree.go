@@ -25,18 +25,19 @@ const (
 	isFloat
 	isDate
 	isTimestamp
+	isInstant
 	isText
 	isList
 	isObject
 
 	isNumber = isInt | isLong | isFloat
-	isString = isDate | isTimestamp | isText
+	isString = isDate | isTimestamp | isInstant | isText
 )
 
 // scalars are the types of the classes from isBool to isText.
 var scalars = [...]collate.Type{
 	{Storage: column.Bool}, {Storage: column.Int}, collate.Kind{Of: column.LongDigits}.Type(), {Storage: column.Float},
-	collate.Date.Type(), collate.Timestamp.Type(), {Storage: column.String},
+	collate.Date.Type(), collate.Timestamp.Type(), collate.Instant.Type(), {Storage: column.String},
 }
 
 // Tree has the type of some JSON texts. The zero Tree has none. Only one goroutine may use it.

@@ -175,9 +175,11 @@ func stringClass(s string) class {
 	if len(s) < len("2024-01-31") || s[4] != '-' || s[7] != '-' {
 		return isText
 	}
-	switch t, ok := times.Parse(s, 0); {
+	switch t, zoned, ok := times.ParseLocal(s, 0); {
 	case !ok:
 		return isText
+	case zoned:
+		return isInstant
 	case t.Clock:
 		return isTimestamp
 	}

@@ -48,8 +48,9 @@ func (p *parser) time(o Order) (t Time, ok bool) {
 			p.timeOfDay()
 		}
 	}
-	t = Time{p.instant(p.read.Sec + int64(calendar.Day(y, m, d))*daySeconds), p.read.Nano, p.read.Clock}
-	return t, !p.bad && p.s == "" && t.Sec >= firstSec && t.Sec <= lastSec
+	p.shown = p.read.Sec + int64(calendar.Day(y, m, d))*daySeconds
+	t = Time{p.instant(p.shown), p.read.Nano, p.read.Clock}
+	return t, !p.bad && p.s == "" && t.InRange()
 }
 
 // parser reads the parts of a time from the start of s.
@@ -60,6 +61,8 @@ type parser struct {
 	short  bool           // the year had two digits
 	points bool           // the time of day is written as 19.30.00
 	read   Time           // the time of day
+	shown  int64          // the seconds of the date and time, as they are written
+	zoned  bool           // an offset or a zone was read
 	ahead  int            // the seconds that it is ahead of UTC
 	place  *time.Location // its zone, if the offset depends on the date
 }

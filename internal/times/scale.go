@@ -113,6 +113,19 @@ func Between(lo, hi Time, u Unit, f Form) *Scale {
 // In is Between for the times of s.
 func (s *Scale) In(u Unit, f Form) *Scale { return Between(s.Unit.Time(s.Lo), s.Unit.Time(s.Hi), u, f) }
 
+// WithOddOf returns s, which may be nil, with the non-time strings of o. It returns nil if one of
+// them would stand among the times.
+func (s *Scale) WithOddOf(o *Scale) *Scale {
+	if s == nil {
+		return nil
+	}
+	with := *s
+	if !with.place(slices.Concat(o.Below, o.Above)) {
+		return nil
+	}
+	return &with
+}
+
 // With returns a Scale for the values of s and o, or nil. Both must be Ordered, and so is the
 // result.
 func (s *Scale) With(o *Scale) *Scale {

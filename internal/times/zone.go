@@ -140,6 +140,7 @@ func (p *parser) anyZone() {
 	if name := ZoneName(p.s); strings.Contains(name, "/") {
 		p.place, _ = findZone(name)
 		p.s = p.s[len(name):]
+		p.zoned = true
 		p.need(p.place != nil)
 	} else {
 		p.ahead = p.zone()
@@ -152,6 +153,7 @@ func (p *parser) zone() (ahead int) {
 	if p.s == "" {
 		return 0
 	}
+	before := len(p.s)
 	named := p.eatWord("z") || p.eatWord("utc") || p.eatWord("gmt")
 	if west := p.eat('-'); west || p.eat('+') {
 		hours, minutes := p.number(1, 2), 0
@@ -160,6 +162,11 @@ func (p *parser) zone() (ahead int) {
 		}
 		p.need(hours < 24 && minutes < 60)
 		ahead = hours*3600 + minutes*60
+		if p.eat(':') { // of the mean time of a place, before it had a zone
+			seconds := p.number(2, 2)
+			p.need(seconds < 60)
+			ahead += seconds
+		}
 		if west {
 			ahead = -ahead
 		}
@@ -175,6 +182,7 @@ func (p *parser) zone() (ahead int) {
 		}
 	}
 	p.eatWord("[UTC]")
+	p.zoned = p.zoned || len(p.s) < before
 	p.blanks()
 	return ahead
 }

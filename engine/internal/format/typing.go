@@ -55,6 +55,8 @@ type Converter struct {
 	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
 	// microseconds.
 	Nanos []bool
+	// LocalTimes says that only a TIMESTAMPTZ is in UTC. In files that is always so.
+	LocalTimes bool
 	// Warn gets a message for the first value of a column that is lost. It may get the same again.
 	Warn func(text string)
 
@@ -92,7 +94,7 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 		return subtypesInArrow[t.Sub]
 	case t.Of == column.Date:
 		return arrow.FixedWidthTypes.Date32
-	case t.Of == column.Timestamp && t.Local && c.Typing == Typed:
+	case t.Of == column.Timestamp && c.lacksZone(t.Kind):
 		return &arrow.TimestampType{Unit: arrow.Microsecond}
 	case t.Of == column.Timestamp:
 		return arrow.FixedWidthTypes.Timestamp_us
@@ -112,6 +114,12 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 		fields = append(fields, arrow.Field{Name: m.Name, Type: c.arrowType(m.Type), Nullable: true})
 	}
 	return arrow.StructOf(fields...)
+}
+
+// lacksZone reports whether timestamps of the kind k go out without a zone, and not in UTC.
+func (c *Converter) lacksZone(k collate.Kind) bool {
+	isLocal := k.Local || c.file || c.LocalTimes
+	return isLocal && !k.IsInstant() && c.Typing == Typed
 }
 
 // columnType returns the type that a column gets.

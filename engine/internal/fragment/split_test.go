@@ -136,6 +136,22 @@ func TestOlderNodesGetNoNativeFunctions(t *testing.T) {
 	}
 }
 
+func TestOlderNodesGetNoFunctionsOfProtocol8(t *testing.T) {
+	for _, call := range []string{"`ZONE IN CODES`(s, a, 'UTC')", "LIST_TRANSFORM([s], x -> `ZONE IN CODES`(x, a, 'UTC'))"} {
+		n := optimised(t, "SELECT "+call+" AS d, COUNT(*) FROM t GROUP BY d")
+		for _, old := range []bool{false, true} {
+			o, nodes := everywhere, &threeNodes{t: t}
+			o.Cluster, o.BaseTypes = nodes, old
+			if _, err := Split(n, o); err != nil {
+				t.Fatal(err)
+			}
+			if sent := string(bytes.Join(nodes.encoded, nil)); strings.Contains(sent, "ZONE IN CODES") == old {
+				t.Errorf("with BaseTypes %v, the nodes get %q", old, sent)
+			}
+		}
+	}
+}
+
 func TestOlderNodesParseTimesToText(t *testing.T) {
 	n := optimised(t, "SELECT LAST_DAY(STRPTIME(s, '%d.%m.%Y')) AS d, COUNT(*) FROM t GROUP BY d")
 	for _, toText := range []bool{false, true} {

@@ -35,5 +35,5 @@ var julianDays = withNative(try1(func(s string) (float64, error) {
 	return julianDay(m), nil
 }), fn1(func(micros int64) float64 { return julianDay(ofEpoch(micros)) }))
 
-// zoneOffsets is a part of the offset of the session's zone, which is UTC.
+// zoneOffsets is a part of the offset of UTC. The binder computes it for other zones.
 func zoneOffsets() []Overload { return ofClock(func(int64) int64 { return 0 }) }

@@ -227,8 +227,8 @@ func timeFunctions() []*Func {
 		{Name: "ISOYEAR", Usage: "ISOYEAR(date)", Doc: "the year to which the ISO week belongs",
 			Overloads: ofDate(func(m dateTime) int64 { _, y := weekOf(m.days, weekMode(3)); return int64(y) })},
 		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: partOfClock(func(t int64) int64 { return t % minute / 1000 })},
-		{Name: "EPOCH_US", LengthUnit: 1, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
-		{Name: "EPOCH_NS", Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
+		{Name: "EPOCH_US", LengthUnit: 1, Zone: OfInstant, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
+		{Name: "EPOCH_NS", Zone: OfInstant, Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
 			if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
 				return t.UTC().UnixNano(), nil
 			}

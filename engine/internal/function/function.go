@@ -62,6 +62,8 @@ type Func struct {
 	// Equality says that a comparison is true just for equal values, so it can be the key of a join.
 	Equality bool
 
+	// Zone says what the function does with a TIMESTAMPTZ.
+	Zone ZoneUse
 	// LongTime says that the result can be a time of up to 838 hours, as in MySQL.
 	LongTime bool
 	// Direction is 1 for f(time, n, unit) if it moves the time forward, and -1 if back.

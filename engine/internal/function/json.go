@@ -32,7 +32,7 @@ var jsonFunctions = []*Func{
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
 	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is valid JSON",
 		Overloads: overloads(fn1(jsontext.Valid))},
-	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
+	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Zone: WritesOffset, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
 }
 

@@ -42,7 +42,7 @@ func addNative(f *Func) {
 			continue
 		}
 		if f.native == nil {
-			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, onText: f}
+			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Protocol8: f.Protocol8, onText: f}
 			hide(f.native)
 		}
 		f.native.Overloads = append(f.native.Overloads, *o.native)

@@ -278,6 +278,9 @@ func appendTimeAs(dst []byte, s string, from collate.Kind, to column.TextKind) (
 	if micros, ok := times.ParseTimeOfDay(s); ok && to == column.Time {
 		return times.AppendTimeOfDay(dst, micros), true
 	}
+	if name := times.Infinity(s); name != "" && to.IsTime() {
+		return append(dst, name...), true
+	}
 	t, ok := from.Time(s)
 	switch {
 	case !ok:

@@ -28,7 +28,11 @@ func (e *Error) SQLState() string { return e.Code }
 // Decode returns the value of a parameter, of the type that Engine gives. nil is NULL. The other
 // arguments are those of NewDecoder.
 func Decode(oid OID, binary bool, data []byte, name string, losses *loss.Tally) (column.Value, collate.Kind, error) {
-	d := NewDecoder(oid, binary, name, losses)
+	return NewDecoder(oid, binary, name, losses).Decode(data)
+}
+
+// Decode is Value with the kind, and with a string that stays valid.
+func (d *Decoder) Decode(data []byte) (column.Value, collate.Kind, error) {
 	v, err := d.Value(data)
 	v.Str = strings.Clone(v.Str)
 	return v, d.engine.Kind, err
@@ -40,7 +44,8 @@ type Decoder struct {
 	typ    Type
 	engine collate.Type
 	binary bool
-	elem   *Decoder // of an array
+	elem   *Decoder    // of an array
+	zone   *times.Zone // of a timestamptz without an offset; nil for UTC
 	clock  times.Writer
 	buf    []byte
 }
@@ -52,6 +57,16 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 	d.engine, _ = Engine(oid)
 	if d.typ, _ = ByOID(oid); d.typ.Elem != 0 {
 		d.elem = NewDecoder(d.typ.Elem, binary, name, losses)
+	}
+	return d
+}
+
+// InZone makes d read a timestamptz without an offset as a local time in a zone, and returns it.
+func (d *Decoder) InZone(name string) *Decoder {
+	if d.typ.OID == Timestamptz {
+		d.zone = zoneNamed(name)
+	} else if d.elem != nil {
+		d.elem.InZone(name)
 	}
 	return d
 }
@@ -79,7 +94,11 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 	case Date, Timestamp, Timestamptz:
 		return d.instant(trim(s))
 	case Time:
-		if micros, ok := times.ParseTimeOfDay(trim(s)); ok {
+		micros, _, ok := times.ParseLocalTimeOfDay(trim(s))
+		if !ok { // 24:00
+			micros, ok = times.ParseTimeOfDay(trim(s))
+		}
+		if ok {
 			return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
 		}
 		return d.invalid(s)

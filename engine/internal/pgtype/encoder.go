@@ -41,6 +41,17 @@ func NewEncoder(s collate.Schema, binary []bool) *Encoder {
 	return e
 }
 
+// InZone makes e write the text of a timestamptz in a zone, and returns it.
+func (e *Encoder) InZone(name string) *Encoder {
+	zone := zoneNamed(name)
+	for i := range e.columns {
+		for w := &e.columns[i]; w != nil; w = w.elem {
+			w.zone = zone
+		}
+	}
+	return e
+}
+
 // AppendRows appends a DataRow message for each row of b from lo up to hi. It stops early after a
 // row that makes dst longer than limit, and returns the next row.
 func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ []byte, next int, _ error) {
@@ -150,6 +161,8 @@ type writer struct {
 	typ    collate.Type
 	reader times.Reader
 	clock  times.Writer
+	zone   *times.Zone // of a timestamptz; nil for UTC
+	zoned  times.Form  // of the last timestamptz
 
 	elem    *writer     // of an array
 	one     *vector.Vec // an element
@@ -158,7 +171,8 @@ type writer struct {
 }
 
 func newWriter(t collate.Type, binary bool, r reporter) writer {
-	w := writer{reporter: r, binary: binary, typ: t}
+	w := writer{reporter: r, binary: binary, typ: t, zoned: times.Full}
+	w.zoned.Tail = "+00"
 	if w.oid, _ = Of(t); t.IsList() && w.oid != JSON {
 		elem := newWriter(t.Elem(), binary, r)
 		w.elem, w.one = &elem, &vector.Vec{}
@@ -228,14 +242,9 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 		return w.text(dst, v.Text(row)), true
 	case Date, Timestamp, Timestamptz:
 		if v.Times != nil {
-			dst, ok = w.scaledInstant(dst, v, row)
-		} else {
-			dst, ok = w.instant(dst, v.Text(row))
+			return w.scaledInstant(dst, v, row)
 		}
-		if ok && w.oid == Timestamptz && !w.binary {
-			dst = withOffset(dst)
-		}
-		return dst, ok
+		return w.instant(dst, v.Text(row))
 	case Float4:
 		return w.float4(dst, v.Float[row]), true
 	case Bytea:

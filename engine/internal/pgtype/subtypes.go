@@ -45,15 +45,3 @@ func (w *writer) uuid(dst []byte, s string) (_ []byte, ok bool) {
 	}
 	return collate.AppendUUID(dst, id[:]), true
 }
-
-// withOffset adds the offset of UTC to the text of a timestamp at the end of dst.
-func withOffset(dst []byte) []byte {
-	const offset, era = "+00", " BC"
-	switch dst[len(dst)-1] {
-	case 'y': // infinity
-		return dst
-	case era[len(era)-1]:
-		return append(dst[:len(dst)-len(era)], offset+era...)
-	}
-	return append(dst, offset...)
-}

@@ -13,6 +13,18 @@ import (
 
 const epochDay = 10957 // binary times count from 2000-01-01
 
+// zoneNamed returns the zone of a session, whose name SET has checked. It is nil for UTC.
+func zoneNamed(name string) *times.Zone {
+	if times.IsUTC(name) {
+		return nil
+	}
+	z := new(times.Zone)
+	if z.Choose(name) != nil {
+		return nil
+	}
+	return z
+}
+
 // isPlain reports whether s is a time that is written as PostgreSQL writes it. It is much faster
 // than reading s, and leaves February 29 to that.
 func isPlain(s string, oid OID) bool {
@@ -39,9 +51,11 @@ func between(s, lo, hi string) bool {
 
 // instant appends a date or timestamp.
 func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
-	if plain := isPlain(s, w.oid); plain && !w.binary {
+	if plain := isPlain(s, w.oid); plain && !w.binary && w.oid != Timestamptz {
 		return append(dst, s...), true
-	} else if plain && len(s) <= 19 {
+	} else if plain && !w.binary && w.zone == nil {
+		return append(append(dst, s...), w.zoned.Tail...), true
+	} else if plain && w.binary && len(s) <= 19 {
 		day := calendar.Day(100*two(s, 0)+two(s, 2), two(s, 5), two(s, 8)) - epochDay
 		if w.oid == Date {
 			return be.AppendUint32(dst, uint32(day)), true
@@ -101,6 +115,11 @@ func (w *writer) appendInstant(dst []byte, t times.Time) []byte {
 	form, at := &times.Full, len(dst)
 	if w.oid == Date {
 		form = &times.Date
+	} else if w.oid == Timestamptz {
+		form = &w.zoned
+		if w.zone != nil {
+			w.zone.SetOffset(form, t)
+		}
 	}
 	t.Nano -= t.Nano % 1e3
 	if dst = w.clock.Append(dst, form, t); string(dst[at:at+4]) == "0000" { // the year before 1
@@ -154,9 +173,10 @@ func (w *writer) interval(dst []byte, s string) ([]byte, bool) {
 	return dst, true
 }
 
-// instant reads the text of a date or timestamp. A timestamp is converted to UTC.
+// instant reads the text of a date or timestamp. A timestamptz is converted to UTC, and the others
+// ignore an offset.
 func (d *Decoder) instant(s string) (column.Value, error) {
-	if isPlain(s, d.typ.OID) {
+	if d.zone == nil && isPlain(s, d.typ.OID) {
 		return column.StringValue(s), nil
 	}
 	if name := times.Infinity(s); name != "" {
@@ -170,13 +190,14 @@ func (d *Decoder) instant(s string) (column.Value, error) {
 		if zone := strings.TrimLeft(text[n:], " "); zone != "" && strings.IndexByte("+-Z", zone[0]) >= 0 { // as JDBC writes dates
 			text = text[:n] + " 00:00" + zone
 		}
-		if d.typ.OID == Date {
-			if _, ok := times.Parse(text, 0); ok {
-				text = text[:n] // the day as it is written
-			}
-		}
 	}
-	t, ok := times.Parse(text, times.MonthFirst|times.ShortYears)
+	const order = times.MonthFirst | times.ShortYears
+	t, zoned, ok := times.ParseLocal(text, order)
+	if zoned && d.typ.OID == Timestamptz {
+		t, ok = times.Parse(text, order)
+	} else if ok && d.zone != nil {
+		t, ok = d.zone.FromLocal(t)
+	}
 	if !ok && !strings.EqualFold(s, "epoch") {
 		return d.invalid(s)
 	}

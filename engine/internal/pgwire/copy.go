@@ -69,7 +69,7 @@ func copyFormats(st *sql.CopyStream, s collate.Schema) (all byte, each []uint16)
 func (c *conn) copyIn(ctx context.Context, p *portal, st *sql.CopyStream, last func() bool, reserve func(int64) error) (int64, error) {
 	ingest := &statement.Ingest{CopyStream: st, Append: true}
 	ingest.Open = func(ctx context.Context, s collate.Schema) (func() (*vector.Batch, error), error) {
-		r, begun, ended := &copyReader{CopyStream: st, reserve: reserve}, false, error(nil)
+		r, begun, ended := &copyReader{CopyStream: st, reserve: reserve, zone: c.Settings().Zone()}, false, error(nil)
 		r.receive = func() (data []byte, _ error) {
 			if !begun { // only now, because from here on the client counts on a Sync to be skipped
 				all, each := copyFormats(st, s)
@@ -158,6 +158,7 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 	if err != nil {
 		return 0, err
 	}
+	w.InZone(c.Settings().Zone())
 	c.passWarnings(r)
 	all, each := copyFormats(st, r.Schema)
 	c.send(&pgproto3.CopyOutResponse{OverallFormat: all, ColumnFormatCodes: each})

@@ -42,6 +42,7 @@ type copyReader struct {
 	space, unread []byte    // unread lies in space
 	fields        [][]byte  // of the last line; nil is NULL
 	special       [256]bool // the bytes that end the plain beginning of a field
+	zone          string    // of the session
 	line          int64
 	column        string // whose value is wrong
 }
@@ -68,7 +69,7 @@ func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
 		} else if oid == pgtype.UUID && !r.Binary { // it keeps other text, with a warning
 			oid = pgtype.Text
 		}
-		c := copyColumn{Decoder: decoder(oid), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
+		c := copyColumn{Decoder: decoder(oid).InZone(r.zone), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
 		if r.Binary && oid == pgtype.Int8 {
 			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
 		} else if r.Binary && oid == pgtype.Float8 {

@@ -222,7 +222,7 @@ func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, 
 		if err != nil {
 			return 0, err
 		}
-		encoder = pgtype.NewEncoder(r.Schema.InDomainsOf(p.Schema), binary)
+		encoder = pgtype.NewEncoder(r.Schema.InDomainsOf(p.Schema), binary).InZone(c.Settings().Zone())
 		defer func() { c.warn(encoder.Warnings()) }()
 	}
 	for n < limit && err == nil {

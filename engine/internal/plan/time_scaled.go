@@ -182,6 +182,9 @@ func simplifyScaled(c *Call) Expr {
 			return args[0]
 		}
 	}
+	if c.Func == function.WriteTimes || c.Func == function.ReadTimes {
+		return simplifyTimeTexts(c)
+	}
 	if x := choiceOfTimes(c); x != nil {
 		return x
 	}
@@ -397,7 +400,7 @@ func scaledString(c *Call) string {
 	switch c.Func {
 	case function.SameID:
 		return c.Args[1].String()
-	case function.RespellAmount:
+	case function.RespellAmount, function.WriteTimes, function.ReadTimes:
 		return c.Args[0].String()
 	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()

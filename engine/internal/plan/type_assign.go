@@ -50,7 +50,7 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 func Respell(x Expr, to collate.Kind) Expr {
 	switch from := KindOf(x); {
 	case from.Of.IsTime() && to.Of.IsTime() && from.Order.Known() && !to.Unclear() && from.Order|to.Order != to.Order:
-		iso := from
+		iso := kindOf(x)
 		iso.Order = 0
 		return WithKind(wrap(function.ISO, x, from), iso)
 	case from.Of == column.Amount && to.Of.IsNumber() && from.Point != 0 && from.Point != to.Point:

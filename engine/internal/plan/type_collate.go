@@ -180,7 +180,7 @@ func InISO(args []Expr) []Expr {
 			}
 		}
 		if x.Type() == column.String && k.Order.Known() {
-			args[i] = WithKind(wrap(function.ISO, x, k), collate.Kind{Of: k.Of})
+			args[i] = WithKind(wrap(function.ISO, x, k), collate.Kind{Of: k.Of}.WithZoneOf(kindOf(x)))
 		}
 	}
 	return args

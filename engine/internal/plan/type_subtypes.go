@@ -28,10 +28,10 @@ func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 		k.Sub = commonKind(args[min(f.Conditions, len(args)):]).Sub
 	case slices.Contains(keepBytes, f.Name) && has(collate.Blob):
 		k.Sub = collate.Blob
-	case (f.Direction != 0 || f.Truncates != function.NoPeriod || f.Name == "+" || f.Name == "-") && has(collate.WithZone):
-		k.Sub = collate.WithZone
+	case f.Zone == function.KeepsZone:
+		return WithZoneOf(x, args...)
 	}
-	if own := k.Sub.Type(); k == kindOf(x) || k.Local || own.Storage != x.Type() || own.Of != k.Of {
+	if own := k.Sub.Type(); k == kindOf(x) || own.Storage != x.Type() || own.Of != k.Of {
 		return x
 	}
 	return WithKind(x, k)

@@ -97,8 +97,8 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 			return nil, err
 		}
 	}
-	if b.dialect.Rules().canonicalText && q.change == nil && !q.uniqueNames {
-		r.node = withCanonicalTimes(r.node)
+	if b.zone.exists() && q.change == nil && !q.uniqueNames {
+		r.node = b.withShownValues(r.node)
 		if b.infinite {
 			r.node = withFiniteFloats(r.node)
 		}
@@ -113,6 +113,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
+		zone: zoneOf(q.dialect, cat),
 		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
 		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{}}
 }
@@ -141,6 +142,7 @@ type binder struct {
 	*Query
 	ctx         context.Context
 	cat         Catalogue
+	zone        sessionZone
 	params      map[int]Arg                  // by token
 	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
 	tokenOf     map[plan.Expr]int            // the token of each column in an expression

@@ -88,6 +88,9 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 			return x, err
 		}
 	}
+	if f.Varies == function.PerStatement && f.TakesTimes() && len(e.Args) == 0 {
+		return b.currentTime(f, e.Name, e.Lo)
+	}
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
@@ -202,7 +205,7 @@ func (b *binder) ageToday(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, 
 	if len(e.Args) != 1 || f.IsUser() {
 		return nil, nil
 	}
-	today, err := b.apply(e.Lo, "CURDATE")
+	today, err := b.currentTime(function.BuiltIn("CURDATE"), "", e.Lo)
 	if err != nil {
 		return nil, err
 	}
@@ -277,7 +280,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	tok, c := e.At, *e.Type
 	c.Type = c.Base()
 	if c.IsNested() {
-		to, err := plan.ConvertNested(x, c.Type)
+		to, err := plan.ConvertNested(b.inZone(x, c.Type), c.Type)
 		return to, b.at(tok, err)
 	}
 	if _, _, _, path := plan.PathOf(x); path || !c.Is(stringType) { // json::STRING is its text
@@ -289,6 +292,13 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		}
 	}
 	if timeCasts[c.Of] != "" {
+		if b.isQuoted(x) {
+			x = b.now(x)
+		}
+		x = b.inZone(x, c.Type)
+		if c.IsInstant() && plan.IsInstant(x) && b.zone.shifts() {
+			return x, nil
+		}
 		y, err := b.apply(tok, timeCasts[c.Of], x)
 		if err == nil && c.Is(zonedType) {
 			y = plan.WithKind(y, zonedType.Kind)
@@ -362,7 +372,7 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR",
 	"ISOYEAR": "ISOYEAR", "MILLISECOND": "MILLISECOND", "MS": "MILLISECOND",
 	"DECADE": "DECADE", "CENTURY": "CENTURY", "MILLENNIUM": "MILLENNIUM", "ERA": "ERA", "JULIAN": "JULIAN", "YEARWEEK": "YEARWEEK",
-	"TIMEZONE_HOUR": "TIMEZONE_HOUR", "TIMEZONE_MINUTE": "TIMEZONE_MINUTE"}
+	"TIMEZONE": "TIMEZONE_HOUR", "TIMEZONE_HOUR": "TIMEZONE_HOUR", "TIMEZONE_MINUTE": "TIMEZONE_MINUTE"}
 
 // partOf binds the part of the date args[1] that unit, which is args[0], names.
 func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.Expr, error) {
@@ -399,6 +409,9 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 			scale = 1_000_000
 		}
 		sum = call("+", call("*", sum, &plan.Const{Value: column.IntValue(scale)}), call(p, x))
+	}
+	if unit == "TIMEZONE" { // in seconds
+		sum = call("+", call("*", sum, intConst(3600)), call("*", call("TIMEZONE_MINUTE", x), intConst(60)))
 	}
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})

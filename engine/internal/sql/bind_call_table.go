@@ -114,6 +114,9 @@ func newCallTable(rules *Rules) callTable {
 		t.scalar((*binder).serverToChar, "TO_CHAR")
 		t.domain(collate.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
 	}
+	if rules.SessionZones {
+		t.scalar((*binder).zoneCall, "TIMEZONE")
+	}
 	t.addVariants(rules)
 
 	t.early((*binder).binnedHistogram, "HISTOGRAM", "HISTOGRAM_EXACT")

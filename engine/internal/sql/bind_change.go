@@ -227,6 +227,7 @@ func (b *binder) bindChange() (*rel, error) {
 			if t := list.cols[i].t; plan.TypeOf(x) != t {
 				out.Exprs[i] = plan.WithKind(x, t.Kind)
 			}
+			out.Exprs[i] = b.shownValue(out.Exprs[i])
 		}
 	}
 	if c.Repeats {
@@ -303,7 +304,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		q, err := ParseView("SELECT " + b.target.Defaults[col])
 		if err == nil {
 			inner := b.nested(q, "")
-			inner.target = b.target
+			inner.target, inner.zone = b.target, b.zone
 			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: inDefault})
 		}
 		if err != nil {

@@ -22,7 +22,8 @@ func (b *binder) constantAt(i int) (column.Value, error) {
 	case b.kind(i) == op:
 		return b.number(i+1, b.raw(i))
 	case b.kind(i) == word && b.kind(i+1) == stringLit:
-		return b.dateLiteral(i+1, strings.ToLower(b.raw(i)), b.value(i+1))
+		text := b.inZone(stringConst(b.value(i+1)), b.kindAt(i).Type())
+		return b.dateLiteral(i+1, strings.ToLower(b.raw(i)), textOfConst(text))
 	}
 	return b.literalAt(i)
 }
@@ -137,7 +138,11 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 				*v = d
 			}
 			t := into.Type(n - 1)
-			isSpelled := (t.Of.IsTime() || t.IsList()) && b.kind(at) != param || t.Is(blobType) && b.kind(at) == stringLit
+			if b.kind(at) == param && b.zone.exists() && t.Of.IsTime() {
+				*v = b.paramInZone(at, t)
+			}
+			hasTimes := t.Of.IsTime() || b.zone.exists() && t.HasTimes()
+			isSpelled := (hasTimes || t.IsList()) && b.kind(at) != param || t.Is(blobType) && b.kind(at) == stringLit
 			if b.strictCasts() && (v.Type != t.Seen().Storage || isSpelled) {
 				c := &plan.Const{Value: *v}
 				if b.kind(at) != param {

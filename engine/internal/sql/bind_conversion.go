@@ -84,6 +84,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	}
 	b.uuidLiterals(xs)
 	b.asFloat32s(xs)
+	b.inOneZone(xs)
 	for i := range xs {
 		if own := xs[i].Type(); own != column.String && !plan.FitsAnyType(xs[i]) && (t == column.String || own > t) {
 			t = own
@@ -120,7 +121,10 @@ func (b *binder) timeLiteral(x plan.Expr, k collate.Kind) (plan.Expr, error) {
 		return x, nil
 	}
 	x = b.now(x)
-	switch t, ok := times.Parse(x.(*plan.Const).Value.Str, 0); {
+	if plan.IsInstant(x) && k.Of == column.Date {
+		x = b.inZone(x, k.Type())
+	}
+	switch t, _, ok := times.ParseLocal(textOfConst(x), 0); {
 	case !ok:
 		return nil, &pgtype.Error{Code: "22007", Message: times.Quote(s) + " is not a " + k.Of.String()}
 	case t.Clock && k.Of == column.Date:
@@ -138,7 +142,7 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 }
 
 // asText returns x as the text that PostgreSQL makes of it.
-func asText(x plan.Expr) plan.Expr {
+func (b *binder) asText(x plan.Expr) plan.Expr {
 	switch t := plan.TypeOf(x); {
 	case t.Of == column.Decimal && t.AnyScale:
 		return plan.Spelled(x)
@@ -146,6 +150,8 @@ func asText(x plan.Expr) plan.Expr {
 		return plan.TypedCall(function.ToText, stringType, x, intConst(int64(t.Scale)))
 	case t.Storage == column.Float:
 		return plan.TypedCall(function.ToText, stringType, x, intConst(-1))
+	case b.zone.exists() && (t.Shown() == column.Timestamp || t.HasInstants()):
+		return plan.WithKind(b.zone.written(x), collate.Kind{})
 	case t.Of == column.Timestamp && !t.Unclear():
 		if y, err := plan.ApplyNamed("TIMESTAMP", x); err == nil {
 			return plan.TypedCall(function.ToText, stringType, y)
@@ -189,7 +195,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	case c.Is(intType) && x.Type() == column.Float:
 		x = asInt(x)
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
-		x = asText(x)
+		x = b.asText(x)
 	}
 	if b.isBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
@@ -216,6 +222,15 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 
 // stored returns x as the dialect converts it for a column of the type t.
 func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
+	x, err := b.storedInUTC(x, t)
+	if err != nil {
+		return nil, err
+	}
+	return b.inZone(x, t), nil
+}
+
+// storedInUTC is stored without regard to zones.
+func (b *binder) storedInUTC(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	switch {
 	case !b.strictCasts() || plan.IsAlwaysNull(x):
 	case t.StoresDigits():
@@ -227,9 +242,10 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	case t.Is(blobType) && b.isQuoted(x):
 		return b.toBytea(x)
 	case t.Is(stringType) && b.dialect.Rules().canonicalText:
-		return canonicalText(x), nil
-	case t.Coarse().Is(stringType) && x.Type() != column.String:
-		return asText(x), nil
+		return b.canonicalText(x), nil
+	case t.Is(stringType) && b.zone.exists() && plan.IsInstant(x),
+		t.Coarse().Is(stringType) && x.Type() != column.String:
+		return b.asText(x), nil
 	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
 		return plan.ConvertNested(x, t)
 	case t.IsStruct() && plan.KindOf(x).IsStruct() && b.dialect.Rules().nestedLiterals:

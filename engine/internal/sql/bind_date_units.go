@@ -8,5 +8,4 @@ var otherUnitNames = map[string]string{
 	"D": "DAY", "DAYOFMONTH": "DAY", "DAYOFWEEK": "DOW", "WEEKDAY": "DOW", "DAYOFYEAR": "DOY", "JD": "JULIAN",
 	"H": "HOUR", "HR": "HOUR", "HRS": "HOUR", "M": "MINUTE", "MIN": "MINUTE", "MINS": "MINUTE", "S": "SECOND", "SEC": "SECOND", "SECS": "SECOND",
 	"MSEC": "MS", "MSECS": "MS", "MSECOND": "MS", "MSECONDS": "MS", "USEC": "US", "USECS": "US", "USECOND": "US", "USECONDS": "US",
-	"TIMEZONE": "TIMEZONE_HOUR", // both are 0
 }

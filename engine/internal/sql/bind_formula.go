@@ -109,6 +109,7 @@ func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *s
 	}
 	v := b.nested(m.Query, e.Name)
 	v.macro = &expansion{CreateMacro: m, args: args, builtIn: true}
+	v.zone = b.zone
 	v.sizes, v.depth, v.inExpr = b.sizes, b.depth, true
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	inner := &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter}

@@ -299,7 +299,7 @@ func (b *binder) inferElement(sc *scope, list, elem ast.Expr) {
 func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	switch {
 	case e.Op == "AT TIME ZONE":
-		b.want(collate.Timestamp.Type(), e.Left)
+		b.want(zonedType, e.Left)
 		return
 	case e.Op == "->" || e.Op == "->>":
 		b.want(collate.AnyJSON, e.Left)

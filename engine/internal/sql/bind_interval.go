@@ -178,6 +178,7 @@ func takesInstant(f *function.Aggregate, x plan.Expr) bool {
 // also between dates.
 func (b *binder) aggregateInstants(g plan.Agg, tok int, sc *scope) (plan.Expr, error) {
 	kind := collate.Kind{Of: column.Timestamp, Local: plan.KindOf(g.Args[0]).Local}
+	kind = kind.WithZoneOf(plan.TypeOf(g.Args[0]).Kind)
 	micros, err := plan.Apply(function.BuiltIn("EPOCH_US"), g.Args[0])
 	if err != nil {
 		return nil, err

@@ -90,7 +90,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 	if err != nil {
 		return nil, err
 	}
-	if b.dialect.Rules().zonesOfLocalTimes {
+	if b.zone.exists() {
 		return b.acrossZones(tok, zone, x)
 	}
 	if first, ok := x.(*plan.Call); ok && first.Func == function.InZone {

@@ -61,7 +61,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 	}
-	return plan.NewMap(lists[0], lists[1], false)
+	return plan.NewMap(b.zone.forJSON(lists[0]), b.zone.forJSON(lists[1]), false)
 }
 
 // firstN binds MIN(x, n), MAX(x, n), ARG_MIN(x, y, n) and ARG_MAX(x, y, n).

@@ -47,6 +47,7 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.inOneZone(xs)
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
 		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())

@@ -247,7 +247,7 @@ func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
 	rules := b.dialect.Rules()
 	isServerJSON := e.Name == "JSON_AGG" && rules.serverFunctions && b.isStrict()
 	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.formulas {
-		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
+		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.zone.forJSON(x)))
 	}
 	return x
 }

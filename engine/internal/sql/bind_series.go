@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
@@ -22,7 +24,11 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 	if t.Storage == column.String {
 		flat.Func = function.Dates
 	}
-	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{plan.NewColumn(len(args), name, t)}, Names: []string{name}}).as(name), nil
+	var x plan.Expr = plan.NewColumn(len(args), name, t)
+	if b.countsLocalDays(args, t) {
+		x = plan.InstantOf(x, b.zone.name)
+	}
+	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{x}, Names: []string{name}}).as(name), nil
 }
 
 // seriesList binds GENERATE_SERIES or RANGE as a value.
@@ -35,7 +41,28 @@ func (b *binder) seriesList(f *function.Func, call *ast.Call, sc *scope) (plan.E
 	if err != nil {
 		return nil, b.callError(call.Lo, err)
 	}
+	if b.countsLocalDays(args, t) {
+		list = plan.ReadTimes(list, collate.ListOf(t), b.zone.name, 0)
+	}
 	return plan.WithKind(list, collate.ListOf(t).Kind), nil
+}
+
+// countsLocalDays reports whether a series of instants is computed in local times, because its step
+// has days or months. It takes the results of seriesArgs.
+func (b *binder) countsLocalDays(args []plan.Expr, values collate.Type) bool {
+	return b.zone.shifts() && values.IsInstant() && !function.IsShortUnit(textOfConst(args[len(args)-1]))
+}
+
+// seriesBound returns a bound of a series. A date is its midnight beside an instant, and under the
+// rule canonicalText.
+func (b *binder) seriesBound(x plan.Expr, ofInstants bool) plan.Expr {
+	switch {
+	case ofInstants && b.zone.exists() && x.Type() == column.String:
+		return plan.InstantOf(x, utc)
+	case b.dialect.Rules().canonicalText && plan.KindOf(x).Of.IsTime():
+		return plan.LocalTime(x, utc)
+	}
+	return x
 }
 
 // seriesArgs returns the columns that function.Series or Dates takes, and the type of its values.
@@ -61,8 +88,10 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	if err != nil {
 		return nil, values, err
 	}
+	b.inOneZone(args)
+	ofInstants := slices.ContainsFunc(args, plan.IsInstant)
 	for i, x := range plan.InISO(args) {
-		args[i] = b.seriesBound(plan.AsNumber(x))
+		args[i] = b.seriesBound(plan.AsNumber(x), ofInstants)
 	}
 	if step != nil {
 		args = append(args, step)
@@ -92,6 +121,10 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		if b.hasTyped(call.Args[len(call.Args)-1]) { // one type for all steps
 			values.Of = column.Timestamp
 		}
+		values.Kind = values.WithZoneOf(plan.TypeOf(args[0]).Kind)
+	}
+	for i := 0; i < 2 && b.countsLocalDays(args, values); i++ {
+		args[i] = plan.LocalTime(plan.Convert(args[i], t), b.zone.name)
 	}
 	return args, values, nil
 }

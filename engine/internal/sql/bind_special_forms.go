@@ -63,7 +63,7 @@ func (b *binder) now(x plan.Expr) plan.Expr {
 		return x
 	}
 	f, _ := function.Lookup("NOW")
-	if now, err := b.applyFunc(f, -1, nil); err == nil {
+	if now, err := b.currentTime(f, "", -1); err == nil {
 		return now
 	}
 	return x
@@ -95,7 +95,7 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 			return nil, err
 		}
 	}
-	return b.apply(tok, name, x)
+	return b.apply(tok, name, b.inZone(x, collate.Timestamp.Type()))
 }
 
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
@@ -118,7 +118,7 @@ func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 		if i > 0 {
 			parts = append(parts, &plan.Const{Value: column.StringValue(between[(i-1)%len(between)])})
 		}
-		parts = append(parts, plan.ToJSON(x))
+		parts = append(parts, plan.ToJSON(b.zone.forJSON(x)))
 	}
 	x, err := b.apply(tok, "CONCAT", append(parts, &plan.Const{Value: column.StringValue(marks[1:])})...)
 	if err != nil {

@@ -130,6 +130,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if len(xs) == 1 && name == "=" && !not {
 		sides := []plan.Expr{xs[0], cols[0]}
 		b.stringsAsNumbers(sides)
+		b.inOneZone(sides)
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
 			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)

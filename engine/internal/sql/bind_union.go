@@ -43,6 +43,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
 	l, r = b.withFloat32s(l, r)
+	l, r = b.timesBeside(l, r), b.timesBeside(r, l)
 	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))
 	for i := range types {

@@ -182,6 +182,7 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	for r, row := range rows {
 		values[r] = row.values[i]
 	}
+	b.inOneZone(values)
 	t, bad, ok := plan.CommonType(values...)
 	if !ok {
 		return scopeCol{}, b.errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t.Storage)

@@ -56,6 +56,10 @@ type Session interface {
 	SetLater(Assignment)
 	// Strict reports whether the setting strict is on.
 	Strict() bool
+	// Zone returns the time zone, as Rules.Zone does.
+	Zone() string
+	// EncodesTimes reports whether the protocol of the client writes instants in that zone itself.
+	EncodesTimes() bool
 	// Sequence returns the sequence with a name as it is written. The error wraps ErrNoTable if there
 	// is none.
 	Sequence(ctx context.Context, name string) (Sequence, error)

@@ -1,6 +1,9 @@
 package sql
 
-import "github.com/eau2db/eau2/internal/collate"
+import (
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+)
 
 // Rules are all that dialects differ in. A field is named for its rule, so that any dialect can
 // have it. In the standard dialect, each has its zero value.
@@ -37,20 +40,19 @@ type Rules struct {
 	starExpressions  bool // ORDER BY * or COLUMNS(…), GROUP BY *, * LIKE 'a%' and f(*COLUMNS(…))
 
 	// Operators and order.
-	pipesMeanOr       bool // a || b is a OR b, and does not join strings
-	caretIsXor        bool // a ^ b is the exclusive or of bits, and not a power
-	integerDivision   bool // 7 / 2 is 3
-	jsonOperators     bool // @>, <@, ?, ?|, ?& and || work on JSON
-	nullsAreLargest   bool // NULLs sort last in ascending order, and first in descending order
-	nullsComeLast     bool // NULLs sort last in both directions
-	nullsComeFirst    bool // NULLs sort first in both directions
-	usingKeepsPlace   bool // in *, a column of USING stays where the left side has it
-	flatBitOperators  bool // |, &, << and >> have one precedence, which is also that of ~x
-	checkedShifts     bool // a << n fails unless n is from 0 to 62
-	rowsAreValues     bool // in comparisons of rows, NULL equals NULL and is the largest value
-	likeHasNoEscape   bool // a backslash in the pattern of LIKE is an ordinary character
-	quietFloats       bool // 1 / 0 and LN(0) are NULL despite strictFunctions, and 7.5 // 2 is 3.75
-	zonesOfLocalTimes bool // AT TIME ZONE takes a TIMESTAMP as a local time in that zone
+	pipesMeanOr      bool // a || b is a OR b, and does not join strings
+	caretIsXor       bool // a ^ b is the exclusive or of bits, and not a power
+	integerDivision  bool // 7 / 2 is 3
+	jsonOperators    bool // @>, <@, ?, ?|, ?& and || work on JSON
+	nullsAreLargest  bool // NULLs sort last in ascending order, and first in descending order
+	nullsComeLast    bool // NULLs sort last in both directions
+	nullsComeFirst   bool // NULLs sort first in both directions
+	usingKeepsPlace  bool // in *, a column of USING stays where the left side has it
+	flatBitOperators bool // |, &, << and >> have one precedence, which is also that of ~x
+	checkedShifts    bool // a << n fails unless n is from 0 to 62
+	rowsAreValues    bool // in comparisons of rows, NULL equals NULL and is the largest value
+	likeHasNoEscape  bool // a backslash in the pattern of LIKE is an ordinary character
+	quietFloats      bool // 1 / 0 and LN(0) are NULL despite strictFunctions, and 7.5 // 2 is 3.75
 
 	similarHasWildcards bool // SIMILAR TO has the % and _ of LIKE, and a point is itself
 
@@ -76,6 +78,14 @@ type Rules struct {
 	ShowsScales bool
 	// DisplayScales gives results the zeros at the end of each NUMERIC without a declared scale.
 	DisplayScales bool
+
+	// SessionZones makes a TIMESTAMP a local time and a TIMESTAMPTZ an instant, between which the
+	// setting TimeZone converts.
+	SessionZones        bool
+	prefersInstants     bool               // AT TIME ZONE takes a date or a text as an instant
+	offsetsCountWest    bool               // the zones UTC+3 and +03:00 are behind UTC, and CET is an offset
+	calendarDifferences bool               // the days between two instants may have 23 or 25 hours
+	timeStyle           function.TimeStyle // of texts; WithT counts only in JSON
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -179,6 +189,11 @@ var dialects = [...]Rules{
 
 		similarHasWildcards: true,
 
+		SessionZones:     true,
+		prefersInstants:  true,
+		offsetsCountWest: true,
+		timeStyle:        function.WithT | function.RoundNanos,
+
 		untypedLiterals:    true,
 		decimalLiterals:    true,
 		strictCasts:        true,
@@ -232,15 +247,18 @@ func duckDB(name string, nullsFirst bool) Rules {
 		moreReferences:   true,
 		starExpressions:  true,
 
-		nullsComeLast:     !nullsFirst,
-		nullsComeFirst:    nullsFirst,
-		usingKeepsPlace:   true,
-		flatBitOperators:  true,
-		checkedShifts:     true,
-		rowsAreValues:     true,
-		likeHasNoEscape:   true,
-		quietFloats:       true,
-		zonesOfLocalTimes: true,
+		nullsComeLast:    !nullsFirst,
+		nullsComeFirst:   nullsFirst,
+		usingKeepsPlace:  true,
+		flatBitOperators: true,
+		checkedShifts:    true,
+		rowsAreValues:    true,
+		likeHasNoEscape:  true,
+		quietFloats:      true,
+
+		SessionZones:        true,
+		calendarDifferences: true,
+		timeStyle:           function.KeepUnusual | function.CutNanos,
 
 		untypedLiterals: true,
 		decimalLiterals: true,

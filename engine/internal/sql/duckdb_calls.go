@@ -53,10 +53,10 @@ func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, nil
 }
 
-func canonicalTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+func canonicalTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
 		if t := plan.TypeOf(x); t.Storage == column.Float || timeCasts[t.Shown()] != "" || t.IsNested() && !t.IsAnyJSON() {
-			args[i] = canonicalText(x)
+			args[i] = b.canonicalText(x)
 		}
 	}
 	return args, nil
@@ -260,12 +260,8 @@ func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope)
 	return nil, nil
 }
 
-// scaled returns the result x of g, with the scale of the rule quantilesKeepScale, or the zone of
-// the rule canonicalText.
+// scaled returns the result x of g, with the scale of the rule quantilesKeepScale.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
-	if b.dialect.Rules().canonicalText && (g.Func == function.Quantile || g.Func == function.Avg) && plan.SubtypeOf(g.Args[0]) == collate.WithZone {
-		return plan.WithKind(x, zonedType.Kind)
-	}
 	if !b.dialect.Rules().quantilesKeepScale || g.Func != function.Quantile {
 		return x
 	}
@@ -289,25 +285,6 @@ func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr,
 		return whole, nil
 	}
 	return b.byFormula(name, &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: unit}, []plan.Expr{x}, &scope{})
-}
-
-// acrossZones binds x AT TIME ZONE zone under the rule zonesOfLocalTimes. An instant becomes a
-// local time, and a local time an instant.
-func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
-	from, to, kind := zone, plan.Expr(stringConst("UTC")), zonedType.Kind
-	if plan.SubtypeOf(x) == collate.WithZone || b.isNow(x) {
-		from, to, kind = to, from, collate.Kind{Of: column.Timestamp}
-	}
-	y, err := b.applyFunc(function.BuiltIn("CONVERT_TZ"), tok, []plan.Expr{x, from, to})
-	if err != nil {
-		return nil, err
-	}
-	return plan.WithKind(y, kind), nil
-}
-
-// isNow reports whether x is computed from NOW(), which is an instant.
-func (b *binder) isNow(x plan.Expr) bool {
-	return x == b.once[function.BuiltIn("NOW")] || plan.KindOf(x).Of == column.Timestamp && slices.ContainsFunc(plan.Children(x), b.isNow)
 }
 
 // canonicalName returns the name of a column without an alias under the rule canonicalNames. Rarer

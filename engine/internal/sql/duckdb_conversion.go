@@ -37,11 +37,11 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return b.formula("IF(a < 0, '-inf', 'inf')", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
 	case c.Is(collate.ListOf(stringType)) && isList(x) && plan.TypeOf(x).Elem().Depth() > 0:
 		l := plan.NewLambda(plan.TypeOf(x).Elem(), true)
-		if x, err = l.Transform(x, canonicalText(l.Element("x"))); err != nil {
+		if x, err = l.Transform(x, b.canonicalText(l.Element("x"))); err != nil {
 			return nil, b.at(e.Lo, err)
 		}
 	case c.Is(stringType):
-		return b.converted(canonicalText(x), e)
+		return b.converted(b.canonicalText(x), e)
 	case c.Depth() > 0 && isText(x):
 		x = plan.TypedCall(function.ReadBareText, stringType, x, plan.TypeArg(c.Type))
 	case c.Is(blobType) && plan.SubtypeOf(x) == collate.UUID:
@@ -67,10 +67,8 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	case c.Is(blobType) && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
 		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
-	case c.Of == column.Time && isText(x):
-		x, _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), x, stringConst(`^(\s*\d+:[\d:.]+)\s*[-+][\d:]+\s*$`), stringConst(`\1`))
 	case c.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
-		x = stringConst("1970-01-01")
+		x = stringConst("1970-01-01 00:00:00+00")
 	case c.Of == column.Interval && b.isQuoted(x):
 		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
 	case c.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
@@ -182,14 +180,6 @@ func isRow(t collate.Type) bool {
 	return len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
 }
 
-// seriesBound returns a bound of a series. Under the rule canonicalText, a date is its midnight.
-func (b *binder) seriesBound(x plan.Expr) plan.Expr {
-	if b.dialect.Rules().canonicalText && plan.KindOf(x).Of.IsTime() {
-		x, _ = plan.Apply(function.BuiltIn("TIMESTAMP"), x)
-	}
-	return x
-}
-
 // within returns x, which fails outside the limits, or with try is NULL there.
 func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
 	if k, ok := x.(*plan.Const); ok && k.Value.Type == lo.Type && k.Value.Compare(lo) >= 0 && k.Value.Compare(hi) <= 0 {
@@ -206,56 +196,33 @@ func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
 
 // canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end
 // of its fraction. It returns any other x as it is.
-func canonicalTime(x plan.Expr) plan.Expr {
-	t := plan.TypeOf(x)
-	f := function.BuiltIn(timeCasts[t.Shown()])
-	if f == nil || t.Storage != column.String || t.Unclear() || t.Local {
-		return x
+func (b *binder) canonicalTime(x plan.Expr) plan.Expr {
+	switch t := plan.TypeOf(x); {
+	case t.IsNested():
+		return b.zone.withOffsets(x)
+	case t.Of == column.Interval:
+		return plan.TypedCall(function.ToInterval, t, x)
 	}
-	y, err := plan.Apply(f, x)
-	if err != nil {
-		return x
-	}
-	if t.Shown() != column.Date {
-		y = plan.TypedCall(function.ToText, stringType, y)
-	}
-	return plan.WithKind(y, collate.Kind{Of: t.Shown(), Sub: t.Sub, Days: t.Days})
+	return b.zone.written(x)
 }
 
 // timeCasts has the function that writes each kind of times.
 var timeCasts = map[column.TextKind]string{column.Date: "DATE", column.Timestamp: "TIMESTAMP", column.Time: "TIME", column.Interval: "CAST AS INTERVAL"}
 
-// withCanonicalTimes returns the rows of n with canonicalTime and withShortDigits of each column.
-func withCanonicalTimes(n plan.Node) plan.Node {
-	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
-	for i, x := range p.Exprs {
-		p.Exprs[i] = withShortDigits(canonicalTime(x))
-		changed = changed || p.Exprs[i] != x
-	}
-	if !changed {
-		return n
-	}
-	return p
-}
-
 // canonicalText returns the text of x under the rule of that name.
-func canonicalText(x plan.Expr) plan.Expr {
+func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 	x = withShortDigits(x)
 	switch t := plan.TypeOf(x); {
 	case plan.IsAlwaysNull(x):
 		return x
 	case t.Of == column.Decimal:
-		return asText(x)
-	case t.Sub == collate.WithZone:
-		y, _ := plan.NewCall("CONCAT", canonicalTime(x), stringConst("+00"))
-		y, _ = plan.NewCall("REPLACE", y, stringConst("infinity+00"), stringConst("infinity"))
-		return y
+		return b.asText(x)
 	case t.Sub == collate.Blob:
 		return plan.TypedCall(function.EscapeBytes, stringType, x)
 	case t.IsList() || t.IsStruct() || t.IsMap():
-		return plan.TypedCall(function.BareText, stringType, x, plan.TypeArg(t))
+		return plan.TypedCall(function.BareText, stringType, b.zone.written(x), plan.TypeArg(t))
 	case timeCasts[t.Shown()] != "":
-		return plan.WithKind(canonicalTime(x), collate.Kind{})
+		return plan.WithKind(b.canonicalTime(x), collate.Kind{})
 	}
 	return plan.Convert(x, column.String)
 }
@@ -266,7 +233,7 @@ func (b *binder) asArgument(x plan.Expr) plan.Expr {
 	if !b.dialect.Rules().canonicalText {
 		return x
 	}
-	return canonicalTime(x)
+	return b.canonicalTime(x)
 }
 
 // unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and

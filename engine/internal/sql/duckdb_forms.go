@@ -27,7 +27,6 @@ func (t callTable) addForms() {
 	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
 	t.arguments(escapedBlobs, "FORMAT", "PRINTF")
 	t.result(bucketType, "TIME_BUCKET")
-	t.scalar((*binder).zoneCall, "TIMEZONE")
 	t.result(zippedRows, "LIST_ZIP")
 	t.result(allMatches, "REGEXP_EXTRACT_ALL")
 	t.arguments(timeCodes, "STRFTIME")
@@ -149,10 +148,10 @@ func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, nil
 }
 
-func escapedBlobs(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+func escapedBlobs(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
 		if plan.SubtypeOf(x) == collate.Blob {
-			args[i] = canonicalText(x)
+			args[i] = b.canonicalText(x)
 		}
 	}
 	return args, nil
@@ -267,7 +266,7 @@ func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, err
 // timeCodes rewrites the format of STRFTIME: %n is nanoseconds, and a local time has no %Z.
 func timeCodes(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	zone := ""
-	if slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.WithZone || b.isNow(x) }) {
+	if slices.ContainsFunc(args, plan.IsInstant) {
 		zone = "%Z"
 	}
 	for i, x := range args {
@@ -305,16 +304,4 @@ func bucketType(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, err
 		return plan.ApplyNamed("DATE", x)
 	}
 	return asTimestamp(f, args, x)
-}
-
-// zoneCall binds TIMEZONE(zone, x), which is x AT TIME ZONE zone.
-func (b *binder) zoneCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if len(e.Args) != 2 || f.IsUser() {
-		return nil, nil
-	}
-	args, err := b.exprs(e.Args, sc)
-	if err != nil {
-		return nil, err
-	}
-	return b.acrossZones(e.Lo, args[0], args[1])
 }

@@ -15,11 +15,12 @@ func duckDBFormulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	const otherFormat = "s || ' does not have the format ' || f"
 	const shifted = "(TIME_BUCKET((width), t - shift) + shift)"
+	const shiftedInUTC = "(TIME_BUCKET((width), (t AT TIME ZONE 'UTC') - shift) + shift) AT TIME ZONE 'UTC'"
 	all := []sqlFormula{
 		{"TIME_BUCKET(width, t)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, origin)", "TIME(TIME_BUCKET((width), TIMESTAMP('1970-01-01 ' || t), TIMESTAMP('1970-01-01 ' || origin)))", ofTimeOfDay},
 		{"TIME_BUCKET(width, t, shift)", "DATE(" + shifted + ")", both(endsWithInterval, secondIs(column.Date))},
-		{"TIME_BUCKET(width, t, shift)", shifted + "::TIMESTAMPTZ", both(endsWithInterval, secondHasZone)},
+		{"TIME_BUCKET(width, t, shift)", shiftedInUTC, both(endsWithInterval, secondHasZone)},
 		{"TIME_BUCKET(width, t, shift)", shifted, both(endsWithInterval, secondIs(column.Time))},
 		{"TIME_BUCKET(width, t, shift)", "TIMESTAMP(" + shifted + ")", endsWithInterval},
 		{"DAYOFWEEK(d)", "ISODOW(d) % 7", nil},
@@ -33,12 +34,11 @@ func duckDBFormulas() []sqlFormula {
 		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
 		{"MAKE_DATE(n)", "DATE '1970-01-01' + n", ofNumber},
 		{"MAKE_DATE(s)", "MAKE_DATE(s['year'], s['month'], s['day'])", ofStruct},
-		{"TIMEZONE(t)", "TIMEZONE_HOUR(t) * 3600", nil},
-		{"TO_TIMESTAMP(n)", "TO_TIMESTAMP(n)::TIMESTAMPTZ", nil},
+		{"TIMEZONE(t)", "EXTRACT(TIMEZONE FROM t)", nil},
 		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMP", both(calledAs("TRY_STRPTIME"), hasCodes("UWVG"))},
 		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMP", otherFormat), hasCodes("UWVG")},
-		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMPTZ", both(calledAs("TRY_STRPTIME"), hasCodes("z"))},
-		{"STRPTIME(s, f)", orRefusal("TRY_STRPTIME(s, f)::TIMESTAMPTZ", otherFormat), hasCodes("z")},
+		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMPTZ", both(calledAs("TRY_STRPTIME"), hasCodes("zZ"))},
+		{"STRPTIME(s, f)", orRefusal("TRY_STRPTIME(s, f)::TIMESTAMPTZ", otherFormat), hasCodes("zZ")},
 		{"STRPTIME(s, f)", firstFormat, func(e *ast.Call, args []plan.Expr) bool { return e.Name == "TRY_STRPTIME" && isList(args[1]) }},
 		{"STRPTIME(s, f)", "IF(`STRICT REFUSAL`(" + firstFormat + " IS NULL, s || ' has none of the formats'), NULL, " + firstFormat + ")", endsWithList},
 		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMP", calledAs("TRY_STRPTIME")},
@@ -185,7 +185,7 @@ func secondIs(kind column.TextKind) func(*ast.Call, []plan.Expr) bool {
 }
 
 func secondHasZone(_ *ast.Call, args []plan.Expr) bool {
-	return plan.SubtypeOf(args[1]) == collate.WithZone
+	return plan.IsInstant(args[1])
 }
 
 // ofOnePart tells the calls on JSON that have neither a list of paths nor a wildcard.

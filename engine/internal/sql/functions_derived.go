@@ -126,6 +126,13 @@ func (d *definer) addDate() {
 		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 	}))
 	d.add("DATETRUNC(unit, date)", "DATE_TRUNC, as a timestamp", sameIn(DuckDB, "DATE_TRUNC"))
+	const ofParts = "MAKE_TIMESTAMP(y, m, d, h, mi, s)"
+	d.add("MAKE_TIMESTAMPTZ(year, month, day, hour, minute, second[, zone])",
+		"the instant of a local time in a zone, or in that of the session", byFormulas([]sqlFormula{
+			{"MAKE_TIMESTAMPTZ(y, m, d, h, mi, s)", ofParts + "::TIMESTAMPTZ", nil},
+			{"MAKE_TIMESTAMPTZ(y, m, d, h, mi, s, z)",
+				"(CONVERT_TZ(" + ofParts + ", z, 'UTC') AT TIME ZONE 'UTC')::TIMESTAMPTZ", nil},
+		}))
 	d.sql("MAKE_TIMESTAMP_MS(n)", "the time n milliseconds after the start of 1970", "EPOCH_MS(n)")
 	d.sql("NANOSECOND(t)", "the seconds of a time with their fraction, in nanoseconds",
 		"SECOND(t) * 1000000000 + MICROSECOND(t) * 1000")

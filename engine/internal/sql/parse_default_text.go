@@ -89,10 +89,16 @@ func DefaultFor(text string, t collate.Type) string {
 
 // BindDefault binds the default of a column as INSERT does, and returns its present value unless
 // that varies from row to row. It must not use macros, which may change.
-func BindDefault(ctx context.Context, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
+// zone is that of the session, as Rules.Zone returns it.
+func (d Dialect) BindDefault(
+	ctx context.Context, text, name string, t collate.Type, zone string,
+) (v column.Value, varies bool, err error) {
 	target := &Target{Defaults: []string{text}}
 	target.Add(name, t)
 	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
+	if d.Rules().SessionZones {
+		b.zone = sessionZone{zone, d.Rules()}
+	}
 	x, err := b.assigned(nil, 0, nil)
 	if c, ok := x.(*plan.Const); ok && err == nil {
 		loss.From(ctx).Merge(b.losses.Take()...)

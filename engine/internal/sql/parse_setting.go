@@ -29,6 +29,7 @@ const (
 	oneOf                       // one of values
 	ignored                     // another value gets a warning
 	fixed                       // another value is refused
+	timeZone                    // see zoneSetting; another value gets a warning
 	readOnly
 )
 
@@ -77,7 +78,7 @@ var Settings = []Setting{
 	{"synchronize_seqscans", "on", false, onOrOff, ""},
 	{"synchronous_commit", "on", false, anyText, ""},
 	{"times", "off", false, onOrOff, ""},
-	{"TimeZone", "UTC", true, ignored, "etc/utc|gmt|etc/gmt|z|0|+00|+00:00"},
+	{"TimeZone", "UTC", true, timeZone, ""},
 	{"transaction_isolation", "", false, readOnly, ""},
 	{"transaction_read_only", "", false, readOnly, ""},
 	{"typed", "off", false, onOrOff, ""},
@@ -129,6 +130,10 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		a.Value, a.Warning = s.Default, fmt.Sprintf("%s stays %s: %q is not supported", s.Name, s.Default, value)
 	case s.kind == fixed, s.kind == ignored:
 		a.Value = s.Default
+	case s.kind == timeZone:
+		if a.Value, known = zoneSetting(strings.Trim(value, "' ")); !known {
+			a.Value, a.Warning = s.Default, fmt.Sprintf("there is no time zone %.100q", value)
+		}
 	case s.kind == oneOf:
 		a.Value = strings.Clone(plain)
 		if !known {
@@ -261,6 +266,9 @@ func (p *parser) set() (Statement, error) {
 			value := p.between(from, p.i) + p.value(p.i)
 			if s.Name == "search_path" && p.kind(p.i) != word && p.isName(p.i) {
 				value = function.QuoteIdent(value)
+			}
+			if interval {
+				value = hoursOfInterval(value)
 			}
 			values = append(values, value)
 			p.i++

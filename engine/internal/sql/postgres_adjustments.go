@@ -41,17 +41,17 @@ func padLength(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 }
 
 // castTexts casts all arguments to text as PostgreSQL does.
-func castTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+func castTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		args[i] = asText(x)
+		args[i] = b.asText(x)
 	}
 	return args, nil
 }
 
 // outputTexts is castTexts, but a BOOL becomes t or f.
-func outputTexts(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+func outputTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		args[i] = asText(x)
+		args[i] = b.asText(x)
 		if x.Type() == column.Bool {
 			args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
 		}
@@ -124,8 +124,8 @@ func plainIfGlobal(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, 
 func asTimestamp(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
 	if plan.KindOf(x).Of.IsTime() && (f.Class == "date" || slices.ContainsFunc(args, plan.IsLength)) {
 		y, err := plan.ApplyNamed("TIMESTAMP", x)
-		if err == nil && slices.ContainsFunc(args, func(arg plan.Expr) bool { return plan.SubtypeOf(arg) == collate.WithZone }) {
-			y = plan.WithKind(y, zonedType.Kind)
+		if err == nil {
+			y = plan.WithZoneOf(y, args...)
 		}
 		return y, err
 	}
@@ -196,9 +196,9 @@ func (b *binder) serverToChar(f *function.Func, e *ast.Call, sc *scope) (plan.Ex
 	switch kind := plan.KindOf(x); {
 	case len(args) != 2 || x.Type() != column.String:
 	case kind.Of == column.Interval || kind.Of == column.Time:
-		f, x = function.IntervalToChar, plan.WithKind(canonicalTime(x), collate.Kind{})
-	case kind.Of == column.Date || plan.SubtypeOf(x) == collate.WithZone || b.isNow(x):
-		f = function.InstantToChar
+		f, x = function.IntervalToChar, plan.WithKind(b.canonicalTime(x), collate.Kind{})
+	case kind.Of == column.Date || plan.IsInstant(x):
+		f, x = function.InstantToChar, b.inZone(x, zonedType)
 	default:
 		f = function.LocalToChar
 	}

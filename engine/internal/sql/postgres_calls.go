@@ -16,8 +16,8 @@ import (
 // This file gives calls the meaning that they have in the dialect Postgres, and names their
 // results. bind_conversion.go does the same for literals and casts.
 
-// applied is plan.Apply in the dialect of the statement. The operator or function is token at.
-func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
+// appliedInUTC is applied without regard to the zone of the session.
+func (b *binder) appliedInUTC(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
 	short := false
 	if f.WidthOfFirst > 0 && b.dialect.Rules().shortFloats {
 		args = slices.Clone(args)
@@ -32,7 +32,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 	return b.withResultWidth(x, b.division(f, args), args...), nil
 }
 
-// appliedToBase is applied without the width of the result.
+// appliedToBase is appliedInUTC without the width of the result.
 func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan.Expr, error) {
 	if f.IsUser() || len(args) == 0 {
 		return plan.Apply(f, args...)

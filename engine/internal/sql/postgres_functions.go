@@ -56,14 +56,14 @@ func ofText(body string) binding {
 		if err != nil {
 			return nil, err
 		}
-		return b.formula(body, e, sc, asText(x))
+		return b.formula(body, e, sc, b.asText(x))
 	})
 }
 
 // strictResults has the functions whose result has another type in a strict session of the dialect
 // Postgres. They take no arguments.
 var strictResults = map[string]string{
-	"NOW": "NOW()::TIMESTAMPTZ", "CURRENT_TIMESTAMP": "NOW()::TIMESTAMPTZ", "GEN_RANDOM_UUID": "UUID()::UUID",
+	"GEN_RANDOM_UUID": "UUID()::UUID",
 }
 
 // strictResult binds a call that strictResults has.
@@ -132,9 +132,9 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	for i := 1; i < len(args) && e.Name == "FORMAT"; i++ {
 		if args[i].Type() == column.Bool { // t or f
-			args[i], _ = plan.NewCall("LEFT", asText(args[i]), intConst(1))
+			args[i], _ = plan.NewCall("LEFT", b.asText(args[i]), intConst(1))
 		}
-		args[i] = asText(args[i])
+		args[i] = b.asText(args[i])
 	}
 	return b.applyFunc(function.OfPostgres(e.Name), e.Lo, args)
 }
@@ -165,7 +165,7 @@ func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	}
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
-	v, kind, err := pgtype.Decode(oid, false, []byte(c.Value.Str), "an array", &losses)
+	v, kind, err := pgtype.NewDecoder(oid, false, "an array", &losses).InZone(b.zone.name).Decode([]byte(c.Value.Str))
 	b.warnings = append(b.warnings, losses.Warnings()...)
 	return &plan.Const{Value: v, Kind: kind}, err
 }

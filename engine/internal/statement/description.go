@@ -112,7 +112,8 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 	default:
 		d.Schema, err = s.fixedColumns(ctx, st, text, args)
 	}
-	return &Result{Schema: d.Schema, Typing: s.Settings().Typing}, err
+	now := s.Settings()
+	return &Result{Schema: d.Schema, Typing: now.Typing, LocalTimes: now.Dialect.Rules().SessionZones}, err
 }
 
 // preview calls f with the tables that st would see. A transaction does not come to depend on them.

@@ -96,6 +96,7 @@ type template struct {
 	args     []argType
 	warnings []string
 	strict   bool
+	zone     zoneSettings
 }
 
 // tableVersion is all that a plan assumes about a table or view.
@@ -200,7 +201,7 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
 func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict}
+	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, zone: s.tables.zone}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
 		t.tables = append(t.tables, versionOf(a.name, a.table))
@@ -221,7 +222,8 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 
 // tablesOf returns the tables for a template, or nil if it is not right for s.
 func (s *statement) tablesOf(t *template) []plan.Table {
-	if t.strict != s.tables.strict || !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
+	sameSettings := t.strict == s.tables.strict && t.zone == s.tables.zone
+	if !sameSettings || !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
 	return s.tables.versions(s.ctx, t.tables)

@@ -28,7 +28,11 @@ type Settings struct {
 	// TEMPORARY mean what it says. It changes the defaults of Constraints and Typing.
 	Strict     bool
 	SearchPath string // as in SET search_path; "" is its first value
+	TimeZone   string // likewise
 }
+
+// Zone returns the time zone, as package times names it.
+func (s Settings) Zone() string { return s.Dialect.Rules().Zone(s.TimeZone) }
 
 // Session is the state in which statements run. An engine has one for its own process, a server
 // one for each connection, and a remote client one for its settings.
@@ -110,6 +114,7 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
 	settings := s.Settings()
 	t.session, t.strict = s, settings.Strict
+	t.zone = zoneSettings{settings.Zone(), s.set.login != nil}
 	t.variables, t.memory, t.tx = settings.Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
 	if IsReadOnly(ctx) {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables

@@ -62,6 +62,12 @@ func (s *Session) Settings() Settings {
 	if path, ok := s.changed("search_path"); ok {
 		now.SearchPath = path
 	}
+	if zone, ok := s.changed("TimeZone"); ok {
+		now.TimeZone = zone
+	}
+	if !now.Dialect.Rules().SessionZones {
+		now.TimeZone = ""
+	}
 	if now.Strict {
 		now.Typing = format.Typed
 	}
@@ -91,6 +97,8 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 		return sql.OnOrOff(s.Settings().Strict), true
 	case "search_path":
 		return cmp.Or(s.Settings().SearchPath, sql.DefaultSearchPath), true
+	case "TimeZone":
+		return cmp.Or(s.Settings().TimeZone, "UTC"), true
 	case "times":
 		return sql.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":
@@ -218,6 +226,12 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 // in the dialect postgres all are.
 func (s *Session) assign(r *Result, all []sql.Assignment) error {
 	for _, a := range all {
+		if a.Name == "TimeZone" {
+			var err error
+			if a, err = s.Settings().Dialect.Rules().ZoneAssignment(a); err != nil {
+				return err
+			}
+		}
 		to := &s.set.values
 		switch {
 		case a.Name == "dialect" && s.borrows():
@@ -311,6 +325,18 @@ func (s *Tables) Setting(name string) (string, bool) { return s.session.Setting(
 
 // Strict implements sql.Session.
 func (s *Tables) Strict() bool { return s.strict }
+
+// zoneSettings are all that a plan assumes about the time zone of its session.
+type zoneSettings struct {
+	name    string
+	encoded bool // the client speaks PostgreSQL's protocol
+}
+
+// Zone implements sql.Session.
+func (s *Tables) Zone() string { return cmp.Or(s.zone.name, "UTC") }
+
+// EncodesTimes implements sql.Session.
+func (s *Tables) EncodesTimes() bool { return s.zone.encoded }
 
 // SetLater implements sql.Session.
 func (s *Tables) SetLater(a sql.Assignment) { s.assigned = append(s.assigned, a) }

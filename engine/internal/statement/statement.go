@@ -82,6 +82,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	}
 	result.Typing = session.Settings().Typing
 	result.ShowsScales = session.Settings().Dialect.Rules().ShowsScales
+	result.LocalTimes = session.Settings().Dialect.Rules().SessionZones
 	result.warnOf(&late.losses)
 	return result, nil
 }

@@ -42,7 +42,8 @@ type Tables struct {
 
 	peeks bool // the transaction does not come to depend on the tables
 
-	strict bool       // the setting
+	strict bool // the setting
+	zone   zoneSettings
 	dry    bool       // the statement is only bound, so its functions must change nothing
 	usesTx bool       // functions of its plan use the transaction, so it must end with the statement
 	txUse  sync.Mutex // lets these take turns

@@ -1,0 +1,106 @@
+package plan
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// A plan has the session's zone as a constant wherever it counts, so nodes need no setting.
+
+// IsInstant reports whether e is a TIMESTAMPTZ.
+func IsInstant(e Expr) bool { return kindOf(e).IsInstant() }
+
+// WithZoneOf returns e as an instant if it is a timestamp, and one of the others is an instant.
+func WithZoneOf(e Expr, others ...Expr) Expr {
+	for _, o := range others {
+		if k := kindOf(e).WithZoneOf(kindOf(o)); k != kindOf(e) {
+			return WithKind(e, k)
+		}
+	}
+	return e
+}
+
+// LocalTime returns the TIMESTAMP that clocks in a zone show at the instant e.
+func LocalTime(e Expr, zone string) Expr { return convertZone(e, "UTC", zone, collate.Timestamp) }
+
+// InstantOf is the inverse of LocalTime. A date stands for its midnight.
+func InstantOf(e Expr, zone string) Expr { return convertZone(e, zone, "UTC", collate.Instant) }
+
+func convertZone(e Expr, from, to string, k collate.Kind) Expr {
+	e = InISO([]Expr{e})[0]
+	if from == to {
+		return TypedCall(function.BuiltIn("TIMESTAMP"), k.Type(), e)
+	}
+	return TypedCall(function.BuiltIn("CONVERT_TZ"), k.Type(), e, text(from), text(to))
+}
+
+// MovedInZone returns the instant e moved by an interval, forward for the direction 1 and back for
+// -1. Months and days keep the local time in a zone.
+func MovedInZone(e, interval Expr, direction int, zone string) Expr {
+	part := func(name string) Expr { return operator("*", IntervalPart(interval, name), integer(int64(direction))) }
+	t := collate.Instant.Type()
+	e = InISO([]Expr{e})[0]
+	e = TypedCall(function.MoveInZone, t, e, part(function.MonthsPart), part(function.DaysPart), text(zone))
+	return TypedCall(function.BuiltIn("DATE_ADD"), t, e, part(function.MicrosPart), text("MICROSECOND"))
+}
+
+// MovedBy returns the timestamp e moved by the time between two others, with the kind k. It stays
+// where it is if these are not finite.
+func MovedBy(e, from, to Expr, k collate.Kind) Expr {
+	all, unit := InISO([]Expr{e, from, to}), text("MICROSECOND")
+	by := mustCall(function.Coalesce, silent(mustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), integer(0))
+	return TypedCall(function.BuiltIn("DATE_ADD"), k.Type(), all[0], by, unit)
+}
+
+// DifferenceInZone returns the interval from the instant from to another: whole days on the
+// calendar of a zone, and the time that passes after them.
+func DifferenceInZone(from, to Expr, zone string) Expr {
+	ends, between := InISO([]Expr{from, to}), function.BuiltIn("TIMESTAMPDIFF")
+	days := mustCall(between, text("DAY"), LocalTime(from, zone), LocalTime(to, zone))
+	after := mustCall(function.MoveInZone, ends[0], integer(0), days, text(zone))
+	rest := mustCall(between, text("MICROSECOND"), after, ends[1])
+	return Duration(operator("+", operator("*", days, integer(times.DayMicros)), rest), true)
+}
+
+// WriteTimes returns a call of function.WriteTimes. It has the type of e.
+func WriteTimes(e Expr, zone string, style function.TimeStyle) Expr {
+	return timeTexts(function.WriteTimes, e, TypeOf(e), zone, style)
+}
+
+// ReadTimes returns a call of function.ReadTimes for the type to. It has the type of e.
+func ReadTimes(e Expr, to collate.Type, zone string, style function.TimeStyle) Expr {
+	return timeTexts(function.ReadTimes, e, to, zone, style)
+}
+
+func timeTexts(f *function.Func, e Expr, t collate.Type, zone string, style function.TimeStyle) Expr {
+	return TypedCall(f, TypeOf(e), e, text(t.EncodeFull()), text(zone), integer(int64(style)))
+}
+
+// simplifyTimeTexts returns a call of function.WriteTimes or ReadTimes without that function, if
+// its times are numbers.
+func simplifyTimeTexts(c *Call) Expr {
+	t, ok := scaledOf(c.Args[0])
+	of, _ := collate.DecodeType(constAt(c, 1).Str)
+	texts, err := function.NewTimeTexts(constAt(c, 2).Str, function.TimeStyle(constAt(c, 3).Int))
+	if !ok || err != nil || !t.Whole() {
+		return c
+	}
+	if c.Func == function.ReadTimes {
+		if texts.ReadsAsIs(t.Scale, of.Kind) {
+			return c.Args[0]
+		}
+		return c
+	}
+	unit := t.Unit
+	if of.Of == column.Date {
+		unit = times.Day
+	}
+	if form, ok := texts.WrittenForm(t.Scale, of.Kind); ok {
+		if t, ok = t.to(t.In(unit, form).WithOddOf(t.Scale)); ok {
+			return WithKind(t.text(), c.Kind)
+		}
+	}
+	return c
+}

@@ -1,0 +1,268 @@
+package sql
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// This file has the conversions of the rule SessionZones: between texts, local times and instants.
+
+// sessionZone is the zone in which a statement is bound. It is zero without the rule SessionZones.
+// The body of a formula has that of its call.
+type sessionZone struct {
+	name  string // as package times has it
+	rules *Rules
+}
+
+func zoneOf(d Dialect, cat Catalogue) sessionZone {
+	switch {
+	case !d.Rules().SessionZones:
+		return sessionZone{}
+	case cat == nil || cat.Session() == nil:
+		return sessionZone{utc, d.Rules()}
+	}
+	return sessionZone{cat.Session().Zone(), d.Rules()}
+}
+
+// exists reports whether the dialect tells local times from instants.
+func (z sessionZone) exists() bool { return z.name != "" }
+
+// shifts reports whether local times differ from those in UTC.
+func (z sessionZone) shifts() bool { return z.exists() && z.name != utc }
+
+// read returns the constant s as a value of the kind k.
+func (z sessionZone) read(s string, k collate.Kind, style function.TimeStyle) string {
+	texts, err := function.NewTimeTexts(z.name, style)
+	if err != nil { // SET has checked the zone
+		return s
+	}
+	k.Order = cmp.Or(k.Order, times.OrdersOf(s))
+	return texts.Read(s, k)
+}
+
+// written returns x with its times as the dialect writes them. It keeps its type.
+func (z sessionZone) written(x plan.Expr) plan.Expr {
+	if !z.exists() || !plan.TypeOf(x).HasTimes() {
+		return x
+	}
+	return plan.WriteTimes(x, z.name, z.rules.timeStyle&^function.WithT)
+}
+
+// withOffsets is written for a value that has instants. Any other x stays.
+func (z sessionZone) withOffsets(x plan.Expr) plan.Expr {
+	if !plan.TypeOf(x).HasInstants() {
+		return x
+	}
+	return z.written(x)
+}
+
+// forJSON is written for a value that becomes JSON.
+func (z sessionZone) forJSON(x plan.Expr) plan.Expr {
+	if !z.exists() || !plan.TypeOf(x).HasTimes() {
+		return x
+	}
+	return plan.WriteTimes(x, z.name, z.rules.timeStyle)
+}
+
+// inZone returns x so that it has the dialect's meaning as a value of the type to. It does only
+// what depends on zones, and leaves the rest to the cast or to the writer of the table.
+func (b *binder) inZone(x plan.Expr, to collate.Type) plan.Expr {
+	if !b.zone.exists() {
+		return x
+	}
+	return b.inZoneWith(x, to, b.zone.rules.timeStyle)
+}
+
+func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeStyle) plan.Expr {
+	z, from := b.zone, plan.TypeOf(x)
+	c, constant := x.(*plan.Const)
+	switch {
+	case x.Type() != column.String || plan.IsAlwaysNull(x):
+	case to.IsNested():
+		return z.partsInZone(x, to)
+	case !to.HasTimes():
+	case isText(x) && constant:
+		if s := z.read(c.Value.Str, to.Kind, style); s != c.Value.Str {
+			return stringConst(s)
+		}
+	case isText(x):
+		return plan.ReadTimes(x, to, z.name, style)
+	case !z.shifts() || !from.Shown().IsTime() || from.IsInstant() == to.IsInstant():
+	case b.isGoTime(x): // to is an instant
+		return plan.WithKind(x, collate.Instant)
+	case to.IsInstant():
+		return constantIf(constant, plan.InstantOf(x, z.name))
+	default:
+		return constantIf(constant, plan.LocalTime(x, z.name))
+	}
+	return x
+}
+
+// partsInZone is inZone for a nested type. Instants become texts with offsets, which the new types
+// of the parts then read.
+func (z sessionZone) partsInZone(x plan.Expr, to collate.Type) plan.Expr {
+	from := plan.TypeOf(x)
+	switch {
+	case from.Shape == to.Shape:
+		return x
+	case to.Depth() == 0:
+		return z.forJSON(x)
+	case !to.HasTimes():
+		return z.withOffsets(x)
+	case from.HasTimes() && !z.shifts():
+		return x
+	}
+	return plan.ReadTimes(z.withOffsets(x), to, z.name, z.rules.timeStyle)
+}
+
+// isGoTime reports whether x is a time.Time of a program. That is an instant beside instants, and
+// else its time in UTC.
+func (b *binder) isGoTime(x plan.Expr) bool {
+	c, _ := x.(*plan.Const)
+	at, isArg := b.fromArgs[c]
+	return isArg && isGoTime(b.params[at])
+}
+
+func isGoTime(a Arg) bool { return !a.Typed && a.Kind.Of == column.Timestamp && !a.Kind.IsInstant() }
+
+// paramInZone is inZone for the value of the parameter at token at, which keeps all its digits.
+func (b *binder) paramInZone(at int, to collate.Type) column.Value {
+	a := b.params[at]
+	if isGoTime(a) {
+		return a.Value
+	}
+	if c, ok := b.inZoneWith(&plan.Const{Value: a.Value, Kind: a.Kind}, to, 0).(*plan.Const); ok {
+		return c.Value
+	}
+	return a.Value
+}
+
+// constantIf returns the value of x if constant says that it needs no row, and else x.
+func constantIf(constant bool, x plan.Expr) plan.Expr {
+	if constant {
+		if v, err := eval.Constant(x); err == nil && v.Valid {
+			return &plan.Const{Value: v, Kind: plan.TypeOf(x).Kind}
+		}
+	}
+	return x
+}
+
+// inOneZone applies inZone for their common type to values that are compared or chosen among.
+func (b *binder) inOneZone(xs []plan.Expr) {
+	hasTimes := func(x plan.Expr) bool { return plan.TypeOf(x).HasTimes() }
+	if !b.zone.exists() || !slices.ContainsFunc(xs, hasTimes) {
+		return
+	}
+	common, _, ok := plan.CommonType(xs...)
+	for i := 0; i < len(xs) && ok && common.HasTimes(); i++ {
+		xs[i] = b.besideTimes(xs[i], common)
+	}
+}
+
+// besideTimes is inOneZone for one value. A text that it reads gets the common type, so that it is
+// not read again.
+func (b *binder) besideTimes(x plan.Expr, common collate.Type) plan.Expr {
+	c, constant := x.(*plan.Const)
+	if !constant && !(b.zone.shifts() && common.HasInstants()) {
+		return x
+	}
+	var style function.TimeStyle
+	if constant && b.isQuoted(x) && hasNanos(c.Value.Str) && !b.mayReadNanos() {
+		style = b.zone.rules.timeStyle
+	}
+	y := b.inZoneWith(x, common, style)
+	switch {
+	case y == x:
+		return x
+	case common.IsNested():
+		return plan.WithKind(y, common.Kind)
+	case common.IsInstant():
+		return plan.WithKind(y, collate.Instant)
+	}
+	return y
+}
+
+func hasNanos(s string) bool {
+	t, ok := times.Parse(s, 0)
+	return ok && t.Nano%1e3 != 0
+}
+
+// mayReadNanos reports whether a table of the statement may have timestamps that are finer than
+// microseconds. No type says so, and a literal must still find them.
+func (b *binder) mayReadNanos() bool {
+	for _, t := range b.tables {
+		for col, k := range t.Kinds() {
+			if k.Of != column.Timestamp {
+				continue
+			}
+			if s := plan.ScaleOf(t, col); s == nil || s.Unit%times.Micro != 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// timesBeside returns r with its times as they can share their columns with those of other, in a
+// set operation.
+func (b *binder) timesBeside(r, other *rel) *rel {
+	if !b.zone.exists() {
+		return r
+	}
+	out, exprs := r, plan.ColumnsOf(r.node)
+	for i, x := range exprs {
+		beside := columnOf(other.cols, i)
+		common, _, ok := plan.CommonType(x, beside)
+		switch textWins := b.zone.rules.canonicalText; {
+		case r.cols[i].null || other.cols[i].null:
+		case textWins && isText(beside) && (plan.IsLength(x) || plan.KindOf(x).Shown().IsTime()):
+			exprs[i] = b.canonicalText(x)
+		case textWins && (isText(x) || isText(beside)):
+		case ok:
+			exprs[i] = b.besideTimes(x, common)
+		}
+		if exprs[i] == x {
+			continue
+		}
+		if out == r {
+			p := &plan.Project{Input: r.node, Exprs: exprs, Names: plan.NamesOf(r.node)}
+			out = &rel{node: p, cols: slices.Clone(r.cols)}
+		}
+		out.cols[i].t = plan.TypeOf(exprs[i])
+	}
+	return out
+}
+
+// shownValue returns a column of a result as the dialect shows it.
+func (b *binder) shownValue(x plan.Expr) plan.Expr {
+	if b.dialect.Rules().canonicalText {
+		return withShortDigits(b.canonicalTime(x))
+	}
+	if plan.TypeOf(x).IsNested() && plan.TypeOf(x).HasInstants() {
+		return b.zone.forJSON(x)
+	}
+	if s := b.cat.Session(); s != nil && s.EncodesTimes() {
+		return x
+	}
+	return b.zone.withOffsets(x)
+}
+
+// withShownValues returns the rows of n with shownValue of each column.
+func (b *binder) withShownValues(n plan.Node) plan.Node {
+	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
+	for i, x := range p.Exprs {
+		p.Exprs[i] = b.shownValue(x)
+		changed = changed || p.Exprs[i] != x
+	}
+	if !changed {
+		return n
+	}
+	return p
+}
