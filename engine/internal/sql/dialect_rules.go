@@ -49,6 +49,7 @@ type Rules struct {
 	nullsComeFirst   bool // NULLs sort first in both directions
 	usingKeepsPlace  bool // in *, a column of USING stays where the left side has it
 	flatBitOperators bool // |, &, << and >> have one precedence, which is also that of ~x
+	nestedPredicates bool // a IS NULL = b needs no parentheses
 	checkedShifts    bool // a << n fails unless n is from 0 to 62
 	rowsAreValues    bool // in comparisons of rows, NULL equals NULL and is the largest value
 	likeHasNoEscape  bool // a backslash in the pattern of LIKE is an ordinary character
@@ -183,9 +184,11 @@ var dialects = [...]Rules{
 		ownersAndGrants:  true,
 		cursors:          true,
 
-		integerDivision: true,
-		jsonOperators:   true,
-		nullsAreLargest: true,
+		integerDivision:  true,
+		flatBitOperators: true,
+		nestedPredicates: true,
+		jsonOperators:    true,
+		nullsAreLargest:  true,
 
 		similarHasWildcards: true,
 
@@ -251,6 +254,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		nullsComeFirst:   nullsFirst,
 		usingKeepsPlace:  true,
 		flatBitOperators: true,
+		nestedPredicates: true,
 		checkedShifts:    true,
 		rowsAreValues:    true,
 		likeHasNoEscape:  true,

@@ -35,6 +35,9 @@ func (p *queryParser) read(to slot) {
 	for more := true; more; more = p.infix() {
 		p.signedOperand()
 	}
+	if len(p.parts)-start > 3 && p.dialect.Rules().nestedPredicates {
+		p.groupPredicates(start)
+	}
 	p.complete(start, to)
 }
 
