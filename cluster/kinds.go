@@ -65,7 +65,7 @@ func (t *Table) Declared() []collate.Declaration {
 		all[col].Name = t.Declaration(col).Name
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
 			all[col] = t.Declaration(col)
-		} else if all[col].IsNested() || all[col].Name != "" {
+		} else if all[col].IsNested() {
 			all[col].Given = t.Declaration(col).Given
 		}
 	}
@@ -76,17 +76,10 @@ func (t *Table) Declared() []collate.Declaration {
 // The integers of a table that a query has made are as wide as their values need by now.
 func (t *Table) Declaration(col int) collate.Declaration {
 	d := t.storedDeclaration(col)
-	if d.Given || d.Name == "" || d.IsNested() {
+	if d.Name == "" {
 		return d
 	}
-	declared := collate.Type{Storage: column.Int}.AsDeclared(d.Name)
-	for s := range t.statsOf(len(t.pieces()), col) {
-		if s.Min.Valid && !(declared.Holds(s.Min.Int) && declared.Holds(s.Max.Int)) {
-			d.Name = ""
-			break
-		}
-	}
-	return d
+	return d.Widened(t.statsOf(len(t.pieces()), col))
 }
 
 func (t *Table) storedDeclaration(col int) collate.Declaration {

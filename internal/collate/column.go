@@ -3,6 +3,7 @@ package collate
 import (
 	"cmp"
 	"iter"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/match"
@@ -14,8 +15,7 @@ import (
 type Declaration struct {
 	Kind       // its Order counts in any case
 	Given bool // Of counts even if the values are times
-	// Name has the domains of the type, of which Kind is the Base: see Kind.DeclaredName. Unless
-	// Given, that of an integer widens to hold the values of the column.
+	// Name has the domains of the type, of which Kind is the Base: see Kind.DeclaredName.
 	Name string
 }
 
@@ -38,9 +38,30 @@ func (s Schema) Declarations() []Declaration {
 func (s Schema) OfResult() []Declaration {
 	all := s.Declarations()
 	for i := range all {
-		all[i].Given = !all[i].IsNested() && (s.Columns[i].Type != column.Int || all[i].Name == "")
+		all[i].Given = !all[i].IsNested()
+		if _, _, narrow := s.Type(i).Definition().Range(); narrow {
+			all[i].Name += widensMark
+		}
 	}
 	return all
+}
+
+// widensMark ends the Name of an integer that was not declared, but comes from a query.
+const widensMark = "+"
+
+// Widened returns d without a width that a query has given, if one of the chunks exceeds it.
+func (d Declaration) Widened(chunks iter.Seq[column.Stats]) Declaration {
+	if !strings.HasSuffix(d.Name, widensMark) {
+		return d
+	}
+	t := intIn(NoDomain).AsDeclared(d.Name)
+	for s := range chunks {
+		if s.Min.Valid && !(t.Holds(s.Min.Int) && t.Holds(s.Max.Int)) {
+			d.Name = ""
+			break
+		}
+	}
+	return d
 }
 
 // Decide returns the kind of a column. The values at the start of the chunks first decide whether

@@ -209,7 +209,7 @@ func (t Type) inNamedDomain(name string) Type {
 	in := t.In(NoDomain)
 	if names.Type.Has(name) {
 		in.Domain, in.enum = Enum, name
-	} else if name, size, _ := strings.Cut(name, "("); name != "" {
+	} else if name, size, _ := strings.Cut(strings.TrimSuffix(name, widensMark), "("); name != "" {
 		in.Domain = Domain(max(0, slices.IndexFunc(byDomain[:], func(d *Definition) bool { return d.Declared == name })))
 		if size != "" {
 			length, _ := strconv.ParseUint(strings.TrimSuffix(strings.TrimSuffix(size, ")"), ",0"), 10, 32)

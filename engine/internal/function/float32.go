@@ -31,7 +31,8 @@ var (
 				return eachString(out, func(dst []byte, i int) ([]byte, error) {
 					c.lost = !jsontext.IsValue(texts[i])
 					if !c.lost {
-						if short := c.value(dst, texts[i], tree, tree); !c.lost {
+						short := c.value(dst, texts[i], tree, tree)
+						if !c.lost {
 							return short, nil
 						}
 					}

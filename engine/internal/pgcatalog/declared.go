@@ -28,7 +28,7 @@ func typesOf(t collate.Type, name string) (sent, declared columnType) {
 	oid, modifier := pgtype.Of(t)
 	sent.Type, _ = pgtype.ByOID(oid)
 	sent.modifier = modifier
-	name, sizes, _ := strings.Cut(name, "(")
+	name, sizes, _ := strings.Cut(t.Base().AsDeclared(name).DeclaredName(), "(")
 	named, ok := pgtype.ByName(name)
 	if !ok || named.OID == oid {
 		return sent, sent
