@@ -111,6 +111,9 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 			return b.wrap(at, "", err)
 		}
 	}
+	if b.dialect.Rules().shortFloats && comparesFloat32WithNumbers(xs) {
+		return nil
+	}
 	return b.typeLiterals(at, xs)
 }
 

@@ -197,7 +197,7 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 }
 
 // inDeclaredShapes returns the rows of a file with the texts of the named columns cast to their
-// lists, structs and maps.
+// lists, structs and maps, and their numbers to FLOAT32.
 func inDeclaredShapes(r *rel, declared map[string]string) *rel {
 	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node), Names: plan.NamesOf(r.node)}
 	names, same := slices.Collect(maps.Keys(declared)), true
@@ -205,6 +205,8 @@ func inDeclaredShapes(r *rel, declared map[string]string) *rel {
 		if c.t.Depth() > 0 && hasName(names, c.name) {
 			p.Exprs[i], _ = plan.ConvertNested(plan.NewColumn(i, c.name, stringType), c.t) // a string always fits
 			same = false
+		} else if c.t.Sub == collate.Float32 && hasName(names, c.name) {
+			p.Exprs[i], same = toFloat32(p.Exprs[i], false), false
 		}
 	}
 	if same {

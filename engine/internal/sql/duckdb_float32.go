@@ -84,3 +84,13 @@ func withShortDigits(x plan.Expr) plan.Expr {
 	}
 	return x
 }
+
+// comparesFloat32WithNumbers reports whether xs are a FLOAT32 and constant numbers. Package plan
+// needs these as they are written, since a loaded table may have their other digits, too.
+func comparesFloat32WithNumbers(xs []plan.Expr) bool {
+	isOther := func(x plan.Expr) bool {
+		_, constant := x.(*plan.Const)
+		return !isFloat32(x) && (!constant || x.Type() == column.String)
+	}
+	return slices.ContainsFunc(xs, isFloat32) && !slices.ContainsFunc(xs, isOther)
+}

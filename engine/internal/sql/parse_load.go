@@ -2,6 +2,7 @@ package sql
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
@@ -65,7 +66,8 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			}
 			t := p.ofColumn(written).Seen()
 			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
-			if t.Of == column.Decimal || t.RoundsDigits() || t.IsNested() {
+			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == collate.Float32
+			if isRounded || t.IsNested() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}
 				}
