@@ -77,7 +77,9 @@ func TestSettingsOfALogin(t *testing.T) {
 		SHOW SESSION AUTHORIZATION => ann
 		SET SESSION application_name TO 'x' => SET
 		>SELECT current_setting('application_name') = '' => true
-		SET TIME ZONE 'Europe/Paris' => SET TimeZone stays UTC: "Europe/Paris" is not supported
+		SET TIME ZONE 'Europe/Paris' => SET
+		SHOW TIME ZONE => Europe/Paris
+		SET TIME ZONE 'Paris' => 22023
 		SET DateStyle = ISO, MDY => SET
 		SET search_path = "$user",public => SET
 		SET extra_float_digits = -2 => SET
