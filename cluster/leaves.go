@@ -69,6 +69,8 @@ func (w *Writer) SkipLeaves() { w.skipsLeaves = true }
 // but no Dict. Both are by column, and may be shorter than arrays.
 func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds collate.Kinds, dicts []*column.DictBuilder) error {
 	return w.write(ctx, seq, func() []*column.Array {
+		arrays = slices.Clone(arrays)
+		w.encodeUUIDs(ctx, arrays, kinds)
 		texts := func(col int) *column.Array {
 			if col >= len(arrays) || arrays[col].Type != column.String {
 				return nil

@@ -14,7 +14,7 @@ import (
 
 // forReader returns an array as the reader with ctx takes it.
 func forReader(ctx context.Context, a *column.Array) (texts *column.Array, err error) {
-	if !a.Layout.IsNested() || task.TakesChildren(ctx) {
+	if !a.Layout.IsNested() && a.Layout != column.UUIDs || task.TakesChildren(ctx) {
 		return a, nil
 	}
 	err = task.Run(func() error {

@@ -43,7 +43,7 @@ func newCopier(w *Writer, t *Table) *copier {
 			strings.Ask(c.take)
 		}
 		w.declared[col], c.dicts = s.Columns[col].Declared, append(c.dicts, strings)
-		c.builders = append(c.builders, column.NewBuilder(f.Type, strings).FindTimes(kinds.At(col).Of))
+		c.builders = append(c.builders, kinds.At(col).NewBuilder(f.Type, strings))
 	}
 	return c
 }

@@ -33,6 +33,8 @@ type Writer struct {
 	tableLeaves    []shapes.Leaf         // of the table to which it appends
 	skipsLeaves    bool
 	keepsText      bool // of nested columns, for older nodes
+	asksForUUIDs   sync.Once
+	storesUUIDs    bool // see mayStoreUUIDs
 	leaves         *leafWriter
 
 	schema        *Schema            // see Schema
@@ -275,6 +277,9 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	m.Declared, m.Leaves = w.declared, leaves
 	m.Tagged = m.HasFields() && w.node.enableFields(ctx)
+	if m.HasUUIDs && !m.Tagged {
+		return nil, errMayBeOlder
+	}
 	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)
 	if err != nil {

@@ -92,7 +92,7 @@ func (w *Writer) Add(part []byte) error {
 	if w.done {
 		return failTable("load", w.name, ErrClosed)
 	}
-	m, err := storage.ReadManifest(part)
+	m, err := w.node.readManifest(part)
 	if err == nil && m.ID != w.id {
 		err = fmt.Errorf("%w: the part is of table %s", ErrGarbled, m.ID)
 	}

@@ -26,6 +26,7 @@ const (
 	Struct                // STRING: JSON objects, as Names and Children
 	Map                   // STRING: JSON objects, as Off and Children
 	Leaf                  // a child without values, which are a column of their own in its table
+	UUIDs                 // STRING: 16 bytes of Data for each row; a table returns it only to the engine
 )
 
 // Array is one column of one chunk: N values of one type, in the memory layout of the Arrow array
@@ -111,6 +112,8 @@ func (a *Array) Value(i int) Value {
 		return StringValue(a.Dict.Value(uint32(a.C16[i])))
 	case Code32:
 		return StringValue(a.Dict.Value(a.C32[i]))
+	case UUIDs:
+		return StringValue(uuidText(&uuidsIn(a.Data)[i]))
 	case List, Struct, Map:
 		return StringValue(string(NewFormatter(a).Append(nil, i)))
 	}

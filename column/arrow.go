@@ -21,6 +21,8 @@ func (l Layout) ArrowType() arrow.DataType {
 		return arrow.PrimitiveTypes.Int32
 	case Int64:
 		return arrow.PrimitiveTypes.Int64
+	case UUIDs:
+		return &arrow.FixedSizeBinaryType{ByteWidth: len(uuid{})}
 	case Float64:
 		return arrow.PrimitiveTypes.Float64
 	case Code8, Code16, Code32:
@@ -84,6 +86,8 @@ func (a *Array) buffers() []*memory.Buffer {
 		return append(b, buffer(a.C16))
 	case Code32:
 		return append(b, buffer(a.C32))
+	case UUIDs:
+		return append(b, memory.NewBufferBytes(a.Data))
 	}
 	return append(b, buffer(a.Off), memory.NewBufferBytes(a.Data))
 }

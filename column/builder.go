@@ -36,6 +36,7 @@ type Builder struct {
 	room   int // for floats, if an Array has taken over their memory
 
 	times       timeRows
+	uuids       uuidRows
 	plain       bool // STRING values go to off and data, not to codes
 	codes       []uint32
 	dictEncoder dictEncoder
@@ -128,6 +129,8 @@ func (b *Builder) appendEmpty() {
 	switch {
 	case b.times.on:
 		b.times.AddNull()
+	case b.uuids.on:
+		b.extendUUIDs(1)
 	case b.plain:
 		b.off = append(b.off, int32(len(b.data)))
 	default:
@@ -146,6 +149,9 @@ func (b *Builder) AppendFloat(v float64) { b.floats = append(b.floats, v); b.n++
 
 // AppendString adds a row to a STRING column.
 func (b *Builder) AppendString(s string) {
+	if b.uuids.on && b.addsUUID(s) {
+		return
+	}
 	bytes := unsafe.Slice(unsafe.StringData(s), len(s))
 	if b.times.on && !b.times.add(bytes) {
 		b.timesToStrings()
@@ -200,7 +206,8 @@ func appendDoubling[T string | []byte](data []byte, text T) []byte {
 // SetNull makes a row NULL that was appended before. Rows are counted from the chunk's first.
 func (b *Builder) SetNull(row int) {
 	b.markNull(row)
-	if b.typ == String && b.plain && !b.times.on && b.off[row] < b.off[row+1] {
+	hasText := b.plain && !b.times.on && !b.uuids.on
+	if b.typ == String && hasText && b.off[row] < b.off[row+1] {
 		lo, hi := b.off[row], b.off[row+1]
 		b.data = slices.Delete(b.data, int(lo), int(hi))
 		for i := row + 1; i < len(b.off); i++ {
@@ -237,6 +244,8 @@ func (b *Builder) Truncate(n int) {
 		switch {
 		case b.times.on:
 			b.times.Truncate(n)
+		case b.uuids.on:
+			b.data = b.data[:n*len(uuid{})]
 		case b.plain:
 			b.off = b.off[:n+1]
 			b.data = b.data[:b.off[n]]
@@ -258,8 +267,14 @@ func (b *Builder) reset() {
 	b.n, b.null, b.whole = 0, b.null[:0], nil
 	b.bools, b.ints, b.floats = b.bools[:0], b.ints[:0], b.floats[:0]
 	b.codes, b.off, b.data = b.codes[:0], b.off[:1], b.data[:0]
-	b.plain = b.dictEncoder.dict == nil || b.dictEncoder.dict.full.Load()
+	b.uuids.on = b.uuids.allowed && (!b.uuids.repeat || b.lacksDict())
+	b.plain = b.uuids.on || b.lacksDict()
 	b.times.reset(b.dictEncoder.dict)
+}
+
+// lacksDict reports whether no dictionary takes new strings.
+func (b *Builder) lacksDict() bool {
+	return b.dictEncoder.dict == nil || b.dictEncoder.dict.full.Load()
 }
 
 // FromBools returns a BOOL Array of vals, for tests and small tables. If valid is not nil, row i is

@@ -78,7 +78,7 @@ func (b *Builder) addsTimes(text []byte, start, end []uint32) bool {
 
 func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 	nulls := b.markNulls(start, end)
-	if b.addsTimes(text, start, end) {
+	if b.addsTimes(text, start, end) || b.uuids.on && b.addsUUIDs(text, start, end) {
 		return
 	}
 	n := len(start)

@@ -143,11 +143,14 @@ func (a *Array) appendText(dst []byte, w *times.Writer, i int) []byte {
 	return w.Append(dst, &n.Forms[code], n.Unit.Time(a.int(i)))
 }
 
-// Texts returns a with strings in place of the numbers of times, or of children. It returns other
-// Arrays as they are.
+// Texts returns a with strings in place of the numbers of times, of the bytes of UUIDs, or of
+// children. It returns other Arrays as they are.
 func (a *Array) Texts() *Array {
 	if a.Layout.IsNested() {
 		return a.nestedTexts()
+	}
+	if a.Layout == UUIDs {
+		return a.uuidTexts()
 	}
 	if !a.HasNumbers() {
 		return a

@@ -157,6 +157,8 @@ var storedLayouts = map[stored]Layout{
 	{String, arrow.UINT32, true}:  Code32,
 	{String, arrow.STRING, false}: Plain,
 	{String, arrow.BINARY, false}: Plain,
+
+	{String, arrow.FIXED_SIZE_BINARY, false}: UUIDs,
 }
 
 // setType sets the type and the layout.
@@ -271,6 +273,8 @@ func (a *Array) setBuffers(c *batchColumn) (err error) {
 		a.C32, err = values[uint32](c.buffers[1], a.N)
 	case Plain:
 		a.Off, a.Data, err = textBuffers(c, a.N)
+	case UUIDs:
+		a.Data, err = first(c.buffers[1], a.N*len(uuid{}))
 	}
 	return err
 }

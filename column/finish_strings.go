@@ -26,7 +26,7 @@ func (b *Builder) finishStrings(a *Array) {
 	case first < 0:
 		a.Layout, a.Off, a.Data = Plain, make([]int32, b.n+1), []byte{}
 		return
-	case b.times.on && b.finishTimes(a):
+	case b.times.on && b.finishTimes(a), b.uuids.on && b.finishUUIDs(a, first):
 		return
 	case b.plain:
 		b.finishPlain(a, first)

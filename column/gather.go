@@ -26,6 +26,9 @@ func (a *Array) pick(s selection, old *Array) *Array {
 	if a.Layout == Plain {
 		r.Off, r.Data = pickText(old, a, s)
 	}
+	if a.Layout == UUIDs {
+		r.Data = bytesOfUUIDs(pick(uuidsIn(old.Data), uuidsIn(a.Data), s))
+	}
 	r.pickParts(a, s)
 	if r.Stats = r.sliceStats(a.Stats); r.Stats.Nulls == 0 {
 		r.Valid = nil

@@ -37,6 +37,7 @@ const (
 	metaKey, metaValue                                   = 0, 1
 	fieldTypeKind, fieldType, fieldDictionary            = 2, 3, 4
 	typeInt, typeFloat, typeBinary, typeUTF8, typeBool   = 2, 3, 4, 5, 6
+	typeFixedBinary, fixedBytes                          = 15, 0
 	intBits, intSigned, floatPrecision, precisionDouble  = 0, 1, 0, 2
 	recordRows, recordNodes, recordBuffers, recordPacked = 0, 1, 2, 3
 )
@@ -139,6 +140,10 @@ func (m *message) columnType(field table) arrow.Type {
 		return arrow.STRING
 	case typeBinary:
 		return arrow.BINARY
+	case typeFixedBinary:
+		if m.number(t, fixedBytes, 4) == uint64(len(uuid{})) {
+			return arrow.FIXED_SIZE_BINARY
+		}
 	case typeFloat:
 		if m.number(t, floatPrecision, 2) == precisionDouble {
 			return arrow.FLOAT64

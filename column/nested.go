@@ -1,5 +1,7 @@
 package column
 
+import "github.com/eau2db/eau2/internal/kernel"
+
 // A nested array is a STRING array of JSON texts that has their parts as Children in place of the
 // texts. Its structure is that of its values, and need not be that of any type: a child whose
 // values differ too much has their texts, and is marked JSON.
@@ -95,6 +97,8 @@ func (a *Array) Weight(lo, hi int) int64 {
 	switch a.Layout {
 	case Plain:
 		weight += int64(a.Off[hi] - a.Off[lo])
+	case UUIDs:
+		weight += kernel.UUIDText * int64(hi-lo)
 	case Code8:
 		weight += codedWeight(a.Dict, a.C8[lo:hi])
 	case Code16:

@@ -11,6 +11,9 @@ func (a *Array) Slice(lo, n int) *Array {
 	if a.Layout == Plain {
 		r.Off, r.Data = sliceOffsets(a.Off, lo, n), a.Data[a.Off[lo]:a.Off[lo+n]]
 	}
+	if a.Layout == UUIDs {
+		r.Data = bytesOfUUIDs(uuidsIn(a.Data)[lo : lo+n])
+	}
 	r.sliceParts(a, lo)
 	if r.Stats = r.sliceStats(a.Stats); r.Stats.Nulls == 0 {
 		r.Valid = nil

@@ -1,15 +1,19 @@
 package collate
 
 import (
-	"encoding/hex"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // UUIDBytes is the number of bytes of a UUID.
-const UUIDBytes = 16
+const UUIDBytes = kernel.UUIDBytes
 
 // ParseUUID returns the bytes of a UUID: 32 hexadecimal digits in any case, with hyphens anywhere
 // among them, and perhaps in braces.
 func ParseUUID(s string) (id [UUIDBytes]byte, ok bool) {
+	if kernel.ParseUUID(&id, s) {
+		return id, true
+	}
 	if len(s) > 2 && s[0] == '{' && s[len(s)-1] == '}' {
 		s = s[1 : len(s)-1]
 	}
@@ -22,16 +26,16 @@ func ParseUUID(s string) (id [UUIDBytes]byte, ok bool) {
 		if value == 0 || digits == 2*len(id) {
 			return id, false
 		}
-		id[digits/2] = id[digits/2]<<4 | (value-1)&15
+		id[digits/2] = id[digits/2]<<4 | (value - 1)
 		digits++
 	}
 	return id, digits == 2*len(id)
 }
 
-// hexValues has 1 more than the value of each hexadecimal digit, and 17 more for one in upper case.
+// hexValues has 1 more than the value of each hexadecimal digit.
 var hexValues = func() (values [256]byte) {
 	for i := range byte(16) {
-		values["0123456789ABCDEF"[i]] = i + 17
+		values["0123456789ABCDEF"[i]] = i + 1
 		values["0123456789abcdef"[i]] = i + 1
 	}
 	return values
@@ -39,29 +43,14 @@ var hexValues = func() (values [256]byte) {
 
 // AppendUUID appends the usual text of 16 bytes, such as 550e8400-e29b-41d4-a716-446655440000.
 func AppendUUID(b, id []byte) []byte {
-	from := 0
-	for _, to := range [5]int{4, 6, 8, 10, UUIDBytes} {
-		if from > 0 {
-			b = append(b, '-')
-		}
-		b = hex.AppendEncode(b, id[from:to])
-		from = to
-	}
-	return b
+	var text [kernel.UUIDText]byte
+	kernel.FormatUUID(&text, (*[UUIDBytes]byte)(id))
+	return append(b, text[:]...)
 }
 
 // IsUsualUUID reports whether s is a UUID as AppendUUID writes it.
 func IsUsualUUID(s string) bool {
-	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
-		return false
-	}
-	var all byte // a branch for each digit would often be mispredicted
-	for _, digits := range [...]string{s[:8], s[9:13], s[14:18], s[19:23], s[24:]} {
-		for i := range len(digits) {
-			all |= hexValues[digits[i]] - 1
-		}
-	}
-	return all < 16
+	return kernel.ParseUUID(new([UUIDBytes]byte), s)
 }
 
 // UsualUUID returns the usual text of a UUID. If s is none, it returns s and false.
@@ -74,4 +63,13 @@ func UsualUUID(s string) (_ string, ok bool) {
 		return s, false
 	}
 	return string(AppendUUID(make([]byte, 0, 36), id[:])), true
+}
+
+// NewBuilder returns a Builder for the chunks of a table's column of the kind k. dict may be nil.
+func (k Kind) NewBuilder(storage column.Type, dict *column.DictBuilder) *column.Builder {
+	b := column.NewBuilder(storage, dict).FindTimes(k.Of)
+	if k.Sub == UUID {
+		b.FindUUIDs()
+	}
+	return b
 }

@@ -15,6 +15,8 @@ type ChunkInfo struct {
 	Rows    int
 	Bytes   int64 // of its arrays; 0 if another node wrote it
 	columns []columnInfo
+
+	hasUUIDs bool
 }
 
 type columnInfo struct {
@@ -33,6 +35,7 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		if a.N != c.Rows {
 			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.Rows)
 		}
+		c.hasUUIDs = c.hasUUIDs || a.Layout == column.UUIDs
 		c.Bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
@@ -71,7 +74,7 @@ func (c *ChunkInfo) check(fields []column.Field, dicts []*column.Dict) error {
 
 // ChunkInfo returns what m says about its i-th chunk.
 func (m *Manifest) ChunkInfo(i int) *ChunkInfo {
-	c := &ChunkInfo{Rows: m.Rows[i], columns: make([]columnInfo, len(m.Fields))}
+	c := &ChunkInfo{Rows: m.Rows[i], columns: make([]columnInfo, len(m.Fields)), hasUUIDs: m.HasUUIDs}
 	for col, f := range m.Fields {
 		c.columns[col] = columnInfo{typ: f.Type, coded: m.HasDict[col], stats: m.Stats[col][i]}
 	}

@@ -28,7 +28,10 @@ const (
 	tagTypeNames   tag = 2<<1 | ignorable // see collate.Declaration.Name
 )
 
-func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames }
+// tagUUIDs has no value, and is only for manifests: see Manifest.HasUUIDs.
+const tagUUIDs tag = 3<<1 | required
+
+func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames || t == tagUUIDs }
 
 type field struct {
 	tag   tag
@@ -75,7 +78,11 @@ func undecodable(err error) error {
 func (m *Manifest) HasFields() bool { return len(m.taggedFields()) > 0 }
 
 func (m *Manifest) taggedFields() []field {
-	return typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
+	fields := typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
+	if m.HasUUIDs {
+		fields = append(fields, field{tag: tagUUIDs})
+	}
+	return fields
 }
 
 // fields reads the fields at the end of a manifest.
@@ -83,6 +90,10 @@ func (r *manifestReader) fields(m *Manifest) {
 	m.Tagged = true
 	for _, f := range readFields(&r.Reader) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
+			if f.tag == tagUUIDs {
+				m.HasUUIDs = true
+				return
+			}
 			readTypeField(value, f.tag, len(m.Fields), m.declarationAt)
 		})
 	}

@@ -32,6 +32,7 @@ type Manifest struct {
 	Declared []collate.Declaration // by column; may be nil
 	Legacy   bool                  // it is written without kinds
 	Tagged   bool                  // it is written with fields; see TaggedFormat
+	HasUUIDs bool                  // some arrays have the layout column.UUIDs; it must then be Tagged
 	Leaves   []shapes.Leaf         // what the last of the Fields are
 	Schema   *Schema               // with which the table was made; nil if it has no constraints or defaults
 }
@@ -88,6 +89,7 @@ func NewPartialManifest(id, home, name string, fields []column.Field, chunks map
 			m.add(seq, c)
 		}
 	}
+	m.Tagged = m.HasFields()
 	return m, nil
 }
 
@@ -103,6 +105,7 @@ func (m *Manifest) add(seq int, c *ChunkInfo) {
 	m.Chunks = append(m.Chunks, seq)
 	m.Rows = append(m.Rows, c.Rows)
 	m.TotalRows += int64(c.Rows)
+	m.HasUUIDs = m.HasUUIDs || c.hasUUIDs
 	for i, a := range c.columns {
 		m.Stats[i] = append(m.Stats[i], a.stats)
 	}

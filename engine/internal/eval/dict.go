@@ -383,7 +383,7 @@ func (p *Program) dictMask(e plan.Expr, negate bool) mask {
 	if c == nil {
 		return nil
 	}
-	return textMask(e, &dictMask{node: p.dict(e, c), negate: negate})
+	return withUUIDs(e, negate, textMask(e, &dictMask{node: p.dict(e, c), negate: negate}))
 }
 
 func (k *dictMask) ready(b *vector.Batch) bool {

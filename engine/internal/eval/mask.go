@@ -246,7 +246,7 @@ type nullIs struct {
 func (i *nullIs) ready(*vector.Batch) bool { return true }
 
 func (i *nullIs) narrow(b *vector.Batch, m bitmap) {
-	if a, lo, _, ok := contiguous(b, i.col); ok {
+	if a, lo, sel, ok := b.AnyArray(i.col); ok && sel == nil && !a.Layout.IsNested() {
 		if a.Valid != nil {
 			m.andBits(a.Valid, lo, !i.null)
 		} else if i.null {

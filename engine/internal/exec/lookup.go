@@ -172,7 +172,7 @@ func (w *lookupWorker) scanChunk(ctx context.Context, scan *plan.Scan, chunk, i 
 	if err != nil {
 		return err
 	}
-	w.rows = rowsWithKey(w.rows[:0], keys.Texts(), key)
+	w.rows = rowsWithKey(w.rows[:0], keys, key)
 	if len(w.rows) == 0 || len(w.rows) > lookupFound {
 		return nil
 	}
@@ -194,7 +194,7 @@ func (w *lookupWorker) searchChunk(ctx context.Context, scan *plan.Scan, search 
 	if err := readFound(ctx, scan, search, chunk, rows, w.arrays); err != nil {
 		return err
 	}
-	w.rows = rowsWithKey(w.rows, w.arrays[i].Texts(), key)
+	w.rows = rowsWithKey(w.rows, w.arrays[i], key)
 	return nil
 }
 
@@ -262,8 +262,26 @@ func (l *Lookup) result(w *lookupWorker, values []column.Value, most int64) (*ve
 	return vector.NewBatch(b.Len(), cols), nil
 }
 
+// rowsWithUUID is rowsWithKey for the layout column.UUIDs.
+func rowsWithUUID(rows []int32, a *column.Array, key string) []int32 {
+	var id [kernel.UUIDBytes]byte
+	if !kernel.ParseUUID(&id, key) {
+		return rows
+	}
+	for i := 0; i < a.N && len(rows) <= lookupFound; i++ {
+		if *vector.UUIDAt(a, i) == id && !a.IsNull(i) {
+			rows = append(rows, int32(i))
+		}
+	}
+	return rows
+}
+
 // rowsWithKey appends the rows of a that equal key. It stops when they are more than lookupFound.
 func rowsWithKey(rows []int32, a *column.Array, key column.Value) []int32 {
+	if a.Layout == column.UUIDs {
+		return rowsWithUUID(rows, a, key.Str)
+	}
+	a = a.Texts()
 	x := key.Int
 	if a.Dict != nil && a.Layout != column.Plain {
 		code, ok := a.Dict.Find(key.Str)

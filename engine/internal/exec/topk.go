@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
@@ -111,6 +112,28 @@ type textCutoff struct {
 	rows  []int32
 }
 
+// narrowUUIDs does the work of narrow if the column has the bytes of UUIDs, and last is one.
+func (c *textCutoff) narrowUUIDs(b *vector.Batch, col int, last string, sign int) bool {
+	var id [kernel.UUIDBytes]byte
+	a, lo, sel, ok := b.UUIDs(col)
+	if !ok || !kernel.ParseUUID(&id, last) {
+		return false
+	}
+	bound := kernel.WordsOfUUID(&id)
+	c.rows = c.rows[:0]
+	for i := range b.Len() {
+		row := lo + i
+		if sel != nil {
+			row = lo + int(sel[i])
+		}
+		if a.IsNull(row) || kernel.WordsOfUUID(vector.UUIDAt(a, row)).Compare(bound) != sign {
+			c.rows = append(c.rows, int32(i))
+		}
+	}
+	b.Select(c.rows)
+	return true
+}
+
 // narrow drops such rows from b. keys are the leadingKeys.
 func (c *textCutoff) narrow(b *vector.Batch, keys []plan.SortKey, t *threshold) {
 	key, last := keys[len(keys)-1], t.last[len(keys)-1]
@@ -118,10 +141,14 @@ func (c *textCutoff) narrow(b *vector.Batch, keys []plan.SortKey, t *threshold) 
 	if !ok || col.T != column.String || !last.Valid {
 		return
 	}
-	v, sign, flip := b.Col(col.Index), 1, uint32(0)
+	sign, flip := 1, uint32(0)
 	if key.Desc {
 		sign, flip = -1, math.MaxUint32
 	}
+	if c.narrowUUIDs(b, col.Index, last.Str, sign) {
+		return
+	}
+	v := b.Col(col.Index)
 	var rank []uint32
 	if v.Dict != nil && v.Dict.Ranked() {
 		rank = v.Dict.Rank()

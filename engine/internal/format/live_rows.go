@@ -142,7 +142,8 @@ func (c liveChunk) sift(d *parquet.Decoder, a *column.Array) *column.Array {
 		return a
 	case !a.Reused || a.Forms != nil: // callers expect new memory for these
 		return a.Without(c.deleted)
-	case a.Valid != nil || a.Layout == column.Plain || a.Layout == column.Bits || a.N-c.rows > a.N/16:
+	case a.Layout == column.UUIDs,
+		a.Valid != nil || a.Layout == column.Plain || a.Layout == column.Bits || a.N-c.rows > a.N/16:
 		return d.Sieve.Without(a, int(a.Layout), c.deleted)
 	}
 	room := 64*len(c.deleted) + kernel.RowsSlack

@@ -30,6 +30,18 @@ var subtypesInArrow = map[collate.Subtype]arrow.DataType{
 	collate.UUID:    &arrow.FixedSizeBinaryType{ByteWidth: collate.UUIDBytes},
 }
 
+// uuidRows returns a vector for subtypeArray alone, which refers to the rows of an array as a
+// nested one does. It is nil unless the column has the bytes of UUIDs, and c writes these.
+func (c *Converter) uuidRows(b *vector.Batch, col int) *vector.Vec {
+	a, lo, sel, ok := b.UUIDs(col)
+	if k := c.Kinds.At(col); !ok || k.Sub != collate.UUID || !c.Converts(k) {
+		return nil
+	}
+	v := &vector.Vec{}
+	v.SetNested(a, lo, b.Len(), sel)
+	return v
+}
+
 // subtypeArray returns the values of v in one of subtypesInArrow.
 func (c *Converter) subtypeArray(name string, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
 	n := v.Len()
@@ -46,6 +58,8 @@ func (c *Converter) subtypeArray(name string, typ arrow.DataType, v *vector.Vec)
 		}
 		if typ.ID() == arrow.FLOAT32 {
 			arrow.GetData[float32](values)[row] = c.float32(name, v, row)
+		} else if v.IsNested() { // see uuidRows
+			copy(values[row*width:], vector.UUIDAt(v.Nested.Array, int(v.Nested.Rows[row]))[:])
 		} else if id, ok := collate.ParseUUID(v.Text(row)); ok {
 			copy(values[row*width:], id[:])
 		} else {

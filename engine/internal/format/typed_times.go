@@ -27,6 +27,9 @@ func (c *Converter) input(b *vector.Batch, col int) *vector.Vec {
 	if c.ConvertsTimes(col) {
 		return b.Native(col)
 	}
+	if v := c.uuidRows(b, col); v != nil {
+		return v
+	}
 	if k := c.Kinds.At(col); k.IsNested() && c.Converts(k) && b.IsNested(col) && b.Nested(col).IsLight() {
 		return b.Nested(col)
 	}

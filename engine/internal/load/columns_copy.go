@@ -186,6 +186,9 @@ func (c *columnCopy) run(ctx context.Context) error {
 		if t == column.String || shared[t] == nil {
 			shared[t] = column.NewBuilder(t, c.dicts[i]).FindTimes(c.kinds[i])
 		}
+		if c.shapes.At(i).Sub == collate.UUID {
+			shared[t].FindUUIDs()
+		}
 		builders[i], storesTimes[i] = shared[t], c.r.TimeUnit(col) != 0
 	}
 	for chunk := int(c.next.Add(1) - 1); chunk < c.r.Chunks(); chunk = int(c.next.Add(1) - 1) {

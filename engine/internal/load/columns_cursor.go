@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // fileCursor is the column.Cursor of a ColumnFile.
@@ -104,6 +105,7 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	d := r.decoders[col]
 	if d == nil {
 		d = parquet.NewDecoder()
+		d.KeepsUUIDs = true
 		r.decoders[col] = d
 	}
 	if col >= r.file.width {
@@ -112,8 +114,10 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	keys := slices.Contains(r.coded, col)
 	d.Shared, d.ShareAll = c.dict, (r.caches || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
-	if a != nil && !d.ShareAll && rows == nil && (r.caches && (a.Dict != nil || a.Layout == column.Plain) || keys && isShort(a)) {
-		c.judged.Do(func() { c.repeats.Store(r.file.rows <= 2*column.ChunkRows || repeats(a)) })
+	hasStrings := a != nil && (a.Dict != nil || a.Layout == column.Plain || a.Layout == column.UUIDs)
+	if hasStrings && !d.ShareAll && rows == nil && (r.caches || keys && isShort(a)) {
+		isSmall := r.file.rows <= 2*column.ChunkRows && a.Layout != column.UUIDs
+		c.judged.Do(func() { c.repeats.Store(isSmall || repeats(a)) })
 		if d.ShareAll = c.repeats.Load(); d.ShareAll {
 			a, err = r.file.Decode(loss.With(ctx, nil), d, chunk, col, nil)
 		}
@@ -154,9 +158,12 @@ func repeats(a *column.Array) bool {
 	var reached [3]int // the hashes that occur at least once, and twice
 	for i := range a.N {
 		var h uint64
-		if a.Dict == nil {
+		switch a.Layout {
+		case column.Plain:
 			h = maphash.Bytes(seed, a.Data[a.Off[i]:a.Off[i+1]])
-		} else {
+		case column.UUIDs:
+			h = maphash.Bytes(seed, vector.UUIDAt(a, i)[:])
+		default:
 			h = maphash.String(seed, a.Value(i).Str)
 		}
 		n := &counts[h%uint64(len(counts))]

@@ -15,6 +15,9 @@ func (c *conformer) respells(k collate.Kind) bool {
 // respelled returns a column for which respells holds, or nil if it can stay. UUIDs get their usual
 // text, and the BLOBs of a text file their bytes.
 func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
+	if a.Layout == column.UUIDs {
+		return nil, nil
+	}
 	t := c.Type(col)
 	stays := collate.IsUsualUUID
 	if t.Sub == collate.Blob {

@@ -54,7 +54,7 @@ func (p *partWriter) close(err *error) {
 func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	p.mu.Lock()
 	for col, a := range arrays {
-		p.plain[col] = a.Layout == column.Plain && len(a.Data) > 0
+		p.plain[col] = len(a.Data) > 0 // of strings or UUIDs
 	}
 	p.noteUsed(arrays)
 	p.chunks, p.bytes = p.chunks+1, p.bytes+sizeOf(arrays)

@@ -101,7 +101,7 @@ func (t *Writer) begin() {
 			t.dicts[i] = column.NewDictBuilder(kinds.At(i).DictLimit(dictLimit))
 			t.dicts[i].Ask(t.take)
 		}
-		t.builders[i] = column.NewBuilder(f.Type, t.dicts[i]).FindTimes(kinds.At(i).Of)
+		t.builders[i] = kinds.At(i).NewBuilder(f.Type, t.dicts[i])
 	}
 }
 
@@ -232,14 +232,20 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 		if children[i] = t.takesChildren(b, i); children[i] {
 			continue
 		}
+		if _, _, _, ok := b.UUIDs(i); ok {
+			continue
+		}
 		if v := b.Native(i); v.Type == column.String && !fewCodedBytes(v, cmp.Or(t.chunkText, stringBatchBytes)) {
 			texts = append(texts, v.Strings())
 		}
 	}
 	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) {
-		if children[i] {
+		switch a, first, sel, hasUUIDs := b.UUIDs(i); {
+		case children[i]:
 			t.nested[i].add(b.Nested(i), to, lo, hi)
-		} else {
+		case hasUUIDs && sel == nil:
+			to.AppendArray(a, first+lo, first+hi)
+		default:
 			t.put(b.Native(i), to, lo, hi)
 		}
 	})

@@ -138,6 +138,10 @@ func (d *Decoder) rowFloats() []float64 {
 // setStrings sets the values of a: to codes of the shared dictionary, to those of the row group's,
 // or to plain strings.
 func (d *Decoder) setStrings(a *column.Array, some bool) {
+	if d.readsUUIDs() {
+		d.setUUIDs(a)
+		return
+	}
 	var codes []uint32
 	if d.coded() && (!some || len(d.codes) >= d.entries) {
 		d.findDict()
@@ -172,6 +176,21 @@ func (d *Decoder) setStrings(a *column.Array, some bool) {
 	default:
 		a.Layout, a.C32 = column.Code32, narrowed[uint32](d, &d.narrow, codes)
 	}
+}
+
+// setUUIDs sets the values of a to the bytes of UUIDs.
+func (d *Decoder) setUUIDs(a *column.Array) {
+	d.text = resize(d.text, d.n*kernel.UUIDBytes)
+	ids := view[[kernel.UUIDBytes]byte](d.text, d.n)
+	for i, next := len(d.defs)-1, int(kernel.Sum(d.defs)); i >= next; i-- {
+		if d.defs[i] == 0 {
+			clear(ids[i][:])
+		} else {
+			next--
+			ids[i] = ids[next]
+		}
+	}
+	a.Layout, a.Data = column.UUIDs, d.text
 }
 
 // rowOffsets returns the offsets of the plain strings of all rows. NULLs are empty.

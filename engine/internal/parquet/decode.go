@@ -74,6 +74,9 @@ func (v *values) decode(e encoding, kind physical, length int, b []byte, skip, n
 		ok = v.lengths(b) && v.cut(skip, n)
 	case e == deltaArray && (kind == byteArrays || kind == fixedArrays):
 		ok = v.prefixes(b) && v.cut(skip, n)
+		for i := 0; ok && kind == fixedArrays && i < n; i++ {
+			ok = int(v.end[i]-v.start[i]) == length
+		}
 	case e == byteStreamSplit:
 		ok = v.plain(kind, length, joinStreams(b, width(kind, length)), skip, n)
 	default:

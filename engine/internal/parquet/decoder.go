@@ -23,6 +23,8 @@ type Decoder struct {
 	// strings. The Dict of such an array is left to the caller.
 	Shared   *column.DictBuilder
 	ShareAll bool
+	// KeepsUUIDs lets Decode return the layout column.UUIDs, unless ShareAll is set.
+	KeepsUUIDs bool
 	// Sieve and Rows are memory for a caller that leaves out deleted rows.
 	Sieve column.Sieve
 	Rows  []int32
@@ -65,6 +67,7 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 func (d *Decoder) Close() {
 	d.drop()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
+	d.KeepsUUIDs = false
 	decoders.Put(d)
 }
 
@@ -85,6 +88,8 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 			}
 		}
 	}
+	d.wantsUUIDs = d.KeepsUUIDs && !d.ShareAll
+	defer func() { d.wantsUUIDs = false }()
 	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(rows != nil) })
 	return a, err
 }

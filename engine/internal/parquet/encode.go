@@ -17,6 +17,7 @@ type piece struct {
 	values *vector.Vec
 	lo, hi int
 	slots  []slot // the levels, if the vector has only the values that are not NULL
+	fixed  []byte // in place of the values of the vector: the UUIDs that are not NULL
 }
 
 // encoder makes the pages of a column chunk. Its buffers are used again for the next.
@@ -111,10 +112,15 @@ func (e *encoder) encodeBools(pieces []piece) {
 }
 
 func (e *encoder) encodeFixed(pieces []piece) {
-	values := present(e, nil, pieces, func(v *vector.Vec) []string { return v.Str })
+	for _, p := range pieces {
+		e.addLevels(p)
+	}
 	e.body = e.appendLevels(e.body[:0])
-	for _, s := range values {
-		e.body = append(e.body, s...)
+	for _, p := range pieces { // shred has left out the NULLs
+		e.body = append(e.body, p.fixed...)
+		for _, s := range p.values.Str {
+			e.body = append(e.body, s...)
+		}
 	}
 	e.dataPage(plain)
 }

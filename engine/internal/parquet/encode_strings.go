@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // A column chunk has plain strings if its dictionary would pass one of these limits, or if hardly
@@ -122,6 +123,9 @@ func appendString(b []byte, s string) []byte {
 
 // textBytes returns the number of bytes that some rows of v have as plain strings.
 func textBytes(v *vector.Vec, lo, hi int) (n int) {
+	if v.IsNested() && v.Nested.Layout == column.UUIDs {
+		return kernel.UUIDBytes * (hi - lo)
+	}
 	if v.IsNested() {
 		return int(vector.WeightOf(v.Nested.Array, v.Nested.Rows[lo:hi]))
 	}

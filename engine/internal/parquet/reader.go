@@ -15,6 +15,8 @@ import (
 
 // reader reads the pages of a column chunk. Its memory is used again for the next chunk.
 type reader struct {
+	wantsUUIDs bool // see readsUUIDs
+
 	file *File
 	node *node
 	codec
@@ -190,6 +192,9 @@ const maxPage, maxValues = 1 << 30, 1 << 26
 
 // dictionary reads a dictionary page.
 func (r *reader) dictionary(h pageHeader) error {
+	if r.row > 0 && r.readsUUIDs() {
+		return damaged("its dictionary comes after its values")
+	}
 	if r.entries >= 0 {
 		return damaged("it has two dictionaries")
 	}
@@ -234,6 +239,10 @@ func bitsOf(most int) (n uint) {
 	return n
 }
 
+// readsUUIDs reports whether the values stay the bytes of UUIDs. Those of a row group with a
+// dictionary become strings.
+func (r *reader) readsUUIDs() bool { return r.wantsUUIDs && r.node.logical == uuid && r.entries <= 0 }
+
 // values reads n values after the first skip of a page, or those of them that picks has. It appends
 // codes of r.dict to r.codes, and sets r.page to other values.
 func (r *reader) values(h pageHeader, data []byte, skip, n int, picks []uint32) error {
@@ -243,6 +252,9 @@ func (r *reader) values(h pageHeader, data []byte, skip, n int, picks []uint32) 
 		}
 		if picks != nil {
 			r.page.pick(&r.page, picks)
+		}
+		if r.readsUUIDs() {
+			return nil
 		}
 		return r.node.convert(&r.page)
 	}

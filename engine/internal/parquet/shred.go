@@ -205,7 +205,7 @@ func shred(pieces []piece, a arrow.ArrayData, nullable bool, slots []slot, rep u
 		}
 	}
 	values := leafValues(a, rows)
-	return append(pieces, piece{values, 0, values.Len(), slots})
+	return append(pieces, piece{values: values, hi: values.Len(), slots: slots})
 }
 
 // leafValues returns some rows of a, as the encoder of its physical type takes them.
@@ -276,11 +276,32 @@ func (c *Column) piecesOf(v *vector.Vec, lo, hi int) []piece {
 	if ints := intsOf(a); ints != nil {
 		return []piece{{values: ints, hi: hi - lo}}
 	}
+	if a.DataType().ID() == arrow.FIXED_SIZE_BINARY {
+		return []piece{fixedPiece(a)}
+	}
 	slots := make([]slot, hi-lo)
 	for i := range slots {
 		slots[i].row = int32(i)
 	}
 	return shred(nil, a, true, slots, 0)
+}
+
+// fixedPiece returns the piece of a column of UUIDs. It overwrites the values of a.
+func fixedPiece(a arrow.ArrayData) piece {
+	p := piece{values: &vector.Vec{}, hi: a.Len(), fixed: a.Buffers()[1].Bytes()}
+	if a.NullN() == 0 {
+		return p
+	}
+	p.values.Null = make([]bool, a.Len())
+	vector.LoadBits(p.values.Null, a.Buffers()[0].Bytes(), 0, nil, true)
+	ids, n := view[[kernel.UUIDBytes]byte](p.fixed, a.Len()), 0
+	for i, isNull := range p.values.Null {
+		if !isNull {
+			ids[n], n = ids[i], n+1
+		}
+	}
+	p.fixed = p.fixed[:n*kernel.UUIDBytes]
+	return p
 }
 
 // intsOf returns the rows of an array that is stored as INT32 or INT64, and nil for other arrays.

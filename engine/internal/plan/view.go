@@ -57,7 +57,7 @@ func (v View) stats(s column.Stats) column.Stats {
 
 // array returns an array as v sees it. Most arrays keep their memory.
 func (v View) array(a *column.Array) (*column.Array, error) {
-	if v.Scale == nil && a.Layout.IsNested() {
+	if v.Scale == nil && (a.Layout.IsNested() || a.Layout == column.UUIDs) {
 		return a, nil
 	}
 	if v.Scale == nil {

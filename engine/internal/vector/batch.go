@@ -266,15 +266,15 @@ func (b *Batch) fill(i int, v *Vec) *Vec {
 
 // Array returns column i in its encoded form. Row k of the batch is row lo+sel[k] of the array, or
 // lo+k if sel is nil. The rows of sel may repeat, and come in any order. ok is false if the column
-// is a computed vector, nested, or padded with NULLs.
+// is a computed vector, nested, the bytes of UUIDs, or padded with NULLs.
 func (b *Batch) Array(i int) (a *column.Array, lo int, sel []int32, ok bool) {
-	if a, lo, sel, ok = b.AnyArray(i); ok && a.Layout.IsNested() {
+	if a, lo, sel, ok = b.AnyArray(i); ok && (a.Layout.IsNested() || a.Layout == column.UUIDs) {
 		return nil, 0, nil, false
 	}
 	return a, lo, sel, ok
 }
 
-// AnyArray is Array, but returns nested arrays, too.
+// AnyArray is Array, but returns nested arrays and UUIDs, too.
 func (b *Batch) AnyArray(i int) (a *column.Array, lo int, sel []int32, ok bool) {
 	if b.arrays == nil || b.arrays[i] == nil || b.rows[b.sourceOf(i)].null != nil {
 		return nil, 0, nil, false
@@ -341,6 +341,10 @@ func (b *Batch) Bytes() int64 {
 			}
 			continue
 		}
+		if _, _, _, ok := b.UUIDs(i); ok {
+			n += (8 + kernel.UUIDText) * int64(b.n)
+			continue
+		}
 		if b.hasTimes(i) {
 			n += timeBytes * int64(b.n)
 			continue
@@ -373,8 +377,14 @@ func (b *Batch) Detach() *Batch {
 		return b
 	}
 	cols := make([]*Vec, len(b.cols))
+	var uuids []*column.Array
 	for i := range cols {
-		if b.hasTimes(i) {
+		if a := b.detachUUIDs(i); a != nil {
+			if uuids == nil {
+				uuids = make([]*column.Array, len(cols))
+			}
+			uuids[i] = a
+		} else if b.hasTimes(i) {
 			cols[i] = b.Native(i).Clone()
 		} else if b.IsNested(i) && b.cols[i] == nil { // unless somebody has asked for its text
 			cols[i] = detachNested(b.Nested(i))
@@ -383,6 +393,10 @@ func (b *Batch) Detach() *Batch {
 		}
 	}
 	d := NewBatch(b.n, cols)
+	if uuids != nil {
+		d.arrays = uuids
+		d.unload(len(cols))
+	}
 	d.Seq, d.Losses, d.Place = b.Seq, b.Losses, b.Place
 	return d
 }
@@ -440,6 +454,9 @@ func (b *Batch) Take(i int) *Vec {
 	}
 	const maxCopied = 1 << 20 // of computed strings, which may all be the same long one
 	stored := b.arrays != nil && b.arrays[i] != nil
+	if stored && b.arrays[i].Layout == column.UUIDs { // their text has only these rows
+		return v
+	}
 	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= maxCopied {
 		ownStrings(v.Str)
 		v.Borrowed = false

@@ -47,6 +47,9 @@ func Load(v *Vec, a *column.Array, lo, n int, sel []int32) {
 	case column.Plain:
 		loadStrings(v.Str, a, lo, sel)
 		v.Borrowed = a.Transient
+	case column.UUIDs:
+		loadUUIDs(v.Str, a, lo, sel)
+		v.Borrowed = true
 	}
 	v.loadNulls(a, lo, n, sel)
 }

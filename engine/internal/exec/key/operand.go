@@ -94,6 +94,13 @@ func (o *Operand) Load(b *vector.Batch) error {
 		o.fromVec(b.Nested(o.col))
 		return nil
 	}
+	if a, lo, sel, ok := b.UUIDs(o.col); ok { // with Col, a batch that is kept would keep the strings
+		v := vector.Vec{Str: o.buf[0].str}
+		vector.Load(&v, a, lo, b.Len(), sel)
+		o.fromVec(&v)
+		o.buf[0].str, o.dense = v.Str, true
+		return nil
+	}
 	a, lo, sel, ok := b.Array(o.col)
 	if !ok || sel != nil && a.Layout == column.Float64 { // expressions may need the same vector
 		o.fromVec(b.Col(o.col))

@@ -199,7 +199,9 @@ func (u *upgrade) useSchemas(maker, changer *node) {
 	maker.run(u.t, u.numbered(`CREATE SEQUENCE IF NOT EXISTS ids;
 		CREATE TABLE detailed# (id INT, u UUID, wide DECIMAL(30, 2));
 		INSERT INTO detailed# VALUES (1, '`+uuid+`', 12345678901234567890.25), (2, NULL, 0);
+		CREATE TABLE uuids# AS SELECT CAST(MD5(CONCAT(i)) AS UUID) AS u FROM RANGE(17000) r(i);
 		CREATE TABLE copy# AS FROM detailed#`))
+	u.expect(u.numbered("SELECT COUNT(DISTINCT u) FROM uuids#"), "17000")
 	changer.run(u.t, u.numbered(`DELETE FROM detailed# WHERE id = 2;
 		ALTER TABLE detailed# ADD COLUMN b BLOB;
 		UPDATE detailed# SET wide = wide + 1`))

@@ -1,0 +1,37 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
+)
+
+// encodeUUIDs gives the plain strings of UUID columns the layout column.UUIDs where that is
+// possible. While a node may be too old for it, it does the opposite. It overwrites arrays.
+func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found collate.Kinds) {
+	declared := w.Kinds()
+	for col, a := range arrays {
+		hasUUIDs := declared.At(col).Sub == collate.UUID || found.At(col).Sub == collate.UUID
+		switch {
+		case a.Layout == column.UUIDs && !w.mayStoreUUIDs(ctx):
+			arrays[col] = a.Texts()
+			arrays[col].Transient = false
+		case a.Layout == column.Plain && hasUUIDs:
+			b := column.NewBuilder(column.String, nil).FindUUIDs()
+			b.AppendArray(a, 0, a.N)
+			if ids := b.Finish(); ids.Layout == column.UUIDs && w.mayStoreUUIDs(ctx) {
+				arrays[col] = ids
+			}
+		}
+	}
+}
+
+// mayStoreUUIDs asks the other nodes once.
+func (w *Writer) mayStoreUUIDs(ctx context.Context) bool {
+	w.asksForUUIDs.Do(func() {
+		w.storesUUIDs = !AnyLacks(w.node.Members(), feature.UUIDs) && w.node.enableFields(ctx)
+	})
+	return w.storesUUIDs
+}

@@ -1,0 +1,49 @@
+package cluster
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
+	b := column.NewBuilder(column.String, nil).FindUUIDs()
+	for i := range 300 {
+		b.AppendString(fmt.Sprintf("123e4567-e89b-12d3-a456-%012x", i))
+	}
+	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.UUIDs]
+	m := startMeshOf(t, first-1, 2, 2, true)
+	m.protocol = first
+	for upgraded, want := range []column.Layout{column.Plain, column.UUIDs} {
+		m.stop(upgraded)
+		name := fmt.Sprint("t", upgraded)
+		w, err := m.start(upgraded).Create(ctx, name)
+		must(t, err)
+		w.Declare([]collate.Declaration{{Kind: collate.UUID.Type().Kind}})
+		must(t, w.Write(ctx, 0, []*column.Array{ids}))
+		must(t, w.Write(ctx, 1, []*column.Array{ids.Texts()}))
+		table, err := w.Commit(ctx, []column.Field{{Name: "u", Type: column.String}}, []*column.Dict{nil})
+		must(t, err)
+		must(t, table.Release())
+
+		table, err = m.nodes[1-upgraded].Table(ctx, name)
+		must(t, err)
+		if table.content.manifest.HasUUIDs != (want == column.UUIDs) {
+			t.Errorf("the manifest of %s does not tell its layout", name)
+		}
+		for chunk := range 2 {
+			stored, err := table.Column(task.WithChildren(ctx), chunk, 0)
+			must(t, err)
+			seen, err := table.Column(ctx, chunk, 0)
+			must(t, err)
+			if stored.Layout != want || seen.Layout != column.Plain || seen.Value(299) != ids.Value(299) {
+				t.Errorf("%s has the layout %d, and programs see %d", name, stored.Layout, seen.Layout)
+			}
+		}
+		must(t, table.Release())
+	}
+}
