@@ -46,7 +46,10 @@ func annotationsOf(r Reader) annotations {
 		widths = r.WithWidths
 	case *arrowReader:
 		a.warnings, schema = unknownExtensions(r.schema), func() *arrow.Schema { return r.schema }
-		widths = func(t collate.Type, col int) collate.Type { return withWidths(t, r.schema.Field(col).Type) }
+		widths = func(t collate.Type, col int) collate.Type {
+			name, _ := r.schema.Field(col).Metadata.GetValue(declaredKey)
+			return withWidths(t, r.schema.Field(col).Type).AsDeclared(name)
+		}
 	}
 	kinds := sync.OnceValue(r.Kinds)
 	a.declared = func(col int) collate.Type { return widths(collate.NewType(r.Fields()[col].Type, kinds().At(col)), col) }

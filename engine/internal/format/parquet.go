@@ -27,6 +27,7 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 		t, typ := collate.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
 		columns[i] = parquet.Column{Name: f.Name, Type: typ}
 		columns[i].Logical, columns[i].Details = o.written(i)
+		columns[i].Declared = o.declaredName(i)
 		if o.Converts(t.Kind) && t.Sub != collate.Blob { // its values are written as those of a string
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
 				var rows vector.Vec

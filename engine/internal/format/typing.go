@@ -175,8 +175,8 @@ func (c *Converter) array(col int, f arrow.Field, v *vector.Vec) arrow.Array {
 	return array.MakeFromData(c.convert(f.Name, k.Type(), f.Type, v))
 }
 
-// The keys of a column's logical type and of its details in the metadata of an Arrow field.
-const typeKey, detailsKey = "eau2.type", "eau2.details"
+// The keys of a column's logical type, its details and its domains in the metadata of an Arrow field.
+const typeKey, detailsKey, declaredKey = "eau2.type", "eau2.details", "eau2.declared"
 
 // written returns the logical type and the details that the metadata of a file has for a column.
 // Each may be "".
@@ -200,6 +200,9 @@ func (c *Converter) metadata(col int) arrow.Metadata {
 	}
 	if details != "" {
 		keys, values = append(keys, detailsKey), append(values, details)
+	}
+	if name := c.declaredName(col); name != "" {
+		keys, values = append(keys, declaredKey), append(values, name)
 	}
 	if k := c.Kinds.At(col); k.Sub == collate.UUID && c.Converts(k) {
 		keys, values = append(keys, ipc.ExtensionTypeKeyName, ipc.ExtensionMetadataKeyName), append(values, uuidExtension, "")

@@ -3,6 +3,7 @@ package format
 import (
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -10,7 +11,7 @@ import (
 func DeclaredName(r Reader, col int) string {
 	files, several := r.(*multiFile)
 	if !several {
-		return annotationsOf(r).declared(col).DeclaredName()
+		return withoutEnums(annotationsOf(r).declared(col).Kind).DeclaredName()
 	}
 	common := collate.Unknown
 	for file, own := range files.readers {
@@ -20,7 +21,21 @@ func DeclaredName(r Reader, col int) string {
 			return ""
 		}
 	}
-	return common.DeclaredName()
+	return withoutEnums(common.Kind).DeclaredName()
+}
+
+// declaredName returns the domains of a column for the metadata of a file with types. Its schema has
+// 64 bits for all integers, since a table that is not strict takes any.
+func (c *Converter) declaredName(col int) string {
+	if !c.file || c.Typing != Typed {
+		return ""
+	}
+	return withoutEnums(c.Kinds.At(col)).DeclaredName()
+}
+
+// withoutEnums returns k with text for its enums, whose types belong to one database.
+func withoutEnums(k collate.Kind) collate.Kind {
+	return k.MapEnums(func(string) collate.Type { return collate.Type{Storage: column.String} })
 }
 
 // withWidths returns t, the type of the values of an Arrow type, with the widths of its integers.

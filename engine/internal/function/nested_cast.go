@@ -94,7 +94,7 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
 	case c.shortens && to.Sub == collate.Float32:
-		if x, ok := ParseFloat(s); ok {
+		if x, ok := ParseFloat(jsontext.Text(s)); ok { // a key has quotes
 			return column.AppendFloat(dst, shortDigits(x))
 		}
 		return append(dst, s...)

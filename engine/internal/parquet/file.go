@@ -13,17 +13,18 @@ import (
 
 // File is an open file. Any number of goroutines may use it.
 type File struct {
-	r       io.ReaderAt
-	columns []*node // those of fields, and then those of parts
-	fields  []column.Field
-	leaves  []*node
-	parts   []shapes.Leaf
-	groups  []rowGroup
-	chunks  []chunk
-	quirks  quirks
-	orders  []int             // see footer
-	types   map[string]string // likewise
-	arrow   string            // see ArrowSchema
+	r        io.ReaderAt
+	columns  []*node // those of fields, and then those of parts
+	fields   []column.Field
+	leaves   []*node
+	parts    []shapes.Leaf
+	groups   []rowGroup
+	chunks   []chunk
+	quirks   quirks
+	orders   []int             // see footer
+	types    map[string]string // likewise
+	declared map[string]string // see declaredKey
+	arrow    string            // see ArrowSchema
 
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 
@@ -79,7 +80,8 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 	if meta.encrypted {
 		return nil, errEncrypted
 	}
-	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types, arrow: meta.arrow, shared: map[int64]*sharedPage{}}
+	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types,
+		declared: meta.declared, arrow: meta.arrow, shared: map[int64]*sharedPage{}}
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}

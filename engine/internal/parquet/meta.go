@@ -220,6 +220,7 @@ type footer struct {
 	orders    []int // how the statistics of each column are ordered; empty if not known
 	encrypted bool
 	types     map[string]string // by the name of the column: see typeKey
+	declared  map[string]string // likewise: see declaredKey
 	arrow     string            // see File.ArrowSchema
 }
 
@@ -272,12 +273,12 @@ func readFooter(b []byte) (*footer, error) {
 				f.groups, columns = append(f.groups, g), len(g.columns)
 			})
 		case 5:
-			f.types, f.arrow = t.keyValues()
+			f.types, f.declared, f.arrow = t.keyValues()
 		case 6:
 			by := string(t.binary())
 			f.quirks = quirksOf(by)
 			if by != creator {
-				f.types = nil
+				f.types, f.declared = nil, nil
 			}
 		case 7:
 			t.list(func(byte) {
@@ -304,8 +305,8 @@ func readFooter(b []byte) (*footer, error) {
 
 // keyValues reads a list of KeyValues, and returns the logical types and the Arrow schema among
 // them.
-func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
-	types = map[string]string{}
+func (t *thrift) keyValues() (types, declared map[string]string, arrowSchema string) {
+	types, declared = map[string]string{}, map[string]string{}
 	details := map[string]string{}
 	t.list(func(byte) {
 		var pair [3][]byte
@@ -319,6 +320,8 @@ func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
 			types[string(name)] = string(pair[2])
 		} else if name, ok := bytes.CutPrefix(pair[1], []byte(detailsKey)); ok {
 			details[string(name)] = string(pair[2])
+		} else if name, ok := bytes.CutPrefix(pair[1], []byte(declaredKey)); ok {
+			declared[string(name)] = string(pair[2])
 		} else if string(pair[1]) == "ARROW:schema" {
 			arrowSchema = string(pair[2])
 		}
@@ -328,7 +331,7 @@ func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
 			types[name] = full
 		}
 	}
-	return types, arrowSchema
+	return types, declared, arrowSchema
 }
 
 func (t *thrift) rowGroup(room []columnChunk) rowGroup {

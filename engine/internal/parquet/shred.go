@@ -19,9 +19,10 @@ type Column struct {
 	// Convert returns the rows lo to hi of a vector in Type. It is nil if that is the vector's own:
 	// bool, int64, float64, utf8 or binary. Intervals must not be negative. Fixed-size binary values
 	// are UUIDs.
-	Convert func(v *vector.Vec, lo, hi int) arrow.ArrayData
-	Logical string // the encoded logical type for the metadata, or ""
-	Details string // the same with its details, or ""
+	Convert  func(v *vector.Vec, lo, hi int) arrow.ArrayData
+	Logical  string // the encoded logical type for the metadata, or ""
+	Details  string // the same with its details, or ""
+	Declared string // its collate.Declaration.Name, or ""
 }
 
 // typeKey, followed by the name of a column, is the key of its logical type in the metadata. It
@@ -31,6 +32,9 @@ const typeKey, creator = "eau2.type.", "eau2"
 
 // detailsKey is typeKey for the details of a type.
 const detailsKey = "eau2.details."
+
+// declaredKey is typeKey for the domains of a type.
+const declaredKey = "eau2.declared."
 
 // leaf is a column with values, which may be within lists, structs and maps.
 type leaf struct {

@@ -22,7 +22,7 @@ func (f *File) Kinds() (kinds collate.Kinds) {
 
 // WithWidths returns t, the type of a column, with the widths of its integers.
 func (f *File) WithWidths(t collate.Type, col int) collate.Type {
-	return f.columns[col].part().withWidths(t)
+	return f.columns[col].part().withWidths(t).AsDeclared(f.declared[f.columns[col].name])
 }
 
 func (p *part) withWidths(t collate.Type) collate.Type {

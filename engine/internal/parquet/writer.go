@@ -293,6 +293,9 @@ func (w *Writer) keyValues() (pairs [][2]string) {
 		if c.Details != "" {
 			pairs = append(pairs, [2]string{detailsKey + c.Name, c.Details})
 		}
+		if c.Declared != "" {
+			pairs = append(pairs, [2]string{declaredKey + c.Name, c.Declared})
+		}
 	}
 	return pairs
 }

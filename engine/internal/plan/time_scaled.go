@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -409,7 +410,8 @@ func scaledString(c *Call) string {
 	case function.IntervalPart:
 		return "EXTRACT(" + constAt(c, 1).Str + " FROM " + c.Args[0].String() + ")"
 	case function.Key, function.Sortable:
-		return c.Args[0].String() + " AS " + collate.OfArg(constAt(c, 1)).Of.String()
+		k := collate.OfArg(constAt(c, 1))
+		return c.Args[0].String() + " AS " + cmp.Or(names.Show(k.EnumName()), k.Of.String())
 	case function.TimeStart:
 		return "DATE_TRUNC(" + list([]Expr{c.Args[2], c.Args[0]}) + ")"
 	case function.Rescale:

@@ -57,11 +57,7 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 	case f.Class == function.ClassList:
 		return applyList(f, args)
 	case f.Class == "conditional":
-		x, err := applyConditional(f, args)
-		if err != nil {
-			return nil, err
-		}
-		return InDomain(x, CommonDomain(args[min(f.Conditions, len(args)):]...)), nil
+		return applyConditional(f, args)
 	case f.TakesTimes():
 		return applyToTimes(f, args)
 	}
@@ -84,6 +80,7 @@ func ApplyNamed(name string, args ...Expr) (Expr, error) {
 func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	args = slices.Clone(args)
 	values := args[min(f.Conditions, len(args)):]
+	domain := CommonDomain(values...)
 	copy(values, unified(values))
 	if !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
 		copy(values, ConvertAll(values, column.String))
@@ -110,7 +107,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	if kinds != nil {
 		x = mustCall(function.Original, x)
 	}
-	return WithKind(x, kind), nil
+	return WithKind(x, kind.InDomainOf(domain)), nil
 }
 
 // unified returns es in one type if some have a kind, so that numeric strings mix with numbers.

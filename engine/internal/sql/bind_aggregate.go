@@ -129,6 +129,9 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 	}
 	g = b.withAllDigits(g)
 	x, err := b.addTo(sc, g, tok)
+	if err == nil {
+		x, err = b.inOrderOfLabels(g, x, tok, sc)
+	}
 	if err != nil {
 		return nil, err
 	}

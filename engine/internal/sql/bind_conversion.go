@@ -83,6 +83,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 		return err
 	}
 	b.uuidLiterals(xs)
+	b.textBesideEnums(at, xs)
 	b.asFloat32s(xs)
 	b.inOneZone(xs)
 	for i := range xs {

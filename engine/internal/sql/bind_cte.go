@@ -119,7 +119,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 			return nil, err
 		}
 		if reads(next.node, working) {
-			next = respelled(next, all, asAnchor)
+			next = respelled(withLabelLiterals(next, all), all, asAnchor)
 		}
 		before := all.cols
 		switch all, err = b.combine(all, next, last); {

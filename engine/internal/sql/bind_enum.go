@@ -3,8 +3,12 @@ package sql
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -53,4 +57,46 @@ func (b *binder) resolved(t *ast.Type) (collate.Type, error) {
 // an enum.
 func UnknownType(text string, typ Ref) error {
 	return NewCodedError(sqlstate.UndefinedObject, text, typ.Pos, "unknown type "+typ.Name, typesHint, nil)
+}
+
+func isEnum(x plan.Expr) bool { return plan.TypeOf(x).IsEnum() }
+
+// textBesideEnums keeps the literals in quotes among xs from becoming values of an enum beside
+// them, under the rule labelsNeedCasts. Token at is the operator.
+func (b *binder) textBesideEnums(at int, xs []plan.Expr) {
+	if !b.dialect.Rules().labelsNeedCasts || !slices.ContainsFunc(xs, isEnum) {
+		return
+	}
+	for i, x := range xs {
+		if !b.isQuoted(x) {
+			continue
+		}
+		xs[i] = plan.InDomain(x, stringType.In(collate.Varchar).Kind)
+		if keywordIn(b.raw(at), "<", "<=", ">", ">=", "between", "greatest", "least") {
+			name := names.Show(plan.TypeOf(xs[slices.IndexFunc(xs, isEnum)]).EnumName())
+			b.warn(fmt.Sprintf("an enum is compared with %s as text; %[1]s::%s has the order of the labels", x, name))
+		}
+	}
+}
+
+// inOrderOfLabels returns x, the result of g, with sorted keys if it is the HISTOGRAM of an enum.
+func (b *binder) inOrderOfLabels(g plan.Agg, x plan.Expr, tok int, sc *scope) (plan.Expr, error) {
+	if g.Func != function.Histogram || !isEnum(g.Args[0]) {
+		return x, nil
+	}
+	call := &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: g.Func.Name}
+	return b.formula("MAP_FROM_ENTRIES(LIST_SORT(MAP_ENTRIES(a)))", call, sc, x)
+}
+
+// withLabelLiterals returns a side of a set operation, whose literals have the enum types of the
+// other side if they are labels of these.
+func withLabelLiterals(side, other *rel) *rel {
+	out := side
+	for i, c := range other.cols[:min(len(other.cols), len(side.cols))] {
+		if c.t.IsEnum() && isLiteralColumn(side.node, i) {
+			common := plan.CommonDomain(columnOf(other.cols, i), side.node.(*plan.Project).Exprs[i])
+			out = out.withColumn(i, plan.InDomain(columnOf(side.cols, i), common))
+		}
+	}
+	return out
 }

@@ -186,7 +186,9 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		equal = append(equal, eq)
 		switch {
 		case full:
-			x, err := b.apply(p.tok, "COALESCE", left, right)
+			sides := []plan.Expr{left, right}
+			b.asFloat32s(sides)
+			x, err := b.apply(p.tok, "COALESCE", sides...)
 			if err != nil {
 				return err
 			}

@@ -42,6 +42,9 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
+	if !b.dialect.Rules().labelsNeedCasts {
+		l, r = withLabelLiterals(l, r), withLabelLiterals(r, l)
+	}
 	l, r = b.withFloat32s(l, r)
 	l, r = b.timesBeside(l, r), b.timesBeside(r, l)
 	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
@@ -109,8 +112,6 @@ func respelled(r, l *rel, how int) *rel {
 			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
 		case r.cols[i].null && !c.null && c.t != c.t.Coarse():
 			exprs[i] = &plan.Const{Value: column.Null(c.t.Storage), Kind: c.t.Kind}
-		case c.t.IsEnum() && isLiteralColumn(r.node, i):
-			exprs[i] = plan.InDomain(exprs[i], plan.CommonDomain(columnOf(l.cols, i), r.node.(*plan.Project).Exprs[i]))
 		case how != textOnly && c.t.Clashes(own.Kind):
 			exprs[i] = plan.Respell(exprs[i], c.t.Kind)
 		case how == asAnchor && c.t.Of == column.Decimal && !own.Is(c.t) && own.Storage != column.String:

@@ -173,6 +173,9 @@ func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc 
 	if err != nil {
 		return nil, err
 	}
+	if isEnum(x) { // a default that is a label has its type
+		args[2] = plan.InDomain(args[2], plan.CommonDomain(x, args[2]))
+	}
 	c := &plan.Case{Whens: []plan.When{{Cond: plan.Or(found, &plan.IsNull{X: args[1]}), Then: x}}, Else: args[2]}
 	return b.unifyCase(c, func(i int) int { return start(e.Args[2*i]) })
 }

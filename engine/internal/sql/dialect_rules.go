@@ -70,6 +70,7 @@ type Rules struct {
 	sizedCasts         bool // casts know TINYINT to UINTEGER, round '1.5' to 2, and do not cut texts
 	literalsAdapt      bool // 1 is a TINYINT beside a TINYINT
 	shortFloats        bool // FLOAT has 32 bits, and so have its results
+	labelsNeedCasts    bool // an enum is text beside 'a', unless that is cast
 	canonicalText      bool // results and texts have times in ISO form; a DECIMAL's text has its scale
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
@@ -271,6 +272,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		sizedCasts:      true,
 		literalsAdapt:   true,
 		shortFloats:     true,
+		labelsNeedCasts: true,
 		typeNames:       collate.OfDuckDB,
 		leastResultBits: 8,
 		canonicalText:   true,

@@ -240,7 +240,7 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x).IsEnum() })
+	at := slices.IndexFunc(args, isEnum)
 	if at < 0 || len(args) != n {
 		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
 			"%s takes %s of an enum type", e.Name, count(n, "value"))
