@@ -434,7 +434,7 @@ func assignPart(d reflect.Value, part string, t collate.Type, depth int) error {
 		}
 	}
 	v := vector.Make(t.Storage, 1)
-	if !nested.Set(v, 0, part, &t) {
+	if !nested.SetExact(v, 0, part, &t) {
 		return fmt.Errorf("%.100s is no %s", part, t)
 	}
 	return assign(d.Addr().Interface(), Value(v.Value(0)), t.Kind)

@@ -47,22 +47,9 @@ func (t Type) AsDigits() Type {
 	return stored
 }
 
-// IsWide reports whether k is that of numbers that their storage type may not hold.
-func (k Kind) IsWide() bool {
-	return k.Of == column.Decimal && (k.AnyScale || k.Precision > floatDigits)
-}
-
-// HasWideParts reports whether k, or the kind of any part of its values, IsWide.
-func (k Kind) HasWideParts() bool {
-	if k.IsList() || k.IsMap() {
-		return k.Elem().HasWideParts() || k.KeyType().HasWideParts()
-	}
-	return k.IsWide() || slices.ContainsFunc(k.Members(), func(m Member) bool { return m.Type.HasWideParts() })
-}
-
 // Stored returns the type of a new column that is declared as t.
 func (t Type) Stored() Type {
-	if t.IsWide() {
+	if t.Of == column.Decimal && t.IsWide() {
 		return t.AsDigits()
 	}
 	return t

@@ -103,7 +103,8 @@ func (k Kind) HasDomains() bool { return k != k.Base() }
 // fits reports whether a type can be in d. Wide numbers have several forms.
 func (d Domain) fits(t Type) bool {
 	if byDomain[d].Exact {
-		return t.Storage == column.Int || t.Storage == column.Float || t.Of == column.LongDigits
+		isBare := d == OtherNumeric && t.Storage == column.Float && t.Of == column.NoKind
+		return isBare || t.Storage == column.Int || t.Of == column.LongDigits
 	}
 	return d == NoDomain || t.Storage == byDomain[d].Storage && t.Of == byDomain[d].Of && t.Shape == byDomain[d].Shape
 }

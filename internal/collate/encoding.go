@@ -142,6 +142,9 @@ func partType(s string) Type {
 	}
 	if coarse, number, ok := strings.Cut(s, subtypeMark); ok {
 		t := partType(coarse)
+		if HasWideMarks(s) {
+			return t.withWideMark(s[len(coarse):])
+		}
 		sub, _ := strconv.ParseUint(number, 10, 8) // DecodeType notices an error
 		t.Sub = Subtype(sub)
 		return t
@@ -255,6 +258,9 @@ func (k Kind) Arg() column.Value {
 	k = k.Base()
 	if k.HasPart(Blob) {
 		return column.StringValue(k.Shape)
+	}
+	if strings.Contains(k.Shape, numericMark) {
+		return column.StringValue(k.Base().Shape)
 	}
 	if k.FitsByte() {
 		return column.IntValue(int64(k.Byte()))

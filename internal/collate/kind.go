@@ -51,6 +51,10 @@ func (k Kind) Type() Type {
 	if k.Of == column.Decimal || k.Sub == Float32 {
 		return Type{column.Float, k}
 	}
+	isWhole := k.Domain == OtherNumeric && k.Length > 0
+	if k.IsHuge() || isWhole && k.Of == column.NoKind {
+		return Type{column.Int, k}
+	}
 	if k.Of == column.NoKind && k.Domain != NoDomain {
 		return Type{byDomain[k.Domain].Storage, k}
 	}

@@ -57,8 +57,12 @@ func StructOf(members ...Member) Type {
 }
 
 func (t Type) inShape() string {
-	if t.Domain != NoDomain {
-		return string(appendDomain([]byte(t.In(NoDomain).inShape()), t.domainName()))
+	base := t.In(NoDomain)
+	if t.IsHuge() {
+		base = t.In(HugeInt)
+	}
+	if t != base {
+		return string(appendDomain([]byte(base.inShape()), t.domainName()))
 	}
 	if t.Of == column.JSON {
 		return anyShape
@@ -69,27 +73,33 @@ func (t Type) inShape() string {
 	if t.Sub != NoSubtype {
 		return t.Encode() + subtypeMark + strconv.Itoa(int(t.Sub))
 	}
-	return t.Encode()
+	return t.Encode() + t.wideMark()
 }
 
-// subtypeMark precedes the number of the Subtype of a part. Shapes have no other details.
+// subtypeMark precedes the number of the Subtype of a part. See wide.go for the other details.
 const subtypeMark = "!"
 
 // coarseShape returns k, which is nested, without the subtypes of its parts.
 func (k Kind) coarseShape() Kind {
-	switch {
-	case !strings.Contains(k.Shape, subtypeMark):
+	if !strings.Contains(k.Shape, subtypeMark) {
 		return k
+	}
+	return k.mapParts(Type.Coarse).Kind
+}
+
+// mapParts returns a list, a map or a struct with f of the type of each part.
+func (k Kind) mapParts(f func(Type) Type) Type {
+	switch {
 	case k.IsList():
-		return ListOf(k.Elem().Coarse()).Kind
+		return ListOf(f(k.Elem()))
 	case k.IsMap():
-		return MapOf(k.KeyType().Coarse(), k.Elem().Coarse()).Kind
+		return MapOf(f(k.KeyType()), f(k.Elem()))
 	}
 	members := k.Members()
 	for i := range members {
-		members[i].Type = members[i].Type.Coarse()
+		members[i].Type = f(members[i].Type)
 	}
-	return StructOf(members...).Kind
+	return StructOf(members...)
 }
 
 // HasPart reports whether a part of the nested values may have a subtype.
@@ -215,8 +225,6 @@ func Merge(a, b Type) Type {
 		return a.With(b)
 	case a.Of == column.LongDigits && b.Storage != column.String, b.Of == column.LongDigits && a.Storage != column.String:
 		return Kind{Of: column.LongDigits, Point: '.'}.Type()
-	case min(a.Storage, b.Storage) == column.Int && max(a.Precision, b.Precision) > 15 && a.Scale+b.Scale == 0:
-		return Type{Storage: column.Int} // a FLOAT may not hold it
 	case a.Storage != column.String && b.Storage != column.String:
 		return a.With(b)
 	}

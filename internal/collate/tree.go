@@ -135,6 +135,8 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 	switch {
 	case s == "" || s == "null":
 		return append(dst, keyNull)
+	case t.Of == column.Decimal && t.IsWide():
+		return appendWideKey(dst, jsontext.Text(s))
 	case t.Storage == column.String && !t.IsNested(), s[0] == '"':
 		s = jsontext.Text(s)
 		if t.Sub == Blob {
@@ -148,8 +150,6 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 		return append(dst, keyFalse)
 	case s == "true":
 		return append(dst, keyTrue)
-	case t.IsWide():
-		return appendWideKey(dst, s)
 	case s[0] != '[' && s[0] != '{':
 		return appendFloatKey(dst, s)
 	case depth > 0 && len(s) > 1:

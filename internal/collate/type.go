@@ -1,6 +1,7 @@
 package collate
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
@@ -41,7 +42,7 @@ func (t Type) Seen() Type {
 	case column.Float:
 		return Kind{Of: column.Decimal, Precision: t.Precision, Scale: t.Scale, AnyScale: t.AnyScale}.Type()
 	case column.Int:
-		return intIn(t.Domain)
+		return intIn(cmp.Or(t.Domain, HugeInt))
 	}
 	return t
 }

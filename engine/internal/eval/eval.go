@@ -150,20 +150,21 @@ func Fold(e plan.Expr) (column.Value, error) {
 	return v, err
 }
 
-// exactConstant is constantOf with all digits of a DECIMAL.
+// exactConstant is constantOf with all digits: see nested.NumberValue.
 func exactConstant(e plan.Expr, b *vector.Batch) (column.Value, error) {
 	if c, ok := e.(*plan.Const); ok {
 		return c.Value, nil
 	}
+	t := e.Type()
 	e, isKey := lower.Result(e)
 	v, err := constantOf(e, b)
 	switch {
 	case !isKey || err != nil:
 		return v, err
 	case !v.Valid:
-		return column.Null(column.Float), nil
+		return column.Null(t), nil
 	}
-	return nested.DecimalValue(decimal.OfKey(v.Str)), nil
+	return nested.NumberValue(decimal.OfKey(v.Str), t), nil
 }
 
 func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {

@@ -136,10 +136,13 @@ func (c *Converter) parts(name string, t collate.Type, f *nested.Finder) arrow.A
 		f.Load(&texts, &collate.AnyJSON)
 		c.Lose(name, otherType, texts.Text(int(v.Lost[0])))
 	}
-	if isDecimal128(t.Kind) && t.Storage == column.Float {
+	if t.Of == column.Decimal {
 		f.LoadDigits(&v)
 	}
 	if !c.Converts(t.Kind) {
+		if digits := v.FirstDigits(); digits != "" {
+			c.Rounds(name, digits)
+		}
 		return arrowArray(&v).Data()
 	}
 	return c.convert(name, t, c.arrowType(t), &v)

@@ -2,6 +2,7 @@ package function
 
 import (
 	"math/big"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -15,11 +16,15 @@ var (
 	// WideHistogram is HISTOGRAM.
 	WideHistogram = &Aggregate{Name: "DECIMAL HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
 		Grows: true, New: newFrequencies(wideHistogram)}
+	// HugeHistogram is WideHistogram with keys that are written as INTs are.
+	HugeHistogram = &Aggregate{Name: "DECIMAL INT HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
+		Grows: true, New: newFrequencies(hugeHistogram)}
 )
 
 func init() {
 	aggregateByName[WideQuantile.Name] = WideQuantile
 	aggregateByName[WideHistogram.Name] = WideHistogram
+	aggregateByName[HugeHistogram.Name] = HugeHistogram
 }
 
 // WideQuantileOf is QuantileOf for keys. It cuts a result of more than 38 digits toward zero.
@@ -55,3 +60,10 @@ func between(lo, hi, part decimal.Number) decimal.Number {
 func wideHistogram(s *frequencies) (column.Value, error) {
 	return s.histogramOf(func(key column.Value) string { return string(appendAsFloat(nil, decimal.OfKey(key.Str))) })
 }
+
+func hugeHistogram(s *frequencies) (column.Value, error) {
+	return s.histogramOf(func(key column.Value) string { return decimal.OfKey(key.Str).String() })
+}
+
+// IsWide reports whether f takes wide numbers.
+func (f *Aggregate) IsWide() bool { return strings.HasPrefix(f.Name, "DECIMAL ") }

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -198,6 +199,8 @@ func (l *lambda) aggregateNumbers() bool {
 		if !l.averageInts() {
 			return false
 		}
+	case l.out.Type == column.String && f == WideSum:
+		l.sumNumbers()
 	case v.Type == column.Int && f == Quantile:
 		quantiles(l, v.Int)
 	case v.Type == column.Float && f == Quantile:
@@ -255,6 +258,26 @@ func (l *lambda) sumInts() bool {
 		l.out.Int[s.row] = before[s.hi] - before[s.lo]
 	}
 	return true
+}
+
+// sumNumbers computes WideSum.
+func (l *lambda) sumNumbers() {
+	args := []*vector.Vec{l.values}
+	small := l.values.Type == column.Int && !mayOverflow(l.values.Int)
+	for _, s := range l.spans {
+		var sum NumberSum
+		if small {
+			var n int64
+			for _, x := range l.values.Int[s.lo:s.hi] {
+				n += x
+			}
+			sum.Sum = decimal.OfInt(n)
+		}
+		for i := s.lo; i < s.hi && !small; i++ {
+			_ = sum.Add(args, i) // it never fails
+		}
+		l.out.SetTail(s.row, sum.Append(l.out.Tail()))
+	}
 }
 
 func mayOverflow(values []int64) bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -245,6 +246,9 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 func appendWide(dst []byte, s string, to collate.Type) (_ []byte, ok bool) {
 	n, _, ok := ParseNumber(s)
 	n, _ = to.Rounded(n)
+	if to.AnyScale {
+		return decimal.Pad(n.Append(dst), len(dst), decimal.DisplayScale(s)), ok
+	}
 	if to.Storage == column.Float {
 		return appendAsFloat(dst, n), ok
 	}
@@ -258,6 +262,8 @@ func (c *caster) string(dst []byte, s string, from, to collate.Type) []byte {
 	}
 	ok := true
 	switch {
+	case to.RoundsDigits():
+		s, _, ok = to.Fit(s)
 	case to.Sub == collate.UUID:
 		s, ok = collate.UsualUUID(s)
 	case to.Sub == collate.Blob && !from.IsNested(): // JSON has the text of a BLOB already

@@ -78,7 +78,9 @@ func (a aggregator) result(g plan.Agg) number {
 		g.T = n.x.Type()
 	case f == function.Sum:
 		return a.sum(g, args[0])
-	case f == function.Avg && hasScale(kindOf(g.Args[0])):
+	case function.WideBitwise[f.Name] != nil && args[0].wide:
+		return n.with(a.of(g, function.WideBitwise[f.Name], args[0].key()), 0)
+	case f == function.Avg && (hasScale(kindOf(g.Args[0])) || args[0].wide && args[0].isHuge()):
 		return a.mean(g, args[0])
 	case f == function.Quantile && g.Kind().Of == column.Decimal:
 		return a.quantile(g, args[0])
@@ -133,6 +135,9 @@ func (a aggregator) total(g plan.Agg, x number) number {
 	k := kindOf(g.Args[0])
 	n, scale := x.narrow(nil), int(k.Scale)
 	n.bound = once(func() float64 { return x.most() * a.rows() })
+	if g.As.IsHuge() {
+		n.huge = max(n.huge, derivedHuge)
+	}
 	switch {
 	case hasScale(k) && x.fitsFloat(scale):
 		units := unitsOf(x.x, scale)
@@ -140,7 +145,7 @@ func (a aggregator) total(g plan.Agg, x number) number {
 			return n.narrow(a.of(g, function.Sum, units))
 		}
 		x = x.with(withinFilter(units, func(e plan.Expr) plan.Expr { return mustCall(function.WholeInt, e) }), -scale)
-	case x.wide, k.Of == column.Decimal, n.huge && n.most() >= maxIntUnits:
+	case x.wide, k.Of == column.Decimal, n.isHuge() && a.mayOverflow(x, k):
 		x = x.widened()
 	default:
 		return n.narrow(a.of(g, function.Sum, x.x))
@@ -154,10 +159,28 @@ func (a aggregator) total(g plan.Agg, x number) number {
 	return n.with(a.of(g, function.WideSum, x.x), x.shift)
 }
 
+// mayOverflow reports whether the sum of the INTs x, of the kind k, needs more than 64 bits. Where
+// statistics tell nothing, it trusts a declared width, and that a sum has at most 2^31 values. A
+// wrong guess gives an error.
+func (a aggregator) mayOverflow(x number, k collate.Kind) bool {
+	const likelyRows, unlimitedRows = 1 << 31, 1 << 36
+	most, rows := x.most(), a.rows()
+	if x.huge == declaredHuge {
+		return most*rows >= maxIntUnits
+	}
+	if _, greatest, narrow := k.Type().Definition().Range(); narrow && x.bound == nil {
+		most = float64(greatest)
+	}
+	if rows >= unlimitedRows {
+		rows = likelyRows
+	}
+	return most*rows >= maxIntUnits
+}
+
 // mean returns the AVG g of a DECIMAL: the quotient of its exact sum, which is rounded only once.
 func (a aggregator) mean(g plan.Agg, x number) number {
 	units, scale, counted := a.total(g, x), int(kindOf(g.Args[0]).Scale), x.x
-	units.shift += scale
+	units.storage, units.shift = column.Float, units.shift+scale
 	if x.fitsFloat(scale) {
 		counted = unitsOf(x.x, scale)
 	} else if g.Distinct {

@@ -96,7 +96,7 @@ func wideOperation(c *plan.Call, n, a, b number) number {
 		f = f.Strict
 	}
 	r := n.with(mustCall(f, a.x, b.x, integer(int64(by))), shift)
-	if name == "DIV" && !n.huge {
+	if name == "DIV" && !n.isHuge() {
 		return n.narrow(r.nearest())
 	}
 	return r
@@ -129,22 +129,29 @@ var roundings = map[string]decimal.Rounding{"ROUND": decimal.HalfAway, "TRUNCATE
 func numeric(e *plan.Call, args []number) (_ number, ok bool) {
 	name, n, x := e.Operator(), plain(e), args[0]
 	n.bound = boundOfCall(e, args)
-	n.huge = e.Type() == column.Int && slices.ContainsFunc(args, func(a number) bool { return a.huge })
+	n.huge = hugenessOf(e, args)
+	if r, ok := onBits(e, n, args); ok {
+		return r, true
+	}
 	someWide := slices.ContainsFunc(args, number.isWide)
 	if wideOperators[name] != nil && len(args) == 2 && x.exact && args[1].exact {
 		isDecimal := e.Kind.Of == column.Decimal || name == "DIV" && slices.ContainsFunc(e.Args, func(x plan.Expr) bool { return kindOf(x).Of == column.Decimal })
-		if !isDecimal && !(n.huge && (someWide || n.most() >= maxIntUnits)) {
+		if !isDecimal && !(n.isHuge() && (someWide || n.most() >= maxIntUnits)) {
 			return n, false
 		}
 		return wideOperation(e, n, x.widened(), args[1].widened()), true
 	}
-	if !x.wide && !(x.mayBeLong() && e.Kind.Of == column.Decimal) {
+	mayOverflow := n.isHuge() && x.storage == column.Int && x.most() >= maxIntUnits
+	isLong := x.mayBeLong() && e.Kind.Of == column.Decimal
+	if !x.wide && !mayOverflow && !isLong {
 		return n, false
 	}
 	n.exact, x = x.exact, x.widened()
 	switch to, rounds := roundings[e.Func.Name]; {
 	case name == "NEG":
 		return n.with(mustCall(function.WideSub, integer(0), x.x, integer(0)), x.shift), true
+	case name == "SIGN":
+		return n.narrow(plan.Convert(mustCall(e.Func, x.as(function.WideNearest)), n.storage)), true
 	case name == "ABS":
 		return n.with(mustCall(function.WideAbs, x.x), x.shift), true
 	case rounds:
@@ -158,6 +165,33 @@ func numeric(e *plan.Call, args []number) (_ number, ok bool) {
 			return n, true
 		}
 		return n.settled(int(e.Kind.Scale)), true
+	}
+	return n, false
+}
+
+// hugenessOf returns that of the result of a function of numbers.
+func hugenessOf(e *plan.Call, args []number) hugeness {
+	if e.Type() != column.Int {
+		return notHuge
+	}
+	return max(plain(e).huge, hugest(args))
+}
+
+// onBits returns n as the result of a function of the bits or divisors of huge INTs.
+func onBits(e *plan.Call, n number, args []number) (_ number, ok bool) {
+	name := e.Operator()
+	needs128 := slices.ContainsFunc(args, number.isWide) || name == "<<" || name == "LCM"
+	switch f := function.WideIntegers[name]; {
+	case !n.isHuge():
+	case f != nil && needs128:
+		return n.with(mustCall(f, args[0].unshifted(), args[1].unshifted(), integer(0)), 0), true
+	case name == "~":
+		ones := integer(-1)
+		if e.Kind.Domain == collate.UBigInt {
+			greatest, _ := decimal.OfUnits(0, math.MaxUint64, 0)
+			ones = keyConst(plan.LiteralValue(greatest))
+		}
+		return n.with(mustCall(function.WideSub, ones, args[0].unshifted(), integer(0)), 0), true
 	}
 	return n, false
 }
@@ -179,6 +213,8 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 	case "/", "DIV":
 		if c, ok := b.x.(*plan.Const); ok && !b.wide && c.Value.Valid {
 			return once(func() float64 { return a.most() / b.most() })
+		} else if b.storage == column.Int {
+			return a.most
 		}
 	case "RAND", "SIGN":
 		return func() float64 { return 1 }

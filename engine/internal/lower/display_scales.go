@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // Each value of a NUMERIC without a declared scale has a display scale: 0.1 and 0.10 are equal, but
@@ -86,6 +87,8 @@ func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 		return integer(int64(e.Kind.Scale))
 	case e.Kind.Of != column.Decimal:
 		return integer(0)
+	case e.Func == function.Path || e.Func == function.Element:
+		return mustCall(function.ScaleOfText, partAsText(e.Func, e.Args[0], e.Args[1]))
 	}
 	switch e.Operator() {
 	case "NEG", "ABS", "NULLIF":
@@ -94,6 +97,12 @@ func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 		return operator("GREATEST", s.of(e.Args[0]), s.of(e.Args[1]))
 	case "*":
 		return operator("+", s.of(e.Args[0]), s.of(e.Args[1]))
+	case "GREATEST", "LEAST":
+		c := &plan.Case{Else: integer(0), T: column.Int}
+		for _, x := range e.Args {
+			c.Whens = append(c.Whens, plan.When{Cond: operator("=", x, e), Then: s.of(x)})
+		}
+		return c
 	case "COALESCE":
 		c := &plan.Case{Else: integer(0), T: column.Int}
 		for _, x := range e.Args {
@@ -106,7 +115,7 @@ func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 
 // ofAgg returns the aggregate that computes the display scale of g.
 func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
-	if len(g.Args) != 1 || !kindOf(g.Args[0]).AnyScale || g.T != column.Float {
+	if len(g.Args) == 0 || !kindOf(g.Args[0]).AnyScale || g.T != column.Float {
 		return plan.Agg{}, false
 	}
 	x, scale := g.Args[0], s.of(g.Args[0])
@@ -121,7 +130,13 @@ func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
 	case function.Max:
 		return plan.Agg{Func: function.ArgMax, Args: []plan.Expr{scale, x}, T: column.Int}, true
 	}
-	return plan.Agg{}, false
+	if !g.Func.Picks() || !g.Func.Ordered && !g.Func.WindowOnly() {
+		return plan.Agg{}, false
+	}
+	known := plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: scale} // so that it picks the same row
+	g.Args, g.T = slices.Clone(g.Args), column.Int
+	g.Args[0] = &plan.Case{Whens: []plan.When{known}, Else: &plan.Const{Value: column.Null(g.T)}, T: g.T}
+	return g, true
 }
 
 func largestScale(scale plan.Expr) plan.Agg {
@@ -175,10 +190,34 @@ func (s scaler) sameColumns(n plan.Node) plan.Node { return s.rows(n).withScales
 func (s scaler) rows(n plan.Node) scaledRows {
 	r, ok := s[n]
 	if !ok {
-		r = s.scale(n)
+		r = s.scale(withSpelledSubqueries(n))
 		s[n] = r
 	}
 	return r
+}
+
+// withSpelledSubqueries returns a projection in which the columns that are subqueries for a NUMERIC
+// are read from its text. So one run gives both the number and its display scale.
+func withSpelledSubqueries(n plan.Node) plan.Node {
+	isNumeric := func(e plan.Expr) bool {
+		_, ok := e.(*plan.Subquery)
+		return ok && kindOf(e).AnyScale
+	}
+	p, ok := n.(*plan.Project)
+	if !ok || !slices.ContainsFunc(p.Exprs, isNumeric) {
+		return n
+	}
+	texts := &plan.Project{Input: p.Input, Exprs: slices.Clone(p.Exprs), Names: p.Names}
+	numbers := &plan.Project{Input: texts, Exprs: plan.ColumnsOf(p), Names: p.Names}
+	for i, e := range p.Exprs {
+		if isNumeric(e) {
+			q := *e.(*plan.Subquery)
+			spelled := []plan.Expr{plan.Spelled(plan.ColumnsOf(q.Plan)[0])}
+			q.Plan, q.T = &plan.Project{Input: q.Plan, Exprs: spelled, Names: plan.NamesOf(q.Plan)[:1]}, column.String
+			texts.Exprs[i], numbers.Exprs[i] = &q, plan.OfDigits(plan.NewColumn(i, p.Names[i], textType), collate.Numeric)
+		}
+	}
+	return numbers
 }
 
 // resolve returns n without calls of function.DisplayScale, given the scales of its input.
@@ -266,14 +305,23 @@ func scaledOver(n plan.Node, width int, in displayScales) scaledRows {
 		}
 		return scaledRows{a, scales}
 	case *plan.FlatMap:
-		return withoutGap(n, width, widthOf(n.Input), in)
+		m, end := *n, widthOf(n.Input)
+		maps.Copy(scales, in)
+		for i, p := range n.Parts {
+			if p.Type.AnyScale {
+				p.Type = textType
+				scales[width+i] = mustCall(function.ScaleOfText, plan.NewColumn(end+len(m.Parts), p.Name, p.Type))
+				m.Parts = append(slices.Clip(m.Parts), p)
+			}
+		}
+		return withoutGap(&m, width, end, scales)
 	case *plan.Window:
 		w, end := *n, widthOf(n.Input)
 		maps.Copy(scales, in)
 		for i, c := range n.Calls {
-			if g, ok := in.ofAgg(c.Agg); ok && c.Func == function.Sum {
+			if g, ok := in.ofAgg(c.Agg); ok {
 				scales[width+i] = scaleColumn(end + len(w.Calls))
-				w.Calls = append(slices.Clip(w.Calls), plan.WindowCall{Agg: g, Frame: c.Frame})
+				w.Calls = append(slices.Clip(w.Calls), plan.WindowCall{Agg: g, Frame: c.Frame, Only: c.Only})
 			}
 		}
 		return withoutGap(&w, width, end, scales)

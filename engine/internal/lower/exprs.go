@@ -1,12 +1,15 @@
 package lower
 
 import (
+	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
@@ -37,7 +40,11 @@ func (s rowScope) numbers(es []plan.Expr) []number {
 // plain returns the number of an expression of which only the type is known.
 func plain(e plan.Expr) number {
 	t := e.Type()
-	return number{x: e, storage: t, exact: t < column.Float || t == column.Float && hasDecimalType(e)}
+	n := number{x: e, storage: t, exact: t < column.Float || t == column.Float && hasDecimalType(e)}
+	if t == column.Int && hasDecimalType(e) {
+		n.huge = derivedHuge
+	}
+	return n
 }
 
 // number returns e with exact DECIMALs.
@@ -90,7 +97,8 @@ func reference(e plan.Expr, known []number, i int, retyped func(column.Type) pla
 		n.inline = false
 		return n
 	}
-	n.exact = n.exact || plain(e).exact
+	own := plain(e)
+	n.exact, n.huge = n.exact || own.exact, max(n.huge, own.huge)
 	if n.wide {
 		e = retyped(n.x.Type())
 	}
@@ -111,12 +119,20 @@ func constantNumber(c *plan.Const) number {
 func (s rowScope) cast(e *plan.Cast) number {
 	x, decimalKind := s.number(e.X), e.Kind.Of == column.Decimal
 	n := plain(e)
-	n.bound, n.huge = x.bound, decimalKind && e.To == column.Int
+	n.bound = x.bound
+	if x.storage == column.Bool || x.storage == column.Int {
+		n.bound = x.most
+	}
+	if n.isHuge() && e.Kind.Domain == collate.HugeInt {
+		n.huge = cmp.Or(x.huge, declaredHuge)
+	}
 	switch {
 	case e.To == column.String && x.wide && x.storage == column.Int:
 		return plain(x.as(function.WideText, integer(0)))
 	case e.To == column.String && x.wide && kindOf(e.X).Of == column.Decimal:
 		return plain(x.as(function.WideText, integer(function.AsFloat)))
+	case e.To == column.Bool && x.wide:
+		return plain(rebuilt(e, x.as(function.WideNearest)))
 	case e.To == column.String || e.To == column.Bool:
 		return s.onNarrow(e, []number{x}, number.nearest)
 	case x.storage == column.String:
@@ -140,18 +156,29 @@ func (s rowScope) cast(e *plan.Cast) number {
 		return n
 	}
 	n.bound = once(func() float64 { return x.most() + 1 })
-	if n.huge && x.storage == column.Int {
-		x.huge = true
+	if n.isHuge() && x.storage == column.Int {
+		x.huge = n.huge
 		return x
 	}
-	if n.huge && (x.wide || x.most() >= maxIntUnits) {
+	if n.isHuge() && (x.wide || x.most() >= maxIntUnits) {
 		x = x.widened().rounded(integer(0), decimal.HalfAway)
 		return n.with(x.x, x.shift).settled(0)
 	}
 	if x.wide {
+		if e.Try {
+			x = x.onlyInts()
+		}
 		return n.narrow(x.as(function.WideInt))
 	}
 	return n.narrow(rebuilt(e, x.x))
+}
+
+// onlyInts returns the wide number n, rounded, with NULL in place of what no INT holds.
+func (n number) onlyInts() number {
+	key := n.rounded(integer(0), decimal.HalfAway).key()
+	least, greatest := keyConst(column.IntValue(math.MinInt64)), keyConst(column.IntValue(math.MaxInt64))
+	fits := plan.When{Cond: plan.And(operator(">=", key, least), operator("<=", key, greatest)), Then: key}
+	return n.with(&plan.Case{Whens: []plan.When{fits}, Else: keyConst(column.Value{}), T: column.String}, 0)
 }
 
 // castText returns n, the number of a cast, for the text x.
@@ -163,7 +190,7 @@ func castText(e *plan.Cast, x plan.Expr, n number) number {
 		}
 	}
 	switch {
-	case n.huge:
+	case n.isHuge():
 		return n.with(ofText(x, e), 0).rounded(integer(0), decimal.HalfAway).settled(0)
 	case e.Kind.Of == column.Decimal:
 		w := n.with(ofText(x, e), 0)
@@ -213,7 +240,14 @@ func (s rowScope) choice(e *plan.Case) number {
 
 func (s rowScope) in(e *plan.In) number {
 	x := s.number(e.X)
-	if !x.wide || e.Set != nil {
+	if x.wide && e.Set != nil {
+		in := rebuilt(e, x.onlyInts().nearest())
+		if !e.HasNull { // a number beyond INT is not in the set
+			in = operator("COALESCE", in, operator("<>", x.x, x.x))
+		}
+		return plain(in)
+	}
+	if !x.wide {
 		return plain(rebuilt(e, x.nearest()))
 	}
 	keys := &plan.In{X: x.key(), HasNull: e.HasNull, Shown: e.List}
@@ -235,14 +269,20 @@ func (s rowScope) subquery(e *plan.Subquery) number {
 	}
 	within := *s.widener
 	within.params = args
-	r, n := within.node(e.Plan), plain(&q)
+	var left number
+	if e.Kind == plan.InRows {
+		if left = s.number(e.X); left.wide {
+			q.Plan = withoutRounding(q.Plan)
+		}
+	}
+	r, n := within.node(q.Plan), plain(&q)
 	q.Plan = r.node
 	switch e.Kind {
 	case plan.Scalar:
 		n = r.cols[0]
 		n.x, q.T = &q, r.cols[0].x.Type()
 	case plan.InRows:
-		xs, _ := alike([]number{s.number(e.X), r.column(0)})
+		xs, _ := alike([]number{left, r.column(0)})
 		q.X = xs[0]
 		if _, same := xs[1].(*plan.Column); !same {
 			q.Plan = r.project(func(int, number) plan.Expr { return xs[1] })
@@ -254,6 +294,26 @@ func (s rowScope) subquery(e *plan.Subquery) number {
 		n.x = e
 	}
 	return n
+}
+
+// withoutRounding returns the values of IN as DECIMALs, if n has made FLOATs of exact numbers.
+func withoutRounding(n plan.Node) plan.Node {
+	p, ok := n.(*plan.Project)
+	if !ok || len(p.Exprs) != 1 {
+		return n
+	}
+	x := p.Exprs[0]
+	if args := callOf(function.SameID, x); args != nil {
+		x = args[1]
+	}
+	c, ok := x.(*plan.Cast)
+	if !ok || c.To != column.Float || c.X.Type() == column.Float {
+		return n
+	}
+	if _, exact := plan.ExactType(c.X); !exact {
+		return n
+	}
+	return &plan.Project{Input: p.Input, Exprs: []plan.Expr{plan.OfDigits(c.X, collate.Numeric)}, Names: p.Names}
 }
 
 func (s rowScope) call(e *plan.Call) number {
@@ -270,6 +330,12 @@ func (s rowScope) call(e *plan.Call) number {
 	someWide := slices.ContainsFunc(args, number.isWide)
 	switch {
 	case f.IsUser() || len(args) == 0:
+	case function.WideBits[f.Name] != nil && args[0].isHuge():
+		return plain(mustCall(function.WideBits[f.Name], args[0].unshifted()))
+	case f == function.Cardinality || strings.HasSuffix(f.Name, "LENGTH") && f.Class == "string":
+		n := s.onNarrow(e, args, number.narrowed)
+		n.bound = func() float64 { return 8 * math.MaxInt32 } // no value has more bits
+		return n
 	case f == function.AppendSortKey && someWide:
 		return plain(plan.TypedCall(f, textType, args[0].x, args[1].comparable().x, args[2].x))
 	case f == function.FromText && e.Type() == column.Float:
@@ -311,7 +377,7 @@ func (s rowScope) call(e *plan.Call) number {
 			return n
 		}
 		n := s.onNarrow(e, args, number.nearest)
-		n.bound, n.huge = boundOfCall(e, args), e.Type() == column.Int && slices.ContainsFunc(args, func(a number) bool { return a.huge })
+		n.bound, n.huge = boundOfCall(e, args), hugenessOf(e, args)
 		return n
 	}
 	return s.onNarrow(e, args, number.narrowed)

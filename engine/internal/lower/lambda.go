@@ -86,7 +86,9 @@ func (s rowScope) ofElements(c *plan.Call) number {
 	const name, fraction = function.LambdaParams, function.LambdaParams + 1
 	g := plan.Agg{Func: function.BuiltInAggregate(c.Args[name].(*plan.Const).Value.Str), Args: []plan.Expr{c.Body}, T: c.Type()}
 	g.Param = c.Args[fraction].(*plan.Const).Value.Float
-	if !anySubexpr(c.Body, isDecimal) {
+	if c.Kind.IsHuge() {
+		g.As = c.Kind
+	} else if !anySubexpr(c.Body, isDecimal) {
 		return plain(c)
 	}
 	add := func(g plan.Agg) plan.Expr {

@@ -9,15 +9,15 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// WideColumns reports for the columns of a bound plan whether they are HUGEINTs, or DECIMALs that
-// may have more digits than a FLOAT holds. It returns nil for a plan without such types.
+// WideColumns reports for the columns of a bound plan whether they were declared as HUGEINT, or
+// may have more digits than their storage type. It returns nil for a plan without such types.
 func WideColumns(n plan.Node) (wide []bool) {
 	if !hasDecimals(n) {
 		return nil
 	}
 	kinds := plan.Kinds(n)
 	for i, x := range newWidener().node(useDisplayScales(n)).cols {
-		wide = append(wide, x.huge && x.storage == column.Int || x.wide && kinds.At(i).Of == column.Decimal)
+		wide = append(wide, x.huge == declaredHuge || x.wide && x.keepsDigits(kinds.At(i)))
 	}
 	return wide
 }
@@ -46,7 +46,7 @@ func lowered(n plan.Node, keys bool) (_ plan.Node, wide []bool) {
 		switch {
 		case !x.wide:
 			return x.x
-		case kinds.At(i).Of != column.Decimal && !x.huge: // it only has long literals
+		case !x.keepsDigits(kinds.At(i)):
 			return x.nearest()
 		case !keys:
 			return x.narrowed()
@@ -75,7 +75,7 @@ func Result(e plan.Expr) (_ plan.Expr, key bool) {
 	switch x := newWidener().over(nil).number(e); {
 	case !x.wide:
 		return x.x, false
-	case kindOf(e).Of != column.Decimal:
+	case !x.keepsDigits(kindOf(e)):
 		return x.nearest(), false
 	default:
 		return x.key(), true
@@ -88,22 +88,26 @@ func isDecimal(e plan.Expr) bool {
 	case *plan.Call:
 		inBody := e.Body != nil && anySubexpr(e.Body, isDecimal)
 		return inBody || e.Func == function.WideText || hasDecimalType(e)
-	case *plan.Cast:
-		return e.Kind.Of == column.Decimal
 	}
 	return hasDecimalType(e)
 }
 
-// hasDecimalType reports whether e has the type DECIMAL itself, and not from its children.
+// hasDecimalType reports whether e is a DECIMAL or huge by itself, and not by its children.
 func hasDecimalType(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
-		return e.Kind.Of == column.Decimal || e.IsExact()
+		return isExact(e.Kind) || e.IsExact()
 	case *plan.Column, *plan.Const, *plan.Param, *plan.Cast:
-		return kindOf(e).Of == column.Decimal
+		return e.Type() != column.String && isExact(kindOf(e))
 	}
 	return false
 }
+
+func isExact(k collate.Kind) bool { return k.Of == column.Decimal || k.IsHuge() }
+
+// keepsDigits reports whether a result of the kind k has all digits of n. A FLOAT that only has
+// long literals does not.
+func (n number) keepsDigits(k collate.Kind) bool { return k.Of == column.Decimal || n.isHuge() }
 
 // hasDecimals reports whether lowering has anything to look at.
 func hasDecimals(n plan.Node) bool {
@@ -114,7 +118,9 @@ func hasDecimals(n plan.Node) bool {
 func makesDecimals(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Values:
-		return slices.ContainsFunc(n.Kinds, func(k collate.Kind) bool { return k.Of == column.Decimal })
+		return slices.ContainsFunc(n.Kinds, isExact)
+	case *plan.Aggregate:
+		return slices.ContainsFunc(n.Aggs, func(g plan.Agg) bool { return isExact(g.As) })
 	case *plan.FlatMap:
 		return slices.ContainsFunc(n.Parts, func(p plan.Part) bool { return p.Type.IsWide() })
 	}

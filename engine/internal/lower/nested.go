@@ -59,6 +59,8 @@ func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
 		switch {
 		case !k.HasWideParts():
 			return true
+		case k.AnyScale: // its leaf may have rounded it
+			return false
 		case k.IsList():
 			return covers(path+shapes.Elements, k.Elem().Kind)
 		case k.IsStruct():
@@ -67,7 +69,7 @@ func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
 			})
 		}
 		return slices.ContainsFunc(plan.LeavesOf(t), func(l shapes.Leaf) bool {
-			isShort := l.Type.Storage != column.String || l.Type.Elem().IsWide()
+			isShort := l.Type.Storage != column.String || l.Type.Elem().Storage != column.String
 			usable := isShort && !l.Unused && !l.Length
 			return usable && l.Col == col && l.Path == path
 		})
@@ -89,7 +91,7 @@ func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 		return s.lambda(e, args), true
 	case f == function.Path || f == function.Element:
 		if t.IsWide() && !args[0].short {
-			return ofDigits(plan.TypedCall(f, textType, args[0].x, args[1].narrowed(), plan.TypeArg(textType)), t), true
+			return ofDigits(partAsText(f, args[0].x, args[1].narrowed()), t), true
 		}
 	case f == function.MakeList || f == function.MakeStruct:
 		if slices.ContainsFunc(args, number.mayBeLong) {
@@ -99,6 +101,11 @@ func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 		return plain(args[0].asJSON()), true
 	}
 	return number{}, false
+}
+
+// partAsText returns the text of the part of x that f, function.Path or function.Element, finds.
+func partAsText(f *function.Func, x, at plan.Expr) plan.Expr {
+	return plan.TypedCall(f, textType, x, at, plan.TypeArg(textType))
 }
 
 // literal returns the list or struct e of some parts.
@@ -141,6 +148,9 @@ func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 		g.Args[0], g.Args[3] = x.asPart(), &plan.Const{Value: column.BoolValue(true)}
 	case function.Histogram:
 		g.Func, g.Args[0] = function.WideHistogram, x.key()
+		if x.storage == column.Int {
+			g.Func = function.HugeHistogram
+		}
 	default:
 		return g, false
 	}

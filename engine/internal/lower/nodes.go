@@ -162,7 +162,11 @@ func (w *widener) widen(n plan.Node) relation {
 			ins[0] = ins[0].narrowed()
 		}
 		f := withInputs(plan.MapExprs(n, w.over(ins[0].cols).narrowed), ins...)
-		return relation{f, slices.Concat(ins[0].cols, unknownColumns(n)[len(ins[0].cols):])}
+		cols := slices.Concat(ins[0].cols, unknownColumns(n)[len(ins[0].cols):])
+		if n.Func == function.Series { // between its first two columns
+			cols[len(cols)-1].bound = largest(cols[:2])
+		}
+		return relation{f, cols}
 	}
 	for i := range ins {
 		ins[i] = ins[i].narrowed()
@@ -196,9 +200,12 @@ func literalRows(n *plan.Values) relation {
 	for i := range cols {
 		most, long := 0.0, false
 		for _, row := range n.Rows {
-			most, long = max(most, math.Abs(row[i].Float+float64(row[i].Int))), long || row[i].Type == column.Float && row[i].Str != ""
+			most, long = max(most, math.Abs(row[i].Float+float64(row[i].Int))), long || isLong(row[i], cols[i].storage)
 		}
 		cols[i].bound, cols[i].exact = func() float64 { return most }, cols[i].exact || n.Literals.At(i).Of == column.Decimal
+		if n.Kinds.At(i).Domain == collate.HugeInt && cols[i].isHuge() {
+			cols[i].huge = declaredHuge
+		}
 		if !long || !cols[i].exact {
 			continue
 		}
@@ -216,6 +223,11 @@ func literalRows(n *plan.Values) relation {
 		cols[i] = cols[i].keyColumn()
 	}
 	return relation{v, cols}
+}
+
+// isLong reports whether v is a number that the storage type t does not hold.
+func isLong(v column.Value, t column.Type) bool {
+	return v.Valid && v.Type == column.Float && (v.Str != "" || t == column.Int)
 }
 
 // keyColumn returns the number of a column that has the keys of the values of n.
@@ -262,7 +274,8 @@ func (w *widener) recursion(n *plan.Recursion) relation {
 	first, cols := w.node(n.First), unknownColumns(n.Working)
 	working := n.Working
 	for i, c := range first.cols {
-		if !c.huge && n.Working.Kinds.At(i).Of != column.Decimal {
+		isHuge := c.huge == declaredHuge || c.isHuge() && c.wide
+		if !isHuge && n.Working.Kinds.At(i).Of != column.Decimal {
 			continue
 		}
 		if working == n.Working {

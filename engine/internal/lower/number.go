@@ -22,8 +22,8 @@ type number struct {
 
 	storage column.Type // of the expression as it was written
 	exact   bool        // it is no approximation: a DECIMAL, a whole number or a literal
-	huge    bool        // it is a HUGEINT
-	short   bool        // it is nested, and the storage types of its parts hold all their digits
+	huge    hugeness
+	short   bool // it is nested, and the storage types of its parts hold all their digits
 	// source is nil, or the INTs or the digits that the FLOATs of x were converted from.
 	source plan.Expr
 	// asFloat is nil, or the fastest way to the FLOATs that are nearest to wide values.
@@ -31,6 +31,24 @@ type number struct {
 	// bound is nil, or returns a limit for the absolute values. It may read statistics.
 	bound func() float64
 }
+
+// hugeness says why an INT may pass 64 bits. A result has the greatest one of its operands.
+type hugeness uint8
+
+const (
+	notHuge      hugeness = iota
+	derivedHuge           // it is a sum, for example
+	declaredHuge          // it comes from a cast to HUGEINT, or from such a column
+)
+
+func hugest(ns []number) (h hugeness) {
+	for _, n := range ns {
+		h = max(h, n.huge)
+	}
+	return h
+}
+
+func (n number) isHuge() bool { return n.huge != notHuge }
 
 // The limits of the units that a FLOAT and an INT surely hold.
 const (
@@ -110,7 +128,7 @@ func (n number) widened() number {
 		return n
 	case constant:
 		w := n.with(keyConst(c.Value), 0)
-		w.isKey, w.asFloat = true, c
+		w.isKey, w.asFloat = true, plan.Convert(c, column.Float)
 		return w
 	case n.source != nil && n.source.Type() == column.String:
 		return n.with(ofText(n.source, n.x), 0)
@@ -178,6 +196,14 @@ func (n number) key() plan.Expr {
 		return n.x
 	}
 	return n.as(function.WideKey)
+}
+
+// unshifted returns n as an operand of function.ClassWide that needs no shift.
+func (n number) unshifted() plan.Expr {
+	if n = n.widened(); n.shift == 0 {
+		return n.x
+	}
+	return n.key()
 }
 
 // keyed returns n as a wide number that can be compared with any other.
@@ -249,7 +275,7 @@ func (n number) rounded(digits plan.Expr, to decimal.Rounding) number {
 func alike(ns []number) (xs []plan.Expr, all number) {
 	all = number{storage: ns[0].storage, exact: true, bound: largest(ns)}
 	for _, n := range ns {
-		all.wide, all.exact, all.huge = all.wide || n.wide, all.exact && n.exact, all.huge || n.huge
+		all.wide, all.exact, all.huge = all.wide || n.wide, all.exact && n.exact, max(all.huge, n.huge)
 	}
 	all.wide = all.wide && all.exact
 	if xs, shift := commonInts(ns); all.wide && xs != nil {

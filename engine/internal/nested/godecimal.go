@@ -20,6 +20,19 @@ func DecimalValue(n decimal.Number) column.Value {
 	return v
 }
 
+// NumberValue returns n as a value of t, INT or FLOAT. An INT beyond 64 bits is a DecimalValue, so
+// that nothing takes it for another one.
+func NumberValue(n decimal.Number, t column.Type) column.Value {
+	if small, ok := n.Int64(); ok && t == column.Int {
+		return column.IntValue(small)
+	}
+	v := DecimalValue(n)
+	if t == column.Int {
+		v.Str = n.String()
+	}
+	return v
+}
+
 // ParseDecimal returns the DecimalValue of a text. ok is false unless the text is a number of up to
 // 38 digits within the range of FLOAT.
 func ParseDecimal(s string) (_ column.Value, ok bool) {

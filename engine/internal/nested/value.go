@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
@@ -39,6 +40,27 @@ func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
 		out.SetNull(i)
 	}
 	return ok || absent
+}
+
+// SetExact is Set for a value that goes to a user: a wide number has its Digits, and a NUMERIC its
+// display scale.
+func SetExact(out *vector.Vec, i int, part string, t *collate.Type) bool {
+	if !t.IsWide() || part == "" {
+		return Set(out, i, part, t)
+	}
+	digits := jsontext.Text(part)
+	n, _, ok := decimal.Parse(digits)
+	if !ok {
+		return Set(out, i, part, t)
+	}
+	out.SetNumber(i, n)
+	if t.AnyScale {
+		if out.Scales == nil {
+			out.Scales = make([]int64, out.Len())
+		}
+		out.Scales[i] = int64(decimal.DisplayScale(digits))
+	}
+	return true
 }
 
 // Decode makes out the values of parts, which have the type t. Those that do not are in out.Lost.

@@ -339,7 +339,7 @@ func (w *writer) array(dst []byte, list string) (_ []byte, ok bool) {
 	c := jsontext.NewCursor(list)
 	for _, part := c.Next(); part != ""; _, part = c.Next() {
 		w.one.Reset(w.elem.typ.Storage, 1)
-		if !nested.Set(w.one, 0, part, &w.elem.typ) {
+		if !nested.SetExact(w.one, 0, part, &w.elem.typ) {
 			w.null(nil, part)
 		}
 		n++

@@ -36,7 +36,7 @@ func Seen(n *Scan) Node {
 		case t.SeenAs == column.Int:
 			p.Exprs[i] = Huge(x)
 		}
-		p.Exprs[i] = InDomain(p.Exprs[i], n.Kinds.At(n.Cols[i]))
+		p.Exprs[i] = InDomain(p.Exprs[i], n.Kinds.At(n.Cols[i]).Type().Seen().Kind)
 	}
 	return p
 }

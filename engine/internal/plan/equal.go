@@ -26,6 +26,7 @@ func Equal(a, b Expr) bool {
 	case *Cast:
 		b, ok := b.(*Cast)
 		sameType := ok && a.To == b.To && (a.Kind.Of == column.Decimal) == (b.Kind.Of == column.Decimal)
+		sameType = sameType && a.Kind.IsHuge() == b.Kind.IsHuge()
 		return sameType && Equal(a.X, b.X)
 	case *Logic:
 		b, ok := b.(*Logic)

@@ -139,7 +139,7 @@ func sideOf(e Expr, width int) side {
 func shift(e Expr, by int) Expr {
 	return rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && by != 0 {
-			return &Column{Index: c.Index + by, Name: c.Name, T: c.T}
+			return &Column{Index: c.Index + by, Name: c.Name, T: c.T, Kind: c.Kind}
 		}
 		return e
 	})

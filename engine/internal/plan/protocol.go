@@ -87,10 +87,14 @@ func UsesWideDecimals(n Node) bool {
 // NeedsExactDecimals reports whether n computes what a node without feature.FullTypes would
 // refuse or round.
 func NeedsExactDecimals(n Node) bool {
-	isNew := func(g Agg) bool { return g.Func == function.WideQuantile || g.Func == function.WideHistogram }
+	isNew := func(g Agg) bool { return g.Func.IsWide() && g.Func != function.WideSum }
+	isMarked := func(p Part) bool { return collate.HasWideMarks(p.Type.Shape) }
 	isKey := func(b Bound) bool { return b.Value != nil && b.Value.Type() == column.String }
 	hasKeys := func(c WindowCall) bool { return isKey(c.Frame.From) || isKey(c.Frame.To) }
 	return anyNode(n, func(n Node) bool {
+		if m, ok := n.(*FlatMap); ok && slices.ContainsFunc(m.Parts, isMarked) {
+			return true
+		}
 		w, isWindow := n.(*Window)
 		return isWindow && slices.ContainsFunc(w.Calls, hasKeys) || anyAggregate(n, isNew) || anyCall(n, keepsAllDigits)
 	})
@@ -98,6 +102,11 @@ func NeedsExactDecimals(n Node) bool {
 
 // keepsAllDigits is NeedsExactDecimals for a call.
 func keepsAllDigits(c *Call) bool {
+	for i := range c.Args {
+		if collate.HasWideMarks(constAt(c, i).Str) {
+			return true
+		}
+	}
 	switch c.Func {
 	case function.NestedCast, function.BareText, function.Key, function.Sortable:
 		k := collate.OfArg(constAt(c, len(c.Args)-1))

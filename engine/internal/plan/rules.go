@@ -144,7 +144,7 @@ func substitute(e Expr, exprs []Expr) Expr {
 func remap(e Expr, at []int) Expr {
 	return rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && at[c.Index] != c.Index {
-			return &Column{Index: at[c.Index], Name: c.Name, T: c.T}
+			return &Column{Index: at[c.Index], Name: c.Name, T: c.T, Kind: c.Kind}
 		}
 		return e
 	})

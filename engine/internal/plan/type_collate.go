@@ -61,7 +61,7 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 	case f.TakesTimes():
 		return applyToTimes(f, args)
 	}
-	x, err := NewCallOf(f, asNumbers(f, args)...)
+	x, err := applyToNumbers(f, args)
 	if c, ok := x.(*Call); ok && c.Type() == column.String {
 		c.Kind.Of, _ = f.KindOf(KnownOf(c.Args))
 	}

@@ -333,13 +333,18 @@ func LiteralValue(n decimal.Number) column.Value {
 	return v
 }
 
-// decimalKind returns the kind of the result of a if that is computed from DECIMALs, and is one.
+// decimalKind returns the kind of the result of a if that is a DECIMAL or huge, as its argument is.
 func (a Agg) decimalKind() collate.Kind {
+	if function.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
+		return kindOf(a.Args[0])
+	}
 	isMedian := a.Func == function.Quantile && a.Param == 0.5
 	if a.Func != function.Sum && !isMedian {
 		return collate.Kind{}
 	}
 	switch k := kindOf(a.Args[0]); {
+	case k.IsHuge() && !isMedian:
+		return HugeInt.Kind
 	case k.Of != column.Decimal, k.AnyScale && isMedian:
 		return collate.Kind{}
 	case k.AnyScale:
@@ -353,6 +358,9 @@ func (a Agg) decimalKind() collate.Kind {
 
 // ExactArgument returns x for the aggregate f: LONG_DIGITS as a DECIMAL, if f keeps all its digits.
 func ExactArgument(f *function.Aggregate, x Expr) Expr {
+	if function.WideBitwise[f.Name] != nil && !f.User {
+		return asInteger(x)
+	}
 	k := KindOf(x)
 	interpolates := f == function.Avg || f == function.Quantile
 	if k.Of == column.LongDigits && f == function.Sum || k.RoundsDigits() && interpolates {
@@ -371,19 +379,49 @@ func mean(sum, count Expr) Expr {
 	return operator("/", sum, count)
 }
 
-// hugeKind marks a Cast to INT whose result is a HUGEINT: arithmetic on it does not overflow.
-var hugeKind = collate.Decimal(maxScale, 0).Kind
+// HugeInt is the type HUGEINT: an INT whose arithmetic has 38 digits.
+var HugeInt = intType.In(collate.HugeInt)
 
 // Huge returns the number x as a HUGEINT.
-func Huge(x Expr) Expr { return &Cast{X: x, To: column.Int, Kind: hugeKind} }
+func Huge(x Expr) Expr { return OfDigits(x, HugeInt) }
 
-// OfDigits returns the number of type t, a DECIMAL or an INT, that the STRING x has the digits of.
-// They must have no more than the scale of t. An INT counts as HUGEINT.
-func OfDigits(x Expr, t collate.Type) Expr {
-	if t.Storage == column.Int {
+// OfDigits returns the number of type t, a DECIMAL or a huge INT, that x has the digits of. They
+// must have no more than the scale of t.
+func OfDigits(x Expr, t collate.Type) Expr { return &Cast{X: x, To: t.Storage, Kind: t.Kind} }
+
+func isHuge(x Expr) bool { return x.Type() == column.Int && kindOf(x).IsHuge() }
+
+// asInteger returns x as a huge INT if it has the digits of declared whole numbers.
+func asInteger(x Expr) Expr {
+	switch t := TypeOf(x); {
+	case t.Of != column.LongDigits:
+	case t.Definition().Bits > 0:
+		return OfDigits(x, intType.In(t.Domain))
+	case t.Precision > 0 && t.Scale == 0:
 		return Huge(x)
 	}
-	return &Cast{X: x, To: column.Float, Kind: t.Kind}
+	return x
+}
+
+// applyToNumbers is Apply for a function without a rule of its own. An INT that is calculated from
+// a huge one is huge, too.
+func applyToNumbers(f *function.Func, args []Expr) (Expr, error) {
+	ofBits := function.WideIntegers[f.Name] != nil || function.WideBits[f.Name] != nil || f.Name == "~"
+	if ofBits && !f.IsUser() {
+		args = slices.Clone(args)
+		for i, x := range args {
+			args[i] = asInteger(x)
+		}
+	}
+	x, err := NewCallOf(f, asNumbers(f, args)...)
+	if err != nil || x.Type() != column.Int {
+		return x, err
+	}
+	grows := f.Class == "operator" || f.Class == "numeric" && function.WideBits[f.Name] == nil
+	if grows && f.Name != "SIGN" && slices.ContainsFunc(args, isHuge) {
+		return WithKind(x, HugeInt.Kind), nil
+	}
+	return x, nil
 }
 
 // DigitsOf returns all digits of a number, without an exponent or zeros at the end of a fraction.

@@ -18,7 +18,9 @@ func InDomain(e Expr, k collate.Kind) Expr {
 	if k == was {
 		return e
 	}
-	if !was.HasEnums() && !k.HasEnums() || isConst(e) { // Equal must tell two orders apart
+	sameOrder := !was.HasEnums() && !k.HasEnums() // Equal must tell two orders apart
+	narrows := was.IsHuge() && !k.IsHuge()
+	if sameOrder && !narrows || isConst(e) {
 		own := ownKind(e).InDomainOf(k)
 		switch e := e.(type) {
 		case *Const, *Call:

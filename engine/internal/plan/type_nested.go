@@ -32,6 +32,8 @@ func isExtract(x Expr) bool {
 func ToJSON(x Expr) Expr {
 	if t := TypeOf(x); t.IsNested() || t.Sub == collate.Blob {
 		return TypedCall(function.AsPart, collate.AnyJSON, x, TypeArg(t))
+	} else if t.Of == column.Decimal && t.AnyScale {
+		return WithKind(operator("COALESCE", Spelled(x), text("null")), collate.AnyJSON.Kind)
 	} else if isExtract(x) {
 		return ToJSON(AsJSON(x))
 	}
@@ -88,7 +90,21 @@ const maxShape = 1 << 20
 
 // literalOf returns the value of type t that f makes of its parts.
 func literalOf(f *function.Func, t collate.Type, parts []Expr) (Expr, error) {
-	return TypedCall(f, t, append([]Expr{TypeArg(t)}, parts...)...), checkShape(t)
+	args := append([]Expr{TypeArg(t)}, parts...)
+	if t.Elem().AnyScale { // its text has the display scales
+		args[0] = TypeArg(collate.ListOf(collate.AnyJSON))
+		for i, x := range parts {
+			args[1+i] = Spelled(Convert(x, column.Float))
+		}
+	}
+	members := t.Members()
+	for i, m := range members {
+		if m.Type.AnyScale {
+			members[i].Type, args[1+i] = collate.AnyJSON, Spelled(parts[i])
+			args[0] = TypeArg(collate.StructOf(members...))
+		}
+	}
+	return TypedCall(f, t, args...), checkShape(t)
 }
 
 // literalString returns a list or a struct as SQL, and "" for any other call.
@@ -110,7 +126,7 @@ func literalString(c *Call) string {
 // Collected returns the aggregate LIST(x) with a separator.
 func Collected(x Expr, separator string) Agg {
 	g := Agg{Func: function.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
-	if t := TypeOf(AsJSON(x)); t.IsNested() || t.Sub == collate.Blob {
+	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == collate.Blob {
 		g.Func, g.Args[1] = function.CollectJSON, ToJSON(x)
 	}
 	return g

@@ -84,7 +84,7 @@ type Bound struct {
 func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
 	var last column.Value // the last key that does not overflow
 	switch t := moved.Type(); {
-	case t == column.Int && distance.Int > 0:
+	case t == column.Int && distance.Int > 0 && !isHuge(key):
 		last = column.IntValue(math.MaxInt64 - distance.Int)
 	case t == column.Float && math.IsInf(math.MaxFloat64+distance.Float, 0):
 		if last = column.FloatValue(math.MaxFloat64 - distance.Float); math.IsInf(last.Float+distance.Float, 0) {

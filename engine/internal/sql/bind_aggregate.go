@@ -181,6 +181,10 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 		return nil, err
 	}
 	for i, x := range args {
+		if function.WideBitwise[f.Name] != nil {
+			x = plan.ExactArgument(f, inOwnForm(x))
+			args[i] = x
+		}
 		if _, ok := f.Takes(x.Type()); ok || plan.IsAlwaysNull(x) || takesLength(f, x) || takesInstant(f, x) {
 			if f.Picks() && (i > 0 || !f.Ordered) {
 				b.warnIfUnclear(x)

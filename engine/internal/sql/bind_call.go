@@ -134,6 +134,9 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 		}
 	}
 	x, err := b.applied(f, tok, b.withDurations(args)...)
+	if err != nil && !slices.Equal(inOwnForms(args), args) { // f may take an INT or a STRING
+		return b.applyFunc(f, tok, inOwnForms(args))
+	}
 	if _, placed := err.(*Error); placed {
 		return nil, err
 	} else if err != nil {
@@ -232,6 +235,7 @@ func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) erro
 }
 
 func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	e = b.toDeclared(e)
 	x, err := b.expr(e.X, sc)
 	if err != nil {
 		return nil, err
@@ -313,6 +317,9 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	}
 	if c.IsExact() {
 		return toDecimal(x, &c), nil
+	}
+	if c.Storage == column.Int && plan.TypeOf(x).IsHuge() {
+		x = &plan.Cast{X: x, To: column.Int}
 	}
 	if plan.IsAlwaysNull(x) {
 		return &plan.Cast{X: plan.Convert(x, c.Storage), To: c.Storage}, nil

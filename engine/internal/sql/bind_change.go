@@ -222,7 +222,7 @@ func (b *binder) bindChange() (*rel, error) {
 		c.Returned = append(c.Returned, i)
 	}
 	c.Returning = plan.Renumber(list.node, in.node, at)
-	if out, ok := c.Returning.(*plan.Project); ok { // Renumber drops kinds
+	if out, ok := c.Returning.(*plan.Project); ok {
 		for i, x := range out.Exprs {
 			if t := list.cols[i].t; plan.TypeOf(x) != t {
 				out.Exprs[i] = plan.WithKind(x, t.Kind)

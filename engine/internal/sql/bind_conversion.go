@@ -36,7 +36,12 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 		}
 		v = plan.LiteralValue(exact)
 	}
-	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
+	sized := b.dialect.Rules().sizedDecimals
+	if sized && whole == "" && strings.Contains(digits, "0.") {
+		n = min(n+1, decimal.MaxDigits)
+	}
+	adapts := sized && !strings.Contains(digits, ".") && math.Abs(v.Float) >= 1<<63
+	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind, Adapts: adapts}
 }
 
 func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse().Is(stringType) && !plan.IsAlwaysNull(x) }
@@ -71,7 +76,13 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 
 // typeLiterals gives the literals in quotes among xs the type of the others. Errors refer to token
 // at.
-func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
+func (b *binder) typeLiterals(at int, xs []plan.Expr) error {
+	b.sizeDecimals(xs)
+	return b.typeQuoted(at, xs)
+}
+
+// typeQuoted is typeLiterals for values that need no common precision.
+func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	t := column.String
 	if !b.dialect.Rules().untypedLiterals {
 		return nil
@@ -92,6 +103,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 		}
 	}
 	for i := 0; i < len(xs) && t != column.String; i++ {
+		xs[i] = b.hugeLiteral(xs[i], xs)
 		if xs[i], err = b.literalAs(xs[i], t); err != nil {
 			return b.wrap(at, "", err)
 		}
@@ -101,6 +113,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 
 // comparable is typeLiterals for the operands of a comparison, which may be times, too.
 func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
+	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)
 	if !b.dialect.Rules().untypedLiterals {
@@ -115,7 +128,7 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 	if b.dialect.Rules().shortFloats && comparesFloat32WithNumbers(xs) {
 		return nil
 	}
-	return b.typeLiterals(at, xs)
+	return b.typeQuoted(at, xs)
 }
 
 // timeLiteral returns x as a value of the kind k if that is one of times and x a literal in quotes.
@@ -196,7 +209,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		if x, err = b.fromText(x, c.Storage); err != nil {
 			return nil, b.wrap(start(e.X), "", err)
 		}
-	case c.Is(intType) && x.Type() == column.Float:
+	case c.Is(intType) && x.Type() == column.Float && !c.IsExact():
 		x = asInt(x)
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = b.asText(x)

@@ -33,6 +33,9 @@ func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
 	}
 	whole := wideType
 	whole.Precision = uint8(max(c.Size, decimal.MaxDigits))
+	if constant && len(strings.TrimLeft(k.Value.Str, " +-0")) > decimal.MaxDigits {
+		whole.Precision = max(whole.Precision, decimal.MaxDigits+1)
+	}
 	return plan.TypedCall(function.AsWhole, whole, plan.Convert(x, column.Float), x)
 }
 
@@ -49,7 +52,7 @@ func (b *binder) keepsDigits(i int) bool {
 
 // withDecimals returns the two sides of a set operation with one type in the columns where a
 // DECIMAL meets other exact numbers.
-func withDecimals(sides ...*rel) (l, r *rel) {
+func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {
 	out := slices.Clone(sides)
 	for i := range sides[0].cols {
 		var xs []plan.Expr
@@ -62,17 +65,28 @@ func withDecimals(sides ...*rel) (l, r *rel) {
 			}
 			xs = append(xs, x)
 		}
+		if sides[0].cols[i].t == sides[1].cols[i].t {
+			continue
+		}
+		xs[0], xs[1] = b.asDeclared(xs[0]), b.asDeclared(xs[1])
+		b.sizeDecimals(xs)
 		t, _, ok := plan.CommonType(xs...)
 		for k, side := range sides {
-			x := plan.Expr(columnOf(side.cols, i))
-			if !ok || t.Of != column.Decimal || side.cols[i].t.Is(t) {
+			x := b.asDeclared(columnOf(side.cols, i))
+			switch {
+			case !ok || side.cols[i].t.Is(t):
+				continue
+			case t.Of == column.Decimal:
+				x = plan.ToDecimal(plan.CodeAsNumber(x), t)
+			case t.IsHuge():
+				x = plan.OfDigits(x, t)
+			case plan.TypeOf(x) == side.cols[i].t:
 				continue
 			}
-			x = plan.ToDecimal(plan.CodeAsNumber(x), t)
 			if out[k] == side {
 				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
 			}
-			out[k].node.(*plan.Project).Exprs[i], out[k].cols[i].t = x, t
+			out[k].node.(*plan.Project).Exprs[i], out[k].cols[i].t = x, plan.TypeOf(x)
 		}
 	}
 	return out[0], out[1]
@@ -86,5 +100,36 @@ func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
 			g.As = collate.Numeric.Kind
 		}
 	}
+	if g.Func == function.Sum && b.sumIsHuge(g.Args[0]) {
+		g.As = plan.HugeInt.Kind
+	}
 	return g
+}
+
+// sumIsHuge reports whether the dialect lets the SUM of x pass 64 bits.
+func (b *binder) sumIsHuge(x plan.Expr) bool {
+	if x = plan.AsNumber(x); x.Type() > column.Int || !b.dialect.Rules().numericSums {
+		return x.Type() <= column.Int && b.dialect.Rules().hugeSums
+	}
+	_, _, narrow := plan.TypeOf(x).Definition().Range()
+	return !isSmall(x) && !(narrow && b.isStrict())
+}
+
+// hugeLiteral returns x in the type of a huge INT among xs, if it is a whole number in quotes.
+func (b *binder) hugeLiteral(x plan.Expr, xs []plan.Expr) plan.Expr {
+	s, quoted := b.quoted(x)
+	if !quoted {
+		return x
+	}
+	_, small := function.ParseInt(s)
+	n, exact, _ := decimal.Parse(s)
+	if small || !exact || n.Scale() > 0 {
+		return x
+	}
+	for _, other := range xs {
+		if t := plan.TypeOf(other); t.IsHuge() {
+			return plan.OfDigits(x, t)
+		}
+	}
+	return x
 }

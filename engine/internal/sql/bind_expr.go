@@ -29,6 +29,9 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	b.infer(e, sc)
 	x, err := b.form(e, sc)
 	b.inExpr = part
+	if err == nil {
+		x = b.asDeclared(x)
+	}
 	if err == nil && (!part || b.size(x) > b.budget) {
 		err = b.charge(start(e), b.size(x))
 	}

@@ -143,7 +143,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 			return nil, err
 		}
 		zero = column.IntValue(0)
-		if v.Type == column.Float {
+		if v.Float > math.MaxInt64/2 {
 			by = &ast.Value{Span: at, Value: v}
 		}
 	}

@@ -115,7 +115,7 @@ func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 		var key plan.Expr
 		if n >= 0 {
 			key = s.items[n].expr
-		} else if key, err = s.expr(e, sc); err != nil {
+		} else if key, err = s.passed(e, sc); err != nil {
 			return nil, err
 		}
 		if has[*windowRef](key) {
@@ -179,6 +179,9 @@ func groupingForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	xs, err := b.exprs(args, inner)
+	if b.dialect.Rules().declaredNumbers {
+		xs = inOwnForms(xs)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -77,7 +77,7 @@ func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause clause, sc *scope
 				sc.order = keyFirst
 			}
 		}
-		if k.expr, err = s.expr(e, sc); err != nil {
+		if k.expr, err = s.passed(e, sc); err != nil {
 			return err
 		}
 	}

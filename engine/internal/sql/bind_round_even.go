@@ -19,18 +19,24 @@ func (b *binder) roundEven(round *function.Func, e *ast.Call, sc *scope) (plan.E
 	}
 	plain, err := b.applyFunc(round, e.Lo, args)
 	t := plan.TypeOf(args[0])
-	if err != nil || t.Of != column.Decimal || plan.VariesPerRow(plain) {
+	isExact := t.Of == column.Decimal || t.IsHuge()
+	if err != nil || !isExact || plan.VariesPerRow(plain) {
 		return plain, err
 	}
 	f, x, digits := &formula{}, args[0], append(args, intConst(0))[1]
 	nearest, cut := f.call("ROUND", x, digits), f.call("TRUNCATE", x, digits)
+	nearest = b.withPrecision(nearest, function.BuiltIn("ROUND"), args)
 	if c, ok := digits.(*plan.Const); ok && !t.AnyScale && c.Value.Int >= int64(t.Scale) { // no digit is dropped
 		return nearest, b.at(e.Lo, f.err)
+	}
+	if t.IsHuge() {
+		return plain, nil
 	}
 	halfway := plan.And(f.call("<>", nearest, cut), f.call("=", f.call("-", nearest, x), f.call("-", x, cut)))
 	even := f.call("*", f.call("ROUND", f.call("*", x, floatConst(0.5)), digits), intConst(2))
 	if f.err != nil {
 		return nil, b.callError(e.Lo, f.err)
 	}
+	even = b.withPrecision(even, function.BuiltIn("ROUND"), args)
 	return b.unifyCase(&plan.Case{Whens: []plan.When{{Cond: halfway, Then: even}}, Else: nearest}, func(int) int { return e.Lo })
 }

@@ -122,9 +122,9 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	if call, ok := ast.Bare(a.X).(*ast.Call); ok && s.isUnnest(call) {
 		return s.unnestItems(a, call, sc)
 	}
-	x, err := s.expr(a.X, sc)
+	x, err := s.passed(a.X, sc)
 	if err == nil {
-		x, err = s.shown(x, a.X)
+		x, err = s.shown(asResult(x), a.X)
 	}
 	if err != nil {
 		return nil, err

@@ -90,6 +90,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	}
 	b.inOneZone(args)
 	ofInstants := slices.ContainsFunc(args, plan.IsInstant)
+	comparedAsInts(args)
 	for i, x := range plan.InISO(args) {
 		args[i] = b.seriesBound(plan.AsNumber(x), ofInstants)
 	}

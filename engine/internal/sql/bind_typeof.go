@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // typeForm binds TYPEOF(x), which does not depend on the value.
@@ -50,6 +51,7 @@ func nameInDuckDB(t collate.Type) string {
 	case t.Domain == collate.OtherNumeric && t.Length > 0:
 		return fmt.Sprintf("DECIMAL(%d,0)", t.Length)
 	case t.Of == column.Decimal && t.Domain == collate.NoDomain:
+		t.Precision = max(t.Scale, min(t.Precision, decimal.MaxDigits))
 		return strings.ReplaceAll(t.String(), " ", "")
 	}
 	return cmp.Or(t.Definition().DuckDB, stringType.Definition().DuckDB)

@@ -47,7 +47,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	}
 	l, r = b.withFloat32s(l, r)
 	l, r = b.timesBeside(l, r), b.timesBeside(r, l)
-	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
+	l, r = b.withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
 		lt, rt := l.cols[i].t.Storage, r.cols[i].t.Storage

@@ -77,6 +77,9 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		}
 		for r := range all {
 			x := column.Null(t)
+			if common.Of == column.Decimal && plan.TypeOf(all[r]).IsHuge() {
+				all[r] = plan.Numeric(all[r])
+			}
 			all[r] = plan.Convert(all[r], t)
 			if computed[i] == nil {
 				var err error
@@ -123,6 +126,9 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 	v, err := eval.Cell(x, "VALUES", losses)
 	if err != nil {
 		return nil, b.wrap(start(e), "", err)
+	}
+	if v.Type != x.Type() && plan.TypeOf(x).IsHuge() {
+		return plan.OfDigits(&plan.Const{Value: v}, plan.TypeOf(x)), nil
 	}
 	c := &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}
 	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.Literals(x).Of != column.Decimal {

@@ -60,6 +60,8 @@ type Rules struct {
 	// Types and conversions.
 	untypedLiterals    bool // a literal in quotes takes the type of its context
 	decimalLiterals    bool // 1.50 is a DECIMAL, and not a FLOAT
+	declaredNumbers    bool // a DECIMAL(20, 0) or a UBIGINT is such a number to functions, and no LONG_DIGITS
+	sizedDecimals      bool // the precision of a result follows from the widths of its operands
 	strictCasts        bool // a cast that fails is an error, also that of a value for a column
 	arrays             bool // '{a,b}' is a list where one is needed, and || appends an element
 	catalogTypes       bool // types have the names of pg_catalog too, also in quotes
@@ -97,6 +99,7 @@ type Rules struct {
 	weeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
 	fractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
 	numericSums         bool // the SUM of 64-bit integers is numeric
+	hugeSums            bool // the SUM of integers is a HUGEINT
 	textsOfServer       bool // PostgreSQL's texts, patterns and formats, and its rounding of numbers and dates
 	formulas            bool // the variants of duckdb_formulas.go and duckdb_forms.go
 	relativeSubstrings  bool // SUBSTRING counts from the end, or backwards, for negative numbers
@@ -200,6 +203,7 @@ var dialects = [...]Rules{
 
 		untypedLiterals:    true,
 		decimalLiterals:    true,
+		declaredNumbers:    true,
 		strictCasts:        true,
 		arrays:             true,
 		catalogTypes:       true,
@@ -267,6 +271,9 @@ func duckDB(name string, nullsFirst bool) Rules {
 
 		untypedLiterals: true,
 		decimalLiterals: true,
+		declaredNumbers: true,
+		sizedDecimals:   true,
+		hugeSums:        true,
 		strictCasts:     true,
 		decimalHasMills: true,
 		sizedCasts:      true,

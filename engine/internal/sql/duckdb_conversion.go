@@ -35,7 +35,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return b.converted(x, e)
 	case c.Is(stringType) && b.isInfinite(x):
 		return b.formula("IF(a < 0, '-inf', 'inf')", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
-	case c.Is(collate.ListOf(stringType)) && isList(x) && plan.TypeOf(x).Elem().Depth() > 0:
+	case c.Is(collate.ListOf(stringType)) && isList(x) && hasOwnText(plan.TypeOf(x).Elem()):
 		l := plan.NewLambda(plan.TypeOf(x).Elem(), true)
 		if x, err = l.Transform(x, b.canonicalText(l.Element("x"))); err != nil {
 			return nil, b.at(e.Lo, err)
@@ -110,6 +110,9 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	}
 	return y, nil
 }
+
+// hasOwnText reports whether canonicalText of a part differs from its text in JSON.
+func hasOwnText(t collate.Type) bool { return t.Depth() > 0 || t.Of == column.Decimal }
 
 // wideRange returns the test for the range of the type c, if a FLOAT cannot tell it and
 // x may be outside. Otherwise it returns "".

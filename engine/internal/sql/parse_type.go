@@ -47,7 +47,7 @@ func (s *tokens) parseType(lo int) (t *ast.Type, err error) {
 		} else if err := s.notOnlyInCasts(t); err != nil {
 			return nil, err
 		}
-		t.Type, t.Named, t.Size = collate.ListOf(t.Type), &collate.Definition{}, 0
+		t.Type, t.Named, t.Size = collate.ListOf(s.ofPart(t)), &collate.Definition{}, 0
 		t.Hi, t.Lengths = next-1, append(t.Lengths, length)
 	}
 	return nil, s.codedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
@@ -129,7 +129,7 @@ func (s *tokens) parseMembers(lo int) (*ast.Type, error) {
 		if err != nil {
 			return nil, err
 		}
-		members, t.Enums = append(members, collate.Member{Name: name, Type: member.Type}), append(t.Enums, member.Enums...)
+		members, t.Enums = append(members, collate.Member{Name: name, Type: s.ofPart(member)}), append(t.Enums, member.Enums...)
 		if next = member.Hi + 1; next < t.Hi && s.kind(next) != comma {
 			return nil, s.errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
 		}

@@ -23,13 +23,14 @@ func (b *binder) appliedInUTC(f *function.Func, at int, args ...plan.Expr) (plan
 		args = slices.Clone(args)
 		short = b.asFloat32s(args[:min(f.WidthOfFirst, len(args))])
 	}
+	args = b.sizedOperands(f, args)
 	x, err := b.appliedToBase(f, at, args)
 	if err != nil || len(args) == 0 {
 		return x, err
 	} else if short && x.Type() == column.Float {
 		return toFloat32(x, b.trying), nil
 	}
-	return b.withResultWidth(x, b.division(f, args), args...), nil
+	return b.withResultWidth(b.withPrecision(x, f, args), b.division(f, args), args...), nil
 }
 
 // appliedToBase is appliedInUTC without the width of the result.
@@ -165,9 +166,7 @@ func asNumeric(x plan.Expr) plan.Expr {
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
 func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
-	if !b.dialect.Rules().numericSums || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
-		return x
-	} else if _, _, narrow := plan.TypeOf(g.Args[0]).Definition().Range(); narrow && b.isStrict() {
+	if !b.dialect.Rules().numericSums || !g.As.IsHuge() {
 		return x
 	}
 	return plan.Numeric(x)

@@ -11,8 +11,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/lower"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // step is a plan that runs before that of its statement, which uses its rows: as a table, as a
@@ -79,12 +81,12 @@ func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value
 		return nil, err
 	}
 	err = s.core.runStep(ctx, st, func(b *vector.Batch) error {
-		v := b.Col(0)
-		if wide != nil && wide[0] {
-			v = vector.OfKeys(v, n.Fields()[0].Type)
-		}
 		for row := range b.Len() {
-			values = append(values, v.Value(row))
+			v := b.Col(0).Value(row)
+			if wide != nil && wide[0] && v.Valid {
+				v = nested.NumberValue(decimal.OfKey(v.Str), n.Fields()[0].Type)
+			}
+			values = append(values, v)
 		}
 		return nil
 	})

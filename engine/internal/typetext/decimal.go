@@ -28,9 +28,9 @@ func (w Width) Type(t collate.Type) collate.Type {
 	case w == Narrow:
 		return t
 	case w == WideInt:
-		return collate.Type{Storage: column.Int}
+		return collate.Kind{Domain: collate.OtherNumeric, Length: uint32(max(1, t.Precision))}.Type()
 	case t.Storage == column.Int:
-		return collate.WideNumbers(unsignedDigits, 0)
+		return collate.WideNumbers(unsignedDigits, 0).In(collate.UBigInt)
 	}
 	return collate.WideNumbers(int(t.Precision), int(t.Scale))
 }

@@ -12,22 +12,26 @@ import (
 func OfKeys(keys *Vec, t column.Type) *Vec {
 	v := Make(t, keys.Len())
 	v.AddNulls(keys.Null)
-	var buf [64]byte
 	for i := range keys.Len() {
-		if keys.IsNull(i) {
-			continue
-		}
-		n, held := decimal.OfKey(keys.Text(i)), false
-		if t == column.Float {
-			v.Float[i], held = n.Float64()
-		} else {
-			v.Int[i], held = nearestInt(n)
-		}
-		if !held {
-			v.SetDigits(i, string(n.Append(buf[:0])))
+		if !keys.IsNull(i) {
+			v.SetNumber(i, decimal.OfKey(keys.Text(i)))
 		}
 	}
 	return v
+}
+
+// SetNumber sets row i of FLOATs or INTs, with Digits if that does not hold n.
+func (v *Vec) SetNumber(i int, n decimal.Number) {
+	var held bool
+	if v.Type == column.Float {
+		v.Float[i], held = n.Float64()
+	} else {
+		v.Int[i], held = nearestInt(n)
+	}
+	if !held {
+		var buf [64]byte
+		v.SetDigits(i, string(n.Append(buf[:0])))
+	}
 }
 
 // nearestInt returns the INT that is nearest to the whole number n, and whether it equals n.

@@ -1,0 +1,111 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A table or a file may have a DECIMAL or a UBIGINT in another form, which programs see: as
+// LONG_DIGITS, or as an INT. Under the rule declaredNumbers, every expression is the number that
+// was declared. What only passes, groups, sorts or compares such a column takes it as it is.
+
+// asDeclared returns x in the type that collate.Type.AsNumber gives it.
+func (b *binder) asDeclared(x plan.Expr) plan.Expr {
+	_, isChoice := x.(*plan.Case) // its results have been converted
+	if isChoice || !b.dialect.Rules().declaredNumbers {
+		return x
+	}
+	from := plan.TypeOf(x)
+	switch to := from.AsNumber(); {
+	case to == from:
+		return x
+	case !to.IsNested():
+		return plan.OfDigits(x, to)
+	case isColumn(x): // so that its paths still find their leaves
+		c := *x.(*plan.Column)
+		c.Kind = to.Kind
+		return &c
+	default:
+		return plan.WithKind(x, to.Kind)
+	}
+}
+
+func isColumn(x plan.Expr) bool {
+	_, ok := x.(*plan.Column)
+	return ok
+}
+
+// inOwnForm is the inverse of asDeclared, except for nested values.
+func inOwnForm(x plan.Expr) plan.Expr {
+	if c, ok := x.(*plan.Cast); ok && c.To != c.X.Type() && plan.TypeOf(c.X).AsNumber() == plan.TypeOf(c) {
+		return c.X
+	}
+	return x
+}
+
+func inOwnForms(xs []plan.Expr) []plan.Expr {
+	own := make([]plan.Expr, len(xs))
+	for i, x := range xs {
+		own[i] = inOwnForm(x)
+	}
+	return own
+}
+
+// passed binds a column of a result, or a key.
+func (b *binder) passed(e ast.Expr, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e, sc)
+	if err != nil || !b.dialect.Rules().declaredNumbers {
+		return x, err
+	}
+	return inOwnForm(x), nil
+}
+
+// asResult returns a UBIGINT that comes from LONG_DIGITS in that form again, since the INT of a
+// program or of a file would not hold it.
+func asResult(x plan.Expr) plan.Expr {
+	if x.Type() == column.Int && plan.TypeOf(x).Domain == collate.UBigInt && readsDigits(x) {
+		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(20, 0).In(collate.UBigInt).Kind)
+	}
+	return x
+}
+
+func readsDigits(x plan.Expr) bool {
+	switch x := x.(type) {
+	case *aggRef:
+		return slices.ContainsFunc(x.agg.Args, readsDigits)
+	case *windowRef:
+		return readsDigits(&x.aggRef)
+	}
+	return plan.KindOf(x).Of == column.LongDigits || slices.ContainsFunc(plan.Children(x), readsDigits)
+}
+
+// comparedAsInts takes the operands of a comparison as INTs if all have that form. Indexes and
+// cached plans know such comparisons.
+func comparedAsInts(xs []plan.Expr) {
+	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return inOwnForm(x).Type() != column.Int }) {
+		copy(xs, inOwnForms(xs))
+	}
+}
+
+// toDeclared returns the cast e, but to a DECIMAL in place of another form of it.
+func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
+	if !b.dialect.Rules().declaredNumbers || e.Type.Domain != collate.OtherNumeric {
+		return e
+	}
+	cast, t := *e, *e.Type
+	t.Type, cast.Type = t.AsNumber(), &t
+	return &cast
+}
+
+// ofPart returns the type of a part of a nested value that is declared as t.
+func (s *tokens) ofPart(t *ast.Type) collate.Type {
+	own := s.ofColumn(t).Seen()
+	if s.dialect.Rules().declaredNumbers {
+		return own.AsNumber()
+	}
+	return own
+}
