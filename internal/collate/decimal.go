@@ -74,3 +74,25 @@ func CutDigits(x float64, digits int64, round bool) float64 {
 	}
 	return r
 }
+
+// LiteralOf returns the type of FLOATs that were written as the digits of the DECIMAL t. Their
+// arithmetic is exact, and beside a DECIMAL they are one. No table and no nested value has it.
+func LiteralOf(t Type) Type {
+	return Type{column.Float, Kind{Domain: Literal, Length: uint32(t.Precision)<<8 | uint32(t.Scale)}}
+}
+
+// AsDecimal is the inverse of LiteralOf. It returns any other type as it is.
+func (t Type) AsDecimal() Type {
+	if t.Domain != Literal {
+		return t
+	}
+	return Decimal(int(t.Length>>8), int(t.Length&0xff))
+}
+
+// WithoutLiteral returns FLOAT for the type of literals, and any other type as it is.
+func (t Type) WithoutLiteral() Type {
+	if t.Domain == Literal {
+		return t.Base()
+	}
+	return t
+}

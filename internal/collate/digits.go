@@ -200,6 +200,14 @@ func (k Kind) NumberOf(digits string) (v column.Value, fits bool) {
 	return v, fits
 }
 
+// SeenValue returns what queries see for a value of a column of the kind k.
+func (k Kind) SeenValue(v column.Value) column.Value {
+	if k.StoresDigits() && v.Valid {
+		v, _ = k.NumberOf(v.Str)
+	}
+	return v
+}
+
 // ShortFloat returns the FLOAT of canonical digits. ok is false unless they are so few that every
 // FLOAT holds them. It is much faster than NumberOf.
 func ShortFloat(digits string) (x float64, ok bool) {

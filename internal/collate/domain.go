@@ -31,7 +31,8 @@ const (
 	UHugeInt
 	ObjectID
 	Real
-	OtherNumeric // a DECIMAL(Length, 0), or one without a precision, whose Base is no DECIMAL
+	OtherNumeric // a DECIMAL(Length, 0), or one without a precision, whose column is no DECIMAL
+	Literal      // FLOATs that were written as digits: see LiteralOf
 	Varchar
 	Char
 	Identifier
@@ -103,8 +104,8 @@ func (k Kind) HasDomains() bool { return k != k.Base() }
 // fits reports whether a type can be in d. Wide numbers have several forms.
 func (d Domain) fits(t Type) bool {
 	if byDomain[d].Exact {
-		isBare := d == OtherNumeric && t.Storage == column.Float && t.Of == column.NoKind
-		return isBare || t.Storage == column.Int || t.Of == column.LongDigits
+		isNumeric := d == OtherNumeric && t.Storage == column.Float && t.Scale == 0
+		return isNumeric || t.Storage == column.Int || t.Of == column.LongDigits
 	}
 	return d == NoDomain || t.Storage == byDomain[d].Storage && t.Of == byDomain[d].Of && t.Shape == byDomain[d].Shape
 }
@@ -123,6 +124,9 @@ func (t Type) inCommonDomain(a, b Type) Type {
 func CommonDomain(a, b Type) Type {
 	if a.Storage < b.Storage {
 		a, b = b, a
+	}
+	if a.Domain == Literal && b.Domain == Literal {
+		return LiteralOf(a.AsDecimal().With(b.AsDecimal()))
 	}
 	if a.Domain == b.Domain && a.enum == b.enum {
 		if a.Length != b.Length && a.Domain != OtherNumeric {
@@ -197,7 +201,7 @@ func (k Kind) domainName() string {
 	switch {
 	case k.Domain == Enum:
 		return k.enum
-	case k.Length == 0:
+	case k.Length == 0 || k.Domain == Literal:
 		return name
 	case k.Domain == OtherNumeric:
 		return name + "(" + strconv.Itoa(int(k.Length)) + ",0)"

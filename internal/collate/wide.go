@@ -31,6 +31,9 @@ func (k Kind) HasWideParts() bool {
 	return k.IsWide() || slices.ContainsFunc(k.Members(), func(m Member) bool { return m.Type.HasWideParts() })
 }
 
+// intDigits is the number of digits that every INT holds.
+const intDigits = 18
+
 // AsNumber returns the DECIMAL or the integer that t was declared as, if t is another form of its
 // values: LONG_DIGITS, or the INT of a DECIMAL. It does the same for the parts of a nested type.
 // Numbers of more than 38 digits keep their form.
@@ -47,8 +50,10 @@ func (t Type) AsNumber() Type {
 	case t.Of != column.LongDigits && t.Domain != OtherNumeric, precision > decimal.MaxDigits, t.Domain == UHugeInt:
 	case t.Domain == UBigInt || t.Domain == HugeInt:
 		return intIn(t.Domain)
+	case t.Storage == column.Int && precision > intDigits: // only its values have made it an INT
+		return Decimal(precision, 0)
 	case precision > 0:
-		return Decimal(precision, int(t.Scale))
+		return Decimal(precision, int(t.Scale)).InDomainOf(t.Kind).Type()
 	}
 	return t
 }

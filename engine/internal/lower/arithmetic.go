@@ -15,7 +15,7 @@ import (
 // one: that of a product, and else of both operands.
 func fixedScale(e *plan.Call) (scale int, ok bool) {
 	if e.Operator() != "DIV" {
-		return int(e.Kind.Scale), e.IsExact() && !e.Kind.AnyScale
+		return int(plan.TypeOf(e).AsDecimal().Scale), e.IsExact() && !e.Kind.AnyScale
 	}
 	a, b := kindOf(e.Args[0]), kindOf(e.Args[1])
 	return int(max(a.Scale, b.Scale)), hasScale(a) && hasScale(b)

@@ -84,7 +84,7 @@ func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 	case e.Func == function.FromText:
 		return mustCall(function.ScaleOfText, e.Args[0])
 	case e.IsExact() && !e.Kind.AnyScale:
-		return integer(int64(e.Kind.Scale))
+		return integer(int64(plan.TypeOf(e).AsDecimal().Scale))
 	case e.Kind.Of != column.Decimal:
 		return integer(0)
 	case e.Func == function.Path || e.Func == function.Element:
@@ -211,10 +211,8 @@ func withSpelledSubqueries(n plan.Node) plan.Node {
 	numbers := &plan.Project{Input: texts, Exprs: plan.ColumnsOf(p), Names: p.Names}
 	for i, e := range p.Exprs {
 		if isNumeric(e) {
-			q := *e.(*plan.Subquery)
-			spelled := []plan.Expr{plan.Spelled(plan.ColumnsOf(q.Plan)[0])}
-			q.Plan, q.T = &plan.Project{Input: q.Plan, Exprs: spelled, Names: plan.NamesOf(q.Plan)[:1]}, column.String
-			texts.Exprs[i], numbers.Exprs[i] = &q, plan.OfDigits(plan.NewColumn(i, p.Names[i], textType), collate.Numeric)
+			texts.Exprs[i] = plan.Spelled(e)
+			numbers.Exprs[i] = plan.OfDigits(plan.NewColumn(i, p.Names[i], textType), collate.Numeric)
 		}
 	}
 	return numbers
@@ -238,6 +236,9 @@ func (s scaler) resolve(n plan.Node, in displayScales) plan.Node {
 }
 
 func (s scaler) scale(n plan.Node) scaledRows {
+	if hidesDigits(n) {
+		n = withStoredColumns(n)
+	}
 	switch n := n.(type) {
 	case *plan.Scan:
 		return scanWithDigits(n)
@@ -262,7 +263,7 @@ func (s scaler) scale(n plan.Node) scaledRows {
 func scanWithDigits(n *plan.Scan) scaledRows {
 	scan, scales := *n, displayScales{}
 	for _, i := range numericColumns(n) {
-		if own := n.TableColumn(i); own != n.Cols[i] {
+		if own := tableColumn(n, i); own != n.Cols[i] {
 			scales[i] = mustCall(function.ScaleOfText, &plan.Column{Index: len(scan.Cols), Name: n.Table.Fields()[own].Name, T: column.String})
 			scan.Cols = append(slices.Clip(scan.Cols), own)
 		}

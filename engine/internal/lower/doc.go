@@ -11,5 +11,5 @@
 //
 // number.go has the forms of a value. exprs.go and arithmetic.go choose them for expressions,
 // aggregates.go and window.go for aggregates, and nested.go and lambda.go for the parts of nested
-// values. nodes.go carries them through the operators.
+// values. nodes.go carries them through the operators, and digit_columns.go from and to tables.
 package lower

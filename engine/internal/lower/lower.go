@@ -9,19 +9,6 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// WideColumns reports for the columns of a bound plan whether they were declared as HUGEINT, or
-// may have more digits than their storage type. It returns nil for a plan without such types.
-func WideColumns(n plan.Node) (wide []bool) {
-	if !hasDecimals(n) {
-		return nil
-	}
-	kinds := plan.Kinds(n)
-	for i, x := range newWidener().node(useDisplayScales(n)).cols {
-		wide = append(wide, x.huge == declaredHuge || x.wide && x.keepsDigits(kinds.At(i)))
-	}
-	return wide
-}
-
 // Plan lowers a bound plan. Its columns keep their storage types, so they are rounded, with a
 // warning if that loses digits.
 func Plan(n plan.Node) plan.Node {
@@ -124,7 +111,7 @@ func makesDecimals(n plan.Node) bool {
 	case *plan.FlatMap:
 		return slices.ContainsFunc(n.Parts, func(p plan.Part) bool { return p.Type.IsWide() })
 	}
-	return false
+	return hidesDigits(n)
 }
 
 // anyBound reports whether node is true for an operator of a bound plan, or expr for an expression

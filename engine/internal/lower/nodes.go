@@ -117,6 +117,9 @@ func withInputs(n plan.Node, ins ...relation) plan.Node {
 }
 
 func (w *widener) widen(n plan.Node) relation {
+	if hidesDigits(n) {
+		return w.widen(withStoredColumns(n))
+	}
 	switch n := n.(type) {
 	case *plan.Scan:
 		return scanned(n)
@@ -202,7 +205,7 @@ func literalRows(n *plan.Values) relation {
 		for _, row := range n.Rows {
 			most, long = max(most, math.Abs(row[i].Float+float64(row[i].Int))), long || isLong(row[i], cols[i].storage)
 		}
-		cols[i].bound, cols[i].exact = func() float64 { return most }, cols[i].exact || n.Literals.At(i).Of == column.Decimal
+		cols[i].bound, cols[i].exact = func() float64 { return most }, cols[i].exact || n.Kinds.At(i).Domain == collate.Literal
 		if n.Kinds.At(i).Domain == collate.HugeInt && cols[i].isHuge() {
 			cols[i].huge = declaredHuge
 		}

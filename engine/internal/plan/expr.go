@@ -22,8 +22,6 @@ type Column struct {
 	T     column.Type
 	Null  bool         // it is always NULL, and fits any type; only for the binder
 	Kind  collate.Kind // see KindOf
-	// Literals is the DECIMAL that a FLOAT column of literals is next to one; only for the binder.
-	Literals collate.Kind
 }
 
 // Const is a literal, the value of a parameter, or the value of a constant expression.

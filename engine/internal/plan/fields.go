@@ -1,6 +1,11 @@
 package plan
 
-import "github.com/eau2db/eau2/column"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
 
 // Fields returns the scanned columns.
 func (n *Scan) Fields() []column.Field {
@@ -16,9 +21,21 @@ func (n *Scan) Field(i int) column.Field {
 	f := FieldOf(n.Table, n.Cols[i])
 	if n.view(i).Scale != nil {
 		f.Type = column.Int
+	} else if n.HidesDigits(i) {
+		f.Type = n.Kinds[n.Cols[i]].SeenAs
 	}
 	return f
 }
+
+// Seen returns n with the types that queries see.
+func (n *Scan) Seen() *Scan {
+	s := *n
+	s.AsNumbers = slices.ContainsFunc(n.Kinds, collate.Kind.StoresDigits)
+	return &s
+}
+
+// HidesDigits reports whether column i of n has numbers whose digits the table stores.
+func (n *Scan) HidesDigits(i int) bool { return n.AsNumbers && n.Kinds.At(n.Cols[i]).StoresDigits() }
 
 // Fields returns the columns of the literal rows.
 func (n *Values) Fields() []column.Field { return n.Columns }

@@ -29,6 +29,10 @@ type Scan struct {
 	Views  []View        // how each of Cols is read; nil reads all as they are
 	Kinds  collate.Kinds // of the columns of Table; see KindOf
 
+	// AsNumbers says that the columns that store digits have the types that queries see. Only a
+	// bound plan has such a scan: package lower chooses what it reads.
+	AsNumbers bool
+
 	Tiebreakers []Expr // the columns of Table that [Tiebreakers] has returned for its rows
 
 	// RuntimeFilter is a further condition. It became known while the query ran, so nothing else in
@@ -43,8 +47,6 @@ type Scan struct {
 type Values struct {
 	collate.Schema
 	Rows [][]column.Value
-	// Literals has the DECIMALs that the FLOAT columns of literals are next to a DECIMAL.
-	Literals collate.Kinds
 }
 
 // NewValues returns rows whose columns have no kinds.

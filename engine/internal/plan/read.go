@@ -55,6 +55,6 @@ func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
 		if !ok || s.Table != t {
 			return n
 		}
-		return &Read{file, &Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds}, rows}
+		return &Read{file, &Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds, AsNumbers: s.AsNumbers}, rows}
 	})
 }

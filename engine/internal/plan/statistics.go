@@ -47,7 +47,11 @@ func (n *Scan) view(i int) View {
 
 // Stats returns the statistics of column i of the scan in one chunk.
 func (n *Scan) Stats(chunk, i int) column.Stats {
-	return n.view(i).stats(n.Table.ChunkStats(chunk, n.Cols[i]))
+	s := n.Table.ChunkStats(chunk, n.Cols[i])
+	if n.HidesDigits(i) { // they do not have the order of their numbers
+		return column.Stats{Rows: s.Rows, Nulls: s.Nulls}
+	}
+	return n.view(i).stats(s)
 }
 
 // Column returns column i of the scan in one chunk. It may be a nested array.

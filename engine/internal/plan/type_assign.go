@@ -96,3 +96,52 @@ func ConvertAll(es []Expr, t column.Type) []Expr {
 	}
 	return es
 }
+
+// AsStored returns x, which has the type that is seen in a column of the type t, as the column
+// stores it.
+func AsStored(x Expr, t collate.Type) Expr {
+	if !t.StoresDigits() || x.Type() == column.String {
+		return x
+	}
+	return WithKind(digitsFor(x, t), t.Kind)
+}
+
+// digitsFor returns the text of the number x for a column that stores digits.
+func digitsFor(x Expr, t collate.Type) Expr {
+	if t.AnyScale {
+		return Spelled(x)
+	}
+	return DigitsOf(x)
+}
+
+// assignDigits is Assign for a column that stores digits. It takes what the type that is seen
+// takes, but no value passes a FLOAT.
+func assignDigits(x Expr, to collate.Type) (Expr, error) {
+	from := TypeOf(x)
+	switch {
+	case IsAlwaysNull(x):
+		return &Const{Value: column.Null(column.String)}, nil
+	case from.Of == column.LongDigits:
+		return x, nil
+	case from.Storage == column.Int, from.Storage == column.Float, from.Of == column.Digits:
+		return digitsFor(CodeAsNumber(x), to), nil
+	}
+	number, err := Assign(x, to.Seen())
+	switch {
+	case err != nil:
+		return nil, err
+	case from.Of == column.NoKind && from.Storage == column.String:
+		return IfNumber(x, number), nil
+	case from.Of == column.Amount:
+		return IfNumber(TypedCall(function.RespellAmount, to.Coarse(), x, TypeArg(from), TypeArg(to)), number), nil
+	}
+	return DigitsOf(number), nil
+}
+
+// IfNumber returns the STRING x as LONG_DIGITS in the rows where its conversion to a number is not
+// NULL. The conversion reports the others.
+func IfNumber(x, number Expr) Expr {
+	null := &Const{Value: column.Null(column.String)}
+	digits := &Case{Whens: []When{{&IsNull{X: number, Negate: true}, x}}, Else: null, T: column.String}
+	return WithKind(digits, collate.WideNumbers(0, 0).Kind)
+}

@@ -52,7 +52,7 @@ func (e *Call) Operator() string { return strings.TrimPrefix(e.Func.Name, "STRIC
 
 // IsExact reports whether e is arithmetic whose type says with which scale it is computed.
 func (e *Call) IsExact() bool {
-	return (e.Kind.Precision > 0 || e.Kind.AnyScale) && e.Type() == column.Float && isArithmetic(e.Operator())
+	return (e.Kind.Of == column.Decimal || e.Kind.Domain == collate.Literal) && isArithmetic(e.Operator())
 }
 
 // Inexact returns the FLOAT x as one that is neither a DECIMAL nor a literal.
@@ -77,8 +77,10 @@ func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 		return collate.Numeric, true
 	case t.Storage == column.String:
 		return collate.Decimal(19, 0), t.Of == column.Digits
-	case t.Storage == column.Float && computedLiterals(e).Of == column.Decimal:
-		return computedLiterals(e).Type(), true
+	case t.Storage == column.Float && c == nil && kindOf(e).Domain == collate.Literal:
+		return TypeOf(e).AsDecimal(), true
+	case t.Domain == collate.Literal:
+		return t.AsDecimal(), true
 	case c != nil && t.Storage == column.Float:
 		results := []Expr{c.Else}
 		for _, w := range c.Whens {
@@ -100,54 +102,26 @@ func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 	return collate.Decimal(19, 0), t.Storage != column.Float
 }
 
-// computedLiterals returns the DECIMAL of a FLOAT that is no constant, but has only literals.
-func computedLiterals(e Expr) collate.Kind {
-	switch e := e.(type) {
-	case *Column:
-		return e.Literals
-	case *Subquery:
-		return LiteralsOf(e.Plan, 0)
-	case *Call:
-		if e.IsExact() {
-			return decimalType(maxScale, int(e.Kind.Scale)).Kind
-		}
+// FloatType returns the type of a column of FLOATs, no DECIMALs, with the values of es. It is that
+// of literals if all were written as such, or are whole numbers.
+func FloatType(es ...Expr) collate.Type {
+	if t, ok := commonDecimal(es, nil); ok && !t.AnyScale {
+		return collate.LiteralOf(t)
 	}
-	return collate.Kind{}
+	return floatType
 }
 
-// Literals returns the DECIMAL that es are next to one, if they are FLOATs that were written as
-// literals, or whole numbers. Otherwise it returns the zero Kind.
-func Literals(es ...Expr) collate.Kind {
-	t, _ := commonDecimal(es, nil)
-	return t.Kind
-}
-
-// LiteralsOf is Literals for a FLOAT column of a bound plan.
-func LiteralsOf(n Node, col int) collate.Kind {
-	switch n := n.(type) {
-	case *Values:
-		return n.Literals.At(col)
-	case *Union:
-		common := collate.Decimal(0, 0)
-		for _, in := range n.Ins {
-			common = common.With(collate.NewType(column.Float, LiteralsOf(in, col)))
-		}
-		return common.Kind
-	}
-	from := Origin(n, &Column{Index: col, T: column.Float})
-	c, isColumn := from.Expr.(*Column)
-	switch {
-	case from.Input == nil:
-		return collate.Kind{}
-	case isColumn && c.Literals.Of != column.Decimal:
-		return LiteralsOf(from.Input, c.Index)
-	}
-	if cast, ok := from.Expr.(*Cast); ok && cast.X.Type() == column.Int { // as a side of a UNION
-		if c, ok := cast.X.(*Column); !ok || !isConst(Origin(from.Input, c).Expr) {
-			return collate.Kind{}
+// columnKind returns the kind of a column with the values of e. A constant has the type of a
+// literal by its value.
+func columnKind(e Expr) collate.Kind {
+	k := kindOf(e)
+	switch e.(type) {
+	case *Const, *Case:
+		if e.Type() == column.Float && k.IsPlain() && k.Domain == collate.NoDomain {
+			return FloatType(e).Kind
 		}
 	}
-	return Literals(from.Expr)
+	return k
 }
 
 // commonDecimal returns the DECIMAL that holds the values of all es, if there is one. types has
@@ -215,7 +189,7 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 		constant := c != nil && c.Value.Valid
 		types[i] = TypeOf(x)
 		some, constants = some || types[i].Of == column.Decimal || isLong(x), constants && constant
-		literals = literals && (constant || x.Type() == column.Float && computedLiterals(x).Of == column.Decimal)
+		literals = literals && (constant || types[i].Domain == collate.Literal)
 	}
 	if !some && !literals {
 		return nil
@@ -233,7 +207,7 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 			args, types = args[1:], types[1:]
 		}
 		t, _ := commonDecimal(args, types)
-		return WithKind(plain, t.Kind)
+		return WithKind(plain, t.InDomainOf(commonDomain(args, types)))
 	case !aExact || !bExact:
 		return nil
 	case name == "*":
@@ -245,7 +219,7 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	case !some && (len(args) != 2 || !isArithmetic(f.Name) || scale > 15):
 		return nil
 	case !some:
-		return WithKind(plain, collate.Kind{Precision: maxScale, Scale: uint8(scale)})
+		return WithKind(plain, collate.LiteralOf(decimalType(maxScale, scale)).Kind)
 	case a.AnyScale || b.AnyScale || scale > maxScale:
 		return anyScale(f, plain)
 	}
@@ -436,6 +410,7 @@ func DigitsOf(x Expr) Expr {
 func Spelled(x Expr) Expr {
 	k := kindOf(x)
 	c, constant := x.(*Const)
+	q, isSubquery := x.(*Subquery)
 	switch {
 	case k.Of != column.Decimal || VariesPerRow(x):
 		return DigitsOf(x)
@@ -443,6 +418,11 @@ func Spelled(x Expr) Expr {
 		return text(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
 	case !k.AnyScale:
 		return mustCall(function.WidePad, DigitsOf(x), integer(int64(k.Scale)))
+	case isSubquery:
+		spelled := *q
+		spelled.Plan = &Project{Input: q.Plan, Exprs: []Expr{Spelled(ColumnsOf(q.Plan)[0])}, Names: NamesOf(q.Plan)[:1]}
+		spelled.T = column.String
+		return &spelled
 	case hasSubquery(x):
 		return DigitsOf(x)
 	}

@@ -128,6 +128,9 @@ func Kinds(n Node) (kinds collate.Kinds) {
 	case *Scan:
 		for i, c := range n.Cols {
 			kinds.Set(i, n.Kinds.At(c))
+			if n.HidesDigits(i) {
+				kinds[i] = kinds[i].Type().Seen().Kind
+			}
 		}
 	case *Read:
 		return Kinds(n.Sample)
@@ -152,7 +155,7 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		return Kinds(n.passes())
 	case *Project:
 		for i, e := range n.Exprs {
-			kinds.Set(i, kindOf(e))
+			kinds.Set(i, columnKind(e))
 		}
 	case *Aggregate:
 		for i, e := range n.Keys {

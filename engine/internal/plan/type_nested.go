@@ -46,7 +46,7 @@ func PartType(x Expr) collate.Type {
 	if _, constant := x.(*Const); IsAlwaysNull(x) && (constant || x.Type() != column.String) {
 		return collate.Unknown
 	}
-	return TypeOf(AsJSON(x))
+	return TypeOf(AsJSON(x)).WithoutLiteral()
 }
 
 // ListLiteral returns the list of elems, which have the same storage type.

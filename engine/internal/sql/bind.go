@@ -163,6 +163,7 @@ type binder struct {
 	depth       int
 	untyped     bool              // STRING columns of tables that have no values fit any type
 	longNumbers bool              // see allowLongNumbers
+	hasUBigInts bool              // as digits: see asResult
 	inExpr      bool              // the expression to bind is part of another one
 	sizes       map[plan.Expr]int // sizes of bound expressions
 	views       []string          // whose queries are being bound, the innermost last

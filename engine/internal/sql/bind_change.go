@@ -104,7 +104,7 @@ type Changes struct {
 	Candidate int
 
 	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
-	// with the values as they are stored, and as plan.Seen shows those of the ReturnedKinds.
+	// with the values as they are stored, and as Scan.Seen shows those of the ReturnedKinds.
 	Returning     plan.Node
 	Returned      []int
 	ReturnedKinds collate.Kinds

@@ -77,7 +77,9 @@ func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {
 			case !ok || side.cols[i].t.Is(t):
 				continue
 			case t.Of == column.Decimal:
-				x = plan.ToDecimal(plan.CodeAsNumber(x), t)
+				x = plan.ToDecimal(plan.CodeAsNumber(x), t.Base())
+			case t.Is(floatType) && x.Type() == column.Int && isConstant(xs[k]):
+				x = plan.WithKind(plan.ConvertID(x, column.Float), plan.FloatType(xs[k]).Kind)
 			case t.IsHuge():
 				x = plan.OfDigits(x, t)
 			case plan.TypeOf(x) == side.cols[i].t:

@@ -313,9 +313,6 @@ func relOf(n plan.Node) *rel {
 	r := &rel{node: n, cols: make([]scopeCol, len(s.Columns))}
 	for i, f := range s.Columns {
 		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
-		if r.cols[i].t.Is(floatType) {
-			r.cols[i].literals = plan.LiteralsOf(n, i)
-		}
 	}
 	return r
 }

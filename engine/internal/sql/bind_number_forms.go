@@ -24,6 +24,7 @@ func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	case to == from:
 		return x
 	case !to.IsNested():
+		b.hasUBigInts = b.hasUBigInts || to.Domain == collate.UBigInt
 		return plan.OfDigits(x, to)
 	case isColumn(x): // so that its paths still find their leaves
 		c := *x.(*plan.Column)
@@ -64,23 +65,20 @@ func (b *binder) passed(e ast.Expr, sc *scope) (plan.Expr, error) {
 	return inOwnForm(x), nil
 }
 
-// asResult returns a UBIGINT that comes from LONG_DIGITS in that form again, since the INT of a
-// program or of a file would not hold it.
-func asResult(x plan.Expr) plan.Expr {
-	if x.Type() == column.Int && plan.TypeOf(x).Domain == collate.UBigInt && readsDigits(x) {
-		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(20, 0).In(collate.UBigInt).Kind)
+// asResult returns a column of a result in the form that programs get of such a column of a table.
+// A UBIGINT stays an INT unless the statement has read one as digits.
+func (b *binder) asResult(x plan.Expr) plan.Expr {
+	t := plan.TypeOf(x)
+	isWhole := t.Of == column.Decimal && t.Domain == collate.OtherNumeric
+	switch {
+	case isWhole && t.Length <= wordDigits:
+		return &plan.Cast{X: x, To: column.Int, Kind: intType.InDomainOf(t.Kind)}
+	case isWhole:
+		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(int(t.Length), 0).InDomainOf(t.Kind))
+	case t.IsHuge() && t.Domain == collate.UBigInt && b.hasUBigInts:
+		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(20, 0).InDomainOf(t.Kind))
 	}
 	return x
-}
-
-func readsDigits(x plan.Expr) bool {
-	switch x := x.(type) {
-	case *aggRef:
-		return slices.ContainsFunc(x.agg.Args, readsDigits)
-	case *windowRef:
-		return readsDigits(&x.aggRef)
-	}
-	return plan.KindOf(x).Of == column.LongDigits || slices.ContainsFunc(plan.Children(x), readsDigits)
 }
 
 // comparedAsInts takes the operands of a comparison as INTs if all have that form. Indexes and
@@ -97,7 +95,9 @@ func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
 		return e
 	}
 	cast, t := *e, *e.Type
-	t.Type, cast.Type = t.AsNumber(), &t
+	if t.AsNumber().Of == column.Decimal {
+		t.Type, cast.Type = t.AsNumber().Base(), &t
+	}
 	return &cast
 }
 

@@ -53,10 +53,9 @@ type scopeCol struct {
 	table, name string
 	schema      string // of the table, if that is stored; else ""
 	t           collate.Type
-	literals    collate.Kind // see plan.Column.Literals
-	null        bool         // it is the constant NULL, which fits any type
-	system      bool         // table.* leaves it out
-	hidden      bool         // USING or NATURAL merged it: its name alone means the other column
+	null        bool // it is the constant NULL, which fits any type
+	system      bool // table.* leaves it out
+	hidden      bool // USING or NATURAL merged it: its name alone means the other column
 
 	origin origin
 	stored *storedColumn // only for a Resolution
@@ -247,7 +246,7 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 	if table := cols[i].table; table != "" && cols[0].table != cols[len(cols)-1].table {
 		name = table + "." + name
 	}
-	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind, Literals: cols[i].literals}
+	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind}
 }
 
 // find returns the index of a column, or -1 if there is none. It ignores case, but prefers an exact

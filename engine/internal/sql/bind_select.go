@@ -124,7 +124,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	}
 	x, err := s.passed(a.X, sc)
 	if err == nil {
-		x, err = s.shown(asResult(x), a.X)
+		x, err = s.shown(x, a.X)
 	}
 	if err != nil {
 		return nil, err
@@ -372,10 +372,15 @@ func (s *selectBinder) limit(l *ast.Limit) error {
 	return err
 }
 
-// dropHidden removes the extra columns for ORDER BY.
+// dropHidden removes the extra columns for ORDER BY, and gives the others their last form.
 func (s *selectBinder) dropHidden() {
 	cols := plan.ColumnsOf(s.node)
-	if len(cols) > s.visible {
+	changed := len(cols) > s.visible
+	for i, x := range cols[:s.visible] {
+		cols[i] = s.asResult(x)
+		changed = changed || cols[i] != x
+	}
+	if changed {
 		s.node = &plan.Project{Input: s.node, Exprs: cols[:s.visible], Names: plan.NamesOf(s.node)[:s.visible]}
 	}
 }

@@ -81,9 +81,6 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	for i := range types {
 		t := collate.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
-		if t.Is(floatType) {
-			out.cols[i].literals = plan.LiteralsOf(out.node, i)
-		}
 	}
 	return out, nil
 }

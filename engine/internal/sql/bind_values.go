@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -69,8 +69,8 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)
 		}
-		if common.Is(floatType) {
-			v.Literals.Set(i, plan.Literals(all...))
+		if common.Is(floatType) && common.Domain == collate.NoDomain {
+			v.Kinds.Set(i, plan.FloatType(all...).Kind)
 		}
 		if slices.ContainsFunc(all, needsRows) {
 			computed[i] = all
@@ -131,7 +131,7 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 		return plan.OfDigits(&plan.Const{Value: v}, plan.TypeOf(x)), nil
 	}
 	c := &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}
-	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.Literals(x).Of != column.Decimal {
+	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.FloatType(x).Domain != collate.Literal {
 		return plan.Inexact(c), nil
 	}
 	return c, nil

@@ -274,7 +274,7 @@ func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
 	// The further digits keep the error of a FLOAT from being cut to the number below.
 	exact := plan.ToDecimal(x, collate.Decimal(38, min(int(t.Scale)+4, 38)))
 	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, intConst(int64(t.Scale)))
-	return plan.ToDecimal(cut, t)
+	return plan.ToDecimal(cut, t.Base())
 }
 
 // smallPart returns a part of the time x under the rule secondsInSmallUnits. whole is the part

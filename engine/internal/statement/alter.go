@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -172,11 +173,11 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	kinds.Set(len(d.Columns), kinds.At(col))
 	kinds.Set(len(d.Columns)+1, source)
 	kinds.Set(col, collate.Kind{}) // the old values are not written
-	if n, err = s.optimized(asStored(n, kinds)); err != nil {
+	if n, err = s.optimized(lower.ForColumns(n, kinds)); err != nil {
 		return err
 	}
 	shown := func(v column.Value) string {
-		return (&plan.Const{Value: seenValue(v, source)}).String()
+		return (&plan.Const{Value: source.SeenValue(v)}).String()
 	}
 	if _, err := tx.Truncate(s.ctx, d.table); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -218,4 +219,12 @@ func (s *statement) replacing(ctx context.Context, ref sql.Ref, name string) (*c
 		return nil, err
 	}
 	return r, nil
+}
+
+// forTable is lower.ForTable, if all nodes can read such a table.
+func (c *Core) forTable(n plan.Node) (plan.Node, collate.Schema) {
+	if !c.Loader.StoresDigits() {
+		return n, plan.SchemaOf(n)
+	}
+	return lower.ForTable(n)
 }

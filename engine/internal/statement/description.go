@@ -195,8 +195,8 @@ func (d *Description) setColumns(st sql.Statement, b *sql.Bound) bool {
 
 func originOf(n plan.Node, col int) Origin {
 	for col >= 0 {
-		if scan := plan.ScanSeenBy(n); scan != nil && pgcatalog.TableOID(scan.Table) != 0 {
-			return Origin{pgcatalog.TableOID(scan.Table), int16(scan.TableColumn(col) + 1)}
+		if scan, ok := n.(*plan.Scan); ok && pgcatalog.TableOID(scan.Table) != 0 {
+			return Origin{pgcatalog.TableOID(scan.Table), int16(scan.Cols[col] + 1)}
 		}
 		from := plan.Origin(n, &plan.Column{Index: col})
 		n, col = from.Input, from.Column()

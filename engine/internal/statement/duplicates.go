@@ -42,7 +42,7 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 	twice, err := m.core.firstRow(m.ctx, key.Repeated(scan))
 	if twice != nil {
 		for i := range twice {
-			twice[i] = seenValue(twice[i], schema.Kinds.At(i))
+			twice[i] = schema.Kinds.At(i).SeenValue(twice[i])
 		}
 		return m.changedTwice(": two new rows have the key " + keyText(twice))
 	}

@@ -102,6 +102,7 @@ func (s *statement) materializeResult(n plan.Node) (_ plan.Node, err error) {
 			s.tables.steps = steps
 		}
 	}()
+	n, stored := lower.ForTable(n) // so that it keeps all digits
 	st, err := s.core.newStep(s.ctx, lower.Plan(n), s.tables)
 	if err != nil {
 		return nil, err
@@ -110,7 +111,7 @@ func (s *statement) materializeResult(n plan.Node) (_ plan.Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return plan.NewScan(materializedResult{t, plan.Kinds(n)}), nil
+	return plan.NewScan(materializedResult{t, stored.Kinds}).Seen(), nil
 }
 
 // sampleSuffices reports whether n has the same result on whole files as on their samples, and if

@@ -53,7 +53,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 		}
 		if twice != nil {
 			for i, col := range cols {
-				twice[i] = seenValue(twice[i], kinds.At(col))
+				twice[i] = kinds.At(col).SeenValue(twice[i])
 			}
 			return fmt.Errorf("%w: %s of %s would have %s twice", cluster.ErrConstraint, keyName(k), t.Name(), keyText(twice))
 		}

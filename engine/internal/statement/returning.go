@@ -17,7 +17,7 @@ func (m *modifier) computeReturning(r *Result) error {
 	}
 	stored := plan.NewScan(m.returned)
 	stored.Kinds = m.ReturnedKinds
-	p, err := m.optimizedResult(m.Returning.WithInputs([]plan.Node{plan.Seen(stored)}))
+	p, err := m.optimizedResult(m.Returning.WithInputs([]plan.Node{stored.Seen()}))
 	if err != nil {
 		return err
 	}

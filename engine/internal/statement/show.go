@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -54,10 +55,11 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	if estimated {
 		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
 	}
-	source := plan.ScanSeenBy(n)
+	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t
 	var scanned collate.Kinds
 	if scan {
+		source = lower.StoredScan(source)
 		scanned = plan.Kinds(source)
 	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
@@ -138,10 +140,10 @@ func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
-	both, err = s.core.optimize(ctx, asStored(both, collate.Kinds{k, k}), s.tables)
+	both, err = s.core.optimize(ctx, lower.ForColumns(both, collate.Kinds{k, k}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
-			lo, hi = seenValue(b.Col(0).Value(0), k), seenValue(b.Col(1).Value(0), k)
+			lo, hi = k.SeenValue(b.Col(0).Value(0)), k.SeenValue(b.Col(1).Value(0))
 			return nil
 		})
 	}

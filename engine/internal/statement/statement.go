@@ -380,7 +380,8 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	isRewritten := func(k collate.Kind) bool { return k.Of.IsTime() || k.AnyScale }
-	if _, whole := bound.(*plan.Scan); whole && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
+	scan, whole := bound.(*plan.Scan)
+	if whole && !scan.AsNumbers && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
 		return s.core.start(s.ctx, newResultPlan(bound, bound, nil), s.tables, end), nil
 	}
 	p, err := s.optimizedResult(bound)

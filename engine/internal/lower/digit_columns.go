@@ -1,0 +1,97 @@
+package lower
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A table may store the digits of its numbers as strings: see collate.Type.Seen. A bound plan has
+// only the numbers. This file chooses what its scans read, and what a new table gets.
+
+// hidesDigits reports whether n reads a table with such columns.
+func hidesDigits(n plan.Node) bool {
+	if r, ok := n.(*plan.Read); ok {
+		n = r.Sample
+	}
+	s, ok := n.(*plan.Scan)
+	return ok && s.AsNumbers
+}
+
+// withStoredColumns returns a plan with the columns of n, which hidesDigits, over those of the table.
+func withStoredColumns(n plan.Node) plan.Node {
+	p := &plan.Project{Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
+	seen, _ := n.(*plan.Scan)
+	if r, ok := n.(*plan.Read); ok {
+		seen, p.Input = r.Sample, &plan.Read{File: r.File, Sample: StoredScan(r.Sample), Estimate: r.Estimate}
+	} else {
+		p.Input = StoredScan(seen)
+	}
+	same := true
+	for i, f := range p.Input.Fields() {
+		if seen.HidesDigits(i) && f.Type != column.Float {
+			stored := plan.NewColumn(i, f.Name, collate.Type{Storage: f.Type})
+			p.Exprs[i], same = plan.OfDigits(stored, plan.TypeOf(p.Exprs[i])), false
+		}
+	}
+	if same {
+		return p.Input
+	}
+	return p
+}
+
+// StoredScan returns the scan of what the table has for the columns of n. It reads a number leaf in
+// place of digits if that holds them all. This is a fact about one version of the table.
+func StoredScan(n *plan.Scan) *plan.Scan {
+	s := *n
+	s.Cols, s.Kinds, s.AsNumbers = slices.Clone(n.Cols), slices.Clone(n.Kinds), false
+	for i, l := range plan.LeavesOf(n.Table) {
+		holdsAll := l.IsNumber() && !l.Unused && n.Kinds.At(l.Col).SeenAs == l.Type.Storage
+		if at := slices.Index(n.Cols, l.Col); holdsAll && at >= 0 {
+			s.Cols[at] = len(n.Table.Fields()) + i
+			s.Kinds.Set(s.Cols[at], n.Kinds[l.Col].Type().Seen().Base().Kind)
+		}
+	}
+	return &s
+}
+
+// tableColumn returns the column of the table that column i of n shows, which may be a number leaf.
+func tableColumn(n *plan.Scan, i int) int {
+	if leaf := n.Cols[i] - len(n.Table.Fields()); leaf >= 0 {
+		return plan.LeavesOf(n.Table)[leaf].Col
+	}
+	return n.Cols[i]
+}
+
+// ForTable returns a bound plan for a new table of the rows of n, and the columns of that. A
+// DECIMAL or a HUGEINT stores its digits as a declared one does, since later rows may need them,
+// and also if these rows may exceed its storage type.
+func ForTable(n plan.Node) (_ plan.Node, stored collate.Schema) {
+	seen := plan.SchemaOf(n)
+	forms := make([]number, len(seen.Columns))
+	if hasDecimals(n) {
+		forms = newWidener().node(useDisplayScales(n)).cols
+	}
+	for i, x := range forms {
+		t := seen.Type(i)
+		if x.huge == declaredHuge || x.wide && x.keepsDigits(t.Kind) {
+			t = t.AsDigits()
+		}
+		stored.Add(seen.Columns[i].Name, t.Stored())
+	}
+	return ForColumns(n, stored.Kinds), stored
+}
+
+// ForColumns returns the rows of a bound plan with digits where a kind stores them.
+func ForColumns(n plan.Node, kinds collate.Kinds) plan.Node {
+	if !slices.ContainsFunc(kinds, collate.Kind.StoresDigits) {
+		return n
+	}
+	p := &plan.Project{Input: n, Names: plan.NamesOf(n)}
+	for i, x := range plan.ColumnsOf(n) {
+		p.Exprs = append(p.Exprs, plan.AsStored(x, kinds.At(i).Type()))
+	}
+	return p
+}
