@@ -249,7 +249,7 @@ func appendWide(dst []byte, s string, to collate.Type) (_ []byte, ok bool) {
 	if to.AnyScale {
 		return decimal.Pad(n.Append(dst), len(dst), decimal.DisplayScale(s)), ok
 	}
-	if to.Storage == column.Float {
+	if to.Scale > 0 {
 		return appendAsFloat(dst, n), ok
 	}
 	return n.Append(dst), ok

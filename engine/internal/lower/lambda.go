@@ -41,9 +41,9 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	}
 	switch body := s.over(cols).number(e.Body); {
 	case e.Func.Name == "LIST_REDUCE" && result.IsWide():
-		return ofDigits(withBody(&c, body.asPart(), textType, column.String), result)
+		return ofDigits(withBody(&c, body.asPart(result), textType, column.String), result)
 	case e.Func.Name == "LIST_TRANSFORM" && body.needsDigits(result):
-		return plain(withBody(&c, body.asPart(), collate.AnyJSON, column.String))
+		return plain(withBody(&c, body.asPart(result), collate.AnyJSON, column.String))
 	case e.Func.Name == "LIST_TRANSFORM", e.Func.Name == "LIST_REDUCE", !body.wide:
 		c.Body = body.narrowed()
 	default: // the function only compares its values

@@ -16,20 +16,24 @@ import (
 
 var textType = collate.Type{Storage: column.String}
 
-// asPart returns the text that n has within a nested value.
-func (n number) asPart() plan.Expr {
+// asPart returns the text that n, a value of the type t, has within a nested value.
+func (n number) asPart(t collate.Type) plan.Expr {
 	scale := int64(function.AsFloat)
-	if n.storage == column.Int {
+	if n.storage == column.Int || plan.IsLongWhole(t) {
 		scale = 0
 	}
 	return n.widened().as(function.WideText, integer(scale))
 }
 
 // asJSON is asPart with null for NULL.
-func (n number) asJSON() plan.Expr { return operator("COALESCE", n.asPart(), text("null")) }
+func (n number) asJSON(t collate.Type) plan.Expr {
+	return operator("COALESCE", n.asPart(t), text("null"))
+}
 
 // needsDigits reports whether n, a value of the type t, must enter a nested value by asPart.
-func (n number) needsDigits(t collate.Type) bool { return t.IsWide() && n.mayBeLong() }
+func (n number) needsDigits(t collate.Type) bool {
+	return t.IsWide() && n.mayBeLong() || plan.IsLongWhole(t)
+}
 
 // ofDigits returns the numbers of the type t whose digits are in the STRING x.
 func ofDigits(x plan.Expr, t collate.Type) number {
@@ -94,11 +98,12 @@ func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 			return ofDigits(partAsText(f, args[0].x, args[1].narrowed()), t), true
 		}
 	case f == function.MakeList || f == function.MakeStruct:
-		if slices.ContainsFunc(args, number.mayBeLong) {
+		isWhole := func(x plan.Expr) bool { return plan.IsLongWhole(plan.TypeOf(x)) }
+		if slices.ContainsFunc(args, number.mayBeLong) || slices.ContainsFunc(e.Args, isWhole) {
 			return literal(e, args[1:]), true
 		}
 	case f == function.BuiltIn("TO_JSON") && args[0].needsDigits(plan.TypeOf(e.Args[0])):
-		return plain(args[0].asJSON()), true
+		return plain(args[0].asJSON(plan.TypeOf(e.Args[0]))), true
 	}
 	return number{}, false
 }
@@ -116,9 +121,9 @@ func literal(e *plan.Call, parts []number) number {
 	for i, x := range parts {
 		switch {
 		case asDigits:
-			xs[i] = x.asPart()
+			xs[i] = x.asPart(t.Elem())
 		case members != nil && x.needsDigits(members[i].Type):
-			xs[i], members[i].Type = x.asPart(), collate.AnyJSON
+			xs[i], members[i].Type = x.asPart(members[i].Type), collate.AnyJSON
 		default:
 			xs[i] = x.narrowed()
 		}
@@ -140,15 +145,16 @@ func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 	if len(args) == 0 || !args[at].needsDigits(plan.TypeOf(g.Args[at])) {
 		return g, false
 	}
+	t := plan.TypeOf(g.Args[at])
 	g.Args = arguments(g, args)
 	switch x := args[at]; g.Func {
 	case function.Collect:
-		g.Func, g.Args[1] = function.CollectJSON, x.asJSON()
+		g.Func, g.Args[1] = function.CollectJSON, x.asJSON(t)
 	case function.MinN, function.MaxN:
-		g.Args[0], g.Args[3] = x.asPart(), &plan.Const{Value: column.BoolValue(true)}
+		g.Args[0], g.Args[3] = x.asPart(t), &plan.Const{Value: column.BoolValue(true)}
 	case function.Histogram:
 		g.Func, g.Args[0] = function.WideHistogram, x.key()
-		if x.storage == column.Int {
+		if x.storage == column.Int || plan.IsLongWhole(t) {
 			g.Func = function.HugeHistogram
 		}
 	default:

@@ -363,6 +363,12 @@ func Huge(x Expr) Expr { return OfDigits(x, HugeInt) }
 // must have no more than the scale of t.
 func OfDigits(x Expr, t collate.Type) Expr { return &Cast{X: x, To: t.Storage, Kind: t.Kind} }
 
+// IsLongWhole reports whether t is a DECIMAL of more than 15 digits without a fraction.
+func IsLongWhole(t collate.Type) bool {
+	hasFraction := t.AnyScale || t.Scale > 0
+	return t.Of == column.Decimal && t.IsWide() && !hasFraction
+}
+
 func isHuge(x Expr) bool { return x.Type() == column.Int && kindOf(x).IsHuge() }
 
 // asInteger returns x as a huge INT if it has the digits of declared whole numbers.

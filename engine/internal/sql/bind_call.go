@@ -134,8 +134,8 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 		}
 	}
 	x, err := b.applied(f, tok, b.withDurations(args)...)
-	if err != nil && !slices.Equal(inOwnForms(args), args) { // f may take an INT or a STRING
-		return b.applyFunc(f, tok, inOwnForms(args))
+	if err != nil && b.otherForms(args) != nil {
+		return b.applyFunc(f, tok, b.otherForms(args))
 	}
 	if _, placed := err.(*Error); placed {
 		return nil, err

@@ -289,7 +289,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 
 // constantElements returns the elements of a literal or short constant list, and else nil.
 func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
-	if !isConstant(list) || t.IsWide() {
+	if !isConstant(list) {
 		return nil
 	}
 	v, err := eval.ShortConstant(list)
@@ -305,6 +305,11 @@ func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
 	nested.Load(&all, l.Elements, int(l.Start[0]), l.Len(0), nil, &t)
 	if len(all.Lost) > 0 {
 		return nil
+	}
+	if t.IsWide() && t.Storage == column.Float {
+		var f nested.Finder
+		f.Begin(l.Elements, nested.AppendRange(nil, l.Start[0], l.End[0]), nil)
+		f.LoadDigits(&all)
 	}
 	for i := range all.Len() {
 		values = append(values, &plan.Const{Value: all.Value(i), Kind: t.Kind})

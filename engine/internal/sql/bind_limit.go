@@ -75,6 +75,7 @@ func (b *binder) countValue(e ast.Expr, clause clause) (column.Value, error) {
 		return column.IntValue(1), err
 	}
 	*b.varies = true
+	x = b.wholeAsInt(x)
 	values, err := b.cat.Values(b.ctx, &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: []plan.Expr{x}, Names: []string{"rows"}})
 	if err != nil {
 		return column.Value{}, b.at(start(e), err)

@@ -56,6 +56,28 @@ func inOwnForms(xs []plan.Expr) []plan.Expr {
 	return own
 }
 
+// wholeAsInt returns x where an INT is needed. It converts a wide DECIMAL without a fraction, whose
+// column may be an INT.
+func (b *binder) wholeAsInt(x plan.Expr) plan.Expr {
+	if b.dialect.Rules().declaredNumbers && plan.IsLongWhole(plan.TypeOf(x)) {
+		return plan.Convert(x, column.Int)
+	}
+	return x
+}
+
+// otherForms returns the arguments for a function that does not take them as they are declared, or
+// nil if they have no other forms.
+func (b *binder) otherForms(args []plan.Expr) []plan.Expr {
+	others := inOwnForms(args)
+	for i, x := range others {
+		others[i] = b.wholeAsInt(x)
+	}
+	if slices.Equal(others, args) {
+		return nil
+	}
+	return others
+}
+
 // passed binds a column of a result, or a key.
 func (b *binder) passed(e ast.Expr, sc *scope) (plan.Expr, error) {
 	x, err := b.expr(e, sc)

@@ -209,7 +209,7 @@ func intConst(n int64) plan.Expr { return &plan.Const{Value: column.IntValue(n)}
 
 // position returns x, which is at token at, as an index.
 func (b *binder) position(x plan.Expr, at int) (plan.Expr, error) {
-	if x = plan.AsNumber(x); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
+	if x = b.wholeAsInt(plan.AsNumber(x)); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
 		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
 	}
 	return plan.Convert(x, column.Int), nil

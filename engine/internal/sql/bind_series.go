@@ -90,9 +90,8 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	}
 	b.inOneZone(args)
 	ofInstants := slices.ContainsFunc(args, plan.IsInstant)
-	comparedAsInts(args)
 	for i, x := range plan.InISO(args) {
-		args[i] = b.seriesBound(plan.AsNumber(x), ofInstants)
+		args[i] = b.seriesBound(b.wholeAsInt(plan.AsNumber(x)), ofInstants)
 	}
 	if step != nil {
 		args = append(args, step)

@@ -157,6 +157,9 @@ func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc 
 	} else if f.Args == 2 && plan.IsAlwaysNull(args[1]) {
 		args[1] = plan.Convert(args[1], column.Int)
 	}
+	if f.EndsWithInt || f.Offset {
+		args[f.Args-1] = b.wholeAsInt(args[f.Args-1])
+	}
 	var only plan.Expr
 	if e.Nulls == "IGNORE" {
 		only = args[0]

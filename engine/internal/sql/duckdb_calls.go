@@ -47,8 +47,12 @@ func relativeSubstring(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Ex
 }
 
 func checkedShift(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	most := int64(62)
+	if t := plan.TypeOf(args[0]); t.IsHuge() {
+		most = int64(min(t.Definition().Bits-1, 126))
+	}
 	if args[1].Type() == column.Int {
-		args[1] = within(args[1], column.IntValue(0), column.IntValue(62), false)
+		args[1] = within(args[1], column.IntValue(0), column.IntValue(most), false)
 	}
 	return args, nil
 }

@@ -166,6 +166,9 @@ func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
 	v, kind, err := pgtype.NewDecoder(oid, false, "an array", &losses).InZone(b.zone.name).Decode([]byte(c.Value.Str))
+	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // with all digits
+		return plan.ConvertNested(x, collate.ListOf(collate.Numeric))
+	}
 	b.warnings = append(b.warnings, losses.Warnings()...)
 	return &plan.Const{Value: v, Kind: kind}, err
 }
