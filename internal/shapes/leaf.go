@@ -22,6 +22,8 @@ func (l Leaf) Field(columns []column.Field) column.Field {
 	name := columns[l.Col].Name + l.Path[1:]
 	if l.Length {
 		name = "length of " + name
+	} else if l.IsOfInterval() {
+		name = l.Path[len(valuePrefix):] + " of " + columns[l.Col].Name
 	} else if l.IsValue() {
 		name = "value of " + columns[l.Col].Name
 	}

@@ -235,7 +235,10 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 // split adds the parts of the texts in a to some leaves of its column. It returns false if that is
 // not possible for any of them.
 func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
-	if leaves[0].IsValue() { // a column has no more than one, and then no others
+	if leaves[0].IsOfInterval() {
+		return addIntervals(a, leaves)
+	}
+	if leaves[0].IsValue() { // any other column has no more than one, and then no others
 		return len(leaves) == 1 && leaves[0].addValues(a)
 	}
 	var t Tree

@@ -22,6 +22,48 @@ const (
 	durationPath = valuePrefix + "duration" // times.Durations
 )
 
+// intervalPaths are those of the three leaves for intervals that are no durations.
+var intervalPaths = []string{valuePrefix + "months", valuePrefix + "days", valuePrefix + "micros"}
+
+func valueLeaf(col int, path string) Leaf {
+	return Leaf{Col: col, Path: path, Type: collate.Type{Storage: column.Int}}
+}
+
+// DurationLeaf returns the leaf that has a column as the numbers of times.Durations.
+func DurationLeaf(col int) Leaf { return valueLeaf(col, durationPath) }
+
+// IntervalLeaves returns the leaves with the months, the days and the microseconds of a column.
+func IntervalLeaves(col int) (leaves []Leaf) {
+	for _, path := range intervalPaths {
+		leaves = append(leaves, valueLeaf(col, path))
+	}
+	return leaves
+}
+
+// IsOfInterval reports whether l is one of IntervalLeaves.
+func (l Leaf) IsOfInterval() bool { return slices.Contains(intervalPaths, l.Path) }
+
+// addIntervals adds the strings in a to IntervalLeaves. It returns false if one is no interval.
+func addIntervals(a *column.Array, leaves []*leafBuilder) bool {
+	if !slices.EqualFunc(leaves, intervalPaths, func(b *leafBuilder, path string) bool { return b.Path == path }) {
+		return false
+	}
+	for row := range a.N {
+		iv, ok := times.ParseInterval(textOf(a, row))
+		for i, n := range [...]int64{int64(iv.Months), int64(iv.Days), iv.Micros} {
+			switch {
+			case a.IsNull(row):
+				leaves[i].AppendNull()
+			case !ok:
+				return false
+			default:
+				leaves[i].AppendInt(n)
+			}
+		}
+	}
+	return true
+}
+
 // InstantPath returns the path of the leaf that has the instants of timestamps in an order.
 func InstantPath(o times.Order) string { return fmt.Sprintf("%sinstant%d", valuePrefix, o) }
 
@@ -55,9 +97,12 @@ func ValueLeaves(kinds collate.Kinds, columns int, first func(col int) *column.A
 			paths = lengthPaths(kinds.At(col).Of)
 		} else if a := first(col); a != nil && hasManyStrings(a) {
 			paths = slices.DeleteFunc(candidatePaths(kinds.At(col), a.Stats.Times), func(path string) bool { return !beginsWithValues(a, path) })
+			if len(paths) == 0 && kinds.At(col).Of == column.Interval {
+				leaves = append(leaves, IntervalLeaves(col)...)
+			}
 		}
 		if len(paths) > 0 {
-			leaves = append(leaves, Leaf{Col: col, Path: paths[0], Type: collate.Type{Storage: column.Int}})
+			leaves = append(leaves, valueLeaf(col, paths[0]))
 		}
 	}
 	return leaves

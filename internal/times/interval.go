@@ -115,6 +115,9 @@ func IntervalUnit(name string) (unit Interval, ok bool) {
 // hours ago, 1h30m, 3 04:05, and P1Y2M3DT4H of ISO 8601. A last number without a unit counts
 // seconds. In a text without blanks, a sign at the start is that of all parts.
 func ParseInterval(s string) (sum Interval, ok bool) {
+	if iv, ok := parsePlainInterval(s); ok {
+		return iv, true
+	}
 	if micros, ok := ParseTimeOfDay(s); ok {
 		return Interval{Micros: micros}, true
 	}
@@ -139,6 +142,26 @@ func ParseInterval(s string) (sum Interval, ok bool) {
 		sum, ok = sum.Times(-1)
 	}
 	return sum, ok && !p.bad
+}
+
+// parsePlainInterval is ParseInterval for the usual texts of Append, without signs.
+func parsePlainInterval(s string) (iv Interval, ok bool) {
+	var counts [3]int32
+	p := parser{s: s}
+	for i, unit := range [...]string{" year", " month", " day"} {
+		if n := p.digits(); n > 0 && n < 7 && strings.HasPrefix(p.s[n:], unit) {
+			counts[i] = int32(p.number(n, n))
+			p.s = p.s[len(unit):]
+			p.eat('s')
+			p.need(p.s == "" || p.eat(' '))
+		}
+	}
+	iv = Interval{Months: 12*counts[0] + counts[1], Days: counts[2]}
+	ok = s != ""
+	if p.s != "" {
+		iv.Micros, ok = parsePlainClock(p.s)
+	}
+	return iv, ok && !p.bad
 }
 
 // intervalPart reads a number with its unit, or a time of day of any length. In the date of an ISO

@@ -52,9 +52,11 @@ func IsUTC(name string) bool {
 
 // Zone finds the offsets of times that are mostly in the same zone and period.
 type Zone struct {
-	name          string
-	location      *time.Location
-	from, to, sec int64 // the last period, and its offset
+	name     string
+	location *time.Location
+	last     period
+	known    *[256][2]period // see periodOf
+	lookups  int
 }
 
 // Choose makes z the zone with a name such as Europe/Berlin, or with an offset such as +02:00.
@@ -68,16 +70,43 @@ func (z *Zone) Choose(name string) (err error) {
 
 // Ahead returns the UTC offset of the zone, in microseconds, at an instant.
 func (z *Zone) Ahead(micros int64) int64 {
-	if micros < z.from || micros >= z.to {
-		t := time.UnixMicro(micros).In(z.location)
-		_, sec := t.Zone()
-		from, to := t.ZoneBounds()
-		z.from, z.to, z.sec = from.UnixMicro(), to.UnixMicro(), int64(sec)
-		if to.IsZero() {
-			z.to = math.MaxInt64
+	if !z.last.has(micros) {
+		z.last = z.periodOf(micros)
+	}
+	return z.last.ahead
+}
+
+// period is a time during which a zone has one offset, in microseconds.
+type period struct{ from, to, ahead int64 }
+
+func (p period) has(micros int64) bool { return micros >= p.from && micros < p.to }
+
+// periodOf looks a period up. A zone that is asked for many keeps two for each 102 days.
+func (z *Zone) periodOf(micros int64) period {
+	const many = 16
+	z.lookups++
+	if z.lookups == many {
+		z.known = new([256][2]period)
+	}
+	var none [2]period
+	near := &none
+	if z.known != nil {
+		near = &z.known[uint8(micros>>43)]
+	}
+	for _, p := range near {
+		if p.has(micros) {
+			return p
 		}
 	}
-	return z.sec * 1e6
+	t := time.UnixMicro(micros).In(z.location)
+	_, sec := t.Zone()
+	from, to := t.ZoneBounds()
+	p := period{from.UnixMicro(), to.UnixMicro(), int64(sec) * 1e6}
+	if to.IsZero() {
+		p.to = math.MaxInt64
+	}
+	near[0], near[1] = p, near[0]
+	return p
 }
 
 // Instant returns the instant at which clocks in the zone show a time. As in PostgreSQL, a time

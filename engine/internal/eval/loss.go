@@ -313,6 +313,7 @@ func (c *conjunction) keep(all condition, b *vector.Batch) ([]int32, error) {
 	b.Losses = &c.probe
 	defer func() { b.Losses = tally }()
 	kept, err := all.keep(b, nil)
+	tally.CountTimeTexts(c.probe.TakeTimeTexts())
 	if c.probe.Take() == nil || err != nil {
 		return kept, err
 	}

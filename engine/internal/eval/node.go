@@ -294,11 +294,14 @@ type call struct {
 	out     vector.Vec
 	lost    *reporter // may be nil
 	forgets bool
+
+	convertsTimes bool
 }
 
 // call returns the node that computes e with a kernel, which takes args.
 func (c compiler) call(e *plan.Call, args []plan.Expr, kernel function.Kernel) *call {
 	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), forgets: forgets(e), args: make([]*vector.Vec, len(args))}
+	n.convertsTimes = plan.ConvertsTimes(e)
 	if !e.Overload.Nested {
 		n.nodes = c.compileAll(args)
 		return n
@@ -351,6 +354,9 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 	}
 	if len(n.out.Lost) > 0 {
 		n.lost.report(b, &n.out, n.args...)
+	}
+	if n.convertsTimes && !same {
+		b.Losses.CountTimeTexts(int64(b.Len()))
 	}
 	n.out.Const = same && b.Len() > 0
 	if n.forgets && n.out.IsOwn() {

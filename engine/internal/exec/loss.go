@@ -17,6 +17,7 @@ func (q *query) countLosses(ctx context.Context, src source, workers []pipelineW
 	var losses []loss.Loss
 	for w := range workers {
 		losses = append(losses, workers[w].losses.Take()...)
+		passTimeTexts(ctx, &workers[w].losses)
 	}
 	count := func(losses []loss.Loss) {
 		if len(losses) == 0 {
@@ -37,6 +38,13 @@ func (q *query) countLosses(ctx context.Context, src source, workers []pipelineW
 	count(losses)
 	if r, ok := src.(*remote); ok {
 		count(r.losses.Take())
+	}
+}
+
+// passTimeTexts moves the count of parsed and formatted times to the tally of the statement.
+func passTimeTexts(ctx context.Context, from *loss.Tally) {
+	if n := from.TakeTimeTexts(); n > 0 {
+		loss.From(ctx).CountTimeTexts(n)
 	}
 }
 

@@ -238,6 +238,7 @@ func (r *chunkReader) narrow(ctx context.Context, st *stage) bool {
 	r.stage, r.filter, r.passed = st, r.filters[st], r.passed[:0]
 	b, left := &r.batch, r.left()
 	b.Stop, b.Losses = ctx.Err, &r.losses
+	defer passTimeTexts(ctx, &r.losses)
 	for lo := 0; lo < left; lo += r.scan.step {
 		r.window(b, lo, min(lo+r.scan.step, left))
 		if err := errors.Join(ctx.Err(), r.room.Run(b)); r.losses.Take() != nil || err != nil {

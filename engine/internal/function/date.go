@@ -56,36 +56,36 @@ var dateFunctions = []*Func{
 			return monthNames[mon-1]
 		})},
 
-	{Name: "DATE", Class: classDate, Returns: column.Date, strictError: notATime, StrictInCasts: true, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{days: m.days} })},
+	{Name: "DATE", Class: classDate, Returns: column.Date, strictError: notATime, StrictInCasts: true, KeepsInfinity: true, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{days: m.days} })},
 	{Name: "TIME", Class: classDate, Returns: column.Time, readsClock: true, strictError: notATime, StrictInCasts: true, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
-	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, strictError: notATime, StrictInCasts: true, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
+	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, strictError: notATime, StrictInCasts: true, KeepsInfinity: true, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
 		Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{m.days, m.micros, true} })},
 	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: within(times.Day, dateOfDate(lastDay))},
-	{Name: "DATE_TRUNC", Class: classDate, Truncates: ByUnit, kindOf: kindByUnit, Zone: KeepsZone, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(withNative(text2(dateTrunc), nativeDateTrunc))},
+	{Name: "DATE_TRUNC", Class: classDate, Truncates: ByUnit, kindOf: kindByUnit, Zone: KeepsZone, KeepsInfinity: true, SampleString: "HOUR", Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(withNative(text2(dateTrunc), nativeDateTrunc))},
 
-	{Name: "TIME_BUCKET", Class: classDate, Truncates: ByWidth, kindOf: kindByWidth, Zone: KeepsZone, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
-	{Name: "DATE_BIN", Class: classDate, Truncates: ByWidth, kindOf: kindByWidth, Zone: KeepsZone, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
+	{Name: "TIME_BUCKET", Class: classDate, Truncates: ByWidth, kindOf: kindByWidth, Zone: KeepsZone, KeepsInfinity: true, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
+	{Name: "DATE_BIN", Class: classDate, Truncates: ByWidth, kindOf: kindByWidth, Zone: KeepsZone, KeepsInfinity: true, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
 	{Name: "AGE", Class: classDate, Returns: column.Interval, Usage: "AGE([a, ]b)", Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: overloads(text2(ageText))},
-	{Name: "CONVERT_TZ", Class: classDate, Returns: column.Timestamp, Zone: OfInstant, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
+	{Name: "CONVERT_TZ", Class: classDate, Returns: column.Timestamp, Zone: OfInstant, KeepsInfinity: true, SampleString: "UTC", Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
 	InZone,
 	{Name: "ISINF", Class: classDate, Zone: OfInstant, Usage: "ISINF(x)", Doc: "whether a date or a number is infinity or -infinity", Overloads: isInfinite(true)},
 	{Name: "ISFINITE", Class: classDate, Zone: OfInstant, Usage: "ISFINITE(x)", Doc: "whether a date or a number is neither infinity nor -infinity", Overloads: isInfinite(false)},
-	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Direction: 1, Slopes: slopesOfMove, Zone: KeepsZone, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
+	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Direction: 1, Slopes: slopesOfMove, Zone: KeepsZone, KeepsInfinity: true, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
 		Overloads: shifts(1)},
-	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Direction: -1, Slopes: slopesOfMove, Zone: KeepsZone, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
+	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Direction: -1, Slopes: slopesOfMove, Zone: KeepsZone, KeepsInfinity: true, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
 		Overloads: shifts(-1)},
-	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Zone: KeepsZone, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
+	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Zone: KeepsZone, KeepsInfinity: true, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
 		Overloads: overloads(timestampAdd)},
-	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Slopes: slopesOfDateDiff, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
+	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Slopes: slopesOfDateDiff, SampleString: "HOUR", Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
 		Overloads: overloads(withNative(try2(dateDiff), fn2(daysBetween)), inUnits(boundariesCrossed))},
-	{Name: "TIMESTAMPDIFF", Class: classDate, Slopes: slopesOfWholeUnits, Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
+	{Name: "TIMESTAMPDIFF", Class: classDate, Slopes: slopesOfWholeUnits, SampleString: "HOUR", Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
 	{Name: "TIMEDIFF", Class: classDate, Returns: column.Interval, LongTime: true, Zone: OfInstant, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
 
 	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
 		Overloads: mysqlFormats.writing()},
 	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(prepared(timeFormat))},
 	{Name: "STR_TO_DATE", Class: classDate, format: mysqlFormats, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(mysqlFormats.reading())},
-	{Name: "STRFTIME", Class: classDate, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
+	{Name: "STRFTIME", Class: classDate, KeepsInfinity: true, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
 		Overloads: cFormats.writing()},
 	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: cFormats, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(cFormats.reading())},
 	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: patternFormats.writing()},
@@ -170,6 +170,9 @@ func dateTrunc(dst []byte, name, s string) ([]byte, error) {
 
 var nativeDateTrunc = withConstants(column.Int, []column.Type{column.String, column.Int}, func(texts []string) (Kernel, error) {
 	u, err := singleUnit(texts[0])
+	if u.months == 0 && u.micros <= day {
+		return mapInstants(1, func(micros int64) int64 { return micros - (micros-firstMicro)%u.micros }), err
+	}
 	return mapInstants(1, func(micros int64) int64 { return u.start(ofEpoch(micros)).sinceEpoch() }), err
 })
 

@@ -54,10 +54,15 @@ var (
 	IntervalPart = ofIntervals("PART OF INTERVAL",
 		Overload{Args: []column.Type{column.String, column.String}, Result: column.Int, Eval: intervalPart},
 		Overload{Args: []column.Type{column.Int, column.String}, Result: column.Int, Eval: intervalPart})
+
+	// PartOfLeaves is IntervalPart for an interval that is given as its months, days and microseconds.
+	PartOfLeaves = ofIntervals("PART OF INTERVAL LEAVES",
+		withConstants(column.Int, []column.Type{column.Int, column.Int, column.Int, column.String}, partOfLeaves))
 )
 
 func init() {
-	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart)
+	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart, PartOfLeaves)
+	PartOfLeaves.Protocol8 = true
 	ToInterval.Returns = column.Interval
 }
 
@@ -164,6 +169,27 @@ func intervalPart(args []*vector.Vec, out *vector.Vec) error {
 		}
 		return nil
 	})
+}
+
+func partOfLeaves(texts []string) (Kernel, error) {
+	part := intervalParts[texts[3]]
+	if part == nil {
+		return nil, fmt.Errorf("an interval has no %s", texts[3])
+	}
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		months, days, micros := args[0].Int, args[1].Int, args[2].Int
+		for i := range out.Int {
+			iv := times.Interval{Months: int32(months[i]), Days: int32(days[i]), Micros: micros[i]}
+			out.Int[i] = part(iv)
+			if uint64(months[i]|days[i]|micros[i]>>40) < 1<<16 || out.IsNull(i) {
+				continue
+			}
+			if max(months[i], days[i]) > math.MaxInt32 || !partsFit(iv) {
+				out.Lose(i)
+			}
+		}
+		return nil
+	}, nil
 }
 
 // partsFit reports whether all intervalParts of iv fit an INT.

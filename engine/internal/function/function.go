@@ -64,6 +64,10 @@ type Func struct {
 
 	// Zone says what the function does with a TIMESTAMPTZ.
 	Zone ZoneUse
+	// KeepsInfinity says that a STRING result is infinity or -infinity if an argument is.
+	KeepsInfinity bool
+	// SampleString is a valid unit or zone, if the native forms take these from columns, too.
+	SampleString string
 	// LongTime says that the result can be a time of up to 838 hours, as in MySQL.
 	LongTime bool
 	// Direction is 1 for f(time, n, unit) if it moves the time forward, and -1 if back.

@@ -15,7 +15,7 @@ import (
 //
 //   - has an INT wherever its overload has a time, and otherwise the same types,
 //   - needs constants for its other strings, such as a unit, a zone or a format, except for one
-//     that it parses,
+//     that it parses, and in a function with a SampleString,
 //   - returns a time that rises with its first time, or falls by at most NativeSlack.
 
 // NativeSlack is how many days a native function may go back when its argument goes on. Clocks are
@@ -45,7 +45,11 @@ func addNative(f *Func) {
 			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Protocol8: f.Protocol8, onText: f}
 			hide(f.native)
 		}
-		f.native.Overloads = append(f.native.Overloads, *o.native)
+		native := *o.native
+		if f.SampleString != "" {
+			native = byStrings(native)
+		}
+		f.native.Overloads = append(f.native.Overloads, native)
 	}
 }
 
@@ -136,10 +140,11 @@ func withConstants(result column.Type, args []column.Type, prepare func(texts []
 				for i, v := range args {
 					texts[i] = strings.Clone(v.Value(0).Str)
 				}
-				var err error
-				if kernel, err = prepare(texts); err != nil {
+				prepared, err := prepare(texts)
+				if err != nil {
 					return err
 				}
+				kernel = prepared
 			}
 			return kernel(args, out)
 		}

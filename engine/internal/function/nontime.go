@@ -44,8 +44,10 @@ func SkipOf(f *Func) *Skip {
 
 func init() {
 	hide(SkipUnplaced.Func, SkipMissing.Func)
-	for _, name := range []string{"+", "-", "DATE", "TIMESTAMP", "DATE_TRUNC", "TIME_BUCKET", "DATE_ADD", "DATE_SUB", "TIMESTAMPADD", "TIMEZONE", "CONVERT_TZ", "STRFTIME"} {
-		keepInfinity(byName[name])
+	for _, f := range all {
+		if f.KeepsInfinity {
+			keepInfinity(f)
+		}
 	}
 }
 

@@ -26,7 +26,7 @@ var (
 	// MoveInZone takes an instant, months, days and a zone. It returns the instant at which clocks
 	// there show the same time so much later.
 	MoveInZone = &Func{Name: "MOVED IN ZONE", Class: classDate, Returns: column.Timestamp, Protocol8: true,
-		Usage: "MOVED IN ZONE(time, months, days, zone)", Overloads: overloads(moveInZone())}
+		KeepsInfinity: true, Usage: "MOVED IN ZONE(time, months, days, zone)", Overloads: overloads(moveInZone())}
 
 	// ZoneInCodes and ZoneInPatterns take a format of STRFTIME or TO_CHAR, the microseconds of an
 	// instant, and a zone. They return the format with plain text for the zone and its offset.

@@ -60,6 +60,8 @@ type Tally struct {
 	counts  map[counter]Loss
 	partial bool
 	some    atomic.Bool // counts is not empty; clean data takes no lock
+
+	timeTexts atomic.Int64
 }
 
 type counter struct {
@@ -96,6 +98,22 @@ func (t *Tally) Sum(losses ...Loss) { t.Add(t, losses...) }
 
 // Merge adds losses of rows that may have been counted already.
 func (t *Tally) Merge(losses ...Loss) { t.Add(nil, losses...) }
+
+// CountTimeTexts counts times that were parsed or formatted. They lose nothing but speed, and
+// EXPLAIN ANALYZE shows their number.
+func (t *Tally) CountTimeTexts(n int64) {
+	if t != nil {
+		t.timeTexts.Add(n)
+	}
+}
+
+// TakeTimeTexts returns that count, and resets it.
+func (t *Tally) TakeTimeTexts() int64 {
+	if t == nil {
+		return 0
+	}
+	return t.timeTexts.Swap(0)
+}
 
 // SetPartial notes that some rows were not looked at.
 func (t *Tally) SetPartial() {

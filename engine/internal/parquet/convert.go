@@ -25,6 +25,10 @@ func (n *node) convert(v *values) error {
 		default:
 			v.format(t.Timestamp)
 		}
+	case n.logical == timeOfDay:
+		v.clockMicros(n.unit)
+	case n.logical == interval && n.numbers != 0:
+		v.partOfIntervals(n.intervalPart)
 	case n.kind == int96s && n.numbers != 0:
 		return v.countInt96s(n.numbers)
 	case n.kind == int96s:

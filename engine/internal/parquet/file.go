@@ -108,6 +108,9 @@ func (f *File) findFields() {
 			f.addLeaves(col, "$", c.part(), access{})
 		}
 	}
+	for col := 0; col < len(f.fields) && !NoLeaves.Load(); col++ {
+		f.addValueLeaves(col)
+	}
 }
 
 var errEncrypted = errors.New("it is encrypted, and eau2 has no key")

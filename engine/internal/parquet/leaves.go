@@ -32,7 +32,8 @@ const maxLeaves = 1 << 11
 // NoLeaves makes the files that are opened have no leaves. It is for tests.
 var NoLeaves atomic.Bool
 
-// Leaves returns the parts of nested columns that can be read without their text.
+// Leaves returns the parts of nested columns that can be read without their text, and the numbers
+// of times of day and intervals.
 func (f *File) Leaves() []shapes.Leaf { return f.parts }
 
 // addLeaves adds the leaves in p, which is at a path of a column.

@@ -20,8 +20,10 @@ type node struct {
 
 	// width is what the values of a decimal or uint64 need.
 	width typetext.Width
-	// numbers is the unit in which dates and timestamps are read as INTs, or 0 for their strings.
+	// numbers is the unit in which times are read as INTs, or 0 for their strings.
 	numbers times.Unit
+	// intervalPart says which of shapes.IntervalLeaves is read, if an interval has numbers.
+	intervalPart int
 
 	isVariant bool
 	bytesAs   bytesForm

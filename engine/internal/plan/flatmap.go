@@ -171,12 +171,3 @@ func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
 	}
 	return p, prunedIndexes(need)
 }
-
-// useScales lets the numbers of times pass an UNNEST.
-func (n *FlatMap) useScales() (Node, []Expr) {
-	m, columns := overScales(n)
-	if columns == nil {
-		return m, nil
-	}
-	return m, slices.Concat(columns, ColumnsOf(m)[widthOf(m)-len(n.Parts):])
-}

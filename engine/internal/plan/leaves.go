@@ -152,6 +152,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 				wanted = append(wanted, p)
 			}
 			wanted = append(wanted, wantedInstants(e)...)
+			wanted = append(wanted, partsOfInterval(e)...)
 			return true
 		})
 	}
@@ -183,6 +184,9 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			return leaf, nil
 		}
 		if leaf := found.computeOfList(e); leaf != nil {
+			return leaf, nil
+		}
+		if leaf := found.computeOfInterval(e); leaf != nil {
 			return leaf, nil
 		}
 		replaced, _ := MapChildren(e, replace)

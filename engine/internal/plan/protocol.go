@@ -41,6 +41,9 @@ func NeedsProtocol8(n Node) bool {
 }
 
 func isOfProtocol8(c *Call) bool {
+	if hasVariableStrings(c) {
+		return true
+	}
 	isKey := c.Func == function.Key || c.Func == function.Sortable
 	if c.Func.Protocol8 || isKey && collate.OfArg(constAt(c, 1)).HasDomains() {
 		return true

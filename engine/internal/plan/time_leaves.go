@@ -12,7 +12,8 @@ import (
 
 // A table may have the numbers of a column in a value leaf: see package shapes. Those of times of
 // day and intervals give their strings again, so a scan reads them in place of the column. Those of
-// spelled timestamps replace it only where its instants count.
+// spelled timestamps replace it only where its instants count, and those of intervals with months
+// where their parts do.
 
 // lengthLeaf returns the leaf that has a column of the table as the numbers of a scale. That is nil
 // if there is none.
@@ -66,6 +67,35 @@ func instantsIn(c *Call, i int) []part {
 		{col: col.Index, path: shapes.InstantPath(k.Order)},
 		{col: col.Index, path: shapes.InstantPath(k.Order &^ times.ShortYears)},
 	}
+}
+
+// partsOfInterval returns the leaves from which e could be computed, if it is a part of an interval.
+func partsOfInterval(e Expr) (parts []part) {
+	if args := callOf(function.IntervalPart, e); args != nil {
+		if col, ok := args[0].(*Column); ok {
+			for _, l := range shapes.IntervalLeaves(col.Index) {
+				parts = append(parts, part{col: l.Col, path: l.Path})
+			}
+		}
+	}
+	return parts
+}
+
+// computeOfInterval is compute for the leaves of intervals.
+func (leaves leafColumns) computeOfInterval(e Expr) Expr {
+	var args []Expr
+	for _, p := range partsOfInterval(e) {
+		if leaves[p] == nil {
+			return nil
+		}
+		args = append(args, NewColumn(leaves[p].Index, firstArg(e.(*Call)).String(), intType))
+	}
+	if args == nil {
+		return nil
+	}
+	c := TypedCall(function.PartOfLeaves, intType, append(args, e.(*Call).Args[1])...)
+	c.Try = e.(*Call).Try
+	return c
 }
 
 // wantedInstants returns the parts from which the topmost operator of e could take instants.

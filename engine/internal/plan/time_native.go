@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -78,9 +79,13 @@ func (n *nativeCall) convertArg(i int) bool {
 		n.row[0] = column.StringValue(sample)
 		return ok
 	}
+	if !isTime && x.Type() == column.String {
+		n.row[i] = column.StringValue(n.text.Func.SampleString)
+		return n.row[i].Str != "" && isRepeatable(x)
+	}
 	if !isTime {
 		n.row[i], _ = column.IntValue(1).As(x.Type())
-		return x.Type() != column.String
+		return true
 	}
 	t, ok := timeOf(x)
 	if !ok || t.HasOdd() && n.text.Func.Class == "operator" { // for + and -, these are errors
@@ -134,7 +139,10 @@ func (n *nativeCall) instants(clock bool) Expr {
 		}
 	}
 	t := scaled{Scale: n.bounds(), n: n.native}
-	if !clock {
+	if unit := n.text.Args[0]; n.text.Func.Truncates == function.ByUnit && isVariable(unit) {
+		t.Scale = &times.Scale{Unit: t.Unit, Lo: t.Lo, Hi: t.Hi, Forms: []times.Form{times.Date, times.Computed}}
+		t.code = mustCall(function.UnitHasClock, silent(unit))
+	} else if !clock {
 		t = t.implicitly(t.In(times.Day, times.Date))
 	}
 	return WithKind(t.text(), n.text.Kind)
@@ -184,6 +192,28 @@ func makesTimes(e Expr) bool {
 		_, o := c.Func.Native(c.Overload)
 		return c.Func == function.TimeText || c.Func.ParsesTimes(c.Overload) || o != nil && !slices.Contains(c.Overload.Args, column.String)
 	})
+}
+
+// hasVariableStrings reports whether c is a native call with a unit or zone that is no constant.
+func hasVariableStrings(c *Call) bool {
+	f, _ := c.Func.OnText(c.Overload)
+	varies := func(x Expr) bool { return x.Type() == column.String && isVariable(x) }
+	return f != nil && f.SampleString != "" && slices.ContainsFunc(c.Args, varies)
+}
+
+// ConvertsTimes reports whether c parses or formats a time or an interval in each row.
+func ConvertsTimes(c *Call) bool {
+	switch f := c.Func; f {
+	case function.TimeText, function.LengthText, function.ISO, function.WriteTimes, function.ReadTimes:
+		return true
+	case function.Key, function.Sortable:
+		k := collate.OfArg(constAt(c, 1))
+		return k.HasTimes() || k.Of == column.Interval
+	default:
+		isText := func(x Expr) bool { return x.Type() == column.String && isVariable(x) }
+		hasTexts := isText(c) || slices.ContainsFunc(c.Args, isText) && !hasVariableStrings(c)
+		return hasTexts && (f.Class == "date" || f.Class == "interval" || f.TakesTimes())
+	}
 }
 
 // OnText returns the call of the function on text for which a native call stands, or nil if c is

@@ -205,6 +205,9 @@ func simplifyScaled(c *Call) Expr {
 	if s := function.SkipOf(c.Func); ok && s != nil {
 		return t.skip(s)
 	}
+	if c.Func.TakesTimes() && slices.ContainsFunc(c.Args, isInfinite) {
+		return cmp.Or(aroundInfinities(c), Expr(c))
+	}
 	if !ok || c.Func.IsUser() || !t.Whole() || t.Infinite() && c.Func != function.Key {
 		return c
 	}
@@ -250,6 +253,10 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 	case at > 0:
 	case c.Func == function.Key && t.hasKeys(c.Args[1]):
 		return scaled{Scale: t.Keys(), n: t.checked(c.Check).n}.text()
+	case name == "ISINF" && !t.HasOdd():
+		return operator("<", t.n, integer(t.Lo))
+	case name == "ISFINITE" && !t.HasOdd():
+		return operator(">=", t.n, integer(t.Lo))
 	case name == "DATE":
 		return t.floor(times.Day)
 	case name == "TIME":
@@ -407,8 +414,8 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	case function.AgePart:
 		return "EXTRACT(" + constAt(c, 2).Str + " FROM AGE(" + list(c.Args[:2]) + "))"
-	case function.IntervalPart:
-		return "EXTRACT(" + constAt(c, 1).Str + " FROM " + c.Args[0].String() + ")"
+	case function.IntervalPart, function.PartOfLeaves:
+		return "EXTRACT(" + constAt(c, len(c.Args)-1).Str + " FROM " + c.Args[0].String() + ")"
 	case function.Key, function.Sortable:
 		k := collate.OfArg(constAt(c, 1))
 		return c.Args[0].String() + " AS " + cmp.Or(names.Show(k.EnumName()), k.Of.String())

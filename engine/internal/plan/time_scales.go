@@ -130,11 +130,17 @@ func (n *Project) useScales() (Node, []Expr) {
 	p := *n
 	for i, e := range n.Exprs {
 		t, ok := scaledOf(e)
-		if !ok {
+		l, isList := scaledListOf(e)
+		if !ok && !isList {
 			continue
 		}
 		if columns == nil {
 			columns, p.Exprs, p.Names = ColumnsOf(n), slices.Clone(n.Exprs), slices.Clone(n.Names)
+		}
+		if isList {
+			p.Exprs[i], l.numbers = l.numbers, NewColumn(i, n.Names[i], stringType)
+			columns[i] = l.text()
+			continue
 		}
 		p.Exprs[i], t.n = t.n, ColumnFor(t.n, i, n.Names[i])
 		if t.code != nil {
@@ -196,8 +202,8 @@ func isNull(e Expr) bool {
 }
 
 func (n *Join) useScales() (Node, []Expr) {
-	left, l := useScales(n.Left)
-	right, r := useScales(n.Right)
+	left, l := withListTexts(useScales(n.Left))
+	right, r := withListTexts(useScales(n.Right))
 	if l == nil && r == nil {
 		return n.WithInputs([]Node{left, right}), nil
 	}
@@ -244,6 +250,9 @@ func (n *Aggregate) useScales() (Node, []Expr) {
 			} else if k > 0 && g.Func.Picks() {
 				g.Args[k] = inOrder(x)
 			}
+		}
+		if list := g.collectNumbers(columns[at]); list != nil {
+			columns[at], changed = list, true
 		}
 		if !g.Func.Picks() {
 			continue

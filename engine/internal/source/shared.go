@@ -24,6 +24,7 @@ import (
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -77,8 +78,14 @@ func versionOf(path string, table *lakehouse.Selection) uint64 {
 // lists and of binary values differently.
 const releaseMark = 1
 
+// valueLeavesMark is the same for the releases that have no value leaves in files.
+const valueLeavesMark = 4
+
 // markOf returns what changes the version of an open table.
 func markOf(t Table) uint64 {
+	if f, ok := t.(*load.ColumnFile); ok && slices.ContainsFunc(f.Leaves(), shapes.Leaf.IsValue) {
+		return valueLeavesMark
+	}
 	if f, ok := t.(*load.ColumnFile); ok && (format.HasNanos(f) || slices.ContainsFunc(f.Kinds(), hasListOrBlob)) {
 		return releaseMark
 	}

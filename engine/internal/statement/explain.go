@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -76,6 +77,9 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	r := table(columns, rows...)
 	if st.Analyze {
 		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.core.Runner.Options(s.ctx).ThreadCount())
+		if n := loss.From(s.ctx).TakeTimeTexts(); n > 0 {
+			r.Message += "; " + plan.Plural(n, "time") + " parsed or formatted"
+		}
 	}
 	return r, nil
 }

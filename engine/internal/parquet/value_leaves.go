@@ -1,0 +1,62 @@
+package parquet
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// addValueLeaves adds the leaves that read a flat column of times of day or intervals as numbers.
+func (f *File) addValueLeaves(col int) {
+	var leaves []shapes.Leaf
+	switch n := f.columns[col]; {
+	case !n.flat():
+	case n.logical == interval:
+		leaves = shapes.IntervalLeaves(col)
+	case n.logical == timeOfDay && f.isWithinDay(col):
+		leaves = []shapes.Leaf{shapes.DurationLeaf(col)}
+	}
+	for i, l := range leaves {
+		n := new(*f.columns[col])
+		n.numbers, n.intervalPart = times.Micro, i
+		f.columns, f.parts = append(f.columns, n), append(f.parts, l)
+	}
+}
+
+// isWithinDay reports whether the footer shows that the times of a column are from 00:00 to before
+// 24:00. Only these have the texts of durations.
+func (f *File) isWithinDay(col int) bool {
+	n := f.columns[col]
+	isBeyond := func(g rowGroup) bool {
+		s := &g.columns[n.leaf].stats
+		lo, hi := n.bound(s.min), n.bound(s.max)
+		isWithin := lo.Valid && hi.Valid && hi.Str < "24"
+		return !isWithin && f.nulls(n, s, g.rows) != g.rows
+	}
+	return f.ordered(n) && !f.quirks.badBounds && !slices.ContainsFunc(f.groups, isBeyond)
+}
+
+// clockMicros makes microseconds of times of day with some digits after the second.
+func (v *values) clockMicros(digits int) {
+	factor := int64(math.Pow10(max(digits-6, 6-digits)))
+	for i := 0; i < len(v.ints) && factor > 1; i++ {
+		if digits < 6 {
+			v.ints[i] *= factor
+		} else {
+			v.ints[i] /= factor
+		}
+	}
+}
+
+// partOfIntervals makes numbers of intervals: their months, days or microseconds, for the part 0, 1
+// or 2.
+func (v *values) partOfIntervals(part int) {
+	numbers, factor := v.makeInts(len(v.start)), [...]int64{1, 1, 1000}[part]
+	for i, at := range v.start {
+		numbers[i] = factor * int64(binary.LittleEndian.Uint32(v.text[int(at)+4*part:]))
+	}
+	v.start, v.end = v.start[:0], v.end[:0]
+}

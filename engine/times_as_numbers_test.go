@@ -1,0 +1,63 @@
+package engine_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+// These queries make no strings of times, and answer as they do for strings.
+func TestRareTimesAreComputedAsNumbers(t *testing.T) {
+	const rows = 6000
+	e, file := OpenEngine(t, Options{Threads: 2}), "'"+filepath.Join(t.TempDir(), "t.parquet")+"'"
+	QueryAll(t, e, `CREATE TABLE made AS SELECT i, MAKE_TIMESTAMP(1700000000000000 + i * 7919250000) AS a,
+		IF(i % 7 = 0, NULL, a + INTERVAL (i) MINUTE) AS b,
+		CASE i WHEN 5 THEN 'infinity' WHEN 6 THEN '-infinity' ELSE b END AS until,
+		['day', 'hour', 'month', NULL, 'week'][1 + i % 5] AS unit, ['Europe/Berlin', 'UTC', '-03:30'][1 + i % 3] AS zone,
+		TO_MONTHS(NULLIF(i % 30, 7)) + INTERVAL (i % 9) DAY + TO_SECONDS(i) AS term, b::TIME AS clock
+		FROM RANGE(`+fmt.Sprint(rows)+`) r(i)`)
+	QueryAll(t, e, "COPY made TO "+file+" WITH (typed)")
+	QueryAll(t, e, `CREATE VIEW texts AS SELECT i, unit, zone, (a || '')::TIMESTAMP AS a, (b || '')::TIMESTAMP AS b,
+		(until || '')::TIMESTAMP AS until, (term || '')::INTERVAL AS term, (clock || '')::TIME AS clock FROM made`)
+	converted := func(q string) (n int) {
+		r, err := e.Query(t.Context(), "EXPLAIN ANALYZE "+q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		_, count, _ := strings.Cut(r.Message(), "; ")
+		_, _ = fmt.Sscan(strings.ReplaceAll(count, ",", ""), &n) // there is none for 0
+		return n
+	}
+	for _, q := range []string{
+		"SELECT DATE_TRUNC('day', until) AS x FROM $",
+		"SELECT DATE_TRUNC('month', until + INTERVAL (NULLIF(i, 6)) DAY) AS x FROM $",
+		"SELECT DATE_TRUNC(unit, a) AS x FROM $",
+		"SELECT DATE_TRUNC(unit, until) AS x FROM $",
+		"SELECT b AT TIME ZONE zone AS x FROM $",
+		"SELECT a + term AS x FROM $",
+		"SELECT a AS x FROM $ WHERE clock BETWEEN TIME '09:00' AND TIME '17:00'",
+		"SELECT UNNEST([a, until]) AS x FROM $",
+		"SELECT LIST_MAX(l) AS x FROM (SELECT LIST(b) AS l FROM $ GROUP BY i % 100)",
+		"SELECT LIST_SORT(LIST_FILTER(LIST(b), t -> HOUR(t) > 3))[2] AS x FROM $ GROUP BY i % 100",
+		"SELECT UNNEST(LIST_TRANSFORM([a, b], t -> DATE(t))) AS x FROM $",
+	} {
+		over := func(from string) string { return "(" + strings.ReplaceAll(q, "$", from) + ")" }
+		for _, from := range []string{"made", file} {
+			const values = "SELECT x::TIMESTAMP AS x, LENGTH(x) > 10 AS clock FROM "
+			if got, want := Text(t, e, values+over(from), true), Text(t, e, values+over("texts"), true); got != want {
+				t.Errorf("%s gives\n%.300s\nwant\n%.300s", over(from), got, want)
+			}
+			if n := converted("SELECT COUNT(DISTINCT x) FROM " + over(from)); n != 0 {
+				t.Errorf("%s parses or formats %d times", over(from), n)
+			}
+		}
+		if n := converted("SELECT COUNT(DISTINCT x) FROM " + over("texts")); n < rows {
+			t.Errorf("%s counts only %d strings", over("texts"), n)
+		}
+	}
+}
