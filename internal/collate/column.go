@@ -88,7 +88,9 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 			break
 		}
 		clock = clock || n.Clock
-		zoned = zoned || !d.Given && hasZones(s)
+		if part > 0 && !d.Given { // the chunk has some of the first values
+			zoned = zoned || hasZones(s)
+		}
 	}
 	switch {
 	case d.Given:

@@ -30,6 +30,7 @@ type conformer struct {
 	losses loss.Tally
 
 	fromFile bool // LOAD reads the rows
+	zone     Zone
 
 	unchanged map[int]bool // see Writer.Unchanged
 
@@ -61,6 +62,9 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 // digits are cheap enough to go without.
 func (c *conformer) needsAllRows() bool {
 	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool {
+		if k.Of.IsTime() && c.zone.Name != "" {
+			return true
+		}
 		return k.Of > column.JSON || k.Sub == collate.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
 	})
 }
@@ -94,6 +98,14 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			changed, err = c.converted(col, &a, from)
 		case c.respells(t.Kind):
 			changed, err = c.respelled(col, &a)
+		case c.readsInZone(col):
+			var read *column.Array
+			if read, err = c.inZone(col, &a); err == nil {
+				changed, err = c.dateColumn(col, read)
+			}
+			if changed == nil && read != &a {
+				changed = read
+			}
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t.IsAnyJSON():

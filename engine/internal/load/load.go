@@ -57,6 +57,7 @@ type Options struct {
 	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
+	Zone    Zone   // of the session
 
 	conformer *conformer // nil except in Load
 }
@@ -127,7 +128,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
-	o.conformer.fromFile = true
+	o.conformer.fromFile, o.conformer.zone = true, o.Zone
 	switch {
 	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)

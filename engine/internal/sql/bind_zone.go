@@ -52,7 +52,7 @@ func (z sessionZone) written(x plan.Expr) plan.Expr {
 	if !z.exists() || !plan.TypeOf(x).HasTimes() {
 		return x
 	}
-	return plan.WriteTimes(x, z.name, z.rules.timeStyle&^function.WithT)
+	return plan.WriteTimes(x, z.name, z.rules.TimeStyle&^function.WithT)
 }
 
 // withOffsets is written for a value that has instants. Any other x stays.
@@ -68,7 +68,7 @@ func (z sessionZone) forJSON(x plan.Expr) plan.Expr {
 	if !z.exists() || !plan.TypeOf(x).HasTimes() {
 		return x
 	}
-	return plan.WriteTimes(x, z.name, z.rules.timeStyle)
+	return plan.WriteTimes(x, z.name, z.rules.TimeStyle)
 }
 
 // inZone returns x so that it has the dialect's meaning as a value of the type to. It does only
@@ -77,7 +77,7 @@ func (b *binder) inZone(x plan.Expr, to collate.Type) plan.Expr {
 	if !b.zone.exists() {
 		return x
 	}
-	return b.inZoneWith(x, to, b.zone.rules.timeStyle)
+	return b.inZoneWith(x, to, b.zone.rules.TimeStyle)
 }
 
 func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeStyle) plan.Expr {
@@ -119,7 +119,7 @@ func (z sessionZone) partsInZone(x plan.Expr, to collate.Type) plan.Expr {
 	case from.HasTimes() && !z.shifts():
 		return x
 	}
-	return plan.ReadTimes(z.withOffsets(x), to, z.name, z.rules.timeStyle)
+	return plan.ReadTimes(z.withOffsets(x), to, z.name, z.rules.TimeStyle)
 }
 
 // isGoTime reports whether x is a time.Time of a program. That is an instant beside instants, and
@@ -175,7 +175,7 @@ func (b *binder) besideTimes(x plan.Expr, common collate.Type) plan.Expr {
 	}
 	var style function.TimeStyle
 	if constant && b.isQuoted(x) && hasNanos(c.Value.Str) && !b.mayReadNanos() {
-		style = b.zone.rules.timeStyle
+		style = b.zone.rules.TimeStyle
 	}
 	y := b.inZoneWith(x, common, style)
 	switch {

@@ -89,7 +89,7 @@ type Rules struct {
 	prefersInstants     bool               // AT TIME ZONE takes a date or a text as an instant
 	offsetsCountWest    bool               // the zones UTC+3 and +03:00 are behind UTC, and CET is an offset
 	calendarDifferences bool               // the days between two instants may have 23 or 25 hours
-	timeStyle           function.TimeStyle // of texts; WithT counts only in JSON
+	TimeStyle           function.TimeStyle // of texts; WithT counts only in JSON
 
 	// Functions. See also newCallTable.
 	strictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -199,7 +199,7 @@ var dialects = [...]Rules{
 		SessionZones:     true,
 		prefersInstants:  true,
 		offsetsCountWest: true,
-		timeStyle:        function.WithT | function.RoundNanos,
+		TimeStyle:        function.WithT | function.RoundNanos,
 
 		untypedLiterals:    true,
 		decimalLiterals:    true,
@@ -267,7 +267,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 
 		SessionZones:        true,
 		calendarDifferences: true,
-		timeStyle:           function.KeepUnusual | function.CutNanos,
+		TimeStyle:           function.KeepUnusual | function.CutNanos,
 
 		untypedLiterals: true,
 		decimalLiterals: true,

@@ -436,7 +436,8 @@ func (s *statement) appendsInTransaction(name string) bool {
 
 // loadInput reads the input of a LOAD into the table with an exact name.
 func (s *statement) loadInput(st *sql.Load, name string, in load.Input) (*Result, error) {
-	report, warnings, err := s.core.Loader.Load(s.ctx, name, in, load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append})
+	o := load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append, Zone: s.zoneOfFiles()}
+	report, warnings, err := s.core.Loader.Load(s.ctx, name, in, o)
 	if err != nil {
 		ref := st.Path
 		if errors.Is(err, cluster.ErrTableExists) || errors.Is(err, cluster.ErrNoTable) {
@@ -458,6 +459,9 @@ func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
 		n, err = s.boundPlan(st.Query)
 	} else {
 		n, err = s.boundScan(st.Table)
+	}
+	if err == nil && st.Format.Open == nil {
+		n = withOffsets(n, s.zoneOfFiles().Name, st.TimestampFormat)
 	}
 	if err == nil && (st.DateFormat != "" || st.TimestampFormat != "") {
 		n, err = inTimeFormats(st, n)
