@@ -70,6 +70,8 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 	switch first := jsontext.First(value); {
 	case value == "null" || value == "":
 		return append(dst, "NULL"...)
+	case w.t.IsAnyJSON():
+		return appendBare(dst, value, false)
 	case first == '"':
 		s := w.text(jsontext.Text(value))
 		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
@@ -116,7 +118,11 @@ func (w *bareWriter) appendElements(dst []byte, value string, mark byte) []byte 
 			}
 			dst = append(w.key.append(dst, key), '=')
 		}
-		dst = w.elem.append(dst, part)
+		if mark == '[' && w.elem.t.IsAnyJSON() && part != "null" { // only lists have JSON without quotes
+			dst = append(dst, part...)
+		} else {
+			dst = w.elem.append(dst, part)
+		}
 	}
 	return append(dst, mark+2) // ] or }
 }

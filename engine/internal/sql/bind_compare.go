@@ -80,6 +80,11 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 	if err := b.comparable(at, sides); err != nil {
 		return nil, err
 	}
+	if name == "=" || name == "<>" || name == "<=>" {
+		if err := b.textsAsNumbers(at, sides); err != nil {
+			return nil, err
+		}
+	}
 	l, r = sides[0], sides[1]
 	if _, _, ok := plan.Unify(plan.AsDates(l, r)...); !ok {
 		hint := compareHint
@@ -386,6 +391,9 @@ const manyInts = 1000
 func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at int) (plan.Expr, error) {
 	all := append([]plan.Expr{x}, list...)
 	if err := b.comparable(at, all); err != nil {
+		return nil, err
+	}
+	if err := b.textsAsNumbers(at, all); err != nil {
 		return nil, err
 	}
 	keys, err := plan.Keys(false, all...)

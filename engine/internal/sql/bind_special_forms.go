@@ -106,6 +106,10 @@ func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	} else if len(args)%2 == 1 {
 		return nil, b.errorf(tok, "", "%s needs a value for each name", strings.ToUpper(b.value(tok)))
 	}
+	compact := b.dialect.Rules().compactJSON && b.is(tok, "json_object", "json_array")
+	for i := 0; compact && i < len(between); i++ {
+		between[i] = strings.TrimSpace(between[i])
+	}
 	parts := []plan.Expr{&plan.Const{Value: column.StringValue(marks[:1])}}
 	for i, e := range args {
 		x, err := b.expr(e, sc)
@@ -118,7 +122,13 @@ func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 		if i > 0 {
 			parts = append(parts, &plan.Const{Value: column.StringValue(between[(i-1)%len(between)])})
 		}
-		parts = append(parts, plan.ToJSON(b.zone.forJSON(x)))
+		part := plan.ToJSON(b.zone.forJSON(x))
+		if compact && plan.TypeOf(x).IsAnyJSON() {
+			if part, err = plan.NewCallOf(function.BuiltIn("JSON"), part); err != nil {
+				return nil, err
+			}
+		}
+		parts = append(parts, part)
 	}
 	x, err := b.apply(tok, "CONCAT", append(parts, &plan.Const{Value: column.StringValue(marks[1:])})...)
 	if err != nil {

@@ -42,6 +42,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
+	l, r = b.numbersAsTexts(l, r), b.numbersAsTexts(r, l)
 	if !b.dialect.Rules().labelsNeedCasts {
 		l, r = withLabelLiterals(l, r), withLabelLiterals(r, l)
 	}

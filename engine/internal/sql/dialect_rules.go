@@ -76,6 +76,8 @@ type Rules struct {
 	canonicalText      bool // results and texts have times in ISO form; a DECIMAL's text has its scale
 	wholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	nestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
+	textsAdapt         bool // = and IN cast a text beside a number, and UNION casts the number
+	compactJSON        bool // JSON_OBJECT and JSON_ARRAY write no white space
 	escapedBytes       bool // each \xFF in the text of a BLOB is one byte
 	finiteResults      bool // 'infinity'::FLOAT may be a bound, but a result of that size is an error
 	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
@@ -286,7 +288,9 @@ func duckDB(name string, nullsFirst bool) Rules {
 		wholeIntervals:  true,
 		nestedLiterals:  true,
 		escapedBytes:    true,
+		compactJSON:     true,
 		finiteResults:   true,
+		textsAdapt:      true,
 		ShowsScales:     true,
 
 		strictFunctions:     true,

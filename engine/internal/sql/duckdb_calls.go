@@ -28,6 +28,7 @@ func (t callTable) addVariants(rules *Rules) {
 	if rules.canonicalText {
 		t.arguments(canonicalTexts, "CONCAT")
 		t.arguments(textsWithEscapes, "CONCAT_WS")
+		t.arguments(elementTexts, "ARRAY_TO_STRING")
 	}
 	if rules.formulas {
 		t.addForms()
