@@ -40,10 +40,10 @@ var ceilings = []struct {
 	verdict     verdict
 	short, long float64
 }{
-	{wrongValue, 9.3, 7.7},
-	{wrongType, 21.3, 21.8},
-	{refused, 0.6, 1.1},
-	{bySource, 5.4, 5.9},
+	{wrongValue, 1.5, 1.2},
+	{wrongType, 0.3, 0.9},
+	{refused, 0.3, 0.3},
+	{bySource, 0, 0.25},
 }
 
 // queriesPerTable is the number of queries after which new values are drawn.
