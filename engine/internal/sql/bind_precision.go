@@ -38,6 +38,7 @@ func (b *binder) sizeDecimals(xs []plan.Expr) {
 		switch {
 		case onlyIntegers && isLongInteger(x):
 			xs[i] = plan.Huge(x)
+		case x.Type() == column.Float && plan.IsAlwaysNull(x):
 		case isConstant(x) && plan.TypeOf(x).Is(floatType) && !b.isArg(x): // such as 1e0
 			xs[i] = plan.Inexact(x)
 		case onlyIntegers || x.Type() != column.Int:

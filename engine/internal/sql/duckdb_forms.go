@@ -38,6 +38,7 @@ func (t callTable) addForms() {
 	t.early(ifPlain((*binder).lowerTypeOf), "PG_TYPEOF")
 	t.arguments(wholeAsDouble, "FLOOR", "CEIL")
 	t.arguments(ownBits, "BIT_COUNT")
+	t.arguments(decimalAsJSON, "TO_JSON")
 	t.domain(collate.TinyInt, "SIGN", "BIT_COUNT")
 	t.domain(collate.Integer, withAliases("ASCII", "UNICODE", "LIST_POSITION")...)
 }
@@ -46,6 +47,14 @@ func (t callTable) addForms() {
 func wholeAsDouble(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if t := plan.TypeOf(args[0]); t.Definition().Bits > 0 {
 		args[0] = asDouble(args[0])
+	}
+	return args, nil
+}
+
+// decimalAsJSON keeps the scale of a DECIMAL that becomes JSON.
+func decimalAsJSON(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if isDecimal(args[0]) {
+		args[0] = plan.WithKind(b.asText(args[0]), collate.AnyJSON.Kind)
 	}
 	return args, nil
 }
