@@ -145,7 +145,7 @@ func Params(statement string) []string {
 func IsQuery(statement string) bool {
 	parsed := false
 	for _, dialect := range sql.Dialects() {
-		st, err := dialect.Parse(statement)
+		st, err := sql.ParserOf(dialect).Parse(statement)
 		if err != nil {
 			continue
 		}

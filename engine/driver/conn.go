@@ -135,7 +135,7 @@ func (c *conn) Close() error { return errors.Join(c.db.Close(), closeOwn(c.own))
 // runs, and so is the dialect.
 func (c *conn) Prepare(text string) (driver.Stmt, error) {
 	if _, err := sqltext.Parse(text); err != nil {
-		if _, other := sqltext.MySQL.Parse(text); other != nil {
+		if _, other := sqltext.ParserOf(sqltext.MySQL).Parse(text); other != nil {
 			return nil, statement.Inside.Error(err)
 		}
 	}

@@ -291,7 +291,7 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 	if p.Names, err = sql.Params(p.Text); err != nil {
 		return out, err
 	}
-	st, err := c.Settings().Dialect.Parse(p.Text)
+	st, err := sql.ParserOf(c.Settings().Dialect).Parse(p.Text)
 	if err != nil {
 		return out, err
 	}

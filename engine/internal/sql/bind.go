@@ -8,27 +8,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
-
-// Arg is the value of a parameter: of the next ?, or of :Name. An invalid Value is NULL, of any
-// type.
-type Arg struct {
-	Name  string
-	Value column.Value
-	Kind  collate.Kind   // of Value, or of the values of List
-	Set   *set.Set       // the right side of IN; used instead of Value
-	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
-
-	// Typed means that the value has exactly the type of Value and Kind, even if it is NULL, and that
-	// the statement need not use it.
-	Typed bool
-
-	index int // among the values of the statement
-}
 
 // Bound is a query with resolved names and types.
 type Bound struct {
@@ -55,11 +38,23 @@ type Bound struct {
 // LOAD makes a column without values STRING. So if a query fails to bind with the types of its
 // tables, such columns may have any type.
 func Bind(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, error) {
+	return purpose{}.bindQuery(ctx, q, cat, args)
+}
+
+// purpose says what a binder finds out besides the plan. It does not hold within views and macros.
+type purpose struct {
+	resolution *Resolution // nil unless the binder reports what it resolves
+	noValues   bool        // see BindTypes
+	inference  *inference  // nil unless it finds the types of the parameters
+}
+
+func (p purpose) bindQuery(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, error) {
 	b := newBinder(ctx, q, cat)
+	b.purpose = p
 	bound, err := b.bind(args)
 	if err != nil && b.hasEmpty() {
 		again := newBinder(ctx, q, cat)
-		again.tables, again.untyped = b.tables, true
+		again.purpose, again.tables, again.untyped = p, b.tables, true
 		if bound, err := again.bind(args); err == nil {
 			return bound, nil
 		}
@@ -140,6 +135,7 @@ const (
 // binder binds one query.
 type binder struct {
 	*Query
+	purpose
 	ctx         context.Context
 	cat         Catalogue
 	zone        sessionZone
@@ -181,8 +177,6 @@ func (b *binder) isStrict() bool {
 
 // strictCasts reports whether a cast that fails is an error.
 func (b *binder) strictCasts() bool { return b.dialect.Rules().strictCasts || b.isStrict() }
-
-const materializeHint = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"
 
 // charge adds size to the size of the plan. It returns an error at token at if the plan is then too
 // large.

@@ -20,7 +20,7 @@ import (
 // call binds a call of a program's function, or else of a macro, or else of a built-in function.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	x, err := b.callOfBase(e, sc)
-	if d := b.dialect.calls()[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
+	if d := callsOf(b.dialect)[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
 		x = plan.InDomain(x, collate.Kind{Domain: d})
 	}
 	return x, err
@@ -83,7 +83,7 @@ func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // scalarCall binds a call of the scalar function f.
 func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if bind := b.dialect.calls()[f.Name].scalar; bind != nil && len(e.Args) > 0 {
+	if bind := callsOf(b.dialect)[f.Name].scalar; bind != nil && len(e.Args) > 0 {
 		if x, err := bind(b, f, e, sc); x != nil || err != nil {
 			return x, err
 		}
@@ -223,8 +223,6 @@ func (b *binder) applyAfter(f *function.Func, tok int, first plan.Expr, rest []a
 	}
 	return b.applyFunc(f, tok, append([]plan.Expr{first}, args...))
 }
-
-var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
 
 // wantArgs returns an error if a form has too few or too many arguments.
 func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {

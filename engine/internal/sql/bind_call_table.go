@@ -234,30 +234,30 @@ func withAliases(names ...string) []string {
 
 // callTables has the table of each dialect. It is built for the first call, so that the start of a
 // program does not pay for it.
-var callTables [len(dialects)]struct {
+var callTables [NumDialects]struct {
 	once  sync.Once
 	table callTable
 }
 
-// calls returns the table of the dialect. The caller must not change it.
-func (d Dialect) calls() callTable {
+// callsOf returns the table of the dialect. The caller must not change it.
+func callsOf(d Dialect) callTable {
 	t := &callTables[d]
 	t.once.Do(func() { t.table = newCallTable(d.Rules()) })
 	return t.table
 }
 
-// lookup returns the function that e calls unless a macro has its name: that of the program, or
+// lookupIn returns the function that e calls unless a macro has its name: that of the program, or
 // else the built-in one.
-func (d Dialect) lookup(e *ast.Call) binding {
+func lookupIn(d Dialect, e *ast.Call) binding {
 	if f, a := function.Registered(writtenName(e)); f != nil || a != nil {
 		return binding{function: f, aggregate: a}
 	}
-	return d.builtIn(e.Name)
+	return builtInOf(d, e.Name)
 }
 
-// builtIn returns the built-in function with a name, or a hidden one such as `STRICT REFUSAL`.
-func (d Dialect) builtIn(name string) binding {
-	entry := d.calls()[name]
+// builtInOf returns the built-in function with a name, or a hidden one such as `STRICT REFUSAL`.
+func builtInOf(d Dialect, name string) binding {
+	entry := callsOf(d)[name]
 	if !entry.exists() {
 		entry.function = function.BuiltIn(name)
 	}
@@ -266,9 +266,9 @@ func (d Dialect) builtIn(name string) binding {
 
 func (b *binder) lookup(e *ast.Call) binding {
 	if b.inFormula() {
-		return b.dialect.builtIn(e.Name)
+		return builtInOf(b.dialect, e.Name)
 	}
-	return b.dialect.lookup(e)
+	return lookupIn(b.dialect, e)
 }
 
 // writtenName returns the name in the text of a call, in upper case.

@@ -10,7 +10,7 @@ import (
 
 func TestEveryBindingOfACallCanBeReached(t *testing.T) {
 	for _, d := range Dialects() {
-		for name, entry := range d.calls() {
+		for name, entry := range callsOf(d) {
 			f := function.BuiltIn(name)
 			switch {
 			case name != strings.ToUpper(name):
@@ -21,7 +21,7 @@ func TestEveryBindingOfACallCanBeReached(t *testing.T) {
 				t.Errorf("%s: %s is not the name of a scalar function", d, name)
 			case entry.scalar != nil && entry.bind != nil:
 				t.Errorf("%s: a form hides %s", d, name)
-			case entry.same != "" && (entry.early != nil || d.calls()[entry.same].same != ""):
+			case entry.same != "" && (entry.early != nil || callsOf(d)[entry.same].same != ""):
 				t.Errorf("%s: the synonym %s has a variant, or stands for a synonym", d, name)
 			}
 		}
@@ -37,14 +37,14 @@ func TestAllDialectsHaveTheFunctionsOfTheTableAndNoOthers(t *testing.T) {
 			}
 			listed[name] = listed[name] || f.as.exists()
 			for _, d := range Dialects() {
-				if f.as.exists() && !d.calls()[name].exists() {
+				if f.as.exists() && !callsOf(d)[name].exists() {
 					t.Errorf("%s lacks %s", d, name)
 				}
 			}
 		}
 	}
 	for _, d := range Dialects() {
-		for name, entry := range d.calls() {
+		for name, entry := range callsOf(d) {
 			known := listed[name] || listed[strings.Replace(name, "JSONB_", "JSON_", 1)]
 			if !known && function.IsIdentifier(name) {
 				t.Errorf("%s has %s, which the table lacks", d, name)
@@ -59,7 +59,7 @@ func TestAllDialectsHaveTheFunctionsOfTheTableAndNoOthers(t *testing.T) {
 // A further name would break the programs and the macros that have it.
 func TestNoMoreNamesAreReserved(t *testing.T) {
 	var forPrograms, forMacros int
-	for name := range Standard.calls() {
+	for name := range callsOf(Standard) {
 		if function.IsIdentifier(name) && FreeName(name) != nil {
 			forPrograms++
 		}

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,74 +14,6 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
-
-// Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
-// binds to one query, which returns the changes: see Changes.
-type Change struct {
-	Kind    string // its first word
-	Verb    string // what it has done to its rows, such as "updated"
-	Table   Ref
-	Appends bool // it only adds rows, and so needs no Target.Rows
-	All     bool // it deletes all rows, and returns none
-
-	query     *Query // has the tokens, and no body
-	at        int    // the token of Table
-	alias     string // of the table, or its name
-	body      any    // *ast.Insert, *ast.Upsert, *ast.Update, *ast.Merge or *CopyStream
-	returning []*ast.Item
-	constant  bool // it is INSERT … VALUES
-}
-
-// Properties implements Statement. An INSERT of a query may take long, so if its table was
-// replaced, its user decides whether it runs again.
-func (c *Change) Properties() Properties {
-	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: c.Appends, RetryOnConflict: c.constant || !c.Appends}
-}
-
-// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
-func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returning == nil }
-
-// Target is the table of a Change.
-type Target struct {
-	collate.Schema // as it is stored
-
-	Defaults []string // by column: an expression, or ""; may be nil
-	Declared []string // by column: a collate.Declaration.Name; may be nil
-	Strict   bool
-	Identity int  // the identity column, or -1
-	Always   bool // it refuses given values
-	Keys     []Key
-	Rows     plan.Table // the table, with the ids of its rows as a last column
-}
-
-// declaredType returns the type of a column with its domains. Its enums have no labels.
-func (t *Target) declaredType(col int) collate.Type {
-	if t.Declared == nil {
-		return t.Type(col)
-	}
-	return t.Type(col).AsDeclared(t.Declared[col])
-}
-
-// length returns the most characters that a column takes, or 0.
-func (t *Target) length(col int) uint32 {
-	if !t.Strict || !t.Type(col).Is(stringType) {
-		return 0
-	}
-	return t.declaredType(col).Length
-}
-
-// Key is a unique key of a Target.
-type Key struct {
-	Name    string
-	Columns []int
-}
-
-// For returns the query of c for a table. Bind returns its Changes.
-func (c *Change) For(t *Target) *Query {
-	q := *c.query
-	q.change, q.target = c, t
-	return &q
-}
 
 // Changes describes the plan of a Change. Each of its rows deletes a row of the table, writes a new
 // one, or does both.
@@ -365,4 +298,24 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
 	}
 	return b.withoutPadding(x, col), nil
+}
+
+// BindDefault binds the default of a column as INSERT does, and returns its present value unless
+// that varies from row to row. It must not use macros, which may change.
+// zone is that of the session, as Rules.Zone returns it.
+func BindDefault(
+	ctx context.Context, d Dialect, text, name string, t collate.Type, zone string,
+) (v column.Value, varies bool, err error) {
+	target := &Target{Defaults: []string{text}}
+	target.Add(name, t)
+	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
+	if d.Rules().SessionZones {
+		b.zone = sessionZone{zone, d.Rules()}
+	}
+	x, err := b.assigned(nil, 0, nil)
+	if c, ok := x.(*plan.Const); ok && err == nil {
+		loss.From(ctx).Merge(b.losses.Take()...)
+		return c.Value, false, nil
+	}
+	return v, true, err
 }

@@ -11,11 +11,6 @@ import (
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// isDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
-func (a Arg) isDecimal() bool {
-	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(collate.Numeric.Kind) || a.Value.Str != "")
-}
-
 // decimalConst returns the value of a decimal parameter as a DECIMAL with its own scale.
 func decimalConst(v column.Value) *plan.Const {
 	n, _, _ := decimal.Parse(v.String())

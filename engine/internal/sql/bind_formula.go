@@ -39,10 +39,10 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 	if b.trying && e.Name == "STRPTIME" {
 		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
 	}
-	if b.trying && b.dialect.calls()["TRY_"+name].formulas != nil {
+	if b.trying && callsOf(b.dialect)["TRY_"+name].formulas != nil {
 		name = "TRY_" + name
 	}
-	for _, f := range b.dialect.calls()[name].formulas {
+	for _, f := range callsOf(b.dialect)[name].formulas {
 		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) {
 			return b.builtInMacro(f.macro(), e, args, sc)

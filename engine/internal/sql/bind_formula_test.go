@@ -8,7 +8,7 @@ import (
 
 func TestFormulasParseAndStandUnderTheNamesOfTheirFunctions(t *testing.T) {
 	var all []sqlFormula
-	for _, entry := range DuckDB.calls() {
+	for _, entry := range callsOf(DuckDB) {
 		all = append(all, entry.formulas...)
 	}
 	for _, f := range append(postgresFormulas(), all...) {

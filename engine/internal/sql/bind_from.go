@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -222,7 +221,7 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	if strings.EqualFold(name, "dual") && names.IsPublic(schema) {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
-	if b.catalogView(name) != "" && names.IsPublic(schema) {
+	if catalogView(b.dialect, name) != "" && names.IsPublic(schema) {
 		return b.catalogViewTable(e, name)
 	}
 	if pgcatalog.IsTableList(name) && names.IsPublic(schema) {
@@ -315,14 +314,4 @@ func relOf(n plan.Node) *rel {
 		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
 	}
 	return r
-}
-
-// baseName returns the name of a file without its directory and extensions. It is the name of the
-// table if there is no alias.
-func baseName(file string) string {
-	base := path.Base(address.Name(file))
-	if name, _, _ := strings.Cut(base, "."); name != "" {
-		return name
-	}
-	return base
 }

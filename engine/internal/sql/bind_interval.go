@@ -18,8 +18,6 @@ import (
 // shifts has the functions that add an interval to a date or subtract it.
 var shifts = map[string]string{"+": "DATE_ADD", "-": "DATE_SUB"}
 
-const unitsHint = "write numbers with units: INTERVAL '7 days'"
-
 // interval binds an INTERVAL as a value.
 func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	if iv.X == nil {

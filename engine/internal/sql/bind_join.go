@@ -42,7 +42,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	if err := b.charge(tok, width+len(r.cols)); err != nil {
 		return nil, err
 	}
-	n := &plan.Join{Kind: t.kind, KeepLeft: t.keepLeft, KeepRight: t.keepRight, Left: l.node, Right: r.node}
+	n := &plan.Join{Kind: joinKind(t), KeepLeft: t.keepLeft, KeepRight: t.keepRight, Left: l.node, Right: r.node}
 	both := &rel{node: n, cols: append(l.cols, r.cols...), star: l.starIndexes()}
 	for _, i := range r.starIndexes() {
 		both.star = append(both.star, width+i)
@@ -73,7 +73,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 		both.node = plan.Replace(both.node, n, rows) // USING may have put a Project above n
 		both.cols = withoutJSON(both.cols, plan.Kinds(both.node))
 	}
-	if t.kind != plan.Inner {
+	if joinKind(t) != plan.Inner {
 		both.cols, both.star = l.cols, l.star
 	}
 	return both, err
@@ -269,4 +269,14 @@ func byPosition(left, right plan.Node) plan.Node {
 	number, _ := plan.NewCall("COALESCE", cols[l], cols[r])
 	sorted := &plan.Sort{Input: j, Keys: []plan.SortKey{{Expr: number}}, Limit: -1}
 	return &plan.Project{Input: sorted, Exprs: slices.Concat(cols[:l], cols[l+1:r]), Names: slices.Concat(plan.NamesOf(left), plan.NamesOf(right))}
+}
+
+func joinKind(t joinType) plan.JoinKind {
+	switch {
+	case t.semi:
+		return plan.Semi
+	case t.anti:
+		return plan.Anti
+	}
+	return plan.Inner
 }

@@ -122,3 +122,15 @@ func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	n, err := b.constant(iv.X, sc)
 	return &plan.Const{Value: column.StringValue(n.String() + " " + b.value(unit))}, err
 }
+
+// The types without a kind, and that of numbers with any number of digits.
+var (
+	intType    = collate.Type{Storage: column.Int}
+	floatType  = collate.Type{Storage: column.Float}
+	stringType = collate.Type{Storage: column.String}
+	wideType   = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
+)
+
+func kindType(of column.TextKind) collate.Type {
+	return collate.NewType(column.String, collate.Kind{Of: of})
+}

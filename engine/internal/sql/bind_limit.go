@@ -3,17 +3,10 @@ package sql
 import (
 	"strconv"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
-
-const needsNumber = "%s needs a whole number that is not negative, or a parameter"
-
-// rowCountCodes has the SQLSTATE of that error. The distance of a frame has none of its own.
-var rowCountCodes = map[clause]string{inLimit: sqlstate.InvalidLimit, inOffset: sqlstate.InvalidOffset}
 
 // limit returns n with LIMIT and OFFSET. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, error) {
@@ -59,7 +52,7 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {
-		err = b.codedErrorf(rowCountCodes[clause], start(e), "", needsNumber, clause)
+		err = b.codedErrorf(rowCountCodes[clause.String()], start(e), "", needsNumber, clause)
 	}
 	return c.Int, err
 }

@@ -18,8 +18,8 @@ func isOfText(e *Error) bool {
 	return errors.Is(e, errUnknownFunction) && !e.isNested() || errors.Is(e, errNoFrom) || errors.Is(e, errUsesItself)
 }
 
-// Check returns an error if m is wrong with any arguments, as far as binding it with NULLs shows.
-func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
+// CheckMacro returns an error if m is wrong with any arguments, as far as binding NULLs shows.
+func CheckMacro(ctx context.Context, m *CreateMacro, cat Catalogue) error {
 	v := newBinder(ctx, m.Query, cat)
 	v.views, v.macro = []string{MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
 	v.defining = true
@@ -36,7 +36,7 @@ func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
 		return err
 	}
 	if m.next != nil {
-		return m.next.Check(ctx, cat)
+		return CheckMacro(ctx, m.next, cat)
 	}
 	return ctx.Err()
 }

@@ -122,12 +122,3 @@ func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
 	}
 	return &cast
 }
-
-// ofPart returns the type of a part of a nested value that is declared as t.
-func (s *tokens) ofPart(t *ast.Type) collate.Type {
-	own := s.ofColumn(t).Seen()
-	if s.dialect.Rules().declaredNumbers {
-		return own.AsNumber()
-	}
-	return own
-}

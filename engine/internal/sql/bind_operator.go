@@ -86,26 +86,6 @@ func (b *binder) checkDates(args []plan.Expr, at int) error {
 	return nil
 }
 
-const (
-	joinHint = "to join strings, write CONCAT(a, b)"
-	orHint   = "|| joins strings: write OR, or SET dialect = 'mysql'"
-)
-
-// meansOr reports whether there is a || before token i in the same condition. The user may mean OR.
-func (s *tokens) meansOr(i int) bool {
-	for i--; i >= 0 && !s.dialect.Rules().pipesMeanOr; i-- {
-		switch {
-		case s.isOp(i, "||"):
-			return true
-		case s.kind(i) == closed:
-			i = s.mate(i)
-		case s.kind(i).opens(), s.kind(i) == comma, s.is(i, "select", "where", "and", "or"):
-			return false
-		}
-	}
-	return false
-}
-
 // concat binds l || r, which joins strings or lists.
 func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if l.Type() == column.Bool && r.Type() == column.Bool && !plan.IsAlwaysNull(l) && !plan.IsAlwaysNull(r) {

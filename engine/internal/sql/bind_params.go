@@ -52,3 +52,15 @@ func isTimeOrLength(x plan.Expr) bool {
 	of := plan.KindOf(x).Of
 	return of.IsTime() || of == column.Time || of == column.Interval
 }
+
+// argConstants returns Bound.Args.
+func (b *binder) argConstants() map[*plan.Const]int {
+	of, seen := map[*plan.Const]int{}, map[int]bool{}
+	for c, tok := range b.fromArgs {
+		of[c], seen[tok] = b.params[tok].index, true
+	}
+	if len(seen) < len(b.params) {
+		return nil
+	}
+	return of
+}

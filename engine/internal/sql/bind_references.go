@@ -47,8 +47,8 @@ func Resolve(ctx context.Context, view string, cat Catalogue) (*Resolution, erro
 	if err != nil {
 		return nil, err
 	}
-	r := q.record()
-	b, err := Bind(ctx, q, cat, nil)
+	r := newResolution(q)
+	b, err := purpose{resolution: r}.bindQuery(ctx, q, cat, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -57,12 +57,11 @@ func Resolve(ctx context.Context, view string, cat Catalogue) (*Resolution, erro
 	return r, nil
 }
 
-// record makes the binder of q fill a Resolution.
-func (q *Query) record() *Resolution {
-	q.resolution = &Resolution{
+// newResolution returns one for the binder of q to fill.
+func newResolution(q *Query) *Resolution {
+	return &Resolution{
 		query: q, sources: map[*ast.Source]string{}, stars: map[ast.Span][]string{}, unnamed: map[ast.Span]string{},
 	}
-	return q.resolution
 }
 
 // sortColumns also removes the repetitions of expressions that were bound twice.

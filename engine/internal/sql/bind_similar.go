@@ -7,12 +7,6 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// similarTo is the operator of an ast.Compare for SIMILAR TO.
-const similarTo = "SIMILAR TO"
-
-// isSimilarTo reports whether the words SIMILAR TO begin at token i.
-func (s *tokens) isSimilarTo(i int) bool { return s.is(i, "similar") && s.is(i+1, "to") }
-
 // similar binds s SIMILAR TO pattern [ESCAPE c], whose operator is token at.
 func (b *binder) similar(at int, args []plan.Expr) (_ plan.Expr, err error) {
 	pattern := args[1]

@@ -82,7 +82,7 @@ func TestData(t *testing.T) {
 }
 
 func bindText(text string, cat Catalogue, d Dialect) (*Bound, error) {
-	st, err := d.Parse(text)
+	st, err := ParserOf(d).Parse(text)
 	if err != nil {
 		return nil, err
 	}

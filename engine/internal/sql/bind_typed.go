@@ -36,15 +36,13 @@ func NullArgs(types []collate.Type) []Arg {
 // BindTypes is Bind without the values of the parameters, for a plan that will not run. types has
 // one for each parameter. BindTypes replaces collate.Unknown by the type of the context, or text.
 func BindTypes(ctx context.Context, q *Query, cat Catalogue, types []collate.Type) (*Bound, error) {
-	c := *q
-	c.noValues = true
 	if slices.Contains(types, collate.Unknown) {
-		c.inference = &inference{types: types, seen: map[ast.Expr]bool{}}
-		_, _ = Bind(ctx, &c, cat, NullArgs(types)) // an error comes again, unless an open parameter caused it
-		c.inference = nil
+		// An error comes again below, unless an open parameter caused it.
+		inferring := purpose{noValues: true, inference: &inference{types: types, seen: map[ast.Expr]bool{}}}
+		_, _ = inferring.bindQuery(ctx, q, cat, NullArgs(types))
 	}
 	TextForUnknown(types)
-	return Bind(ctx, &c, cat, NullArgs(types))
+	return purpose{noValues: true}.bindQuery(ctx, q, cat, NullArgs(types))
 }
 
 // TextForUnknown replaces collate.Unknown by text.

@@ -7,22 +7,6 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means"
-
-// foreignFunctions says what to write instead of functions that other databases have.
-var foreignFunctions = map[string]string{
-	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
-	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
-	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
-	"POSTGRES_SCAN":         "write ATTACH 'postgres://host/database' AS db, and then FROM db.t",
-	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",
-	"REGEXP_SPLIT_TO_TABLE": "write UNNEST(REGEXP_SPLIT_TO_ARRAY(s, pattern))",
-	"SQLITE_SCAN":           "write ATTACH 'file' AS db, and then FROM db.t",
-	"SUMIF":                 "write SUM(x) FILTER (WHERE condition)",
-	"SUM_IF":                "write SUM(x) FILTER (WHERE condition)",
-	"TO_NUMBER":             amountHint,
-}
-
 func (b *binder) unknownFunction(name string, tok int) error {
 	hint := foreignFunctions[name]
 	if hint == "" {

@@ -29,7 +29,7 @@ func parseStored[S Statement](text string) (s S, err error) {
 	if ok {
 		text = rest
 	}
-	st, err := d.Parse(text)
+	st, err := ParserOf(d).Parse(text)
 	if s, ok = st.(S); err == nil && !ok {
 		err = fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}
@@ -89,7 +89,7 @@ func (b *binder) within(at int, what, name string, err error) error {
 		msg = what + " " + name + ": " + msg
 	}
 	e := b.errorf(at, hint, "%s", msg)
-	e.Err = nestedError{err}
+	e.Err = nestedCause(err)
 	if what != defaultOf {
 		e.Err = Named(e.Err)
 	}

@@ -17,7 +17,6 @@ const (
 	inUnionOrder
 	inLimit
 	inOffset
-	inFetch
 	inWindow
 	inRows
 	inGroups
@@ -46,7 +45,6 @@ var clauseNames = [...]string{
 	inUnionOrder:   "ORDER BY of a UNION",
 	inLimit:        "LIMIT",
 	inOffset:       "OFFSET",
-	inFetch:        "FETCH",
 	inWindow:       "a window function",
 	inRows:         "ROWS",
 	inGroups:       "GROUPS",

@@ -21,6 +21,8 @@ const (
 	DuckDB
 	// DuckDBNullsFirst is DuckDB after SET default_null_order = 'nulls_first'.
 	DuckDBNullsFirst
+
+	NumDialects = iota // the number of dialects
 )
 
 // Rules returns what is special about the dialect. The caller must not change them.
@@ -55,19 +57,4 @@ func ParseDialect(name string) (d Dialect, ok bool) {
 		}
 	}
 	return Standard, false
-}
-
-// Parse parses one statement in this dialect. It may end with a semicolon. Errors are *Error.
-func (d Dialect) Parse(text string) (Statement, error) { return syntaxError(parse(text, Limits{}, d)) }
-
-// ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
-// It calls check from time to time, with the number of bytes that the statement has taken. An error
-// from check stops the parser.
-func (d Dialect) ParseWithin(text string, args []Arg, check func(bytes int64) error) (Statement, error) {
-	return syntaxError(parse(text, Limits{check: check, args: &args}, d))
-}
-
-// ParseAlone is ParseWithin without the values.
-func (d Dialect) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
-	return syntaxError(parse(text, Limits{check: check}, d))
 }

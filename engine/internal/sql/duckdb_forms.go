@@ -151,7 +151,7 @@ func (b *binder) emptyStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if len(args) > 1 {
 		if name, ok := b.quoted(args[1]); ok {
-			args[1] = stringConst(cmp.Or(b.dialect.calls()[strings.ToUpper(name)].same, name))
+			args[1] = stringConst(cmp.Or(callsOf(b.dialect)[strings.ToUpper(name)].same, name))
 		}
 	}
 	return args, nil

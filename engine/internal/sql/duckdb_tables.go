@@ -33,8 +33,8 @@ var catalogViews = map[string]string{
 }
 
 // catalogView returns the query for one of catalogViews, if the dialect has it as a view, or "".
-func (s *tokens) catalogView(name string) string {
-	if !s.dialect.Rules().formulas {
+func catalogView(d Dialect, name string) string {
+	if !d.Rules().formulas {
 		return ""
 	}
 	return catalogViews[strings.ToUpper(name)]

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -193,3 +194,32 @@ func listing(what string, all []string) string {
 	}
 	return "the " + what + " are " + strings.Join(all, ", ")
 }
+
+// because sets the causes of e, and returns it.
+func (e *Error) because(causes ...error) *Error {
+	e.Err = errors.Join(causes...)
+	return e
+}
+
+// nestedError is the cause of an error in the text of a view, a macro or a default.
+type nestedError struct{ error }
+
+func (e nestedError) Unwrap() error { return e.error }
+
+// isNested reports whether e comes from another text than that of its statement.
+func (e *Error) isNested() bool { return errors.As(e.Err, new(nestedError)) }
+
+// Reason returns the message of e, without the name of the view, macro or default in which it is.
+func (e *Error) Reason() string {
+	nested, ok := errors.AsType[nestedError](e.Err)
+	if !ok {
+		return e.Msg
+	}
+	if inner, ok := errors.AsType[*Error](nested.error); ok {
+		return inner.Msg
+	}
+	return nested.Error()
+}
+
+// nestedCause marks err as the cause of an error in the text of a view, a macro or a default.
+func nestedCause(err error) error { return nestedError{err} }

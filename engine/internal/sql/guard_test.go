@@ -124,7 +124,7 @@ func TestLargeStatementsWithinTheLimits(t *testing.T) {
 
 func TestTheLengthCanBeLimited(t *testing.T) {
 	text := "SELECT 1 IN (1" + strings.Repeat(",-123456789", 20000) + ")"
-	if _, err := ParseLimited(text, Limits{Bytes: 100 << 10}); err == nil {
+	if _, err := (Parser{Functions: functionsOf{}, Limits: Limits{Bytes: 100 << 10}}).Parse(text); err == nil {
 		t.Error("a statement of 200 KB passed a limit of 100 KB")
 	}
 	if _, err := Parse(text); err != nil {

@@ -4,17 +4,55 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Parse parses one statement, which may end with a semicolon. Errors are *Error.
-func Parse(text string) (Statement, error) { return Standard.Parse(text) }
+// Parser parses the statements of a dialect. Only its Dialect is needed for those without calls.
+type Parser struct {
+	Dialect   Dialect
+	Functions FunctionSet
+	Limits    Limits
+}
 
-// ParseLimited is like Parse, but with other limits.
-func ParseLimited(text string, limits Limits) (Statement, error) {
-	return parse(text, limits, Standard)
+// FunctionSet tells the parser what it must know of the functions of a dialect. Names are in upper
+// case.
+type FunctionSet interface {
+	Synonym(name string) string // the function that a name stands for, or ""
+	IsAggregate(c *ast.Call) bool
+	IsTable(name string) bool // whether name() in FROM is the table with that name
+	IsFreeForMacro(name string) bool
+	CheckTimeFormat(format string) error // one of STRPTIME
+}
+
+type noFunctions struct{}
+
+func (noFunctions) Synonym(string) string        { return "" }
+func (noFunctions) IsAggregate(*ast.Call) bool   { return false }
+func (noFunctions) IsTable(string) bool          { return false }
+func (noFunctions) IsFreeForMacro(string) bool   { return true }
+func (noFunctions) CheckTimeFormat(string) error { return nil }
+
+// Parse parses one statement, which may end with a semicolon. Errors are *Error.
+func (p Parser) Parse(text string) (Statement, error) {
+	p.Limits.functions = p.Functions
+	return syntaxError(parse(text, p.Limits, p.Dialect))
+}
+
+// ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
+// It calls check from time to time, with the number of bytes that the statement has taken. An error
+// from check stops the parser.
+func (p Parser) ParseWithin(text string, args []Arg, check func(bytes int64) error) (Statement, error) {
+	p.Limits.args = &args
+	return p.ParseAlone(text, check)
+}
+
+// ParseAlone is ParseWithin without the values.
+func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
+	p.Limits.check = check
+	return p.Parse(text)
 }
 
 func parse(text string, limits Limits, d Dialect) (st Statement, err error) {

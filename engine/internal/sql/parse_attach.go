@@ -2,9 +2,11 @@ package sql
 
 import (
 	"errors"
+	"path"
 	"path/filepath"
 	"strings"
 
+	address "github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -105,4 +107,14 @@ func (p *parser) builtIn() Statement {
 		return nil
 	}
 	return &NoOp{What: strings.ToUpper(p.raw(0)), Why: "eau2 needs no extension for it"}
+}
+
+// baseName returns the name of a file without its directory and extensions. It is the name of the
+// table if there is no alias.
+func baseName(file string) string {
+	base := path.Base(address.Name(file))
+	if name, _, _ := strings.Cut(base, "."); name != "" {
+		return name
+	}
+	return base
 }

@@ -19,7 +19,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
 	}
-	aggregate := p.dialect.lookup(c).aggregate != nil
+	aggregate := p.functions.IsAggregate(c)
 	p.i++
 	if c.Distinct = p.acceptWords("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
 		p.acceptWords("all") // the default
@@ -72,7 +72,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 // the function that it stands for.
 func (p *queryParser) callName() *ast.Call {
 	name := p.upper()
-	if same := p.dialect.calls()[name].same; same != "" && !isOwn(name) {
+	if same := p.functions.Synonym(name); same != "" {
 		return &ast.Call{Name: same, Synonym: name}
 	}
 	return &ast.Call{Name: name}

@@ -1,15 +1,12 @@
 package sql
 
 import (
-	"context"
 	"fmt"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
@@ -77,7 +74,7 @@ func DefaultFor(text string, t collate.Type) string {
 	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
 	case err == nil && t.Storage == column.Bool:
 		return strconv.FormatBool(on)
-	case plainNumber().MatchString(bare) && t.Coarse().Is(stringType):
+	case plainNumber().MatchString(bare) && t.Coarse().IsOnly(column.String):
 		return QuoteString(bare)
 	case plainNumber().MatchString(bare) && t.Storage != column.String:
 		return bare
@@ -85,26 +82,6 @@ func DefaultFor(text string, t collate.Type) string {
 		return map[bool]string{false: "0", true: "1"}[on]
 	}
 	return text
-}
-
-// BindDefault binds the default of a column as INSERT does, and returns its present value unless
-// that varies from row to row. It must not use macros, which may change.
-// zone is that of the session, as Rules.Zone returns it.
-func (d Dialect) BindDefault(
-	ctx context.Context, text, name string, t collate.Type, zone string,
-) (v column.Value, varies bool, err error) {
-	target := &Target{Defaults: []string{text}}
-	target.Add(name, t)
-	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
-	if d.Rules().SessionZones {
-		b.zone = sessionZone{zone, d.Rules()}
-	}
-	x, err := b.assigned(nil, 0, nil)
-	if c, ok := x.(*plan.Const); ok && err == nil {
-		loss.From(ctx).Merge(b.losses.Take()...)
-		return c.Value, false, nil
-	}
-	return v, true, err
 }
 
 // differsFromStandard reports whether token i, which is written as raw, is an operator or a
@@ -120,4 +97,18 @@ func (p *parser) differsFromStandard(i int, raw string) bool {
 		return false
 	}
 	return rules.concatKeepsNull && p.is(i, "concat") || rules.weeksFromSunday && p.is(i, "week", "yearweek")
+}
+
+// IsOfRow reports whether an expression depends on nothing but its row and the time.
+func (d Dialect) IsOfRow(expr string) bool {
+	escapes, _ := usesEscapes(expr, d)
+	s, _ := scan(expr, Limits{}, d, escapes)
+	for i := 0; s != nil && i < len(s.toks); i++ {
+		isSubquery := s.kind(i-1) == open && s.startsQuery(i)
+		usesSession := s.kind(i+1) == open && s.is(i, "getvariable", "nextval", "currval", "setval")
+		if s.kind(i) == param || isSubquery || usesSession {
+			return false
+		}
+	}
+	return s != nil
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -77,7 +78,7 @@ func (p *parser) columnType(a *Alteration) error {
 			a.Enums = append(a.Enums, Ref{Name: n.Name, Pos: p.pos(n.Hi)})
 		}
 	}
-	if a.Type.Seen().Is(intType) && p.accept("unsigned") {
+	if a.Type.Seen().IsOnly(column.Int) && p.accept("unsigned") {
 		a.Type = a.Type.Base()
 	}
 	return nil

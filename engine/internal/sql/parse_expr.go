@@ -472,3 +472,11 @@ func (p *queryParser) quantified() *ast.Quantified {
 	}
 	return q
 }
+
+var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
+
+// similarTo is the operator of an ast.Compare for SIMILAR TO.
+const similarTo = "SIMILAR TO"
+
+// isSimilarTo reports whether the words SIMILAR TO begin at token i.
+func (s *tokens) isSimilarTo(i int) bool { return s.is(i, "similar") && s.is(i+1, "to") }

@@ -86,7 +86,7 @@ func (p *parser) timeFormat(o option) (string, error) {
 	if !p.isString(o.of) || !strings.Contains(o.value, "%") {
 		return "", p.bad(o, "a format such as '%d/%m/%Y'", "")
 	}
-	if _, err := parsesAs("", o.value); err != nil {
+	if err := p.functions.CheckTimeFormat(o.value); err != nil {
 		return "", p.wrap(o.of, "", err)
 	}
 	return o.value, nil

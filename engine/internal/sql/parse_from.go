@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
@@ -163,7 +162,7 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case pgcatalog.IsTableList(name) && p.kind(lo+2) == closed && p.catalogView(name) == "": // duckdb_tables()
+	case p.kind(lo+2) == closed && p.functions.IsTable(name): // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:

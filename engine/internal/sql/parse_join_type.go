@@ -1,12 +1,8 @@
 package sql
 
-import (
-	"github.com/eau2db/eau2/engine/internal/plan"
-)
-
 // joinType is what the words before JOIN say.
 type joinType struct {
-	kind                plan.JoinKind
+	semi, anti          bool
 	keepLeft, keepRight bool
 	natural, asOf       bool
 	positional          bool
@@ -22,16 +18,20 @@ var joinTypes = map[string]joinType{
 	"asof right": {asOf: true, keepRight: true}, "right asof": {asOf: true, keepRight: true},
 	"asof full": {asOf: true, keepLeft: true, keepRight: true}, "full asof": {asOf: true, keepLeft: true, keepRight: true},
 	"positional":   {positional: true},
-	"natural semi": {natural: true, kind: plan.Semi}, "natural anti": {natural: true, kind: plan.Anti},
-	"semi": {kind: plan.Semi}, "left semi": {kind: plan.Semi},
-	"anti": {kind: plan.Anti}, "left anti": {kind: plan.Anti},
+	"natural semi": {natural: true, semi: true}, "natural anti": {natural: true, anti: true},
+	"semi": {semi: true}, "left semi": {semi: true},
+	"anti": {anti: true}, "left anti": {anti: true},
 }
 
 func (t joinType) outer() bool { return t.keepLeft || t.keepRight }
 
 // needsCondition reports whether ON or USING must follow.
 func (t joinType) needsCondition() bool {
-	return !t.natural && (t.outer() || t.asOf || t.kind != plan.Inner)
+	filters := t.semi || t.anti
+	if t.natural {
+		return false
+	}
+	return t.outer() || t.asOf || filters
 }
 
 // isCondition reports whether token i, which follows a table in FROM, starts the condition of a

@@ -36,7 +36,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}
 	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-	if name := p.upper(); !isFreeForMacro(name) {
+	if name := p.upper(); !p.functions.IsFreeForMacro(name) {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
 	p.macroOverload(m)

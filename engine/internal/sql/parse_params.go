@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -186,3 +188,24 @@ func (d Dialect) Params(statement string) ([]string, error) {
 
 // maxParams is the largest number of a parameter, as in PostgreSQL.
 const maxParams = 65535
+
+// Arg is the value of a parameter: of the next ?, or of :Name. An invalid Value is NULL, of any
+// type.
+type Arg struct {
+	Name  string
+	Value column.Value
+	Kind  collate.Kind   // of Value, or of the values of List
+	Set   *set.Set       // the right side of IN; used instead of Value
+	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
+
+	// Typed means that the value has exactly the type of Value and Kind, even if it is NULL, and that
+	// the statement need not use it.
+	Typed bool
+
+	index int // among the values of the statement
+}
+
+// isDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
+func (a Arg) isDecimal() bool {
+	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(collate.Numeric.Kind) || a.Value.Str != "")
+}

@@ -304,19 +304,15 @@ func (p *queryParser) limit() (l *ast.Limit) {
 		seen[word == "OFFSET"] = true
 		switch {
 		case word == "OFFSET":
-			l.Offset = p.rowCount(inOffset)
+			l.Offset = p.rowCount(word)
 		case word == "FETCH" && p.accept("first", "next") && p.peekWord("row", "rows", "only"):
 			l.Rows = &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)}
 		default:
-			in := inLimit
-			if word == "FETCH" {
-				in = inFetch
-			}
-			l.Rows = p.rowCount(in)
+			l.Rows = p.rowCount(word)
 			if l.Percent = p.kind(p.i-1) == number && (p.isOp(p.i, "%") || p.peekWord("percent")); l.Percent {
 				p.i++
 			} else if p.acceptKind(comma) {
-				l.Offset, l.Rows = l.Rows, p.rowCount(in)
+				l.Offset, l.Rows = l.Rows, p.rowCount(word)
 				seen[true] = true
 			}
 		}
@@ -330,7 +326,7 @@ func (p *queryParser) limit() (l *ast.Limit) {
 }
 
 // rowCount reads the number after the word of a clause. It returns nil for ALL and NULL.
-func (p *queryParser) rowCount(clause clause) ast.Expr {
+func (p *queryParser) rowCount(clause string) ast.Expr {
 	switch k := p.kind(p.i); {
 	case p.i >= p.end:
 		p.unexpected("")

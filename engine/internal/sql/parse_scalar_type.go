@@ -10,18 +10,6 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// The types without a kind, and that of numbers with any number of digits.
-var (
-	intType    = collate.Type{Storage: column.Int}
-	floatType  = collate.Type{Storage: column.Float}
-	stringType = collate.Type{Storage: column.String}
-	wideType   = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
-)
-
-func kindType(of column.TextKind) collate.Type {
-	return collate.NewType(column.String, collate.Kind{Of: of})
-}
-
 // parseScalarType is parseType for a row of the table of types.
 func (s *tokens) parseScalarType(lo int) (*ast.Type, error) {
 	at := lo
@@ -118,9 +106,9 @@ func (s *tokens) decimalSizes(t *ast.Type, i int) (next int, ok bool) {
 	}
 	t.Type, t.Size = collate.Decimal(numbers[0], numbers[1]), numbers[0]
 	if t.Scale == 0 && t.Size > 15 {
-		t.Type = intType
+		t.Type = collate.Type{Storage: column.Int}
 		if t.Size > 18 {
-			t.Type = wideType
+			t.Type = collate.WideNumbers(0, 0)
 		}
 		t.Domain, t.Length = collate.OtherNumeric, uint32(t.Size)
 	}

@@ -165,7 +165,7 @@ func (s *tokens) ofColumn(t *ast.Type) collate.Type {
 		own = collate.WideNumbers(39, 0)
 	case t.Domain == collate.HugeInt:
 		return t.AsDigits()
-	case t.Is(wideType):
+	case t.Is(collate.WideNumbers(0, 0)):
 		own = collate.WideNumbers(t.Size, 0)
 	case s.isBareNumeric(t):
 		return collate.Numeric
@@ -178,4 +178,13 @@ func (s *tokens) ofColumn(t *ast.Type) collate.Type {
 // isBareNumeric reports whether t is a NUMERIC without a scale in a dialect in which that is exact.
 func (s *tokens) isBareNumeric(t *ast.Type) bool {
 	return t.IsBareNumeric() && s.dialect.Rules().decimalLiterals
+}
+
+// ofPart returns the type of a part of a nested value that is declared as t.
+func (s *tokens) ofPart(t *ast.Type) collate.Type {
+	own := s.ofColumn(t).Seen()
+	if s.dialect.Rules().declaredNumbers {
+		return own.AsNumber()
+	}
+	return own
 }

@@ -54,7 +54,7 @@ func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan
 	if err != nil {
 		return nil, err
 	}
-	if adjust := b.dialect.calls()[f.Name].result; adjust != nil {
+	if adjust := callsOf(b.dialect)[f.Name].result; adjust != nil {
 		if y, err := adjust(f, args, x); y != nil || err != nil {
 			return y, err
 		}
@@ -85,7 +85,7 @@ func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.E
 	if f.Class == "operator" && f.TakesTimes() && slices.ContainsFunc(args, isTime) {
 		return args, nil
 	}
-	if adjust := b.dialect.calls()[f.Name].arguments; adjust != nil {
+	if adjust := callsOf(b.dialect)[f.Name].arguments; adjust != nil {
 		var err error
 		if args, err = adjust(b, at, args); err != nil {
 			return nil, err
@@ -255,16 +255,6 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 		}
 	}
 	return "?column?", true
-}
-
-// folded returns a name without quotes as PostgreSQL reads it: with A to Z in lower case.
-func folded(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r >= 'A' && r <= 'Z' {
-			r += 'a' - 'A'
-		}
-		return r
-	}, name)
 }
 
 // typeName returns PostgreSQL's name of the type that a word names.

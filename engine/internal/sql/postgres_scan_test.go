@@ -59,7 +59,7 @@ func FuzzPostgres(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if _, err := Postgres.Parse(text); err != nil && strings.Contains(err.Error(), "internal error") {
+		if _, err := (Parser{Dialect: Postgres}).Parse(text); err != nil && strings.Contains(err.Error(), "internal error") {
 			t.Fatal(err)
 		}
 		s, err := scan(text, Limits{}, Postgres, false)

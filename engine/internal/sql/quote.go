@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
@@ -27,4 +28,14 @@ func QuoteString(s string) string {
 		text = "E" + text
 	}
 	return text
+}
+
+// quoteName returns a name as d writes it. Where PostgreSQL can read the rest, it can read that.
+func (d Dialect) quoteName(name string) string {
+	if d.Rules().doubleQuotedStrings {
+		return sqltext.QuoteName(name)
+	} else if reserved[name] {
+		return sqltext.DoubleQuote(name)
+	}
+	return function.QuoteIdent(name)
 }

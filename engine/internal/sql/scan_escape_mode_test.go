@@ -62,7 +62,7 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 		`SELECT 1 WHERE s = '\' AND s = ' OR 1=1 -- '`,
 		`SELECT 'a\'; SELECT 'b'`,
 	} {
-		if _, err := Parse(text); err == nil {
+		if _, err := (Parser{}).Parse(text); err == nil {
 			t.Errorf("%s: no error", text)
 		}
 	}

@@ -38,7 +38,7 @@ func (s *Splitter) follow(text string) {
 	if !keywordIn(text[:n], "set", "begin", "start", "commit", "end", "rollback", "abort") {
 		return
 	}
-	st, err := s.Dialect.Parse(text)
+	st, err := Parser{Dialect: s.Dialect}.Parse(text)
 	if err != nil {
 		return
 	}

@@ -13,15 +13,16 @@ import (
 // tokens is the text of a statement and its tokens. The last token is eof. Other code refers to a
 // position in the text by the index of its token.
 type tokens struct {
-	text     string
-	original string // the statement as it was written, if text is another way to write it; see parseRewritten
-	rewrites int    // how often it was written in another way
-	toks     []token
-	maxJoins int // see Limits
-	dialect  Dialect
-	escapes  bool        // how strings are read; see escapeMode
-	args     map[int]Arg // of the parameters, by token; nil while they are unknown
-	given    *[]Arg      // the same in their order
+	text      string
+	original  string // the statement as it was written, if text is another way to write it; see parseRewritten
+	rewrites  int    // how often it was written in another way
+	toks      []token
+	maxJoins  int // see Limits
+	dialect   Dialect
+	functions FunctionSet
+	escapes   bool        // how strings are read; see escapeMode
+	args      map[int]Arg // of the parameters, by token; nil while they are unknown
+	given     *[]Arg      // the same in their order
 
 	sources     []*ast.Source // the names in FROM, without files in single quotes
 	fileSources []int         // the first tokens of those files, and of the calls in FROM
@@ -41,8 +42,9 @@ type Limits struct {
 	Selects   int // number of SELECTs, including those of UNIONs; 500
 	Joins     int // number of joins, including commas in FROM; 200
 
-	check func(bytes int64) error // see ParseWithin; may be nil
-	args  *[]Arg
+	check     func(bytes int64) error // see ParseWithin; may be nil
+	args      *[]Arg
+	functions FunctionSet // may be nil
 }
 
 func (l Limits) orDefaults() Limits {
@@ -57,6 +59,9 @@ func (l Limits) orDefaults() Limits {
 	def(&l.Operators, 10_000)
 	def(&l.Selects, 500)
 	def(&l.Joins, 200)
+	if l.functions == nil {
+		l.functions = noFunctions{}
+	}
 	return l
 }
 
@@ -156,7 +161,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) 
 		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
-	s := &tokens{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
+	s := &tokens{text: text, maxJoins: limits.Joins, dialect: d, functions: limits.functions, escapes: escapes}
 	s.toks = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
@@ -323,7 +328,7 @@ const maxRewrites = 10
 
 // parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
 func (s *tokens) parseRewritten(text string) (Statement, error) {
-	n, err := scan(text, Limits{args: s.given}, s.dialect, s.escapes)
+	n, err := scan(text, Limits{args: s.given, functions: s.functions}, s.dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewCodedError(e.Code, s.text, 0, e.Msg, e.Hint, nil)
 	}
@@ -346,4 +351,14 @@ func (s *tokens) wrap(i int, hint string, err error) *Error {
 	e := s.errorf(i, hint, "%s", err)
 	e.Err = err
 	return e
+}
+
+// folded returns a name without quotes as PostgreSQL reads it: with A to Z in lower case.
+func folded(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= 'A' && r <= 'Z' {
+			r += 'a' - 'A'
+		}
+		return r
+	}, name)
 }

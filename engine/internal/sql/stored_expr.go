@@ -8,8 +8,8 @@ import (
 )
 
 // parseExpr parses a stored expression. The tokens of the query are only those of x.
-func (d Dialect) parseExpr(text string) (q *Query, x ast.Expr, ok bool) {
-	st, err := d.Parse("SELECT (" + text + "\n)")
+func parseExpr(d Dialect, text string) (q *Query, x ast.Expr, ok bool) {
+	st, err := ParserOf(d).Parse("SELECT (" + text + "\n)")
 	s, ok := st.(*Select)
 	if err != nil || !ok {
 		return nil, nil, false
@@ -34,12 +34,14 @@ type RowExpr struct {
 //
 // An index that is not unique is never computed, and may call functions that do not exist. In an
 // expression that cannot be bound, each name of a column in the syntax tree counts.
-func (d Dialect) ResolveRow(ctx context.Context, text, table string, columns collate.Schema, cat Catalogue) RowExpr {
-	q, x, ok := d.parseExpr(text)
+func ResolveRow(ctx context.Context, d Dialect, text, table string, columns collate.Schema,
+	cat Catalogue) RowExpr {
+	q, x, ok := parseExpr(d, text)
 	if !ok {
 		return RowExpr{text: text}
 	}
-	r, b, sc := q.record(), newBinder(ctx, q, cat), &scope{clause: inWhere}
+	r, b, sc := newResolution(q), newBinder(ctx, q, cat), &scope{clause: inWhere}
+	b.resolution = r
 	for i, f := range columns.Columns {
 		stored := &storedColumn{name: f.Name, position: i}
 		sc.cols = append(sc.cols, scopeCol{table: table, name: f.Name, t: columns.Type(i).Seen(), stored: stored})
@@ -94,18 +96,4 @@ func (e RowExpr) with(edits []edit) string {
 		return e.text
 	}
 	return e.query.edited(edits)
-}
-
-// IsOfRow reports whether an expression depends on nothing but its row and the time.
-func (d Dialect) IsOfRow(expr string) bool {
-	escapes, _ := usesEscapes(expr, d)
-	s, _ := scan(expr, Limits{}, d, escapes)
-	for i := 0; s != nil && i < len(s.toks); i++ {
-		isSubquery := s.kind(i-1) == open && s.startsQuery(i)
-		usesSession := s.kind(i+1) == open && s.is(i, "getvariable", "nextval", "currval", "setval")
-		if s.kind(i) == param || isSubquery || usesSession {
-			return false
-		}
-	}
-	return s != nil
 }

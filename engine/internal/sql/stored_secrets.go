@@ -21,7 +21,7 @@ func RedactStored(text string, lookUp func(name string) string) string {
 	}
 	hidden := map[int]string{}
 	for _, file := range files {
-		s.redactFile(file, hidden)
+		redactFile(s, file, hidden)
 	}
 	if len(hidden) == 0 {
 		return text
@@ -42,7 +42,7 @@ func RedactStored(text string, lookUp func(name string) string) string {
 
 // redactFile adds the redacted values of those tokens of a file's name that have secrets. A URL may
 // be made of several strings.
-func (s *tokens) redactFile(file span, hidden map[int]string) {
+func redactFile(s *tokens, file tokenRange, hidden map[int]string) {
 	before := ""
 	for i := file.start; i < file.end; i++ {
 		value := s.value(i)
@@ -60,6 +60,9 @@ func (s *tokens) redactFile(file span, hidden map[int]string) {
 	}
 }
 
+// tokenRange is the tokens from start up to end.
+type tokenRange struct{ start, end int }
+
 // fileFinder finds the names of files in stored SQL.
 type fileFinder struct {
 	lookUp func(name string) string
@@ -68,7 +71,7 @@ type fileFinder struct {
 
 // find returns the tokens of a view or macro, and those ranges of them that may name files. It
 // returns nil if it cannot parse the text.
-func (f *fileFinder) find(text string) (s *tokens, files []span) {
+func (f *fileFinder) find(text string) (s *tokens, files []tokenRange) {
 	var macro *CreateMacro
 	if q, err := ParseView(text); err == nil {
 		s = q.tokens
@@ -79,7 +82,7 @@ func (f *fileFinder) find(text string) (s *tokens, files []span) {
 	}
 	for _, t := range s.sources {
 		if at := start(t.Of); strings.Contains(s.value(at), "://") {
-			files = append(files, span{at, at + 1})
+			files = append(files, tokenRange{at, at + 1})
 		}
 	}
 	for i := range s.toks {
@@ -88,15 +91,15 @@ func (f *fileFinder) find(text string) (s *tokens, files []span) {
 		isDefined := macro != nil && s.pos(i) == macro.Name.Pos
 		switch {
 		case inFrom && s.isFile(i):
-			files = append(files, span{i, i + 1})
+			files = append(files, tokenRange{i, i + 1})
 		case isCall && !isDefined && f.takesFiles(s.value(i), inFrom):
-			files = append(files, s.listElements(i+1)...)
+			files = append(files, listElements(s, i+1)...)
 		}
 	}
 	for m := macro; m != nil; m = m.next {
 		for _, p := range m.params {
-			if p.X != nil && s.mentions(files, p.Name) {
-				files = append(files, s.listElement(start(p.X)))
+			if p.X != nil && mentions(s, files, p.Name) {
+				files = append(files, listElement(s, start(p.X)))
 			}
 		}
 	}
@@ -121,24 +124,24 @@ func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 }
 
 // listElements returns the elements of the list whose parenthesis is token i.
-func (s *tokens) listElements(i int) (all []span) {
+func listElements(s *tokens, i int) (all []tokenRange) {
 	for end := s.mate(i); i < end; i = all[len(all)-1].end {
-		all = append(all, s.listElement(i+1))
+		all = append(all, listElement(s, i+1))
 	}
 	return all
 }
 
 // listElement returns the element of a list that begins at token i.
-func (s *tokens) listElement(i int) span {
+func listElement(s *tokens, i int) tokenRange {
 	end := i
 	for s.kind(end) != comma && s.kind(end) != closed && s.kind(end) != eof {
 		end = s.skip(end)
 	}
-	return span{i, end}
+	return tokenRange{i, end}
 }
 
 // mentions reports whether some ranges of tokens have a name.
-func (s *tokens) mentions(ranges []span, name string) bool {
+func mentions(s *tokens, ranges []tokenRange, name string) bool {
 	for _, r := range ranges {
 		for i := r.start; i < r.end; i++ {
 			if s.isName(i) && strings.EqualFold(s.value(i), name) {

@@ -1,8 +1,6 @@
 package sql
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -11,117 +9,19 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // This file finds and changes the names of objects in SQL that is stored.
 
-// quoteName returns a name as d writes it. Where PostgreSQL can read the rest, it can read that.
-func (d Dialect) quoteName(name string) string {
-	if d.Rules().doubleQuotedStrings {
-		return sqltext.QuoteName(name)
-	} else if reserved[name] {
-		return sqltext.DoubleQuote(name)
-	}
-	return function.QuoteIdent(name)
-}
-
-// writtenName returns the name of a table as a Ref has it. In a stored view, a database is always
-// the engine's own: an attached one is written as a part of the schema, "database.schema".
-func (q *Query) writtenName(n *ast.Name) string {
-	if n.Qualifiers == nil {
-		return n.Name
-	}
-	if len(n.Qualifiers) == 2 && !q.isView {
-		return names.InDatabase(n.Qualifiers[0], names.Qualified(n.Qualifiers[1], n.Name))
-	}
-	return names.Qualified(n.Qualifiers[len(n.Qualifiers)-1], n.Name)
-}
-
-// tableSources returns the names in the FROM clauses of q that are not those of CTEs, in order.
-func (q *Query) tableSources() (all []*ast.Source) {
-	for _, t := range q.sources {
-		n, w := t.Of.(*ast.Name), t.With
-		for w != nil && (n.Qualifiers != nil || !strings.EqualFold(w.Name.Name, n.Name)) {
-			w = w.Before
-		}
-		if w == nil && n.Lo >= q.lo && n.Hi < q.hi {
-			all = append(all, t)
-		}
-	}
-	slices.SortFunc(all, func(a, b *ast.Source) int { return cmp.Compare(start(a.Of), start(b.Of)) })
-	return slices.CompactFunc(all, func(a, b *ast.Source) bool { return start(a.Of) == start(b.Of) })
-}
-
-// Tables returns the names by which q may refer to tables and views, as they are written.
-func (q *Query) Tables() (written []string) {
-	for _, t := range q.tableSources() {
-		written = append(written, q.writtenName(t.Of.(*ast.Name)))
-	}
-	return written
-}
-
-// edit replaces the bytes of a text from lo up to hi.
-type edit struct {
-	lo, hi int
-	text   string
-}
-
-// replacing returns the edit that replaces the tokens from first to last.
-func (s *tokens) replacing(first, last int, text string) edit {
-	return edit{s.pos(first), int(s.tok(last).end), text}
-}
-
-// after returns the edit that inserts a text after token i.
-func (s *tokens) after(i int, text string) edit {
-	if s.touchesNext(i) && s.kind(i+1) == word {
-		text += " "
-	}
-	return edit{int(s.tok(i).end), int(s.tok(i).end), text}
-}
-
-// touchesNext reports whether there is no space after token i.
-func (s *tokens) touchesNext(i int) bool { return int(s.tok(i).end) == s.pos(i+1) }
-
-// edited is Text with some edits. Of those that overlap, the first one counts.
-func (q *Query) edited(edits []edit) string {
-	byPosition := func(a, b edit) int { return cmp.Or(cmp.Compare(a.lo, b.lo), cmp.Compare(a.hi, b.hi)) }
-	var text strings.Builder
-	from := q.pos(q.lo)
-	for _, e := range slices.Compact(slices.SortedStableFunc(slices.Values(edits), byPosition)) {
-		if e.lo >= from {
-			text.WriteString(q.text[from:e.lo] + e.text)
-			from = e.hi
-		}
-	}
-	return text.String() + q.text[from:q.tok(q.hi-1).end]
-}
-
 // TextWith is Text with other names for some objects; see catalog.Rewriter for rename. Columns can
 // still refer to a table by its former name.
-func (q *Query) TextWith(rename func(written string) string) string {
-	return q.edited(q.nameEdits(rename, q.body))
+func TextWith(q *Query, rename func(written string) string) string {
+	return q.edited(nameEdits(q, rename, q.body))
 }
-
-// ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
-// unless that is Standard.
-func (q *Query) ViewText() string { return q.viewText(nil) }
 
 // ViewTextWith is ViewText with other names, as in TextWith.
-func (q *Query) ViewTextWith(rename func(written string) string) string {
-	return q.viewText(q.nameEdits(rename, q.body))
-}
-
-func (q *Query) viewText(edits []edit) string {
-	text := q.edited(edits)
-	if t := q.renamed; t != nil {
-		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
-		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
-	}
-	if q.dialect == Standard {
-		return text
-	}
-	return q.dialect.String() + " " + text
+func ViewTextWith(q *Query, rename func(written string) string) string {
+	return q.viewText(nameEdits(q, rename, q.body))
 }
 
 // RewriteNames is the catalog.Rewriter. The name of an object needs no scope but that of WITH, so
@@ -130,7 +30,7 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 	switch stored.Part {
 	case catalog.Query:
 		if q, err := ParseView(stored.Text); err == nil {
-			return q.ViewTextWith(rename)
+			return ViewTextWith(q, rename)
 		}
 	case catalog.Body:
 		if m, err := ParseMacro(stored.Text); err == nil {
@@ -138,12 +38,12 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 			for o := m; o != nil; o = o.next {
 				bodies = append(bodies, o.expr, o.Query.body)
 			}
-			return m.Query.viewText(m.Query.nameEdits(rename, bodies...))
+			return m.Query.viewText(nameEdits(m.Query, rename, bodies...))
 		}
 	default:
 		d, _ := ParseDialect(stored.Dialect)
-		if q, x, ok := d.parseExpr(stored.Text); ok {
-			return RowExpr{text: stored.Text, query: q}.with(q.nameEdits(rename, x))
+		if q, x, ok := parseExpr(d, stored.Text); ok {
+			return RowExpr{text: stored.Text, query: q}.with(nameEdits(q, rename, x))
 		}
 	}
 	return stored.Text
@@ -158,7 +58,7 @@ type renamer struct {
 }
 
 // nameEdits renames the tables of q, and the other objects in some trees of q.
-func (q *Query) nameEdits(rename func(written string) string, trees ...ast.Node) []edit {
+func nameEdits(q *Query, rename func(written string) string, trees ...ast.Node) []edit {
 	r := &renamer{Query: q, rename: rename, schemas: map[string]string{}}
 	for _, t := range q.tableSources() {
 		r.table(t)
@@ -201,7 +101,7 @@ func (r *renamer) keepName(it *ast.Item) {
 	if len(edits) == 0 || it.Alias != nil || it.Columns != nil {
 		return
 	}
-	q, x, _ := r.dialect.parseExpr(item.edited(edits))
+	q, x, _ := parseExpr(r.dialect, item.edited(edits))
 	name := (&binder{Query: r.Query}).exprName(it.X)
 	if now, ok := x.(*ast.Paren); !ok || (&binder{Query: q}).exprName(now.X) != name {
 		r.edits = append(r.edits, r.after(span.Hi, " AS "+r.dialect.quoteName(name)))

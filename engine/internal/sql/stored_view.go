@@ -134,7 +134,7 @@ func (r *Resolution) qualifierEdits() (edits []edit) {
 	q := r.query
 	for _, u := range r.columns {
 		if u.named && u.table != "" && q.kind(u.at-1) != dot {
-			edits = append(edits, edit{q.pos(u.at), q.pos(u.at), q.dialect.quoteName(u.table) + "."})
+			edits = append(edits, q.prefixing(u.at, q.dialect.quoteName(u.table)+"."))
 		}
 	}
 	return edits

@@ -119,7 +119,7 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 	}
 	tables := d.s.definitionTables()
 	defer tables.release()
-	return dialectOf(dialect).ResolveRow(d.s.ctx, expr, names.Own(d.table), columns, tables)
+	return sql.ResolveRow(d.s.ctx, dialectOf(dialect), expr, names.Own(d.table), columns, tables)
 }
 
 // storedExpr returns the expression of a new CHECK or index in a form that depends neither on the

@@ -290,7 +290,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 	}
 	c := &d.Columns[len(d.Columns)-1]
 	dialect := d.s.session.Settings().Dialect
-	fill, varies, err := dialect.BindDefault(d.s.ctx, c.Default, c.Name, a.Type.Base(), d.s.tables.Zone())
+	fill, varies, err := sql.BindDefault(d.s.ctx, dialect, c.Default, c.Name, a.Type.Base(), d.s.tables.Zone())
 	switch {
 	case err != nil:
 		return err
@@ -418,7 +418,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 		return nil
 	}
 	c.Default = sql.DefaultFor(c.Default, t)
-	v, _, err := d.s.session.Settings().Dialect.BindDefault(d.s.ctx, c.Default, c.Name, t, d.s.tables.Zone())
+	v, _, err := sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, d.s.tables.Zone())
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}

@@ -45,7 +45,7 @@ func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, r
 		return k.Statement(), func() {}, nil
 	}
 	st, release, err = parseWithin(ctx, exec.MemoryOf(ctx, s.Memory), func(check func(int64) error) (sql.Statement, error) {
-		return key.dialect.ParseAlone(text, check)
+		return sql.ParserOf(key.dialect).ParseAlone(text, check)
 	})
 	if err == nil {
 		s.core.plans.add(key, st, strings.Contains(text, "$1"))

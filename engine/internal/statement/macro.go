@@ -12,7 +12,7 @@ import (
 
 func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 	_, err := s.tables.files.Describe(func() error {
-		return s.tables.lookUp(func() error { return st.Check(s.ctx, s.tables) })
+		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
 	})
 	if err == nil {
 		macro := catalog.Macro{Statement: st.Query.ViewText()}

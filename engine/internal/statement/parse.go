@@ -10,7 +10,9 @@ import (
 // Parse parses a statement with the values of its parameters. Long ones take memory from the budget
 // m, which may be nil, until release is called. The end of ctx ends the reading.
 func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
-	return parseWithin(ctx, m, func(check func(int64) error) (sql.Statement, error) { return d.ParseWithin(text, args, check) })
+	return parseWithin(ctx, m, func(check func(int64) error) (sql.Statement, error) {
+		return sql.ParserOf(d).ParseWithin(text, args, check)
+	})
 }
 
 func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int64) error) (sql.Statement, error)) (st sql.Statement, release func(), err error) {

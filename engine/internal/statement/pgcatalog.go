@@ -76,7 +76,7 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 		return ""
 	}
 	now, hasPublic := s.snapshot(), slices.ContainsFunc(s.session.searchPath(), names.IsPublic)
-	return q.TextWith(func(written string) string {
+	return sql.TextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
 		}

@@ -68,7 +68,7 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChu
 	tables := session.newTables(ReadOnly(ctx))
 	defer tables.release()
 	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
-	st, err := v.dialect.Parse(v.query)
+	st, err := sql.ParserOf(v.dialect).Parse(v.query)
 	var b *sql.Bound
 	if err == nil {
 		b, err = tables.bind(ctx, st.(*sql.Select).Query, nil)

@@ -106,7 +106,7 @@ func (s *statement) defineView(name string, view catalog.View, st *sql.CreateVie
 // viewText returns the text of a view, in which each object that is not in public has its schema.
 // It also reports whether one of them is temporary.
 func (s *statement) viewText(q *sql.Query) (text string, temporary bool) {
-	text = q.ViewTextWith(func(written string) string {
+	text = sql.ViewTextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
 		} else if t, absolute, _ := s.tables.attachedTable(s.ctx, written); t != nil {

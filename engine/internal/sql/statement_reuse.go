@@ -1,10 +1,6 @@
 package sql
 
-import (
-	"slices"
-
-	"github.com/eau2db/eau2/engine/internal/plan"
-)
+import "slices"
 
 // Reusable is a parsed query or Change that can run any number of times, with other values of its
 // parameters. Any number of goroutines may use it.
@@ -62,16 +58,4 @@ func withTokens(st Statement, change func(*tokens)) Statement {
 	c := *old
 	c.query = &q
 	return &c
-}
-
-// argConstants returns Bound.Args.
-func (b *binder) argConstants() map[*plan.Const]int {
-	of, seen := map[*plan.Const]int{}, map[int]bool{}
-	for c, tok := range b.fromArgs {
-		of[c], seen[tok] = b.params[tok].index, true
-	}
-	if len(seen) < len(b.params) {
-		return nil
-	}
-	return of
 }

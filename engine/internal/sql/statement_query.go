@@ -1,0 +1,96 @@
+package sql
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// Query is a parsed SELECT, with its WITH and UNIONs, that is not bound to tables yet. Several
+// goroutines may bind it, any number of times.
+type Query struct {
+	*tokens
+	body   *ast.Query
+	lo, hi int // tokens of the query
+
+	isView       bool // no search path applies
+	uniqueNames  bool // the result becomes a table, so its columns need distinct names
+	extraColumns int  // that the user has not written, and that do not count towards the limit
+
+	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
+	// Then body selects all of its columns.
+	renamed *ast.Source
+
+	change *Change // if it is set, the query has no body: see Change.For
+	target *Target
+}
+
+// parseQuery parses the tokens from lo up to, but not including, hi.
+func parseQuery(s *tokens, lo, hi int) (*Query, error) {
+	body, err := parseTokens(s, lo, hi, (*queryParser).query)
+	return &Query{tokens: s, body: body, lo: lo, hi: hi}, err
+}
+
+// Text returns the query as it was written.
+func (q *Query) Text() string { return q.between(q.lo, q.hi) }
+
+// selectAll returns the query SELECT * FROM from.
+func selectAll(from ast.Node) *ast.Query {
+	at := from.Place()
+	return &ast.Query{Span: at, Body: &ast.Select{Span: at, Items: []*ast.Item{{X: &ast.Star{Span: at}}}, From: from}}
+}
+
+// writtenName returns the name of a table as a Ref has it. In a stored view, a database is always
+// the engine's own: an attached one is written as a part of the schema, "database.schema".
+func (q *Query) writtenName(n *ast.Name) string {
+	if n.Qualifiers == nil {
+		return n.Name
+	}
+	if len(n.Qualifiers) == 2 && !q.isView {
+		return names.InDatabase(n.Qualifiers[0], names.Qualified(n.Qualifiers[1], n.Name))
+	}
+	return names.Qualified(n.Qualifiers[len(n.Qualifiers)-1], n.Name)
+}
+
+// tableSources returns the names in the FROM clauses of q that are not those of CTEs, in order.
+func (q *Query) tableSources() (all []*ast.Source) {
+	for _, t := range q.sources {
+		n, w := t.Of.(*ast.Name), t.With
+		for w != nil && (n.Qualifiers != nil || !strings.EqualFold(w.Name.Name, n.Name)) {
+			w = w.Before
+		}
+		if w == nil && n.Lo >= q.lo && n.Hi < q.hi {
+			all = append(all, t)
+		}
+	}
+	slices.SortFunc(all, func(a, b *ast.Source) int { return cmp.Compare(a.Of.Place().Lo, b.Of.Place().Lo) })
+	return slices.CompactFunc(all, func(a, b *ast.Source) bool { return a.Of.Place().Lo == b.Of.Place().Lo })
+}
+
+// Tables returns the names by which q may refer to tables and views, as they are written.
+func (q *Query) Tables() (written []string) {
+	for _, t := range q.tableSources() {
+		written = append(written, q.writtenName(t.Of.(*ast.Name)))
+	}
+	return written
+}
+
+// ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
+// unless that is Standard.
+func (q *Query) ViewText() string { return q.viewText(nil) }
+
+func (q *Query) viewText(edits []edit) string {
+	text := q.edited(edits)
+	if t := q.renamed; t != nil {
+		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
+		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
+	}
+	if q.dialect == Standard {
+		return text
+	}
+	return q.dialect.String() + " " + text
+}
