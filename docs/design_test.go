@@ -36,6 +36,8 @@ func TestImportsPointDown(t *testing.T) {
 				t.Errorf("%s imports %s, which is not below it", name, below)
 			} else if ours && inTree(below, "cluster") && knowsOnlyContracts(name) {
 				t.Errorf("%s imports %s: it should know tables only by internal/contract", name, below)
+			} else if name == "engine/internal/sql/syntax" && below == "engine/internal/plan" {
+				t.Errorf("%s imports %s: only the binder makes plans", name, below)
 			}
 		}
 	}

@@ -71,7 +71,7 @@ func TestEveryFunctionIsDocumented(t *testing.T) {
 // are syntax, so the function table does not have them.
 func TestEveryFileReaderIsDocumented(t *testing.T) {
 	page, _ := blocks(t, "functions.md")
-	readers := regexp.MustCompile(`"(read_[a-z_]+|[a-z]+_scan)"`).FindAllStringSubmatch(source(t, "sql"), -1)
+	readers := regexp.MustCompile(`"(read_[a-z_]+|[a-z]+_scan)"`).FindAllStringSubmatch(source(t, "sql")+source(t, "sql/syntax"), -1)
 	if len(readers) == 0 {
 		t.Fatal("the parser has no read_* functions")
 	}

@@ -99,7 +99,7 @@ type hints struct {
 }
 
 // hintArgument has the functions and types of package sql that take a hint, and where.
-var hintArgument = map[string]int{"errorf": 1, "errorAfter": 1, "wrap": 1, "NewError": 3, "errAt": 2}
+var hintArgument = map[string]int{"Errorf": 1, "errorAfter": 1, "Wrap": 1, "NewError": 3, "errAt": 2}
 
 func hintsOf(t *testing.T, dir string) *hints {
 	t.Helper()
@@ -108,8 +108,9 @@ func hintsOf(t *testing.T, dir string) *hints {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ofParser, _ := filepath.Glob(filepath.Join(dir, "syntax", "*.go"))
 	var files []*ast.File
-	for _, name := range names {
+	for _, name := range append(names, ofParser...) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
@@ -170,6 +171,9 @@ func (h *hints) find(n ast.Node) bool {
 		name, args = n.Type, n.Elts
 	}
 	if s, ok := name.(*ast.SelectorExpr); ok {
+		if of, ok := s.X.(*ast.Ident); ok && (of.Name == "fmt" || of.Name == "sqlstate") {
+			return true // their Errorf has no hint
+		}
 		name = s.Sel
 	}
 	if id, ok := name.(*ast.Ident); ok {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -47,7 +48,8 @@ func (e *Engine) Table(name string) *DataFrame {
 	return &DataFrame{engine: e, build: func(ctx context.Context, tables *statement.Tables) (plan.Node, error) {
 		t, err := tables.Table(ctx, name)
 		if errors.Is(err, sql.ErrNoTable) {
-			return nil, sql.NewCodedError(sqlstate.UndefinedTable, "", -1, "unknown table "+name, sql.DidYouMean(name, tables.Names()), err)
+			return nil, syntax.NewCodedError(sqlstate.UndefinedTable, "", -1, "unknown table "+name,
+				syntax.DidYouMean(name, tables.Names()), err)
 		}
 		if err != nil {
 			return nil, err

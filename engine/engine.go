@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -147,7 +147,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if o.Memory <= 0 {
 		o.Memory = statement.DefaultMemory()
 	}
-	dialect, ok := sql.ParseDialect(cmp.Or(o.Dialect, "standard"))
+	dialect, ok := syntax.ParseDialect(cmp.Or(o.Dialect, "standard"))
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", o.Dialect)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/config"
 	"github.com/eau2db/eau2/internal/task"
@@ -48,18 +48,18 @@ type Error struct {
 }
 
 // Error returns the message with line and column.
-func (e *Error) Error() string { return (*sql.Error)(e).Error() }
+func (e *Error) Error() string { return (*syntax.Error)(e).Error() }
 
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
 // SQLState returns the code that PostgreSQL has for such an error, such as "42P01" for an unknown
 // table or "23505" for a repeated key.
-func (e *Error) SQLState() string { return server.SQLState((*sql.Error)(e)) }
+func (e *Error) SQLState() string { return server.SQLState((*syntax.Error)(e)) }
 
 // Detail returns the message, the position in the statement for a terminal of 80 columns, and the
 // hint, without a line break at the end. It has no control characters.
-func (e *Error) Detail() string { return (*sql.Error)(e).Detail() }
+func (e *Error) Detail() string { return (*syntax.Error)(e).Detail() }
 
 // Stack returns the stack of the goroutine in which a function of the program has panicked, or ""
 // if that is not the cause.
@@ -72,14 +72,14 @@ func (e *Error) Stack() string {
 
 // Excerpt returns the statement's line, or the part of it around the position that fits into a
 // terminal of width columns, and a caret below it. The Error must have a position.
-func (e *Error) Excerpt(width int) string { return (*sql.Error)(e).Excerpt(width) }
+func (e *Error) Excerpt(width int) string { return (*syntax.Error)(e).Excerpt(width) }
 
 // asError returns err as an *Error.
 func asError(err error) error {
 	if err == nil || errors.As(err, new(*Error)) {
 		return err
 	}
-	if e, ok := err.(*sql.Error); ok {
+	if e, ok := err.(*syntax.Error); ok {
 		return (*Error)(e)
 	}
 	return &Error{Pos: -1, Msg: err.Error(), Err: err}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -105,7 +106,7 @@ func Once(ctx context.Context) context.Context { return task.Once(ctx) }
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.
 // rest is the last piece, if no semicolon ends it; a shell reads on, or runs it at the end of the
 // input.
-func Split(script string) (stmts []string, rest string) { return sql.Split(script) }
+func Split(script string) (stmts []string, rest string) { return syntax.Split(script) }
 
 // Splitter cuts a script as Split does, but incrementally, as its lines arrive. The zero value is
 // ready to use.
@@ -114,14 +115,14 @@ type Splitter struct {
 	Dialect string
 	// Shell means that \G, \g and \gx end a statement too.
 	Shell bool
-	cut   sql.Splitter
+	cut   syntax.Splitter
 }
 
 // Next returns the length of the first statement of script, with the semicolon or word at its end.
 // It returns 0 if the end of the statement is missing. Then call Next again with the same text and
 // more lines: it continues where it stopped. last means that no more lines follow.
 func (s *Splitter) Next(script string, last bool) int {
-	s.cut.Dialect, _ = sql.ParseDialect(s.Dialect)
+	s.cut.Dialect, _ = syntax.ParseDialect(s.Dialect)
 	s.cut.Shell = s.Shell
 	n := s.cut.Next(script, last)
 	s.Dialect = s.cut.Dialect.String()
@@ -135,7 +136,7 @@ func (s *Splitter) Blank() bool { return s.cut.Blank() }
 // Params returns the parameters of a statement in their order: "" for each ?, and name for :name.
 // It returns each name only once.
 func Params(statement string) []string {
-	names, _ := sql.Params(statement) // Query says what is wrong
+	names, _ := syntax.Params(statement) // Query says what is wrong
 	return names
 }
 
@@ -144,12 +145,12 @@ func Params(statement string) []string {
 // that can parse the statement.
 func IsQuery(statement string) bool {
 	parsed := false
-	for _, dialect := range sql.Dialects() {
+	for _, dialect := range syntax.Dialects() {
 		st, err := sql.ParserOf(dialect).Parse(statement)
 		if err != nil {
 			continue
 		}
-		if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
+		if p := st.Properties(); !p.ReturnsRows || p.Access == syntax.Writes {
 			return false
 		}
 		parsed = true

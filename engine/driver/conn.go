@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	sqltext "github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
@@ -135,7 +136,7 @@ func (c *conn) Close() error { return errors.Join(c.db.Close(), closeOwn(c.own))
 // runs, and so is the dialect.
 func (c *conn) Prepare(text string) (driver.Stmt, error) {
 	if _, err := sqltext.Parse(text); err != nil {
-		if _, other := sqltext.ParserOf(sqltext.MySQL).Parse(text); other != nil {
+		if _, other := sqltext.ParserOf(syntax.MySQL).Parse(text); other != nil {
 			return nil, statement.Inside.Error(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	sqltext "github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // source is a data source, read from its name.
@@ -78,7 +78,7 @@ func flag(to *bool) func(string) error {
 
 func dialect(to *string) func(string) error {
 	return func(v string) error {
-		if _, ok := sqltext.ParseDialect(v); !ok {
+		if _, ok := syntax.ParseDialect(v); !ok {
 			return fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", v)
 		}
 		*to = v

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
@@ -161,13 +161,13 @@ func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sen
 }
 
 // backup copies the tables of the node into a directory of the client.
-func (c *Client) backup(ctx context.Context, st *sql.Backup, text string) (*statement.Result, error) {
+func (c *Client) backup(ctx context.Context, st *syntax.Backup, text string) (*statement.Result, error) {
 	r, err := statement.Backup(ctx, st.Dir.Name, c.snapshot)
 	if errors.Is(err, wire.ErrNoHandler) {
 		r, err = statement.Backup(ctx, st.Dir.Name, c.separateTables)
 	}
-	if err != nil && ctx.Err() == nil && !errors.As(err, new(*sql.Error)) {
-		err = sql.NewError(text, st.Dir.Pos, err.Error(), "", err)
+	if err != nil && ctx.Err() == nil && !errors.As(err, new(*syntax.Error)) {
+		err = syntax.NewError(text, st.Dir.Pos, err.Error(), "", err)
 	}
 	return r, err
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -228,15 +228,16 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	_, session := c.session.Detach(ctx)
 	settings := session.Settings()
 	dialect := settings.Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: settings.Constraints, Digits: true}
+	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == syntax.MySQL,
+		Constraints: settings.Constraints, Digits: true}
 	q.session = session
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
 	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict
 	}
 	switch dialect {
-	case sql.Standard, sql.MySQL:
-	case sql.Postgres:
+	case syntax.Standard, syntax.MySQL:
+	case syntax.Postgres:
 		q.Postgres = q.Text
 	default:
 		q.Dialect = dialect.String()
@@ -256,7 +257,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
-	if set, ok := st.(*sql.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
+	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
 		if _, err := c.submit(ctx, st, q); err != nil {
 			return nil, err
 		}
@@ -268,7 +269,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 }
 
 // submit runs a statement on the node.
-func (c *Client) submit(ctx context.Context, st sql.Statement, q query) (*statement.Result, error) {
+func (c *Client) submit(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
 	return c.forward(ctx, st, func(ctx context.Context, suffix string) (*statement.Result, error) {
 		q.suffix = suffix
 		return c.run(ctx, st, q)
@@ -276,23 +277,23 @@ func (c *Client) submit(ctx context.Context, st sql.Statement, q query) (*statem
 }
 
 // run runs a statement that needs the node. st is nil if the client cannot parse it.
-func (c *Client) run(ctx context.Context, st sql.Statement, q query) (*statement.Result, error) {
+func (c *Client) run(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
 	switch st := st.(type) {
-	case *sql.Load:
+	case *syntax.Load:
 		if st.FromNode {
 			break // the file is on the node
 		}
 		return c.load(ctx, st, q)
-	case *sql.SetVariable: // the client keeps it, so that it outlasts a connection
+	case *syntax.SetVariable: // the client keeps it, so that it outlasts a connection
 		q.Text = []byte(st.Query.Text())
 		rows, err := c.stream(ctx, q)
 		if err != nil {
 			return nil, err
 		}
 		return c.session.SetVariable(st.Name, rows)
-	case *sql.Copy:
+	case *syntax.Copy:
 		return c.copyTo(ctx, st, q)
-	case *sql.Backup:
+	case *syntax.Backup:
 		return c.backup(ctx, st, string(q.Text))
 	}
 	return c.stream(ctx, q)
@@ -301,12 +302,12 @@ func (c *Client) run(ctx context.Context, st sql.Statement, q query) (*statement
 // refine returns an error of the connection in the user's words. If the node sent an Error, the
 // result wraps the node's cause.
 func (c *Client) refine(ctx context.Context, err error, text string) error {
-	var e *sql.Error
+	var e *syntax.Error
 	switch {
 	case errors.Is(err, wire.ErrClosed):
 		err = distribute.ErrClosed
 	case errors.As(err, &e) && e.Statement == "" && text != "" && e.Pos >= 0:
-		err = sql.NewError(text, e.Pos, e.Msg, e.Hint, err)
+		err = syntax.NewError(text, e.Pos, e.Msg, e.Hint, err)
 	case e != nil:
 		own := *e
 		own.Err = err
@@ -345,7 +346,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 
 // sent returns the refined error of a statement that was sent, marked unless the node has answered.
 func sent(err, refined error) error {
-	if errors.As(err, new(*sql.Error)) {
+	if errors.As(err, new(*syntax.Error)) {
 		return refined
 	}
 	return statement.Unanswered{Err: refined}

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -22,8 +22,8 @@ import (
 )
 
 // load sends a file to the node, which makes a table from it.
-func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Result, error) {
-	at := func(err error) error { return sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
+func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement.Result, error) {
+	at := func(err error) error { return syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
 	address := objstore.Parse(st.Path.Name)
@@ -130,7 +130,7 @@ func copyFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
 }
 
 // copyTo writes the rows of a COPY to a file of the client.
-func (c *Client) copyTo(ctx context.Context, st *sql.Copy, q query) (*statement.Result, error) {
+func (c *Client) copyTo(ctx context.Context, st *syntax.Copy, q query) (*statement.Result, error) {
 	rows, err := c.stream(ctx, q)
 	if err != nil {
 		return nil, err
@@ -138,7 +138,7 @@ func (c *Client) copyTo(ctx context.Context, st *sql.Copy, q query) (*statement.
 	defer rows.Close()
 	r, err := rows.Export(ctx, q.session.CopyOf(st))
 	if err != nil && rows.Err() == nil {
-		err = sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err)
+		err = syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err)
 	}
 	return r, err
 }
@@ -173,7 +173,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 	}
 	option(o.Format != 0, "format=%v", o.Format)
 	//lint:ignore SA1019 programs may still set it
-	option(o.Delimiter != 0, "delimiter=%s", sql.QuoteString(string(rune(o.Delimiter))))
+	option(o.Delimiter != 0, "delimiter=%s", syntax.QuoteString(string(rune(o.Delimiter))))
 	option(o.Header == engine.WithHeader, "header=true")
 	option(o.Header == engine.NoHeader, "header=false")
 	for _, o := range [][2]string{
@@ -181,11 +181,11 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 		{"null", o.CSV.Null}, {"decimal", o.CSV.Decimal}, {"encoding", o.CSV.Encoding}, {"dates", o.Dates}, {"types", columnList(types, o.Kinds, true)},
 		{"sheet", o.Sheet}, {"range", o.Range},
 	} {
-		option(o[1] != "", "%s=%s", o[0], sql.QuoteString(o[1]))
+		option(o[1] != "", "%s=%s", o[0], syntax.QuoteString(o[1]))
 	}
 	option(o.AllText, "all_varchar=true")
 	option(o.CSV.Skip > 0, "skip=%d", o.CSV.Skip)
-	option(o.CSV.Totals != "", "totals=%s", sql.QuoteString(o.CSV.Totals))
+	option(o.CSV.Totals != "", "totals=%s", syntax.QuoteString(o.CSV.Totals))
 	option(o.OnError == engine.FailLoad, "on_error=fail")
 	option(o.OnMismatch == engine.MismatchSkip, "on_mismatch=skip")
 	option(o.OnMismatch == engine.MismatchFail, "on_mismatch=fail")
@@ -194,7 +194,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 	option(o.From > 0, "from=%d", o.From)
 	option(o.Len > 0, "len=%d", o.Len)
 	option(o.FromAll, "from_all=true")
-	text := "LOAD " + sql.QuoteString(path) + " INTO " + sqltext.QuoteName(name)
+	text := "LOAD " + syntax.QuoteString(path) + " INTO " + sqltext.QuoteName(name)
 	if o.Columns != nil {
 		text += " (" + columnList(o.Columns, nil, false) + ")"
 	}

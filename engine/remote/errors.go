@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/config"
 	"github.com/eau2db/eau2/sor"
@@ -52,7 +52,7 @@ type statementError struct {
 // knows the text anyway.
 const statementBytes = 16 << 10
 
-func encodeStatementError(e *sql.Error) []byte {
+func encodeStatementError(e *syntax.Error) []byte {
 	w := statementError{Statement: []byte(e.Statement), Msg: []byte(e.Msg), Hint: []byte(e.Hint), Pos: e.Pos, Line: e.Line, Col: e.Col}
 	if len(e.Statement) > statementBytes {
 		w.Statement = nil
@@ -61,12 +61,13 @@ func encodeStatementError(e *sql.Error) []byte {
 	return b
 }
 
-func decodeStatementError(b []byte) (*sql.Error, error) {
+func decodeStatementError(b []byte) (*syntax.Error, error) {
 	var w statementError
 	if err := json.Unmarshal(b, &w); err != nil {
 		return nil, err
 	}
-	e := &sql.Error{Statement: string(w.Statement), Msg: string(w.Msg), Hint: string(w.Hint), Pos: w.Pos, Line: w.Line, Col: w.Col}
+	e := &syntax.Error{Statement: string(w.Statement), Msg: string(w.Msg), Hint: string(w.Hint), Pos: w.Pos,
+		Line: w.Line, Col: w.Col}
 	if e.Statement == "" {
 		// Without the text there is no excerpt. The Client adds both.
 		e.Pos, e.Line, e.Col = w.Pos, 0, 0

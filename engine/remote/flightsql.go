@@ -7,20 +7,20 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/grpc/metadata"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
@@ -105,7 +105,7 @@ func flightStatus(err error) error {
 		code = codes.ResourceExhausted
 	}
 	message := err.Error()
-	var e *sql.Error
+	var e *syntax.Error
 	if errors.As(err, &e) {
 		message = e.Detail()
 	}
@@ -127,7 +127,7 @@ func info(d *flight.FlightDescriptor, ticket []byte, schema *arrow.Schema) *flig
 }
 
 // schemaOf returns the columns of a statement, or nil if it returns no rows.
-func (f *flightSQL) schemaOf(ctx context.Context, text string, params []sql.Arg) (*arrow.Schema, error) {
+func (f *flightSQL) schemaOf(ctx context.Context, text string, params []syntax.Arg) (*arrow.Schema, error) {
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
@@ -186,7 +186,7 @@ func schemaResult(schema *arrow.Schema, err error) (*flight.SchemaResult, error)
 
 // run runs a statement and sends its rows to a channel. It closes the channel after the last row,
 // or when ctx ends. It sets changed if the statement changes rows.
-func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, changed *int64) (*arrow.Schema, <-chan flight.StreamChunk, error) {
+func (f *flightSQL) run(ctx context.Context, text string, params []syntax.Arg, changed *int64) (*arrow.Schema, <-chan flight.StreamChunk, error) {
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
@@ -194,7 +194,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, chan
 	}
 	st, release, err := c.Parse(ctx, text, params)
 	defer release()
-	if _, ok := st.(*sql.Copy); ok {
+	if _, ok := st.(*syntax.Copy); ok {
 		err = sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot write a file: COPY works in eau2's own shell and with remote.Connect")
 	}
 	var rows *statement.Result
@@ -238,7 +238,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, chan
 }
 
 // update runs a statement, and returns the number of rows that it has changed, or -1.
-func (f *flightSQL) update(ctx context.Context, text string, params []sql.Arg) (int64, error) {
+func (f *flightSQL) update(ctx context.Context, text string, params []syntax.Arg) (int64, error) {
 	changed := int64(-1)
 	_, ch, err := f.run(ctx, text, params, &changed)
 	if err != nil {
@@ -288,7 +288,7 @@ func (f *flightSQL) DoPutCommandStatementUpdate(ctx context.Context, u flightsql
 // parameters.
 func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.ActionCreatePreparedStatementRequest) (out flightsql.ActionCreatePreparedStatementResult, err error) {
 	c, p := f.conn(ctx), statement.Prepared{Text: r.GetQuery(), Transaction: string(r.GetTransactionId())}
-	if p.Names, err = sql.Params(p.Text); err != nil {
+	if p.Names, err = syntax.Params(p.Text); err != nil {
 		return out, err
 	}
 	st, err := sql.ParserOf(c.Settings().Dialect).Parse(p.Text)
@@ -313,7 +313,7 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 
 // paramSchema returns the types of the parameters of a statement, or nil if it is wrong with them.
 // Values of other types may still make it right.
-func (f *flightSQL) paramSchema(ctx context.Context, st sql.Statement, text string) *arrow.Schema {
+func (f *flightSQL) paramSchema(ctx context.Context, st syntax.Statement, text string) *arrow.Schema {
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {

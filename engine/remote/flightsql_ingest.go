@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -50,7 +50,7 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 			}
 		}
 		text := "COPY " + sqltext.QuoteName(in.GetTable()) + " (" + strings.Join(names, ", ") + ") FROM STDIN"
-		if st.CopyStream, err = sql.Standard.ParseCopy(text, nil); err == nil {
+		if st.CopyStream, err = syntax.Standard.ParseCopy(text, nil); err == nil {
 			st.Types = types
 			n, err = change(ctx, c, st, text, nil)
 		}
@@ -60,7 +60,7 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 }
 
 // change runs an admitted statement without rows, and returns the number that it has changed.
-func change(ctx context.Context, c *server.Conn, st sql.Statement, text string, args []sql.Arg) (int64, error) {
+func change(ctx context.Context, c *server.Conn, st syntax.Statement, text string, args []syntax.Arg) (int64, error) {
 	r, err := c.Run(ctx, st, text, args)
 	if err != nil {
 		return 0, err

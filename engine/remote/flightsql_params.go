@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -75,7 +75,7 @@ func (p *paramRows) more() (_ bool, err error) {
 }
 
 // next returns the next row, or nil.
-func (p *paramRows) next() (args []sql.Arg, err error) {
+func (p *paramRows) next() (args []syntax.Arg, err error) {
 	defer function.Recover(&err, "reading what came", vector.Place{})
 	if more, err := p.more(); !more {
 		return nil, err
@@ -103,7 +103,7 @@ func (p *paramRows) next() (args []sql.Arg, err error) {
 		if id := a.DataType().ID(); v.Type == column.Float && (arrow.IsDecimal(id) || id == arrow.UINT64) {
 			kind = collate.Numeric.Kind
 		}
-		args = append(args, sql.Arg{Name: name, Value: v, Kind: kind})
+		args = append(args, syntax.Arg{Name: name, Value: v, Kind: kind})
 	}
 	p.row++
 	return args, nil

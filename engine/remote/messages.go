@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/sor"
@@ -143,7 +143,7 @@ const digitsType = column.Type(254)
 // listType is the type of a parameter with several values. Older nodes refuse it.
 const listType = column.Type(255)
 
-func encodeParams(args []sql.Arg) (ps []param, err error) {
+func encodeParams(args []syntax.Arg) (ps []param, err error) {
 	for _, a := range args {
 		if a.Set != nil {
 			b, err := a.Set.MarshalBinary()
@@ -168,9 +168,9 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 	return ps, nil
 }
 
-func decodeParams(ps []param) (args []sql.Arg, err error) {
+func decodeParams(ps []param) (args []syntax.Arg, err error) {
 	for _, p := range ps {
-		a := sql.Arg{Name: p.Name, Value: column.Null(p.Type), Kind: collate.OfByte(p.Kind)}
+		a := syntax.Arg{Name: p.Name, Value: column.Null(p.Type), Kind: collate.OfByte(p.Kind)}
 		if p.Logical != "" {
 			a.Kind = collate.OfArg(column.StringValue(p.Logical))
 		}

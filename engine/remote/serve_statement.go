@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -24,7 +25,7 @@ import (
 
 // parse returns the contents of a request, and its parsed statement, whose memory release gives
 // back. It sets the settings of the session, which each request names.
-func parse(ctx context.Context, session *statement.Session, request []byte) (q query, st sql.Statement, params []sql.Arg, release func(), err error) {
+func parse(ctx context.Context, session *statement.Session, request []byte) (q query, st syntax.Statement, params []syntax.Arg, release func(), err error) {
 	release = func() {}
 	if err = cluster.Decode(request, &q); err != nil {
 		return q, nil, nil, release, err
@@ -39,14 +40,14 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
 	if q.MySQL {
-		session.Defaults.Dialect = sql.MySQL
+		session.Defaults.Dialect = syntax.MySQL
 	} else if q.Postgres != nil {
-		session.Defaults.Dialect, q.Text = sql.Postgres, q.Postgres
-	} else if d, ok := sql.ParseDialect(q.Dialect); ok {
+		session.Defaults.Dialect, q.Text = syntax.Postgres, q.Postgres
+	} else if d, ok := syntax.ParseDialect(q.Dialect); ok {
 		session.Defaults.Dialect, q.Text = d, q.InDialect
 	}
 	st, release, err = session.Parse(ctx, string(q.Text), params)
-	if set, ok := st.(*sql.Set); ok && set.Uses.Name != "" { // the client keeps its search path
+	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // the client keeps its search path
 		set.Assignments = nil
 	}
 	return q, st, params, release, err
@@ -186,7 +187,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	if err != nil {
 		return nil, err
 	}
-	load, ok := st.(*sql.Load)
+	load, ok := st.(*syntax.Load)
 	if !ok {
 		return nil, errors.New("only LOAD can have a file, not " + st.Properties().Kind)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
@@ -37,7 +37,7 @@ const rollbackTime = 2 * time.Second
 // forward calls run with a context whose calls are part of the transaction of an engine.Conn or
 // engine.Tx, if ctx comes from one. suffix belongs after the names of calls that may write. So a
 // node without transactions, which has taken the place of the first, refuses them.
-func (c *Client) forward(ctx context.Context, st sql.Statement, run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
+func (c *Client) forward(ctx context.Context, st syntax.Statement, run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
 	ctx, session := c.session.Detach(ctx)
 	return session.Forward(ctx, st, func(id string, begins bool) (*statement.Result, error) {
 		switch {
@@ -50,7 +50,7 @@ func (c *Client) forward(ctx context.Context, st sql.Statement, run func(ctx con
 	}, func(id string) {
 		ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), resumeHeader, id), rollbackTime)
 		defer cancel()
-		_, _ = c.stream(ctx, query{Text: []byte(sql.Rollback)}) // if it fails, the node rolls back by itself
+		_, _ = c.stream(ctx, query{Text: []byte(syntax.Rollback)}) // if it fails, the node rolls back by itself
 	})
 }
 
@@ -81,7 +81,7 @@ func withHeader[T string | []byte](ctx context.Context, header string, id T) con
 // only after its first one: ADBC begins the next transaction when it ends one.
 func (f *flightSQL) BeginTransaction(ctx context.Context, _ flightsql.ActionBeginTransactionRequest) ([]byte, error) {
 	id := rand.Text()
-	_, err := f.conn(withHeader(ctx, beginHeader, id)).Run(ctx, &sql.Transaction{Op: sql.Begin}, sql.Begin, nil)
+	_, err := f.conn(withHeader(ctx, beginHeader, id)).Run(ctx, &syntax.Transaction{Op: syntax.Begin}, syntax.Begin, nil)
 	return []byte(id), err
 }
 
@@ -89,9 +89,9 @@ func (f *flightSQL) BeginTransaction(ctx context.Context, _ flightsql.ActionBegi
 func (f *flightSQL) EndTransaction(ctx context.Context, r flightsql.ActionEndTransactionRequest) error {
 	switch r.GetAction() {
 	case flightsql.EndTransactionCommit:
-		return f.control(ctx, string(r.GetTransactionId()), sql.Commit)
+		return f.control(ctx, string(r.GetTransactionId()), syntax.Commit)
 	case flightsql.EndTransactionRollback:
-		return f.control(ctx, string(r.GetTransactionId()), sql.Rollback)
+		return f.control(ctx, string(r.GetTransactionId()), syntax.Rollback)
 	}
 	return errNoAction
 }
@@ -99,16 +99,16 @@ func (f *flightSQL) EndTransaction(ctx context.Context, r flightsql.ActionEndTra
 // BeginSavepoint sets a savepoint. Its id is that of the transaction, a space, and a name.
 func (f *flightSQL) BeginSavepoint(ctx context.Context, r flightsql.ActionBeginSavepointRequest) ([]byte, error) {
 	id, name := string(r.GetTransactionId()), rand.Text()
-	return []byte(id + " " + name), f.control(ctx, id, sql.Savepoint+" "+sqltext.QuoteName(name))
+	return []byte(id + " " + name), f.control(ctx, id, syntax.Savepoint+" "+sqltext.QuoteName(name))
 }
 
 // EndSavepoint releases a savepoint, or rolls back to it.
 func (f *flightSQL) EndSavepoint(ctx context.Context, r flightsql.ActionEndSavepointRequest) error {
 	switch id, name, _ := strings.Cut(string(r.GetSavepointId()), " "); r.GetAction() {
 	case flightsql.EndSavepointRelease:
-		return f.control(ctx, id, sql.Release+" "+sqltext.QuoteName(name))
+		return f.control(ctx, id, syntax.Release+" "+sqltext.QuoteName(name))
 	case flightsql.EndSavepointRollback:
-		return f.control(ctx, id, sql.RollbackTo+" "+sqltext.QuoteName(name))
+		return f.control(ctx, id, syntax.RollbackTo+" "+sqltext.QuoteName(name))
 	}
 	return errNoAction
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -32,7 +33,7 @@ func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}
-	b, err := sql.Bind(t.Context(), st.(*sql.Select).Query, catalogue{t: tab}, nil)
+	b, err := sql.Bind(t.Context(), st.(*syntax.Select).Query, catalogue{t: tab}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -79,7 +80,7 @@ func optimised(t testing.TB, query string) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}
-	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue{}, nil)
+	b, err := sql.Bind(context.Background(), st.(*syntax.Select).Query, catalogue{}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // backlog has the rows of a FETCH that the client takes in parts, by the limit of Execute. As in
@@ -41,7 +41,7 @@ func (c *conn) sendBacklog(b *backlog, limit int64) error {
 	if sent == limit {
 		c.send(&pgproto3.PortalSuspended{})
 	} else {
-		c.complete(sql.Fetch + " " + strconv.FormatInt(sent, 10))
+		c.complete(syntax.Fetch + " " + strconv.FormatInt(sent, 10))
 	}
 	return nil
 }

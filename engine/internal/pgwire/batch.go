@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // batch is the state of a simple query, or of the messages up to a Sync. Their statements are one
@@ -22,14 +22,14 @@ type batch struct {
 }
 
 // join makes st a part of the batch. done means that it is answered.
-func (c *conn) join(ctx context.Context, p *portal, st sql.Statement, last func() bool) (done bool, err error) {
-	if control, ok := st.(*sql.Transaction); ok && c.implicit {
-		c.implicit = !slices.Contains([]string{sql.Begin, sql.Commit, sql.Rollback}, control.Op)
-		if control.Op == sql.Begin {
+func (c *conn) join(ctx context.Context, p *portal, st syntax.Statement, last func() bool) (done bool, err error) {
+	if control, ok := st.(*syntax.Transaction); ok && c.implicit {
+		c.implicit = !slices.Contains([]string{syntax.Begin, syntax.Commit, syntax.Rollback}, control.Op)
+		if control.Op == syntax.Begin {
 			modes := *control
-			modes.Op = sql.SetTransaction
+			modes.Op = syntax.SetTransaction
 			if err = c.control(&modes); err == nil {
-				c.complete(sql.Begin)
+				c.complete(syntax.Begin)
 			}
 			return true, err
 		}
@@ -41,25 +41,25 @@ func (c *conn) join(ctx context.Context, p *portal, st sql.Statement, last func(
 }
 
 // needsTransaction reports whether it matters to st that others run in a transaction with it.
-func needsTransaction(st sql.Statement) bool {
-	if set, ok := st.(*sql.Set); ok {
-		return slices.ContainsFunc(set.Assignments, func(a sql.Assignment) bool { return a.Local })
+func needsTransaction(st syntax.Statement) bool {
+	if set, ok := st.(*syntax.Set); ok {
+		return slices.ContainsFunc(set.Assignments, func(a syntax.Assignment) bool { return a.Local })
 	}
 	p := st.Properties()
-	return p.Access == sql.Writes && p.Kind != "VACUUM" && p.Kind != "ALTER CLUSTER" || p.Kind == sql.SetTransaction
+	return p.Access == syntax.Writes && p.Kind != "VACUUM" && p.Kind != "ALTER CLUSTER" || p.Kind == syntax.SetTransaction
 }
 
 // begin begins the implicit transaction, unless the cluster could not commit it.
 func (c *conn) begin() (err error) {
 	if c.server.Server.Core.Node.CanCommit(c.ctx) {
-		err = c.control(&sql.Transaction{Op: sql.Begin})
+		err = c.control(&syntax.Transaction{Op: syntax.Begin})
 		c.implicit = err == nil
 	}
 	return err
 }
 
 // control runs a statement of the implicit transaction.
-func (c *conn) control(st *sql.Transaction) error {
+func (c *conn) control(st *syntax.Transaction) error {
 	r, err := c.Run(c.ctx, st, st.Op, nil)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func (c *conn) commit() error {
 		return err
 	}
 	c.implicit = false
-	return c.control(&sql.Transaction{Op: sql.Commit})
+	return c.control(&syntax.Transaction{Op: syntax.Commit})
 }
 
 // abort ends a batch that has failed.
@@ -83,7 +83,7 @@ func (c *conn) abort() {
 	c.Tx.Fail()
 	if c.implicit {
 		c.implicit = false
-		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends
+		c.control(&syntax.Transaction{Op: syntax.Rollback}) // it only fails if the engine ends
 	}
 	if !c.Tx.Open() {
 		c.afterRollback()

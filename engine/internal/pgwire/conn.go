@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -45,12 +45,12 @@ type conn struct {
 // place is a statement in the text that the client has sent.
 type place struct {
 	script string
-	sql.Part
+	syntax.Part
 }
 
 // tail returns the place of text, with which the statement ends.
 func (p place) tail(text string) place {
-	return place{p.script, sql.Part{Text: text, Offset: p.Offset + len(p.Text) - len(text)}}
+	return place{p.script, syntax.Part{Text: text, Offset: p.Offset + len(p.Text) - len(text)}}
 }
 
 func newConn(s *Server, raw net.Conn) *conn {
@@ -254,7 +254,7 @@ func readsCatalog(text string) bool {
 // response returns the message for an error.
 func (c *conn) response(severity string, err error) *pgproto3.ErrorResponse {
 	r := &pgproto3.ErrorResponse{Severity: severity, SeverityUnlocalized: severity, Code: server.SQLState(err), Message: err.Error()}
-	if e := (*sql.Error)(nil); errors.As(err, &e) {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		r.Message, r.Hint = strings.Replace(r.Message, e.Error(), e.Msg, 1), clean(e.Hint)
 		if e.Line > 0 && strings.HasSuffix(c.at.Text, e.Statement) {
 			r.Position = int32(utf8.RuneCountInString(c.at.script[:c.at.Offset+len(c.at.Text)-len(e.Statement)+e.Pos]) + 1)
@@ -288,7 +288,7 @@ func clean(text string) string {
 // errorf returns an error with an SQLSTATE.
 func errorf(code, format string, args ...any) error {
 	err := fmt.Errorf(format, args...)
-	return &sql.Error{Pos: -1, Code: code, Msg: err.Error(), Err: errors.Unwrap(err)}
+	return &syntax.Error{Pos: -1, Code: code, Msg: err.Error(), Err: errors.Unwrap(err)}
 }
 
 // close frees what the connection holds, and rolls its transaction back.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -58,7 +58,7 @@ func (r *reservation) growTo(bytes int64) error {
 func (r *reservation) release() { r.budget.Shrink(r.held) }
 
 // copyFormats returns the format of a COPY, and that of each column.
-func copyFormats(st *sql.CopyStream, s collate.Schema) (all byte, each []uint16) {
+func copyFormats(st *syntax.CopyStream, s collate.Schema) (all byte, each []uint16) {
 	if st.Binary {
 		all = 1
 	}
@@ -66,7 +66,7 @@ func copyFormats(st *sql.CopyStream, s collate.Schema) (all byte, each []uint16)
 }
 
 // copyIn appends the rows that the client sends. After an error, serve skips the rest of them.
-func (c *conn) copyIn(ctx context.Context, p *portal, st *sql.CopyStream, last func() bool, reserve func(int64) error) (int64, error) {
+func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, last func() bool, reserve func(int64) error) (int64, error) {
 	ingest := &statement.Ingest{CopyStream: st, Append: true}
 	ingest.Open = func(ctx context.Context, s collate.Schema) (func() (*vector.Batch, error), error) {
 		r, begun, ended := &copyReader{CopyStream: st, reserve: reserve, zone: c.Settings().Zone()}, false, error(nil)
@@ -137,8 +137,9 @@ func (s *stream) await(ctx context.Context) {
 }
 
 // copyOut sends the rows of a query, each in its own message.
-func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last func() bool, _ func(int64) error) (n int64, err error) {
-	query := &portal{prepared: &prepared{place: place{p.script, sql.Part{Text: st.Query, Offset: p.Offset}}}, simple: true}
+func (c *conn) copyOut(ctx context.Context, p *portal, st *syntax.CopyStream, last func() bool, _ func(int64) error) (n int64, err error) {
+	query := &portal{prepared: &prepared{place: place{p.script, syntax.Part{Text: st.Query, Offset: p.Offset}}},
+		simple: true}
 	defer query.close()
 	if st.Query[0] == ' ' { // it is a part of the script
 		c.at = query.place
@@ -147,7 +148,7 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 	release()
 	if err != nil {
 		return 0, err
-	} else if _, cursor := parsed.(*sql.Cursor); cursor || !parsed.Properties().ReturnsRows {
+	} else if _, cursor := parsed.(*syntax.Cursor); cursor || !parsed.Properties().ReturnsRows {
 		return 0, errorf("0A000", "COPY needs a query, or a statement with RETURNING")
 	} else if err := c.start(ctx, query, last); err != nil {
 		return 0, err

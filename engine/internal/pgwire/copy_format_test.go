@@ -12,7 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -33,9 +33,9 @@ var (
 	copyTypes  = copyColumns(copyString, collate.Type{Storage: column.Int}, collate.Type{Storage: column.Float}, collate.Type{Storage: column.Bool}, collate.Timestamp.Type(), copyString)
 )
 
-func parseCopy(t testing.TB, text string) *sql.CopyStream {
+func parseCopy(t testing.TB, text string) *syntax.CopyStream {
 	t.Helper()
-	st, err := sql.Postgres.ParseCopy(text, nil)
+	st, err := syntax.Postgres.ParseCopy(text, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func parseCopy(t testing.TB, text string) *sql.CopyStream {
 }
 
 // readCopy returns the rows of data, which arrives in pieces of the given size.
-func readCopy(st *sql.CopyStream, s collate.Schema, data string, piece int) (rows [][]column.Value, err error) {
+func readCopy(st *syntax.CopyStream, s collate.Schema, data string, piece int) (rows [][]column.Value, err error) {
 	r := &copyReader{CopyStream: st, reserve: func(int64) error { return nil }, receive: func() (next []byte, _ error) {
 		if data == "" {
 			return nil, io.EOF
@@ -71,7 +71,7 @@ func readCopy(st *sql.CopyStream, s collate.Schema, data string, piece int) (row
 }
 
 // writeCopy returns the data of some rows.
-func writeCopy(t testing.TB, st *sql.CopyStream, s collate.Schema, rows [][]column.Value) string {
+func writeCopy(t testing.TB, st *syntax.CopyStream, s collate.Schema, rows [][]column.Value) string {
 	w, err := newCopyWriter(st, s)
 	if err != nil {
 		t.Fatal(err)
@@ -185,7 +185,7 @@ func TestCopyRefusesOptionsThatCannotWork(t *testing.T) {
 		"FROM STDIN CSV FORCE QUOTE *", "TO STDOUT CSV FORCE NULL a", "TO STDOUT (HEADER MATCH)", "TO STDOUT DELIMITER 'a'", "TO STDOUT DELIMITER '::'",
 		`TO STDOUT CSV DELIMITER '"'`, "TO STDOUT CSV NULL 'a,b'", "TO STDOUT (ENCODING 'latin1')", "TO STDOUT (NULL)", "TO STDOUT ()", "TO STDOUT (HEADER) x", "TO STDOUT; SELECT 1", "FROM STDIN WHERE a", "",
 	} {
-		if _, err := sql.Postgres.ParseCopy("COPY t "+rest, nil); err == nil {
+		if _, err := syntax.Postgres.ParseCopy("COPY t "+rest, nil); err == nil {
 			t.Errorf("%s is accepted", rest)
 		}
 	}
@@ -199,7 +199,7 @@ func FuzzCopy(f *testing.F) {
 	}
 	f.Add(`BINARY (SELECT 1) TO STDOUT (FORMAT csv, FORCE_QUOTE (a, "b"));`, "")
 	f.Fuzz(func(t *testing.T, statement, data string) {
-		st, _ := sql.Postgres.ParseCopy("COPY "+statement, nil)
+		st, _ := syntax.Postgres.ParseCopy("COPY "+statement, nil)
 		if st == nil || st.Into == nil {
 			return
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -32,7 +32,7 @@ var errLongRow = errorf("54000", "a row can have 64 MiB")
 
 // copyReader makes batches of the data of a COPY FROM.
 type copyReader struct {
-	*sql.CopyStream
+	*syntax.CopyStream
 	receive func() ([]byte, error)  // returns more data, or io.EOF from the end on
 	reserve func(bytes int64) error // is told how much memory the reader needs in all
 	columns []copyColumn

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -15,7 +15,7 @@ import (
 // copyWriter makes the CopyData messages of a COPY TO. They are divided as PostgreSQL divides them,
 // which some clients count on.
 type copyWriter struct {
-	*sql.CopyStream
+	*syntax.CopyStream
 	*pgtype.Encoder
 	quoted  []bool    // by column: FORCE_QUOTE
 	plain   []bool    // by column: no value needs an escape or quotes
@@ -24,7 +24,7 @@ type copyWriter struct {
 	scratch []byte
 }
 
-func newCopyWriter(st *sql.CopyStream, s collate.Schema) (w *copyWriter, err error) {
+func newCopyWriter(st *syntax.CopyStream, s collate.Schema) (w *copyWriter, err error) {
 	w = &copyWriter{CopyStream: st, Encoder: pgtype.NewEncoder(s, []bool{st.Binary})}
 	special := escapedBytes + `\`
 	if st.CSV {

@@ -4,26 +4,26 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // cursor runs a statement about the portals and prepared statements of the connection.
-func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func() bool) error {
+func (c *conn) cursor(ctx context.Context, p *portal, st *syntax.Cursor, last func() bool) error {
 	err, tag := c.resumable(), st.Op
 	if err != nil {
 		return err
 	}
 	switch st.Op {
-	case sql.Declare:
+	case syntax.Declare:
 		err = c.declare(ctx, p, st, last)
-	case sql.Fetch, sql.Move:
+	case syntax.Fetch, syntax.Move:
 		from := c.portals[st.Name]
 		if from == nil || from.result == nil {
 			return errorf("34000", "cursor %q does not exist", st.Name)
 		} else if p.simple {
 			p.formats = from.formats
 		}
-		if st.Op == sql.Move {
+		if st.Op == syntax.Move {
 			p = nil
 		}
 		var n int64
@@ -32,20 +32,20 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func(
 			return err
 		}
 		tag += " " + strconv.FormatInt(n, 10)
-	case sql.Close:
+	case syntax.Close:
 		_, err = c.portal(st.Name)
 		c.closePortal(st.Name)
-	case sql.CloseAll:
+	case syntax.CloseAll:
 		c.closePortals()
-	case sql.Deallocate:
+	case syntax.Deallocate:
 		if c.statements[st.Name] == nil {
 			err = c.Deallocate(st.Name)
 		}
 		c.deallocate(st.Name)
-	case sql.DeallocateAll:
+	case syntax.DeallocateAll:
 		err = c.Deallocate("")
 		c.deallocateAll()
-	case sql.DiscardAll:
+	case syntax.DiscardAll:
 		if c.Tx.Open() {
 			return errorf("25001", "DISCARD ALL is not possible within a transaction")
 		}
@@ -60,7 +60,7 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func(
 }
 
 // declare opens a cursor, with the values of p.
-func (c *conn) declare(ctx context.Context, p *portal, st *sql.Cursor, last func() bool) error {
+func (c *conn) declare(ctx context.Context, p *portal, st *syntax.Cursor, last func() bool) error {
 	if !st.Hold && !c.Tx.Open() && last() {
 		return errorf("25P01", "DECLARE needs a transaction, or WITH HOLD")
 	}

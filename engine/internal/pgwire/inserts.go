@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
@@ -56,7 +56,7 @@ func (c *conn) settle(last bool) error {
 		}
 		rest := all
 		if len(all) > 1 {
-			st = &statement.Repeated{First: st, Next: func() ([]sql.Arg, error) {
+			st = &statement.Repeated{First: st, Next: func() ([]syntax.Arg, error) {
 				if rest = rest[1:]; len(rest) == 0 {
 					return nil, nil
 				}

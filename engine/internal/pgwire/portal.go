@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -17,7 +17,7 @@ import (
 // two fetches it holds its memory, but is not admitted.
 type portal struct {
 	*prepared
-	args    []sql.Arg
+	args    []syntax.Arg
 	formats []int16
 	simple  bool  // it is of a simple query, so its rows need a RowDescription
 	held    int64 // bytes
@@ -166,12 +166,12 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		return err
 	}
 	switch st := st.(type) {
-	case *sql.Cursor:
+	case *syntax.Cursor:
 		return c.cursor(ctx, p, st, last)
-	case *sql.Backup:
-		return &sql.Error{Pos: -1, Code: "42501", Msg: "BACKUP cannot write to the files of the node",
+	case *syntax.Backup:
+		return &syntax.Error{Pos: -1, Code: "42501", Msg: "BACKUP cannot write to the files of the node",
 			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`}
-	case *sql.Change: // it must not commit rows that cannot be returned
+	case *syntax.Change: // it must not commit rows that cannot be returned
 		now := (&prepared{oids: p.oids})
 		if !p.simple && st.Properties().ReturnsRows {
 			if err := c.prepare(ctx, now, p.Text); err != nil {
@@ -194,9 +194,9 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		p.result.Fail(errChanged)
 		return errChanged
 	}
-	if control, ok := st.(*sql.Transaction); ok {
+	if control, ok := st.(*syntax.Transaction); ok {
 		c.follow(control, p.result.Tag())
-	} else if !open && st.Properties().Access == sql.Writes {
+	} else if !open && st.Properties().Access == syntax.Writes {
 		c.committed++
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -81,12 +81,12 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	if err != nil {
 		return err
 	}
-	if cursor, ok := st.(*sql.Cursor); ok && cursor.Op == sql.Declare {
+	if cursor, ok := st.(*syntax.Cursor); ok && cursor.Op == syntax.Declare {
 		if err = c.prepare(ctx, p, cursor.Query); err == nil {
 			p.Description = &statement.Description{Params: p.Params}
 		}
 		return err
-	} else if ok && cursor.Op == sql.Fetch {
+	} else if ok && cursor.Op == syntax.Fetch {
 		p.cursor = cursor.Name
 	}
 	declared := make([]collate.Type, len(p.oids))
@@ -99,7 +99,7 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	if p.Description, err = c.Describe(ctx, st, text, declared); err != nil {
 		return err
 	}
-	change, _ := st.(*sql.Change)
+	change, _ := st.(*syntax.Change)
 	p.appends = change != nil && change.OnlyValues() && len(p.Params) > 0
 	p.oids = append(p.oids, make([]uint32, len(p.Params)-len(p.oids))...)
 	for i, t := range p.Params {

@@ -9,21 +9,21 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // script is a simple query.
 type script struct {
 	text  string
-	parts []sql.Part
+	parts []syntax.Part
 	ahead []parsed // of the first parts, as many as their share of the memory allows
 	held  int64    // bytes for ahead
 }
 
 // parsed is a statement that was parsed before its turn. st is nil if it has to be parsed again.
 type parsed struct {
-	st      sql.Statement
-	dialect sql.Dialect
+	st      syntax.Statement
+	dialect syntax.Dialect
 }
 
 // parsedBytes is about what a parsed statement takes for each byte of its text.
@@ -73,7 +73,7 @@ func (c *conn) runPart(s *script, i int) error {
 }
 
 // split returns the statements of a script. They take memory until release is called.
-func (c *conn) split(script string) (parts []sql.Part, release func(), err error) {
+func (c *conn) split(script string) (parts []syntax.Part, release func(), err error) {
 	n := 64 * int64(strings.Count(script, ";"))
 	if err := c.Memory.Grow(n, "the statements of a query"); err != nil {
 		return nil, nil, err
@@ -85,14 +85,14 @@ func (c *conn) split(script string) (parts []sql.Part, release func(), err error
 // errors wait for the turn of their statements, as in PostgreSQL.
 func (c *conn) parseAhead(ctx context.Context, s *script) error {
 	// RESET and ROLLBACK can bring an earlier dialect back. The last is the latest.
-	dialects := []sql.Dialect{sql.Postgres, c.Settings().Dialect}
+	dialects := []syntax.Dialect{syntax.Postgres, c.Settings().Dialect}
 	for i, part := range s.parts {
 		dialect := dialects[len(dialects)-1]
 		st, at, err := c.parseAt(ctx, dialect, place{s.text, part})
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		allows := func(d sql.Dialect) bool {
+		allows := func(d syntax.Dialect) bool {
 			_, _, err := c.parseAt(ctx, d, place{s.text, part})
 			return !isSyntaxError(err)
 		}
@@ -102,8 +102,8 @@ func (c *conn) parseAhead(ctx context.Context, s *script) error {
 			ended(0, err)
 			return err
 		}
-		if set, ok := st.(*sql.Set); ok && set.Kind == "SET" {
-			dialects = slices.DeleteFunc(dialects, func(d sql.Dialect) bool { return d == set.Dialect })
+		if set, ok := st.(*syntax.Set); ok && set.Kind == "SET" {
+			dialects = slices.DeleteFunc(dialects, func(d syntax.Dialect) bool { return d == set.Dialect })
 			dialects = append(dialects, set.Dialect)
 		}
 		bytes := entryBytes + parsedBytes*int64(len(part.Text))
@@ -117,19 +117,19 @@ func (c *conn) parseAhead(ctx context.Context, s *script) error {
 
 // parseAt parses a statement, and also the query that a DECLARE or a COPY keeps as text. It returns
 // nil for a COPY. An error refers to the returned place.
-func (c *conn) parseAt(ctx context.Context, d sql.Dialect, at place) (sql.Statement, place, error) {
+func (c *conn) parseAt(ctx context.Context, d syntax.Dialect, at place) (syntax.Statement, place, error) {
 	buffer := reservation{budget: c.Memory}
 	defer buffer.release()
 	stream, err := d.ParseCopy(at.Text, buffer.growTo)
 	if stream != nil && strings.HasPrefix(stream.Query, " ") { // it is a part of the script
-		_, at, err = c.parseAt(ctx, d, place{at.script, sql.Part{Text: stream.Query, Offset: at.Offset}})
+		_, at, err = c.parseAt(ctx, d, place{at.script, syntax.Part{Text: stream.Query, Offset: at.Offset}})
 	}
 	if stream != nil || err != nil {
 		return nil, at, err
 	}
 	st, release, err := c.ParseIn(ctx, d, at.Text, nil)
 	release()
-	if cursor, ok := st.(*sql.Cursor); ok && cursor.Op == sql.Declare {
+	if cursor, ok := st.(*syntax.Cursor); ok && cursor.Op == syntax.Declare {
 		_, at, err = c.parseAt(ctx, d, at.tail(cursor.Query))
 	}
 	if err != nil {

@@ -1,22 +1,20 @@
 package pgwire
 
-import (
-	"github.com/eau2db/eau2/engine/internal/sql"
-)
+import "github.com/eau2db/eau2/engine/internal/sql/syntax"
 
 // Portals and settings belong to the transaction as the client sees it. That begins with the first
 // statement of a batch, also if the engine has no transaction then: see batch.
 
 // follow does to the portals and settings what a successful statement has done to the transaction.
-func (c *conn) follow(st *sql.Transaction, tag string) {
+func (c *conn) follow(st *syntax.Transaction, tag string) {
 	switch {
-	case st.Op == sql.Commit && tag == sql.Commit:
+	case st.Op == syntax.Commit && tag == syntax.Commit:
 		c.afterCommit()
-	case st.Op == sql.Commit, st.Op == sql.Rollback: // COMMIT rolls an aborted transaction back
+	case st.Op == syntax.Commit, st.Op == syntax.Rollback: // COMMIT rolls an aborted transaction back
 		c.afterRollback()
-	case st.Op == sql.RollbackTo:
+	case st.Op == syntax.RollbackTo:
 		c.closePortalsFrom(c.Tx.Savepoints())
-	case st.Op == sql.Release:
+	case st.Op == syntax.Release:
 		left := c.Tx.Savepoints()
 		for _, p := range c.portals {
 			p.savepoints = min(p.savepoints, left)

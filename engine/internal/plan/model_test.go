@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -102,7 +103,7 @@ func bind(t testing.TB, text string, tables ...plan.Table) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}
-	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue{tables: tables}, nil)
+	b, err := sql.Bind(context.Background(), st.(*syntax.Select).Query, catalogue{tables: tables}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}

@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
 )
@@ -29,11 +29,11 @@ func (s *Server) NewConn(addr string) *Conn {
 }
 
 // Run runs an admitted statement, if the client has the right to.
-func (c *Conn) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (*statement.Result, error) {
-	if p := st.Properties(); p.Access == sql.Writes && !c.MayWrite {
+func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*statement.Result, error) {
+	if p := st.Properties(); p.Access == syntax.Writes && !c.MayWrite {
 		return nil, fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, p.Kind)
 	}
-	if c.tx != nil && st.Properties().Kind == sql.Begin {
+	if c.tx != nil && st.Properties().Kind == syntax.Begin {
 		if err := c.register(); err != nil {
 			return nil, err
 		}

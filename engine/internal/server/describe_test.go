@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
@@ -36,7 +37,7 @@ func newClients(t *testing.T) (a, b client) {
 	t.Cleanup(func() { core.Close() })
 	open := func() client {
 		s := statement.NewSession(core)
-		s.Defaults.Dialect, s.Defaults.Constraints, s.Tx, s.Memory, s.MayWrite = sql.Postgres, true, new(statement.Transaction), core.Memory, true
+		s.Defaults.Dialect, s.Defaults.Constraints, s.Tx, s.Memory, s.MayWrite = syntax.Postgres, true, new(statement.Transaction), core.Memory, true
 		return client{t, s}
 	}
 	return open(), open()
@@ -52,7 +53,7 @@ func (c client) describe(text string, declared ...collate.Type) (*statement.Desc
 }
 
 // run returns the columns of a statement, and the values of the first.
-func (c client) run(text string, args ...sql.Arg) (_ collate.Schema, values []string, _ error) {
+func (c client) run(text string, args ...syntax.Arg) (_ collate.Schema, values []string, _ error) {
 	st, release, err := c.Parse(c.Context(), text, args)
 	defer release()
 	if err != nil {
@@ -145,7 +146,7 @@ func TestStatementsHaveTheirTypesAndCodes(t *testing.T) {
 		d, err := c.describe(text)
 		worked, failure := false, error(nil)
 		for i := 0; i < 4 && err == nil && (i == 0 || len(d.Params) > 0); i++ {
-			var args []sql.Arg
+			var args []syntax.Arg
 			for p, t := range d.Params {
 				args = append(args, d.Arg(p, sample(t, i)))
 			}
@@ -186,7 +187,7 @@ func TestDeclaredTypesWinAndNeedNotBeUsed(t *testing.T) {
 		if err != nil || signature(d) != want {
 			t.Fatalf("%v, %v, want %s", d, err, want)
 		}
-		var args []sql.Arg
+		var args []syntax.Arg
 		for i, p := range d.Params {
 			args = append(args, d.Arg(i, sample(p, 0)))
 		}
@@ -270,9 +271,9 @@ func TestCausesHaveCodes(t *testing.T) {
 		"57014": context.Canceled, "53200": &exec.ErrMemory{}, "53300": ErrTooMany, "53100": syscall.ENOSPC, "42501": access.ErrDenied,
 		"57P01": ErrEnding, "57P03": ErrStarting, "XX001": cluster.ErrCorrupt, "40001": cluster.ErrConflict, "25006": cluster.ErrReadOnly,
 		"40003": errors.Join(cluster.ErrUnknownOutcome, cluster.ErrUnavailable), "58P01": fs.ErrNotExist, "22000": errors.New("other"),
-		"28P01": errors.Join(access.ErrDenied, &sql.Error{Code: "28P01"}), "25P01": statement.ErrTxDone,
+		"28P01": errors.Join(access.ErrDenied, &syntax.Error{Code: "28P01"}), "25P01": statement.ErrTxDone,
 	} {
-		if got := SQLState(sql.NewError("", -1, cause.Error(), "", cause)); got != want {
+		if got := SQLState(syntax.NewError("", -1, cause.Error(), "", cause)); got != want {
 			t.Errorf("%v has %s, want %s", cause, got, want)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
@@ -24,7 +24,7 @@ func SQLState(err error) string {
 	class := ClassOf(err)
 	msg := err.Error()
 	other := "22000" // a statement has failed on its data
-	if e := (*sql.Error)(nil); errors.As(err, &e) {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		msg = e.Msg
 		if e.Pos >= 0 {
 			other = "42000" // the statement is wrong

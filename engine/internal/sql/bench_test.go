@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 func BenchmarkQueryToPlan(b *testing.B) {
@@ -16,7 +17,7 @@ func BenchmarkQueryToPlan(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		bound, err := Bind(context.Background(), st.(*Select).Query, cat, nil)
+		bound, err := Bind(context.Background(), st.(*syntax.Select).Query, cat, nil)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -37,7 +38,7 @@ type Bound struct {
 //
 // LOAD makes a column without values STRING. So if a query fails to bind with the types of its
 // tables, such columns may have any type.
-func Bind(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, error) {
+func Bind(ctx context.Context, q *syntax.Query, cat Catalogue, args []syntax.Arg) (*Bound, error) {
 	return purpose{}.bindQuery(ctx, q, cat, args)
 }
 
@@ -48,7 +49,7 @@ type purpose struct {
 	inference  *inference  // nil unless it finds the types of the parameters
 }
 
-func (p purpose) bindQuery(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, error) {
+func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, args []syntax.Arg) (*Bound, error) {
 	b := newBinder(ctx, q, cat)
 	b.purpose = p
 	bound, err := b.bind(args)
@@ -74,25 +75,25 @@ func (b *binder) hasEmpty() bool {
 	return false
 }
 
-func (b *binder) bind(args []Arg) (*Bound, error) {
+func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 	q := b.Query
 	if err := b.bindParams(args); err != nil {
 		return nil, err
 	}
-	bind := func() (*rel, error) { return b.query(q.body, nil) }
-	if q.change != nil {
+	bind := func() (*rel, error) { return b.query(q.Body, nil) }
+	if q.Change != nil {
 		bind = b.bindChange
 	}
 	r, err := bind()
 	if err != nil {
 		return nil, err
 	}
-	if q.uniqueNames {
+	if q.UniqueNames {
 		if err := b.unique(r); err != nil {
 			return nil, err
 		}
 	}
-	if b.zone.exists() && q.change == nil && !q.uniqueNames {
+	if b.zone.exists() && q.Change == nil && !q.UniqueNames {
 		r.node = b.withShownValues(r.node)
 		if b.infinite {
 			r.node = withFiniteFloats(r.node)
@@ -106,10 +107,10 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 		Changes: b.changes}, nil
 }
 
-func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
+func newBinder(ctx context.Context, q *syntax.Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		zone: zoneOf(q.dialect, cat),
-		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
+		zone: zoneOf(q.Dialect, cat),
+		once: map[*function.Func]plan.Expr{}, params: map[int]syntax.Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
 		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{}}
 }
 
@@ -118,7 +119,7 @@ func (b *binder) unique(r *rel) error {
 	seen := map[string]bool{}
 	for _, f := range r.node.Fields() {
 		if seen[f.Name] {
-			return b.codedErrorf(sqlstate.DuplicateColumn, b.lo, "give one of them another name with AS", "two columns of the table would be called %s", f.Name)
+			return b.CodedErrorf(sqlstate.DuplicateColumn, b.Lo, "give one of them another name with AS", "two columns of the table would be called %s", f.Name)
 		}
 		seen[f.Name] = true
 	}
@@ -134,12 +135,12 @@ const (
 
 // binder binds one query.
 type binder struct {
-	*Query
+	*syntax.Query
 	purpose
 	ctx         context.Context
 	cat         Catalogue
 	zone        sessionZone
-	params      map[int]Arg                  // by token
+	params      map[int]syntax.Arg           // by token
 	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
 	tokenOf     map[plan.Expr]int            // the token of each column in an expression
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
@@ -147,7 +148,7 @@ type binder struct {
 	allMembers  *bool                        // see Bound
 	defining    bool                         // the first of views is a macro that is being created
 	trying      bool                         // within TRY(…)
-	infinite    bool                         // the query has an infinite FLOAT, under the rule finiteResults
+	infinite    bool                         // the query has an infinite FLOAT, under the rule FiniteResults
 	varies      *bool                        // see Bound
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
@@ -176,13 +177,14 @@ func (b *binder) isStrict() bool {
 }
 
 // strictCasts reports whether a cast that fails is an error.
-func (b *binder) strictCasts() bool { return b.dialect.Rules().strictCasts || b.isStrict() }
+func (b *binder) strictCasts() bool { return b.Dialect.Rules().StrictCasts || b.isStrict() }
 
 // charge adds size to the size of the plan. It returns an error at token at if the plan is then too
 // large.
 func (b *binder) charge(at, size int) error {
 	if b.budget -= size; b.budget < 0 {
-		return b.codedErrorf(sqlstate.StatementTooComplex, at, materializeHint, "the query is too large, counting each use of a table, an alias and a WITH query")
+		return b.CodedErrorf(sqlstate.StatementTooComplex, at, syntax.MaterializeHint,
+			"the query is too large, counting each use of a table, an alias and a WITH query")
 	}
 	return nil
 }
@@ -233,7 +235,7 @@ func (r *rel) starIndexes() []int {
 // query binds a query or its body. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 	if b.depth++; b.depth > maxDepth {
-		return nil, b.codedErrorf(sqlstate.StatementTooComplex, start(n), "", "the query is nested too deeply")
+		return nil, b.CodedErrorf(sqlstate.StatementTooComplex, start(n), "", "the query is nested too deeply")
 	}
 	defer func() { b.depth-- }()
 	if err := b.ctx.Err(); err != nil {

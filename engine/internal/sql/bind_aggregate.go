@@ -3,11 +3,11 @@ package sql
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -45,11 +45,13 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	}
 	switch {
 	case f == function.Count && len(written) > 1 && !e.Distinct:
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "COUNT(DISTINCT a, b) counts distinct pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, tok, "COUNT(DISTINCT a, b) counts distinct pairs",
+			"COUNT does not take %s: %s", syntax.Count(len(written), "argument"), f.Usage)
 	case len(written) != n && n != function.Several, len(written) == 0:
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, twoArgHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, tok, twoArgHints[f], "%s does not take %s: %s", f.Name,
+			syntax.Count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:
-		return nil, b.errorf(tok, "", "%s does not take DISTINCT", f.Name)
+		return nil, b.Errorf(tok, "", "%s does not take DISTINCT", f.Name)
 	}
 	if f.Param != function.NoParam {
 		n--
@@ -75,7 +77,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if len(g.Args) == 1 && takesInstant(f, g.Args[0]) {
 		return b.aggregateInstants(g, tok, sc)
 	}
-	if f == function.CountIf && b.dialect.Rules().countIfIsSum && g.Args[0].Type() == column.Bool {
+	if f == function.CountIf && b.Dialect.Rules().CountIfIsSum && g.Args[0].Type() == column.Bool {
 		g.Func, g.Args[0] = function.Sum, plan.Convert(g.Args[0], column.Int)
 	} else if f == function.CountIf {
 		g.Func, g.Args[0] = function.Count, onlyIf(g.Args[0], g.Args[0])
@@ -119,7 +121,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		g.Func, g.Param = g.Func.Is, g.Func.At
 	}
 	if sc.over == nil && onlyOuter(g.Args) {
-		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
+		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
 	}
 	if sc.filter != nil {
 		if len(g.Args) == 0 {
@@ -145,12 +147,12 @@ func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 	}
 	g, err := plan.NewAgg(g)
 	if err != nil {
-		return nil, b.wrap(tok, "", err)
+		return nil, b.Wrap(tok, "", err)
 	}
 	if g.Func.Param == function.RowLimit {
 		for _, old := range sc.aggs.list {
 			if old.Func.Param == function.RowLimit && !plan.EqualAgg(old, g) {
-				return nil, b.errorf(tok, "write a query for each, and combine them with UNION ALL", "a SELECT can have only one LARGEST or SMALLEST, because they return several rows for each group")
+				return nil, b.Errorf(tok, "write a query for each, and combine them with UNION ALL", "a SELECT can have only one LARGEST or SMALLEST, because they return several rows for each group")
 			}
 		}
 	}
@@ -195,10 +197,11 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 			continue
 		}
 		if _, whole := f.Types[column.Int]; whole && plan.AsNumber(x).Type() == column.Float {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(written[i]), "", "%s takes INTs, not FLOAT", f.Name)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), "", "%s takes INTs, not FLOAT", f.Name)
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), syntax.AmountHint,
+				"%s takes numbers, not STRING", f.Name)
 		}
 		if args[i], err = b.asCondition(x, written[i]); err != nil {
 			return nil, err
@@ -215,14 +218,14 @@ func (b *binder) aggParam(g *plan.Agg, e ast.Expr, sc *scope) error {
 	}
 	if g.Func.Param == function.RowLimit {
 		if !v.Valid || v.Type != column.Int || v.Int < 1 || v.Int > function.MaxRows {
-			return b.errorf(start(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, function.MaxRows)
+			return b.Errorf(start(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, function.MaxRows)
 		}
 		g.K = int(v.Int)
 		return nil
 	}
 	p, ok := plan.Convert(&plan.Const{Value: v}, column.Float).(*plan.Const)
 	if !v.Valid || v.Type == column.String || !ok || p.Value.Float < 0 || p.Value.Float > 1 {
-		return b.errorf(start(e), "", "the p of %s must be a number from 0 to 1", g.Func.Usage)
+		return b.Errorf(start(e), "", "the p of %s must be a number from 0 to 1", g.Func.Usage)
 	}
 	g.Param = p.Value.Float
 	return nil
@@ -237,11 +240,11 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 	case sc.over != nil: // its arguments may be aggregates
 		return &inner, nil
 	case sc.inAgg:
-		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
+		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
 	case sc.aggs == nil && sc.clause == inWhere:
-		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
+		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
 	case sc.aggs == nil:
-		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)
+		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)
 	}
 	inner.inAgg = true
 	return &inner, nil
@@ -253,7 +256,7 @@ func (b *binder) callArgs(args []ast.Expr, name string, tok int) ([]ast.Expr, er
 	case !slices.ContainsFunc(args, isStar):
 		return slices.Clip(args), nil
 	case name == "COUNT":
-		return nil, b.errorf(tok, "", "COUNT needs the columns to count: COUNT(DISTINCT x, …)")
+		return nil, b.Errorf(tok, "", "COUNT needs the columns to count: COUNT(DISTINCT x, …)")
 	}
-	return nil, b.errorf(tok, "", "%s(*) is not possible: only COUNT takes *", name)
+	return nil, b.Errorf(tok, "", "%s(*) is not possible: only COUNT takes *", name)
 }

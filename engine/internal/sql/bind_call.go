@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -20,7 +20,7 @@ import (
 // call binds a call of a program's function, or else of a macro, or else of a built-in function.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	x, err := b.callOfBase(e, sc)
-	if d := callsOf(b.dialect)[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
+	if d := callsOf(b.Dialect)[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
 		x = plan.InDomain(x, collate.Kind{Domain: d})
 	}
 	return x, err
@@ -48,19 +48,19 @@ func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return b.ordered(entry.aggregate, e, sc)
 	}
 	if w := entry.window; w != nil {
-		return nil, b.codedErrorf(sqlstate.WrongObjectType, tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
+		return nil, b.CodedErrorf(sqlstate.WrongObjectType, tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
 	if err := b.noNulls(e); err != nil {
 		return nil, err
 	}
 	if e.Order != nil { // a user-defined function with the name of a window function
-		return nil, b.errorf(tok, "", "%s does not take ORDER BY", name)
+		return nil, b.Errorf(tok, "", "%s does not take ORDER BY", name)
 	}
 	if e.Filter != nil {
-		return nil, b.errorf(start(e.Filter)-3, "", "FILTER works only with aggregates, and %s is not one", name)
+		return nil, b.Errorf(start(e.Filter)-3, "", "FILTER works only with aggregates, and %s is not one", name)
 	}
 	if e.Distinct {
-		return nil, b.errorf(tok+2, "", "DISTINCT works only with aggregates, and %s is not one", name)
+		return nil, b.Errorf(tok+2, "", "DISTINCT works only with aggregates, and %s is not one", name)
 	}
 	if _, err := b.callArgs(e.Args, name, tok); err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 		if x, err := entry.bind(b, e, sc); x != nil || err != nil {
 			return x, err
 		}
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "",
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, tok, "",
 			"%s does not take these arguments: %s", name, entry.usage)
 	case entry.function != nil:
 		return b.scalarCall(entry.function, e, sc)
@@ -83,7 +83,7 @@ func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // scalarCall binds a call of the scalar function f.
 func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if bind := callsOf(b.dialect)[f.Name].scalar; bind != nil && len(e.Args) > 0 {
+	if bind := callsOf(b.Dialect)[f.Name].scalar; bind != nil && len(e.Args) > 0 {
 		if x, err := bind(b, f, e, sc); x != nil || err != nil {
 			return x, err
 		}
@@ -118,7 +118,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 // withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
 // counts them.
 func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
-	if f != nil && f.WeekMode && len(args) == 1 && b.dialect.Rules().weeksFromSunday {
+	if f != nil && f.WeekMode && len(args) == 1 && b.Dialect.Rules().WeeksFromSunday {
 		args = append(args, &plan.Const{Value: column.IntValue(0)})
 	}
 	return args
@@ -137,7 +137,7 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	if err != nil && b.otherForms(args) != nil {
 		return b.applyFunc(f, tok, b.otherForms(args))
 	}
-	if _, placed := err.(*Error); placed {
+	if _, placed := err.(*syntax.Error); placed {
 		return nil, err
 	} else if err != nil {
 		return nil, b.callError(tok, err)
@@ -150,7 +150,7 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	}
 	v, err := eval.Constant(x)
 	if err != nil {
-		return nil, b.wrap(tok, "", err)
+		return nil, b.Wrap(tok, "", err)
 	} else if f == function.BuiltIn("NOW") && b.isStrict() { // with microseconds
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
@@ -227,7 +227,8 @@ func (b *binder) applyAfter(f *function.Func, tok int, first plan.Expr, rest []a
 // wantArgs returns an error if a form has too few or too many arguments.
 func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {
 	if len(args) < min || len(args) > max {
-		return b.codedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s", strings.ToUpper(b.value(tok)), count(len(args), "argument"), usage)
+		return b.CodedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s",
+			strings.ToUpper(b.Value(tok)), syntax.Count(len(args), "argument"), usage)
 	}
 	return nil
 }
@@ -264,7 +265,7 @@ func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, erro
 	if unit := e.Type.Named.Unit; unit > 0 {
 		return b.timestampCast(x, e, max(1, unit/1000), try)
 	}
-	if b.dialect.Rules().sizedCasts {
+	if b.Dialect.Rules().SizedCasts {
 		return b.sizedCast(x, e, try)
 	}
 	if b.strictCasts() && !try {
@@ -337,7 +338,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	switch {
 	case c.Named.Unsigned && c.Named.Bits == 0:
 		return b.apply(tok, "UNSIGNED", x)
-	case c.Size > 0 && !b.dialect.Rules().sizedCasts:
+	case c.Size > 0 && !b.Dialect.Rules().SizedCasts:
 		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.Size))})
 	}
 	return x, nil
@@ -350,7 +351,7 @@ func extractForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, err
 	unit := ""
 	switch args[0].(type) {
 	case *ast.Literal, *ast.Value:
-		unit = b.value(start(args[0]))
+		unit = b.Value(start(args[0]))
 	}
 	return b.partOf(tok, unit, args, sc)
 }
@@ -360,7 +361,7 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	if err := b.wantArgs(tok, 2, 2, args, "DATE_PART(unit, date)"); err != nil {
 		return nil, err
 	}
-	unit := b.value(start(args[0]))
+	unit := b.Value(start(args[0]))
 	if b.noValues && b.isTyped(start(args[0])) {
 		unit = "year"
 	} else if strings.EqualFold(unit, "week") {
@@ -392,14 +393,14 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		parts = []string{name}
 	}
 	if parts == nil {
-		return nil, b.errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.value(tok)))
+		return nil, b.Errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.Value(tok)))
 	}
 	x, err := b.expr(args[1], sc)
 	if err != nil {
 		return nil, err
 	}
 	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.Value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
@@ -421,10 +422,10 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})
 	}
-	if err == nil && b.dialect.Rules().fractionalSeconds && unit != "JULIAN" {
+	if err == nil && b.Dialect.Rules().FractionalSeconds && unit != "JULIAN" {
 		return b.numericPart(tok, unit, x, sum)
 	}
-	if err == nil && b.dialect.Rules().secondsInSmallUnits {
+	if err == nil && b.Dialect.Rules().SecondsInSmallUnits {
 		return b.smallPart(tok, unit, x, sum)
 	}
 	return sum, err
@@ -464,7 +465,7 @@ func ifForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	minArgs, most := 1, 1<<20
 	usage := "COALESCE(a, …)"
-	if !b.is(tok, "coalesce") {
+	if !b.Is(tok, "coalesce") {
 		minArgs, most, usage = 2, 2, "IFNULL(a, b)"
 	}
 	if err := b.wantArgs(tok, minArgs, most, args, usage); err != nil {
@@ -480,7 +481,7 @@ func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	}
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
 	}
 	plain := true
 	xs = plan.ConvertAll(xs, t)

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -69,17 +70,17 @@ type (
 
 // newCallTable returns the table of a dialect: builtInFunctions, with the variants of its rules. Of
 // two early bindings for a name, the one that is added first is tried first.
-func newCallTable(rules *Rules) callTable {
+func newCallTable(rules *syntax.Rules) callTable {
 	t := make(callTable, 880)
 	for _, f := range builtInFunctions() {
 		t.define(f)
 	}
 	t.same("JSON_EACH", "JSONB_EACH")
-	if rules.catalog {
+	if rules.Catalog {
 		t.early(withCatalog((*binder).withPrintedAliases), "FORMAT", "CONCAT")
 		t.early(withCatalog((*binder).catalogCall), "CURRENT_DATABASE", "CURRENT_SCHEMA")
 	}
-	if rules.serverFunctions {
+	if rules.ServerFunctions {
 		t.early((*binder).pathOperator, "#>", "#>>")
 		t.early(ifPlain((*binder).strictResult), slices.Collect(maps.Keys(strictResults))...)
 		t.early(ifPlain((*binder).postgresFunction), "FORMAT", "SUBSTRING", "TRANSLATE")
@@ -87,7 +88,7 @@ func newCallTable(rules *Rules) callTable {
 			t.early(ifPlain(f.postgresCall), nameIn(f.call))
 		}
 	}
-	if rules.strictFunctions {
+	if rules.StrictFunctions {
 		t.native("ARRAY_TO_JSON", "ROW_TO_JSON", "TO_JSONB")
 		t.arguments((*binder).factors, "*", "/")
 		t.arguments((*binder).typedOperands, "+", "-", "%", "GREATEST", "LEAST")
@@ -99,7 +100,7 @@ func newCallTable(rules *Rules) callTable {
 		t.result(asTimestamp, "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-", "DATE_BIN")
 		t.result(nullForNull, "TO_JSON", "CHR")
 	}
-	if rules.textsOfServer {
+	if rules.TextsOfServer {
 		t.arguments(castTexts, "CONCAT")
 		t.arguments(outputTexts, "CONCAT_WS")
 		t.arguments(likePattern, "LIKE")
@@ -234,13 +235,13 @@ func withAliases(names ...string) []string {
 
 // callTables has the table of each dialect. It is built for the first call, so that the start of a
 // program does not pay for it.
-var callTables [NumDialects]struct {
+var callTables [syntax.NumDialects]struct {
 	once  sync.Once
 	table callTable
 }
 
 // callsOf returns the table of the dialect. The caller must not change it.
-func callsOf(d Dialect) callTable {
+func callsOf(d syntax.Dialect) callTable {
 	t := &callTables[d]
 	t.once.Do(func() { t.table = newCallTable(d.Rules()) })
 	return t.table
@@ -248,7 +249,7 @@ func callsOf(d Dialect) callTable {
 
 // lookupIn returns the function that e calls unless a macro has its name: that of the program, or
 // else the built-in one.
-func lookupIn(d Dialect, e *ast.Call) binding {
+func lookupIn(d syntax.Dialect, e *ast.Call) binding {
 	if f, a := function.Registered(writtenName(e)); f != nil || a != nil {
 		return binding{function: f, aggregate: a}
 	}
@@ -256,7 +257,7 @@ func lookupIn(d Dialect, e *ast.Call) binding {
 }
 
 // builtInOf returns the built-in function with a name, or a hidden one such as `STRICT REFUSAL`.
-func builtInOf(d Dialect, name string) binding {
+func builtInOf(d syntax.Dialect, name string) binding {
 	entry := callsOf(d)[name]
 	if !entry.exists() {
 		entry.function = function.BuiltIn(name)
@@ -266,9 +267,9 @@ func builtInOf(d Dialect, name string) binding {
 
 func (b *binder) lookup(e *ast.Call) binding {
 	if b.inFormula() {
-		return builtInOf(b.dialect, e.Name)
+		return builtInOf(b.Dialect, e.Name)
 	}
-	return lookupIn(b.dialect, e)
+	return lookupIn(b.Dialect, e)
 }
 
 // writtenName returns the name in the text of a call, in upper case.

@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 func TestEveryBindingOfACallCanBeReached(t *testing.T) {
-	for _, d := range Dialects() {
+	for _, d := range syntax.Dialects() {
 		for name, entry := range callsOf(d) {
 			f := function.BuiltIn(name)
 			switch {
@@ -36,14 +37,14 @@ func TestAllDialectsHaveTheFunctionsOfTheTableAndNoOthers(t *testing.T) {
 				t.Errorf("%s comes twice, or is not documented", name)
 			}
 			listed[name] = listed[name] || f.as.exists()
-			for _, d := range Dialects() {
+			for _, d := range syntax.Dialects() {
 				if f.as.exists() && !callsOf(d)[name].exists() {
 					t.Errorf("%s lacks %s", d, name)
 				}
 			}
 		}
 	}
-	for _, d := range Dialects() {
+	for _, d := range syntax.Dialects() {
 		for name, entry := range callsOf(d) {
 			known := listed[name] || listed[strings.Replace(name, "JSONB_", "JSON_", 1)]
 			if !known && function.IsIdentifier(name) {
@@ -59,7 +60,7 @@ func TestAllDialectsHaveTheFunctionsOfTheTableAndNoOthers(t *testing.T) {
 // A further name would break the programs and the macros that have it.
 func TestNoMoreNamesAreReserved(t *testing.T) {
 	var forPrograms, forMacros int
-	for name := range callsOf(Standard) {
+	for name := range callsOf(syntax.Standard) {
 		if function.IsIdentifier(name) && FreeName(name) != nil {
 			forPrograms++
 		}
@@ -73,14 +74,14 @@ func TestNoMoreNamesAreReserved(t *testing.T) {
 }
 
 func TestEveryRuleIsZeroInTheStandardAndSetInAnotherDialect(t *testing.T) {
-	for i := range reflect.TypeFor[Rules]().NumField() {
-		name := reflect.TypeFor[Rules]().Field(i).Name
-		isSet := func(d Dialect) bool { return !reflect.ValueOf(*d.Rules()).Field(i).IsZero() }
-		if name != "name" && isSet(Standard) {
+	for i := range reflect.TypeFor[syntax.Rules]().NumField() {
+		name := reflect.TypeFor[syntax.Rules]().Field(i).Name
+		isSet := func(d syntax.Dialect) bool { return !reflect.ValueOf(*d.Rules()).Field(i).IsZero() }
+		if name != "name" && isSet(syntax.Standard) {
 			t.Errorf("the standard dialect sets %s", name)
 		}
 		used := false
-		for _, d := range Dialects() {
+		for _, d := range syntax.Dialects() {
 			used = used || isSet(d)
 		}
 		if !used {

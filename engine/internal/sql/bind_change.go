@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -62,7 +63,7 @@ type changedRows struct {
 
 // changeBody binds what a Change does to its rows. An upsert is bound as a MERGE.
 func (b *binder) changeBody() (*changedRows, error) {
-	switch body := b.change.body.(type) {
+	switch body := b.Change.Body.(type) {
 	case *ast.Insert:
 		return b.insert(body)
 	case *ast.Upsert:
@@ -72,15 +73,15 @@ func (b *binder) changeBody() (*changedRows, error) {
 	case *ast.Merge:
 		return b.mergeInto(body)
 	}
-	return b.copyIn(b.change.body.(*CopyStream))
+	return b.copyIn(b.Change.Body.(*syntax.CopyStream))
 }
 
 // bindChange binds the query of a Change, and sets b.changes.
 func (b *binder) bindChange() (*rel, error) {
 	b.losses = new(loss.Tally)
 	var err error
-	if b.target.Rows != nil && !b.change.Appends {
-		if b.targetKinds, err = b.declaredKinds(b.target.Rows); err != nil {
+	if b.Target.Rows != nil && !b.Change.Appends {
+		if b.targetKinds, err = b.declaredKinds(b.Target.Rows); err != nil {
 			return nil, err
 		}
 	}
@@ -99,7 +100,7 @@ func (b *binder) bindChange() (*rel, error) {
 	}
 	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged}
 	for ; !rows.onlyDeletes && c.Width < len(rows.values); c.Width++ {
-		add(rows.values[c.Width], b.target.Columns[c.Width].Name)
+		add(rows.values[c.Width], b.Target.Columns[c.Width].Name)
 	}
 	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
 	addKey := func(key []plan.Expr) (cols []int) {
@@ -112,11 +113,11 @@ func (b *binder) bindChange() (*rel, error) {
 	for _, key := range rows.keys {
 		c.Keys = append(c.Keys, addKey(key))
 	}
-	if b.change.returning == nil {
+	if b.Change.Returning == nil {
 		return &rel{node: p}, nil
 	}
-	in, sources := relOf(&plan.Values{Schema: b.target.Seen()}).as(b.change.alias), slices.Clip(rows.values)
-	for i, name := range b.target.Declared {
+	in, sources := relOf(&plan.Values{Schema: b.Target.Seen()}).as(b.Change.Alias), slices.Clip(rows.values)
+	for i, name := range b.Target.Declared {
 		if in.cols[i].t.Kind, err = b.withLabels(in.cols[i].t.AsDeclared(name).Kind); err != nil {
 			return nil, err
 		}
@@ -130,14 +131,14 @@ func (b *binder) bindChange() (*rel, error) {
 		other.hidden = other.hidden || rows.tableFirst && table.has("", other.name)
 		in.cols, sources = append(in.cols, other), append(sources, columnOf(rows.from.cols, i))
 	}
-	list, err := b.query(&ast.Select{Items: b.change.returning, From: boundFrom{rel: in}}, nil)
+	list, err := b.query(&ast.Select{Items: b.Change.Returning, From: boundFrom{rel: in}}, nil)
 	if err != nil {
 		return nil, err
 	}
 	if len(list.cols) == 0 {
-		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING has no column left")
+		return nil, b.Errorf(start(b.Change.Returning[0].X), "", "RETURNING has no column left")
 	} else if list.node.Inputs()[0] != in.node {
-		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
+		return nil, b.Errorf(start(b.Change.Returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
 	}
 	read := plan.ColumnsIn(plan.Exprs(list.node)...)
 	if read == nil { // rows are counted in a column
@@ -146,7 +147,7 @@ func (b *binder) bindChange() (*rel, error) {
 	at := make([]int, len(sources))
 	for k, i := range read {
 		at[i] = k
-		if stored := b.target.Kinds.At(i); stored.StoresDigits() {
+		if stored := b.Target.Kinds.At(i); stored.StoresDigits() {
 			c.ReturnedKinds.Set(k, stored)
 		}
 		if i >= c.Width {
@@ -170,12 +171,12 @@ func (b *binder) bindChange() (*rel, error) {
 }
 
 // targetRows returns the rows of the table. No name refers to the last column, which has their ids.
-func (b *binder) targetRows() *rel { return b.asTarget(scanOf(b.target.Rows, b.targetKinds)) }
+func (b *binder) targetRows() *rel { return b.asTarget(scanOf(b.Target.Rows, b.targetKinds)) }
 
 // asTarget is targetRows for a scan, which may have system columns after the ids.
 func (b *binder) asTarget(scan *rel) *rel {
-	r, id := scan.as(b.change.alias), len(b.target.Columns)
-	(&rel{cols: r.cols[:id]}).ofTable(b.target.Rows)
+	r, id := scan.as(b.Change.Alias), len(b.Target.Columns)
+	(&rel{cols: r.cols[:id]}).ofTable(b.Target.Rows)
 	r.star = r.starIndexes()[:id]
 	r.cols[id] = scopeCol{name: "rowid", t: intType, hidden: true}
 	return r
@@ -183,7 +184,7 @@ func (b *binder) asTarget(scan *rel) *rel {
 
 // targetColumns returns the indexes of some columns of the table, or of all if there are no names.
 func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
-	all := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias)
+	all := relOf(&plan.Values{Schema: b.Target.Schema}).as(b.Change.Alias)
 	if names == nil {
 		return all.starIndexes(), nil
 	}
@@ -192,9 +193,10 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 		i, ambiguous := sc.find(strings.Join(n.Qualifiers, "."), n.Name)
 		switch {
 		case i < 0 || ambiguous:
-			return nil, b.codedErrorf(sqlstate.UndefinedColumn, n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
+			return nil, b.CodedErrorf(sqlstate.UndefinedColumn, n.Lo, syntax.DidYouMean(n.Name, plan.NamesOf(all.node)),
+				"%s has no column %s", b.Change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
 		case given[i]:
-			return nil, b.codedErrorf(sqlstate.DuplicateColumn, n.Lo, "", "column %s is given twice", n.Name)
+			return nil, b.CodedErrorf(sqlstate.DuplicateColumn, n.Lo, "", "column %s is given twice", n.Name)
 		}
 		given[i] = true
 		of = append(of, i)
@@ -205,7 +207,7 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 // isDefault reports whether e is the word DEFAULT.
 func (b *binder) isDefault(e ast.Expr) bool {
 	n, ok := e.(*ast.Name)
-	return ok && n.Qualifiers == nil && b.is(n.Lo, "default")
+	return ok && n.Qualifiers == nil && b.Is(n.Lo, "default")
 }
 
 // assigned binds the value of a column of the table, and converts it. An expression without columns
@@ -215,7 +217,7 @@ func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	at := b.change.at
+	at := b.Change.At
 	if e != nil {
 		at = start(e)
 	}
@@ -229,19 +231,19 @@ func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
 // valueFor binds e for a column of the table. If e is nil or DEFAULT, it binds the column's
 // default.
 func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err error) {
-	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
 	if e == nil || b.isDefault(e) {
-		if b.target.Defaults == nil || b.target.Defaults[col] == "" {
+		if b.Target.Defaults == nil || b.Target.Defaults[col] == "" {
 			return &plan.Const{Value: column.Null(t.Storage)}, nil
 		}
-		q, err := ParseView("SELECT " + b.target.Defaults[col])
+		q, err := ParseView("SELECT " + b.Target.Defaults[col])
 		if err == nil {
 			inner := b.nested(q, "")
-			inner.target, inner.zone = b.target, b.zone
-			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: inDefault})
+			inner.Target, inner.zone = b.Target, b.zone
+			x, err = inner.valueFor(&ast.Paren{X: q.Body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: inDefault})
 		}
 		if err != nil {
-			return nil, b.within(b.change.at, defaultOf, name, err)
+			return nil, b.within(b.Change.At, defaultOf, name, err)
 		}
 		return x, nil
 	}
@@ -262,7 +264,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	}
 	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
 		if x, err = plan.ConvertNested(x, t); err != nil {
-			return nil, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
+			return nil, b.Wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
 		}
 	}
 	return x, nil
@@ -270,10 +272,10 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 
 // computed returns the value of x for a column of the table. Errors refer to token at.
 func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
-	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
 	x, err := b.stored(x, t)
 	if err != nil {
-		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+		return column.Value{}, b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
 	if y, err := plan.Assign(x, t); err == nil && (plan.KindOf(x).Of != column.NoKind || t.AnyScale && isDecimal(x)) { // else Convert says what is wrong
 		x = y
@@ -283,19 +285,19 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 		v, err = t.Convert(v)
 	}
 	if err != nil {
-		return v, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+		return v, b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
 	return b.valueWithoutPadding(v, col), nil
 }
 
 // assignable returns x for a column of the table, which its type must fit.
 func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
-	x, err := b.stored(x, b.target.Type(col))
+	x, err := b.stored(x, b.Target.Type(col))
 	if err == nil {
-		x, err = plan.Assign(x, b.target.Type(col))
+		x, err = plan.Assign(x, b.Target.Type(col))
 	}
 	if err != nil {
-		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
+		return nil, b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, err))
 	}
 	return b.withoutPadding(x, col), nil
 }
@@ -304,11 +306,12 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 // that varies from row to row. It must not use macros, which may change.
 // zone is that of the session, as Rules.Zone returns it.
 func BindDefault(
-	ctx context.Context, d Dialect, text, name string, t collate.Type, zone string,
+	ctx context.Context, d syntax.Dialect, text, name string, t collate.Type, zone string,
 ) (v column.Value, varies bool, err error) {
-	target := &Target{Defaults: []string{text}}
+	target := &syntax.Target{Defaults: []string{text}}
 	target.Add(name, t)
-	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
+	b := newBinder(ctx, &syntax.Query{Tokens: &syntax.Tokens{}, Change: &syntax.Change{}, Target: target},
+		EmptyCatalogue{})
 	if d.Rules().SessionZones {
 		b.zone = sessionZone{zone, d.Rules()}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -29,7 +30,7 @@ func (s *selectBinder) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
 		return nil, err
 	}
 	if len(columns) == 0 {
-		return nil, s.errorf(at, "", "no column matches %s", s.textOf(call))
+		return nil, s.Errorf(at, "", "no column matches %s", s.textOf(call))
 	}
 	defer func(around chosenColumn) { s.column = around }(s.column)
 	for i := range columns {
@@ -109,13 +110,13 @@ func (s *selectBinder) matchedColumns(call *ast.Call, sc *scope) ([]item, *regex
 	}
 	pattern, err := regexp.Compile(v.Str)
 	if err != nil {
-		return nil, nil, s.wrap(call.Lo+2, "", err)
+		return nil, nil, s.Wrap(call.Lo+2, "", err)
 	}
 	return slices.DeleteFunc(all, func(it item) bool { return !pattern.MatchString(it.name) }), pattern, nil
 }
 
 func (b *binder) wrongColumns(call *ast.Call) error {
-	return b.errorf(call.Lo, "write COLUMNS(*), COLUMNS(* EXCLUDE (a)) or COLUMNS('regular expression')", "COLUMNS chooses columns by their names")
+	return b.Errorf(call.Lo, "write COLUMNS(*), COLUMNS(* EXCLUDE (a)) or COLUMNS('regular expression')", "COLUMNS chooses columns by their names")
 }
 
 // columnsArgument computes the argument of COLUMNS: a pattern or a list of names. A lambda gives
@@ -131,7 +132,7 @@ func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t 
 		arg = &ast.Call{Span: call.Span, Name: "LIST_FILTER", Args: []ast.Expr{&bound{call.Span, names}, arg}}
 	}
 	for i := call.Lo; i < call.Hi; i++ { // the plan is one for these values of the parameters
-		*b.varies = *b.varies || b.kind(i) == param
+		*b.varies = *b.varies || b.Kind(i) == syntax.ParamToken
 	}
 	x, err := b.expr(arg, &scope{clause: inColumns})
 	if err != nil {
@@ -141,7 +142,7 @@ func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t 
 		return v, t, b.wrongColumns(call)
 	}
 	if v, err = eval.Constant(x); err != nil {
-		return v, t, b.wrap(start(arg), "", err)
+		return v, t, b.Wrap(start(arg), "", err)
 	}
 	if !v.Valid || v.Type != column.String {
 		return v, t, b.wrongColumns(call)
@@ -167,7 +168,8 @@ func (b *binder) listedColumns(call *ast.Call, list string, all []item) ([]item,
 		} else if _, ok := folded[lower]; ok {
 			folded[lower] = true
 		} else {
-			return nil, b.codedErrorf(sqlstate.UndefinedColumn, start(call.Args[0]), DidYouMean(*name, itemNames(all)), "unknown column %s", *name)
+			return nil, b.CodedErrorf(sqlstate.UndefinedColumn, start(call.Args[0]),
+				syntax.DidYouMean(*name, itemNames(all)), "unknown column %s", *name)
 		}
 	}
 	return slices.DeleteFunc(all, func(it item) bool { return !exact[it.name] && !folded[strings.ToLower(it.name)] }), nil
@@ -185,9 +187,9 @@ func itemNames(items []item) []string {
 func (b *binder) columnsCall(e *ast.Call) (plan.Expr, error) {
 	switch first := b.column.call; {
 	case first == nil:
-		return nil, b.errorf(e.Lo, "name the columns", "COLUMNS works only in the SELECT list")
+		return nil, b.Errorf(e.Lo, "name the columns", "COLUMNS works only in the SELECT list")
 	case first != e && !b.sameArguments(first, e):
-		return nil, b.errorf(e.Lo, "name the columns", "all COLUMNS of an expression need the same argument")
+		return nil, b.Errorf(e.Lo, "name the columns", "all COLUMNS of an expression need the same argument")
 	}
 	return b.column.expr, nil
 }
@@ -198,7 +200,7 @@ func (b *binder) sameArguments(c, d *ast.Call) bool {
 		return false
 	}
 	for i := 1; c.Lo+i < c.Hi; i++ {
-		if b.raw(c.Lo+i) != b.raw(d.Lo+i) && !b.is(c.Lo+i, b.raw(d.Lo+i)) {
+		if b.Raw(c.Lo+i) != b.Raw(d.Lo+i) && !b.Is(c.Lo+i, b.Raw(d.Lo+i)) {
 			return false
 		}
 	}

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -30,7 +30,7 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	switch name {
 	case "IN":
 		return b.in(e, sc)
-	case "LIKE", "REGEXP", similarTo:
+	case "LIKE", "REGEXP", syntax.SimilarTo:
 		return b.match(name, e, sc)
 	case "GLOB":
 		return b.glob(e, sc)
@@ -74,7 +74,7 @@ const compareHint = "write the string as a number, or turn one side into the oth
 // compare binds a comparison. The operator is token at.
 func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error) {
 	if b.isSlice(l) && !plan.KindOf(r).IsNested() || b.isSlice(r) && !plan.KindOf(l).IsNested() {
-		return nil, b.errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
+		return nil, b.Errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
 	}
 	sides := []plan.Expr{l, r}
 	if err := b.comparable(at, sides); err != nil {
@@ -106,10 +106,10 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 				hint = stringsHint(name, p[1], c.Value)
 			}
 		}
-		if b.meansOr(at) {
-			hint = orHint
+		if b.MeansOr(at) {
+			hint = syntax.OrHint
 		}
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, hint, "cannot compare %s with %s", l.Type(), r.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, hint, "cannot compare %s with %s", l.Type(), r.Type())
 	}
 	return b.apply(at, name, l, r)
 }
@@ -119,7 +119,7 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 func stringsHint(op string, x plan.Expr, v column.Value) string {
 	written, to := x.String(), v.Type.String()
 	if _, ok := x.(*plan.Column); ok && !strings.Contains(written, ".") {
-		written = Name(written)
+		written = syntax.Name(written)
 	}
 	switch {
 	case v.Type == column.Int && (v.Int >= 1<<53 || v.Int <= -1<<53): // a FLOAT would round it
@@ -173,7 +173,7 @@ func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *s
 		return b.compareWithStruct(name, e, sc)
 	}
 	if len(l) != len(r) {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, at, "", unequalRows)
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, at, "", unequalRows)
 	}
 	ls, err := b.exprs(l, sc)
 	if err != nil {
@@ -205,7 +205,7 @@ func (b *binder) compareWithStruct(name string, e *ast.Compare, sc *scope) (_ pl
 		}
 	}
 	if s.Values, _ = tuple(sides[row]); len(s.Values) != len(s.Keys) {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, opAfter(e.Left), "", unequalRows)
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, opAfter(e.Left), "", unequalRows)
 	}
 	if xs[row], err = b.expr(s, sc); err != nil {
 		return nil, err
@@ -272,7 +272,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
 		}
 	}
 	at := opAfter(e.Left)
@@ -281,7 +281,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	args[0] = b.asArgument(args[0])
 	switch {
-	case name == similarTo:
+	case name == syntax.SimilarTo:
 		return b.similar(at, args)
 	case e.Fold && name == "REGEXP":
 		if args[1], err = b.apply(at, "CONCAT", &plan.Const{Value: column.StringValue("(?i)")}, args[1]); err != nil {
@@ -367,7 +367,7 @@ func (b *binder) set(list []ast.Expr) *set.Set {
 		return nil
 	}
 	i := v.Hi
-	if b.kind(i) != param {
+	if b.Kind(i) != syntax.ParamToken {
 		return nil
 	}
 	return b.params[i].Set
@@ -377,7 +377,7 @@ func (b *binder) set(list []ast.Expr) *set.Set {
 func (b *binder) inSet(x plan.Expr, s *set.Set, at int) (plan.Expr, error) {
 	in, err := plan.InSet(x, s)
 	if err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	return in, nil
 }
@@ -407,7 +407,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 		if bad > 0 {
 			where = tok(bad - 1)
 		}
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, where, compareHint, "cannot compare %s with %s", t, list[max(0, bad-1)].Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, where, compareHint, "cannot compare %s with %s", t, list[max(0, bad-1)].Type())
 	}
 	in := &plan.In{X: plan.Convert(x, t)}
 	var ors []plan.Expr
@@ -463,7 +463,7 @@ func unique(vs []column.Value) []column.Value {
 func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, error) {
 	list, ok := right.(*ast.Row)
 	if !ok {
-		return nil, b.errorf(start(right), "", "IN needs a list of rows or a subquery")
+		return nil, b.Errorf(start(right), "", "IN needs a list of rows or a subquery")
 	}
 	ls, err := b.exprs(left, sc)
 	if err != nil {
@@ -473,7 +473,7 @@ func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, e
 	for _, e := range list.Items {
 		t, ok := tuple(e)
 		if !ok || len(t) != len(left) {
-			return nil, b.errorf(start(e), "", "the list needs rows of %s", count(len(left), "value"))
+			return nil, b.Errorf(start(e), "", "the list needs rows of %s", syntax.Count(len(left), "value"))
 		}
 		rs, err := b.exprs(t, sc)
 		if err != nil {

@@ -6,62 +6,62 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// constantAt returns the value of the constant at token i, as afterConstant takes it.
+// constantAt returns the value of the constant at token i, as AfterConstant takes it.
 func (b *binder) constantAt(i int) (column.Value, error) {
 	switch {
-	case b.kind(i) == op:
-		return b.number(i+1, b.raw(i))
-	case b.kind(i) == word && b.kind(i+1) == stringLit:
-		text := b.inZone(stringConst(b.value(i+1)), b.kindAt(i).Type())
-		return b.dateLiteral(i+1, strings.ToLower(b.raw(i)), textOfConst(text))
+	case b.Kind(i) == syntax.OpToken:
+		return b.number(i+1, b.Raw(i))
+	case b.Kind(i) == syntax.WordToken && b.Kind(i+1) == syntax.StringToken:
+		text := b.inZone(stringConst(b.Value(i+1)), b.kindAt(i).Type())
+		return b.dateLiteral(i+1, strings.ToLower(b.Raw(i)), textOfConst(text))
 	}
 	return b.literalAt(i)
 }
 
 // literalAt returns the value of token i, a literal or parameter.
 func (b *binder) literalAt(i int) (column.Value, error) {
-	switch b.kind(i) {
-	case param:
+	switch b.Kind(i) {
+	case syntax.ParamToken:
 		switch a := b.params[i]; {
 		case a.Set != nil:
-			return column.Value{}, b.errorf(i, "", "a set can only be the right side of IN: x IN ?")
+			return column.Value{}, b.Errorf(i, "", "a set can only be the right side of IN: x IN ?")
 		case a.List != nil:
 			v, _ := nested.ListOf(a.List, a.Kind)
 			return v, nil
 		}
 		return b.params[i].Value, nil
-	case number:
+	case syntax.NumberToken:
 		return b.number(i, "")
-	case hexLit:
-		r := b.raw(i)
+	case syntax.HexToken:
+		r := b.Raw(i)
 		s, err := hex.DecodeString(r[2 : len(r)-1])
 		if err != nil {
-			return column.Value{}, b.codedErrorf(sqlstate.InvalidTextRepresentation, i, "", "malformed hexadecimal string")
+			return column.Value{}, b.CodedErrorf(sqlstate.InvalidTextRepresentation, i, "", "malformed hexadecimal string")
 		}
 		return column.StringValue(string(s)), nil
-	case stringLit, doubleQuoted:
-		return column.StringValue(b.value(i)), nil
-	case word:
+	case syntax.StringToken, syntax.DoubleQuotedToken:
+		return column.StringValue(b.Value(i)), nil
+	case syntax.WordToken:
 		switch {
-		case b.is(i, "true"):
+		case b.Is(i, "true"):
 			return column.BoolValue(true), nil
-		case b.is(i, "false"):
+		case b.Is(i, "false"):
 			return column.BoolValue(false), nil
-		case b.is(i, "null"):
+		case b.Is(i, "null"):
 			return column.Null(column.Bool), nil
 		}
 	}
-	return column.Value{}, b.codedErrorf(sqlstate.FeatureNotSupported, i, "", "unsupported literal")
+	return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, i, "", "unsupported literal")
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
@@ -76,9 +76,9 @@ func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, er
 			return nil, nil, nil // an expression
 		case *ast.Constants:
 			several = true
-			values = slices.Grow(values, (b.mate(i)-i)/2)
-			toks = slices.Grow(toks, (b.mate(i)-i)/2)
-			for end := b.mate(i); i+1 < end; {
+			values = slices.Grow(values, (b.Mate(i)-i)/2)
+			toks = slices.Grow(toks, (b.Mate(i)-i)/2)
+			for end := b.Mate(i); i+1 < end; {
 				if len(values)&0xffff == 0 && b.ctx.Err() != nil {
 					return nil, nil, b.ctx.Err()
 				}
@@ -86,10 +86,10 @@ func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, er
 				if values, toks, err = b.appendConstant(values, toks, i); err != nil {
 					return nil, nil, err
 				}
-				i = b.afterConstant(i)
+				i = b.AfterConstant(i)
 			}
 		case *ast.Literal:
-			several = several || b.kind(i) == param && b.params[i].List != nil
+			several = several || b.Kind(i) == syntax.ParamToken && b.params[i].List != nil
 			if values, toks, err = b.appendConstant(values, toks, i); err != nil {
 				return nil, nil, err
 			}
@@ -113,7 +113,7 @@ func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, er
 // appendConstant appends the value of the constant at token i, or the values of a parameter, and
 // their token.
 func (b *binder) appendConstant(values []column.Value, toks []int, i int) ([]column.Value, []int, error) {
-	if b.kind(i) == param && b.params[i].List != nil {
+	if b.Kind(i) == syntax.ParamToken && b.params[i].List != nil {
 		list := b.params[i].List
 		return append(values, list...), append(toks, slices.Repeat([]int{i}, len(list))...), nil
 	}
@@ -124,7 +124,7 @@ func (b *binder) appendConstant(values []column.Value, toks []int, i int) ([]col
 // row sets values to a row of constants, which opens at token i, for the given columns.
 func (b *binder) row(values []column.Value, i int, into collate.Schema) (err error) {
 	n, columns := 0, into.Columns
-	for at, end := i+1, b.mate(i); at < end; at++ {
+	for at, end := i+1, b.Mate(i); at < end; at++ {
 		if n++; n <= len(columns) {
 			v, of := &values[n-1], &columns[n-1]
 			b.wantAt(at, into.Type(n-1))
@@ -138,35 +138,36 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 				*v = d
 			}
 			t := into.Type(n - 1)
-			if b.kind(at) == param && b.zone.exists() && t.Of.IsTime() {
+			if b.Kind(at) == syntax.ParamToken && b.zone.exists() && t.Of.IsTime() {
 				*v = b.paramInZone(at, t)
 			}
 			hasTimes := t.Of.IsTime() || b.zone.exists() && t.HasTimes()
-			isSpelled := (hasTimes || t.IsList()) && b.kind(at) != param || t.Is(blobType) && b.kind(at) == stringLit
+			isSpelled := (hasTimes || t.IsList()) && b.Kind(at) != syntax.ParamToken || t.Is(blobType) && b.Kind(at) == syntax.StringToken
 			if b.strictCasts() && (v.Type != t.Seen().Storage || isSpelled) {
 				c := &plan.Const{Value: *v}
-				if b.kind(at) != param {
-					c = b.numberConst(*v, b.value(b.afterConstant(at)-1))
+				if b.Kind(at) != syntax.ParamToken {
+					c = b.numberConst(*v, b.Value(b.AfterConstant(at)-1))
 				}
 				x, err := b.stored(c, t)
 				if err == nil {
 					*v, err = eval.Constant(x)
 				}
 				if err != nil {
-					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
+					return b.Wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
 			}
-			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type || t.StoresDigits() || t.Is(uuidType) {
+			if plain := b.Kind(at) == syntax.NumberToken || b.Kind(at) == syntax.StringToken; !plain || v.Type != of.Type || t.StoresDigits() || t.Is(uuidType) {
 				if *v, err = t.Convert(*v); err != nil {
-					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
+					return b.Wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
-				*v = b.withWrittenScale(*v, t, b.afterConstant(at)-1)
+				*v = b.withWrittenScale(*v, t, b.AfterConstant(at)-1)
 			}
 		}
-		at = b.afterConstant(at)
+		at = b.AfterConstant(at)
 	}
 	if n != len(columns) {
-		return b.codedErrorf(sqlstate.SyntaxError, i, "", "a row has %s, for %s", count(n, "value"), count(len(columns), "column"))
+		return b.CodedErrorf(sqlstate.SyntaxError, i, "", "a row has %s, for %s", syntax.Count(n, "value"),
+			syntax.Count(len(columns), "column"))
 	}
 	return nil
 }

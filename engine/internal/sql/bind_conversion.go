@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/times"
@@ -26,7 +27,7 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 	}
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "+-0"), ".")
 	n := len(whole) + len(fraction)
-	isDecimal := b.dialect.Rules().decimalLiterals || v.Str != "" && !strings.Contains(digits, ".")
+	isDecimal := b.Dialect.Rules().DecimalLiterals || v.Str != "" && !strings.Contains(digits, ".")
 	if !isDecimal || v.Type != column.Float || n > decimal.MaxDigits || strings.ContainsAny(digits, "eE") {
 		return &plan.Const{Value: v}
 	}
@@ -36,7 +37,7 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 		}
 		v = plan.LiteralValue(exact)
 	}
-	sized := b.dialect.Rules().sizedDecimals
+	sized := b.Dialect.Rules().SizedDecimals
 	if sized && whole == "" && strings.Contains(digits, "0.") {
 		n = min(n+1, decimal.MaxDigits)
 	}
@@ -49,7 +50,7 @@ func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse().Is(stringType) &&
 // quoted returns the text of x if it is a literal in quotes whose type is open.
 func (b *binder) quoted(x plan.Expr) (string, bool) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype || c.Kind.IsEnum() {
+	if !ok || !b.Dialect.Rules().UntypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype || c.Kind.IsEnum() {
 		return "", false
 	}
 	_, parameter := b.fromArgs[c]
@@ -67,7 +68,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 	if !ok || t == column.String {
 		return x, nil
 	} else if t == column.Float && times.Infinity(s) != "" {
-		b.infinite = b.dialect.Rules().finiteResults
+		b.infinite = b.Dialect.Rules().FiniteResults
 		return plan.Convert(x, t), nil
 	}
 	v, err := eval.Constant(b.readText(x, t))
@@ -84,7 +85,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) error {
 // typeQuoted is typeLiterals for values that need no common precision.
 func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	t := column.String
-	if !b.dialect.Rules().untypedLiterals {
+	if !b.Dialect.Rules().UntypedLiterals {
 		return nil
 	} else if err := b.arrayLiterals(at, xs); err != nil {
 		return err
@@ -105,7 +106,7 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	for i := 0; i < len(xs) && t != column.String; i++ {
 		xs[i] = b.hugeLiteral(xs[i], xs)
 		if xs[i], err = b.literalAs(xs[i], t); err != nil {
-			return b.wrap(at, "", err)
+			return b.Wrap(at, "", err)
 		}
 	}
 	return nil
@@ -116,16 +117,16 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)
-	if !b.dialect.Rules().untypedLiterals {
+	if !b.Dialect.Rules().UntypedLiterals {
 		return nil
 	}
 	k := plan.CommonKind(xs...)
-	for i := 0; i < len(xs) && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
+	for i := 0; i < len(xs) && !b.Is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
 		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
-			return b.wrap(at, "", err)
+			return b.Wrap(at, "", err)
 		}
 	}
-	if b.dialect.Rules().shortFloats && comparesFloat32WithNumbers(xs) {
+	if b.Dialect.Rules().ShortFloats && comparesFloat32WithNumbers(xs) {
 		return nil
 	}
 	return b.typeQuoted(at, xs)
@@ -192,7 +193,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	c, name, text := e.Type, e.Type.Named.Postgres, isText(x)
 	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
 	switch {
-	case plan.IsAlwaysNull(x) && b.isBareNumeric(c):
+	case plan.IsAlwaysNull(x) && b.IsBareNumeric(c):
 		return &plan.Const{Value: column.Null(column.Float), Kind: collate.Numeric.Kind}, nil
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
@@ -203,18 +204,18 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		return x, b.at(start(e.X), err)
 	case c.IsList():
 		if x, err = b.arrayLiteral(x, c.Type); err != nil {
-			return nil, b.wrap(start(e.X), "", err)
+			return nil, b.Wrap(start(e.X), "", err)
 		}
 	case text && number && c.Storage != column.String && (!c.IsExact() || c.Storage == column.Float):
 		if x, err = b.fromText(x, c.Storage); err != nil {
-			return nil, b.wrap(start(e.X), "", err)
+			return nil, b.Wrap(start(e.X), "", err)
 		}
 	case c.Is(intType) && x.Type() == column.Float && !c.IsExact():
 		x = asInt(x)
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = b.asText(x)
 	}
-	if b.isBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
+	if b.IsBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
 	}
 	y, err := b.converted(x, e)
@@ -229,7 +230,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		y = plan.TypedCall(function.InRange, c.Type, y, &plan.Const{Value: column.FloatValue(-limit)}, &plan.Const{Value: column.FloatValue(limit)})
 	case narrow && name != "" && y.Type() == column.Int:
 		y = within(y, column.IntValue(least), column.IntValue(most), false)
-	case name == "int8" && isSmall(y) && b.kind(start(e.X)) != param:
+	case name == "int8" && isSmall(y) && b.Kind(start(e.X)) != syntax.ParamToken:
 		y = &plan.Cast{X: y, To: column.Int}
 	case c.Is(floatType) && !isDouble(y):
 		y = asDouble(y)
@@ -258,14 +259,14 @@ func (b *binder) storedInUTC(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asInt(x), nil
 	case t.Is(blobType) && b.isQuoted(x):
 		return b.toBytea(x)
-	case t.Is(stringType) && b.dialect.Rules().canonicalText:
+	case t.Is(stringType) && b.Dialect.Rules().CanonicalText:
 		return b.canonicalText(x), nil
 	case t.Is(stringType) && b.zone.exists() && plan.IsInstant(x),
 		t.Coarse().Is(stringType) && x.Type() != column.String:
 		return b.asText(x), nil
-	case t.IsList() && b.dialect.Rules().nestedLiterals && hasRows(x):
+	case t.IsList() && b.Dialect.Rules().NestedLiterals && hasRows(x):
 		return plan.ConvertNested(x, t)
-	case t.IsStruct() && plan.KindOf(x).IsStruct() && b.dialect.Rules().nestedLiterals:
+	case t.IsStruct() && plan.KindOf(x).IsStruct() && b.Dialect.Rules().NestedLiterals:
 		_, err := plan.ConvertNested(x, t) // structs without a common member do not fit
 		return x, err
 	case t.IsList():

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -42,9 +43,9 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	case !ok, known.outer != nil && known.outer != b.cteScopes[w]: // a subquery may be bound twice
 		known, err = b.bindWith(w)
 	case known.rel == nil:
-		err = b.errorf(name.Lo, "", "%s can use itself only after the last UNION of its query", name.Name)
+		err = b.Errorf(name.Lo, "", "%s can use itself only after the last UNION of its query", name.Name)
 	case known.outer != nil && plan.Varies(known.rel.node): // each use would have other values
-		err = b.errorf(name.Lo, "", "%s has random values and columns of the query around it, so it can be used only once", name.Name)
+		err = b.Errorf(name.Lo, "", "%s has random values and columns of the query around it, so it can be used only once", name.Name)
 	default:
 		err = b.charge(name.Lo, known.size)
 	}
@@ -54,7 +55,7 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	var between []*scope
 	for ; outer != known.outer; outer = outer.outer {
 		if outer == nil {
-			return nil, b.codedErrorf(sqlstate.FeatureNotSupported, name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
+			return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
 		}
 		between = append(between, outer)
 	}
@@ -93,7 +94,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	u, ok := w.Query.Body.(*ast.Set)
 	if !ok || !w.Recursive || len(u.Rest) == 0 || u.Rest[len(u.Rest)-1].Op != "UNION" {
 		if w.Key != nil {
-			return nil, b.errorf(w.Name.Lo, "", "USING KEY needs WITH RECURSIVE and a UNION")
+			return nil, b.Errorf(w.Name.Lo, "", "USING KEY needs WITH RECURSIVE and a UNION")
 		}
 		return b.query(w.Query, outer)
 	}
@@ -128,7 +129,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 		case !reads(next.node, working):
 			return b.orderUnion(all, w.Query, outer)
 		case w.Query.Order != nil || last.ByName:
-			return nil, b.errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
+			return nil, b.Errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
 		case slices.Equal(before, all.cols):
 			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: withoutJSON(all.cols, nil)}, w.Query, outer)
 		}
@@ -157,8 +158,8 @@ func (b *binder) rename(r *rel, name *ast.Name, columns []*ast.Name) (*rel, erro
 	if len(columns) == 0 {
 		return r, nil
 	}
-	if len(columns) > len(r.cols) || len(columns) < len(r.cols) && !b.dialect.Rules().fewerNames {
-		return nil, b.codedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, count(len(columns), "column name"), count(len(r.cols), "column"))
+	if len(columns) > len(r.cols) || len(columns) < len(r.cols) && !b.Dialect.Rules().FewerNames {
+		return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, syntax.Count(len(columns), "column name"), syntax.Count(len(r.cols), "column"))
 	}
 	n := *r
 	n.cols = slices.Clone(r.cols)

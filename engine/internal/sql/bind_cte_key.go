@@ -24,7 +24,7 @@ const (
 // keyedRecursion binds the query of w, which has USING KEY and the first rows first.
 func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, outer *scope) (*rel, error) {
 	if w.Query.Order != nil || step.ByName {
-		return nil, b.errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
+		return nil, b.Errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
 	}
 	all, err := b.rename(first, w.Name, w.Columns)
 	if err != nil {
@@ -141,19 +141,19 @@ func (b *binder) groupByKey(w *ast.With, rows *rel) (*rel, error) {
 			name = cmp.Or(it.Alias, name)
 		}
 		if name == nil {
-			return nil, b.errorf(start(it.X), "", "USING KEY takes columns, and aggregates of a column or with its name after AS")
+			return nil, b.Errorf(start(it.X), "", "USING KEY takes columns, and aggregates of a column or with its name after AS")
 		}
 		i, _ := sc.find("", name.Name)
 		if i < 0 {
 			return nil, b.unknownColumn(sc, name.Name, name.Hi)
 		}
 		if before := s.Items[i]; before != nil && (!isKey || isKeyAggregate(before)) {
-			return nil, b.errorf(name.Hi, "", "USING KEY names %s twice", name.Name)
+			return nil, b.Errorf(name.Hi, "", "USING KEY names %s twice", name.Name)
 		}
 		s.Items[i] = &ast.Item{X: it.X}
 	}
 	if s.Group == nil {
-		return nil, b.errorf(at.Lo, "", "USING KEY needs a column without an aggregate")
+		return nil, b.Errorf(at.Lo, "", "USING KEY needs a column without an aggregate")
 	}
 	for i, c := range rows.cols {
 		if s.Items[i] == nil {

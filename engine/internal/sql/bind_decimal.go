@@ -42,11 +42,11 @@ func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
 // keepsDigits reports whether the number at token i is compared with or cast to a type that may
 // have more digits than INT and FLOAT.
 func (b *binder) keepsDigits(i int) bool {
-	cast := b.is(i+1, "as") && (b.is(i-2, "cast", "try_cast") || b.is(i-3, "cast", "try_cast")) // perhaps with a sign
-	if b.longNumbers || !cast && !b.isOp(i+1, "::") {
+	cast := b.Is(i+1, "as") && (b.Is(i-2, "cast", "try_cast") || b.Is(i-3, "cast", "try_cast")) // perhaps with a sign
+	if b.longNumbers || !cast && !b.IsOp(i+1, "::") {
 		return b.longNumbers
 	}
-	named, _ := collate.Lookup(b.value(i+2), b.vocabulary())
+	named, _ := collate.Lookup(b.Value(i+2), b.Vocabulary())
 	return named.Exact || named.Of.IsNumber()
 }
 
@@ -96,7 +96,7 @@ func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {
 
 // withAllDigits returns g with the kind of its result, if the dialect gives that more digits.
 func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
-	if g.Func == function.Quantile && b.dialect.Rules().quantilesKeepScale {
+	if g.Func == function.Quantile && b.Dialect.Rules().QuantilesKeepScale {
 		g.Args = []plan.Expr{plan.ExactArgument(g.Func, g.Args[0])}
 		if isDecimal(g.Args[0]) && g.Kind().Of != column.Decimal {
 			g.As = collate.Numeric.Kind
@@ -110,8 +110,8 @@ func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
 
 // sumIsHuge reports whether the dialect lets the SUM of x pass 64 bits.
 func (b *binder) sumIsHuge(x plan.Expr) bool {
-	if x = plan.AsNumber(x); x.Type() > column.Int || !b.dialect.Rules().numericSums {
-		return x.Type() <= column.Int && b.dialect.Rules().hugeSums
+	if x = plan.AsNumber(x); x.Type() > column.Int || !b.Dialect.Rules().NumericSums {
+		return x.Type() <= column.Int && b.Dialect.Rules().HugeSums
 	}
 	_, _, narrow := plan.TypeOf(x).Definition().Range()
 	return !isSmall(x) && !(narrow && b.isStrict())

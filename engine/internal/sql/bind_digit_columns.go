@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/sor"
@@ -16,9 +17,9 @@ import (
 
 // storedRow returns the columns of the table, from index first of cols on, as it stores them.
 func (b *binder) storedRow(cols []scopeCol, first int) []plan.Expr {
-	row := make([]plan.Expr, len(b.target.Columns))
+	row := make([]plan.Expr, len(b.Target.Columns))
 	for col := range row {
-		row[col] = plan.AsStored(columnOf(cols, first+col), b.target.Type(col))
+		row[col] = plan.AsStored(columnOf(cols, first+col), b.Target.Type(col))
 	}
 	return row
 }
@@ -45,8 +46,8 @@ func (b *binder) storedDigits(x plan.Expr) (plan.Expr, error) {
 // withWrittenScale returns v, which a column of the type t stores for the constant that ends with
 // token at. If the column has display scales, it adds the zeros that the constant ends with.
 func (b *binder) withWrittenScale(v column.Value, t collate.Type, at int) column.Value {
-	if t.AnyScale && t.StoresDigits() && v.Valid && b.kind(at) == number {
-		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(b.value(at))))
+	if t.AnyScale && t.StoresDigits() && v.Valid && b.Kind(at) == syntax.NumberToken {
+		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(b.Value(at))))
 	}
 	return v
 }

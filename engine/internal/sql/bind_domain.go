@@ -37,7 +37,7 @@ func (b *binder) declaredKinds(t plan.Table) (collate.Kinds, error) {
 
 // integerLiteral returns the constant for a number without a point, which has 32 bits if it fits.
 func (b *binder) integerLiteral(v column.Value) *plan.Const {
-	c := &plan.Const{Value: v, Adapts: b.dialect.Rules().literalsAdapt}
+	c := &plan.Const{Value: v, Adapts: b.Dialect.Rules().LiteralsAdapt}
 	if narrow := intType.In(collate.Integer); narrow.Holds(v.Int) {
 		c.Kind = narrow.Kind
 	}
@@ -46,7 +46,7 @@ func (b *binder) integerLiteral(v column.Value) *plan.Const {
 
 // withResultWidth returns x, which is f of args, with the width that follows from theirs.
 func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Expr) plan.Expr {
-	least := b.dialect.Rules().leastResultBits
+	least := b.Dialect.Rules().LeastResultBits
 	isNumber := x.Type() == column.Int || isDecimal(x)
 	if f.WidthOfFirst == 0 || least == 0 || !isNumber {
 		return x
@@ -63,7 +63,7 @@ func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Exp
 // inCastDomain returns x, the result of a cast to the Base of t, in the domains of t. It leaves out
 // those that the cast does not check, since a client could not get the other values.
 func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
-	rules := b.dialect.Rules()
+	rules := b.Dialect.Rules()
 	_, _, narrow := t.Definition().Range()
 	switch {
 	case t.HasEnums():
@@ -72,8 +72,8 @@ func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr,
 		return x, nil
 	case t.Domain == collate.OtherNumeric && isDecimal(x):
 		t = t.Base()
-	case rules.sizedCasts, t.Domain == collate.JSONB, t.Definition().Exact:
-	case try, !b.strictCasts(), narrow && t.Definition().Postgres == "", !narrow && !rules.catalogTypes:
+	case rules.SizedCasts, t.Domain == collate.JSONB, t.Definition().Exact:
+	case try, !b.strictCasts(), narrow && t.Definition().Postgres == "", !narrow && !rules.CatalogTypes:
 		t = t.Base()
 	}
 	return plan.InDomain(x, t.Kind), nil
@@ -91,7 +91,7 @@ func (b *binder) checkedDomains(x plan.Expr, t collate.Type, try bool) (plan.Exp
 
 // withoutPadding returns x for a column. A strict table cuts off blanks beyond its length.
 func (b *binder) withoutPadding(x plan.Expr, col int) plan.Expr {
-	if n := b.target.length(col); n > 0 && x.Type() == column.String {
+	if n := b.Target.Length(col); n > 0 && x.Type() == column.String {
 		return plan.TypedCall(function.CutPadding, stringType, x, intConst(int64(n)))
 	}
 	return x
@@ -99,8 +99,8 @@ func (b *binder) withoutPadding(x plan.Expr, col int) plan.Expr {
 
 // valueWithoutPadding is withoutPadding for a constant.
 func (b *binder) valueWithoutPadding(v column.Value, col int) column.Value {
-	if strings.HasSuffix(v.Str, " ") && b.target.length(col) > 0 {
-		v.Str = function.WithoutPadding(v.Str, int64(b.target.length(col)))
+	if strings.HasSuffix(v.Str, " ") && b.Target.Length(col) > 0 {
+		v.Str = function.WithoutPadding(v.Str, int64(b.Target.Length(col)))
 	}
 	return v
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -42,9 +43,9 @@ func (b *binder) withLabels(k collate.Kind) (_ collate.Kind, err error) {
 func (b *binder) resolved(t *ast.Type) (collate.Type, error) {
 	for _, n := range t.Enums {
 		if _, err := b.enum(names.Type.Of(n.Name)); errors.Is(err, ErrNoTable) {
-			return t.Type, UnknownType(b.text, Ref{Name: n.Name, Pos: b.pos(n.Hi)})
+			return t.Type, UnknownType(b.Source, syntax.Ref{Name: n.Name, Pos: b.Pos(n.Hi)})
 		} else if err != nil {
-			return t.Type, b.wrap(n.Lo, "", err)
+			return t.Type, b.Wrap(n.Lo, "", err)
 		}
 	}
 	return collate.Type{Storage: t.Storage, Kind: t.MapEnums(func(name string) collate.Type {
@@ -55,16 +56,16 @@ func (b *binder) resolved(t *ast.Type) (collate.Type, error) {
 
 // UnknownType returns the error for a type at byte pos of a statement that is neither built in nor
 // an enum.
-func UnknownType(text string, typ Ref) error {
-	return NewCodedError(sqlstate.UndefinedObject, text, typ.Pos, "unknown type "+typ.Name, typesHint, nil)
+func UnknownType(text string, typ syntax.Ref) error {
+	return syntax.NewCodedError(sqlstate.UndefinedObject, text, typ.Pos, "unknown type "+typ.Name, syntax.TypesHint, nil)
 }
 
 func isEnum(x plan.Expr) bool { return plan.TypeOf(x).IsEnum() }
 
 // textBesideEnums keeps the literals in quotes among xs from becoming values of an enum beside
-// them, under the rule labelsNeedCasts. Token at is the operator.
+// them, under the rule LabelsNeedCasts. Token at is the operator.
 func (b *binder) textBesideEnums(at int, xs []plan.Expr) {
-	if !b.dialect.Rules().labelsNeedCasts || !slices.ContainsFunc(xs, isEnum) {
+	if !b.Dialect.Rules().LabelsNeedCasts || !slices.ContainsFunc(xs, isEnum) {
 		return
 	}
 	for i, x := range xs {
@@ -72,7 +73,7 @@ func (b *binder) textBesideEnums(at int, xs []plan.Expr) {
 			continue
 		}
 		xs[i] = plan.InDomain(x, stringType.In(collate.Varchar).Kind)
-		if keywordIn(b.raw(at), "<", "<=", ">", ">=", "between", "greatest", "least") {
+		if syntax.KeywordIn(b.Raw(at), "<", "<=", ">", ">=", "between", "greatest", "least") {
 			name := names.Show(plan.TypeOf(xs[slices.IndexFunc(xs, isEnum)]).EnumName())
 			b.warn(fmt.Sprintf("an enum is compared with %s as text; %[1]s::%s has the order of the labels", x, name))
 		}

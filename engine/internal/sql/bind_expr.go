@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -18,7 +18,7 @@ import (
 func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	if b.depth++; b.depth > maxDepth {
 		b.depth--
-		return nil, b.codedErrorf(sqlstate.StatementTooComplex, b.lo, "", "an expression is nested too deeply")
+		return nil, b.CodedErrorf(sqlstate.StatementTooComplex, b.Lo, "", "an expression is nested too deeply")
 	}
 	defer func() { b.depth-- }()
 	if err := b.ctx.Err(); err != nil {
@@ -63,13 +63,13 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Position:
 		return b.columnAt(e, sc)
 	case *ast.Unpack:
-		return nil, b.errorf(e.Lo, "", "unpacked columns can only be arguments, elements of a list, or follow IN")
+		return nil, b.Errorf(e.Lo, "", "unpacked columns can only be arguments, elements of a list, or follow IN")
 	case *ast.Value:
 		return &plan.Const{Value: e.Value}, nil
 	case *bound:
 		return e.x, nil
 	case *ast.Lambda:
-		return nil, b.errorf(e.Lo, "", "only LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE take a lambda, after the list")
+		return nil, b.Errorf(e.Lo, "", "only LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE take a lambda, after the list")
 	case *pivotCell:
 		return b.pivotCell(e, sc)
 	case *ast.Paren:
@@ -95,12 +95,12 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Subquery:
 		return b.subquery(e, sc)
 	case *ast.Quantified:
-		return nil, b.errorf(e.Lo, "put the comparison in parentheses", "%s (SELECT …) must be the whole right side of a comparison", e.Word)
+		return nil, b.Errorf(e.Lo, "put the comparison in parentheses", "%s (SELECT …) must be the whole right side of a comparison", e.Word)
 	case *ast.Row:
 		if len(e.Items) > 1 {
 			return b.rowLiteral(e, sc)
 		}
-		return nil, b.errorf(start(e), "", "the parentheses are empty")
+		return nil, b.Errorf(start(e), "", "the parentheses are empty")
 	case *ast.Interval:
 		return b.interval(e, sc)
 	}
@@ -135,13 +135,13 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	x, err := b.literalAs(x, column.Bool)
 	switch x = plan.AsNumber(x); {
 	case err != nil:
-		return nil, b.wrap(start(e), "", err)
+		return nil, b.Wrap(start(e), "", err)
 	case plan.IsAlwaysNull(x):
 		return plan.Convert(x, column.Bool), nil
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition").because(errStringCondition)
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition").Because(errStringCondition)
 	}
 	return plan.NewCall("<>", x, plan.Convert(&plan.Const{Value: column.IntValue(0)}, x.Type()))
 }
@@ -152,7 +152,7 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 	for i := 0; i < len(e.Args); i++ {
 		arg := e.Args[i]
 		x, err := b.expr(arg, sc)
-		if err == nil && i+1 < len(e.Args) && b.isOp(opAfter(arg), "&&") && plan.KindOf(x).IsList() {
+		if err == nil && i+1 < len(e.Args) && b.IsOp(opAfter(arg), "&&") && plan.KindOf(x).IsList() {
 			i++
 			x, err = b.ofLists("LIST_HAS_ANY", &bound{Span: arg.Place(), x: x}, e.Args[i], sc)
 		} else if err == nil {
@@ -162,7 +162,7 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 		if err == nil {
 			continue
 		}
-		if bound, ok := err.(*Error); ok && errors.Is(err, errStringCondition) && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {
+		if bound, ok := err.(*syntax.Error); ok && errors.Is(err, errStringCondition) && b.IsOp(opAfter(e.Args[max(i-1, 0)]), "||") {
 			bound.Hint = "|| is OR in the dialect of MySQL: use CONCAT(a, b), or SET dialect = 'standard'"
 		}
 		return nil, err
@@ -192,12 +192,12 @@ func (b *binder) apply(at int, name string, args ...plan.Expr) (plan.Expr, error
 
 // callError returns an error at token at for a call with wrong types. If the message of err has
 // advice after a semicolon, that becomes the hint.
-func (b *binder) callError(at int, err error) *Error {
+func (b *binder) callError(at int, err error) *syntax.Error {
 	msg, hint, _ := strings.Cut(err.Error(), "; ")
 	if _, ok := err.(function.OverloadError); ok {
 		msg = "there is " + msg
 	}
-	e := b.errorf(at, hint, "%s", msg)
+	e := b.Errorf(at, hint, "%s", msg)
 	e.Err = err
 	return e
 }
@@ -209,9 +209,9 @@ func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
 		return b.not(e.X, sc)
 	case "-":
 		if v, ok := e.X.(*ast.Literal); ok {
-			if i := v.Hi; b.kind(i) == number {
+			if i := v.Hi; b.Kind(i) == syntax.NumberToken {
 				n, err := b.number(i, "-")
-				return b.numberConst(n, b.value(i)), err
+				return b.numberConst(n, b.Value(i)), err
 			}
 		}
 	}
@@ -232,7 +232,7 @@ func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
 	case "BINARY":
 		return x, nil // strings are always compared by their bytes
 	}
-	return nil, b.codedErrorf(sqlstate.FeatureNotSupported, at, "", "unsupported operator %s", e.Op)
+	return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, at, "", "unsupported operator %s", e.Op)
 }
 
 // sign binds an operator before its operand, at token at.
@@ -241,14 +241,14 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	if err != nil {
 		e := b.callError(at, err)
 		e.Code = sqlstate.UndefinedFunction
-		e.Msg = fmt.Sprintf("there is no %s%s", b.raw(at), x.Type())
+		e.Msg = fmt.Sprintf("there is no %s%s", b.Raw(at), x.Type())
 		return nil, e
 	}
-	rules := b.dialect.Rules()
-	if rules.shortFloats && isFloat32(x) {
+	rules := b.Dialect.Rules()
+	if rules.ShortFloats && isFloat32(x) {
 		return plan.WithKind(r, float32Type.Kind), nil
 	}
-	if least, all, _ := plan.TypeOf(x).Definition().Range(); name == "~" && least == 0 && rules.sizedCasts {
+	if least, all, _ := plan.TypeOf(x).Definition().Range(); name == "~" && least == 0 && rules.SizedCasts {
 		r, _ = plan.NewCall("&", r, intConst(all))
 	}
 	return b.withResultWidth(r, function.BuiltIn(name), x), nil
@@ -333,7 +333,7 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	}
 	t, bad, ok := plan.Unify(results...)
 	if !ok {
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
 	}
 	results = plan.ConvertAll(results, t)
 	for i := range c.Whens {

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // sqlFormula is a function, or its variant in a dialect, that is written with other functions.
@@ -39,10 +40,10 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 	if b.trying && e.Name == "STRPTIME" {
 		e = &ast.Call{Span: e.Span, Name: "TRY_STRPTIME"}
 	}
-	if b.trying && callsOf(b.dialect)["TRY_"+name].formulas != nil {
+	if b.trying && callsOf(b.Dialect)["TRY_"+name].formulas != nil {
 		name = "TRY_" + name
 	}
-	for _, f := range callsOf(b.dialect)[name].formulas {
+	for _, f := range callsOf(b.Dialect)[name].formulas {
 		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) {
 			return b.builtInMacro(f.macro(), e, args, sc)
@@ -72,7 +73,7 @@ func (b *binder) formulaCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 // of a cell of PIVOT.
 func (b *binder) aggregateFormula(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Over != nil || e.Distinct || e.Nulls != "" {
-		return nil, b.errorf(e.Lo, "it is "+b.lookup(e).formulas[0].body,
+		return nil, b.Errorf(e.Lo, "it is "+b.lookup(e).formulas[0].body,
 			"%s takes no DISTINCT, OVER, IGNORE NULLS or RESPECT NULLS", e.Name)
 	}
 	sc, err := b.filtered(e, sc)
@@ -92,7 +93,7 @@ func (b *binder) formula(body string, e *ast.Call, sc *scope, args ...plan.Expr)
 }
 
 // callIn binds e as a call of the function that has a name in the dialect d.
-func (b *binder) callIn(d Dialect, name string, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) callIn(d syntax.Dialect, name string, e *ast.Call, sc *scope) (plan.Expr, error) {
 	args, err := b.exprs(e.Args, sc)
 	if err != nil || len(args) > len(formulaParams) {
 		return nil, err
@@ -113,9 +114,9 @@ func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *s
 	v.sizes, v.depth, v.inExpr = b.sizes, b.depth, true
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	inner := &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter}
-	x, err := v.expr(m.expr, inner)
+	x, err := v.expr(m.Expr, inner)
 	if err != nil {
-		return nil, b.within(e.Lo, "function", strings.ToLower(b.value(e.Lo)), err)
+		return nil, b.within(e.Lo, "function", strings.ToLower(b.Value(e.Lo)), err)
 	}
 	return x, nil
 }

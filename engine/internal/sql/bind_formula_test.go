@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 func TestFormulasParseAndStandUnderTheNamesOfTheirFunctions(t *testing.T) {
 	var all []sqlFormula
-	for _, entry := range callsOf(DuckDB) {
+	for _, entry := range callsOf(syntax.DuckDB) {
 		all = append(all, entry.formulas...)
 	}
 	for _, f := range append(postgresFormulas(), all...) {

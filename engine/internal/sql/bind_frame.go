@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -18,7 +19,7 @@ import (
 func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 	f := w.Frame
 	if f.From.Side > f.To.Side || f.From == (ast.Bound{Side: 1}) || f.To == (ast.Bound{Side: -1}) {
-		return b.codedErrorf(sqlstate.WindowingError, f.Lo, "", "the frame ends before it begins")
+		return b.CodedErrorf(sqlstate.WindowingError, f.Lo, "", "the frame ends before it begins")
 	}
 	o.frame.Exclude = plan.Exclusion(slices.Index(plan.Exclusions, f.Exclude))
 	if f.Unit == "ROWS" {
@@ -35,7 +36,7 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 		case f.Unit == "GROUPS":
 			n, err = b.frameRows(written.X, inGroups)
 		case len(w.Order) != 1:
-			err = b.errorf(f.Lo, "", "RANGE with a distance needs an order by one number or time")
+			err = b.Errorf(f.Lo, "", "RANGE with a distance needs an order by one number or time")
 		default:
 			key, bounds[i].Value, err = b.rangeBound(w.Order[0], written, sc)
 		}
@@ -59,8 +60,8 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 
 // distance returns the value of a distance. An integer that is too large for INT is a FLOAT.
 func (b *binder) distance(x ast.Expr, sc *scope) (column.Value, error) {
-	if l, ok := ast.Bare(x).(*ast.Literal); ok && b.kind(l.Lo) == number {
-		if f, _ := strconv.ParseFloat(b.value(l.Lo), 64); f > math.MaxInt64/2 {
+	if l, ok := ast.Bare(x).(*ast.Literal); ok && b.Kind(l.Lo) == syntax.NumberToken {
+		if f, _ := strconv.ParseFloat(b.Value(l.Lo), 64); f > math.MaxInt64/2 {
 			if v, err := b.number(l.Lo, ""); err == nil {
 				return v, nil
 			}
@@ -98,7 +99,7 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 		return b.lengthBound(key, sign, bound.X, sc)
 	}
 	if key = plan.AsNumber(key); key.Type() == column.Bool || interval != (key.Type() == column.String) && plan.KindOf(key).Of != column.Date {
-		return nil, nil, b.errorf(at, "", "RANGE needs a number as the distance between numbers, and an INTERVAL between times")
+		return nil, nil, b.Errorf(at, "", "RANGE needs a number as the distance between numbers, and an INTERVAL between times")
 	}
 	err = nil
 	if key.Type() == column.String {
@@ -126,7 +127,7 @@ func (b *binder) lengthBound(key plan.Expr, sign string, by ast.Expr, sc *scope)
 	}
 	d, _ := eval.Constant(plan.LengthOf(&plan.Const{Value: v}))
 	if !d.Valid || d.Int < 0 {
-		return nil, nil, b.errorf(start(by), "", negativeRange)
+		return nil, nil, b.Errorf(start(by), "", negativeRange)
 	}
 	value, err = b.apply(start(by), sign, plan.LengthOf(key), &plan.Const{Value: d})
 	return plan.LengthOf(key), value, err
@@ -152,7 +153,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 	case err != nil:
 		return nil, err
 	case !d.Valid || d.Int < 0 || d.Float < 0 || d.Str < zero.Str:
-		return nil, b.errorf(at.Lo, "", negativeRange)
+		return nil, b.Errorf(at.Lo, "", negativeRange)
 	case key.Type() == column.Int && d.Float >= math.MaxUint64: // as FLOATs, the keys would be rounded
 		return &plan.Const{Value: column.Null(column.Int)}, nil
 	}
@@ -168,7 +169,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 func (b *binder) farTime(key plan.Expr, sign string, by ast.Expr, sc *scope) plan.Expr {
 	at, unit := start(by), "DAY"
 	if iv, ok := by.(*ast.Interval); ok {
-		by, unit = iv.X, b.value(iv.Hi)
+		by, unit = iv.X, b.Value(iv.Hi)
 	}
 	parts := strings.Fields(unit) // INTERVAL '1 year 2 days'
 	if by != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
@@ -84,11 +85,11 @@ func (r *rel) as(alias string) *rel {
 }
 
 func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, error) {
-	at, name, written := n.Hi, b.value(n.Hi), b.value(n.Hi)
-	switch schema := b.value(at - 2); {
+	at, name, written := n.Hi, b.Value(n.Hi), b.Value(n.Hi)
+	switch schema := b.Value(at - 2); {
 	case n.Qualifiers == nil:
 	case len(n.Qualifiers) > 2:
-		return nil, b.errorf(n.Lo, "write schema.table", "the name of a table has too many parts")
+		return nil, b.Errorf(n.Lo, "write schema.table", "the name of a table has too many parts")
 	case strings.EqualFold(schema, "information_schema"):
 		r, err := b.schemaTable(at)
 		if err != nil {
@@ -96,18 +97,18 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 		return r.as(aliasOf(e, name)), nil
 	case !strings.EqualFold(schema, "pg_catalog"):
-		written = b.writtenName(n)
+		written = b.WrittenName(n)
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
-	if e.Options != nil && !b.isFile(at) {
+	if e.Options != nil && !b.IsFile(at) {
 		return b.tableAt(e, written, at)
 	}
 	if r := b.recurring(e.With, n); r != nil {
 		return r.as(aliasOf(e, name)), nil
 	}
-	if n.Qualifiers == nil && !b.isFile(at) { // main.t is never a CTE
+	if n.Qualifiers == nil && !b.IsFile(at) { // main.t is never a CTE
 		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
 			if err != nil {
 				return nil, err
@@ -115,15 +116,15 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 			return r.as(aliasOf(e, name)), nil
 		}
 	}
-	if b.kind(at) == param && !b.isString(at) {
-		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
+	if b.Kind(at) == syntax.ParamToken && !b.IsString(at) {
+		return nil, b.Errorf(at, "", "the name of a file is a STRING, not %s", b.Args[at].Value.Type)
 	}
 	// FROM "sales.csv" is a file, too, if no table has that name. A URL may have secrets, so no
 	// attached database is asked for it.
 	hasName := func(table string) bool { return names.Own(table) == name }
-	looksLikeFile := n.Qualifiers == nil && b.kind(at) == doubleQuoted && strings.Contains(name, ".")
+	looksLikeFile := n.Qualifiers == nil && b.Kind(at) == syntax.DoubleQuotedToken && strings.Contains(name, ".")
 	mayBeFile := looksLikeFile && !slices.ContainsFunc(b.cat.Names(), hasName)
-	if b.isFile(at) || mayBeFile && address.Is(name) {
+	if b.IsFile(at) || mayBeFile && address.Is(name) {
 		return b.file(e, name, at)
 	}
 	t, err := b.findTable(written)
@@ -133,7 +134,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	case errors.Is(err, ErrNoTable):
 		return b.noTable(e, written, err)
 	case err != nil:
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	if view := t.Traits().View; view != "" {
 		r, err := b.view(at, t.Traits().Database, t.Name(), view)
@@ -144,7 +145,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	}
 	r, err := b.scanWithCTID(t, len(t.Fields()))
 	if err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	for i := range t.Fields() {
 		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
@@ -154,7 +155,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 
 // inPath returns a name of the query as the search path of the session must see it.
 func (b *binder) inPath(written string) string {
-	if b.isView {
+	if b.IsView {
 		return names.Absolute(written)
 	}
 	return written
@@ -174,11 +175,11 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	}
 	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, withAllDigits(e.Options)) })
 	if err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	r, err := b.declaredScan(t)
 	if err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	sample := t.Traits().Sample // later rows may have values
 	for i := range r.cols {     // a column without values has no declared type
@@ -192,7 +193,7 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 			return nil, err
 		}
 	}
-	return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
+	return r.as(aliasOf(e, syntax.BaseName(name))), b.charge(at, len(t.Fields()))
 }
 
 // inDeclaredShapes returns the rows of a file with the texts of the named columns cast to their
@@ -221,7 +222,7 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	if strings.EqualFold(name, "dual") && names.IsPublic(schema) {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
-	if catalogView(b.dialect, name) != "" && names.IsPublic(schema) {
+	if catalogView(b.Dialect, name) != "" && names.IsPublic(schema) {
 		return b.catalogViewTable(e, name)
 	}
 	if pgcatalog.IsTableList(name) && names.IsPublic(schema) {
@@ -241,7 +242,8 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	if full := names.Show(written); schema != "" && format.OfFile(full) != nil {
 		hint, at = "the name of a file needs quotes: '"+full+"'", n.Lo
 	}
-	unknown := b.codedErrorf(sqlstate.UndefinedTable, at, cmp.Or(hint, listing("tables", all)), "unknown table %s", written)
+	unknown := b.CodedErrorf(sqlstate.UndefinedTable, at, cmp.Or(hint, syntax.Listing("tables", all)),
+		"unknown table %s", written)
 	unknown.Err = err
 	return nil, unknown
 }
@@ -260,7 +262,8 @@ func NoTableHint(written string, tables []string) string {
 		return ""
 	}
 	name := names.Own(written)
-	return cmp.Or(inAnySchema(name), DidYouMean(names.Join(names.Split(written)), tables), inAnySchema(match.Nearest(name, own)))
+	return cmp.Or(inAnySchema(name), syntax.DidYouMean(names.Join(names.Split(written)), tables),
+		inAnySchema(match.Nearest(name, own)))
 }
 
 // find calls ask for a table, but only once in a statement.

@@ -119,10 +119,10 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 			tok = s.at
 		}
 		if !a.grouped {
-			return nil, s.codedErrorf(sqlstate.GroupingError, tok, "add GROUP BY "+e.Name+", or use an aggregate such as ANY_VALUE("+e.Name+")",
+			return nil, s.CodedErrorf(sqlstate.GroupingError, tok, "add GROUP BY "+e.Name+", or use an aggregate such as ANY_VALUE("+e.Name+")",
 				"column %s is used with an aggregate, but there is no GROUP BY", e.Name)
 		}
-		return nil, s.codedErrorf(sqlstate.GroupingError, tok, "add it to GROUP BY, or use an aggregate such as ANY_VALUE("+e.Name+")",
+		return nil, s.CodedErrorf(sqlstate.GroupingError, tok, "add it to GROUP BY, or use an aggregate such as ANY_VALUE("+e.Name+")",
 			"column %s is neither in GROUP BY nor in an aggregate", e.Name)
 	}
 	return plan.MapChildren(e, func(c plan.Expr) (plan.Expr, error) { return s.overGroups(c, a) })

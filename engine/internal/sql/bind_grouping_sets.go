@@ -3,11 +3,11 @@ package sql
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -66,7 +66,7 @@ func (s *selectBinder) group(sets [][]int, err error) error {
 }
 
 func (s *selectBinder) tooManySets(at int) error {
-	return s.codedErrorf(sqlstate.ProgramLimitExceeded, at, "", "more than %d grouping sets", maxSets)
+	return s.CodedErrorf(sqlstate.ProgramLimitExceeded, at, "", "more than %d grouping sets", maxSets)
 }
 
 // groupingSets returns the sets that an element of GROUP BY stands for, as indexes of keys.
@@ -75,7 +75,7 @@ func (s *selectBinder) groupingSets(e ast.Expr, sc *scope) ([][]int, error) {
 		return [][]int{nil}, nil
 	}
 	call, ok := e.(*ast.Call)
-	if !ok || !keywordIn(call.Name, "rollup", "cube", "grouping sets") {
+	if !ok || !syntax.KeywordIn(call.Name, "rollup", "cube", "grouping sets") {
 		set, err := s.set(e, sc)
 		return [][]int{set}, err
 	}
@@ -122,7 +122,7 @@ func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 			return nil, s.noWindow(start(e), key.String(), sc)
 		}
 		if hasAggregate(key) {
-			return nil, s.codedErrorf(sqlstate.GroupingError, start(e), "", "aggregates are not allowed in GROUP BY")
+			return nil, s.CodedErrorf(sqlstate.GroupingError, start(e), "", "aggregates are not allowed in GROUP BY")
 		}
 		set = append(set, s.aggs.addKey(key))
 	}
@@ -179,7 +179,7 @@ func groupingForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	xs, err := b.exprs(args, inner)
-	if b.dialect.Rules().declaredNumbers {
+	if b.Dialect.Rules().DeclaredNumbers {
 		xs = inOwnForms(xs)
 	}
 	if err != nil {
@@ -197,7 +197,7 @@ func (s *selectBinder) checkGrouping(r *aggRef, a *aggregates) error {
 	}
 	for _, x := range r.agg.Args {
 		if indexOf(a.keys, x) < 0 {
-			return s.codedErrorf(sqlstate.GroupingError, s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
+			return s.CodedErrorf(sqlstate.GroupingError, s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -45,12 +46,12 @@ func paramType(t collate.Type) collate.Type {
 // wantAt gives a type to token i, if that is an open parameter.
 func (b *binder) wantAt(i int, t collate.Type) {
 	if b.isOpenAt(i) {
-		b.inference.types[b.params[i].index] = paramType(t.Base())
+		b.inference.types[b.params[i].Index] = paramType(t.Base())
 	}
 }
 
 func (b *binder) isOpenAt(i int) bool {
-	return b.inference != nil && b.kind(i) == param && b.inference.types[b.params[i].index].IsUnknown()
+	return b.inference != nil && b.Kind(i) == syntax.ParamToken && b.inference.types[b.params[i].Index].IsUnknown()
 }
 
 // want gives a type to those of es that are open.
@@ -81,7 +82,7 @@ func (b *binder) isOpen(e ast.Expr) bool {
 	if b.inference == nil {
 		return false
 	} else if l, ok := e.(*ast.Literal); ok {
-		return b.isOpenAt(l.Lo) || b.is(l.Lo, "null")
+		return b.isOpenAt(l.Lo) || b.Is(l.Lo, "null")
 	}
 	parts := alike(e)
 	return len(parts) > 0 && !slices.ContainsFunc(parts, func(e ast.Expr) bool { return !b.isOpen(e) })
@@ -197,7 +198,7 @@ func (b *binder) wantByName(n ast.Node) {
 				continue
 			}
 			if of, err := b.targetColumns([]*ast.Name{it.Alias}); err == nil {
-				b.want(b.target.Type(of[0]), it.X)
+				b.want(b.Target.Type(of[0]), it.X)
 			}
 		}
 	}
@@ -218,7 +219,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 	case *ast.Call:
 		b.inferArguments(e, sc)
 	case *ast.Logic:
-		if b.isOp(opAfter(e.Args[0]), "&&") {
+		if b.IsOp(opAfter(e.Args[0]), "&&") {
 			b.same(sc, e.Args...)
 		}
 		b.want(boolType, e.Args...)
@@ -232,7 +233,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 		t := e.Type.Type
 		if b.aliasType(e) != "" { // a name
 			t = stringType
-		} else if b.isBareNumeric(e.Type) {
+		} else if b.IsBareNumeric(e.Type) {
 			t = collate.Numeric
 		}
 		b.want(t, e.X)
@@ -258,7 +259,7 @@ func (b *binder) inferComparison(e *ast.Compare, sc *scope) {
 	if e.Op[0] == '?' && right == e.Right {
 		b.wantJSONB(e.Op, e.Left, e.Right)
 	}
-	if e.Op == "LIKE" || e.Op == "REGEXP" || e.Op == similarTo {
+	if e.Op == "LIKE" || e.Op == "REGEXP" || e.Op == syntax.SimilarTo {
 		b.want(stringType, e.Left, e.Right, e.Escape)
 	}
 	switch r := right.(type) {
@@ -310,7 +311,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	t, ok := b.typeOf(sc, e.Left, e.Right)
 	switch of := t.Shown(); {
 	case e.Op == "||":
-		if !t.IsList() && (!t.IsAnyJSON() || !b.dialect.Rules().jsonOperators) {
+		if !t.IsList() && (!t.IsAnyJSON() || !b.Dialect.Rules().JsonOperators) {
 			t = stringType
 		}
 	case !ok, e.Op == "POWER", of == column.Interval && shifts[e.Op] == "":

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -18,7 +19,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 		if r, err = b.query(in.Query, nil); err != nil {
 			return nil, nil, err
 		}
-		if of, err = b.targetColumns(namesAt(b.change.at, r.cols)); err != nil {
+		if of, err = b.targetColumns(namesAt(b.Change.At, r.cols)); err != nil {
 			return nil, nil, err
 		}
 		return r, of, b.checkIdentity(in, of)
@@ -33,7 +34,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 	case in.Query != nil:
 		var cols []scopeCol
 		for _, col := range of {
-			cols = append(cols, scopeCol{t: b.target.Type(col).Seen()})
+			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
 		r, err = b.query(in.Query, nil)
@@ -57,8 +58,8 @@ func namesAt(at int, cols []scopeCol) []*ast.Name {
 
 // checkIdentity returns an error if one of the columns of gets a value that it refuses.
 func (b *binder) checkIdentity(in *ast.Insert, of []int) error {
-	i := slices.Index(of, b.target.Identity)
-	if i < 0 || !b.target.Always || in.Overriding {
+	i := slices.Index(of, b.Target.Identity)
+	if i < 0 || !b.Target.Always || in.Overriding {
 		return nil
 	}
 	given := func(r ast.InsertedRow) bool { return i >= len(r.Exprs) || !b.isDefault(r.Exprs[i]) }
@@ -74,16 +75,17 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 		return nil, err
 	}
 	if len(r.cols) != len(of) {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, b.change.at, "", "the query returns %s, for %s of %s", count(len(r.cols), "column"), count(len(of), "column"), b.change.Table.Name)
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, b.Change.At, "", "the query returns %s, for %s of %s",
+			syntax.Count(len(r.cols), "column"), syntax.Count(len(of), "column"), b.Change.Table.Name)
 	}
-	values := make([]plan.Expr, len(b.target.Columns))
+	values := make([]plan.Expr, len(b.Target.Columns))
 	for i, x := range plan.ColumnsOf(r.node) {
 		if r.cols[i].null {
 			x = &plan.Const{Value: column.Null(x.Type())}
 		}
 		values[of[i]] = x
 		if in.Query != nil {
-			if values[of[i]], err = b.assignable(x, of[i], b.change.at); err != nil {
+			if values[of[i]], err = b.assignable(x, of[i], b.Change.At); err != nil {
 				return nil, err
 			}
 		}
@@ -93,7 +95,7 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 
 // generatedAlways returns the error for a value that the identity column refuses.
 func (b *binder) generatedAlways() error {
-	return b.codedErrorf(sqlstate.GeneratedAlways, b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[b.target.Identity].Name)
+	return b.CodedErrorf(sqlstate.GeneratedAlways, b.Change.At, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.Target.Columns[b.Target.Identity].Name)
 }
 
 // addDefaults completes the values of a new row, in which the missing ones are nil.
@@ -111,7 +113,7 @@ func (b *binder) addDefaults(values []plan.Expr) (err error) {
 func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 	v, into := &plan.Values{Rows: make([][]column.Value, len(rows))}, collate.Schema{}
 	for _, col := range of {
-		into.Add(b.target.Columns[col].Name, b.target.Type(col))
+		into.Add(b.Target.Columns[col].Name, b.Target.Type(col))
 	}
 	v.Columns = into.Columns
 	for i, r := range rows {
@@ -122,11 +124,12 @@ func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 		v.Rows[i] = make([]column.Value, len(of))
 		if r.Exprs == nil {
 			err = b.row(v.Rows[i], r.At, into)
-			for k := 0; k < len(of) && b.target.Strict; k++ {
+			for k := 0; k < len(of) && b.Target.Strict; k++ {
 				v.Rows[i][k] = b.valueWithoutPadding(v.Rows[i][k], of[k])
 			}
 		} else if len(r.Exprs) != len(of) {
-			err = b.codedErrorf(sqlstate.SyntaxError, r.At, "", "a row has %s, for %s", count(len(r.Exprs), "value"), count(len(of), "column"))
+			err = b.CodedErrorf(sqlstate.SyntaxError, r.At, "", "a row has %s, for %s", syntax.Count(len(r.Exprs), "value"),
+				syntax.Count(len(of), "column"))
 		}
 		for k := 0; k < len(r.Exprs) && err == nil; k++ {
 			v.Rows[i][k], err = b.insertedValue(r.Exprs[k], of[k])
@@ -145,17 +148,17 @@ func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
 		return column.Value{}, err
 	}
 	if has[*plan.Subquery](x) {
-		return column.Value{}, b.codedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
+		return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
 	}
 	return b.computed(x, col, start(e))
 }
 
 // copyIn binds st.Into. As in PostgreSQL, an identity column takes given values.
-func (b *binder) copyIn(st *CopyStream) (*changedRows, error) {
-	of, err := b.targetColumns(st.columns)
-	sent, values := &plan.Values{}, make([]plan.Expr, len(b.target.Columns))
+func (b *binder) copyIn(st *syntax.CopyStream) (*changedRows, error) {
+	of, err := b.targetColumns(st.ColumnNames)
+	sent, values := &plan.Values{}, make([]plan.Expr, len(b.Target.Columns))
 	for i := 0; i < len(of) && err == nil; i++ {
-		f := b.target.Columns[of[i]]
+		f := b.Target.Columns[of[i]]
 		t := collate.Type{Storage: f.Type}
 		if st.Types != nil {
 			t = st.Types[i]
@@ -165,7 +168,7 @@ func (b *binder) copyIn(st *CopyStream) (*changedRows, error) {
 		if t.IsUnknown() {
 			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
 		} else if st.Types != nil {
-			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
+			values[of[i]], err = b.assignable(values[of[i]], of[i], b.Change.At)
 		} else {
 			values[of[i]] = b.withoutPadding(values[of[i]], of[i])
 		}

@@ -4,12 +4,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
@@ -25,12 +25,12 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	}
 	n, err := b.expr(iv.X, sc)
 	if err == nil {
-		err = b.checkUnit("DATE_ADD", b.value(iv.Hi), iv.Hi)
+		err = b.checkUnit("DATE_ADD", b.Value(iv.Hi), iv.Hi)
 	}
 	if err != nil {
 		return nil, err
 	}
-	x := plan.IntervalOf(b.unitCount(n, b.value(iv.Hi)), b.value(iv.Hi))
+	x := plan.IntervalOf(b.unitCount(n, b.Value(iv.Hi)), b.Value(iv.Hi))
 	if _, constant := n.(*plan.Const); constant {
 		if v, err := eval.Constant(x); err == nil && v.Valid {
 			return &plan.Const{Value: v, Kind: collate.Interval}, nil
@@ -41,9 +41,10 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 
 // intervalAt returns the interval in the string at token tok.
 func (b *binder) intervalAt(tok int) (plan.Expr, error) {
-	iv, ok := times.ParseInterval(b.signedParts(b.value(tok)))
+	iv, ok := times.ParseInterval(b.signedParts(b.Value(tok)))
 	if !ok {
-		return nil, b.codedErrorf(sqlstate.InvalidDatetimeFormat, tok, unitsHint, "'%s' is not an interval", b.value(tok))
+		return nil, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, tok, syntax.UnitsHint, "'%s' is not an interval",
+			b.Value(tok))
 	}
 	return &plan.Const{Value: column.StringValue(iv.String()), Kind: collate.Interval}, nil
 }
@@ -55,9 +56,9 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 		return nil, err
 	}
 	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
 	}
-	if b.dialect.Rules().timesPassMidnight && plan.IsLength(d) { // its times go on after midnight
+	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // its times go on after midnight
 		d = plan.WithKind(d, collate.Interval)
 	}
 	unit := iv.Hi
@@ -68,12 +69,12 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	if err != nil {
 		return nil, err
 	}
-	return b.shiftBy(name, d, b.unitCount(n, b.value(unit)), b.value(unit), unit, at)
+	return b.shiftBy(name, d, b.unitCount(n, b.Value(unit)), b.Value(unit), unit, at)
 }
 
 // shiftByText binds date + INTERVAL '1 month 7 days', whose string is token tok.
 func (b *binder) shiftByText(name string, d plan.Expr, tok, at int) (plan.Expr, error) {
-	n, unit, _ := strings.Cut(b.value(tok), " ")
+	n, unit, _ := strings.Cut(b.Value(tok), " ")
 	if _, err := strconv.ParseInt(n, 10, 64); err == nil && function.IsUnit(unit) {
 		return b.shiftBy(name, d, &plan.Const{Value: column.StringValue(n)}, strings.TrimSpace(unit), tok, at)
 	}
@@ -98,7 +99,7 @@ func (b *binder) checkUnit(name, unit string, tok int) error {
 	trial, _ := plan.NewCall(name, &plan.Const{Value: column.StringValue("2000-01-01")}, &plan.Const{Value: column.IntValue(1)},
 		&plan.Const{Value: column.StringValue(strings.ToUpper(unit))})
 	if _, err := eval.Constant(trial); err != nil {
-		return b.wrap(tok, "", err)
+		return b.Wrap(tok, "", err)
 	}
 	return nil
 }
@@ -115,7 +116,7 @@ func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error)
 				n = constant(column.IntValue(whole))
 			}
 		}
-		return n, constant(column.StringValue(strings.ToUpper(b.value(iv.Hi)))), err
+		return n, constant(column.StringValue(strings.ToUpper(b.Value(iv.Hi)))), err
 	}
 	if len(args) < 3 {
 		return nil, nil, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -34,15 +35,15 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	for i, c := range r.cols {
 		isFirst := i == 0 || c.table != r.cols[i-1].table || c.schema != r.cols[i-1].schema
 		if isFirst && c.table != "" && (&scope{cols: l.cols}).hasTable(names.Qualified(c.schema, c.table)) {
-			return nil, b.errorf(start(e.Right), "give one of them another name: "+c.table+" AS x", "two tables in FROM are called %s", c.table)
+			return nil, b.Errorf(start(e.Right), "give one of them another name: "+c.table+" AS x", "two tables in FROM are called %s", c.table)
 		}
 	}
-	tok, t := e.At, joinTypes[e.Kind]
+	tok, t := e.At, syntax.JoinTypes[e.Kind]
 	width := len(l.cols)
 	if err := b.charge(tok, width+len(r.cols)); err != nil {
 		return nil, err
 	}
-	n := &plan.Join{Kind: joinKind(t), KeepLeft: t.keepLeft, KeepRight: t.keepRight, Left: l.node, Right: r.node}
+	n := &plan.Join{Kind: joinKind(t), KeepLeft: t.KeepLeft, KeepRight: t.KeepRight, Left: l.node, Right: r.node}
 	both := &rel{node: n, cols: append(l.cols, r.cols...), star: l.starIndexes()}
 	for _, i := range r.starIndexes() {
 		both.star = append(both.star, width+i)
@@ -50,25 +51,25 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	switch {
 	case e.On != nil:
 		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, clause: inOn})
-	case t.natural || len(e.Using) > 0:
+	case t.Natural || len(e.Using) > 0:
 		var same []pair
 		if same, err = b.pairs(l, r, e, tok); err == nil {
-			err = b.merge(both, n, same, t.asOf)
+			err = b.merge(both, n, same, t.AsOf)
 		}
 	}
 	lateral := around != outer && around.args != nil
 	switch {
 	case err != nil:
-	case t.positional && !lateral:
+	case t.Positional && !lateral:
 		both.node = byPosition(l.node, r.node)
-	case lateral && (t.keepRight || t.asOf || t.positional):
-		err = b.errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
+	case lateral && (t.KeepRight || t.AsOf || t.Positional):
+		err = b.Errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
 	case lateral:
-		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.wrap(tok, "", err) })
-	case t.asOf:
+		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.Wrap(tok, "", err) })
+	case t.AsOf:
 		var rows plan.Node
 		if rows, err = plan.AsOf(n); err != nil {
-			return nil, b.wrap(tok, "", err)
+			return nil, b.Wrap(tok, "", err)
 		}
 		both.node = plan.Replace(both.node, n, rows) // USING may have put a Project above n
 		both.cols = withoutJSON(both.cols, plan.Kinds(both.node))
@@ -116,7 +117,7 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 			return err
 		}
 		if paired[left] {
-			return b.errorf(at, "", "USING names %s twice", name)
+			return b.Errorf(at, "", "USING names %s twice", name)
 		}
 		paired[left] = true
 		right, err := b.oneColumn(rs, name, at)
@@ -157,14 +158,14 @@ func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 	case ambiguous:
 		return 0, b.ambiguous(sc, name, at)
 	case i < 0:
-		return 0, b.codedErrorf(sqlstate.UndefinedColumn, at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
+		return 0, b.CodedErrorf(sqlstate.UndefinedColumn, at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
 	}
 	return i, nil
 }
 
 // merge adds to n that the columns of the pairs are equal. r is the relation of n. Of each pair one
 // column remains, which comes first in *: that of the preserved side, or a new one if both are
-// preserved. The others can only be used with the names of their tables. With asOf, the pair that
+// preserved. The others can only be used with the names of their tables. With AsOf, the pair that
 // is named last is compared with >=.
 func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 	full := n.KeepLeft && n.KeepRight
@@ -176,7 +177,7 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		b.noteColumn(&r.cols[p.left], p.tok, false)
 		b.noteColumn(&r.cols[p.right], p.tok, false)
 		sign := "="
-		if asOf && b.kind(p.tok+1) == closed {
+		if asOf && b.Kind(p.tok+1) == syntax.CloseToken {
 			sign = ">="
 		}
 		eq, err := b.compare(sign, left, right, p.tok)
@@ -216,7 +217,7 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		p.Exprs = append(p.Exprs, merged...)
 		r.node = p
 	}
-	if b.dialect.Rules().usingKeepsPlace {
+	if b.Dialect.Rules().UsingKeepsPlace {
 		r.star = starInPlace(r, pairs, first)
 		return nil
 	}
@@ -252,7 +253,7 @@ func starInPlace(r *rel, pairs []pair, merged []int) (star []int) {
 // missesLeft reports whether the right side of a join, which failed with err, may see the left.
 func (b *binder) missesLeft(err error) bool {
 	code := sqlstate.Of(err)
-	return b.dialect.Rules().implicitLateral && (code == sqlstate.UndefinedColumn || code == sqlstate.UndefinedTable)
+	return b.Dialect.Rules().ImplicitLateral && (code == sqlstate.UndefinedColumn || code == sqlstate.UndefinedTable)
 }
 
 // byPosition returns the rows of left and right side by side. NULLs fill the shorter one.
@@ -271,11 +272,11 @@ func byPosition(left, right plan.Node) plan.Node {
 	return &plan.Project{Input: sorted, Exprs: slices.Concat(cols[:l], cols[l+1:r]), Names: slices.Concat(plan.NamesOf(left), plan.NamesOf(right))}
 }
 
-func joinKind(t joinType) plan.JoinKind {
+func joinKind(t syntax.JoinType) plan.JoinKind {
 	switch {
-	case t.semi:
+	case t.Semi:
 		return plan.Semi
-	case t.anti:
+	case t.Anti:
 		return plan.Anti
 	}
 	return plan.Inner

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -17,14 +18,14 @@ import (
 func (b *binder) kindAt(i int) collate.Kind {
 	word := ""
 	switch {
-	case b.kind(i) == param:
+	case b.Kind(i) == syntax.ParamToken:
 		return b.params[i].Kind
-	case b.kind(i) == number: // if it is a STRING at all
+	case b.Kind(i) == syntax.NumberToken: // if it is a STRING at all
 		return collate.Kind{Of: column.LongDigits, Point: '.'}
-	case b.kind(i) == hexLit:
+	case b.Kind(i) == syntax.HexToken:
 		return b.hexKind(i)
-	case b.kind(i+1) == stringLit:
-		word = b.raw(i)
+	case b.Kind(i+1) == syntax.StringToken:
+		word = b.Raw(i)
 	}
 	named, _ := collate.Lookup(word, 0)
 	return named.Kind
@@ -98,7 +99,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 		if !first.Kind.Local {
 			x = first.Args[1]
 		} else if !plan.Equal(first.Args[0], zone) {
-			return nil, b.errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
+			return nil, b.Errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
 		}
 	}
 	if _, ok := zone.(*plan.Const); ok { // so that the error has a position
@@ -117,10 +118,10 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	unit := iv.Hi
 	if iv.X == nil {
-		return &plan.Const{Value: column.StringValue(b.value(unit))}, nil
+		return &plan.Const{Value: column.StringValue(b.Value(unit))}, nil
 	}
 	n, err := b.constant(iv.X, sc)
-	return &plan.Const{Value: column.StringValue(n.String() + " " + b.value(unit))}, err
+	return &plan.Const{Value: column.StringValue(n.String() + " " + b.Value(unit))}, err
 }
 
 // The types without a kind, and that of numbers with any number of digits.

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -58,7 +59,7 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 			return nil, err
 		}
 		if name.Str == "" || seen[name.Str] {
-			return nil, b.errorf(start(written), "", "the names of the groups must be different strings")
+			return nil, b.Errorf(start(written), "", "the names of the groups must be different strings")
 		}
 		seen[name.Str] = true
 		members, args = append(members, collate.Member{Name: name.Str, Type: stringType}), append(args, &plan.Const{Value: name})
@@ -66,13 +67,13 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 	groups, t := function.RegexpStruct, collate.StructOf(members...)
 	if f.Name == "REGEXP_EXTRACT_ALL" {
 		groups, t = function.RegexpStructs, collate.ListOf(t)
-		if b.dialect.Rules().absentGroupsAreNull {
+		if b.Dialect.Rules().AbsentGroupsAreNull {
 			groups = function.RegexpStructsWithNulls
 		}
 	}
 	x, err := plan.NewCallOf(groups, args...)
 	if err != nil {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes strings", f.Name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes strings", f.Name)
 	}
 	return plan.WithKind(x, t.Kind), nil
 }
@@ -122,14 +123,15 @@ func (b *binder) listReduce(f *function.Func, call *ast.Call, sc *scope) (plan.E
 func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scope) (*ast.Lambda, []plan.Expr, error) {
 	args := call.Args
 	if len(args) < 2 || len(args) > most {
-		return nil, nil, b.codedErrorf(sqlstate.UndefinedFunction, call.Lo, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
+		return nil, nil, b.CodedErrorf(sqlstate.UndefinedFunction, call.Lo, "", "%s does not take %s: %s", f.Name,
+			syntax.Count(len(args), "argument"), f.Usage)
 	}
 	e, ok := args[1].(*ast.Lambda)
 	if !ok {
-		return nil, nil, b.errorf(start(args[1]), "", "%s needs a lambda: %s", f.Name, f.Usage)
+		return nil, nil, b.Errorf(start(args[1]), "", "%s needs a lambda: %s", f.Name, f.Usage)
 	}
 	if n := len(e.Params); n > most || n < most-1 {
-		return nil, nil, b.errorf(e.Lo, "", "the lambda cannot have %s: %s", count(n, "parameter"), f.Usage)
+		return nil, nil, b.Errorf(e.Lo, "", "the lambda cannot have %s: %s", syntax.Count(n, "parameter"), f.Usage)
 	}
 	xs, err := b.exprs(slices.Delete(slices.Clone(args), 1, 2), sc)
 	if err != nil {
@@ -162,7 +164,7 @@ func (b *binder) lambdaBody(l *plan.Lambda, e *ast.Lambda, sc *scope, params ...
 	inner.lambdaParams = slices.Clip(sc.lambdaParams)
 	for i, p := range e.Params {
 		if slices.ContainsFunc(e.Params[:i], func(o *ast.Name) bool { return strings.EqualFold(o.Name, p.Name) }) {
-			return nil, b.errorf(p.Lo, "", "the lambda has two parameters called %s", p.Name)
+			return nil, b.Errorf(p.Lo, "", "the lambda has two parameters called %s", p.Name)
 		}
 		inner.lambdaParams = append(inner.lambdaParams, item{name: p.Name, expr: params[i]})
 	}
@@ -181,7 +183,7 @@ func (b *binder) lambdaBody(l *plan.Lambda, e *ast.Lambda, sc *scope, params ...
 		return true
 	})
 	if slices.ContainsFunc(within, l.UsedBy) {
-		return nil, b.errorf(e.Lo, "LIST_SUM and LIST_AGGREGATE take a list", "an aggregate or window function cannot use the parameters of a lambda")
+		return nil, b.Errorf(e.Lo, "LIST_SUM and LIST_AGGREGATE take a list", "an aggregate or window function cannot use the parameters of a lambda")
 	}
 	return body, b.charge(e.Lo, b.size(body))
 }
@@ -224,7 +226,7 @@ func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first [
 		}
 		t = wider
 		if round == 3 {
-			return nil, b.errorf(e.Lo, "", "the lambda returns another type for each element, and needs a cast")
+			return nil, b.Errorf(e.Lo, "", "the lambda returns another type for each element, and needs a cast")
 		}
 	}
 }
@@ -246,7 +248,7 @@ func (b *binder) inElements(left ast.Expr, e *ast.Elements, sc *scope) (plan.Exp
 	case t.IsMap():
 		name = "MAP_CONTAINS"
 	case !t.IsNested() && t.Of != column.JSON && !plan.IsAlwaysNull(list):
-		return nil, b.errorf(e.Lo, "write x IN (a, b), CONTAINS(s, part) for a string, or LIST_CONTAINS(s, x) for an array in JSON", "IN needs a list, but %s is %s", list, t)
+		return nil, b.Errorf(e.Lo, "write x IN (a, b), CONTAINS(s, part) for a string, or LIST_CONTAINS(s, x) for an array in JSON", "IN needs a list, but %s is %s", list, t)
 	}
 	return b.applyFunc(function.BuiltIn(name), e.Lo, []plan.Expr{list, x})
 }
@@ -258,7 +260,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 		return nil, err
 	}
 	if xs[1], err = b.arrayLiteral(xs[1], collate.ListOf(plan.PartType(xs[0]))); err != nil {
-		return nil, b.wrap(elements.Lo, "", err)
+		return nil, b.Wrap(elements.Lo, "", err)
 	}
 	if err := plan.CheckList(q.Word, xs[1]); err != nil {
 		return nil, b.callError(elements.Lo, err)

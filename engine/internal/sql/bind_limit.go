@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // limit returns n with LIMIT and OFFSET. outer is the enclosing scope of a subquery, or nil.
@@ -18,8 +19,8 @@ func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, erro
 	if l.Percent {
 		at := start(l.Rows)
 		inSubquery := outer != nil && (outer != b.cteOuter || plan.HasParams(n))
-		if lim.Percent, err = strconv.ParseFloat(b.value(at), 64); err != nil || lim.Percent > 100 || inSubquery {
-			return nil, b.errorf(at, "write a number of rows", "LIMIT takes up to 100 %%, and none in a subquery")
+		if lim.Percent, err = strconv.ParseFloat(b.Value(at), 64); err != nil || lim.Percent > 100 || inSubquery {
+			return nil, b.Errorf(at, "write a number of rows", "LIMIT takes up to 100 %%, and none in a subquery")
 		}
 		if lim.Percent > 0 {
 			lim.Limit = -1
@@ -48,11 +49,11 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
 		c = n.(*plan.Const).Value
 	}
-	if none, ok := nullRowCounts[clause]; ok && err == nil && !c.Valid && (b.dialect.Rules().limitExpressions || b.hasTyped(e)) {
+	if none, ok := nullRowCounts[clause]; ok && err == nil && !c.Valid && (b.Dialect.Rules().LimitExpressions || b.hasTyped(e)) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {
-		err = b.codedErrorf(rowCountCodes[clause.String()], start(e), "", needsNumber, clause)
+		err = b.CodedErrorf(syntax.RowCountCodes[clause.String()], start(e), "", syntax.NeedsNumber, clause)
 	}
 	return c.Int, err
 }
@@ -60,7 +61,7 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 // countValue computes a number of rows. A subquery runs at once, as one of PIVOT does.
 func (b *binder) countValue(e ast.Expr, clause clause) (column.Value, error) {
 	sc := &scope{clause: clause}
-	if _, ok := ast.Bare(e).(*ast.Subquery); !ok || !b.dialect.Rules().limitExpressions {
+	if _, ok := ast.Bare(e).(*ast.Subquery); !ok || !b.Dialect.Rules().LimitExpressions {
 		return b.constant(e, sc)
 	}
 	x, err := b.expr(e, sc)

@@ -50,7 +50,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if e.Distinct {
-		return nil, b.errorf(e.Lo, "", "%s does not take DISTINCT", e.Name)
+		return nil, b.Errorf(e.Lo, "", "%s does not take DISTINCT", e.Name)
 	}
 	var lists [2]plan.Expr
 	for i := range lists {
@@ -79,7 +79,7 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 		n, _ = eval.Constant(args[f.Args])
 	}
 	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
-		return nil, b.errorf(start(written[f.Args]), twoArgHints[f], "the n of %s must be a whole number from 1 to %d", f.Usage, function.MaxRows)
+		return nil, b.Errorf(start(written[f.Args]), twoArgHints[f], "the n of %s must be a whole number from 1 to %d", f.Usage, function.MaxRows)
 	}
 	if sc, err = b.filtered(e, sc); err != nil {
 		return nil, err

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
@@ -28,11 +28,11 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 	c := &plan.Const{Value: x}
 	if x.Type == column.String {
 		c.Kind = b.kindAt(v.Lo)
-	} else if b.kind(v.Lo) == number {
-		c = b.numberConst(x, b.value(v.Lo))
+	} else if b.Kind(v.Lo) == syntax.NumberToken {
+		c = b.numberConst(x, b.Value(v.Lo))
 	}
-	if b.kind(v.Lo) == param {
-		if b.params[v.Lo].isDecimal() {
+	if b.Kind(v.Lo) == syntax.ParamToken {
+		if b.params[v.Lo].IsDecimal() {
 			c = decimalConst(x)
 		}
 		b.fromArgs[c] = v.Lo
@@ -45,14 +45,14 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 
 // number returns the value of token i, a number, with the given sign.
 func (b *binder) number(i int, sign string) (column.Value, error) {
-	if v, ok := shortNumber(b.raw(i), sign == "-"); ok {
+	if v, ok := shortNumber(b.Raw(i), sign == "-"); ok {
 		return v, nil
 	}
-	s := b.value(i)
+	s := b.Value(i)
 	if len(s) > 2 && s[0] == '0' && s[1]|0x20 == 'x' {
 		n, err := strconv.ParseInt(sign+s[2:], 16, 64)
 		if err != nil {
-			return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of INT", s)
+			return column.Value{}, b.CodedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of INT", s)
 		}
 		return column.IntValue(n), nil
 	}
@@ -65,7 +65,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 			return plan.LiteralValue(long), nil
 		}
 		if err != nil {
-			return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
+			return column.Value{}, b.CodedErrorf(sqlstate.NumericValueOutOfRange, i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
 		}
 		return column.IntValue(n), nil
 	}
@@ -74,7 +74,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		return column.StringValue(sign + s), nil
 	}
 	if err != nil || math.IsInf(f, 0) {
-		return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of FLOAT", s)
+		return column.Value{}, b.CodedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of FLOAT", s)
 	}
 	if n, exact, _ := decimal.Parse(sign + s); exact && n.Sign() != 0 && !strings.ContainsAny(s, "eE") {
 		return plan.LiteralValue(n), nil
@@ -91,7 +91,7 @@ func shortNumber(s string, negative bool) (column.Value, bool) {
 	n, point, sign := int64(0), -1, int64(1)
 	for i := range len(s) {
 		switch {
-		case isDigit(s[i]):
+		case syntax.IsDigit(s[i]):
 			n = 10*n + int64(s[i]-'0')
 		case s[i] == '.' && point < 0:
 			point = i
@@ -121,10 +121,10 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 		if _, err := time.Parse(l, s); err != nil {
 			continue
 		}
-		if hour := strings.IndexByte(s, ':') - 1; hour == 0 || hour > 0 && !isDigit(s[hour-1]) {
+		if hour := strings.IndexByte(s, ':') - 1; hour == 0 || hour > 0 && !syntax.IsDigit(s[hour-1]) {
 			s = s[:hour] + "0" + s[hour:] // 9:30 comes before 10:30, also as a string
 		}
-		if kind != "date" && l == time.DateOnly && b.dialect.Rules().canonicalText {
+		if kind != "date" && l == time.DateOnly && b.Dialect.Rules().CanonicalText {
 			s += " 00:00:00"
 		}
 		return column.StringValue(s), nil
@@ -151,7 +151,7 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 	if example == "" {
 		example = "2020-12-31 23:59:59"
 	}
-	return column.Value{}, b.codedErrorf(sqlstate.InvalidDatetimeFormat, i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
+	return column.Value{}, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
 }
 
 // warn adds a warning, but only once.
@@ -168,11 +168,11 @@ func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 		return column.Value{}, err
 	}
 	if !isConstant(x) {
-		return column.Value{}, b.errorf(start(e), "", "this argument must be a constant")
+		return column.Value{}, b.Errorf(start(e), "", "this argument must be a constant")
 	}
 	v, err := eval.Constant(x)
 	if err != nil {
-		return v, b.wrap(start(e), "", err)
+		return v, b.Wrap(start(e), "", err)
 	}
 	return b.orSample(v, x, e), nil
 }

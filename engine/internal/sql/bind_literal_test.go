@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 func TestShortNumbersAreReadAsStrconvReadsThem(t *testing.T) {
@@ -39,18 +40,18 @@ func TestStringsAreUnescaped(t *testing.T) {
 		"'\xff'": "\xff", `x'41c3a4'`: "Aä", `X''`: "", `'--#/*'`: "--#/*", `E'\0\b\n\r\t\Z\\'`: "\x00\b\n\r\t\x1a\\", `e'\q'''`: "q'",
 		`E'\x41\x4g\1012\u00e9\U0001F600\u00e'`: "A\x04gA2é😀u00e", `n'a'`: "a",
 	}
-	checkStrings(t, Standard, both)
-	checkStrings(t, MySQL, both)
-	checkStrings(t, Standard, map[string]string{`'\d+\.\n'`: `\d+\.\n`, `'C:\\\a\\'`: `C:\\\a\\`, `N'\\''\''`: `\\''`, `'\"'`: `\"`})
-	checkStrings(t, MySQL, map[string]string{`'\0\b\n\r\t\Z\\'`: "\x00\b\n\r\t\x1a\\", `'\q'`: "q", `'\"'`: `"`})
+	checkStrings(t, syntax.Standard, both)
+	checkStrings(t, syntax.MySQL, both)
+	checkStrings(t, syntax.Standard, map[string]string{`'\d+\.\n'`: `\d+\.\n`, `'C:\\\a\\'`: `C:\\\a\\`, `N'\\''\''`: `\\''`, `'\"'`: `\"`})
+	checkStrings(t, syntax.MySQL, map[string]string{`'\0\b\n\r\t\Z\\'`: "\x00\b\n\r\t\x1a\\", `'\q'`: "q", `'\"'`: `"`})
 	for _, s := range []string{"", `it's`, `C:\`, `\'`, "a\x00\n\\0", "\x001", `"\n"`} {
-		checkStrings(t, Standard, map[string]string{QuoteString(s): s})
-		checkStrings(t, MySQL, map[string]string{QuoteString(s): s})
+		checkStrings(t, syntax.Standard, map[string]string{syntax.QuoteString(s): s})
+		checkStrings(t, syntax.MySQL, map[string]string{syntax.QuoteString(s): s})
 	}
 }
 
 // checkStrings checks the values of string literals.
-func checkStrings(t *testing.T, d Dialect, literals map[string]string) {
+func checkStrings(t *testing.T, d syntax.Dialect, literals map[string]string) {
 	t.Helper()
 	for literal, want := range literals {
 		st, err := ParserOf(d).Parse("SELECT " + literal)
@@ -58,7 +59,7 @@ func checkStrings(t *testing.T, d Dialect, literals map[string]string) {
 			t.Errorf("%s: %v", literal, err)
 			continue
 		}
-		b, err := Bind(context.Background(), st.(*Select).Query, newCatalogue("t a INT"), nil)
+		b, err := Bind(context.Background(), st.(*syntax.Select).Query, newCatalogue("t a INT"), nil)
 		if err != nil {
 			t.Errorf("%s: %v", literal, err)
 			continue

@@ -9,41 +9,42 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // isOfText reports whether no argument of a macro can cause or remove an error. A function that
 // another macro lacks does not count.
-func isOfText(e *Error) bool {
-	return errors.Is(e, errUnknownFunction) && !e.isNested() || errors.Is(e, errNoFrom) || errors.Is(e, errUsesItself)
+func isOfText(e *syntax.Error) bool {
+	return errors.Is(e, errUnknownFunction) && !e.IsNested() || errors.Is(e, errNoFrom) || errors.Is(e, errUsesItself)
 }
 
 // CheckMacro returns an error if m is wrong with any arguments, as far as binding NULLs shows.
-func CheckMacro(ctx context.Context, m *CreateMacro, cat Catalogue) error {
+func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error {
 	v := newBinder(ctx, m.Query, cat)
-	v.views, v.macro = []string{MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+	v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
 	v.defining = true
-	for range m.params {
+	for range m.Params {
 		v.macro.args = append(v.macro.args, &plan.Const{})
 	}
 	var err error
-	if m.expr != nil {
-		_, err = v.expr(m.expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+	if m.Expr != nil {
+		_, err = v.expr(m.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
 	} else {
-		_, err = v.query(m.Query.body, nil)
+		_, err = v.query(m.Query.Body, nil)
 	}
-	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText(e)) {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText(e)) {
 		return err
 	}
-	if m.next != nil {
-		return CheckMacro(ctx, m.next, cat)
+	if m.Next != nil {
+		return CheckMacro(ctx, m.Next, cat)
 	}
 	return ctx.Err()
 }
 
 // expansion is a call of a macro.
 type expansion struct {
-	*CreateMacro
+	*syntax.CreateMacro
 	args  []plan.Expr // by parameter
 	used  bool        // one of them
 	depth int         // of the scopes to which they belong
@@ -60,10 +61,10 @@ func (sc *scope) depth() (n int) {
 
 // macroArg returns the argument for a parameter of the macro that b binds, as sc sees it, or nil.
 func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
-	if b.macro == nil || b.macro.param(name) < 0 {
+	if b.macro == nil || b.macro.Param(name) < 0 {
 		return nil, nil
 	}
-	x := b.macro.args[b.macro.param(name)]
+	x := b.macro.args[b.macro.Param(name)]
 	b.macro.used = true
 	if x != nil && sc.depth() > b.macro.depth {
 		x, err := b.macroArg(sc.outer, name, at)
@@ -73,7 +74,7 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 		return sc.outer.param(x), nil
 	}
 	if x != nil && sc.inAgg && (hasAggregate(x) || has[*windowRef](x)) {
-		return nil, b.codedErrorf(sqlstate.GroupingError, at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
+		return nil, b.CodedErrorf(sqlstate.GroupingError, at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
 	}
 	return x, nil
 }
@@ -81,33 +82,33 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 // expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
 // macro's text. It returns false if there is no macro of that name.
 func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
-	key, name := MacroName(writtenName(e)), strings.ToLower(writtenName(e))
+	key, name := syntax.MacroName(writtenName(e)), strings.ToLower(writtenName(e))
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
 	switch {
 	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
 		return false, nil
 	case err != nil:
-		return true, b.wrap(e.Lo, "", err)
+		return true, b.Wrap(e.Lo, "", err)
 	case slices.Contains(b.views, key):
-		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).because(errUsesItself)
+		return true, b.Errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).Because(errUsesItself)
 	}
-	m, err := parseStored[*CreateMacro](t.Traits().View)
+	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
 	switch {
 	case err != nil:
 		return true, b.within(e.Lo, "macro", name, err)
-	case table != (m.expr == nil):
-		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).because(errMacroCall)
+	case table != (m.Expr == nil):
+		return true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
 	}
-	m = m.overload(len(e.Args))
+	m = m.Overload(len(e.Args))
 	v := b.nested(m.Query, key)
-	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.params))}, b.sizes, b.depth
+	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.Params))}, b.sizes, b.depth
 	for i, arg := range e.Args {
 		at := start(arg)
 		if named, ok := arg.(*ast.Named); ok {
-			i, arg = m.param(named.Name), named.X
+			i, arg = m.Param(named.Name), named.X
 		}
-		if i < 0 || i >= len(m.params) || v.macro.args[i] != nil {
-			return true, b.errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name).because(errMacroCall)
+		if i < 0 || i >= len(m.Params) || v.macro.args[i] != nil {
+			return true, b.Errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name).Because(errMacroCall)
 		}
 		if v.macro.args[i], err = b.expr(arg, sc); err != nil {
 			return true, err
@@ -115,14 +116,14 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	}
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	v.budget, v.inExpr = b.budget, true
-	err = v.charge(0, tableSize/4+len(m.Query.toks))
-	for i, p := range m.params {
+	err = v.charge(0, tableSize/4+len(m.Query.List))
+	for i, p := range m.Params {
 		if v.macro.args[i] == nil && p.X == nil {
-			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).because(errMacroCall)
+			return true, b.Errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).Because(errMacroCall)
 		} else if v.macro.args[i] == nil && err == nil {
 			v.macro.args[i], err = v.expr(p.X, &scope{clause: inMacroDefault})
 		}
-		if t, typed := m.types[i]; typed && err == nil {
+		if t, typed := m.Types[i]; typed && err == nil {
 			v.macro.args[i], err = v.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, v.macro.args[i]}, Type: t, At: t.Lo}, sc)
 		}
 	}
@@ -146,7 +147,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 				return err
 			}
 		}
-		x, err = v.expr(v.macro.expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
+		x, err = v.expr(v.macro.Expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
 		return err
 	})
 	if !found {
@@ -160,11 +161,12 @@ func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
 	sc := &scope{outer: outer, clause: inFrom}
 	found, err := b.expand(e, sc, true, func(v *binder) (err error) {
 		v.macro.depth = sc.depth()
-		r, err = v.query(v.body, outer)
+		r, err = v.query(v.Body, outer)
 		return err
 	})
 	if !found {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name).because(errUnknownFunction)
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(syntax.ForeignFunctions[e.Name],
+			tableFunctionsHint), "unknown function %s in FROM", e.Name).Because(errUnknownFunction)
 	}
 	return r, err
 }

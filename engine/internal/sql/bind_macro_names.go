@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // isFreeForMacro reports whether a macro can have a name in upper case.
@@ -23,7 +24,7 @@ func (b *binder) hasMacro(name string, table bool) bool {
 	if isNeverMacro(name) || b.inFormula() {
 		return false
 	}
-	key := MacroName(name)
+	key := syntax.MacroName(name)
 	closesCycle := b.defining && len(b.views) > 1 && b.views[0] == key // the call refuses that
 	if slices.Contains(b.views, key) && !closesCycle {
 		return false
@@ -32,8 +33,8 @@ func (b *binder) hasMacro(name string, table bool) bool {
 	if err != nil {
 		return !errors.Is(err, ErrNoTable) // the call of the macro reports it
 	}
-	m, err := parseStored[*CreateMacro](t.Traits().View)
-	return err == nil && table == (m.expr == nil)
+	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
+	return err == nil && table == (m.Expr == nil)
 }
 
 // callsMacro reports whether e, which has the name of a built-in function, is a call of a macro.

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -22,10 +23,10 @@ func (b *binder) mergeInto(m *ast.Merge) (*changedRows, error) {
 	if err != nil {
 		return nil, err
 	}
-	if (&scope{cols: source.cols}).hasTable(b.change.alias) {
-		return nil, b.errorf(start(m.Source), "give one of them another name: "+b.change.alias+" AS x", "the table and the source are both called %s", b.change.alias)
+	if (&scope{cols: source.cols}).hasTable(b.Change.Alias) {
+		return nil, b.Errorf(start(m.Source), "give one of them another name: "+b.Change.Alias+" AS x", "the table and the source are both called %s", b.Change.Alias)
 	}
-	target, width := b.targetRows(), len(b.target.Columns)
+	target, width := b.targetRows(), len(b.Target.Columns)
 	r := &rel{cols: slices.Concat(target.cols, source.cols)}
 	j := &plan.Join{Left: target.node, Right: source.node}
 	keys, err := b.mergeCondition(m, j, target, source)
@@ -39,7 +40,7 @@ func (b *binder) mergeInto(m *ast.Merge) (*changedRows, error) {
 	unchanged := slices.Repeat([]bool{true}, width)
 	for _, w := range m.Branches {
 		if slices.ContainsFunc(actions, func(a action) bool { return a.when == w.When && a.cond == nil }) {
-			return nil, b.errorf(w.At, "", "no row reaches this WHEN, because an earlier one has no condition")
+			return nil, b.Errorf(w.At, "", "no row reaches this WHEN, because an earlier one has no condition")
 		}
 		if w.WholeRow {
 			if w, err = b.withSourceColumns(*w, r.cols, source, keys); err != nil {
@@ -85,7 +86,7 @@ func (b *binder) mergeCondition(m *ast.Merge, j *plan.Join, target, source *rel)
 // branch binds w. cols are those of the table, its ids, and those of the source, of which w sees
 // the sides that its rows have. unchanged is as for assignAll, or nil.
 func (b *binder) branch(w *ast.Branch, in clause, cols []scopeCol) (a action, unchanged []bool, err error) {
-	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: in}
+	width, sc := len(b.Target.Columns), &scope{cols: slices.Clone(cols), clause: in}
 	for i := range sc.cols {
 		if w.When == ast.OnlySource && i < width || w.When == ast.OnlyTarget && i > width {
 			sc.cols[i].table, sc.cols[i].hidden = "", true
@@ -107,13 +108,14 @@ func (b *binder) branch(w *ast.Branch, in clause, cols []scopeCol) (a action, un
 
 // insertedRow returns the values of the row that w inserts.
 func (b *binder) insertedRow(w *ast.Branch, sc *scope) ([]plan.Expr, error) {
-	given, values := w.Insert.Values, make([]plan.Expr, len(b.target.Columns))
+	given, values := w.Insert.Values, make([]plan.Expr, len(b.Target.Columns))
 	of, err := b.targetColumns(w.Insert.Columns)
 	if err == nil && given != nil && len(given) != len(of) {
-		err = b.codedErrorf(sqlstate.SyntaxError, start(given[0]), "", "a row has %s, for %s", count(len(given), "value"), count(len(of), "column"))
+		err = b.CodedErrorf(sqlstate.SyntaxError, start(given[0]), "", "a row has %s, for %s",
+			syntax.Count(len(given), "value"), syntax.Count(len(of), "column"))
 	}
 	for i := 0; i < len(given) && err == nil; i++ {
-		if of[i] == b.target.Identity && b.target.Always && !w.Overriding && !b.isDefault(given[i]) {
+		if of[i] == b.Target.Identity && b.Target.Always && !w.Overriding && !b.isDefault(given[i]) {
 			return nil, b.generatedAlways()
 		}
 		values[of[i]], err = b.assigned(given[i], of[i], sc)
@@ -127,7 +129,7 @@ func (b *binder) insertedRow(w *ast.Branch, sc *scope) ([]plan.Expr, error) {
 // merged returns the changes that actions make for the rows of j, an inner join of the table and a
 // source, and for the rows without a match. cols are the columns of j.
 func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *changedRows {
-	width, yes, no := len(b.target.Columns), &plan.Const{Value: column.BoolValue(true)}, &plan.Const{Value: column.BoolValue(false)}
+	width, yes, no := len(b.Target.Columns), &plan.Const{Value: column.BoolValue(true)}, &plan.Const{Value: column.BoolValue(false)}
 	// The first action whose condition holds is chosen. Nested CASEs evaluate no other expression.
 	var choices [3]choice
 	for i, a := range slices.Backward(actions) {
@@ -169,7 +171,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 			rows.onlyDeletes = false
 		} else {
 			writes.prepend(taken, no)
-			if b.change.returning != nil {
+			if b.Change.Returning != nil {
 				a.values = b.storedRow(cols, 0)
 			}
 		}
@@ -178,7 +180,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		}
 	}
 	for col, c := range values {
-		rows.values = append(rows.values, c.expr(b.target.Columns[col].Type))
+		rows.values = append(rows.values, c.expr(b.Target.Columns[col].Type))
 	}
 	if !rows.onlyDeletes && writes.whens != nil {
 		rows.writes = writes.expr(column.Bool)

@@ -7,12 +7,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // withSourceColumns returns w with an assignment for each column of the source. cols are those of
 // the table, its ids, and those of the source. keys are the columns of USING.
 func (b *binder) withSourceColumns(w ast.Branch, cols []scopeCol, source *rel, keys []pair) (*ast.Branch, error) {
-	width := len(b.target.Columns)
+	width := len(b.Target.Columns)
 	var given []scopeCol
 	for _, i := range source.starIndexes() {
 		given = append(given, source.cols[i])
@@ -20,8 +21,9 @@ func (b *binder) withSourceColumns(w ast.Branch, cols []scopeCol, source *rel, k
 	names := namesAt(w.At, given)
 	if !w.ByName {
 		if len(given) != width {
-			return nil, b.errorf(w.At, "write INSERT BY NAME or UPDATE BY NAME, for which the source can have fewer columns",
-				"the source has %s, for %s of %s", count(len(given), "column"), count(width, "column"), b.change.Table.Name)
+			return nil, b.Errorf(w.At, "write INSERT BY NAME or UPDATE BY NAME, for which the source can have fewer columns",
+				"the source has %s, for %s of %s", syntax.Count(len(given), "column"), syntax.Count(width,
+					"column"), b.Change.Table.Name)
 		}
 		b.warnOfOtherOrder(given, cols[:width])
 		names = namesAt(w.At, cols[:width])
@@ -34,7 +36,7 @@ func (b *binder) withSourceColumns(w ast.Branch, cols []scopeCol, source *rel, k
 	for k, i := range source.starIndexes() {
 		i += width + 1
 		isKey := func(p pair) bool { return p.left == of[k] && p.right == i }
-		if w.Set != nil && of[k] == b.target.Identity && slices.ContainsFunc(keys, isKey) {
+		if w.Set != nil && of[k] == b.Target.Identity && slices.ContainsFunc(keys, isKey) {
 			continue // it has that value already, and may refuse to be set
 		}
 		var x plan.Expr = columnOf(cols, i)

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -34,14 +35,14 @@ func (b *binder) nestedExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		}
 		return b.structLiteral(e, nil, nil, sc)
 	case *ast.Named:
-		return nil, b.errorf(e.Lo, "", "this function has no argument called %s", e.Name)
+		return nil, b.Errorf(e.Lo, "", "this function has no argument called %s", e.Name)
 	}
-	return nil, b.codedErrorf(sqlstate.FeatureNotSupported, start(e), "", "unsupported expression")
+	return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "", "unsupported expression")
 }
 
 func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	xs, err := b.exprs(e.Items, sc)
-	if err == nil && b.dialect.Rules().nestedLiterals {
+	if err == nil && b.Dialect.Rules().NestedLiterals {
 		err = b.typeLiterals(e.Lo, xs)
 	}
 	if err != nil {
@@ -50,7 +51,7 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	b.inOneZone(xs)
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
 	}
 	x, err := plan.ListLiteral(plan.ConvertAll(xs, t))
 	return x, b.at(e.Lo, err)
@@ -61,7 +62,7 @@ func (b *binder) at(tok int, err error) error {
 	if err == nil {
 		return nil
 	}
-	return b.wrap(tok, "", err)
+	return b.Wrap(tok, "", err)
 }
 
 // structLiteral binds a struct that has some members before those of e.
@@ -98,7 +99,7 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 		args = args[1:]
 		if !plan.KindOf(x).IsStruct() {
-			return nil, b.errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
+			return nil, b.Errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
 		}
 		*b.allMembers = true
 		for _, m := range plan.KindOf(x).Members() {
@@ -112,7 +113,7 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		case *ast.Name:
 			s.Keys, s.Values = append(s.Keys, arg), append(s.Values, arg)
 		default:
-			return nil, b.errorf(start(arg), "write name := value", "a member needs a name")
+			return nil, b.Errorf(start(arg), "write name := value", "a member needs a name")
 		}
 	}
 	return b.structLiteral(s, names, values, sc)
@@ -155,11 +156,11 @@ func (b *binder) cardinality(e *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 		if dimension != column.IntValue(1) {
-			return nil, b.errorf(start(e.Args[1]), "", "%s counts only the first dimension", e.Name)
+			return nil, b.Errorf(start(e.Args[1]), "", "%s counts only the first dimension", e.Name)
 		}
 	}
 	if !hasParts(x) || plan.KindOf(x).IsStruct() {
-		return nil, b.errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, plan.TypeOf(x).Brief())
+		return nil, b.Errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, plan.TypeOf(x).Brief())
 	}
 	return plan.NewCallOf(function.Cardinality, x)
 }
@@ -191,12 +192,12 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		return t, errStructure
 	}
 	if s[0] == '"' {
-		name, err := scan(jsontext.Text(s), Limits{}, b.dialect, false)
-		if err != nil || name.is(0, "null") {
+		name, err := syntax.Scan(jsontext.Text(s), syntax.Limits{}, b.Dialect, false)
+		if err != nil || name.Is(0, "null") {
 			return collate.AnyJSON, err
 		}
-		written, err := name.parseBuiltInType(0)
-		if err != nil || name.kind(written.Hi+1) != eof || written.Depth() > depth {
+		written, err := name.ParseBuiltInType(0)
+		if err != nil || name.Kind(written.Hi+1) != syntax.EOFToken || written.Depth() > depth {
 			return t, sqlstate.New(sqlstate.UndefinedObject, "unknown type "+s)
 		}
 		return written.Type, nil

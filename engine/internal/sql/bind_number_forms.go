@@ -10,13 +10,13 @@ import (
 )
 
 // A table or a file may have a DECIMAL or a UBIGINT in another form, which programs see: as
-// LONG_DIGITS, or as an INT. Under the rule declaredNumbers, every expression is the number that
+// LONG_DIGITS, or as an INT. Under the rule DeclaredNumbers, every expression is the number that
 // was declared. What only passes, groups, sorts or compares such a column takes it as it is.
 
 // asDeclared returns x in the type that collate.Type.AsNumber gives it.
 func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	_, isChoice := x.(*plan.Case) // its results have been converted
-	if isChoice || !b.dialect.Rules().declaredNumbers {
+	if isChoice || !b.Dialect.Rules().DeclaredNumbers {
 		return x
 	}
 	from := plan.TypeOf(x)
@@ -59,7 +59,7 @@ func inOwnForms(xs []plan.Expr) []plan.Expr {
 // wholeAsInt returns x where an INT is needed. It converts a wide DECIMAL without a fraction, whose
 // column may be an INT.
 func (b *binder) wholeAsInt(x plan.Expr) plan.Expr {
-	if b.dialect.Rules().declaredNumbers && plan.IsLongWhole(plan.TypeOf(x)) {
+	if b.Dialect.Rules().DeclaredNumbers && plan.IsLongWhole(plan.TypeOf(x)) {
 		return plan.Convert(x, column.Int)
 	}
 	return x
@@ -81,7 +81,7 @@ func (b *binder) otherForms(args []plan.Expr) []plan.Expr {
 // passed binds a column of a result, or a key.
 func (b *binder) passed(e ast.Expr, sc *scope) (plan.Expr, error) {
 	x, err := b.expr(e, sc)
-	if err != nil || !b.dialect.Rules().declaredNumbers {
+	if err != nil || !b.Dialect.Rules().DeclaredNumbers {
 		return x, err
 	}
 	return inOwnForm(x), nil
@@ -113,7 +113,7 @@ func comparedAsInts(xs []plan.Expr) {
 
 // toDeclared returns the cast e, but to a DECIMAL in place of another form of it.
 func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
-	if !b.dialect.Rules().declaredNumbers || e.Type.Domain != collate.OtherNumeric {
+	if !b.Dialect.Rules().DeclaredNumbers || e.Type.Domain != collate.OtherNumeric {
 		return e
 	}
 	cast, t := *e, *e.Type

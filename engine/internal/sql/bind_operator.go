@@ -1,12 +1,12 @@
 package sql
 
 import (
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
@@ -37,13 +37,13 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	}
 	l, r := args[0], args[1]
 	if b.isInfinite(l) && (name == "%" || b.isInfinite(r)) {
-		return nil, b.codedErrorf(sqlstate.NumericValueOutOfRange, opAfter(e.Left), "", "the result is infinite or not a number, which a FLOAT cannot be")
+		return nil, b.CodedErrorf(sqlstate.NumericValueOutOfRange, opAfter(e.Left), "", "the result is infinite or not a number, which a FLOAT cannot be")
 	}
 	switch name {
 	case "POWER":
 		return b.apply(opAfter(e.Left), name, l, r)
 	case "+":
-		if isList(l) && isList(r) && b.dialect.Rules().formulas {
+		if isList(l) && isList(r) && b.Dialect.Rules().Formulas {
 			return b.apply(opAfter(e.Left), "LIST_CONCAT", l, r)
 		}
 	case "||":
@@ -51,14 +51,14 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	}
 	f, _ := function.Lookup(name)
 	x, err := b.applied(f, opAfter(e.Left), l, r)
-	if _, placed := err.(*Error); placed {
+	if _, placed := err.(*syntax.Error); placed {
 		return nil, err
 	} else if err != nil {
 		bound := b.callError(opAfter(e.Left), err)
 		bound.Code = sqlstate.UndefinedFunction
 		bound.Msg = "there is no " + l.Type().String() + " " + name + " " + r.Type().String()
 		if name == "+" && l.Type() == column.String && r.Type() == column.String {
-			bound.Hint = joinHint
+			bound.Hint = syntax.JoinHint
 		}
 		return nil, bound
 	}
@@ -89,12 +89,12 @@ func (b *binder) checkDates(args []plan.Expr, at int) error {
 // concat binds l || r, which joins strings or lists.
 func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if l.Type() == column.Bool && r.Type() == column.Bool && !plan.IsAlwaysNull(l) && !plan.IsAlwaysNull(r) {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, orHint, "there is no BOOL || BOOL")
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, syntax.OrHint, "there is no BOOL || BOOL")
 	}
 	if b.concatsJSON(l, r) || b.concatsJSON(r, l) {
 		return b.jsonb("||", at, l, r)
 	}
-	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.dialect.Rules().arrays && (lt.IsList() || rt.IsList()) {
+	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.Dialect.Rules().Arrays && (lt.IsList() || rt.IsList()) {
 		return b.joinedArrays(at, l, r)
 	} else if lt.IsList() && rt.IsList() {
 		return plan.TypedCall(function.JoinedLists, collate.Merge(lt, rt), l, r), nil

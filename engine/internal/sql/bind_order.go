@@ -27,7 +27,7 @@ func sortKeys(o *ast.Key, x plan.Expr) []plan.SortKey {
 // isAll reports whether e is the word ALL of ORDER BY ALL.
 func (b *binder) isAll(e ast.Expr) bool {
 	c, ok := e.(*ast.Name)
-	return ok && c.Qualifiers == nil && (b.is(c.Lo, "all") || b.isBareStar(c.Lo))
+	return ok && c.Qualifiers == nil && (b.Is(c.Lo, "all") || b.IsBareStar(c.Lo))
 }
 
 // orderBy binds DISTINCT ON and ORDER BY.

@@ -32,17 +32,17 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	case f.ByPosition:
 		return b.firstOrdered(e, f, tok, sc)
 	case f.Param == function.Fraction && len(e.Order) > 1:
-		return nil, b.errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
+		return nil, b.Errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
 	case f.Param == function.Fraction && e.Order[0].Desc:
 		return b.descendingQuantile(f, e, sc)
 	case f.Param == function.Fraction:
 		call.Args = append([]ast.Expr{e.Order[0].X}, e.Args...)
-	case b.dialect.Rules().anyOrderedAggregate && !f.Ordered && f != function.Mode:
+	case b.Dialect.Rules().AnyOrderedAggregate && !f.Ordered && f != function.Mode:
 		if _, err := b.innerOrder(e, sc); err != nil {
 			return nil, err
 		}
 	default:
-		return nil, b.errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
+		return nil, b.Errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
 	}
 	return b.aggregate(f, &call, sc)
 }
@@ -59,7 +59,7 @@ func (b *binder) descendingQuantile(f *function.Aggregate, e *ast.Call, sc *scop
 	if err != nil {
 		return nil, err
 	} else if x.Type() != column.Int && x.Type() != column.Float {
-		return nil, b.errorf(at.Lo, "", "%s takes DESC only for numbers", f.Name)
+		return nil, b.Errorf(at.Lo, "", "%s takes DESC only for numbers", f.Name)
 	} else if x, err = b.apply(at.Lo, "-", intConst(0), x); err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (b *binder) descendingQuantile(f *function.Aggregate, e *ast.Call, sc *scop
 func (b *binder) noNulls(e *ast.Call) error {
 	switch e.Nulls {
 	case "IGNORE":
-		return b.errorf(e.Lo, "", "%s does not take IGNORE NULLS", e.Name)
+		return b.Errorf(e.Lo, "", "%s does not take IGNORE NULLS", e.Name)
 	case "RESPECT":
 		b.warn("RESPECT NULLS has no effect on " + e.Name)
 	}
@@ -175,7 +175,7 @@ func (b *binder) firstByKeys(e *ast.Call, f *function.Aggregate, inner, sc *scop
 		return nil, err
 	}
 	if len(keys) > maxDepth {
-		return nil, b.errorf(e.Lo, "", "the ORDER BY of %s has too many expressions", f.Name)
+		return nil, b.Errorf(e.Lo, "", "the ORDER BY of %s has too many expressions", f.Name)
 	}
 	var key plan.Expr = &plan.Const{Value: column.StringValue("")}
 	for _, k := range keys {
@@ -206,7 +206,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	}
 	g := plan.Agg{Func: function.GroupConcat, Distinct: e.Distinct, Separator: ","}
 	if e.Separator != nil {
-		g.Separator = b.value(e.Separator.Lo)
+		g.Separator = b.Value(e.Separator.Lo)
 	} else if len(args) == 2 && f == function.GroupConcat {
 		if isConstant(args[1]) && b.hasTyped(written[1]) {
 			v, _ := b.constant(written[1], inner)
@@ -215,11 +215,11 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		c, ok := args[1].(*plan.Const)
 		if ok = ok && c.Value.Valid && c.Value.Type == column.String; ok {
 			g.Separator, args = c.Value.Str, args[:1]
-		} else if !b.is(tok, "group_concat") {
-			return nil, b.errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
+		} else if !b.Is(tok, "group_concat") {
+			return nil, b.Errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}
-	if f == function.GroupConcat && b.dialect.Rules().canonicalText {
+	if f == function.GroupConcat && b.Dialect.Rules().CanonicalText {
 		args, _ = textsWithEscapes(b, tok, args)
 	}
 	joined := args[0]
@@ -244,9 +244,9 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 
 // listOrJSON returns x, the result of ARRAY_AGG, as JSON if the name in e means that in the dialect.
 func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
-	rules := b.dialect.Rules()
-	isServerJSON := e.Name == "JSON_AGG" && rules.serverFunctions && b.isStrict()
-	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.formulas {
+	rules := b.Dialect.Rules()
+	isServerJSON := e.Name == "JSON_AGG" && rules.ServerFunctions && b.isStrict()
+	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.Formulas {
 		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.zone.forJSON(x)))
 	}
 	return x

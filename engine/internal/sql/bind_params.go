@@ -5,14 +5,15 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // bindParams assigns the values to the parameters of the query.
-func (b *binder) bindParams(args []Arg) (err error) {
-	if b.params = b.args; b.params == nil {
-		b.params, err = b.assign(args)
+func (b *binder) bindParams(args []syntax.Arg) (err error) {
+	if b.params = b.Args; b.params == nil {
+		b.params, err = b.Assign(args)
 	}
 	return err
 }
@@ -26,7 +27,7 @@ func (b *binder) isSlice(x plan.Expr) bool {
 
 // duration returns the interval of token i, if that is a parameter whose value is a time.Duration.
 func (b *binder) duration(i int) (_ column.Value, ok bool) {
-	if b.kind(i) != param {
+	if b.Kind(i) != syntax.ParamToken {
 		return column.Value{}, false
 	}
 	a := b.params[i]
@@ -57,7 +58,7 @@ func isTimeOrLength(x plan.Expr) bool {
 func (b *binder) argConstants() map[*plan.Const]int {
 	of, seen := map[*plan.Const]int{}, map[int]bool{}
 	for c, tok := range b.fromArgs {
-		of[c], seen[tok] = b.params[tok].index, true
+		of[c], seen[tok] = b.params[tok].Index, true
 	}
 	if len(seen) < len(b.params) {
 		return nil

@@ -9,14 +9,15 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
-func bindArgs(text string, args ...Arg) (string, error) {
+func bindArgs(text string, args ...syntax.Arg) (string, error) {
 	st, err := Parse(text)
 	if err != nil {
 		return "", err
 	}
-	b, err := Bind(context.Background(), st.(*Select).Query, newCatalogue("t a INT, f FLOAT, s STRING"), args)
+	b, err := Bind(context.Background(), st.(*syntax.Select).Query, newCatalogue("t a INT, f FLOAT, s STRING"), args)
 	if err != nil {
 		return "", err
 	}
@@ -24,34 +25,34 @@ func bindArgs(text string, args ...Arg) (string, error) {
 }
 
 func TestParameters(t *testing.T) {
-	one, x, null := Arg{Value: column.IntValue(1)}, Arg{Value: column.StringValue("it's")}, Arg{Value: column.Null(column.Bool)}
-	named := func(n string, a Arg) Arg { a.Name = n; return a }
+	one, x, null := syntax.Arg{Value: column.IntValue(1)}, syntax.Arg{Value: column.StringValue("it's")}, syntax.Arg{Value: column.Null(column.Bool)}
+	named := func(n string, a syntax.Arg) syntax.Arg { a.Name = n; return a }
 	for _, c := range []struct {
 		text string
-		args []Arg
+		args []syntax.Arg
 		want string // expected in the plan or the error
 	}{
-		{"SELECT a FROM t WHERE a = ? AND s <> ?", []Arg{one, x}, "((a = 1) AND (s <> 'it''s'))"},
-		{"SELECT a FROM t WHERE f > ?", []Arg{one}, "(f > 1.0)"},
-		{"SELECT a FROM t WHERE a IN (?, ?, 3)", []Arg{one, null}, "a IN (1, 3, NULL)"},
-		{"SELECT a FROM t WHERE s = ?", []Arg{null}, "(s = NULL)"},
-		{"SELECT a FROM t LIMIT ? OFFSET ?", []Arg{one, {Value: column.IntValue(5)}}, "Limit 1 offset 5"},
-		{"SELECT QUANTILE(a, ?) FROM t", []Arg{one}, "QUANTILE(a, 1.0)"},
-		{"SELECT a FROM t WHERE a = :n OR f = :n", []Arg{named("n", one)}, "((a = 1) OR (f = 1.0))"},
-		{"WITH x AS (SELECT a + ? AS b FROM t) SELECT b + ? FROM x", []Arg{one, {Value: column.IntValue(2)}}, "(b + 2)"},
+		{"SELECT a FROM t WHERE a = ? AND s <> ?", []syntax.Arg{one, x}, "((a = 1) AND (s <> 'it''s'))"},
+		{"SELECT a FROM t WHERE f > ?", []syntax.Arg{one}, "(f > 1.0)"},
+		{"SELECT a FROM t WHERE a IN (?, ?, 3)", []syntax.Arg{one, null}, "a IN (1, 3, NULL)"},
+		{"SELECT a FROM t WHERE s = ?", []syntax.Arg{null}, "(s = NULL)"},
+		{"SELECT a FROM t LIMIT ? OFFSET ?", []syntax.Arg{one, {Value: column.IntValue(5)}}, "Limit 1 offset 5"},
+		{"SELECT QUANTILE(a, ?) FROM t", []syntax.Arg{one}, "QUANTILE(a, 1.0)"},
+		{"SELECT a FROM t WHERE a = :n OR f = :n", []syntax.Arg{named("n", one)}, "((a = 1) OR (f = 1.0))"},
+		{"WITH x AS (SELECT a + ? AS b FROM t) SELECT b + ? FROM x", []syntax.Arg{one, {Value: column.IntValue(2)}}, "(b + 2)"},
 		{"SELECT '?', ':n', `?` FROM (SELECT 1 AS `?`) x -- ? :n", nil, "'?'"},
 
 		{"SELECT ?", nil, "the statement has 1 parameter, but 0 values were given"},
-		{"SELECT ?, ?", []Arg{one}, "column 11: the statement has 2 parameters, but 1 value was given"},
-		{"SELECT 1", []Arg{one}, "the statement has 0 parameters, but 1 value was given"},
-		{"SELECT :n", []Arg{named("m", one)}, "no value was given for :n"},
-		{"SELECT :n", []Arg{named("n", one), named("m", one)}, "given for :m, which the statement does not have"},
-		{"SELECT :n", []Arg{one}, "the values need names too"},
-		{"SELECT ?", []Arg{named("n", one)}, "the statement has no :name"},
-		{"SELECT ? + :n", []Arg{one, named("n", one)}, "cannot have both"},
-		{"SELECT a FROM t LIMIT ?", []Arg{{Value: column.IntValue(-1)}}, "LIMIT needs a whole number"},
-		{"SELECT a FROM t LIMIT ?", []Arg{null}, "LIMIT needs a whole number"},
-		{"SELECT a FROM t WHERE a = ?", []Arg{x}, "cannot compare INT with STRING"},
+		{"SELECT ?, ?", []syntax.Arg{one}, "column 11: the statement has 2 parameters, but 1 value was given"},
+		{"SELECT 1", []syntax.Arg{one}, "the statement has 0 parameters, but 1 value was given"},
+		{"SELECT :n", []syntax.Arg{named("m", one)}, "no value was given for :n"},
+		{"SELECT :n", []syntax.Arg{named("n", one), named("m", one)}, "given for :m, which the statement does not have"},
+		{"SELECT :n", []syntax.Arg{one}, "the values need names too"},
+		{"SELECT ?", []syntax.Arg{named("n", one)}, "the statement has no :name"},
+		{"SELECT ? + :n", []syntax.Arg{one, named("n", one)}, "cannot have both"},
+		{"SELECT a FROM t LIMIT ?", []syntax.Arg{{Value: column.IntValue(-1)}}, "LIMIT needs a whole number"},
+		{"SELECT a FROM t LIMIT ?", []syntax.Arg{null}, "LIMIT needs a whole number"},
+		{"SELECT a FROM t WHERE a = ?", []syntax.Arg{x}, "cannot compare INT with STRING"},
 	} {
 		got, err := bindArgs(c.text, c.args...)
 		if err != nil {
@@ -73,8 +74,8 @@ func TestBindingOneQueryManyTimes(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
-			v := Arg{Value: column.IntValue(int64(i))}
-			b, err := Bind(context.Background(), st.(*Select).Query, cat, []Arg{v, v})
+			v := syntax.Arg{Value: column.IntValue(int64(i))}
+			b, err := Bind(context.Background(), st.(*syntax.Select).Query, cat, []syntax.Arg{v, v})
 			if err != nil {
 				t.Error(err)
 				return
@@ -94,7 +95,7 @@ func TestBindingEndsWithItsContext(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if _, err := Bind(ctx, st.(*Select).Query, newCatalogue("t a INT"), nil); err == nil {
+	if _, err := Bind(ctx, st.(*syntax.Select).Query, newCatalogue("t a INT"), nil); err == nil {
 		t.Error("bound under a cancelled context")
 	}
 }
@@ -105,7 +106,7 @@ func TestNowIsOneValue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := Bind(context.Background(), st.(*Select).Query, newCatalogue("t a INT"), nil)
+	b, err := Bind(context.Background(), st.(*syntax.Select).Query, newCatalogue("t a INT"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,11 +133,11 @@ func TestParamsAreListedInOrder(t *testing.T) {
 		{"SELECT ?, a + ? FROM t WHERE b = '?' -- ?", []string{"", ""}},
 		{"SELECT :x, :y, :x", []string{"x", "y"}},
 	} {
-		if got, err := Params(c.text); err != nil || !slices.Equal(got, c.want) {
+		if got, err := syntax.Params(c.text); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, %v", c.text, got, err)
 		}
 	}
-	if _, err := Params("SELECT '"); err == nil {
+	if _, err := syntax.Params("SELECT '"); err == nil {
 		t.Error("an open quote is no error")
 	}
 }

@@ -19,7 +19,7 @@ func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
 		return nil, err
 	}
 	if !path.Valid || path.Type != column.String {
-		return nil, b.errorf(at, "", "%s takes the name of a file", call.Name)
+		return nil, b.Errorf(at, "", "%s takes the name of a file", call.Name)
 	}
 	var patterns []string
 	if json.Unmarshal([]byte(path.Str), &patterns) != nil {
@@ -27,7 +27,7 @@ func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
 	}
 	var v *plan.Values
 	if v, err = b.cat.ParquetMetadata(b.ctx, patterns); err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	return relOf(v), nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -26,7 +27,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	n = sc.withSchema(n)
 	names := append(slices.Clip(n.Qualifiers), n.Name)
 	if len(names) > maxDepth {
-		return nil, b.codedErrorf(sqlstate.StatementTooComplex, n.Lo, "", "an expression is nested too deeply")
+		return nil, b.CodedErrorf(sqlstate.StatementTooComplex, n.Lo, "", "an expression is nested too deeply")
 	}
 	first := func(count int) (plan.Expr, error) {
 		span := ast.Span{Lo: n.Lo, Hi: n.Hi - 2*(len(names)-count)}
@@ -79,9 +80,9 @@ func (b *binder) member(x plan.Expr, name string, at int) (plan.Expr, error) {
 		m, err := b.findMember(t, name, at)
 		return newPath(x, jsontext.Step{Key: m.Name}, m.Type), err
 	case t.IsList():
-		return nil, b.codedErrorf(sqlstate.UndefinedColumn, at, "choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedColumn, at, "choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
 	case !hasParts(x):
-		return nil, b.codedErrorf(sqlstate.UndefinedColumn, at, "", "%s is %s, which has no member %s", x, t, name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedColumn, at, "", "%s is %s, which has no member %s", x, t, name)
 	}
 	return newPath(x, jsontext.Step{Key: name}, t.Elem()), nil
 }
@@ -111,15 +112,16 @@ func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member
 	}
 	switch len(found) {
 	case 0:
-		hint := DidYouMean(name, names)
+		hint := syntax.DidYouMean(name, names)
 		if hint == "" {
-			hint = listing("members", names)
+			hint = syntax.Listing("members", names)
 		}
-		return collate.Member{}, b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown member %s", name)
+		return collate.Member{}, b.CodedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown member %s", name)
 	case 1:
 		return found[0], nil
 	}
-	return found[0], b.codedErrorf(sqlstate.AmbiguousColumn, at, "write "+Name(found[0].Name)+" or "+Name(found[1].Name), "member %s is ambiguous", name)
+	return found[0], b.CodedErrorf(sqlstate.AmbiguousColumn, at,
+		"write "+syntax.Name(found[0].Name)+" or "+syntax.Name(found[1].Name), "member %s is ambiguous", name)
 }
 
 // starOf returns the columns of * or t.*, or the members of the struct in s.*, as items.
@@ -140,7 +142,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	}
 	t := plan.TypeOf(x)
 	if !t.IsStruct() {
-		return nil, s.errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.textOf(e.Of), t.Brief())
+		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.textOf(e.Of), t.Brief())
 	}
 	*s.allMembers = true
 	for _, m := range t.Members() {
@@ -165,14 +167,14 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 		if members := t.Members(); constant && c.Type() == column.Int && c.Value.Int > 0 && c.Value.Int <= int64(len(members)) {
 			return b.member(x, members[c.Value.Int-1].Name, tok)
 		}
-		return nil, b.errorf(tok, "a MAP takes computed keys", "a member of a STRUCT is chosen by a constant name or position")
+		return nil, b.Errorf(tok, "a MAP takes computed keys", "a member of a STRUCT is chosen by a constant name or position")
 	case t.IsMap() && hasOtherTexts(t.KeyType(), key):
 		x, err = plan.ValueAt(x, key)
 		return x, b.at(tok, err)
 	case t.IsMap():
 		key = mapKey(key, t.KeyType())
 	case t.Storage != column.String && !plan.IsAlwaysNull(x):
-		return nil, b.errorf(tok, "", "%s is %s, which has no elements", x, t)
+		return nil, b.Errorf(tok, "", "%s is %s, which has no elements", x, t)
 	case t.IsList() || key.Type() != column.String:
 		if key, err = b.position(key, tok); err != nil {
 			return nil, err
@@ -210,7 +212,7 @@ func intConst(n int64) plan.Expr { return &plan.Const{Value: column.IntValue(n)}
 // position returns x, which is at token at, as an index.
 func (b *binder) position(x plan.Expr, at int) (plan.Expr, error) {
 	if x = b.wholeAsInt(plan.AsNumber(x)); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
 	}
 	return plan.Convert(x, column.Int), nil
 }
@@ -224,11 +226,11 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 	f, t := function.ListSlice, plan.TypeOf(plan.AsJSON(x))
 	switch {
 	case t.IsStruct() || t.IsMap() || t.Storage != column.String && !plan.IsAlwaysNull(x):
-		return nil, b.errorf(opAfter(e.X), "", "a slice needs a list or a string, not %s", t.Brief())
+		return nil, b.Errorf(opAfter(e.X), "", "a slice needs a list or a string, not %s", t.Brief())
 	case !t.IsNested():
 		f, t = function.TextSlice, stringType
 	}
-	bytes := plan.SubtypeOf(x) == collate.Blob && e.Step == nil && b.dialect.Rules().escapedBytes
+	bytes := plan.SubtypeOf(x) == collate.Blob && e.Step == nil && b.Dialect.Rules().EscapedBytes
 	args := []plan.Expr{plan.Convert(x, column.String), intConst(function.OpenEnd), intConst(function.OpenEnd), intConst(1)}
 	for i, bound := range []ast.Expr{e.From, e.To, e.Step} {
 		if bound == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -76,7 +77,7 @@ func (b *binder) pivotCell(e *pivotCell, sc *scope) (plan.Expr, error) {
 	inner.cell, inner.named = e.cond, nil
 	x, err := b.expr(e.x, &inner)
 	if err == nil && !hasAggregate(x) && (!has[*windowRef](x) || len(sc.aggs.list) == 0) {
-		err = b.errorf(e.Lo, "the statement is "+pivotUsage, "PIVOT needs aggregates such as SUM(x)")
+		err = b.Errorf(e.Lo, "the statement is "+syntax.PivotUsage, "PIVOT needs aggregates such as SUM(x)")
 	}
 	return x, err
 }
@@ -96,10 +97,10 @@ func (b *binder) nameOf(it *ast.Item) string {
 	switch at := it.X.Place(); {
 	case at.Lo < at.Hi:
 		return b.textOf(it.X)
-	case b.is(at.Lo, "null"):
+	case b.Is(at.Lo, "null"):
 		return "NULL"
 	}
-	return b.value(start(it.X))
+	return b.Value(start(it.X))
 }
 
 // otherColumns returns a * without the columns of in that the keys and aggregates of p use.
@@ -138,7 +139,7 @@ func (b *binder) combinations(p *ast.Pivot, from boundFrom, outer *scope) ([]piv
 			return nil, err
 		}
 		if len(all)*len(values) > maxPivot {
-			return nil, b.errorf(start(k.X), "write them: PIVOT t ON column IN (value, …)", "the column of PIVOT has too many values")
+			return nil, b.Errorf(start(k.X), "write them: PIVOT t ON column IN (value, …)", "the column of PIVOT has too many values")
 		}
 		var next []pivoted
 		for _, c := range all {
@@ -160,14 +161,15 @@ func (b *binder) combinations(p *ast.Pivot, from boundFrom, outer *scope) ([]piv
 func (b *binder) hasValue(key, value ast.Expr, sc *scope) (conds []ast.Expr, err error) {
 	keys, values := partsOf(key), partsOf(value)
 	if len(keys) != len(values) {
-		return nil, b.errorf(start(value), "", "PIVOT has %s, for %s", count(len(values), "value"), count(len(keys), "column"))
+		return nil, b.Errorf(start(value), "", "PIVOT has %s, for %s", syntax.Count(len(values), "value"),
+			syntax.Count(len(keys), "column"))
 	}
 	for i, v := range values {
 		if n, ok := v.(*ast.Name); ok && n.Qualifiers == nil && !sc.has("", n.Name) {
 			v = &ast.Value{Span: n.Span, Value: column.StringValue(n.Name)}
 		}
 		equal := &ast.Compare{Span: keys[i].Place(), Op: "<=>", Left: keys[i], Right: v}
-		if _, known := v.(*ast.Value); known || b.kind(v.Place().Lo) == stringLit && v.Place().Lo == v.Place().Hi {
+		if _, known := v.(*ast.Value); known || b.Kind(v.Place().Lo) == syntax.StringToken && v.Place().Lo == v.Place().Hi {
 			equal.Op = "=" // it is not NULL, and this is faster
 		}
 		conds = append(conds, equal)
@@ -192,7 +194,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		return nil, b.unreadablePivot(at.Lo)
 	}
 	if len(r.cols) != 1 {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
 	}
 	x := columnOf(r.cols, 0)
 	n, order := r.node, plan.OrderKeyOf(x)
@@ -230,5 +232,5 @@ func isSorted(n plan.Node) bool {
 
 // unreadablePivot returns the error of a PIVOT whose values cannot be computed while it is bound.
 func (b *binder) unreadablePivot(at int) error {
-	return b.errorf(at, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
+	return b.Errorf(at, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
 }

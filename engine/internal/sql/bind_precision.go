@@ -8,11 +8,12 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// This file has the rule sizedDecimals.
+// This file has the rule SizedDecimals.
 
 // wordDigits is the greatest precision of a DECIMAL of 64 bits.
 const wordDigits = 18
@@ -30,7 +31,7 @@ func digitsOfWidth(t collate.Type) int {
 // sizeDecimals turns the integers among xs into DECIMALs if another of xs is one. Otherwise, a
 // literal beyond INT is a HUGEINT beside them.
 func (b *binder) sizeDecimals(xs []plan.Expr) {
-	if !b.dialect.Rules().sizedDecimals || !slices.ContainsFunc(xs, isDecimal) {
+	if !b.Dialect.Rules().SizedDecimals || !slices.ContainsFunc(xs, isDecimal) {
 		return
 	}
 	onlyIntegers := !slices.ContainsFunc(xs, func(x plan.Expr) bool { return x.Type() > column.Int && !isLongInteger(x) })
@@ -60,7 +61,7 @@ func isLongInteger(x plan.Expr) bool {
 
 // sizedOperands returns the arguments of f after sizeDecimals, if it takes them in one type.
 func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
-	if !b.dialect.Rules().sizedDecimals || f.IsUser() {
+	if !b.Dialect.Rules().SizedDecimals || f.IsUser() {
 		return args
 	}
 	args = slices.Clone(args)
@@ -78,17 +79,17 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 // withPrecision returns x, which is f of args. Rounding keeps the precision, and a product keeps
 // that of 64 bits.
 func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) plan.Expr {
-	if b.dialect.Rules().hugeSums && f.Aggregate == function.Sum.Name && x.Type() == column.Int {
+	if b.Dialect.Rules().HugeSums && f.Aggregate == function.Sum.Name && x.Type() == column.Int {
 		return plan.WithKind(x, plan.HugeInt.Kind)
 	}
-	if !b.dialect.Rules().sizedDecimals || len(args) == 0 || !isDecimal(x) {
+	if !b.Dialect.Rules().SizedDecimals || len(args) == 0 || !isDecimal(x) {
 		return x
 	}
 	t, first, last := plan.TypeOf(x), plan.TypeOf(args[0]), plan.TypeOf(args[len(args)-1])
 	if t.AnyScale || first.Of != column.Decimal {
 		return x
 	}
-	if keywordIn(f.Name, "ROUND", "TRUNCATE", "FLOOR", "CEIL") {
+	if syntax.KeywordIn(f.Name, "ROUND", "TRUNCATE", "FLOOR", "CEIL") {
 		if c, ok := args[len(args)-1].(*plan.Const); ok && c.Value.Int < 0 && first.Scale == 0 {
 			first.Precision++ // 95 becomes 100
 		}

@@ -17,14 +17,14 @@ func opAfter(left ast.Expr) int { return left.Place().Hi + 1 }
 func (b *binder) textOf(e ast.Expr) string {
 	lo, hi := e.Place().Lo, e.Place().Hi
 	var s strings.Builder
-	s.WriteString(b.raw(lo))
+	s.WriteString(b.Raw(lo))
 	for i := lo + 1; i <= hi; i++ {
-		gap := b.text[b.tok(i-1).end:b.tok(i).pos]
+		gap := b.Source[b.Token(i-1).End:b.Token(i).Pos]
 		if strings.Trim(gap, " ") != "" {
 			gap = " "
 		}
 		s.WriteString(gap)
-		s.WriteString(b.raw(i))
+		s.WriteString(b.Raw(i))
 	}
 	return s.String()
 }

@@ -8,13 +8,14 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 // Resolution says which columns the binder has found in the text of a query, and where. It leaves
 // out those in the views and macros that the query uses.
 type Resolution struct {
-	query   *Query
+	query   *syntax.Query
 	result  collate.Schema
 	tables  map[string]plan.Table  // also those of views
 	sources map[*ast.Source]string // the stored names of the tables and views in FROM
@@ -58,7 +59,7 @@ func Resolve(ctx context.Context, view string, cat Catalogue) (*Resolution, erro
 }
 
 // newResolution returns one for the binder of q to fill.
-func newResolution(q *Query) *Resolution {
+func newResolution(q *syntax.Query) *Resolution {
 	return &Resolution{
 		query: q, sources: map[*ast.Source]string{}, stars: map[ast.Span][]string{}, unnamed: map[ast.Span]string{},
 	}
@@ -108,7 +109,7 @@ func (b *binder) noteColumn(c *scopeCol, at int, byName bool) {
 	if b.resolution == nil {
 		return
 	}
-	u := columnUse{at: at, table: c.table, named: byName && b.isName(at) && strings.EqualFold(b.value(at), c.name)}
+	u := columnUse{at: at, table: c.table, named: byName && b.IsName(at) && strings.EqualFold(b.Value(at), c.name)}
 	if c.stored != nil {
 		u.storedColumn = *c.stored
 	}
@@ -129,7 +130,7 @@ func (s *selectBinder) noteItems(e *ast.Item, items []item) {
 
 // noteStar notes the columns of * or t.*, if it is written so and has some of a table or view.
 func (s *selectBinder) noteStar(star *ast.Star, items []item) {
-	isWritten := s.raw(star.Hi) == "*" && (star.Lo == star.Hi || star.Of != nil)
+	isWritten := s.Raw(star.Hi) == "*" && (star.Lo == star.Hi || star.Of != nil)
 	if !isWritten || star.Changes != nil {
 		return
 	}
@@ -140,9 +141,9 @@ func (s *selectBinder) noteStar(star *ast.Star, items []item) {
 		if !ok { // a member of a struct
 			return
 		}
-		c, name := s.cols[x.Index], s.dialect.quoteName(it.name)
+		c, name := s.cols[x.Index], s.Dialect.QuoteName(it.name)
 		if severalTables && c.table != "" {
-			name = s.dialect.quoteName(c.table) + "." + name
+			name = s.Dialect.QuoteName(c.table) + "." + name
 		}
 		columns, anyStored = append(columns, name), anyStored || c.stored != nil
 	}

@@ -20,12 +20,12 @@ func (b *binder) tableList(name string) *rel {
 // at.
 func (b *binder) schemaTable(at int) (*rel, error) {
 	switch {
-	case strings.EqualFold(b.value(at), "tables"):
+	case strings.EqualFold(b.Value(at), "tables"):
 		return b.tableList("information_schema.tables"), nil
-	case strings.EqualFold(b.value(at), "columns"):
+	case strings.EqualFold(b.Value(at), "columns"):
 		return b.columnList(at)
 	}
-	return nil, b.codedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.value(at))
+	return nil, b.CodedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.Value(at))
 }
 
 // columnList returns information_schema.columns. Its name is token at.
@@ -42,7 +42,7 @@ func (b *binder) columnList(at int) (*rel, error) {
 		return t, err
 	})
 	if err != nil {
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	}
 	return relOf(v), nil
 }

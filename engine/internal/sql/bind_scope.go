@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -147,8 +147,8 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		}
 		b.tokenOf[c] = at
 		b.noteColumn(&sc.cols[i], at, true)
-		if b.kind(at) == doubleQuoted && b.dialect.Rules().doubleQuotedStrings {
-			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
+		if b.Kind(at) == syntax.DoubleQuotedToken && b.Dialect.Rules().DoubleQuotedStrings {
+			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.Raw(at), sc.cols[i].name, name))
 		}
 		return c, nil
 	}
@@ -169,7 +169,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
 			return x, err
 		}
-		if b.kind(at) == doubleQuoted && b.dialect.Rules().doubleQuotedStrings {
+		if b.Kind(at) == syntax.DoubleQuotedToken && b.Dialect.Rules().DoubleQuotedStrings {
 			return &plan.Const{Value: column.StringValue(name)}, nil
 		}
 	}
@@ -194,11 +194,11 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 		}
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
-			return nil, b.codedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
+			return nil, b.CodedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
 		case sc.windows == nil && has[*windowRef](x):
 			return nil, b.noWindow(at, name, sc)
 		case plan.VariesPerRow(x):
-			return nil, b.errorf(at, "use a derived table: SELECT … FROM (SELECT …)", "%s would have another value each time that it is used", name)
+			return nil, b.Errorf(at, "use a derived table: SELECT … FROM (SELECT …)", "%s would have another value each time that it is used", name)
 		}
 		return x, nil
 	}
@@ -292,7 +292,7 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 			continue
 		}
 		if found != nil && !plan.Equal(found.expr, it.expr) {
-			return nil, b.codedErrorf(sqlstate.AmbiguousColumn, at, "", "%s is ambiguous: two expressions of the SELECT list have that name", name)
+			return nil, b.CodedErrorf(sqlstate.AmbiguousColumn, at, "", "%s is ambiguous: two expressions of the SELECT list have that name", name)
 		}
 		found = it
 	}
@@ -341,7 +341,7 @@ func (b *binder) ambiguous(sc *scope, name string, at int) error {
 	if len(full) > 1 && full[0] != full[1] {
 		hint = "write " + strings.Join(full, " or ")
 	}
-	return b.codedErrorf(sqlstate.AmbiguousColumn, at, hint, "column %s is ambiguous", name)
+	return b.CodedErrorf(sqlstate.AmbiguousColumn, at, hint, "column %s is ambiguous", name)
 }
 
 // unknownQualifier returns the error for table.name, at token at, if table is unknown.
@@ -353,9 +353,9 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	case len(names) == 1:
 		hint = "the table in FROM is called " + names[0]
 	case len(names) > 1:
-		hint = listing("tables in FROM", names)
+		hint = syntax.Listing("tables in FROM", names)
 	}
-	return b.codedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s in %s.%s", table, table, name)
+	return b.CodedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s in %s.%s", table, table, name)
 }
 
 func (b *binder) unknownColumn(sc *scope, name string, at int) error {
@@ -371,22 +371,22 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 		}
 	}
 	quote := "strings are written in single quotes"
-	if b.kind(at) == doubleQuoted {
+	if b.Kind(at) == syntax.DoubleQuotedToken {
 		quote += ": '" + name + "'"
 	}
 	if len(sc.cols) == 0 && len(names) == 0 {
-		return b.codedErrorf(sqlstate.UndefinedColumn, at, quote, "unknown column %s: there is no FROM", name).because(errUnknownColumn, errNoFrom)
+		return b.CodedErrorf(sqlstate.UndefinedColumn, at, quote, "unknown column %s: there is no FROM", name).Because(errUnknownColumn, errNoFrom)
 	}
-	near := DidYouMean(name, names)
+	near := syntax.DidYouMean(name, names)
 	hint := near
-	if b.kind(at) == doubleQuoted {
+	if b.Kind(at) == syntax.DoubleQuotedToken {
 		hint = quote
 		if near != "" {
 			hint = near + " Or, for a string: '" + name + "'"
 		}
 	}
 	if hint == "" {
-		hint = listing("columns", full)
+		hint = syntax.Listing("columns", full)
 	}
-	return b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown column %s", name).because(errUnknownColumn)
+	return b.CodedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown column %s", name).Because(errUnknownColumn)
 }

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -145,11 +145,11 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 
 // exprName returns the name of an item without an alias. It needs only the text.
 func (b *binder) exprName(x ast.Expr) string {
-	switch rules := b.dialect.Rules(); {
-	case rules.shortColumnNames:
+	switch rules := b.Dialect.Rules(); {
+	case rules.ShortColumnNames:
 		name, _ := b.resultName(x)
 		return name
-	case rules.canonicalNames:
+	case rules.CanonicalNames:
 		return b.canonicalName(x)
 	}
 	return b.textOf(x)
@@ -157,8 +157,8 @@ func (b *binder) exprName(x ast.Expr) string {
 
 // add appends an item to the SELECT list.
 func (s *selectBinder) add(it item) error {
-	if most := max(maxColumns, len(s.cols)); len(s.items) == most+s.extraColumns {
-		return s.codedErrorf(sqlstate.ProgramLimitExceeded, it.tok, "", "a SELECT list has at most %d columns", most)
+	if most := max(maxColumns, len(s.cols)); len(s.items) == most+s.ExtraColumns {
+		return s.CodedErrorf(sqlstate.ProgramLimitExceeded, it.tok, "", "a SELECT list has at most %d columns", most)
 	}
 	s.items = append(s.items, it)
 	return nil
@@ -168,7 +168,7 @@ func (s *selectBinder) add(it item) error {
 func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	table, tok := e.Table, e.Lo
 	if e.Of != nil && table == "" {
-		return nil, s.errorf(tok, "", "only a table or a struct can stand before *")
+		return nil, s.Errorf(tok, "", "only a table or a struct can stand before *")
 	}
 	cols := s.starCols
 	if table != "" {
@@ -193,7 +193,7 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 		return nil, s.unknownQualifier(s.scope(noClause), table, "*", tok)
 	}
 	if len(s.cols) == 0 {
-		return nil, s.codedErrorf(sqlstate.SyntaxError, tok, "", "* needs a table: there is no FROM").because(errNoFrom)
+		return nil, s.CodedErrorf(sqlstate.SyntaxError, tok, "", "* needs a table: there is no FROM").Because(errNoFrom)
 	}
 	return items, nil
 }
@@ -204,8 +204,8 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 	_, enclosed := e.(*ast.Paren)
 	e = ast.Bare(e)
 	if u, ok := e.(*ast.Unary); ok && clause == inOrderBy {
-		if v, ok := u.X.(*ast.Literal); ok && s.kind(v.Hi) == number {
-			s.warn("ORDER BY " + u.Op + s.raw(v.Hi) + " does not sort: write DESC after the column")
+		if v, ok := u.X.(*ast.Literal); ok && s.Kind(v.Hi) == syntax.NumberToken {
+			s.warn("ORDER BY " + u.Op + s.Raw(v.Hi) + " does not sort: write DESC after the column")
 		}
 	}
 	if p, ok := e.(*ast.Position); ok && clause != inGroupBy {
@@ -216,19 +216,20 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 		return -1, nil
 	}
 	i := v.Hi
-	if clause == inOrderBy && (s.kind(i) == stringLit || s.kind(i) == param) {
-		s.warn("ORDER BY " + s.raw(i) + " does not sort: a string or parameter is no column")
+	if clause == inOrderBy && (s.Kind(i) == syntax.StringToken || s.Kind(i) == syntax.ParamToken) {
+		s.warn("ORDER BY " + s.Raw(i) + " does not sort: a string or parameter is no column")
 	}
-	if s.kind(i) != number {
+	if s.Kind(i) != syntax.NumberToken {
 		return -1, nil
 	}
-	n, err := strconv.Atoi(s.raw(i))
+	n, err := strconv.Atoi(s.Raw(i))
 	if err != nil || n < 1 || n > len(s.items) {
 		if enclosed && clause == inOrderBy {
-			s.warn("ORDER BY (" + s.raw(i) + ") does not sort: no column has this number")
+			s.warn("ORDER BY (" + s.Raw(i) + ") does not sort: no column has this number")
 			return -1, nil
 		}
-		return -1, s.codedErrorf(sqlstate.InvalidColumnReference, i, "", "%s %s: the SELECT list has %s", clause, s.raw(i), count(len(s.items), "column"))
+		return -1, s.CodedErrorf(sqlstate.InvalidColumnReference, i, "", "%s %s: the SELECT list has %s", clause,
+			s.Raw(i), syntax.Count(len(s.items), "column"))
 	}
 	return n - 1, nil
 }
@@ -244,13 +245,13 @@ func (s *selectBinder) having() error {
 	if err != nil {
 		return err
 	}
-	if !s.aggs.grouped && len(s.aggs.list) == 0 && s.dialect.Rules().havingGroups {
+	if !s.aggs.grouped && len(s.aggs.list) == 0 && s.Dialect.Rules().HavingGroups {
 		if _, err := s.addAggregate(plan.Agg{Func: function.Count}, start(e), sc); err != nil {
 			return err
 		}
 	}
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
-		return s.codedErrorf(sqlstate.GroupingError, start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
+		return s.CodedErrorf(sqlstate.GroupingError, start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
 	}
 	s.filter = cond
 	return nil
@@ -324,7 +325,7 @@ func (s *selectBinder) project() error {
 		}
 		if at < 0 {
 			if s.stmt.Distinct {
-				return s.codedErrorf(sqlstate.InvalidColumnReference, k.tok, "", "with DISTINCT, ORDER BY can only use what is in the SELECT list")
+				return s.CodedErrorf(sqlstate.InvalidColumnReference, k.tok, "", "with DISTINCT, ORDER BY can only use what is in the SELECT list")
 			}
 			at = len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, k.expr), append(p.Names, k.expr.String())
@@ -364,7 +365,7 @@ func (s *selectBinder) limit(l *ast.Limit) error {
 	var err error
 	if s.stmt.Top != nil {
 		if l != nil {
-			return s.errorf(start(s.stmt.Top)-1, "leave out one of them", "a SELECT cannot have TOP and LIMIT")
+			return s.Errorf(start(s.stmt.Top)-1, "leave out one of them", "a SELECT cannot have TOP and LIMIT")
 		}
 		l = &ast.Limit{Rows: s.stmt.Top}
 	}

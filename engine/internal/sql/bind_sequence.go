@@ -25,7 +25,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if sc.outer != nil && e.Name != "CURRVAL" && sc.clause != inDefault {
-		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, e.Lo, "call it in the outer query", "%s cannot stand in a subquery of an expression, whose rows may share values", e.Name)
+		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, e.Lo, "call it in the outer query", "%s cannot stand in a subquery of an expression, whose rows may share values", e.Name)
 	}
 	args, err := b.setvalArgs(e.Args[1:], sc)
 	if err != nil {
@@ -92,7 +92,7 @@ func (b *binder) sequence(e ast.Expr, sc *scope) (Sequence, error) {
 	}
 	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(pgcatalog.ParseName(name.String())))
 	if errors.Is(err, ErrNoTable) {
-		return nil, b.codedErrorf(sqlstate.UndefinedTable, start(e), "CREATE SEQUENCE makes one", "unknown sequence %.100s", name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedTable, start(e), "CREATE SEQUENCE makes one", "unknown sequence %.100s", name)
 	}
 	return q, b.at(start(e), err)
 }

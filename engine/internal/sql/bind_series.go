@@ -3,11 +3,11 @@ package sql
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -58,9 +58,9 @@ func (b *binder) countsLocalDays(args []plan.Expr, values collate.Type) bool {
 func (b *binder) seriesBound(x plan.Expr, ofInstants bool) plan.Expr {
 	switch {
 	case ofInstants && b.zone.exists() && x.Type() == column.String:
-		return plan.InstantOf(x, utc)
-	case b.dialect.Rules().canonicalText && plan.KindOf(x).Of.IsTime():
-		return plan.LocalTime(x, utc)
+		return plan.InstantOf(x, syntax.Utc)
+	case b.Dialect.Rules().CanonicalText && plan.KindOf(x).Of.IsTime():
+		return plan.LocalTime(x, syntax.Utc)
 	}
 	return x
 }
@@ -111,7 +111,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	}
 	for i, x := range args {
 		if want := []column.Type{t, t, column.Int}[i]; x.Type() != want && !plan.IsAlwaysNull(x) || (unit != nil) != (t == column.String) {
-			return nil, values, b.codedErrorf(sqlstate.UndefinedFunction, tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
+			return nil, values, b.CodedErrorf(sqlstate.UndefinedFunction, tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
 		}
 	}
 	args = append(args, constant(column.BoolValue(f == "RANGE")))

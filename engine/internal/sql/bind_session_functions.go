@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -45,15 +46,15 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 	} else if !args[0].Valid {
 		return null, nil
 	}
-	s, err := FindSetting(args[0].Str)
+	s, err := syntax.FindSetting(args[0].Str)
 	value, known := session.Setting(s.Name)
 	switch {
 	case e.Name == "CURRENT_SETTING" && !known && isOn(args[1]):
 		return null, nil
 	case e.Name == "CURRENT_SETTING" && !known:
-		err = settingError("42704", "there is no setting %.100s", args[0].Str)
+		err = syntax.SettingError("42704", "there is no setting %.100s", args[0].Str)
 	case e.Name == "SET_CONFIG" && err == nil:
-		a := Assignment{Name: s.Name, Value: s.Default, Reset: true}
+		a := syntax.Assignment{Name: s.Name, Value: s.Default, Reset: true}
 		if args[1].Valid {
 			a, err = s.Assign(args[1].String())
 		}
@@ -61,7 +62,7 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 		session.SetLater(a)
 	}
 	if err != nil {
-		return nil, b.wrap(e.Lo, "", err)
+		return nil, b.Wrap(e.Lo, "", err)
 	}
 	return &plan.Const{Value: column.StringValue(value)}, nil
 }
@@ -72,7 +73,7 @@ func (b *binder) notForRows(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	refusal := b.errorf(start(e.Args[0]), "", "this argument must be a constant")
+	refusal := b.Errorf(start(e.Args[0]), "", "this argument must be a constant")
 	f := &function.Func{Name: e.Name, Class: function.Closure, Varies: function.PerRow}
 	refuse := func(_ []*vector.Vec, out *vector.Vec) error {
 		if out.Len() == 0 {

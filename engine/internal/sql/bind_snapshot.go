@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/readoptions"
 )
 
@@ -20,11 +21,11 @@ func (b *binder) tableAt(e *ast.Source, written string, at int) (*rel, error) {
 	t, err := b.cat.Table(readoptions.WithTable(b.ctx, e.Options.SQL.Table), b.inPath(written))
 	switch {
 	case errors.Is(err, ErrNoTable):
-		return nil, b.wrap(at, onlyLakehouse, err)
+		return nil, b.Wrap(at, syntax.OnlyLakehouse, err)
 	case err != nil:
-		return nil, b.wrap(at, "", err)
+		return nil, b.Wrap(at, "", err)
 	case !t.Traits().Typed:
-		return nil, b.errorf(at, "", onlyLakehouse)
+		return nil, b.Errorf(at, "", syntax.OnlyLakehouse)
 	}
-	return scanOf(t, t.Kinds()).as(aliasOf(e, b.value(at))), b.charge(at, len(t.Fields()))
+	return scanOf(t, t.Kinds()).as(aliasOf(e, b.Value(at))), b.charge(at, len(t.Fields()))
 }

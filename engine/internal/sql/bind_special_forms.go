@@ -21,10 +21,10 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	if b.dialect.Rules().formulas && slices.ContainsFunc(xs, isList) {
+	if b.Dialect.Rules().Formulas && slices.ContainsFunc(xs, isList) {
 		return b.applyFunc(function.BuiltIn("LIST_CONCAT"), tok, xs)
 	}
-	if b.dialect.Rules().concatKeepsNull {
+	if b.Dialect.Rules().ConcatKeepsNull {
 		return b.apply(tok, "CONCAT", xs...)
 	}
 	return b.apply(tok, "CONCAT_WS", append([]plan.Expr{&plan.Const{Value: column.StringValue("")}}, xs...)...)
@@ -72,7 +72,7 @@ func (b *binder) now(x plan.Expr) plan.Expr {
 // dateForm binds DATE(x) and DATETIME(x), also with the modifiers of SQLite, such as '-7 days' and
 // 'start of month'.
 func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
-	name := strings.ToUpper(b.value(tok))
+	name := strings.ToUpper(b.Value(tok))
 	if err := b.wantArgs(tok, 1, 1<<20, args, name+"(date)"); err != nil {
 		return nil, err
 	}
@@ -83,10 +83,10 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	x = b.now(x)
 	for _, e := range args[1:] {
 		at := start(e)
-		if v, ok := e.(*ast.Literal); !ok || !b.isString(v.Hi) {
-			return nil, b.errorf(at, "write date + INTERVAL n unit", "%s takes a date, and strings such as '-7 days'", name)
+		if v, ok := e.(*ast.Literal); !ok || !b.IsString(v.Hi) {
+			return nil, b.Errorf(at, "write date + INTERVAL n unit", "%s takes a date, and strings such as '-7 days'", name)
 		}
-		if unit, ok := strings.CutPrefix(strings.ToLower(b.value(at)), "start of "); ok {
+		if unit, ok := strings.CutPrefix(strings.ToLower(b.Value(at)), "start of "); ok {
 			x, err = b.apply(at, "DATE_TRUNC", &plan.Const{Value: column.StringValue(unit)}, x)
 		} else {
 			x, err = b.shiftByText("DATE_ADD", x, at, at)
@@ -101,12 +101,12 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
 func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	marks, between := "{}", []string{": ", ", "}
-	if b.is(tok, "json_array", "json_build_array", "jsonb_build_array") {
+	if b.Is(tok, "json_array", "json_build_array", "jsonb_build_array") {
 		marks, between = "[]", []string{", "}
 	} else if len(args)%2 == 1 {
-		return nil, b.errorf(tok, "", "%s needs a value for each name", strings.ToUpper(b.value(tok)))
+		return nil, b.Errorf(tok, "", "%s needs a value for each name", strings.ToUpper(b.Value(tok)))
 	}
-	compact := b.dialect.Rules().compactJSON && b.is(tok, "json_object", "json_array")
+	compact := b.Dialect.Rules().CompactJSON && b.Is(tok, "json_object", "json_array")
 	for i := 0; compact && i < len(between); i++ {
 		between[i] = strings.TrimSpace(between[i])
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -30,7 +30,7 @@ func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item
 		name = a.Alias
 	}
 	if name == nil || (a.Alias == nil) != (word != "REPLACE" && word != "RENAME") {
-		return nil, s.errorf(at, "write * EXCLUDE (a, b), * REPLACE (expression AS a) or * RENAME (a AS b)", "wrong element of %s", word)
+		return nil, s.Errorf(at, "write * EXCLUDE (a, b), * REPLACE (expression AS a) or * RENAME (a AS b)", "wrong element of %s", word)
 	}
 	table := strings.Join(name.Qualifiers, ".")
 	named := func(it item) bool {
@@ -39,7 +39,8 @@ func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item
 	}
 	i := slices.IndexFunc(items, named)
 	if i < 0 && word != "" {
-		return nil, s.codedErrorf(sqlstate.UndefinedColumn, name.Hi, DidYouMean(name.Name, itemNames(items)), "* has no column %s", name.Name)
+		return nil, s.CodedErrorf(sqlstate.UndefinedColumn, name.Hi, syntax.DidYouMean(name.Name, itemNames(items)),
+			"* has no column %s", name.Name)
 	}
 	var err error
 	switch word {

@@ -119,7 +119,7 @@ func (b *binder) mostFrequent(x, k plan.Expr, tok int, sc *scope) (plan.Expr, er
 		n, _ = eval.Constant(k)
 	}
 	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
-		return nil, b.errorf(tok, "", "the k of %s must be a whole number from 1 to %d", function.ApproxTopK.Usage, function.MaxRows)
+		return nil, b.Errorf(tok, "", "the k of %s must be a whole number from 1 to %d", function.ApproxTopK.Usage, function.MaxRows)
 	}
 	element := plan.AsJSON(x)
 	nested := &plan.Const{Value: column.BoolValue(plan.TypeOf(element).IsNested())}

@@ -17,7 +17,7 @@ func (b *binder) structUpdate(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if !plan.KindOf(s).IsStruct() {
-		return nil, b.errorf(e.Lo, "", "STRUCT_UPDATE needs a STRUCT, not %s", plan.TypeOf(s).Brief())
+		return nil, b.Errorf(e.Lo, "", "STRUCT_UPDATE needs a STRUCT, not %s", plan.TypeOf(s).Brief())
 	}
 	*b.allMembers = true
 	var names []string
@@ -29,7 +29,7 @@ func (b *binder) structUpdate(e *ast.Call, sc *scope) (plan.Expr, error) {
 	for _, arg := range e.Args[1:] {
 		member, ok := arg.(*ast.Named)
 		if !ok {
-			return nil, b.errorf(start(arg), "write name := value", "a member needs a name")
+			return nil, b.Errorf(start(arg), "write name := value", "a member needs a name")
 		}
 		at := slices.Index(names, member.Name)
 		if at < 0 {
@@ -39,7 +39,7 @@ func (b *binder) structUpdate(e *ast.Call, sc *scope) (plan.Expr, error) {
 			at, names, values = len(names), append(names, ""), append(values, nil)
 		}
 		if assigned[at] {
-			return nil, b.codedErrorf(sqlstate.DuplicateColumn, start(arg), "", "STRUCT_UPDATE has two values for %s", member.Name)
+			return nil, b.CodedErrorf(sqlstate.DuplicateColumn, start(arg), "", "STRUCT_UPDATE has two values for %s", member.Name)
 		}
 		assigned[at], names[at] = true, member.Name
 		if values[at], err = b.expr(member.X, sc); err != nil {

@@ -3,10 +3,10 @@ package sql
 import (
 	"strconv"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -29,7 +29,7 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(e)}, nil
 	}
 	if len(r.cols) != 1 {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
 	q := &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}
 	if e.Array {
@@ -42,14 +42,14 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 func (b *binder) inner(e *ast.Subquery, around *scope) (*rel, error) {
 	r, err := b.query(e.Query, around)
 	if err == nil && plan.ReadsWorking(r.node) {
-		err = b.errorf(e.Lo, "join it in FROM", "a recursive query cannot use itself in a subquery")
+		err = b.Errorf(e.Lo, "join it in FROM", "a recursive query cannot use itself in a subquery")
 	}
 	return r, err
 }
 
 // positioned returns a function that adds the position of q to an error.
 func (b *binder) positioned(q *ast.Subquery) func(error) error {
-	return func(err error) error { return b.wrap(q.Query.Lo, "", err) }
+	return func(err error) error { return b.Wrap(q.Query.Lo, "", err) }
 }
 
 // quantified binds a comparison with ANY or ALL of the rows of a subquery, or the values of a list.
@@ -112,9 +112,9 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if len(r.cols) != len(xs) {
 		want := "one column"
 		if len(xs) > 1 {
-			want = count(len(xs), "column")
+			want = syntax.Count(len(xs), "column")
 		}
-		e := b.errorf(start(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
+		e := b.Errorf(start(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
 		if len(xs) == 1 {
 			e.Code = sqlstate.SyntaxError
 		}
@@ -133,7 +133,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		b.inOneZone(sides)
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
 		}
 		keys, err := plan.Keys(false, sides...)
 		if err != nil {

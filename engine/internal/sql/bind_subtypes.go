@@ -41,7 +41,7 @@ func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
 		return toBlob(x), nil
 	}
 	call := plan.TypedCall(function.ToBytea, blobType, x)
-	if b.dialect.Rules().escapedBytes {
+	if b.Dialect.Rules().EscapedBytes {
 		call = plan.TypedCall(function.UnescapeBytes.Strict, blobType, x)
 	}
 	if !b.isQuoted(x) {

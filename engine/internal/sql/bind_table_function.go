@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -15,7 +16,8 @@ const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FR
 
 func isTableFunction(name string) bool {
 	name = strings.ToLower(name)
-	return readers[name] || listTables[name] || pgcatalog.IsTableList(name) || keywordIn(name, "generate_series", "range", "read_text", "glob")
+	return syntax.Readers[name] || listTables[name] || pgcatalog.IsTableList(name) || syntax.KeywordIn(name,
+		"generate_series", "range", "read_text", "glob")
 }
 
 // tableFunction binds a call in FROM.
@@ -36,7 +38,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.series(call, name, outer)
 	case f == "parquet_metadata":
 		r, err = b.parquetMetadata(call)
-	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && b.lookup(call).isScalar():
+	case b.Dialect.Rules().ScalarsInFrom && !isTableFunction(f) && b.lookup(call).isScalar():
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
 		r, err = b.macroTable(call, outer)
@@ -60,8 +62,8 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 	case err != nil:
 		return nil, err
 	case !path.Valid || path.Type != column.String:
-		return nil, b.errorf(at, "", "%s takes the name of a file", call.Name)
-	case readers[strings.ToLower(call.Name)]:
+		return nil, b.Errorf(at, "", "%s takes the name of a file", call.Name)
+	case syntax.Readers[strings.ToLower(call.Name)]:
 		return b.file(e, path.Str, at)
 	}
 	var patterns []string
@@ -79,7 +81,7 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 	for _, pattern := range patterns {
 		rows, err := b.cat.ListFiles(b.ctx, pattern, call.Name != "GLOB")
 		if err != nil {
-			return nil, b.wrap(at, "", err)
+			return nil, b.Wrap(at, "", err)
 		}
 		v.Rows = append(v.Rows, rows...)
 	}

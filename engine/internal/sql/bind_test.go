@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // TestData runs the scripts in testdata; -rewrite updates them. The commands are
@@ -31,9 +32,9 @@ func TestData(t *testing.T) {
 				cat = newCatalogue(d.Input)
 				return "ok"
 			case "bind":
-				var dialect Dialect
+				var dialect syntax.Dialect
 				if d.HasArg("dialect") {
-					dialect = MySQL
+					dialect = syntax.MySQL
 				}
 				b, err := bindText(d.Input, cat, dialect)
 				if err != nil {
@@ -45,7 +46,7 @@ func TestData(t *testing.T) {
 				}
 				return out
 			case "columns":
-				b, err := bindText(d.Input, cat, Standard)
+				b, err := bindText(d.Input, cat, syntax.Standard)
 				if err != nil {
 					return detail(err)
 				}
@@ -57,7 +58,7 @@ func TestData(t *testing.T) {
 			case "errors":
 				var out strings.Builder
 				for line := range strings.Lines(d.Input) {
-					b, err := bindText(line, cat, Standard)
+					b, err := bindText(line, cat, syntax.Standard)
 					if err != nil {
 						out.WriteString(oneLine(err) + "\n")
 						continue
@@ -72,7 +73,7 @@ func TestData(t *testing.T) {
 				}
 				return describe(st)
 			case "split":
-				stmts, rest := Split(d.Input)
+				stmts, rest := syntax.Split(d.Input)
 				return fmt.Sprintf("%q\nrest %q", stmts, rest)
 			}
 			d.Fatalf(t, "unknown command %s", d.Cmd)
@@ -81,22 +82,22 @@ func TestData(t *testing.T) {
 	})
 }
 
-func bindText(text string, cat Catalogue, d Dialect) (*Bound, error) {
+func bindText(text string, cat Catalogue, d syntax.Dialect) (*Bound, error) {
 	st, err := ParserOf(d).Parse(text)
 	if err != nil {
 		return nil, err
 	}
 	switch st := st.(type) {
-	case *Select:
+	case *syntax.Select:
 		return Bind(context.Background(), st.Query, cat, nil)
-	case *CreateTableAs:
+	case *syntax.CreateTableAs:
 		return Bind(context.Background(), st.Query, cat, nil)
 	}
 	return nil, fmt.Errorf("%s has no query", st.Properties().Kind)
 }
 
 func detail(err error) string {
-	var e *Error
+	var e *syntax.Error
 	if errors.As(err, &e) {
 		return e.Detail()
 	}
@@ -105,7 +106,7 @@ func detail(err error) string {
 
 // oneLine returns an error and its hint without the place.
 func oneLine(err error) string {
-	var e *Error
+	var e *syntax.Error
 	switch {
 	case !errors.As(err, &e):
 		return "not an *Error: " + err.Error()
@@ -116,27 +117,27 @@ func oneLine(err error) string {
 }
 
 // describe returns a statement and its queries as text.
-func describe(st Statement) string {
+func describe(st syntax.Statement) string {
 	s := fmt.Sprintf("%T", st)
 	switch st := st.(type) {
-	case *Select:
+	case *syntax.Select:
 		return s + " " + st.Query.Text()
-	case *Load:
+	case *syntax.Load:
 		o := st.Options
 		text := fmt.Sprintf("%s %v into %v columns=%v onError=%v onMismatch=%v sample=%d from=%d len=%d", s, st.Path, st.Table, o.Columns, o.OnError, o.OnMismatch, o.Sample, o.From, o.Len)
 		if st.FromNode {
 			text += fmt.Sprintf(" fromNode fromAll=%v", st.FromAll)
 		}
 		return text
-	case *Explain:
+	case *syntax.Explain:
 		return fmt.Sprintf("%s analyze=%v %s", s, st.Analyze, st.Query.Text())
-	case *CreateTableAs:
+	case *syntax.CreateTableAs:
 		return fmt.Sprintf("%s %v ifNotExists=%v %s", s, st.Name, st.IfNotExists, st.Query.Text())
-	case *CreateView:
+	case *syntax.CreateView:
 		return fmt.Sprintf("%s %v replace=%v %s", s, st.Name, st.Replace, st.Query.Text())
-	case *Change:
+	case *syntax.Change:
 		return fmt.Sprintf("%s %s %v", s, st.Kind, st.Table)
-	case *Copy:
+	case *syntax.Copy:
 		options := ""
 		if !reflect.DeepEqual(st.Options, format.Options{}) {
 			options = fmt.Sprintf(" %+q", fmt.Sprintf("%+v", st.Options))

@@ -7,12 +7,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 // TypedArg returns v, which is NULL or a value of type t, as the value of a parameter of that type.
 // A DECIMAL has no fixed scale, so that it is not rounded to that of its context.
-func TypedArg(v column.Value, t collate.Type) Arg {
+func TypedArg(v column.Value, t collate.Type) syntax.Arg {
 	if !v.Valid {
 		v = column.Null(t.Storage)
 	}
@@ -21,12 +22,12 @@ func TypedArg(v column.Value, t collate.Type) Arg {
 	} else if t.IsList() && t.Elem().Of == column.Decimal {
 		t = collate.ListOf(floatType)
 	}
-	return Arg{Value: v, Kind: t.Kind, Typed: true}
+	return syntax.Arg{Value: v, Kind: t.Kind, Typed: true}
 }
 
 // NullArgs returns a typed NULL for each type.
-func NullArgs(types []collate.Type) []Arg {
-	args := make([]Arg, len(types))
+func NullArgs(types []collate.Type) []syntax.Arg {
+	args := make([]syntax.Arg, len(types))
 	for i, t := range types {
 		args[i] = TypedArg(column.Value{}, t)
 	}
@@ -35,7 +36,7 @@ func NullArgs(types []collate.Type) []Arg {
 
 // BindTypes is Bind without the values of the parameters, for a plan that will not run. types has
 // one for each parameter. BindTypes replaces collate.Unknown by the type of the context, or text.
-func BindTypes(ctx context.Context, q *Query, cat Catalogue, types []collate.Type) (*Bound, error) {
+func BindTypes(ctx context.Context, q *syntax.Query, cat Catalogue, types []collate.Type) (*Bound, error) {
 	if slices.Contains(types, collate.Unknown) {
 		// An error comes again below, unless an open parameter caused it.
 		inferring := purpose{noValues: true, inference: &inference{types: types, seen: map[ast.Expr]bool{}}}
@@ -54,7 +55,7 @@ func TextForUnknown(types []collate.Type) {
 	}
 }
 
-func (b *binder) isTyped(i int) bool { return b.kind(i) == param && b.params[i].Typed }
+func (b *binder) isTyped(i int) bool { return b.Kind(i) == syntax.ParamToken && b.params[i].Typed }
 
 // hasTyped reports whether a typed parameter is written in e.
 func (b *binder) hasTyped(e ast.Expr) bool {
@@ -71,7 +72,7 @@ func (b *binder) hasTyped(e ast.Expr) bool {
 func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 	a := b.params[i]
 	if b.inference != nil {
-		a = TypedArg(a.Value, b.inference.types[a.index])
+		a = TypedArg(a.Value, b.inference.types[a.Index])
 	}
 	c := &plan.Const{Value: a.Value, Kind: a.Kind}
 	if a.Kind.AnyScale && a.Value.Str != "" { // its digits may only state a display scale
@@ -125,23 +126,23 @@ func (b *binder) listParam(q *ast.Quantified) *ast.Quantified {
 }
 
 // QueryIn returns the query or the Change that a statement is or has. Both may be nil.
-func QueryIn(st Statement) (*Query, *Change) {
+func QueryIn(st syntax.Statement) (*syntax.Query, *syntax.Change) {
 	switch st := st.(type) {
-	case *Select:
+	case *syntax.Select:
 		return st.Query, nil
-	case *Change:
+	case *syntax.Change:
 		return nil, st
-	case *Explain:
+	case *syntax.Explain:
 		return st.Query, st.Change
-	case *CreateTableAs:
+	case *syntax.CreateTableAs:
 		return st.Query, nil
-	case *Copy:
+	case *syntax.Copy:
 		return st.Query, nil
-	case *Describe:
+	case *syntax.Describe:
 		return st.Query, nil
-	case *Summarize:
+	case *syntax.Summarize:
 		return st.Query, nil
-	case *SetVariable:
+	case *syntax.SetVariable:
 		return st.Query, nil
 	}
 	return nil, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
@@ -23,7 +24,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	}
 	*b.showsTypes = true
 	switch {
-	case !b.dialect.Rules().fullTypeOf:
+	case !b.Dialect.Rules().FullTypeOf:
 		return stringConst(x.Type().String()), nil
 	case plan.IsAlwaysNull(x) && x.Type() == column.Bool:
 		return stringConst(nameInDuckDB(collate.Unknown)), nil
@@ -31,7 +32,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	return stringConst(nameInDuckDB(plan.TypeOf(x))), nil
 }
 
-// nameInDuckDB returns TYPEOF of a value under the rule fullTypeOf.
+// nameInDuckDB returns TYPEOF of a value under the rule FullTypeOf.
 func nameInDuckDB(t collate.Type) string {
 	switch {
 	case t.IsList():
@@ -45,7 +46,7 @@ func nameInDuckDB(t collate.Type) string {
 	case t.IsEnum():
 		labels := t.Labels()
 		for i := range labels {
-			labels[i] = QuoteString(labels[i])
+			labels[i] = syntax.QuoteString(labels[i])
 		}
 		return "ENUM(" + strings.Join(labels, ", ") + ")"
 	case t.Domain == collate.OtherNumeric && t.Length > 0:
@@ -63,7 +64,7 @@ func structInDuckDB(t collate.Type) string {
 	for i, m := range t.Members() {
 		members = append(members, nameInDuckDB(m.Type))
 		if !row {
-			members[i] = strings.ReplaceAll(Name(m.Name), "`", `"`) + " " + members[i]
+			members[i] = strings.ReplaceAll(syntax.Name(m.Name), "`", `"`) + " " + members[i]
 		}
 	}
 	switch {

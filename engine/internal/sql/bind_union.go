@@ -40,10 +40,10 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		l, r = l.named(names), r.named(names)
 	}
 	if len(l.cols) != len(r.cols) {
-		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
+		return nil, b.CodedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
 	l, r = b.numbersAsTexts(l, r), b.numbersAsTexts(r, l)
-	if !b.dialect.Rules().labelsNeedCasts {
+	if !b.Dialect.Rules().LabelsNeedCasts {
 		l, r = withLabelLiterals(l, r), withLabelLiterals(r, l)
 	}
 	l, r = b.withFloat32s(l, r)
@@ -60,7 +60,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		default:
 			var ok bool
 			if types[i], _, ok = plan.Unify(columnOf(l.cols, i), columnOf(r.cols, i)); !ok {
-				return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them", "column %d of the %s, %s, is %s in the SELECT before and %s in this one", i+1, o.Op, l.cols[i].name, lt, rt)
+				return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them", "column %d of the %s, %s, is %s in the SELECT before and %s in this one", i+1, o.Op, l.cols[i].name, lt, rt)
 			}
 		}
 	}
@@ -76,7 +76,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	} else {
 		var err error
 		if out.node, err = compareRows(left, right, o); err != nil {
-			return nil, b.wrap(start(o.Body), "", err)
+			return nil, b.Wrap(start(o.Body), "", err)
 		}
 	}
 	for i := range types {

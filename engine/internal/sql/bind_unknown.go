@@ -3,19 +3,20 @@ package sql
 import (
 	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 func (b *binder) unknownFunction(name string, tok int) error {
-	hint := foreignFunctions[name]
+	hint := syntax.ForeignFunctions[name]
 	if hint == "" {
 		hint = "SHOW FUNCTIONS lists them"
 		if n := nearestFunction(name); n != "" {
 			hint = "did you mean " + n + "?"
 		}
 	}
-	return b.codedErrorf(sqlstate.UndefinedFunction, tok, hint, "unknown function %s", name).because(errUnknownFunction)
+	return b.CodedErrorf(sqlstate.UndefinedFunction, tok, hint, "unknown function %s", name).Because(errUnknownFunction)
 }
 
 // nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype
@@ -26,7 +27,7 @@ func nearestFunction(name string) string {
 	}
 	var names []string
 	for _, f := range allFunctions() {
-		isCalled := f.class != "operator" && (f.as.exists() || slices.Contains(castNames, f.name))
+		isCalled := f.class != "operator" && (f.as.exists() || slices.Contains(syntax.CastNames, f.name))
 		for _, n := range f.names() {
 			if isCalled && n[0] == name[0] {
 				names = append(names, n)

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -57,11 +57,11 @@ func (b *binder) asList(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case plan.IsAlwaysNull(x):
 		return &plan.Const{Value: column.Null(column.String), Kind: collate.ListOf(collate.Unknown).Kind}, nil
 	case t.IsStruct():
-		return nil, b.errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.textOf(e))
+		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.textOf(e))
 	case t.IsMap():
-		return nil, b.errorf(start(e), "take its MAP_KEYS, MAP_VALUES or MAP_ENTRIES", "%s is a map, not a list", b.textOf(e))
+		return nil, b.Errorf(start(e), "take its MAP_KEYS, MAP_VALUES or MAP_ENTRIES", "%s is a map, not a list", b.textOf(e))
 	case t.Storage != column.String || !t.IsNested() && t.Collation().Of != column.NoKind:
-		return nil, b.errorf(start(e), "", "%s is %s, not a list", b.textOf(e), t)
+		return nil, b.Errorf(start(e), "", "%s is %s, not a list", b.textOf(e), t)
 	}
 	return x, nil
 }
@@ -84,7 +84,7 @@ func (sc *scope) mayUnnest() bool {
 // structs, whose members become columns.
 func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err error) {
 	if !sc.mayUnnest() {
-		return nil, 0, b.errorf(e.Lo, unnestHint, "%s cannot be used here", e.Name)
+		return nil, 0, b.Errorf(e.Lo, unnestHint, "%s cannot be used here", e.Name)
 	}
 	if depth, err = b.unnestDepth(e); err == nil {
 		x, err = b.expr(e.Args[0], sc)
@@ -137,7 +137,7 @@ func (b *binder) unnestDepth(e *ast.Call) (int, error) {
 			depth = int(min(v.Int, collate.MaxDepth))
 		case name == keepParents && v.Valid:
 		case name != subscriptsFunc.Name || v.Int != 1:
-			return 0, b.errorf(start(arg), "write "+usage, "wrong argument of %s", e.Name)
+			return 0, b.Errorf(start(arg), "write "+usage, "wrong argument of %s", e.Name)
 		}
 	}
 	return cmp.Or(depth, recursive), nil
@@ -158,11 +158,11 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	}
 	items := appendMembers(nil, it, depth, "", slices.ContainsFunc(e.Args, func(arg ast.Expr) bool {
 		named, ok := arg.(*ast.Named)
-		return ok && strings.EqualFold(named.Name, keepParents) && !keywordIn(s.textOf(named.X), "false", "0")
+		return ok && strings.EqualFold(named.Name, keepParents) && !syntax.KeywordIn(s.textOf(named.X), "false", "0")
 	}))
 	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {
-		return nil, s.errorf(e.Lo, "", "%s has no members", s.textOf(e.Args[0]))
+		return nil, s.Errorf(e.Lo, "", "%s has no members", s.textOf(e.Args[0]))
 	}
 	return items, s.charge(e.Lo, len(items)*s.size(x))
 }
@@ -191,7 +191,7 @@ func (s *selectBinder) unnest() error {
 	s.mapResults(func(e plan.Expr) plan.Expr { results = append(results, e); return e })
 	for n := s.node; n != s.source && len(n.Inputs()) > 0; n = n.Inputs()[0] {
 		if c := outermostUnnests(plan.Exprs(n)); c != nil {
-			return s.errorf(s.at, unnestHint, "%s cannot be used in an aggregate, a window, HAVING or QUALIFY", c[0].Func.Name)
+			return s.Errorf(s.at, unnestHint, "%s cannot be used in an aggregate, a window, HAVING or QUALIFY", c[0].Func.Name)
 		}
 	}
 	s.expand(results)

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 // listTables has the functions in FROM that make rows of nested values.
-var listTables = wordSet("unnest", "generate_subscripts", "json_each")
+var listTables = syntax.WordSet("unnest", "generate_subscripts", "json_each")
 
 // listTable binds one of listTables. The columns of UNNEST have the name of the table.
 func (b *binder) listTable(e *ast.Source, call *ast.Call, name string, outer *scope) (r *rel, err error) {
@@ -53,7 +53,7 @@ func (b *binder) unnestTable(f *plan.FlatMap, e *ast.Source, call *ast.Call, nam
 	}
 	for i, arg := range args {
 		if named, ok := arg.(*ast.Named); ok {
-			return nil, b.errorf(start(arg), "write FROM t, LATERAL (SELECT "+b.textOf(call)+")", "%s is an option of UNNEST in the SELECT list", named.Name)
+			return nil, b.Errorf(start(arg), "write FROM t, LATERAL (SELECT "+b.textOf(call)+")", "%s is an option of UNNEST in the SELECT list", named.Name)
 		}
 		x, err := b.expr(arg, sc)
 		if err == nil {

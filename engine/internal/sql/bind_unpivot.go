@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // unpivoted is an element of the list of UNPIVOT, which becomes a row.
@@ -110,12 +111,13 @@ func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error)
 	for _, written := range u.Columns {
 		parts := partsOf(written.X)
 		if len(parts) != len(u.Values) {
-			return nil, s.errorf(start(written.X), "", "UNPIVOT has %s here, but names for %s", count(len(parts), "column"), count(len(u.Values), "value"))
+			return nil, s.Errorf(start(written.X), "", "UNPIVOT has %s here, but names for %s",
+				syntax.Count(len(parts), "column"), syntax.Count(len(u.Values), "value"))
 		}
 		var items []item
 		for _, x := range parts {
-			if l, ok := x.(*ast.Literal); ok && s.kind(l.Lo) == stringLit {
-				x = &ast.Name{Span: l.Span, Name: s.value(l.Lo)}
+			if l, ok := x.(*ast.Literal); ok && s.Kind(l.Lo) == syntax.StringToken {
+				x = &ast.Name{Span: l.Span, Name: s.Value(l.Lo)}
 			}
 			more, err := s.listItems(&ast.Item{X: x, Columns: written.Columns}, s.scope(inUnpivot))
 			if err != nil {
@@ -124,7 +126,7 @@ func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error)
 			items = append(items, more...)
 		}
 		if len(parts) > 1 && len(items) != len(parts) {
-			return nil, s.errorf(start(written.X), "", "UNPIVOT needs single columns in parentheses")
+			return nil, s.Errorf(start(written.X), "", "UNPIVOT needs single columns in parentheses")
 		}
 		for group := range slices.Chunk(items, len(parts)) {
 			row, err := s.unpivotRow(group, written.Alias)
@@ -135,7 +137,7 @@ func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error)
 		}
 	}
 	if rows == nil {
-		return nil, s.errorf(u.Lo, "", "UNPIVOT needs at least one column")
+		return nil, s.Errorf(u.Lo, "", "UNPIVOT needs at least one column")
 	}
 	return rows, nil
 }
@@ -151,7 +153,7 @@ func (s *selectBinder) unpivotRow(items []item, alias *ast.Name) (unpivoted, err
 		case it.alias: // of * RENAME
 			names = append(names, it.name)
 		case len(cols) > 1, len(cols) == 0 && len(items) == 1 && !has[*plan.Param](it.expr):
-			return row, s.errorf(it.tok, "", "a value of UNPIVOT needs exactly one column, or a name after AS")
+			return row, s.Errorf(it.tok, "", "a value of UNPIVOT needs exactly one column, or a name after AS")
 		case len(cols) == 1:
 			names = append(names, s.cols[cols[0]].name)
 		case has[*plan.Param](it.expr):
@@ -185,7 +187,7 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	b.inOneZone(values)
 	t, bad, ok := plan.CommonType(values...)
 	if !ok {
-		return scopeCol{}, b.errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t.Storage)
+		return scopeCol{}, b.Errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t.Storage)
 	}
 	for r, row := range rows {
 		row.values[i] = plan.Convert(values[r], t.Storage)

@@ -14,8 +14,8 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
 	for i := 0; i < len(of) && err == nil; i++ {
 		col, e := of[i], a.Values[i]
-		if col == b.target.Identity && (b.target.Always || b.isDefault(e)) {
-			return nil, nil, b.codedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
+		if col == b.Target.Identity && (b.Target.Always || b.isDefault(e)) {
+			return nil, nil, b.CodedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
 		}
 		unchanged[col] = false
 		values[col], err = b.assigned(e, col, sc)
@@ -24,8 +24,8 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 }
 
 func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
-	width := len(b.target.Columns)
-	r, err := b.scanWithCTID(b.target.Rows, width)
+	width := len(b.Target.Columns)
+	r, err := b.scanWithCTID(b.Target.Rows, width)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 			return nil, err
 		}
 		if _, constant := x.(*plan.Const); constant {
-			return nil, b.errorf(start(k.X), "", "ORDER BY needs the name of a column here")
+			return nil, b.Errorf(start(k.X), "", "ORDER BY needs the name of a column here")
 		}
 		b.warnIfUnclear(x)
 		keys = append(keys, sortKeys(k, x)...)

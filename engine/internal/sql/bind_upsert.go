@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -19,8 +20,8 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 		return nil, err
 	}
 	var all, given []int
-	for i, k := range b.target.Keys {
-		same := func(o int) bool { return sameColumns(k.Columns, b.target.Keys[o].Columns) }
+	for i, k := range b.Target.Keys {
+		same := func(o int) bool { return sameColumns(k.Columns, b.Target.Keys[o].Columns) }
 		if u.Columns != nil && !sameColumns(k.Columns, named) || u.Constraint != nil && !strings.EqualFold(u.Constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
 			continue
 		}
@@ -29,10 +30,10 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 			given = append(given, i)
 		}
 	}
-	table, what, columns := Name(b.change.Table.Name), "", "column, …"
+	table, what, columns := syntax.Name(b.Change.Table.Name), "", "column, …"
 	switch {
 	case len(given) > 1 && (u.Replaces || u.Update.Set != nil):
-		return nil, b.errorf(u.At, "name one: INSERT INTO … ON CONFLICT (column, …) DO UPDATE SET …", "%s has several keys", table)
+		return nil, b.Errorf(u.At, "name one: INSERT INTO … ON CONFLICT (column, …) DO UPDATE SET …", "%s has several keys", table)
 	case given != nil:
 		return given, nil
 	case all != nil: // no row can conflict
@@ -40,10 +41,10 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 	case u.Constraint != nil:
 		what = " called " + u.Constraint.Name
 	case u.Columns != nil:
-		columns = b.tokens.between(u.Columns[0].Lo, u.Columns[len(u.Columns)-1].Hi+1)
+		columns = b.Tokens.Between(u.Columns[0].Lo, u.Columns[len(u.Columns)-1].Hi+1)
 		what = " (" + columns + ")"
 	}
-	return nil, b.codedErrorf(sqlstate.InvalidColumnReference, u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
+	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
 }
 
 func sameColumns(a, b []int) bool {
@@ -59,14 +60,14 @@ func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
 	if err != nil {
 		return nil, err
 	}
-	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.target.Keys))
+	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.Target.Keys))
 	for i, k := range regarded {
-		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.target.Keys[k].Columns); err != nil {
+		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.Target.Keys[k].Columns); err != nil {
 			return nil, b.callError(u.At, err)
 		}
 		// The plan does not see the values that the writer generates or respells.
-		guaranteed[k] = !slices.ContainsFunc(b.target.Keys[k].Columns, func(col int) bool {
-			return col == b.target.Identity || !plan.TypeOf(given.values[col]).Is(b.target.Type(col))
+		guaranteed[k] = !slices.ContainsFunc(b.Target.Keys[k].Columns, func(col int) bool {
+			return col == b.Target.Identity || !plan.TypeOf(given.values[col]).Is(b.Target.Type(col))
 		})
 	}
 	if u.Update.Set == nil && !u.Replaces {
@@ -74,7 +75,7 @@ func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
 		rows.guaranteed = guaranteed
 		return rows, nil
 	}
-	rows, keepsKey, err := b.updateOnConflict(u, given, keys[0], b.target.Keys[regarded[0]].Columns)
+	rows, keepsKey, err := b.updateOnConflict(u, given, keys[0], b.Target.Keys[regarded[0]].Columns)
 	if err == nil && keepsKey {
 		rows.guaranteed = guaranteed
 	}
@@ -100,7 +101,7 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 		rows.from.node, shared = k.Shared(rows.from.node)
 		exprs := slices.Clone(k.Exprs)
 		for i, c := range k.Columns {
-			if t := b.target.Type(c.(*plan.Column).Index); t.StoresDigits() {
+			if t := b.Target.Type(c.(*plan.Column).Index); t.StoresDigits() {
 				exprs[i] = plan.DigitsOf(c)
 			}
 		}
@@ -112,13 +113,13 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 // updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same
 // key, which has the columns keyCols. keepsKey says that it leaves these as they are.
 func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
-	old, width := b.targetRows(), len(b.target.Columns)
+	old, width := b.targetRows(), len(b.Target.Columns)
 	source, written := b.excluded(given)
 	first, cols := len(old.cols), old.cols
 	for i, c := range relOf(source).cols {
 		c.hidden = true
 		if i < width {
-			c.table, c.t = "excluded", b.target.Type(i).Seen()
+			c.table, c.t = "excluded", b.Target.Type(i).Seen()
 		}
 		cols = append(cols, c)
 	}
@@ -131,20 +132,20 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 		source, update.values = key.OneEach(source, true), b.storedRow(cols, first)
 	}
 	several := plan.MaxRows(source) > 1
-	ordered := several && b.change.returning != nil // programs pair these rows with theirs
+	ordered := several && b.Change.Returning != nil // programs pair these rows with theirs
 	if ordered {
 		source = plan.Numbered(source)
 	}
 	j, insert := key.Join(plan.Inner, old.node, source), action{when: ast.OnlySource, acts: true}
-	joined, generated, keepsKey := plan.ColumnsOf(j), b.target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.target.Identity]), true
+	joined, generated, keepsKey := plan.ColumnsOf(j), b.Target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.Target.Identity]), true
 	stays, excluded := b.storedRow(cols, 0), b.storedRow(cols, first)
 	for col, x := range update.values {
 		insert.values = append(insert.values, joined[first+written[col]])
 		switch own := stays[col]; {
-		case plan.Equal(x, excluded[col]) && col == b.target.Identity: // no value is generated for a match
+		case plan.Equal(x, excluded[col]) && col == b.Target.Identity: // no value is generated for a match
 			update.values[col], _ = plan.NewCall("COALESCE", x, own)
-		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.target.Identity):
-			return nil, false, b.errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
+		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.Target.Identity):
+			return nil, false, b.Errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.Target.Columns[b.Target.Identity].Name)
 		case plan.Equal(x, excluded[col]):
 			update.values[col] = insert.values[col]
 		case !plan.Equal(x, own) && slices.Contains(keyCols, col):
@@ -165,12 +166,12 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 // have. written are the columns with the values for its writer, which warns if it changes them.
 func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 	p := &plan.Project{Input: given.from.node, Exprs: slices.Clone(given.values)}
-	for _, f := range b.target.Columns {
+	for _, f := range b.Target.Columns {
 		p.Names = append(p.Names, f.Name)
 	}
 	stored := &plan.Project{Input: p, Exprs: plan.ColumnsOf(p), Names: slices.Clone(p.Names)}
 	for col, x := range plan.ColumnsOf(p) {
-		if stored.Exprs[col] = asStored(x, b.target.declaredType(col)); stored.Exprs[col] != x {
+		if stored.Exprs[col] = asStored(x, b.Target.DeclaredType(col)); stored.Exprs[col] != x {
 			col, stored.Exprs, stored.Names = len(stored.Exprs), append(stored.Exprs, x), append(stored.Names, p.Names[col])
 		}
 		written = append(written, col)

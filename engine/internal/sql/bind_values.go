@@ -31,7 +31,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		}
 		at := start(x)
 		if len(rows) > 0 && len(row) != len(rows[0]) {
-			return nil, b.codedErrorf(sqlstate.SyntaxError, at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
+			return nil, b.CodedErrorf(sqlstate.SyntaxError, at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
 		}
 		if err := b.charge(at, len(row)); err != nil {
 			return nil, err
@@ -62,9 +62,9 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		common, bad, ok := plan.CommonType(all...)
 		t := common.Storage
 		if !ok {
-			return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
+			return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
-		if b.dialect.Rules().valuesFromOne {
+		if b.Dialect.Rules().ValuesFromOne {
 			v.Add("column"+strconv.Itoa(i+1), common)
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)
@@ -125,7 +125,7 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 	}
 	v, err := eval.Cell(x, "VALUES", losses)
 	if err != nil {
-		return nil, b.wrap(start(e), "", err)
+		return nil, b.Wrap(start(e), "", err)
 	}
 	if v.Type != x.Type() && plan.TypeOf(x).IsHuge() {
 		return plan.OfDigits(&plan.Const{Value: v}, plan.TypeOf(x)), nil

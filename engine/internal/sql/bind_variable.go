@@ -18,7 +18,7 @@ func (b *binder) variable(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if session := b.cat.Session(); session != nil {
 		for _, v := range session.Variables() {
 			if strings.EqualFold(v.Name, name.Str) {
-				if v.Kind.Of != column.Decimal && v.isDecimal() { // a HUGEINT beyond INT
+				if v.Kind.Of != column.Decimal && v.IsDecimal() { // a HUGEINT beyond INT
 					return decimalConst(v.Value), err
 				}
 				return &plan.Const{Value: v.Value, Kind: v.Kind}, err

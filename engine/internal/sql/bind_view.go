@@ -7,25 +7,28 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // ParseView parses the text of a view. Its names without a schema are those of public.
-func ParseView(text string) (*Query, error) {
-	s, err := parseStored[*Select](text)
+func ParseView(text string) (*syntax.Query, error) {
+	s, err := parseStored[*syntax.Select](text)
 	if err != nil {
 		return nil, err
 	}
-	s.Query.isView = true
+	s.Query.IsView = true
 	return s.Query, nil
 }
 
 // ParseMacro parses the text of a macro.
-func ParseMacro(text string) (*CreateMacro, error) { return parseStored[*CreateMacro](text) }
+func ParseMacro(text string) (*syntax.CreateMacro, error) {
+	return parseStored[*syntax.CreateMacro](text)
+}
 
-func parseStored[S Statement](text string) (s S, err error) {
+func parseStored[S syntax.Statement](text string) (s S, err error) {
 	word, rest, _ := strings.Cut(text, " ")
-	d, ok := ParseDialect(word)
+	d, ok := syntax.ParseDialect(word)
 	if ok {
 		text = rest
 	}
@@ -43,10 +46,11 @@ const maxViews = 200
 // it, or "".
 func (b *binder) view(at int, database, name, text string) (*rel, error) {
 	if slices.Contains(b.views, name) {
-		return nil, b.errorf(at, "", "view %s uses itself", name).because(errUsesItself)
+		return nil, b.Errorf(at, "", "view %s uses itself", name).Because(errUsesItself)
 	}
 	if len(b.views) >= maxViews {
-		return nil, b.codedErrorf(sqlstate.ProgramLimitExceeded, at, materializeHint, "more than %d views, each of which uses the next", maxViews)
+		return nil, b.CodedErrorf(sqlstate.ProgramLimitExceeded, at, syntax.MaterializeHint,
+			"more than %d views, each of which uses the next", maxViews)
 	}
 	q, err := ParseView(text)
 	if err != nil {
@@ -59,7 +63,7 @@ func (b *binder) view(at int, database, name, text string) (*rel, error) {
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.within(at, "view", name, err)
 	}
-	r, err := v.query(q.body, nil)
+	r, err := v.query(q.Body, nil)
 	if err != nil {
 		return nil, b.within(at, "view", name, err)
 	}
@@ -68,7 +72,7 @@ func (b *binder) view(at int, database, name, text string) (*rel, error) {
 }
 
 // nested returns the binder for the text of a view or macro that b uses.
-func (b *binder) nested(q *Query, name string) *binder {
+func (b *binder) nested(q *syntax.Query, name string) *binder {
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
 	v.defining = b.defining
@@ -82,14 +86,14 @@ const defaultOf = "the default of"
 // within returns an error in the text of a view, a macro or a default at its name.
 func (b *binder) within(at int, what, name string, err error) error {
 	msg, hint := err.Error(), ""
-	if e := (*Error)(nil); errors.As(err, &e) {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		msg, hint = e.Msg, e.Hint
 	}
 	if !errors.As(err, new(namedError)) { // the name of one that this one uses says more
 		msg = what + " " + name + ": " + msg
 	}
-	e := b.errorf(at, hint, "%s", msg)
-	e.Err = nestedCause(err)
+	e := b.Errorf(at, hint, "%s", msg)
+	e.Err = syntax.NestedCause(err)
 	if what != defaultOf {
 		e.Err = Named(e.Err)
 	}

@@ -47,11 +47,11 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	case f == nil && !entry.exists():
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
-		return nil, b.codedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
+		return nil, b.CodedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
 	case !aggregate && (e.Distinct || e.Filter != nil):
-		return nil, b.errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
+		return nil, b.Errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
 	case e.Order != nil && f.WindowOnly() && !f.Picks():
-		return nil, b.errorf(start(e.Order[0].X), "the order belongs after OVER", "%s does not take ORDER BY", e.Name)
+		return nil, b.Errorf(start(e.Order[0].X), "the order belongs after OVER", "%s does not take ORDER BY", e.Name)
 	}
 	if f.WindowOnly() && !f.Picks() {
 		if err := b.noNulls(e); err != nil {
@@ -91,7 +91,7 @@ func (b *binder) noWindow(tok int, name string, sc *scope) error {
 	} else if sc.clause == inWhere || sc.clause == inHaving {
 		hint = "use QUALIFY, which filters rows after the windows"
 	}
-	return b.codedErrorf(sqlstate.WindowingError, tok, hint, "%s is a window function and not allowed in %s", name, place)
+	return b.CodedErrorf(sqlstate.WindowingError, tok, hint, "%s is a window function and not allowed in %s", name, place)
 }
 
 // resolve returns w with the parts that it has from one of the named windows.
@@ -102,14 +102,14 @@ func (b *binder) resolve(w *ast.Window, named []*ast.Window) (*ast.Window, error
 	is := func(o *ast.Window) bool { return strings.EqualFold(o.Name.Name, w.Base.Name) }
 	i := slices.IndexFunc(named, is)
 	if i < 0 {
-		return nil, b.codedErrorf(sqlstate.UndefinedObject, w.Base.Lo, "", "unknown window %s", w.Base.Name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedObject, w.Base.Lo, "", "unknown window %s", w.Base.Name)
 	}
 	base, err := b.resolve(named[i], named[:i])
 	if err != nil {
 		return nil, err
 	}
 	if w.Partition != nil || w.Order != nil && base.Order != nil || w.Frame != nil && base.Frame != nil {
-		return nil, b.errorf(w.Base.Lo, "", "a window can only add an order or a frame to %s, if that has none", w.Base.Name)
+		return nil, b.Errorf(w.Base.Lo, "", "a window can only add an order or a frame to %s, if that has none", w.Base.Name)
 	}
 	return &ast.Window{Partition: base.Partition, Order: slices.Concat(base.Order, w.Order), Frame: cmp.Or(w.Frame, base.Frame)}, nil
 }
@@ -191,7 +191,7 @@ func (b *binder) addCall(g plan.Agg, only plan.Expr, o *over, tok int) (plan.Exp
 		err = c.Check(o.Order)
 	}
 	if err != nil {
-		return nil, b.wrap(tok, "", err)
+		return nil, b.Wrap(tok, "", err)
 	}
 	size := 0
 	for _, x := range plan.Exprs(&plan.Window{Partition: o.Partition, Order: o.Order, Calls: []plan.WindowCall{c}}) {
@@ -212,7 +212,7 @@ func (s *selectBinder) qualify() (err error) {
 		sc.order = keyFirst
 	}
 	if s.qualified, err = s.cond(e, sc); err == nil && s.windows.list == nil {
-		err = s.errorf(start(e)-1, "use WHERE", "QUALIFY needs a window function")
+		err = s.Errorf(start(e)-1, "use WHERE", "QUALIFY needs a window function")
 	}
 	return err
 }

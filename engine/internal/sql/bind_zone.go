@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -18,15 +19,15 @@ import (
 // The body of a formula has that of its call.
 type sessionZone struct {
 	name  string // as package times has it
-	rules *Rules
+	rules *syntax.Rules
 }
 
-func zoneOf(d Dialect, cat Catalogue) sessionZone {
+func zoneOf(d syntax.Dialect, cat Catalogue) sessionZone {
 	switch {
 	case !d.Rules().SessionZones:
 		return sessionZone{}
 	case cat == nil || cat.Session() == nil:
-		return sessionZone{utc, d.Rules()}
+		return sessionZone{syntax.Utc, d.Rules()}
 	}
 	return sessionZone{cat.Session().Zone(), d.Rules()}
 }
@@ -35,7 +36,7 @@ func zoneOf(d Dialect, cat Catalogue) sessionZone {
 func (z sessionZone) exists() bool { return z.name != "" }
 
 // shifts reports whether local times differ from those in UTC.
-func (z sessionZone) shifts() bool { return z.exists() && z.name != utc }
+func (z sessionZone) shifts() bool { return z.exists() && z.name != syntax.Utc }
 
 // read returns the constant s as a value of the kind k.
 func (z sessionZone) read(s string, k collate.Kind, style function.TimeStyle) string {
@@ -130,7 +131,9 @@ func (b *binder) isGoTime(x plan.Expr) bool {
 	return isArg && isGoTime(b.params[at])
 }
 
-func isGoTime(a Arg) bool { return !a.Typed && a.Kind.Of == column.Timestamp && !a.Kind.IsInstant() }
+func isGoTime(a syntax.Arg) bool {
+	return !a.Typed && a.Kind.Of == column.Timestamp && !a.Kind.IsInstant()
+}
 
 // paramInZone is inZone for the value of the parameter at token at, which keeps all its digits.
 func (b *binder) paramInZone(at int, to collate.Type) column.Value {
@@ -220,7 +223,7 @@ func (b *binder) timesBeside(r, other *rel) *rel {
 	for i, x := range exprs {
 		beside := columnOf(other.cols, i)
 		common, _, ok := plan.CommonType(x, beside)
-		switch textWins := b.zone.rules.canonicalText; {
+		switch textWins := b.zone.rules.CanonicalText; {
 		case r.cols[i].null || other.cols[i].null:
 		case textWins && isText(beside) && (plan.IsLength(x) || plan.KindOf(x).Shown().IsTime()):
 			exprs[i] = b.canonicalText(x)
@@ -242,7 +245,7 @@ func (b *binder) timesBeside(r, other *rel) *rel {
 
 // shownValue returns a column of a result as the dialect shows it.
 func (b *binder) shownValue(x plan.Expr) plan.Expr {
-	if b.dialect.Rules().canonicalText {
+	if b.Dialect.Rules().CanonicalText {
 		return withShortDigits(b.canonicalTime(x))
 	}
 	if plan.TypeOf(x).IsNested() && plan.TypeOf(x).HasInstants() {

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -90,9 +91,9 @@ func (b *binder) appliedToInstants(f *function.Func, at int, args []plan.Expr) (
 	case f.Zone == function.OfOffset:
 		call := &ast.Call{Span: ast.Span{Lo: at, Hi: at}, Name: f.Name}
 		part := "TIMESTAMPDIFF(" + strings.TrimPrefix(f.Name, "TIMEZONE_") + ", a, b) % 60"
-		return b.formula(part, call, &scope{}, plan.LocalTime(args[0], utc), local[0])
+		return b.formula(part, call, &scope{}, plan.LocalTime(args[0], syntax.Utc), local[0])
 	case f.Zone == function.KeepsZone && len(instants) == 2:
-		if b.zone.rules.calendarDifferences {
+		if b.zone.rules.CalendarDifferences {
 			return plan.DifferenceInZone(instants[1], instants[0], zone), nil
 		}
 		return inUTC, nil
@@ -191,10 +192,10 @@ func (b *binder) zoneCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, 
 // acrossZones binds x AT TIME ZONE zone. An instant becomes a local time, and a local time an
 // instant.
 func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
-	from, to, kind := b.zoneArgument(zone), plan.Expr(stringConst(utc)), collate.Instant
+	from, to, kind := b.zoneArgument(zone), plan.Expr(stringConst(syntax.Utc)), collate.Instant
 	x = b.now(x)
 	isOpen := plan.KindOf(x).Of != column.Timestamp || b.isGoTime(x)
-	if plan.IsInstant(x) || isOpen && b.zone.rules.prefersInstants {
+	if plan.IsInstant(x) || isOpen && b.zone.rules.PrefersInstants {
 		x, from, to, kind = b.inZone(x, zonedType), to, from, collate.Timestamp
 	}
 	y, err := b.applyFunc(function.BuiltIn("CONVERT_TZ"), tok, []plan.Expr{x, from, to})
@@ -213,8 +214,8 @@ func (b *binder) zoneArgument(zone plan.Expr) plan.Expr {
 	if iv, ok := times.ParseInterval(name); ok && plan.IsLength(zone) && iv == (times.Interval{Micros: iv.Micros}) {
 		return stringConst(times.Offset(int(iv.Micros/1e6), true))
 	}
-	if ahead, ok := times.OffsetOfAbbreviation(name); ok && b.zone.rules.offsetsCountWest {
+	if ahead, ok := times.OffsetOfAbbreviation(name); ok && b.zone.rules.OffsetsCountWest {
 		return stringConst(times.Offset(ahead, true))
 	}
-	return stringConst(b.zone.rules.zoneNamed(name))
+	return stringConst(b.zone.rules.ZoneNamed(name))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -49,11 +50,11 @@ type Catalogue interface {
 // Session is the session of a statement.
 type Session interface {
 	// Variables returns those of SET VARIABLE.
-	Variables() []Arg
+	Variables() []syntax.Arg
 	// Setting returns the value of a setting, by the name that FindSetting has for it.
 	Setting(name string) (value string, ok bool)
 	// SetLater changes a setting if the statement runs.
-	SetLater(Assignment)
+	SetLater(syntax.Assignment)
 	// Strict reports whether the setting strict is on.
 	Strict() bool
 	// Zone returns the time zone, as Rules.Zone does.

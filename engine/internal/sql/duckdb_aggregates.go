@@ -69,7 +69,7 @@ func (b *binder) isOtherBin(e *ast.Call, sc *scope) (plan.Expr, error) {
 }
 
 func (b *binder) noBins(e *ast.Call, x plan.Expr) error {
-	return b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "a histogram of %s has no bins", plan.TypeOf(x).Brief())
+	return b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "a histogram of %s has no bins", plan.TypeOf(x).Brief())
 }
 
 // binnedHistogram binds HISTOGRAM(x, upper bounds) and HISTOGRAM_EXACT(x, values).

@@ -8,29 +8,30 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // This file has the rules for calls and operators that the dialect DuckDB has brought.
 
-// addVariants adds the adjustments of these rules. They replace those of strictFunctions.
-func (t callTable) addVariants(rules *Rules) {
-	if rules.quietFloats {
+// addVariants adds the adjustments of these rules. They replace those of StrictFunctions.
+func (t callTable) addVariants(rules *syntax.Rules) {
+	if rules.QuietFloats {
 		t.result(asWritten, "/", "SQRT", "POW", "LN", "LOG", "LOG10", "LOG2", "ASIN", "ACOS")
 	}
-	if rules.relativeSubstrings {
+	if rules.RelativeSubstrings {
 		t.result(relativeSubstring, "SUBSTRING")
 	}
-	if rules.checkedShifts {
+	if rules.CheckedShifts {
 		t.arguments(checkedShift, "<<")
 	}
-	if rules.canonicalText {
+	if rules.CanonicalText {
 		t.arguments(canonicalTexts, "CONCAT")
 		t.arguments(textsWithEscapes, "CONCAT_WS")
 		t.arguments(elementTexts, "ARRAY_TO_STRING")
 	}
-	if rules.formulas {
+	if rules.Formulas {
 		t.addForms()
 		t.early(ofBuiltIn((*binder).reduceSome), withAliases("LIST_REDUCE")...)
 		t.formulas(duckDBFormulas()...)
@@ -80,11 +81,11 @@ func (b *binder) isArg(x plan.Expr) bool {
 	return ok
 }
 
-// withoutEscape returns the operands of LIKE, with an empty escape under the rule likeHasNoEscape.
+// withoutEscape returns the operands of LIKE, with an empty escape under the rule LikeHasNoEscape.
 func (b *binder) withoutEscape(args []plan.Expr) []plan.Expr {
 	pattern, constant := args[1].(*plan.Const)
 	constant = constant && !b.isArg(pattern)
-	if !b.dialect.Rules().likeHasNoEscape || len(args) > 2 || constant && !strings.Contains(pattern.Value.Str, `\`) {
+	if !b.Dialect.Rules().LikeHasNoEscape || len(args) > 2 || constant && !strings.Contains(pattern.Value.Str, `\`) {
 		return args
 	}
 	return append(args, stringConst(""))
@@ -93,7 +94,7 @@ func (b *binder) withoutEscape(args []plan.Expr) []plan.Expr {
 // writtenRows compares rows such as (a, b). The operator is token at.
 func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, error) {
 	switch {
-	case !b.dialect.Rules().rowsAreValues:
+	case !b.Dialect.Rules().RowsAreValues:
 		return b.rows(name, l, r, at)
 	case name == "=" || name == "<>" || name == "<=>":
 		same, err := b.rows("<=>", l, r, at)
@@ -156,7 +157,7 @@ func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s p
 		return nil, nil, err
 	}
 	if !plan.KindOf(s).IsStruct() {
-		return nil, nil, b.errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
+		return nil, nil, b.Errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
 	}
 	*b.allMembers = true
 	for _, m := range plan.KindOf(s).Members() {
@@ -214,7 +215,7 @@ func (b *binder) glob(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if e.Escape != nil {
-		return nil, b.errorf(start(e.Escape), "", "GLOB takes no ESCAPE")
+		return nil, b.Errorf(start(e.Escape), "", "GLOB takes no ESCAPE")
 	}
 	return b.applyFunc(function.Glob, opAfter(e.Left), args)
 }
@@ -237,7 +238,7 @@ func (s *selectBinder) whereCondition(sc *scope) (plan.Expr, error) {
 
 // keepsNull reports whether f respects NULLs unless its call says otherwise.
 func (b *binder) keepsNull(f *function.Aggregate) bool {
-	return b.dialect.Rules().firstKeepsNull && (f == function.First || f == function.Last)
+	return b.Dialect.Rules().FirstKeepsNull && (f == function.First || f == function.Last)
 }
 
 // arbitrary binds ARBITRARY(x), which is a FIRST that respects NULLs in all dialects.
@@ -255,19 +256,19 @@ func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope)
 	switch {
 	case e.Nulls == "" && len(e.Args) == 1 && b.keepsNull(f):
 		return b.respectNulls(f, e, sc)
-	case f == function.Mode && e.Order != nil && b.dialect.Rules().anyOrderedAggregate:
+	case f == function.Mode && e.Order != nil && b.Dialect.Rules().AnyOrderedAggregate:
 		return b.orderedMode(e, sc)
-	case e.Name == "MEDIAN" && !f.User && len(e.Args) == 1 && f != function.QuantileDisc && b.dialect.Rules().discreteQuantile:
+	case e.Name == "MEDIAN" && !f.User && len(e.Args) == 1 && f != function.QuantileDisc && b.Dialect.Rules().DiscreteQuantile:
 		return b.discreteMedian(e, sc)
-	case f == function.Quantile && e.Name == f.Name && b.dialect.Rules().discreteQuantile:
+	case f == function.Quantile && e.Name == f.Name && b.Dialect.Rules().DiscreteQuantile:
 		return b.ordered(function.QuantileDisc, e, sc)
 	}
 	return nil, nil
 }
 
-// scaled returns the result x of g, with the scale of the rule quantilesKeepScale.
+// scaled returns the result x of g, with the scale of the rule QuantilesKeepScale.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
-	if !b.dialect.Rules().quantilesKeepScale || g.Func != function.Quantile {
+	if !b.Dialect.Rules().QuantilesKeepScale || g.Func != function.Quantile {
 		return x
 	}
 	t := plan.TypeOf(g.Args[0])
@@ -282,7 +283,7 @@ func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
 	return plan.ToDecimal(cut, t.Base())
 }
 
-// smallPart returns a part of the time x under the rule secondsInSmallUnits. whole is the part
+// smallPart returns a part of the time x under the rule SecondsInSmallUnits. whole is the part
 // without that rule.
 func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr, error) {
 	name := map[string]string{"EPOCH": "UNIX_TIMESTAMP", "MICROSECOND": "MICROSECOND"}[unit]
@@ -292,12 +293,12 @@ func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr,
 	return b.byFormula(name, &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: unit}, []plan.Expr{x}, &scope{})
 }
 
-// canonicalName returns the name of a column without an alias under the rule canonicalNames. Rarer
+// canonicalName returns the name of a column without an alias under the rule CanonicalNames. Rarer
 // forms keep their text.
 func (b *binder) canonicalName(e ast.Expr) string {
 	switch e := ast.Bare(e).(type) {
 	case *ast.Call:
-		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || b.kind(e.Hi) != closed {
+		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || b.Kind(e.Hi) != syntax.CloseToken {
 			break
 		}
 		if e.Name == "COUNT" && (len(e.Args) == 0 || isStar(e.Args[0])) {
@@ -311,19 +312,19 @@ func (b *binder) canonicalName(e ast.Expr) string {
 			distinct = "DISTINCT "
 		}
 		name := strings.ToLower(e.Name)
-		if b.kind(e.Lo+1) == open { // it may be a synonym
-			name = strings.ToLower(b.value(e.Lo))
+		if b.Kind(e.Lo+1) == syntax.OpenToken { // it may be a synonym
+			name = strings.ToLower(b.Value(e.Lo))
 		}
 		if name == "coalesce" {
 			name = e.Name
 		}
 		return name + "(" + distinct + strings.Join(args, ", ") + ")"
 	case *ast.Binary:
-		if at := opAfter(e.Left); b.kind(at) == op {
-			return "(" + b.canonicalName(e.Left) + " " + b.raw(at) + " " + b.canonicalName(e.Right) + ")"
+		if at := opAfter(e.Left); b.Kind(at) == syntax.OpToken {
+			return "(" + b.canonicalName(e.Left) + " " + b.Raw(at) + " " + b.canonicalName(e.Right) + ")"
 		}
 	case *ast.Compare:
-		if comparison[e.Op] && !e.Not && e.Op != "<=>" {
+		if syntax.Comparisons[e.Op] && !e.Not && e.Op != "<=>" {
 			return "(" + b.canonicalName(e.Left) + " " + strings.Replace(e.Op, "<>", "!=", 1) + " " + b.canonicalName(e.Right) + ")"
 		}
 	}

@@ -11,22 +11,23 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// This file has the conversions of the rules sizedCasts, canonicalText and wholeIntervals.
+// This file has the conversions of the rules SizedCasts, canonicalText and WholeIntervals.
 
 // readText returns the strict cast of the text x to t, which is not STRING.
 func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
-	if t == column.Int && b.dialect.Rules().sizedCasts {
+	if t == column.Int && b.Dialect.Rules().SizedCasts {
 		return plan.TypedCall(function.RoundedInt, intType, x)
 	}
 	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x)
 }
 
-// sizedCast binds CAST or TRY_CAST under the rule sizedCasts.
+// sizedCast binds CAST or TRY_CAST under the rule SizedCasts.
 func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
 	c, from := e.Type, x
 	*b.varies = *b.varies || b.isArg(x) // the check of its range depends on its value
@@ -156,7 +157,7 @@ func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
 func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 	nested := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && !plan.TypeOf(x).IsAnyJSON() })
 	named := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() && !isRow(plan.TypeOf(x)) && !hasRows(x) })
-	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.dialect.Rules().nestedLiterals; i++ {
+	for i := 0; i < len(xs) && nested >= 0 && err == nil && b.Dialect.Rules().NestedLiterals; i++ {
 		if b.isQuoted(xs[i]) {
 			text, t := xs[i], plan.TypeOf(xs[nested])
 			if xs[i], err = plan.ConvertNested(plan.TypedCall(function.ReadBareText, stringType, text, plan.TypeArg(t)), t); err == nil {
@@ -233,19 +234,19 @@ func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 // asArgument returns x for a function of texts, which under the rule canonicalText sees no other
 // spellings of times.
 func (b *binder) asArgument(x plan.Expr) plan.Expr {
-	if !b.dialect.Rules().canonicalText {
+	if !b.Dialect.Rules().CanonicalText {
 		return x
 	}
 	return b.canonicalTime(x)
 }
 
-// unitCount returns the n of INTERVAL n unit. Under the rule wholeIntervals, only seconds and
+// unitCount returns the n of INTERVAL n unit. Under the rule WholeIntervals, only seconds and
 // milliseconds have a fraction.
 func (b *binder) unitCount(n plan.Expr, unit string) plan.Expr {
-	if !b.dialect.Rules().wholeIntervals || keywordIn(unit, "second", "seconds", "millisecond", "milliseconds") {
+	if !b.Dialect.Rules().WholeIntervals || syntax.KeywordIn(unit, "second", "seconds", "millisecond", "milliseconds") {
 		return n
 	}
-	if s, _ := b.quoted(n); plainNumber().MatchString(s) {
+	if s, _ := b.quoted(n); syntax.PlainNumber().MatchString(s) {
 		n = plan.Convert(n, column.Float)
 	}
 	if n.Type() != column.Float {
@@ -260,10 +261,10 @@ var (
 	groupedDigits   = match.Regexp(`\d+(_\d+)+`)
 )
 
-// signedParts returns the text of an interval. Under the rule wholeIntervals, its sign is only that
+// signedParts returns the text of an interval. Under the rule WholeIntervals, its sign is only that
 // of the first part.
 func (b *binder) signedParts(s string) string {
-	if !b.dialect.Rules().wholeIntervals || !strings.HasPrefix(s, "-") || strings.HasPrefix(s, "-P") {
+	if !b.Dialect.Rules().WholeIntervals || !strings.HasPrefix(s, "-") || strings.HasPrefix(s, "-P") {
 		return s
 	}
 	return unitBeforeDigit().ReplaceAllString(s, "$1 $2")
@@ -350,7 +351,7 @@ func withFiniteFloats(n plan.Node) plan.Node {
 	return p
 }
 
-// isInfinite reports whether x is a constant infinity under the rule finiteResults.
+// isInfinite reports whether x is a constant infinity under the rule FiniteResults.
 func (b *binder) isInfinite(x plan.Expr) bool {
 	if !b.infinite || x.Type() != column.Float || !isConstant(x) {
 		return false

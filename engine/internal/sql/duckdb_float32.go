@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// This file has the rule shortFloats: a FLOAT32 stays one beside all numbers but other FLOATs.
+// This file has the rule ShortFloats: a FLOAT32 stays one beside all numbers but other FLOATs.
 
 var float32Type = collate.Float32.Type()
 
@@ -32,7 +32,7 @@ func toFloat32(x plan.Expr, try bool) plan.Expr {
 
 // asFloat32s converts xs to FLOAT32 if that is their common type, and reports whether it is.
 func (b *binder) asFloat32s(xs []plan.Expr) bool {
-	if !b.dialect.Rules().shortFloats || !slices.ContainsFunc(xs, isFloat32) {
+	if !b.Dialect.Rules().ShortFloats || !slices.ContainsFunc(xs, isFloat32) {
 		return false
 	}
 	converts := func(x plan.Expr) bool {
@@ -55,7 +55,7 @@ func (b *binder) asFloat32s(xs []plan.Expr) bool {
 
 // withFloat32s is asFloat32s for the columns of the two sides of a set operation.
 func (b *binder) withFloat32s(l, r *rel) (*rel, *rel) {
-	for i := 0; i < len(l.cols) && b.dialect.Rules().shortFloats; i++ {
+	for i := 0; i < len(l.cols) && b.Dialect.Rules().ShortFloats; i++ {
 		if xs := []plan.Expr{columnOf(l.cols, i), columnOf(r.cols, i)}; b.asFloat32s(xs) {
 			l, r = l.withColumn(i, xs[0]), r.withColumn(i, xs[1])
 		}

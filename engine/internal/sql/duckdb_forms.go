@@ -12,12 +12,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// addForms adds the variants of the rule formulas that a line of SQL cannot express.
+// addForms adds the variants of the rule Formulas that a line of SQL cannot express.
 func (t callTable) addForms() {
 	t.early(ifPlain((*binder).dateParts), "DATE_PART", "DATEPART")
 	t.early(ifPlain((*binder).emptyStruct), "STRUCT_PACK")
@@ -85,7 +86,7 @@ func (b *binder) dateParts(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) != 2 {
 		return nil, nil
 	}
-	if l, ok := e.Args[0].(*ast.Literal); ok && !b.is(l.Lo, "null") {
+	if l, ok := e.Args[0].(*ast.Literal); ok && !b.Is(l.Lo, "null") {
 		return nil, nil
 	}
 	xs, err := b.exprs(e.Args, sc)
@@ -151,7 +152,7 @@ func (b *binder) emptyStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if len(args) > 1 {
 		if name, ok := b.quoted(args[1]); ok {
-			args[1] = stringConst(cmp.Or(callsOf(b.dialect)[strings.ToUpper(name)].same, name))
+			args[1] = stringConst(cmp.Or(callsOf(b.Dialect)[strings.ToUpper(name)].same, name))
 		}
 	}
 	return args, nil
@@ -190,14 +191,14 @@ func (b *binder) invoke(e *ast.Call, sc *scope) (plan.Expr, error) {
 		f, _ = e.Args[0].(*ast.Lambda)
 	}
 	if f == nil || len(f.Params) != len(e.Args)-1 {
-		return nil, b.errorf(e.Lo, "", "INVOKE takes a lambda, and an argument for each of its parameters")
+		return nil, b.Errorf(e.Lo, "", "INVOKE takes a lambda, and an argument for each of its parameters")
 	}
 	args, err := b.exprs(e.Args[1:], sc)
 	if err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(args, plan.VariesPerRow) {
-		return nil, b.errorf(e.Lo, "use a derived table", "an argument of INVOKE would have another value each time that it is used")
+		return nil, b.Errorf(e.Lo, "use a derived table", "an argument of INVOKE would have another value each time that it is used")
 	}
 	defer func(around []item) { sc.lambdaParams = around }(sc.lambdaParams)
 	for i, p := range f.Params {
@@ -251,8 +252,8 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	}
 	at := slices.IndexFunc(args, isEnum)
 	if at < 0 || len(args) != n {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
-			"%s takes %s of an enum type", e.Name, count(n, "value"))
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "",
+			"%s takes %s of an enum type", e.Name, syntax.Count(n, "value"))
 	}
 	labels := plan.TypeOf(args[at]).Labels()
 	text, _ := json.Marshal(labels)
@@ -304,7 +305,7 @@ func (b *binder) currentSchema(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) > 0 || b.cat.Session() == nil {
 		return nil, nil
 	}
-	return b.builtInMacro(Postgres.String()+" CREATE MACRO m() AS COALESCE(NULLIF(current_schema(), 'public'), 'main')", e, nil, sc)
+	return b.builtInMacro(syntax.Postgres.String()+" CREATE MACRO m() AS COALESCE(NULLIF(current_schema(), 'public'), 'main')", e, nil, sc)
 }
 
 // bucketType gives the result of TIME_BUCKET the type of its time, whatever the width is.

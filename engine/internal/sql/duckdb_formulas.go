@@ -7,10 +7,11 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// duckDBFormulas returns what functions mean under the rule formulas, where that differs.
+// duckDBFormulas returns what functions mean under the rule Formulas, where that differs.
 func duckDBFormulas() []sqlFormula {
 	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	const otherFormat = "s || ' does not have the format ' || f"
@@ -166,18 +167,18 @@ func endsWithNull(_ *ast.Call, args []plan.Expr) bool { return plan.IsAlwaysNull
 func ofAggregate(names ...string) func(*ast.Call, []plan.Expr) bool {
 	return func(_ *ast.Call, args []plan.Expr) bool {
 		name, ok := args[1].(*plan.Const)
-		return ok && keywordIn(name.Value.Str, names...)
+		return ok && syntax.KeywordIn(name.Value.Str, names...)
 	}
 }
 
 func inWeeks(_ *ast.Call, args []plan.Expr) bool {
 	unit, ok := args[0].(*plan.Const)
-	return ok && keywordIn(unit.Value.Str, "week", "weeks", "w")
+	return ok && syntax.KeywordIn(unit.Value.Str, "week", "weeks", "w")
 }
 
 func inMonths(_ *ast.Call, args []plan.Expr) bool {
 	unit, ok := args[0].(*plan.Const)
-	return ok && keywordIn(unit.Value.Str, "month", "months", "quarter", "quarters", "year", "years")
+	return ok && syntax.KeywordIn(unit.Value.Str, "month", "months", "quarter", "quarters", "year", "years")
 }
 
 func secondIs(kind column.TextKind) func(*ast.Call, []plan.Expr) bool {

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// This file binds the expressions of the rules starExpressions and moreReferences.
+// This file binds the expressions of the rules StarExpressions and MoreReferences.
 
 // selectOf returns a binder for the stars in a scope.
 func (b *binder) selectOf(sc *scope) *selectBinder {
@@ -59,7 +59,7 @@ func (b *binder) expandedKeys(keys []*ast.Key, sc *scope) (all []*ast.Key, _ err
 func (s *selectBinder) distinctKeys(sc *scope) ([]ast.Expr, error) {
 	keys := slices.Clone(s.stmt.On)
 	for i, e := range keys {
-		if c, ok := e.(*ast.Call); ok && c.Name == "COLUMNS" && s.dialect.Rules().starExpressions {
+		if c, ok := e.(*ast.Call); ok && c.Name == "COLUMNS" && s.Dialect.Rules().StarExpressions {
 			keys[i] = &ast.Unpack{Span: c.Span, Item: &ast.Item{X: c, Columns: c}}
 		}
 	}
@@ -121,7 +121,7 @@ func (b *binder) unpackAll(es []ast.Expr, named bool, sc *scope) (all []ast.Expr
 
 // columnAt binds #n, which counts the columns of FROM.
 func (b *binder) columnAt(e *ast.Position, sc *scope) (plan.Expr, error) {
-	n, _ := strconv.Atoi(b.raw(e.Hi))
+	n, _ := strconv.Atoi(b.Raw(e.Hi))
 	for i, c := range sc.cols {
 		if !c.system {
 			b.noteColumn(&sc.cols[i], e.Lo, false)
@@ -131,13 +131,13 @@ func (b *binder) columnAt(e *ast.Position, sc *scope) (plan.Expr, error) {
 			}
 		}
 	}
-	return nil, b.codedErrorf(sqlstate.InvalidColumnReference, e.Lo, "", "FROM has no column #%s", b.raw(e.Hi))
+	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, e.Lo, "", "FROM has no column #%s", b.Raw(e.Hi))
 }
 
 // reference binds alias.x or schema.table.column. It returns nil for other names.
 func (b *binder) reference(n *ast.Name, sc *scope) (plan.Expr, error) {
 	switch {
-	case !b.dialect.Rules().moreReferences:
+	case !b.Dialect.Rules().MoreReferences:
 	case len(n.Qualifiers) > 1 && sc.lambdaParam(n.Qualifiers[0]) == nil:
 		return b.schemaColumn(n, sc)
 	case len(n.Qualifiers) == 1 && strings.EqualFold(n.Qualifiers[0], "alias") && !sc.has("alias", n.Name) && !sc.has("", "alias"):
@@ -150,10 +150,10 @@ func (b *binder) reference(n *ast.Name, sc *scope) (plan.Expr, error) {
 }
 
 // unionKey binds a key of the ORDER BY after body. If the columns of the result do not make it,
-// the rule moreReferences looks for it in the SELECT lists.
+// the rule MoreReferences looks for it in the SELECT lists.
 func (b *binder) unionKey(e ast.Expr, body ast.Node, sc *scope) (plan.Expr, error) {
 	x, err := b.expr(e, sc)
-	if err == nil || !b.dialect.Rules().moreReferences {
+	if err == nil || !b.Dialect.Rules().MoreReferences {
 		return x, err
 	}
 	if at := slices.Compact(b.itemPositions(b.textOf(e), body)); len(at) == 1 && at[0] < len(sc.cols) {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // This file has the table functions with which DuckDB lists the catalogue.
@@ -33,15 +34,15 @@ var catalogViews = map[string]string{
 }
 
 // catalogView returns the query for one of catalogViews, if the dialect has it as a view, or "".
-func catalogView(d Dialect, name string) string {
-	if !d.Rules().formulas {
+func catalogView(d syntax.Dialect, name string) string {
+	if !d.Rules().Formulas {
 		return ""
 	}
 	return catalogViews[strings.ToUpper(name)]
 }
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
-	r, err := b.view(e.Lo, "", name, Postgres.String()+" "+catalogViews[strings.ToUpper(name)])
+	r, err := b.view(e.Lo, "", name, syntax.Postgres.String()+" "+catalogViews[strings.ToUpper(name)])
 	if err != nil {
 		return nil, err
 	}

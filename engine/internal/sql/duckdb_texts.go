@@ -14,9 +14,9 @@ func isPlainText(x plan.Expr) bool { return isText(x) && plan.SubtypeOf(x) == co
 func isNumberOrBool(x plan.Expr) bool { return x.Type() != column.String && !plan.FitsAnyType(x) }
 
 // textsAsNumbers casts the texts among the operands of an equality to the type of the numbers or
-// BOOLs among them, under the rule textsAdapt.
+// BOOLs among them, under the rule TextsAdapt.
 func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
-	if !b.dialect.Rules().textsAdapt || !slices.ContainsFunc(xs, isNumberOrBool) {
+	if !b.Dialect.Rules().TextsAdapt || !slices.ContainsFunc(xs, isNumberOrBool) {
 		return nil
 	}
 	if !slices.ContainsFunc(xs, isPlainText) {
@@ -47,9 +47,9 @@ func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
 }
 
 // numbersAsTexts returns r with texts in place of its numbers and BOOLs where the other side of a
-// set operation has texts, under the rule textsAdapt.
+// set operation has texts, under the rule TextsAdapt.
 func (b *binder) numbersAsTexts(r, other *rel) *rel {
-	for i := 0; i < len(r.cols) && b.dialect.Rules().textsAdapt; i++ {
+	for i := 0; i < len(r.cols) && b.Dialect.Rules().TextsAdapt; i++ {
 		x, areTyped := columnOf(r.cols, i), !r.cols[i].null && !other.cols[i].null
 		if areTyped && isNumberOrBool(x) && isPlainText(columnOf(other.cols, i)) {
 			r = r.withColumn(i, b.canonicalText(x))

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -107,7 +108,7 @@ func (d *definer) syntax(name, usage, doc string) {
 func sameAs(name string) binding { return binding{same: name} }
 
 // sameIn defines another name for what a function means in the dialect d.
-func sameIn(d Dialect, name string) binding {
+func sameIn(d syntax.Dialect, name string) binding {
 	bind := func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) { return b.callIn(d, name, e, sc) }
 	return binding{bind: bind, native: name}
 }
@@ -136,7 +137,7 @@ func withArgs(least, most int, bind bindCall) binding {
 func inSession(bind bindCall) binding {
 	return byCode(func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
 		if b.cat.Session() == nil {
-			return nil, b.codedErrorf(sqlstate.FeatureNotSupported, e.Lo, "", "%s needs a session", e.Name)
+			return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, e.Lo, "", "%s needs a session", e.Name)
 		}
 		return bind(b, e, sc)
 	})

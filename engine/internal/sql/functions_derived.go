@@ -3,6 +3,7 @@ package sql
 import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // addAll adds the functions that the binder writes with others, and the syntax that SHOW FUNCTIONS
@@ -37,10 +38,10 @@ func (d *definer) addString() {
 	d.class = "string"
 	d.synonym("BASE64(s)", "TO_BASE64")
 	d.synonym("BTRIM(s[, characters])", "TRIM")
-	d.add("EDITDIST3(a, b)", "LEVENSHTEIN that counts bytes", sameIn(DuckDB, "LEVENSHTEIN"))
+	d.add("EDITDIST3(a, b)", "LEVENSHTEIN that counts bytes", sameIn(syntax.DuckDB, "LEVENSHTEIN"))
 	d.sql("ENCODE(s)", "the bytes of a string, as a BLOB", "s::BLOB")
 	d.synonym("FORMATREADABLESIZE(n)", "FORMAT_BYTES")
-	d.add("FROM_HEX(s)", "UNHEX, as a BLOB", sameIn(DuckDB, "UNHEX"))
+	d.add("FROM_HEX(s)", "UNHEX, as a BLOB", sameIn(syntax.DuckDB, "UNHEX"))
 	d.sql("HOST(address)", "an IP address without its prefix length", "SPLIT_PART(address, '/', 1)")
 	d.synonym("MISMATCHES(a, b)", "HAMMING")
 	d.add("OVERLAY(s PLACING t FROM i [FOR n])", "s with t in place of n characters, or of as many as t has",
@@ -76,7 +77,7 @@ func (d *definer) addString() {
 			{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(" + orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)") + ")", nil},
 			{"REGEXP_SPLIT_TO_TABLE(s, p, f)", "UNNEST(REGEXP_SPLIT_TO_ARRAY(s, `STRICT PATTERN`(p, f)))", nil},
 		}))
-	d.add("TO_HEX(x)", "HEX; in lower case in the dialect postgres", sameIn(DuckDB, "HEX"))
+	d.add("TO_HEX(x)", "HEX; in lower case in the dialect postgres", sameIn(syntax.DuckDB, "HEX"))
 	d.synonym("UUIDV4()", "UUID")
 	d.sql("UUID_GENERATE_V4()", "a random value of the type UUID", "UUID()::UUID")
 }
@@ -125,7 +126,7 @@ func (d *definer) addDate() {
 		{"DATESUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
 		{"DATESUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 	}))
-	d.add("DATETRUNC(unit, date)", "DATE_TRUNC, as a timestamp", sameIn(DuckDB, "DATE_TRUNC"))
+	d.add("DATETRUNC(unit, date)", "DATE_TRUNC, as a timestamp", sameIn(syntax.DuckDB, "DATE_TRUNC"))
 	const ofParts = "MAKE_TIMESTAMP(y, m, d, h, mi, s)"
 	d.add("MAKE_TIMESTAMPTZ(year, month, day, hour, minute, second[, zone])",
 		"the instant of a local time in a zone, or in that of the session", byFormulas([]sqlFormula{
@@ -150,9 +151,9 @@ func (d *definer) addDate() {
 
 func (d *definer) addJSON() {
 	d.class = "json"
-	d.add("ARRAY_TO_JSON(list)", "TO_JSON, but NULL for NULL", sameIn(Postgres, "TO_JSON"))
-	d.add("ROW_TO_JSON(row)", "TO_JSON, but NULL for NULL", sameIn(Postgres, "TO_JSON"))
-	d.add("TO_JSONB(x)", "TO_JSON, but NULL for NULL", sameIn(Postgres, "TO_JSON"))
+	d.add("ARRAY_TO_JSON(list)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
+	d.add("ROW_TO_JSON(row)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
+	d.add("TO_JSONB(x)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
 	d.add("JSON_ARRAY(a, …)", "an array of the values", byForm(jsonForm), "JSON_BUILD_ARRAY")
 	d.add("JSON_OBJECT(name, value, …)", "an object with these members", byForm(jsonForm), "JSON_BUILD_OBJECT")
 	d.sql("JSON_ARRAY_ELEMENTS(j)", "a row for each element, as JSON", "COALESCE(UNNEST(j::JSON[]), 'null'::JSON)")
@@ -188,7 +189,8 @@ func (d *definer) addJSON() {
 
 func (d *definer) addList() {
 	d.class = "list"
-	d.add("AGGREGATE(list, 'name')", "LIST_AGGREGATE, as the dialect duckdb has it", sameIn(DuckDB, "LIST_AGGREGATE"))
+	d.add("AGGREGATE(list, 'name')", "LIST_AGGREGATE, as the dialect duckdb has it",
+		sameIn(syntax.DuckDB, "LIST_AGGREGATE"))
 	d.add("ARRAY_CROSS_PRODUCT(a, b)", "the cross product of two vectors of three numbers", byFormulas([]sqlFormula{
 		{"ARRAY_CROSS_PRODUCT(a, b)",
 			"IF(`STRICT REFUSAL`(LEN(a) <> 3 OR LEN(b) <> 3, 'a vector needs three elements') IS NULL, NULL, " +
@@ -298,7 +300,7 @@ func (d *definer) addSystem() {
 	}
 	ofCatalog := inSession((*binder).catalogCall)
 	for usage, doc := range pgcatalog.Functions() {
-		if function.BuiltIn(nameIn(usage)) == nil { // else it is a variant of the rule catalog
+		if function.BuiltIn(nameIn(usage)) == nil { // else it is a variant of the rule Catalog
 			d.add(usage, doc, ofCatalog)
 		}
 	}

@@ -3,16 +3,19 @@ package sql
 import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // ParserOf returns the parser of a dialect.
-func ParserOf(d Dialect) Parser { return Parser{Dialect: d, Functions: functionsOf{d}} }
+func ParserOf(d syntax.Dialect) syntax.Parser {
+	return syntax.Parser{Dialect: d, Functions: functionsOf{d}}
+}
 
 // Parse parses one statement of the standard dialect.
-func Parse(text string) (Statement, error) { return ParserOf(Standard).Parse(text) }
+func Parse(text string) (syntax.Statement, error) { return ParserOf(syntax.Standard).Parse(text) }
 
 // functionsOf implements syntax.FunctionSet.
-type functionsOf struct{ dialect Dialect }
+type functionsOf struct{ dialect syntax.Dialect }
 
 func (f functionsOf) Synonym(name string) string {
 	if same := callsOf(f.dialect)[name].same; same != "" && !isOwn(name) {

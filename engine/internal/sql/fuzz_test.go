@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -55,16 +56,16 @@ func addSeeds(f *testing.F) {
 func FuzzSplit(f *testing.F) {
 	addSeeds(f)
 	f.Fuzz(func(t *testing.T, script string) {
-		stmts, rest := Split(script)
+		stmts, rest := syntax.Split(script)
 		for _, s := range stmts {
 			if !strings.Contains(script, s) {
 				t.Errorf("%q is not in the script", s)
 			}
-			if n := new(Splitter).Next(s, true); n != 0 {
+			if n := new(syntax.Splitter).Next(s, true); n != 0 {
 				t.Errorf("%q splits again after %q", s, s[:n])
 			}
 		}
-		if again, left := Split(rest); len(again) != 0 || left != rest {
+		if again, left := syntax.Split(rest); len(again) != 0 || left != rest {
 			t.Errorf("the rest %q splits into %q and %q", rest, again, left)
 		}
 	})
@@ -80,15 +81,15 @@ func FuzzParse(f *testing.F) {
 // Statements that combine pieces of others reach more of the binder than random bytes.
 func TestShuffledStatements(t *testing.T) {
 	var pieces []string
-	var sources []*tokens
+	var sources []*syntax.Tokens
 	for _, text := range statements(t) {
-		s, err := scan(text, Limits{}, Standard, false)
-		if err != nil || !s.is(0, "select", "with") {
+		s, err := syntax.Scan(text, syntax.Limits{}, syntax.Standard, false)
+		if err != nil || !s.Is(0, "select", "with") {
 			continue
 		}
 		sources = append(sources, s)
-		for i := range s.toks[:len(s.toks)-1] {
-			pieces = append(pieces, s.raw(i))
+		for i := range s.List[:len(s.List)-1] {
+			pieces = append(pieces, s.Raw(i))
 		}
 	}
 	r, bound := rand.New(rand.NewSource(1)), 0
@@ -96,17 +97,17 @@ func TestShuffledStatements(t *testing.T) {
 	for range rounds {
 		s := sources[r.Intn(len(sources))]
 		var words []string
-		for i := range s.toks[:len(s.toks)-1] {
-			switch r.Intn(20 + 2*len(s.toks)) {
+		for i := range s.List[:len(s.List)-1] {
+			switch r.Intn(20 + 2*len(s.List)) {
 			case 0: // skip it
 			case 1:
-				words = append(words, s.raw(i), s.raw(i))
+				words = append(words, s.Raw(i), s.Raw(i))
 			case 2, 3:
 				words = append(words, pieces[r.Intn(len(pieces))])
 			case 4:
-				words = append(words, "(", s.raw(i), ")")
+				words = append(words, "(", s.Raw(i), ")")
 			default:
-				words = append(words, s.raw(i))
+				words = append(words, s.Raw(i))
 			}
 		}
 		if checkText(t, strings.Join(words, " ")) {
@@ -125,7 +126,7 @@ var fuzzTables = newCatalogue("t a INT, b INT, f FLOAT, s STRING, flag BOOL\nx a
 func checkText(t *testing.T, text string) bool {
 	st, err := Parse(text)
 	if err == nil {
-		sel, ok := st.(*Select)
+		sel, ok := st.(*syntax.Select)
 		if !ok {
 			return false
 		}
@@ -136,7 +137,7 @@ func checkText(t *testing.T, text string) bool {
 			return true
 		}
 	}
-	var e *Error
+	var e *syntax.Error
 	if !errors.As(err, &e) {
 		t.Fatalf("%q: not an *Error: %v", text, err)
 	}
@@ -156,13 +157,13 @@ func checkText(t *testing.T, text string) bool {
 }
 
 // args returns a value for every parameter of a query.
-func args(q *Query) []Arg {
-	var a []Arg
+func args(q *syntax.Query) []syntax.Arg {
+	var a []syntax.Arg
 	seen := map[string]bool{}
-	for i := q.lo; i < q.hi; i++ {
-		if name := q.raw(i); q.kind(i) == param && !seen[name] {
+	for i := q.Lo; i < q.Hi; i++ {
+		if name := q.Raw(i); q.Kind(i) == syntax.ParamToken && !seen[name] {
 			seen[name] = name != "?"
-			a = append(a, Arg{Name: strings.TrimLeft(name, ":?"), Value: column.IntValue(1)})
+			a = append(a, syntax.Arg{Name: strings.TrimLeft(name, ":?"), Value: column.IntValue(1)})
 		}
 	}
 	return a

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // hostile has texts that would cost the parser much memory or a deep tree.
@@ -85,9 +87,9 @@ func TestHostileTextFailsAtOnce(t *testing.T) {
 	for _, h := range hostile {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		_, err := bindText(h.text, cat, Standard)
+		_, err := bindText(h.text, cat, syntax.Standard)
 		runtime.ReadMemStats(&after)
-		var e *Error
+		var e *syntax.Error
 		if !errors.As(err, &e) || !strings.Contains(e.Msg, h.msg) {
 			t.Errorf("%s: got %v, want an error with %q", h.name, err, h.msg)
 			continue
@@ -116,7 +118,7 @@ func TestLargeStatementsWithinTheLimits(t *testing.T) {
 		"a long sum":         "SELECT a" + strings.Repeat("+1", 900) + " FROM t",
 		"a long string":      "SELECT '" + strings.Repeat("x", 60000) + "'",
 	} {
-		if _, err := bindText(text, cat, Standard); err != nil {
+		if _, err := bindText(text, cat, syntax.Standard); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -124,7 +126,7 @@ func TestLargeStatementsWithinTheLimits(t *testing.T) {
 
 func TestTheLengthCanBeLimited(t *testing.T) {
 	text := "SELECT 1 IN (1" + strings.Repeat(",-123456789", 20000) + ")"
-	if _, err := (Parser{Functions: functionsOf{}, Limits: Limits{Bytes: 100 << 10}}).Parse(text); err == nil {
+	if _, err := (syntax.Parser{Functions: functionsOf{}, Limits: syntax.Limits{Bytes: 100 << 10}}).Parse(text); err == nil {
 		t.Error("a statement of 200 KB passed a limit of 100 KB")
 	}
 	if _, err := Parse(text); err != nil {
@@ -151,7 +153,7 @@ func TestBindingLooksAtItsContextForEachExpression(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx := &endingContext{t.Context(), 100}
-	if _, err := Bind(ctx, st.(*Select).Query, newCatalogue("t a INT"), nil); !errors.Is(err, context.Canceled) || ctx.looks != -1 {
+	if _, err := Bind(ctx, st.(*syntax.Select).Query, newCatalogue("t a INT"), nil); !errors.Is(err, context.Canceled) || ctx.looks != -1 {
 		t.Errorf("%v, and %d more looks", err, -1-ctx.looks)
 	}
 }

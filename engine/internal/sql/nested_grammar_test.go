@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 func TestColonSeparatesOrBeginsParameter(t *testing.T) {
@@ -12,7 +14,7 @@ func TestColonSeparatesOrBeginsParameter(t *testing.T) {
 		"{a:b, if:c, 'd':e}": "", "{a: :p}": "p", "MAP {:k:v}": "k", "[CASE WHEN :p THEN :q ELSE :r END]": "p q r",
 		"[x FOR x IN l IF :p]": "p", "f(l, lambda x:x + :p)": "p", "f(l, lambda x, i:i)": "", "(SELECT lambda FROM :file LIMIT :n)": "file n",
 	} {
-		got, err := Params("SELECT " + text)
+		got, err := syntax.Params("SELECT " + text)
 		if err != nil || !slices.Equal(got, strings.Fields(want)) {
 			t.Errorf("%s has the parameters %q, %v; want %s", text, got, err, want)
 		}
@@ -46,9 +48,9 @@ func TestWrittenTypes(t *testing.T) {
 		`struct(a time, "b c" map(varchar(3), interval[]))`: `STRUCT(a TIME, "b c" MAP(STRING, INTERVAL[]))`,
 		"struct()": "", "struct(a)": "", "struct(a int, a int)": "", "map(int)": "", "map(int[], int)": "", "int" + strings.Repeat("[]", 65): "",
 	} {
-		s, _ := scan(text, Limits{}, Standard, false)
-		got, err := s.parseBuiltInType(0)
-		if (err != nil) != (want == "") || err == nil && (got.String() != want || s.kind(got.Hi+1) != eof) {
+		s, _ := syntax.Scan(text, syntax.Limits{}, syntax.Standard, false)
+		got, err := s.ParseBuiltInType(0)
+		if (err != nil) != (want == "") || err == nil && (got.String() != want || s.Kind(got.Hi+1) != syntax.EOFToken) {
 			t.Errorf("%s is %s, %v; want %s", text, got, err, want)
 		}
 	}

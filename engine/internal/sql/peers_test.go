@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // The calls themselves are made in the module internal/tools/bench, which has the peers.
@@ -18,7 +20,7 @@ func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 			names = append(names, f.names()...)
 		}
 	}
-	for _, d := range []Dialect{Postgres, DuckDB} {
+	for _, d := range []syntax.Dialect{syntax.Postgres, syntax.DuckDB} {
 		var listed, missing []string
 		for _, name := range []string{"common", d.String()} {
 			text, err := os.ReadFile("../../testdata/peers/" + name + ".txt")

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -176,7 +177,7 @@ func onlyDate(f *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
 // centuriesFromOne is asTimestamp for DATE_TRUNC, whose centuries and millennia begin as 2001 does.
 func centuriesFromOne(f *function.Func, args []plan.Expr, x plan.Expr) (_ plan.Expr, err error) {
 	unit, ok := args[0].(*plan.Const)
-	isLong := ok && keywordIn(unit.Value.Str, "century", "centuries", "millennium", "millennia")
+	isLong := ok && syntax.KeywordIn(unit.Value.Str, "century", "centuries", "millennium", "millennia")
 	if isLong && len(args) == 2 && plan.KindOf(x).Of.IsTime() {
 		width, origin := stringConst("1 "+unit.Value.Str), stringConst("2001-01-01")
 		if x, err = plan.Apply(function.BuiltIn("TIME_BUCKET"), width, args[1], origin); err != nil {

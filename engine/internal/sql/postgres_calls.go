@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -19,7 +20,7 @@ import (
 // appliedInUTC is applied without regard to the zone of the session.
 func (b *binder) appliedInUTC(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
 	short := false
-	if f.WidthOfFirst > 0 && b.dialect.Rules().shortFloats {
+	if f.WidthOfFirst > 0 && b.Dialect.Rules().ShortFloats {
 		args = slices.Clone(args)
 		short = b.asFloat32s(args[:min(f.WidthOfFirst, len(args))])
 	}
@@ -39,7 +40,7 @@ func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan
 		return plan.Apply(f, args...)
 	}
 	args = b.withDecimalParams(f, args)
-	if !b.dialect.Rules().strictFunctions {
+	if !b.Dialect.Rules().StrictFunctions {
 		return plan.Apply(b.division(f, args), args...)
 	}
 	args, err := b.arguments(f, at, slices.Clone(args))
@@ -54,7 +55,7 @@ func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan
 	if err != nil {
 		return nil, err
 	}
-	if adjust := callsOf(b.dialect)[f.Name].result; adjust != nil {
+	if adjust := callsOf(b.Dialect)[f.Name].result; adjust != nil {
 		if y, err := adjust(f, args, x); y != nil || err != nil {
 			return y, err
 		}
@@ -67,10 +68,10 @@ func (b *binder) appliedToBase(f *function.Func, at int, args []plan.Expr) (plan
 
 // division returns the function that divides args in the dialect, or f if that is no division.
 func (b *binder) division(f *function.Func, args []plan.Expr) *function.Func {
-	if b.dialect.Rules().integerDivision && f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int {
+	if b.Dialect.Rules().IntegerDivision && f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int {
 		return function.BuiltIn("DIV")
 	}
-	if b.dialect.Rules().quietFloats && f.Name == "DIV" && slices.ContainsFunc(args, func(x plan.Expr) bool { return x.Type() == column.Float }) {
+	if b.Dialect.Rules().QuietFloats && f.Name == "DIV" && slices.ContainsFunc(args, func(x plan.Expr) bool { return x.Type() == column.Float }) {
 		return function.BuiltIn("/")
 	}
 	return f
@@ -85,7 +86,7 @@ func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.E
 	if f.Class == "operator" && f.TakesTimes() && slices.ContainsFunc(args, isTime) {
 		return args, nil
 	}
-	if adjust := callsOf(b.dialect)[f.Name].arguments; adjust != nil {
+	if adjust := callsOf(b.Dialect)[f.Name].arguments; adjust != nil {
 		var err error
 		if args, err = adjust(b, at, args); err != nil {
 			return nil, err
@@ -166,7 +167,7 @@ func asNumeric(x plan.Expr) plan.Expr {
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
 func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
-	if !b.dialect.Rules().numericSums || !g.As.IsHuge() {
+	if !b.Dialect.Rules().NumericSums || !g.As.IsHuge() {
 		return x
 	}
 	return plan.Numeric(x)
@@ -220,8 +221,8 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Call:
 		if e.Name == "TRIM" {
 			return cmp.Or(map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim"}[e.Side], "btrim"), false
-		} else if b.isName(e.Lo) && b.kind(e.Lo+1) != dot {
-			return b.value(e.Lo), false
+		} else if b.IsName(e.Lo) && b.Kind(e.Lo+1) != syntax.DotToken {
+			return b.Value(e.Lo), false
 		}
 		return strings.ToLower(e.Name), false
 	case *ast.Cast:
@@ -241,12 +242,12 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Interval:
 		return "interval", true
 	case *ast.Literal:
-		if e.Lo < e.Hi && b.kind(e.Lo) == word {
-			return b.typeName(b.value(e.Lo)), true
+		if e.Lo < e.Hi && b.Kind(e.Lo) == syntax.WordToken {
+			return b.typeName(b.Value(e.Lo)), true
 		}
 	case *ast.Subquery:
 		if e.Exists || e.Array {
-			return b.value(e.Lo), false
+			return b.Value(e.Lo), false
 		} else if s, ok := e.Query.Body.(*ast.Select); ok && s.Items[0].Alias != nil {
 			return s.Items[0].Alias.Name, false
 		} else if ok {
@@ -259,6 +260,6 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 
 // typeName returns PostgreSQL's name of the type that a word names.
 func (b *binder) typeName(word string) string {
-	named, _ := collate.Lookup(word, b.vocabulary())
-	return cmp.Or(named.Postgres, folded(word))
+	named, _ := collate.Lookup(word, b.Vocabulary())
+	return cmp.Or(named.Postgres, syntax.Folded(word))
 }

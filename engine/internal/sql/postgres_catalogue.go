@@ -9,13 +9,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // hasCatalog reports whether the query can use the catalogue of PostgreSQL.
 func (b *binder) hasCatalog() bool {
-	return b.dialect.Rules().catalog && b.cat.Session() != nil
+	return b.Dialect.Rules().Catalog && b.cat.Session() != nil
 }
 
 func (b *binder) catalog() *pgcatalog.Catalog {
@@ -37,7 +38,7 @@ func keywordRows() *plan.Values {
 		v.Add(name, stringType)
 	}
 	code, description := column.StringValue("R"), column.StringValue("reserved")
-	for _, word := range slices.Sorted(maps.Keys(reserved)) {
+	for _, word := range slices.Sorted(maps.Keys(syntax.ReservedWords)) {
 		v.Rows = append(v.Rows, []column.Value{column.StringValue(word), code, description})
 	}
 	return v
@@ -46,7 +47,7 @@ func keywordRows() *plan.Values {
 // catalogTable binds a virtual table. It returns nil for all others.
 func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	n, ok := e.Of.(*ast.Name)
-	if !ok || b.isFile(n.Hi) {
+	if !ok || b.IsFile(n.Hi) {
 		return nil, nil
 	}
 	schema := strings.Join(n.Qualifiers, ".")
@@ -57,7 +58,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	}
 	if !pgcatalog.Has(schema, n.Name) {
 		if strings.EqualFold(schema, "information_schema") {
-			return nil, b.codedErrorf(sqlstate.UndefinedTable, n.Hi, "", "unknown table information_schema.%s", n.Name)
+			return nil, b.CodedErrorf(sqlstate.UndefinedTable, n.Hi, "", "unknown table information_schema.%s", n.Name)
 		}
 		return nil, nil
 	}
@@ -75,7 +76,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 // isNamed reports whether e is a column with one of some names.
 func isNamed(e ast.Expr, names ...string) bool {
 	n, ok := ast.Bare(e).(*ast.Name)
-	return ok && keywordIn(n.Name, names...)
+	return ok && syntax.KeywordIn(n.Name, names...)
 }
 
 // isVector reports whether e is an int2vector or oidvector. These count from 0, and print with
@@ -113,7 +114,7 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		}
 	case *ast.Compare:
 		c := *e
-		if alias := b.aliasType(e.Left); pgcatalog.IsAlias(alias) && b.kind(start(e.Right)) == stringLit && start(e.Right) == e.Hi {
+		if alias := b.aliasType(e.Left); pgcatalog.IsAlias(alias) && b.Kind(start(e.Right)) == syntax.StringToken && start(e.Right) == e.Hi {
 			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
 		} else if isRegproc(e.Left) && b.textOf(e.Right) == "0" {
 			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/contract"
 )
 
@@ -38,8 +39,8 @@ func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 }
 
 func (b *binder) mentionsCTID() bool {
-	for i := range b.toks {
-		if b.is(i, ctid) || b.kind(i) == doubleQuoted && b.value(i) == ctid {
+	for i := range b.List {
+		if b.Is(i, ctid) || b.Kind(i) == syntax.DoubleQuotedToken && b.Value(i) == ctid {
 			return true
 		}
 	}

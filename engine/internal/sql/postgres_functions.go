@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// postgresFormulas returns what functions mean under the rule serverFunctions, where that differs.
+// postgresFormulas returns what functions mean under the rule ServerFunctions, where that differs.
 // The number of arguments alone chooses among them.
 func postgresFormulas() []sqlFormula {
 	return []sqlFormula{
@@ -141,7 +141,7 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // callTable binds a scalar function in FROM, as the query that selects it.
 func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
-	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, b.value(call.Lo))}}
+	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, b.Value(call.Lo))}}
 	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
 	if err == nil && strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil && !e.Ordinality && item.Alias.Name != "value" {
 		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it
@@ -155,7 +155,7 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 // PostgreSQL and t is the type of a list, and else as it is.
 func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.dialect.Rules().arrays || !plan.TypeOf(c).Is(stringType) || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
+	if !ok || !b.Dialect.Rules().Arrays || !plan.TypeOf(c).Is(stringType) || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
@@ -192,7 +192,7 @@ func (b *binder) joinedArrays(at int, xs ...plan.Expr) (_ plan.Expr, err error) 
 			xs[i], err = plan.ListLiteral([]plan.Expr{x})
 		}
 		if err != nil {
-			return nil, b.wrap(at, "", err)
+			return nil, b.Wrap(at, "", err)
 		}
 	}
 	return b.applyFunc(function.BuiltIn("LIST_CONCAT"), at, xs)
@@ -208,7 +208,7 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 	}
 	list, err := b.arrayLiteral(xs[1], collate.ListOf(stringType))
 	if err != nil || !plan.KindOf(list).IsList() && !plan.IsAlwaysNull(list) {
-		return nil, b.errorf(start(steps), "", "a path is an array, such as '{list,0,name}'")
+		return nil, b.Errorf(start(steps), "", "a path is an array, such as '{list,0,name}'")
 	}
 	v, err := b.constant(&bound{Span: steps.Place(), x: list}, sc)
 	if err != nil {
@@ -226,7 +226,7 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 		}
 		v.Valid = v.Valid && step != "null"
 		if len(paths) > 32 {
-			return nil, b.errorf(start(steps), "", "a path can have at most five numbers")
+			return nil, b.Errorf(start(steps), "", "a path can have at most five numbers")
 		}
 	}
 	name, parts := map[bool]string{false: "JSON_EXTRACT", true: "JSON_EXTRACT_STRING"}[text], make([]plan.Expr, len(paths))

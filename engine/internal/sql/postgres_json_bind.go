@@ -26,7 +26,7 @@ func (b *binder) containment(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	if b.dialect.Rules().jsonOperators && !areArrays(xs[0], xs[1]) && !areArrays(xs[1], xs[0]) {
+	if b.Dialect.Rules().JsonOperators && !areArrays(xs[0], xs[1]) && !areArrays(xs[1], xs[0]) {
 		return b.jsonb("@>", opAfter(e.Left), xs[0], xs[1])
 	}
 	return b.ofLists("LIST_HAS_ALL", &bound{whole.Place(), xs[0]}, &bound{part.Place(), xs[1]}, sc)
@@ -47,7 +47,7 @@ func areArrays(x, other plan.Expr) bool {
 
 // concatsJSON reports whether x is JSON, and makes || join the other operand as JSON, too.
 func (b *binder) concatsJSON(x, other plan.Expr) bool {
-	if !b.dialect.Rules().jsonOperators || !plan.TypeOf(x).IsAnyJSON() {
+	if !b.Dialect.Rules().JsonOperators || !plan.TypeOf(x).IsAnyJSON() {
 		return false
 	}
 	if c, ok := other.(*plan.Const); ok && isText(c) {
@@ -73,10 +73,10 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 	default:
 		name = map[string]string{"?|": "JSONB_EXISTS_ANY", "?&": "JSONB_EXISTS_ALL"}[sign]
 		if r, err = b.arrayLiteral(r, collate.ListOf(stringType)); err != nil {
-			return nil, b.wrap(at, "", err)
+			return nil, b.Wrap(at, "", err)
 		}
 		if !plan.KindOf(r).IsList() && !plan.IsAlwaysNull(r) {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, "", "%s takes a list of names, such as ARRAY['a', 'b']", sign)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, "", "%s takes a list of names, such as ARRAY['a', 'b']", sign)
 		}
 	}
 	args := []plan.Expr{l, r}
@@ -84,7 +84,7 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 		if plan.IsAlwaysNull(x) {
 			args[i] = plan.Convert(x, column.String)
 		} else if x.Type() != column.String {
-			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
 		}
 	}
 	return plan.TypedCall(function.OfPostgres(name), result, args...), nil

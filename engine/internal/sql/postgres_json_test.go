@@ -1,6 +1,10 @@
 package sql
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+)
 
 func TestAQuestionMarkIsAnOperatorOnlyBetweenOperands(t *testing.T) {
 	for text, want := range map[string]int{
@@ -15,7 +19,7 @@ func TestAQuestionMarkIsAnOperatorOnlyBetweenOperands(t *testing.T) {
 		"COPY t TO ? (FORMAT csv)":                                                  1,
 		"LOAD ? INTO t":                                                             1,
 	} {
-		if got, err := Postgres.Params(text); err != nil || len(got) != want {
+		if got, err := syntax.Postgres.Params(text); err != nil || len(got) != want {
 			t.Errorf("%s: %d parameters, %v, want %d", text, len(got), err, want)
 		}
 	}

@@ -4,29 +4,30 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 // parseExpr parses a stored expression. The tokens of the query are only those of x.
-func parseExpr(d Dialect, text string) (q *Query, x ast.Expr, ok bool) {
+func parseExpr(d syntax.Dialect, text string) (q *syntax.Query, x ast.Expr, ok bool) {
 	st, err := ParserOf(d).Parse("SELECT (" + text + "\n)")
-	s, ok := st.(*Select)
+	s, ok := st.(*syntax.Select)
 	if err != nil || !ok {
 		return nil, nil, false
 	}
 	q = s.Query
-	body, ok := q.body.Body.(*ast.Select)
+	body, ok := q.Body.Body.(*ast.Select)
 	if !ok {
 		return nil, nil, false
 	}
-	q.lo, q.hi, q.isView = q.lo+2, q.hi-1, true
+	q.Lo, q.Hi, q.IsView = q.Lo+2, q.Hi-1, true
 	return q, body.Items[0].X, true
 }
 
 // RowExpr is the expression of a CHECK or an index, with the columns that it uses.
 type RowExpr struct {
 	text  string
-	query *Query // nil if it cannot be parsed
+	query *syntax.Query // nil if it cannot be parsed
 	uses  []columnUse
 }
 
@@ -34,7 +35,7 @@ type RowExpr struct {
 //
 // An index that is not unique is never computed, and may call functions that do not exist. In an
 // expression that cannot be bound, each name of a column in the syntax tree counts.
-func ResolveRow(ctx context.Context, d Dialect, text, table string, columns collate.Schema,
+func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, columns collate.Schema,
 	cat Catalogue) RowExpr {
 	q, x, ok := parseExpr(d, text)
 	if !ok {
@@ -67,10 +68,10 @@ func (e RowExpr) Columns() (all []string) {
 
 // Renamed returns the expression with another name for a column.
 func (e RowExpr) Renamed(from, to string) string {
-	var edits []edit
+	var edits []syntax.Edit
 	for _, u := range e.uses {
 		if u.named && u.name == from {
-			edits = append(edits, e.query.replacing(u.at, u.at, e.query.dialect.quoteName(to)))
+			edits = append(edits, e.query.Replacing(u.at, u.at, e.query.Dialect.QuoteName(to)))
 		}
 	}
 	return e.with(edits)
@@ -78,22 +79,22 @@ func (e RowExpr) Renamed(from, to string) string {
 
 // Unqualified returns the expression without the name of its table, which may change.
 func (e RowExpr) Unqualified() string {
-	var edits []edit
+	var edits []syntax.Edit
 	for _, u := range e.uses {
 		first := u.at
-		for e.query.kind(first-1) == dot {
+		for e.query.Kind(first-1) == syntax.DotToken {
 			first -= 2
 		}
 		if u.named && first < u.at {
-			edits = append(edits, e.query.replacing(first, u.at-1, ""))
+			edits = append(edits, e.query.Replacing(first, u.at-1, ""))
 		}
 	}
 	return e.with(edits)
 }
 
-func (e RowExpr) with(edits []edit) string {
+func (e RowExpr) with(edits []syntax.Edit) string {
 	if edits == nil {
 		return e.text
 	}
-	return e.query.edited(edits)
+	return e.query.Edited(edits)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -27,28 +28,28 @@ func RedactStored(text string, lookUp func(name string) string) string {
 		return text
 	}
 	var out strings.Builder
-	if s.dialect != Standard {
-		out.WriteString(s.dialect.String() + " ")
+	if s.Dialect != syntax.Standard {
+		out.WriteString(s.Dialect.String() + " ")
 	}
 	copied := 0
-	for i := range s.toks {
-		if value, ok := hidden[i]; ok && s.pos(i) >= copied {
-			out.WriteString(s.text[copied:s.pos(i)] + QuoteString(value))
-			copied = int(s.tok(i).end)
+	for i := range s.List {
+		if value, ok := hidden[i]; ok && s.Pos(i) >= copied {
+			out.WriteString(s.Source[copied:s.Pos(i)] + syntax.QuoteString(value))
+			copied = int(s.Token(i).End)
 		}
 	}
-	return out.String() + s.text[copied:]
+	return out.String() + s.Source[copied:]
 }
 
 // redactFile adds the redacted values of those tokens of a file's name that have secrets. A URL may
 // be made of several strings.
-func redactFile(s *tokens, file tokenRange, hidden map[int]string) {
+func redactFile(s *syntax.Tokens, file tokenRange, hidden map[int]string) {
 	before := ""
 	for i := file.start; i < file.end; i++ {
-		value := s.value(i)
+		value := s.Value(i)
 		if strings.Contains(value, "://") {
 			before = ""
-		} else if s.kind(i) != stringLit {
+		} else if s.Kind(i) != syntax.StringToken {
 			continue
 		}
 		quoted := strings.ReplaceAll(value, "'", "''")
@@ -71,33 +72,33 @@ type fileFinder struct {
 
 // find returns the tokens of a view or macro, and those ranges of them that may name files. It
 // returns nil if it cannot parse the text.
-func (f *fileFinder) find(text string) (s *tokens, files []tokenRange) {
-	var macro *CreateMacro
+func (f *fileFinder) find(text string) (s *syntax.Tokens, files []tokenRange) {
+	var macro *syntax.CreateMacro
 	if q, err := ParseView(text); err == nil {
-		s = q.tokens
+		s = q.Tokens
 	} else if macro, err = ParseMacro(text); err == nil {
-		s = macro.Query.tokens
+		s = macro.Query.Tokens
 	} else {
 		return nil, nil
 	}
-	for _, t := range s.sources {
-		if at := start(t.Of); strings.Contains(s.value(at), "://") {
+	for _, t := range s.Sources {
+		if at := start(t.Of); strings.Contains(s.Value(at), "://") {
 			files = append(files, tokenRange{at, at + 1})
 		}
 	}
-	for i := range s.toks {
-		inFrom := slices.Contains(s.fileSources, i)
-		isCall := s.isName(i) && s.kind(i+1) == open
-		isDefined := macro != nil && s.pos(i) == macro.Name.Pos
+	for i := range s.List {
+		inFrom := slices.Contains(s.FileSources, i)
+		isCall := s.IsName(i) && s.Kind(i+1) == syntax.OpenToken
+		isDefined := macro != nil && s.Pos(i) == macro.Name.Pos
 		switch {
-		case inFrom && s.isFile(i):
+		case inFrom && s.IsFile(i):
 			files = append(files, tokenRange{i, i + 1})
-		case isCall && !isDefined && f.takesFiles(s.value(i), inFrom):
+		case isCall && !isDefined && f.takesFiles(s.Value(i), inFrom):
 			files = append(files, listElements(s, i+1)...)
 		}
 	}
-	for m := macro; m != nil; m = m.next {
-		for _, p := range m.params {
+	for m := macro; m != nil; m = m.Next {
+		for _, p := range m.Params {
 			if p.X != nil && mentions(s, files, p.Name) {
 				files = append(files, listElement(s, start(p.X)))
 			}
@@ -109,9 +110,9 @@ func (f *fileFinder) find(text string) (s *tokens, files []tokenRange) {
 // takesFiles reports whether the arguments of a function or macro may be the names of files.
 func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 	name = strings.ToLower(name)
-	text := f.lookUp(MacroName(name))
+	text := f.lookUp(syntax.MacroName(name))
 	if text == "" { // an unknown name in FROM may be that of a dropped macro
-		makesRows := listTables[name] || keywordIn(name, "generate_series", "range")
+		makesRows := listTables[name] || syntax.KeywordIn(name, "generate_series", "range")
 		isScalar := !isTableFunction(name) && isNeverMacro(strings.ToUpper(name))
 		return inFrom && !makesRows && !isScalar
 	}
@@ -124,27 +125,27 @@ func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 }
 
 // listElements returns the elements of the list whose parenthesis is token i.
-func listElements(s *tokens, i int) (all []tokenRange) {
-	for end := s.mate(i); i < end; i = all[len(all)-1].end {
+func listElements(s *syntax.Tokens, i int) (all []tokenRange) {
+	for end := s.Mate(i); i < end; i = all[len(all)-1].end {
 		all = append(all, listElement(s, i+1))
 	}
 	return all
 }
 
 // listElement returns the element of a list that begins at token i.
-func listElement(s *tokens, i int) tokenRange {
+func listElement(s *syntax.Tokens, i int) tokenRange {
 	end := i
-	for s.kind(end) != comma && s.kind(end) != closed && s.kind(end) != eof {
-		end = s.skip(end)
+	for s.Kind(end) != syntax.CommaToken && s.Kind(end) != syntax.CloseToken && s.Kind(end) != syntax.EOFToken {
+		end = s.Skip(end)
 	}
 	return tokenRange{i, end}
 }
 
 // mentions reports whether some ranges of tokens have a name.
-func mentions(s *tokens, ranges []tokenRange, name string) bool {
+func mentions(s *syntax.Tokens, ranges []tokenRange, name string) bool {
 	for _, r := range ranges {
 		for i := r.start; i < r.end; i++ {
-			if s.isName(i) && strings.EqualFold(s.value(i), name) {
+			if s.IsName(i) && strings.EqualFold(s.Value(i), name) {
 				return true
 			}
 		}

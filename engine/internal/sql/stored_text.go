@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -15,13 +16,13 @@ import (
 
 // TextWith is Text with other names for some objects; see catalog.Rewriter for rename. Columns can
 // still refer to a table by its former name.
-func TextWith(q *Query, rename func(written string) string) string {
-	return q.edited(nameEdits(q, rename, q.body))
+func TextWith(q *syntax.Query, rename func(written string) string) string {
+	return q.Edited(nameEdits(q, rename, q.Body))
 }
 
 // ViewTextWith is ViewText with other names, as in TextWith.
-func ViewTextWith(q *Query, rename func(written string) string) string {
-	return q.viewText(nameEdits(q, rename, q.body))
+func ViewTextWith(q *syntax.Query, rename func(written string) string) string {
+	return q.EditedViewText(nameEdits(q, rename, q.Body))
 }
 
 // RewriteNames is the catalog.Rewriter. The name of an object needs no scope but that of WITH, so
@@ -35,13 +36,13 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 	case catalog.Body:
 		if m, err := ParseMacro(stored.Text); err == nil {
 			var bodies []ast.Node
-			for o := m; o != nil; o = o.next {
-				bodies = append(bodies, o.expr, o.Query.body)
+			for o := m; o != nil; o = o.Next {
+				bodies = append(bodies, o.Expr, o.Query.Body)
 			}
-			return m.Query.viewText(nameEdits(m.Query, rename, bodies...))
+			return m.Query.EditedViewText(nameEdits(m.Query, rename, bodies...))
 		}
 	default:
-		d, _ := ParseDialect(stored.Dialect)
+		d, _ := syntax.ParseDialect(stored.Dialect)
 		if q, x, ok := parseExpr(d, stored.Text); ok {
 			return RowExpr{text: stored.Text, query: q}.with(nameEdits(q, rename, x))
 		}
@@ -51,16 +52,16 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 
 // renamer collects the edits that give objects other names.
 type renamer struct {
-	*Query
+	*syntax.Query
 	rename  func(written string) string
 	schemas map[string]string // the new ones of the renamed tables, by the folded old names
-	edits   []edit
+	edits   []syntax.Edit
 }
 
 // nameEdits renames the tables of q, and the other objects in some trees of q.
-func nameEdits(q *Query, rename func(written string) string, trees ...ast.Node) []edit {
+func nameEdits(q *syntax.Query, rename func(written string) string, trees ...ast.Node) []syntax.Edit {
 	r := &renamer{Query: q, rename: rename, schemas: map[string]string{}}
-	for _, t := range q.tableSources() {
+	for _, t := range q.TableSources() {
 		r.table(t)
 	}
 	var items []*ast.Item
@@ -95,45 +96,45 @@ func (r *renamer) keepName(it *ast.Item) {
 		}
 	}
 	span := it.X.Place()
-	item := &Query{tokens: r.tokens, lo: span.Lo, hi: span.Hi + 1}
-	isOutside := func(e edit) bool { return e.lo < r.pos(span.Lo) || e.lo >= int(r.tok(span.Hi).end) }
+	item := &syntax.Query{Tokens: r.Tokens, Lo: span.Lo, Hi: span.Hi + 1}
+	isOutside := func(e syntax.Edit) bool { return e.Lo < r.Pos(span.Lo) || e.Lo >= int(r.Token(span.Hi).End) }
 	edits := slices.DeleteFunc(slices.Clone(r.edits), isOutside)
 	if len(edits) == 0 || it.Alias != nil || it.Columns != nil {
 		return
 	}
-	q, x, _ := parseExpr(r.dialect, item.edited(edits))
+	q, x, _ := parseExpr(r.Dialect, item.Edited(edits))
 	name := (&binder{Query: r.Query}).exprName(it.X)
 	if now, ok := x.(*ast.Paren); !ok || (&binder{Query: q}).exprName(now.X) != name {
-		r.edits = append(r.edits, r.after(span.Hi, " AS "+r.dialect.quoteName(name)))
+		r.edits = append(r.edits, r.After(span.Hi, " AS "+r.Dialect.QuoteName(name)))
 	}
 }
 
 func (r *renamer) replace(first, last int, name string) {
 	_, name = names.KindOf(name)
-	r.edits = append(r.edits, r.replacing(first, last, names.Quote(name, r.dialect.quoteName)))
+	r.edits = append(r.edits, r.Replacing(first, last, names.Quote(name, r.Dialect.QuoteName)))
 }
 
 func (r *renamer) table(t *ast.Source) {
 	n := t.Of.(*ast.Name)
-	name := r.rename(r.writtenName(n))
+	name := r.rename(r.WrittenName(n))
 	if name == "" {
 		return
 	}
 	r.replace(n.Lo, n.Hi, name)
 	if t.Alias == nil && !strings.EqualFold(names.Own(name), n.Name) {
-		r.edits = append(r.edits, r.after(n.Hi, " AS "+r.raw(n.Hi)))
+		r.edits = append(r.edits, r.After(n.Hi, " AS "+r.Raw(n.Hi)))
 	}
-	if r.isView {
-		r.schemas[names.Fold(catalog.StoredName(r.writtenName(n)))] = names.SchemaOf(name)
+	if r.IsView {
+		r.schemas[names.Fold(catalog.StoredName(r.WrittenName(n)))] = names.SchemaOf(name)
 	}
 }
 
 // qualifier changes the schema in schema.table.column and schema.table.* with that of the table.
 func (r *renamer) qualifier(n *ast.Name) {
-	if n.Qualifiers == nil || r.kind(n.Lo+3) != dot {
+	if n.Qualifiers == nil || r.Kind(n.Lo+3) != syntax.DotToken {
 		return
 	}
-	schema := r.schemas[names.Fold(names.Join(n.Qualifiers[0], r.value(n.Lo+2)))]
+	schema := r.schemas[names.Fold(names.Join(n.Qualifiers[0], r.Value(n.Lo+2)))]
 	if schema != "" && !names.SameSchema(schema, n.Qualifiers[0]) {
 		r.replace(n.Lo, n.Lo, schema)
 	}
@@ -148,12 +149,12 @@ func (r *renamer) castType(c *ast.Cast) {
 }
 
 func (r *renamer) call(c *ast.Call) {
-	if !r.isName(c.Lo) || r.kind(c.Lo+1) != open {
+	if !r.IsName(c.Lo) || r.Kind(c.Lo+1) != syntax.OpenToken {
 		return
 	}
-	if keywordIn(c.Name, "NEXTVAL", "CURRVAL", "SETVAL") && len(c.Args) > 0 {
+	if syntax.KeywordIn(c.Name, "NEXTVAL", "CURRVAL", "SETVAL") && len(c.Args) > 0 {
 		r.sequence(c)
-	} else if name := r.rename(MacroName(writtenName(c))); name != "" {
+	} else if name := r.rename(syntax.MacroName(writtenName(c))); name != "" {
 		r.replace(c.Lo, c.Lo, name)
 	}
 }
@@ -165,17 +166,17 @@ func (r *renamer) sequence(c *ast.Call) {
 		arg = ast.Bare(cast.X)
 	}
 	at := start(arg)
-	if _, ok := arg.(*ast.Literal); !ok || r.kind(at) != stringLit {
+	if _, ok := arg.(*ast.Literal); !ok || r.Kind(at) != syntax.StringToken {
 		return
 	}
-	_, name := names.KindOf(r.rename(names.Sequence.Of(pgcatalog.ParseName(r.value(at)))))
+	_, name := names.KindOf(r.rename(names.Sequence.Of(pgcatalog.ParseName(r.Value(at)))))
 	if name == "" {
 		return
 	}
-	literal := QuoteString(names.Quote(name, function.QuoteIdent))
+	literal := syntax.QuoteString(names.Quote(name, function.QuoteIdent))
 	if c.Name == "NEXTVAL" && at > c.Lo { // as PostgreSQL's clients expect it in a default
-		r.edits = append(r.edits, r.replacing(c.Lo, r.mate(c.Lo+1), "nextval("+literal+")"))
+		r.edits = append(r.edits, r.Replacing(c.Lo, r.Mate(c.Lo+1), "nextval("+literal+")"))
 	} else {
-		r.edits = append(r.edits, r.replacing(at, at, literal))
+		r.edits = append(r.edits, r.Replacing(at, at, literal))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -27,10 +28,10 @@ func TestStoredTextsFollowRenamedObjects(t *testing.T) {
 	} {
 		o := catalog.Object{Name: "v", Text: c.text}
 		if strings.HasPrefix(c.text, "CREATE") {
-			o.Name = MacroName("f")
+			o.Name = syntax.MacroName("f")
 		}
 		got, changed := o.Renamed(RewriteNames, renamed, existed)
-		if _, err := parseStored[Statement](got.Text); err != nil {
+		if _, err := parseStored[syntax.Statement](got.Text); err != nil {
 			t.Errorf("%s: %v", got.Text, err)
 		} else if got.Text != c.want || changed != (c.text != c.want) {
 			t.Errorf("%s: got %s, %t", c.text, got.Text, changed)

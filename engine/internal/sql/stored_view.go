@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // This file rewrites a view so that it keeps its meaning when the columns of a table change. It
@@ -27,7 +28,7 @@ func (r *Resolution) WithoutStars(resolve Resolver) string {
 	if len(r.stars) == 0 {
 		return ""
 	}
-	text := r.query.viewText(r.starEdits())
+	text := r.query.EditedViewText(r.starEdits())
 	if now, err := resolve(text); err != nil || !r.agrees(now, ColumnChange{}) {
 		return ""
 	}
@@ -40,12 +41,12 @@ var errOtherColumns = errors.New("it would have other columns")
 // present one does. resolve must see the change.
 func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
 	if edits, ok := r.renameEdits(c); ok {
-		for i, more := range [][]edit{nil, r.starEdits(), r.qualifierEdits()} { // the least that works
+		for i, more := range [][]syntax.Edit{nil, r.starEdits(), r.qualifierEdits()} { // the least that works
 			if i > 0 && more == nil {
 				continue
 			}
 			edits = append(more, edits...)
-			text := r.query.viewText(edits)
+			text := r.query.EditedViewText(edits)
 			if now, err := resolve(text); err != nil || !r.agrees(now, c) {
 				continue
 			} else if edits == nil {
@@ -54,7 +55,7 @@ func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
 			return text, nil
 		}
 	}
-	text := r.query.viewText(r.derivedTableEdits(c))
+	text := r.query.EditedViewText(r.derivedTableEdits(c))
 	now, err := resolve(text)
 	if err == nil && !r.hasNamesOf(now) {
 		err = errOtherColumns
@@ -82,7 +83,7 @@ type columnTarget struct {
 
 // targets returns the stored columns that the query uses, in order, with their names after c.
 func (r *Resolution) targets(c ColumnChange) (all []columnTarget) {
-	sources := r.query.tableSources()
+	sources := r.query.TableSources()
 	for _, u := range r.columns {
 		if r.isOf(u, c.Table, c.From) {
 			u.name = c.To
@@ -96,7 +97,7 @@ func (r *Resolution) targets(c ColumnChange) (all []columnTarget) {
 
 // renameEdits puts in the new name of a column. The items that have it keep their own names. ok is
 // false if the query also uses the column without naming it.
-func (r *Resolution) renameEdits(c ColumnChange) (edits []edit, ok bool) {
+func (r *Resolution) renameEdits(c ColumnChange) (edits []syntax.Edit, ok bool) {
 	q, unnamed := r.query, maps.Clone(r.unnamed)
 	for _, u := range r.columns {
 		if !r.isOf(u, c.Table, c.From) || u.hasAlias() {
@@ -104,10 +105,10 @@ func (r *Resolution) renameEdits(c ColumnChange) (edits []edit, ok bool) {
 		} else if !u.named {
 			return nil, false
 		}
-		edits = append(edits, q.replacing(u.at, u.at, q.dialect.quoteName(c.To)))
+		edits = append(edits, q.Replacing(u.at, u.at, q.Dialect.QuoteName(c.To)))
 		for item, name := range unnamed {
 			if item.Lo <= u.at && u.at <= item.Hi {
-				edits = append(edits, q.after(item.Hi, " AS "+q.dialect.quoteName(name)))
+				edits = append(edits, q.After(item.Hi, " AS "+q.Dialect.QuoteName(name)))
 				delete(unnamed, item)
 			}
 		}
@@ -115,26 +116,26 @@ func (r *Resolution) renameEdits(c ColumnChange) (edits []edit, ok bool) {
 	return edits, true
 }
 
-func (r *Resolution) starEdits() (edits []edit) {
+func (r *Resolution) starEdits() (edits []syntax.Edit) {
 	for star, columns := range r.stars {
 		text := strings.Join(columns, ", ")
-		if r.query.touchesNext(star.Lo - 1) { // SELECT*FROM
+		if r.query.TouchesNext(star.Lo - 1) { // SELECT*FROM
 			text = " " + text
 		}
-		if r.query.touchesNext(star.Hi) && r.query.kind(star.Hi+1) == word {
+		if r.query.TouchesNext(star.Hi) && r.query.Kind(star.Hi+1) == syntax.WordToken {
 			text += " "
 		}
-		edits = append(edits, r.query.replacing(star.Lo, star.Hi, text))
+		edits = append(edits, r.query.Replacing(star.Lo, star.Hi, text))
 	}
 	return edits
 }
 
 // qualifierEdits writes each column with its table.
-func (r *Resolution) qualifierEdits() (edits []edit) {
+func (r *Resolution) qualifierEdits() (edits []syntax.Edit) {
 	q := r.query
 	for _, u := range r.columns {
-		if u.named && u.table != "" && q.kind(u.at-1) != dot {
-			edits = append(edits, q.prefixing(u.at, q.dialect.quoteName(u.table)+"."))
+		if u.named && u.table != "" && q.Kind(u.at-1) != syntax.DotToken {
+			edits = append(edits, q.Prefixing(u.at, q.Dialect.QuoteName(u.table)+"."))
 		}
 	}
 	return edits
@@ -142,8 +143,8 @@ func (r *Resolution) qualifierEdits() (edits []edit) {
 
 // derivedTableEdits replaces the changed table by a query for the columns that the view uses, under
 // their old names. That also works for USING, NATURAL, COLUMNS and PIVOT.
-func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []edit) {
-	q, quote := r.query, r.query.dialect.quoteName
+func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []syntax.Edit) {
+	q, quote := r.query, r.query.Dialect.QuoteName
 	for source, table := range r.sources {
 		if table != c.Table {
 			continue
@@ -161,11 +162,11 @@ func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []edit) {
 			items = append(items, used[position])
 		}
 		name := source.Of.Place()
-		text := "(SELECT " + cmp.Or(strings.Join(items, ", "), "1") + " FROM " + q.between(name.Lo, name.Hi+1) + ")"
+		text := "(SELECT " + cmp.Or(strings.Join(items, ", "), "1") + " FROM " + q.Between(name.Lo, name.Hi+1) + ")"
 		if source.Alias == nil {
-			text += " AS " + q.raw(name.Hi)
+			text += " AS " + q.Raw(name.Hi)
 		}
-		edits = append(edits, q.replacing(name.Lo, name.Hi, text))
+		edits = append(edits, q.Replacing(name.Lo, name.Hi, text))
 	}
 	return edits
 }

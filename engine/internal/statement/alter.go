@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -24,7 +24,7 @@ import (
 )
 
 // alter runs ALTER TABLE, one part after the other.
-func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
+func (s *statement) alter(st *syntax.AlterTable) (*Result, error) {
 	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
 		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
@@ -42,7 +42,7 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 		if err := s.core.need(s.ctx, d.needs...); err != nil {
 			return nil, s.at(st.Table, err)
 		}
-		d.warn("ALTER TABLE " + sql.Name(name) + " SET (constraints = true)")
+		d.warn("ALTER TABLE " + syntax.Name(name) + " SET (constraints = true)")
 		return r, nil
 	})
 	if st.IfExists && errors.Is(err, cluster.ErrNoTable) && !s.exists(st.Table.Name) {
@@ -53,13 +53,13 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 
 // goTogether reports whether two parts of an ALTER TABLE are applied in one step. Options need each
 // other. Columns are added or dropped together because each step copies the whole schema.
-func goTogether(a, b sql.Alteration) bool {
-	combines := a.Action == sql.SetOption || a.Action == sql.AddColumn || a.Action == sql.DropColumn
+func goTogether(a, b syntax.Alteration) bool {
+	combines := a.Action == syntax.SetOption || a.Action == syntax.AddColumn || a.Action == syntax.DropColumn
 	return combines && a.Action == b.Action && a.Cascade == b.Cascade
 }
 
 // step applies some of all parts to the stored table, and reports whether it has changed.
-func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed bool, err error) {
+func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (changed bool, err error) {
 	s, first := d.s, d.old == nil
 	if d.old, err = s.core.Node.Table(s.ctx, d.table); err != nil {
 		return false, err
@@ -75,12 +75,12 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		d.strict = d.Strict || s.tables.strict
 		d.decide(all)
 	}
-	if a.Action == sql.SetType {
+	if a.Action == syntax.SetType {
 		if a, err = d.withUserType(a); err != nil {
 			return false, err
 		}
 	}
-	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col).Is(s.core.Loader.Stored(a.Type)) {
+	if col := d.find(a.Name.Name); a.Action == syntax.SetType && a.Text == "" && col >= 0 && d.typeOf(col).Is(s.core.Loader.Stored(a.Type)) {
 		if d.Columns[col].Declared.Name == a.Type.DeclaredName() {
 			return false, nil
 		}
@@ -90,7 +90,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
 		return false, err
 	}
-	if a.Action == sql.SetOption || a.Action == sql.SetType {
+	if a.Action == syntax.SetOption || a.Action == syntax.SetType {
 		if err := d.checkRetention(); err != nil {
 			return false, err
 		}
@@ -98,22 +98,22 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 	if err := d.keepChildren(a, before); err != nil {
 		return false, err
 	}
-	if a.Action == sql.SetType {
+	if a.Action == syntax.SetType {
 		if err := d.rewrite(tx, a); err != nil {
 			return false, err
 		}
 		return true, s.keepReferences(func(childKey) (string, bool) { return "", true }, d.old)
 	}
-	if err := d.storeWithDependents(tx, parts, before); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
+	if err := d.storeWithDependents(tx, parts, before); err != nil || !d.Enforced || a.Action == syntax.RenameColumn {
 		return true, err
 	}
 	return true, d.checkRows(before)
 }
 
 // storeWithDependents is store for parts of one action, which views and sequences follow.
-func (d *definition) storeWithDependents(tx *cluster.Tx, parts []sql.Alteration, before cluster.Schema) error {
+func (d *definition) storeWithDependents(tx *cluster.Tx, parts []syntax.Alteration, before cluster.Schema) error {
 	losesKey := len(d.Keys) < len(before.Keys) // GROUP BY may count on it
-	if len(d.Columns) == len(before.Columns) && parts[0].Action != sql.RenameColumn && !losesKey {
+	if len(d.Columns) == len(before.Columns) && parts[0].Action != syntax.RenameColumn && !losesKey {
 		return d.store(tx, before)
 	}
 	views, err := d.s.viewsOn(d.table)
@@ -158,7 +158,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 
 // rewrite writes all rows again, with another type in one column. Their Writer checks the
 // constraints.
-func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
+func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	s, losses := d.s, new(loss.Tally)
 	col := d.find(a.Name.Name)
 	s.renewTables(s.tables.locks)
@@ -267,7 +267,7 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 
 // dropIndex drops the key or index with a name, in whichever table has it. A name with a schema
 // means only the tables of that. Otherwise those in the search path come first.
-func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
+func (s *statement) dropIndex(st *syntax.DropIndex) (*Result, error) {
 	tables, err := s.tablesWithIndex(st.Name, st.Table)
 	if err != nil {
 		return nil, err
@@ -277,11 +277,11 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 	} else if len(tables) > 1 {
 		return nil, s.at(st.Name, fmt.Errorf("%s have a key %s: add ON and the table", strings.Join(tables, " and "), st.Name.Name))
 	}
-	return s.alterIndex(tables[0], st.Name, sql.Alteration{Action: sql.DropKey})
+	return s.alterIndex(tables[0], st.Name, syntax.Alteration{Action: syntax.DropKey})
 }
 
-func (s *statement) renameIndex(st *sql.RenameIndex) (*Result, error) {
-	switch tables, err := s.tablesWithIndex(st.Name, sql.Ref{}); {
+func (s *statement) renameIndex(st *syntax.RenameIndex) (*Result, error) {
+	switch tables, err := s.tablesWithIndex(st.Name, syntax.Ref{}); {
 	case err != nil:
 		return nil, err
 	case len(tables) == 0 && st.IfExists:
@@ -291,20 +291,21 @@ func (s *statement) renameIndex(st *sql.RenameIndex) (*Result, error) {
 	case len(tables) > 1:
 		return nil, s.at(st.Name, fmt.Errorf("%s have an index %s: use RENAME CONSTRAINT of ALTER TABLE", strings.Join(tables, " and "), st.Name.Name))
 	default:
-		return s.alterIndex(tables[0], st.Name, sql.Alteration{Action: sql.RenameKey, Text: st.To.Name})
+		return s.alterIndex(tables[0], st.Name, syntax.Alteration{Action: syntax.RenameKey, Text: st.To.Name})
 	}
 }
 
 // alterIndex applies a to an index of the table with a stored name.
-func (s *statement) alterIndex(table string, index sql.Ref, a sql.Alteration) (*Result, error) {
+func (s *statement) alterIndex(table string, index syntax.Ref, a syntax.Alteration) (*Result, error) {
 	_, own := names.Split(index.Name)
-	a.Name = sql.Ref{Name: own, Pos: index.Pos}
-	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(table), Pos: index.Pos}, Parts: []sql.Alteration{a}})
+	a.Name = syntax.Ref{Name: own, Pos: index.Pos}
+	return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(table), Pos: index.Pos},
+		Parts: []syntax.Alteration{a}})
 }
 
 // tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it
 // is the only one that is searched.
-func (s *statement) tablesWithIndex(ref, on sql.Ref) (tables []string, _ error) {
+func (s *statement) tablesWithIndex(ref, on syntax.Ref) (tables []string, _ error) {
 	schema, index := names.Split(ref.Name)
 	if _, err := s.nameOf(ref.Name); err != nil && schema != "" {
 		return nil, s.at(ref, err)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -126,7 +126,7 @@ var errClientAttaches = fmt.Errorf("%w: only the operator of a server attaches d
 // reservedDatabases are names by which SQL may mean the engine's own tables.
 var reservedDatabases = []string{"", names.Main, names.Public, "eau2", "memory", "temp", names.Temp, "pg_catalog", "information_schema"}
 
-func (s *statement) attach(st *sql.Attach) (*Result, error) {
+func (s *statement) attach(st *syntax.Attach) (*Result, error) {
 	name, list := strings.Clone(st.Name.Name), &s.core.attached
 	switch {
 	case s.session.Client != nil:
@@ -156,7 +156,7 @@ func (s *statement) attach(st *sql.Attach) (*Result, error) {
 	return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateObject, "%s is attached already", name))
 }
 
-func (s *statement) detach(st *sql.Detach) (*Result, error) {
+func (s *statement) detach(st *syntax.Detach) (*Result, error) {
 	switch name := st.Name.Name; {
 	case s.session.Client != nil:
 		return nil, errClientAttaches
@@ -165,7 +165,8 @@ func (s *statement) detach(st *sql.Detach) (*Result, error) {
 	case st.IfExists:
 		return done("%s is not attached", name), nil
 	default:
-		return nil, sql.NewCodedError(sqlstate.UndefinedObject, s.text, st.Name.Pos, name+" is not attached", "SHOW DATABASES lists what is", nil)
+		return nil, syntax.NewCodedError(sqlstate.UndefinedObject, s.text, st.Name.Pos, name+" is not attached",
+			"SHOW DATABASES lists what is", nil)
 	}
 }
 

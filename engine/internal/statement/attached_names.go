@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -57,21 +57,22 @@ func (s *Session) inAttached(now cluster.Snapshot, written string) (all []attach
 
 // errAttached returns the error of a statement that takes only objects of the engine.
 func errAttached(database, own string) error {
-	return sqlstate.Errorf(sqlstate.ReadOnlyTransaction, "%s is attached, and can only be queried: main.%s would be eau2's own", database, sql.Name(own))
+	return sqlstate.Errorf(sqlstate.ReadOnlyTransaction,
+		"%s is attached, and can only be queried: main.%s would be eau2's own", database, syntax.Name(own))
 }
 
 // use runs USE.
-func (s *statement) use(st *sql.Set) (*Result, error) {
+func (s *statement) use(st *syntax.Set) (*Result, error) {
 	database, schema := names.Split(st.Uses.Name)
 	if s.core.attached.has(database) {
 		schema = database + "." + schema
 		if st.Assignments == nil { // the client keeps the search path, and would drop the database
-			return nil, s.at(st.Uses, errors.New("over a connection, write USE "+sql.Name(schema)))
+			return nil, s.at(st.Uses, errors.New("over a connection, write USE "+syntax.Name(schema)))
 		}
 		st = st.Using(schema)
 	}
 	if s.catalog().FindSchema(schema) == "" && !s.core.isAttached(s.now(), schema) {
-		return nil, s.noSchema(sql.Ref{Name: schema, Pos: st.Uses.Pos})
+		return nil, s.noSchema(syntax.Ref{Name: schema, Pos: st.Uses.Pos})
 	}
 	return s.session.Set(st)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -146,7 +146,7 @@ type StoredTable interface {
 }
 
 // backup copies all tables of this engine into a new directory.
-func (s *statement) backup(st *sql.Backup) (*Result, error) {
+func (s *statement) backup(st *syntax.Backup) (*Result, error) {
 	if s.session.Client != nil {
 		return nil, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}

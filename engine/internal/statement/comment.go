@@ -3,11 +3,11 @@ package statement
 import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // comment stores the comment of a table, a view or a column.
-func (s *statement) comment(st *sql.Comment) (*Result, error) {
+func (s *statement) comment(st *syntax.Comment) (*Result, error) {
 	if cluster.TxOf(s.ctx) == nil && !s.core.Node.CanCommit(s.ctx) {
 		s.warnings = append(s.warnings, "the comment is not stored: that needs a majority of the cluster, and no node of an older release")
 		return done("nothing to do"), nil
@@ -65,11 +65,11 @@ func commentStatements(t *cluster.Table) (text string) {
 		}
 	}
 	if schema.Comment != "" {
-		text = ";\nCOMMENT ON " + what + " " + sql.Name(t.Name()) + " IS " + sql.QuoteString(schema.Comment)
+		text = ";\nCOMMENT ON " + what + " " + syntax.Name(t.Name()) + " IS " + syntax.QuoteString(schema.Comment)
 	}
 	for _, c := range schema.Columns {
 		if c.Comment != "" {
-			text += ";\nCOMMENT ON COLUMN " + sql.Name(t.Name()) + "." + sql.Name(c.Name) + " IS " + sql.QuoteString(c.Comment)
+			text += ";\nCOMMENT ON COLUMN " + syntax.Name(t.Name()) + "." + syntax.Name(c.Name) + " IS " + syntax.QuoteString(c.Comment)
 		}
 	}
 	return text

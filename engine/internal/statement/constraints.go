@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -30,7 +31,7 @@ func hasName(s cluster.Schema, table, name string) bool {
 }
 
 // renameKey renames a key, another constraint or an index.
-func (d *definition) renameKey(a sql.Alteration) error {
+func (d *definition) renameKey(a syntax.Alteration) error {
 	if !hasName(d.Schema, d.table, a.Name.Name) {
 		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "SHOW CREATE TABLE lists them", "%s has no such constraint", d.table)
 	} else if hasName(d.Schema, d.table, a.Text) {
@@ -58,7 +59,7 @@ func (d *definition) renameKey(a sql.Alteration) error {
 }
 
 // addStrict adds a CHECK, a foreign key or an index.
-func (d *definition) addStrict(a sql.Alteration) (err error) {
+func (d *definition) addStrict(a syntax.Alteration) (err error) {
 	switch taken := a.Name.Name != "" && hasName(d.Schema, d.table, a.Name.Name); {
 	case !d.strict:
 		d.unchecked, d.needsStrict = append(d.unchecked, a.Text), true
@@ -69,12 +70,12 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 		return d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has a constraint or an index %s already", d.table, a.Name.Name)
 	case len(d.Keys)+len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) >= maxConstraints:
 		return d.codedErrorf(sqlstate.ProgramLimitExceeded, a.Name, "", "a table can have %d keys, indexes and constraints", maxConstraints)
-	case a.Action == sql.AddIndex && !d.Strict: // it would have no effect but to make the table strict
+	case a.Action == syntax.AddIndex && !d.Strict: // it would have no effect but to make the table strict
 		return nil
 	}
 	d.Strict = true
 	switch a.Action {
-	case sql.AddCheck:
+	case syntax.AddCheck:
 		c := cluster.Check(a.Check)
 		c.Condition = d.storedExpr(c.Dialect, c.Condition)
 		columns := d.columnsIn(c.Dialect, c.Condition)
@@ -83,7 +84,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 		}
 		c.Name, err = d.nameFor(a, columns, "check"), d.checkRowExpr(a, c.Dialect, c.Condition)
 		d.Checks = append(d.Checks, c)
-	case sql.AddForeignKey:
+	case syntax.AddForeignKey:
 		err = d.addForeignKey(a)
 	default:
 		x := cluster.Index(*a.Index)
@@ -102,7 +103,7 @@ func (d *definition) addStrict(a sql.Alteration) (err error) {
 }
 
 // nameFor returns the name of a, or a free one that is made of some columns and a suffix.
-func (d *definition) nameFor(a sql.Alteration, columns []string, suffix string) string {
+func (d *definition) nameFor(a syntax.Alteration, columns []string, suffix string) string {
 	base := strings.Join(slices.Concat([]string{names.Own(d.table)}, columns, []string{suffix}), "_")
 	name := cmp.Or(a.Name.Name, base)
 	for n := 1; hasName(d.Schema, d.table, name); n++ {
@@ -126,7 +127,7 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 // search path nor on the name of the table.
 func (d *definition) storedExpr(dialect, expr string) string {
 	// The only error is an unknown sequence, and checkRowExpr allows none.
-	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, sql.Ref{})
+	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, syntax.Ref{})
 	return d.rowExpr(dialect, expr).Unqualified()
 }
 
@@ -143,7 +144,7 @@ func (d *definition) columnsIn(dialect string, exprs ...string) (columns []strin
 }
 
 // checkRowExpr returns an error if expressions depend on more than their row.
-func (d *definition) checkRowExpr(a sql.Alteration, dialect, exprs string) error {
+func (d *definition) checkRowExpr(a syntax.Alteration, dialect, exprs string) error {
 	if !dialectOf(dialect).IsOfRow(exprs) {
 		return d.codedErrorf(sqlstate.FeatureNotSupported, a.Name, "", "a CHECK or an index cannot have subqueries, parameters, variables or sequences")
 	}
@@ -151,7 +152,7 @@ func (d *definition) checkRowExpr(a sql.Alteration, dialect, exprs string) error
 }
 
 // namesOf returns the exact names of some columns.
-func (d *definition) namesOf(refs []sql.Ref) (columns []string, err error) {
+func (d *definition) namesOf(refs []syntax.Ref) (columns []string, err error) {
 	for _, ref := range refs {
 		col, err := d.column(ref)
 		if err != nil {
@@ -162,7 +163,7 @@ func (d *definition) namesOf(refs []sql.Ref) (columns []string, err error) {
 	return columns, nil
 }
 
-func (d *definition) addForeignKey(a sql.Alteration) (err error) {
+func (d *definition) addForeignKey(a syntax.Alteration) (err error) {
 	to := a.References
 	k := cluster.ForeignKey{OnDelete: to.OnDelete, OnUpdate: to.OnUpdate, Deferrable: to.Deferrable, Deferred: to.Deferred}
 	if k.Columns, err = d.namesOf(a.Columns); err != nil {
@@ -193,7 +194,7 @@ func (d *definition) addForeignKey(a sql.Alteration) (err error) {
 }
 
 // parent returns the definition of the table that a foreign key names, which may be d.
-func (d *definition) parent(ref sql.Ref) (*definition, error) {
+func (d *definition) parent(ref syntax.Ref) (*definition, error) {
 	schema, own := names.Split(ref.Name)
 	sameName := strings.EqualFold(own, names.Own(d.table))
 	if sameName && schema == "" {
@@ -321,15 +322,15 @@ func replace(columns []string, from, to string) {
 
 // keepChildren is called before d is stored. It tells the children of the table of a column's new
 // name. A foreign key that would lose its key is an error, or is dropped with CASCADE.
-func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error {
+func (d *definition) keepChildren(a syntax.Alteration, before cluster.Schema) error {
 	for _, k := range d.s.referringTo(d.table) {
 		switch own := k.child == d.table; {
-		case a.Action == sql.RenameColumn && !own:
+		case a.Action == syntax.RenameColumn && !own:
 			from := before.Columns[d.find(a.Text)].Name
 			if err := d.s.editSchema(k.child, func(s *cluster.Schema) { renameReferenced(s, d.table, from, a.Text) }); err != nil {
 				return err
 			}
-		case a.Action == sql.RenameColumn, own && !hasName(d.Schema, d.table, k.Name):
+		case a.Action == syntax.RenameColumn, own && !hasName(d.Schema, d.table, k.Name):
 		case hasKey(d.Schema, k.Referenced):
 		case a.Cascade:
 			part := catalog.Dependency{Object: k.child, Part: catalog.ForeignKey, Name: k.Name}
@@ -340,7 +341,8 @@ func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error
 				return err
 			}
 		default:
-			return d.codedErrorf(sqlstate.DependentObjectsStillExist, a.Name, "ALTER TABLE "+sql.Name(k.child)+" DROP CONSTRAINT "+sql.Name(k.Name)+" drops it",
+			return d.codedErrorf(sqlstate.DependentObjectsStillExist, a.Name,
+				"ALTER TABLE "+syntax.Name(k.child)+" DROP CONSTRAINT "+syntax.Name(k.Name)+" drops it",
 				"the foreign key %s of %s needs the key of %s", k.Name, k.child, d.table)
 		}
 	}
@@ -348,10 +350,11 @@ func (d *definition) keepChildren(a sql.Alteration, before cluster.Schema) error
 }
 
 // checkNoChildren returns an error if a table that is about to be replaced has children.
-func (s *statement) checkNoChildren(ref sql.Ref, name string) error {
+func (s *statement) checkNoChildren(ref syntax.Ref, name string) error {
 	for _, k := range s.referringTo(name) {
 		if k.child != name {
-			return sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "the foreign key "+k.Name+" of "+k.child+" depends on "+name, "DROP TABLE … CASCADE drops both", nil)
+			return syntax.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos,
+				"the foreign key "+k.Name+" of "+k.child+" depends on "+name, "DROP TABLE … CASCADE drops both", nil)
 		}
 	}
 	return nil

@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
 
 // createTable makes a table of the rows of a query.
-func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
+func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collat
 }
 
 // bindForTable returns the optimized plan of a query, and its columns.
-func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Schema, err error) {
+func (s *statement) bindForTable(q *syntax.Query) (n plan.Node, schema collate.Schema, err error) {
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
@@ -117,7 +117,7 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If
 // the query reads that one, the rows that others append meanwhile stay, as if they came afterwards.
-func (s *statement) replaceTable(st *sql.CreateTableAs, ref sql.Ref) (name string, n int64, err error) {
+func (s *statement) replaceTable(st *syntax.CreateTableAs, ref syntax.Ref) (name string, n int64, err error) {
 	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
@@ -162,7 +162,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs, ref sql.Ref) (name strin
 }
 
 // replaceEmpty stores the table that d defines, in the place of the one that ref names.
-func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
+func (s *statement) replaceEmpty(ref syntax.Ref, d *definition) error {
 	name, err := s.replaceable(ref)
 	if err != nil {
 		return err
@@ -201,7 +201,7 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 }
 
 // replaceable returns the stored name of a table that is about to be replaced, if it exists.
-func (s *statement) replaceable(ref sql.Ref) (string, error) {
+func (s *statement) replaceable(ref syntax.Ref) (string, error) {
 	name, err := s.nameOf(ref.Name)
 	if err != nil {
 		return "", s.at(ref, err)
@@ -210,7 +210,7 @@ func (s *statement) replaceable(ref sql.Ref) (string, error) {
 }
 
 // replacing locks a table in order to replace it. No foreign key may refer to it then.
-func (s *statement) replacing(ctx context.Context, ref sql.Ref, name string) (*cluster.Replacement, error) {
+func (s *statement) replacing(ctx context.Context, ref syntax.Ref, name string) (*cluster.Replacement, error) {
 	r, err := s.core.Node.Replacing(ctx, name)
 	if err != nil {
 		return nil, err

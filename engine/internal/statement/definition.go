@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -43,7 +44,7 @@ func constrained(s cluster.Schema) bool {
 }
 
 // createEmpty makes a table without rows, to insert into.
-func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
+func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
 	if err != nil {
 		return nil, err
@@ -74,10 +75,10 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 
 // foreignKeysLast moves the foreign keys and CHECKs of columns to the end, because they may use
 // columns and keys that come later.
-func (d *definition) foreignKeysLast(parts []sql.Alteration) (all []sql.Alteration) {
-	var last []sql.Alteration
-	waits := func(a sql.Alteration) bool {
-		if (a.Action == sql.AddForeignKey || a.Action == sql.AddCheck) && d.strict {
+func (d *definition) foreignKeysLast(parts []syntax.Alteration) (all []syntax.Alteration) {
+	var last []syntax.Alteration
+	waits := func(a syntax.Alteration) bool {
+		if (a.Action == syntax.AddForeignKey || a.Action == syntax.AddCheck) && d.strict {
 			last = append(last, a)
 			return true
 		}
@@ -143,16 +144,16 @@ func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 }
 
 // decide looks ahead for the parts that say whether constraints are enforced.
-func (d *definition) decide(parts []sql.Alteration) {
+func (d *definition) decide(parts []syntax.Alteration) {
 	for _, a := range parts {
-		if a.Action == sql.SetOption && a.Name.Name == "constraints" {
+		if a.Action == syntax.SetOption && a.Name.Name == "constraints" {
 			d.enforce, d.insists = a.Text == "true", true
 		}
-		if a.Action == sql.SetOption && a.Name.Name == "strict" {
+		if a.Action == syntax.SetOption && a.Name.Name == "strict" {
 			d.strict = a.Text == "true"
 			d.enforce = d.enforce || d.strict
 		}
-		d.enforce = d.enforce || a.Action == sql.AddIdentity
+		d.enforce = d.enforce || a.Action == syntax.AddIdentity
 		d.strict = d.strict || a.Enums != nil
 		d.decide(a.Parts)
 	}
@@ -177,13 +178,13 @@ func (d *definition) warn(advice string) {
 	d.s.warnings = append(d.s.warnings, text)
 }
 
-func (d *definition) errorf(at sql.Ref, hint, format string, args ...any) error {
+func (d *definition) errorf(at syntax.Ref, hint, format string, args ...any) error {
 	err := fmt.Errorf(format, args...)
-	return sql.NewError(d.s.text, at.Pos, err.Error(), hint, err)
+	return syntax.NewError(d.s.text, at.Pos, err.Error(), hint, err)
 }
 
 // codedErrorf is errorf with a code of package sqlstate.
-func (d *definition) codedErrorf(code string, at sql.Ref, hint, format string, args ...any) error {
+func (d *definition) codedErrorf(code string, at syntax.Ref, hint, format string, args ...any) error {
 	return d.errorf(at, hint, "%w", sqlstate.Errorf(code, format, args...))
 }
 
@@ -205,7 +206,7 @@ func (d *definition) find(name string) int {
 }
 
 // column is find, with an error if there is no such column.
-func (d *definition) column(ref sql.Ref) (int, error) {
+func (d *definition) column(ref syntax.Ref) (int, error) {
 	if i := d.find(ref.Name); i >= 0 {
 		return i, nil
 	}
@@ -213,7 +214,8 @@ func (d *definition) column(ref sql.Ref) (int, error) {
 	for i, c := range d.Columns {
 		names[i] = c.Name
 	}
-	return -1, d.codedErrorf(sqlstate.UndefinedColumn, ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
+	return -1, d.codedErrorf(sqlstate.UndefinedColumn, ref, syntax.DidYouMean(ref.Name, names), "%s has no column %s",
+		d.table, ref.Name)
 }
 
 // typeOf returns the type of a column.
@@ -226,7 +228,7 @@ func (d *definition) typeOf(col int) collate.Type {
 }
 
 // apply changes the schema. It reads no rows.
-func (d *definition) apply(parts ...sql.Alteration) (err error) {
+func (d *definition) apply(parts ...syntax.Alteration) (err error) {
 	for _, a := range parts {
 		if err := d.s.ctx.Err(); err != nil {
 			return err
@@ -235,20 +237,20 @@ func (d *definition) apply(parts ...sql.Alteration) (err error) {
 			return err
 		}
 		switch a.Action {
-		case sql.AddCheck, sql.AddForeignKey, sql.AddIndex:
+		case syntax.AddCheck, syntax.AddForeignKey, syntax.AddIndex:
 			err = d.addStrict(a)
-		case sql.ValidateConstraint: // it was checked when it was added
-		case sql.AddColumn:
+		case syntax.ValidateConstraint: // it was checked when it was added
+		case syntax.AddColumn:
 			err = d.addColumn(a)
-		case sql.AddKey:
+		case syntax.AddKey:
 			err = d.addKey(a)
-		case sql.DropKey:
+		case syntax.DropKey:
 			err = d.dropKey(a)
-		case sql.RenameKey:
+		case syntax.RenameKey:
 			err = d.renameKey(a)
-		case sql.AddUnchecked:
+		case syntax.AddUnchecked:
 			d.unchecked = append(d.unchecked, a.Text)
-		case sql.SetOption:
+		case syntax.SetOption:
 			err = d.setOption(a)
 		default:
 			if col := d.find(a.Name.Name); col >= 0 {
@@ -271,7 +273,7 @@ func (d *definition) constrain(text string) {
 	}
 }
 
-func (d *definition) addColumn(a sql.Alteration) error {
+func (d *definition) addColumn(a syntax.Alteration) error {
 	if d.old == nil { // the parser has refused equal names
 		d.added[a.Name.Name] = len(d.Columns)
 	} else if col := d.find(a.Name.Name); col >= 0 {
@@ -281,7 +283,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
 	a.Type = d.s.core.Loader.Stored(a.Type)
-	if slices.ContainsFunc(a.Parts, func(p sql.Alteration) bool { return p.Action == sql.AddIdentity }) {
+	if slices.ContainsFunc(a.Parts, func(p syntax.Alteration) bool { return p.Action == syntax.AddIdentity }) {
 		a.Type = a.Type.Seen() // it counts in an INT
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
@@ -305,17 +307,17 @@ func (d *definition) addColumn(a sql.Alteration) error {
 }
 
 // newColumn returns a column of the type that a gives.
-func newColumn(name string, a sql.Alteration) cluster.Column {
+func newColumn(name string, a syntax.Alteration) cluster.Column {
 	t := a.Type
 	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: t.Declaration(), Fill: column.Null(t.Storage)}
 }
 
 // alterColumn applies a part to an existing column.
-func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
+func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 	c := &d.Columns[col]
 	has := func(k cluster.UniqueKey) bool { return slices.Contains(k.Columns, c.Name) }
 	switch a.Action {
-	case sql.DropColumn:
+	case syntax.DropColumn:
 		if len(d.Columns) == 1 {
 			return d.errorf(a.Name, "DROP TABLE removes the table", "%s is the last column of %s", c.Name, d.table)
 		}
@@ -331,22 +333,22 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		d.dropStrictOf(c.Name)
 		d.Columns = slices.Delete(d.Columns, col, col+1)
 		return nil
-	case sql.RenameColumn:
+	case syntax.RenameColumn:
 		return d.renameColumn(col, a)
-	case sql.SetType:
+	case syntax.SetType:
 		a.Type = d.s.core.Loader.Stored(a.Type)
 		typed := newColumn(c.Name, a)
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
-	case sql.SetDefault:
+	case syntax.SetDefault:
 		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: a.Text}, a.Name)
 		if err != nil {
 			return err
 		}
-	case sql.DropIdentity:
+	case syntax.DropIdentity:
 		c.Identity, c.IdentityStart = cluster.NoIdentity, 0
-	case sql.AddIdentity:
+	case syntax.AddIdentity:
 		if slices.ContainsFunc(d.Columns[:col], isIdentity) || slices.ContainsFunc(d.Columns[col+1:], isIdentity) {
 			return d.errorf(a.Name, "", "a table can have only one identity column")
 		}
@@ -358,11 +360,11 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		if a.Start > 1 { // others are not stored
 			c.IdentityStart = a.Start
 		}
-	case sql.SetNotNull:
+	case syntax.SetNotNull:
 		c.NotNull = true
 		d.constrain(a.Text)
 		return nil
-	case sql.DropNotNull:
+	case syntax.DropNotNull:
 		if isIdentity(*c) || slices.ContainsFunc(d.Keys, func(k cluster.UniqueKey) bool { return k.Primary && has(k) }) {
 			return d.errorf(a.Name, "", "%s stays NOT NULL: it is an identity column or a part of the primary key", c.Name)
 		}
@@ -374,7 +376,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 
 // withStoredNames returns an expression with the schemas of its sequences and types. Sequences must
 // exist. The binder reports an unknown type. A type of public stays as it is written.
-func (d *definition) withStoredNames(expr catalog.SQL, at sql.Ref) (text string, err error) {
+func (d *definition) withStoredNames(expr catalog.SQL, at syntax.Ref) (text string, err error) {
 	text = sql.RewriteNames(expr, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
@@ -382,7 +384,7 @@ func (d *definition) withStoredNames(expr catalog.SQL, at sql.Ref) (text string,
 		name, failed := d.s.nameOf(written)
 		if failed != nil || !d.s.now().Has(name) {
 			if names.Sequence.Has(written) {
-				err = d.s.at(sql.Ref{Name: written, Pos: at.Pos}, cmp.Or(failed, cluster.ErrNoTable))
+				err = d.s.at(syntax.Ref{Name: written, Pos: at.Pos}, cmp.Or(failed, cluster.ErrNoTable))
 			}
 			return ""
 		}
@@ -407,7 +409,7 @@ func identityStart(s cluster.Schema) int64 {
 }
 
 // checkValues returns an error if the default or the identity of a column does not fit its type.
-func (d *definition) checkValues(col int, at sql.Ref) error {
+func (d *definition) checkValues(col int, at syntax.Ref) error {
 	c, t := &d.Columns[col], d.typeOf(col)
 	if strings.EqualFold(c.Default, "NULL") {
 		c.Default = ""
@@ -417,9 +419,9 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 	} else if c.Default == "" {
 		return nil
 	}
-	c.Default = sql.DefaultFor(c.Default, t)
+	c.Default = syntax.DefaultFor(c.Default, t)
 	v, _, err := sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, d.s.tables.Zone())
-	if e := (*sql.Error)(nil); errors.As(err, &e) {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
@@ -428,7 +430,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 	return err
 }
 
-func (d *definition) renameColumn(col int, a sql.Alteration) error {
+func (d *definition) renameColumn(col int, a syntax.Alteration) error {
 	if other := d.find(a.Text); other >= 0 && other != col {
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
 	}
@@ -445,7 +447,7 @@ func (d *definition) renameColumn(col int, a sql.Alteration) error {
 }
 
 // addKey adds a key. One that it cannot store is an error only if it should be enforced.
-func (d *definition) addKey(a sql.Alteration) (err error) {
+func (d *definition) addKey(a syntax.Alteration) (err error) {
 	if a.Columns == nil && a.Index != nil && d.strict {
 		return d.addStrict(a)
 	}
@@ -494,7 +496,7 @@ func keyCalled(s cluster.Schema, table, name string) int {
 
 // dropKey drops a key, another constraint or an index. An unknown name is an error only in a strict
 // table, because others do not store all constraints.
-func (d *definition) dropKey(a sql.Alteration) error {
+func (d *definition) dropKey(a syntax.Alteration) error {
 	i := keyCalled(d.Schema, d.table, a.Name.Name)
 	if a.Primary {
 		i = slices.IndexFunc(d.Keys, isPrimary)
@@ -511,7 +513,7 @@ func (d *definition) dropKey(a sql.Alteration) error {
 	return nil
 }
 
-func (d *definition) setOption(a sql.Alteration) error {
+func (d *definition) setOption(a syntax.Alteration) error {
 	switch {
 	case a.Name.Name == "constraints":
 		if d.Enforced = a.Text == "true"; !d.Enforced && slices.ContainsFunc(d.Columns, isIdentity) {
@@ -534,7 +536,7 @@ func (d *definition) setOption(a sql.Alteration) error {
 	case a.Name.Name == "retain":
 		d.Retain = a.Text
 	default:
-		col, err := d.column(sql.Ref{Name: a.Text, Pos: a.Name.Pos})
+		col, err := d.column(syntax.Ref{Name: a.Text, Pos: a.Name.Pos})
 		if err != nil {
 			return err
 		}

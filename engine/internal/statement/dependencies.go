@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -145,7 +146,7 @@ func (s *statement) ownedSequences(table string) []catalog.Dependency {
 }
 
 // atomically runs f in a transaction, unless the cluster could not commit one. Errors refer to at.
-func (s *statement) atomically(at sql.Ref, f func() (*Result, error)) (*Result, error) {
+func (s *statement) atomically(at syntax.Ref, f func() (*Result, error)) (*Result, error) {
 	if cluster.TxOf(s.ctx) == nil && !s.core.Node.CanCommit(s.ctx) {
 		return f()
 	}
@@ -156,7 +157,7 @@ func (s *statement) atomically(at sql.Ref, f func() (*Result, error)) (*Result, 
 // editSchema changes the definition of a table in a way that concerns no rows.
 func (s *statement) editSchema(name string, edit func(*cluster.Schema)) error {
 	_, err := s.nested(s.ctx, func(s *statement) (*Result, error) {
-		return s.change(sql.Ref{Name: names.Absolute(name), Pos: -1}, true, func(tx *cluster.Tx, name string) (*Result, error) {
+		return s.change(syntax.Ref{Name: names.Absolute(name), Pos: -1}, true, func(tx *cluster.Tx, name string) (*Result, error) {
 			t, err := s.peek(name)
 			if err != nil {
 				return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
@@ -36,15 +37,15 @@ type Origin struct {
 
 // Arg returns v, which is NULL or a value of its type, as the value of parameter i. A run with such
 // values has the described columns.
-func (d *Description) Arg(i int, v column.Value) sql.Arg { return sql.TypedArg(v, d.Params[i]) }
+func (d *Description) Arg(i int, v column.Value) syntax.Arg { return sql.TypedArg(v, d.Params[i]) }
 
 // Prepare parses a statement for Describe, without values. To run it, call Parse with them.
-func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, release func(), err error) {
+func (s *Session) Prepare(ctx context.Context, text string) (st syntax.Statement, release func(), err error) {
 	key := statementKey{s.Settings().Dialect, text}
 	if k := s.core.plans.find(key); k != nil {
 		return k.Statement(), func() {}, nil
 	}
-	st, release, err = parseWithin(ctx, exec.MemoryOf(ctx, s.Memory), func(check func(int64) error) (sql.Statement, error) {
+	st, release, err = parseWithin(ctx, exec.MemoryOf(ctx, s.Memory), func(check func(int64) error) (syntax.Statement, error) {
 		return sql.ParserOf(key.dialect).ParseAlone(text, check)
 	})
 	if err == nil {
@@ -57,8 +58,8 @@ func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, r
 // Describe returns the types of the parameters and columns of a statement from Prepare. declared
 // has the types that the client has given, and collate.Unknown for the others; it may be short.
 // Describe takes no lock, and reads rows only for the columns of a PIVOT or a file.
-func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, declared []collate.Type) (d *Description, err error) {
-	if _, ok := st.(*sql.Prepare); ok { // its parameters are those of EXECUTE
+func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string, declared []collate.Type) (d *Description, err error) {
+	if _, ok := st.(*syntax.Prepare); ok { // its parameters are those of EXECUTE
 		return new(Description), nil
 	}
 	dialect := s.Settings().Dialect
@@ -76,7 +77,7 @@ func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, d
 		}
 		d = &Description{strict: tables.strict, declared: slices.Clone(declared)}
 		d.Params = slices.Concat(declared, slices.Repeat([]collate.Type{collate.Unknown}, max(0, len(names)-len(declared))))
-		b, err := tables.bindStatement(ctx, st, text, func(q *sql.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
+		b, err := tables.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
 		sql.TextForUnknown(d.Params)
 		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || tables.uncacheable {
 			return err
@@ -95,7 +96,7 @@ func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, d
 }
 
 // Fields returns a Result without rows, with the columns of a statement for values of any types.
-func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Result, error) {
+func (s *Session) Fields(ctx context.Context, text string, args []syntax.Arg) (*Result, error) {
 	st, release, err := s.Parse(ctx, text, args)
 	defer release()
 	var d Description
@@ -103,7 +104,7 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 	case err != nil || !st.Properties().ReturnsRows:
 	case hasOwnColumns(st):
 		err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
-			b, err := tables.bindStatement(ctx, st, text, func(q *sql.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, tables, args) })
+			b, err := tables.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, tables, args) })
 			if err == nil {
 				d.setColumns(st, b)
 			}
@@ -117,7 +118,7 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 }
 
 // preview calls f with the tables that st would see. A transaction does not come to depend on them.
-func (s *Session) preview(ctx context.Context, st sql.Statement, f func(context.Context, *Tables) error) error {
+func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(context.Context, *Tables) error) error {
 	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
 		return err
@@ -127,19 +128,19 @@ func (s *Session) preview(ctx context.Context, st sql.Statement, f func(context.
 	defer tables.release()
 	tables.dry = true
 	tx := s.Tx
-	if _, ok := st.(*sql.Transaction); ok { // it may end one that has failed
+	if _, ok := st.(*syntax.Transaction); ok { // it may end one that has failed
 		tx = nil
 	}
 	return Refine(ctx, tx.Do(ctx, func(within context.Context) error {
 		if tx := cluster.TxOf(within); tx != nil {
-			tables.taken = new(tx.Preview(st.Properties().Access == sql.Writes))
+			tables.taken = new(tx.Preview(st.Properties().Access == syntax.Writes))
 		}
 		return task.Run(func() error { return f(ctx, tables) })
 	}))
 }
 
 // bindStatement binds the query in a statement that does not run. It returns nil if there is none.
-func (s *Tables) bindStatement(ctx context.Context, st sql.Statement, text string, bind func(*sql.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
+func (s *Tables) bindStatement(ctx context.Context, st syntax.Statement, text string, bind func(*syntax.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
 	q, change := sql.QueryIn(st)
 	err = s.lookUp(func() error {
 		if change != nil {
@@ -165,14 +166,14 @@ func (s *Tables) bindStatement(ctx context.Context, st sql.Statement, text strin
 }
 
 // hasOwnColumns reports whether the columns of a statement, if any, are those of its bound query.
-func hasOwnColumns(st sql.Statement) bool {
-	_, query := st.(*sql.Select)
-	_, change := st.(*sql.Change)
+func hasOwnColumns(st syntax.Statement) bool {
+	_, query := st.(*syntax.Select)
+	_, change := st.(*syntax.Change)
 	return query || change
 }
 
 // setColumns sets the columns, and reports whether st has its own.
-func (d *Description) setColumns(st sql.Statement, b *sql.Bound) bool {
+func (d *Description) setColumns(st syntax.Statement, b *sql.Bound) bool {
 	if !hasOwnColumns(st) {
 		return false
 	}
@@ -205,17 +206,17 @@ func originOf(n plan.Node, col int) Origin {
 }
 
 // fixedColumns returns the columns of a statement that has none of its own.
-func (s *Session) fixedColumns(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (collate.Schema, error) {
+func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (collate.Schema, error) {
 	switch st := st.(type) {
-	case *sql.Summarize:
+	case *syntax.Summarize:
 		return collate.Schema{Columns: summaryFields()}, nil
-	case *sql.Explain:
+	case *syntax.Explain:
 		if st.Analyze {
 			return collate.Schema{Columns: analyzed}, nil
 		}
 		return collate.Schema{Columns: analyzed[:1:1]}, nil
 	}
-	if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
+	if p := st.Properties(); !p.ReturnsRows || p.Access == syntax.Writes {
 		return collate.Schema{}, nil
 	}
 	r, err := s.core.run(ctx, s, st, text, args) // SHOW and DESCRIBE are cheap

@@ -9,18 +9,18 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // drop drops all objects of st with what depends on them, or none. Without a majority, where a
 // transaction changes only one table, it checks all names and then drops them in turn.
-func (s *statement) drop(st *sql.Drop) (*Result, error) {
+func (s *statement) drop(st *syntax.Drop) (*Result, error) {
 	return s.replanning(func() (*Result, error) { return s.tryDrop(st) })
 }
 
-func (s *statement) tryDrop(st *sql.Drop) (*Result, error) {
+func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 	if len(st.Names) == 1 {
 		if p, err := s.planDrop(st); err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func (s *statement) tryDrop(st *sql.Drop) (*Result, error) {
 
 // dropPlan is what a DROP does.
 type dropPlan struct {
-	objects  map[string]sql.Ref    // by stored name; an implied one has the Ref of another
+	objects  map[string]syntax.Ref // by stored name; an implied one has the Ref of another
 	named    map[string]bool       // those that the statement names
 	altered  []catalog.Dependency  // the parts that other tables lose
 	seen     map[string]dependents // of objects
@@ -58,8 +58,8 @@ func (p *dropPlan) needsMajority() bool {
 	return false
 }
 
-func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
-	p := &dropPlan{objects: map[string]sql.Ref{}, named: map[string]bool{}, seen: map[string]dependents{}}
+func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {
+	p := &dropPlan{objects: map[string]syntax.Ref{}, named: map[string]bool{}, seen: map[string]dependents{}}
 	for _, ref := range st.Names {
 		name, err := s.nameToDrop(st, ref)
 		switch {
@@ -84,7 +84,7 @@ func (s *statement) planDrop(st *sql.Drop) (*dropPlan, error) {
 }
 
 // planDependents adds to p what cannot stay without its objects.
-func (s *statement) planDependents(st *sql.Drop, p *dropPlan) error {
+func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 	all := st.Cascade || s.tables.strict
 	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
@@ -116,26 +116,28 @@ func (s *statement) isStrictTable(name string) bool {
 
 // dropPart drops a dependent part of a table, and returns the warnings for what went with it.
 func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error) {
-	part := sql.Alteration{Action: sql.DropKey, Name: sql.Ref{Name: d.Name}, Optional: true, Cascade: true}
+	part := syntax.Alteration{Action: syntax.DropKey, Name: syntax.Ref{Name: d.Name}, Optional: true, Cascade: true}
 	switch d.Part {
 	case catalog.ColumnType:
-		part.Action = sql.DropColumn
+		part.Action = syntax.DropColumn
 	case catalog.Default:
-		part.Action = sql.SetDefault
+		part.Action = syntax.SetDefault
 	}
 	_, err = s.nested(s.ctx, func(s *statement) (*Result, error) {
 		defer func() { warnings = s.warnings }()
-		return s.alter(&sql.AlterTable{Table: sql.Ref{Name: names.Absolute(d.Object)}, Parts: []sql.Alteration{part}})
+		return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(d.Object)},
+			Parts: []syntax.Alteration{part}})
 	})
 	return warnings, err
 }
 
-func (s *statement) stillNeeded(ref sql.Ref, why string) error {
-	return sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "nothing was dropped: "+why, "with CASCADE at its end, the statement drops that too", nil)
+func (s *statement) stillNeeded(ref syntax.Ref, why string) error {
+	return syntax.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, "nothing was dropped: "+why,
+		"with CASCADE at its end, the statement drops that too", nil)
 }
 
 // dropInTurn drops in the order of the names, so that two statements do not wait for each other.
-func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
+func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 	if p.needsMajority() {
 		if err := s.core.Node.CatchUp(s.ctx); err != nil {
 			return nil, err
@@ -163,7 +165,8 @@ func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
 			}
 		case dropped != nil && cluster.TxOf(s.ctx) == nil:
 			// The error has no cause, because a retry would not find the tables that are gone.
-			return nil, sql.NewCodedError(sqlstate.Of(err), s.text, ref.Pos, err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
+			return nil, syntax.NewCodedError(sqlstate.Of(err), s.text, ref.Pos,
+				err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
 		default:
 			return nil, s.dropError(st, ref, err)
 		}
@@ -179,7 +182,7 @@ func (s *statement) dropInTurn(st *sql.Drop, p *dropPlan) (*Result, error) {
 }
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.
-func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err error) {
+func (s *statement) nameToDrop(st *syntax.Drop, ref syntax.Ref) (name string, err error) {
 	if name, err = s.nameOf(st.Of.Of(ref.Name)); err != nil {
 		return "", err
 	}
@@ -190,7 +193,7 @@ func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err erro
 		}
 		return names.Schema.Of(name), nil
 	case names.Macro:
-		name = sql.MacroName(names.Own(ref.Name))
+		name = syntax.MacroName(names.Own(ref.Name))
 	case names.Table:
 		err = s.isView(ref, st.View)
 	}
@@ -200,7 +203,7 @@ func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err erro
 	return name, err
 }
 
-func (s *statement) dropError(st *sql.Drop, ref sql.Ref, err error) error {
+func (s *statement) dropError(st *syntax.Drop, ref syntax.Ref, err error) error {
 	ref.Name = st.Of.Of(ref.Name)
 	return s.at(ref, err)
 }

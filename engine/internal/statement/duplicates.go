@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -55,7 +55,8 @@ func (m *modifier) changedTwice(detail string) error {
 	if m.InsertedKey != nil {
 		hint = "keep one new row of each key, as DISTINCT ON does"
 	}
-	return sql.NewCodedError(sqlstate.CardinalityViolation, m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice"+detail, hint, nil)
+	return syntax.NewCodedError(sqlstate.CardinalityViolation, m.text, m.st.Table.Pos,
+		"a row of "+m.st.Table.Name+" would be changed twice"+detail, hint, nil)
 }
 
 // applyFirst applies the rows of n that have none of the Keys of an earlier one. A skipped row does

@@ -10,15 +10,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // defineType makes an enum type, or adds a label to one.
-func (s *statement) defineType(st *sql.DefineType) (*Result, error) {
+func (s *statement) defineType(st *syntax.DefineType) (*Result, error) {
 	if st.Adds {
-		return s.change(sql.Ref{Name: names.Type.Of(st.Name.Name), Pos: st.Name.Pos}, true, func(_ *cluster.Tx, name string) (*Result, error) {
+		return s.change(syntax.Ref{Name: names.Type.Of(st.Name.Name), Pos: st.Name.Pos}, true, func(_ *cluster.Tx, name string) (*Result, error) {
 			return s.addLabel(st, name)
 		})
 	}
@@ -35,21 +36,21 @@ func (s *statement) defineType(st *sql.DefineType) (*Result, error) {
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
-		return nil, s.at(sql.Ref{Name: name, Pos: ref.Pos}, err)
+		return nil, s.at(syntax.Ref{Name: name, Pos: ref.Pos}, err)
 	}
 	return done("type %s created", name), nil
 }
 
 // checkTypeName returns an error at ref if a stored name is that of a type, and does not fit into
 // the line that the definition of a column has for it.
-func (s *statement) checkTypeName(name string, ref sql.Ref) error {
+func (s *statement) checkTypeName(name string, ref syntax.Ref) error {
 	if names.Type.Has(name) && strings.ContainsAny(name, "\t\n") {
 		return s.at(ref, errors.New("the name of a type cannot have a tab or a line break"))
 	}
 	return nil
 }
 
-func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
+func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error) {
 	e, ok := s.catalog().Enum(name)
 	label, at := st.Labels[0], len(e.Labels)
 	if beside := cmp.Or(st.Before, st.After); beside != nil && ok {
@@ -75,7 +76,7 @@ func (s *statement) addLabel(st *sql.DefineType, name string) (*Result, error) {
 }
 
 // withUserType returns a with the stored names of its enum types. These make the table strict.
-func (d *definition) withUserType(a sql.Alteration) (sql.Alteration, error) {
+func (d *definition) withUserType(a syntax.Alteration) (syntax.Alteration, error) {
 	if a.Type.Domain == collate.Inet || a.Type.Domain == collate.Cidr {
 		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
 	}

@@ -10,14 +10,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // explain returns the plan of a query, with a row for each operator and its inputs below it. With
 // ANALYZE it runs the query, and adds the number of rows from each operator, the time it took, and
 // the memory for the rows that it retained.
-func (s *statement) explain(st *sql.Explain) (*Result, error) {
+func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
 	start, q := time.Now(), st.Query
 	if st.Change != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -23,7 +23,7 @@ import (
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
 // COPY. If it fails, a file stays as it was before.
-func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
+func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 	path := objstore.Parse(st.Path.Name).String()
 	rows, err := r.export(ctx, st)
 	if r.err != nil {
@@ -46,7 +46,7 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 	return copied, nil
 }
 
-func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
+func (r *Result) export(ctx context.Context, st *syntax.Copy) (rows int64, err error) {
 	defer r.Hold()()
 	o := st.Options
 	o.Converter = r.Converter(o.Typing)
@@ -111,7 +111,7 @@ func write(f io.Writer, columns []column.Field, in *format.Format, o format.Opti
 
 // upload is export for a URL. It writes a temporary file first, so that a query that fails
 // changes nothing, and a request can be retried.
-func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (rows int64, err error) {
+func (r *Result) upload(ctx context.Context, st *syntax.Copy, o format.Options) (rows int64, err error) {
 	address := objstore.Parse(st.Path.Name)
 	store, err := objstore.StoreOf(address)
 	if err != nil {
@@ -170,7 +170,7 @@ func (s *staged) content(i int) *io.SectionReader {
 
 // CopyOf returns a COPY as s runs it. In a strict session, a format that has types gets them unless
 // an option says otherwise.
-func (s *Session) CopyOf(st *sql.Copy) *sql.Copy {
+func (s *Session) CopyOf(st *syntax.Copy) *syntax.Copy {
 	if st.HasTyping || st.Format.Open == nil && st.Format != format.XLSX || !s.Settings().Strict {
 		return st
 	}

@@ -9,17 +9,18 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 // bindTables binds q, and reads of its files only what it needs.
-func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
+func (s *statement) bindTables(q *syntax.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) { return s.tables.bind(s.ctx, q, s.args) })
 }
 
 // boundScan is boundPlan for all rows of a table or file.
-func (s *statement) boundScan(ref sql.Ref) (plan.Node, error) {
+func (s *statement) boundScan(ref syntax.Ref) (plan.Node, error) {
 	b, err := s.bindFiles(func() (*sql.Bound, error) {
 		_, n, err := s.scan(ref)
 		return &sql.Bound{Plan: n}, err

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -130,7 +131,7 @@ func (t *Transaction) checkPending(s *statement) error {
 	return s.core.checkForeignKeys((*pendingKeys)(nil).context(t.tx.Context(s.ctx)), t.pending.keys)
 }
 
-func (s *statement) setConstraints(st *sql.SetConstraints) (*Result, error) {
+func (s *statement) setConstraints(st *syntax.SetConstraints) (*Result, error) {
 	t := s.session.Tx
 	if !t.Open() {
 		return &Result{Warnings: []string{NoTransaction}}, nil

@@ -3,12 +3,12 @@ package statement
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // forgetNodes runs ALTER CLUSTER FORGET.
-func (s *statement) forgetNodes(st *sql.ForgetNodes) (*Result, error) {
+func (s *statement) forgetNodes(st *syntax.ForgetNodes) (*Result, error) {
 	if s.session.Tx.Open() {
 		return nil, sqlstate.New(sqlstate.ActiveTransaction, "ALTER CLUSTER cannot run in a transaction, because ROLLBACK could not undo it")
 	}

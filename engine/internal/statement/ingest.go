@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -24,7 +24,7 @@ import (
 // Ingest is a statement whose rows come from a client while it runs. The table gets all of them or
 // none. The rows come only once, so it is never retried.
 type Ingest struct {
-	*sql.CopyStream
+	*syntax.CopyStream
 	// Open is called once, with the types that the table has for the columns of the rows. It returns
 	// a function for the next rows, which ends with io.EOF. The table keeps none of their memory.
 	Open func(ctx context.Context, columns collate.Schema) (next func() (*vector.Batch, error), err error)
@@ -35,8 +35,8 @@ type Ingest struct {
 	New                     collate.Schema
 }
 
-// Properties implements sql.Statement.
-func (*Ingest) Properties() sql.Properties { return sql.Properties{Kind: "COPY"} }
+// Properties implements syntax.Statement.
+func (*Ingest) Properties() syntax.Properties { return syntax.Properties{Kind: "COPY"} }
 
 func (s *statement) ingest(st *Ingest) (*Result, error) {
 	ref := st.Into.Table
@@ -118,23 +118,23 @@ func (st *Ingest) append(m *modifier, n plan.Node) error {
 // Repeated runs a statement that changes rows once for each row of values of its parameters, the
 // first of which are the arguments of Run. All runs take effect or none.
 type Repeated struct {
-	First sql.Statement
-	Next  func() ([]sql.Arg, error) // returns nil after the last row
+	First syntax.Statement
+	Next  func() ([]syntax.Arg, error) // returns nil after the last row
 }
 
-// Properties implements sql.Statement.
-func (st *Repeated) Properties() sql.Properties {
-	return sql.Properties{Kind: st.First.Properties().Kind}
+// Properties implements syntax.Statement.
+func (st *Repeated) Properties() syntax.Properties {
+	return syntax.Properties{Kind: st.First.Properties().Kind}
 }
 
 func (s *statement) repeat(st *Repeated) (*Result, error) {
-	first, ok := st.First.(*sql.Change)
+	first, ok := st.First.(*syntax.Change)
 	if !ok {
 		return nil, errors.New("only INSERT, UPDATE, DELETE and MERGE take several rows of parameters")
 	}
 	if first.OnlyValues() { // they become one append
 		return s.modifyWith(first, func(m *modifier, _ plan.Node) error {
-			return st.each(s, func(c *sql.Change) error {
+			return st.each(s, func(c *syntax.Change) error {
 				b, err := s.bindChange(c.For(m.target))
 				if err != nil {
 					return err
@@ -149,7 +149,7 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 		lock = (*cluster.Tx).LockLocal
 	}
 	return s.changeWith(lock, first.Table, func(*cluster.Tx, string) (*Result, error) {
-		return all, st.each(s, func(c *sql.Change) error {
+		return all, st.each(s, func(c *syntax.Change) error {
 			r, err := s.modify(c)
 			if err != nil {
 				return err
@@ -164,17 +164,17 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 const maxRepeatedWarnings = 20
 
 // each calls f with the statement for each row, whose values are in s.args then.
-func (st *Repeated) each(s *statement, f func(*sql.Change) error) error {
+func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 	s.consumes = true
 	for row := 1; s.args != nil; row++ {
 		parsed, release, err := Parse(s.ctx, s.tables.memory, s.session.Settings().Dialect, s.text, s.args)
 		if err == nil {
-			err = f(parsed.(*sql.Change))
+			err = f(parsed.(*syntax.Change))
 		}
 		release()
 		if err == nil {
 			s.args, err = st.Next()
-		} else if e := (*sql.Error)(nil); errors.As(err, &e) {
+		} else if e := (*syntax.Error)(nil); errors.As(err, &e) {
 			e.Msg += fmt.Sprintf(" (row %d of the parameters)", row)
 		}
 		if err = cmp.Or(err, s.ctx.Err()); err != nil {

@@ -9,13 +9,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // noTable is at for the table of an INSERT. If there is none, it says how to make it.
-func (s *statement) noTable(ref sql.Ref, err error) error {
+func (s *statement) noTable(ref syntax.Ref, err error) error {
 	err = s.at(ref, err)
-	if e := (*sql.Error)(nil); errors.As(err, &e) && errors.Is(err, cluster.ErrNoTable) && e.Hint == "" {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) && errors.Is(err, cluster.ErrNoTable) && e.Hint == "" {
 		e.Hint = fmt.Sprintf("CREATE TABLE %s AS SELECT …, or CREATE TABLE %[1]s (name TYPE, …), makes it", ref.Name)
 	}
 	return err

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -78,8 +78,8 @@ func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, e
 }
 
 // keyOf returns a key of t for the binder.
-func keyOf(t *cluster.Table, k cluster.UniqueKey) sql.Key {
-	key := sql.Key{Name: catalog.KeyName(t.Name(), k)}
+func keyOf(t *cluster.Table, k cluster.UniqueKey) syntax.Key {
+	key := syntax.Key{Name: catalog.KeyName(t.Name(), k)}
 	for _, name := range k.Columns {
 		key.Columns = append(key.Columns, slices.IndexFunc(t.Fields(), func(f column.Field) bool { return f.Name == name }))
 	}
@@ -90,7 +90,7 @@ func keyOf(t *cluster.Table, k cluster.UniqueKey) sql.Key {
 func keyName(k cluster.UniqueKey) string {
 	names := make([]string, len(k.Columns))
 	for i, c := range k.Columns {
-		names[i] = sql.Name(c)
+		names[i] = syntax.Name(c)
 	}
 	what := "UNIQUE"
 	if k.Primary {

@@ -7,22 +7,24 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
 
-func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
+func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	_, err := s.tables.files.Describe(func() error {
 		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
 	})
 	if err == nil {
 		macro := catalog.Macro{Statement: st.Query.ViewText()}
-		err = s.core.define(s.ctx, sql.MacroName(st.Name.Name), macro, st.Replace)
+		err = s.core.define(s.ctx, syntax.MacroName(st.Name.Name), macro, st.Replace)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:
 		return done("%s exists already", st.Name.Name), nil
 	case exists:
-		return nil, sql.NewError(s.text, st.Name.Pos, "macro "+st.Name.Name+" exists already", "CREATE OR REPLACE MACRO replaces it", err)
+		return nil, syntax.NewError(s.text, st.Name.Pos, "macro "+st.Name.Name+" exists already",
+			"CREATE OR REPLACE MACRO replaces it", err)
 	case err != nil:
 		return nil, s.at(st.Name, err)
 	case st.Temporary:

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -23,14 +24,14 @@ import (
 var errNotPlain = errors.New("the table has enforced constraints")
 
 // modify runs a statement that changes rows. Only a plain INSERT goes without a transaction.
-func (s *statement) modify(st *sql.Change) (*Result, error) {
+func (s *statement) modify(st *syntax.Change) (*Result, error) {
 	return s.modifyWith(st, (*modifier).write)
 }
 
 // modifyWith is modify with a function that applies the rows of the bound query.
-func (s *statement) modifyWith(st *sql.Change, write func(*modifier, plan.Node) error) (*Result, error) {
+func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Node) error) (*Result, error) {
 	if st.All {
-		return s.truncate(&sql.Truncate{Tables: []sql.Ref{st.Table}}, func(k childKey) (string, bool) { return k.OnDelete, true })
+		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, func(k childKey) (string, bool) { return k.OnDelete, true })
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
 		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
@@ -43,7 +44,7 @@ func (s *statement) modifyWith(st *sql.Change, write func(*modifier, plan.Node) 
 
 // appending runs f, which appends to a table and gets its exact name. Outside a transaction tx is
 // nil, and ALTER TABLE waits for f. If f then returns errNotPlain, it runs again in a transaction.
-func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+func (s *statement) appending(table syntax.Ref, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
 	plain := func() (*Result, error) {
 		name, err := s.nameOf(table.Name)
 		if err != nil {
@@ -66,7 +67,7 @@ func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string)
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them. For action,
 // see keepReferences.
-func (s *statement) truncate(st *sql.Truncate, action func(childKey) (string, bool)) (*Result, error) {
+func (s *statement) truncate(st *syntax.Truncate, action func(childKey) (string, bool)) (*Result, error) {
 	return s.change(st.Tables[0], false, func(tx *cluster.Tx, _ string) (*Result, error) {
 		var before []*cluster.Table
 		var written []string
@@ -85,7 +86,7 @@ func (s *statement) truncate(st *sql.Truncate, action func(childKey) (string, bo
 			before, written, r.Affected = append(before, t), append(written, t.Name()), r.Affected+t.Rows()
 			for _, k := range s.referringTo(t.Name()) {
 				if st.Cascade {
-					refs = append(refs, sql.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
+					refs = append(refs, syntax.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
 				}
 			}
 		}
@@ -107,7 +108,7 @@ func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err e
 	}
 	for _, owned := range s.ownedSequences(t.Name()) {
 		_, name := names.KindOf(names.Absolute(owned.Object))
-		restart := &sql.DefineSequence{Name: sql.Ref{Name: name}, Alters: true, Restarts: true}
+		restart := &syntax.DefineSequence{Name: syntax.Ref{Name: name}, Alters: true, Restarts: true}
 		if _, err := s.alterSequence(restart); err != nil {
 			return err
 		}
@@ -120,7 +121,7 @@ func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err e
 }
 
 // changed returns a table that the statement changes.
-func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, error) {
+func (s *Tables) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, error) {
 	name, err := s.session.resolve(s.snapshot(), ref.Name)
 	if err == nil {
 		err = s.lock(ctx, name)
@@ -140,8 +141,8 @@ func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, erro
 	return t, nil
 }
 
-// targetOf returns a table as the target of a sql.Change.
-func targetOf(t *cluster.Table) *sql.Target {
+// targetOf returns a table as the target of a syntax.Change.
+func targetOf(t *cluster.Table) *syntax.Target {
 	schema := t.Schema()
 	target := newTarget(t.Fields(), t.Kinds(), &schema)
 	target.Rows = t.WithRowIDs()
@@ -152,8 +153,8 @@ func targetOf(t *cluster.Table) *sql.Target {
 }
 
 // newTarget returns a target without rows. schema may be nil.
-func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schema) *sql.Target {
-	t := &sql.Target{Schema: collate.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
+func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schema) *syntax.Target {
+	t := &syntax.Target{Schema: collate.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
 	if schema == nil {
 		return t
 	}
@@ -167,16 +168,16 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	return t
 }
 
-// modifier is one attempt of a sql.Change. It streams the rows of its query into a set of deleted
+// modifier is one attempt of a syntax.Change. It streams the rows of its query into a set of deleted
 // rows and a writer of new ones.
 type modifier struct {
 	*statement
 	*sql.Changes
-	st     *sql.Change
+	st     *syntax.Change
 	tx     *cluster.Tx // nil for a plain INSERT
 	name   string
 	table  *cluster.Table // nil if the statement only appends
-	target *sql.Target
+	target *syntax.Target
 
 	deleted  cluster.RowSet
 	w        *load.Writer // nil if no row can be written
@@ -274,8 +275,8 @@ func (m *modifier) openWriter() (err error) {
 	return nil
 }
 
-// bindChange binds the query of a sql.Change.
-func (s *statement) bindChange(q *sql.Query) (*sql.Bound, error) {
+// bindChange binds the query of a syntax.Change.
+func (s *statement) bindChange(q *syntax.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) {
 		b, err := s.tables.bind(s.ctx, q, s.args)
 		if err == nil && b.Changes.Returning != nil && plan.Subqueries(b.Changes.Returning) != nil {

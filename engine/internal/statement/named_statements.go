@@ -3,7 +3,7 @@ package statement
 import (
 	"sync"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -16,11 +16,11 @@ const (
 // namedStatements are the statements of PREPARE. Any number of goroutines may use them.
 type namedStatements struct {
 	mu    sync.Mutex
-	all   map[string]*sql.Prepare
+	all   map[string]*syntax.Prepare
 	bytes int
 }
 
-func (n *namedStatements) add(st *sql.Prepare, replace bool) error {
+func (n *namedStatements) add(st *syntax.Prepare, replace bool) error {
 	if replace {
 		n.remove(st.Name)
 	}
@@ -32,13 +32,13 @@ func (n *namedStatements) add(st *sql.Prepare, replace bool) error {
 	case len(n.all) == maxNamed || n.bytes+st.Size() > maxNamedBytes:
 		return sqlstate.New(sqlstate.ProgramLimitExceeded, "a session can PREPARE 10,000 statements with 16 MiB in all: DEALLOCATE some")
 	case n.all == nil:
-		n.all = map[string]*sql.Prepare{}
+		n.all = map[string]*syntax.Prepare{}
 	}
 	n.all[st.Name], n.bytes = st, n.bytes+st.Size()
 	return nil
 }
 
-func (n *namedStatements) find(name string) (*sql.Prepare, error) {
+func (n *namedStatements) find(name string) (*syntax.Prepare, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if st := n.all[name]; st != nil {
@@ -70,15 +70,15 @@ func (s *Session) Deallocate(name string) (err error) {
 
 // Resolve returns the statement that s runs for st, which ParseIn has returned. For EXECUTE that is
 // the prepared one, so that its own rights are checked.
-func (s *Session) Resolve(st sql.Statement) (sql.Statement, error) {
+func (s *Session) Resolve(st syntax.Statement) (syntax.Statement, error) {
 	switch st := st.(type) {
-	case *sql.Execute:
+	case *syntax.Execute:
 		prepared, err := s.set.named.find(st.Name)
 		if err != nil {
 			return nil, asError(err)
 		}
 		return st.Of(prepared)
-	case *sql.NoOp:
+	case *syntax.NoOp:
 		if st.IfStrict != nil && s.Settings().Strict {
 			return st.IfStrict, nil
 		}

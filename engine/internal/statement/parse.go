@@ -5,17 +5,18 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // Parse parses a statement with the values of its parameters. Long ones take memory from the budget
 // m, which may be nil, until release is called. The end of ctx ends the reading.
-func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
-	return parseWithin(ctx, m, func(check func(int64) error) (sql.Statement, error) {
+func Parse(ctx context.Context, m *exec.Memory, d syntax.Dialect, text string, args []syntax.Arg) (st syntax.Statement, release func(), err error) {
+	return parseWithin(ctx, m, func(check func(int64) error) (syntax.Statement, error) {
 		return sql.ParserOf(d).ParseWithin(text, args, check)
 	})
 }
 
-func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int64) error) (sql.Statement, error)) (st sql.Statement, release func(), err error) {
+func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int64) error) (syntax.Statement, error)) (st syntax.Statement, release func(), err error) {
 	held := int64(0)
 	release = func() { m.Shrink(held) }
 	st, err = parse(func(bytes int64) error {
@@ -33,7 +34,7 @@ func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int6
 
 // Parse parses a statement for Run, in the dialect of s and within its memory budget, unless the
 // plan cache has it. See the function Parse.
-func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+func (s *Session) Parse(ctx context.Context, text string, args []syntax.Arg) (st syntax.Statement, release func(), err error) {
 	st, release, err = s.ParseIn(ctx, s.Settings().Dialect, text, args)
 	if err == nil && s.core != nil {
 		st, err = s.Resolve(st)
@@ -48,7 +49,7 @@ func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sq
 
 // ParseIn is Parse in a given dialect, for a statement whose turn has not come. So an error does
 // not abort the transaction, and the Watcher does not hear of it. Call Resolve at its turn.
-func (s *Session) ParseIn(ctx context.Context, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+func (s *Session) ParseIn(ctx context.Context, d syntax.Dialect, text string, args []syntax.Arg) (st syntax.Statement, release func(), err error) {
 	c := s.core
 	if c == nil {
 		return Parse(ctx, nil, d, text, args)

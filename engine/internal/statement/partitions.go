@@ -13,13 +13,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // partitionColumns returns the positions of the columns of PARTITION_BY among fields.
-func (s *statement) partitionColumns(st *sql.Copy, fields []column.Field) (cols []int, err error) {
+func (s *statement) partitionColumns(st *syntax.Copy, fields []column.Field) (cols []int, err error) {
 	names := make([]string, len(fields))
 	for i, f := range fields {
 		names[i] = f.Name
@@ -31,21 +31,22 @@ func (s *statement) partitionColumns(st *sql.Copy, fields []column.Field) (cols 
 		}
 		switch {
 		case col < 0:
-			return nil, sql.NewCodedError(sqlstate.UndefinedColumn, s.text, by.Pos, "unknown column "+by.Name, sql.DidYouMean(by.Name, names), nil)
+			return nil, syntax.NewCodedError(sqlstate.UndefinedColumn, s.text, by.Pos, "unknown column "+by.Name,
+				syntax.DidYouMean(by.Name, names), nil)
 		case slices.Contains(cols, col):
-			return nil, sql.NewError(s.text, by.Pos, fmt.Sprintf("PARTITION_BY has column %s twice", by.Name), "", nil)
+			return nil, syntax.NewError(s.text, by.Pos, fmt.Sprintf("PARTITION_BY has column %s twice", by.Name), "", nil)
 		}
 		cols = append(cols, col)
 	}
 	if len(cols) == len(fields) {
-		return nil, sql.NewError(s.text, st.PartitionBy[0].Pos, "PARTITION_BY leaves no column for the files", "", nil)
+		return nil, syntax.NewError(s.text, st.PartitionBy[0].Pos, "PARTITION_BY leaves no column for the files", "", nil)
 	}
 	return cols, nil
 }
 
 // byPartition returns n with its columns and rows in the order of the partitions: their columns
 // come first, and the rows of one follow each other. So only one file is open at a time.
-func (s *statement) byPartition(st *sql.Copy, n plan.Node) (plan.Node, error) {
+func (s *statement) byPartition(st *syntax.Copy, n plan.Node) (plan.Node, error) {
 	fields := n.Fields()
 	cols, err := s.partitionColumns(st, fields)
 	if err != nil {
@@ -73,7 +74,7 @@ func (s *statement) byPartition(st *sql.Copy, n plan.Node) (plan.Node, error) {
 // partition.
 type partitions struct {
 	*Result
-	copy    *sql.Copy
+	copy    *syntax.Copy
 	options format.Options
 	create  createFile
 	rest    *vector.Batch // of the last batch: it begins another partition

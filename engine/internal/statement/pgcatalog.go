@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -27,7 +28,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		Path: s.session.lookupPath(), Explicit: s.session.searchPath(), Strict: s.strict,
 		Database: cmp.Or(login["database"], "eau2"), User: cmp.Or(login["session_authorization"], "eau2"), MayWrite: s.session.MayWrite,
 		Settings: func() (all [][2]string) {
-			for _, setting := range sql.Settings {
+			for _, setting := range syntax.Settings {
 				value, _ := s.session.Setting(setting.Name)
 				all = append(all, [2]string{setting.Name, value})
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -38,7 +39,7 @@ type planCache struct {
 }
 
 type statementKey struct {
-	dialect sql.Dialect
+	dialect syntax.Dialect
 	text    string
 }
 
@@ -46,7 +47,7 @@ func (k statementKey) bytes() int { return max(len(k.text), minCachedText) }
 
 // cachedStatement is a parsed statement.
 type cachedStatement struct {
-	sql.Reusable
+	syntax.Reusable
 	template    atomic.Pointer[template]
 	description atomic.Pointer[Description]
 }
@@ -58,11 +59,11 @@ func (k *planCache) find(key statementKey) *cachedStatement {
 }
 
 // add caches a statement if that is possible and may pay. It evicts others at random.
-func (k *planCache) add(key statementKey, st sql.Statement, hasParams bool) {
-	if _, changes := st.(*sql.Change); len(key.text) > maxCachedText || changes && !hasParams {
+func (k *planCache) add(key statementKey, st syntax.Statement, hasParams bool) {
+	if _, changes := st.(*syntax.Change); len(key.text) > maxCachedText || changes && !hasParams {
 		return
 	}
-	r, ok := sql.Reuse(st)
+	r, ok := syntax.Reuse(st)
 	if !ok {
 		return
 	}
@@ -124,7 +125,7 @@ type argType struct {
 	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
 }
 
-func typeOf(a sql.Arg) argType {
+func typeOf(a syntax.Arg) argType {
 	usual, _ := collate.UsualUUID(a.Value.Str)
 	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
 	return argType{
@@ -136,7 +137,7 @@ func typeOf(a sql.Arg) argType {
 }
 
 // hasDigits reports whether a is a number that a FLOAT or INT does not hold.
-func hasDigits(a sql.Arg) bool { return a.Value.Type != column.String && a.Value.Str != "" }
+func hasDigits(a syntax.Arg) bool { return a.Value.Type != column.String && a.Value.Str != "" }
 
 // runCached runs a query from the plan cache.
 func (s *statement) runCached(k *cachedStatement) (*Result, error) {
@@ -150,7 +151,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := s.bindWithWarnings(st.(*sql.Select).Query)
+	b, err := s.bindWithWarnings(st.(*syntax.Select).Query)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +192,7 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 	if slices.ContainsFunc(s.args, hasDigits) {
 		return true
 	}
-	if !slices.ContainsFunc(s.args, func(a sql.Arg) bool { return a.Value.Type == column.Float }) {
+	if !slices.ContainsFunc(s.args, func(a syntax.Arg) bool { return a.Value.Type == column.Float }) {
 		return false
 	}
 	n, _ := lower.Results(bound)
@@ -223,7 +224,7 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 // tablesOf returns the tables for a template, or nil if it is not right for s.
 func (s *statement) tablesOf(t *template) []plan.Table {
 	sameSettings := t.strict == s.tables.strict && t.zone == s.tables.zone
-	if !sameSettings || !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
+	if !sameSettings || !slices.EqualFunc(t.args, s.args, func(t argType, a syntax.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
 	return s.tables.versions(s.ctx, t.tables)

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // Prepared is a prepared statement and the values of its parameters.
 type Prepared struct {
 	Text        string
 	Names       []string // of the parameters, "" for ?
-	Args        []sql.Arg
+	Args        []syntax.Arg
 	Transaction string // the id of the one in which it runs, or ""
 }
 
@@ -66,7 +66,7 @@ func (s *PreparedStatements) Get(handle string) (Prepared, error) {
 }
 
 // Bind sets the values of the parameters of a statement, if it still exists.
-func (s *PreparedStatements) Bind(handle string, args []sql.Arg) {
+func (s *PreparedStatements) Bind(handle string, args []syntax.Arg) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if p, ok := s.all[handle]; ok {

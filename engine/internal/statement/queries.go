@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -246,7 +246,7 @@ func (s *statement) showQueries() (*Result, error) {
 }
 
 // killQuery ends a statement, on whichever node it runs.
-func (s *statement) killQuery(st *sql.Kill) (*Result, error) {
+func (s *statement) killQuery(st *syntax.Kill) (*Result, error) {
 	id := strings.ToLower(st.ID)
 	first := strings.TrimRight(id, "0123456789")
 	number, _ := strconv.Atoi(id[len(first):]) // no statement has the number 0
@@ -261,7 +261,8 @@ func (s *statement) killQuery(st *sql.Kill) (*Result, error) {
 		}
 	}
 	if !killed {
-		return nil, sql.NewError(s.text, st.Pos, fmt.Sprintf("no statement %s is running", st.ID), "SHOW QUERIES lists those that are", nil)
+		return nil, syntax.NewError(s.text, st.Pos, fmt.Sprintf("no statement %s is running", st.ID),
+			"SHOW QUERIES lists those that are", nil)
 	}
 	return done("%s killed", st.ID), nil
 }

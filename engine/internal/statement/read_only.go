@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 type readOnlyKey struct{}
@@ -21,8 +21,8 @@ func ReadOnly(ctx context.Context) context.Context {
 func Trusted(ctx context.Context) context.Context { return context.WithValue(ctx, readOnlyKey{}, nil) }
 
 // CheckReadOnly returns an error if st may not run with ctx.
-func CheckReadOnly(ctx context.Context, st sql.Statement) error {
-	if !IsReadOnly(ctx) || st.Properties().Access == sql.ReadsTables {
+func CheckReadOnly(ctx context.Context, st syntax.Statement) error {
+	if !IsReadOnly(ctx) || st.Properties().Access == syntax.ReadsTables {
 		return nil
 	}
 	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Properties().Kind))

@@ -11,14 +11,15 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // rename gives an object another name or schema. All that refers to it follows, but views do so
 // only in a strict session.
-func (s *statement) rename(st *sql.Rename) (*Result, error) {
-	ref := sql.Ref{Name: st.Of.Of(st.From.Name), Pos: st.From.Pos}
+func (s *statement) rename(st *syntax.Rename) (*Result, error) {
+	ref := syntax.Ref{Name: st.Of.Of(st.From.Name), Pos: st.From.Pos}
 	if st.Of == names.Table && !s.exists(ref.Name) && s.exists(names.Sequence.Of(ref.Name)) {
 		ref.Name = names.Sequence.Of(ref.Name)
 	}
@@ -48,7 +49,7 @@ type renamePlan struct {
 	seen     map[string]dependents // by the old names
 }
 
-func (s *statement) planRename(st *sql.Rename, ref sql.Ref) (p renamePlan, err error) {
+func (s *statement) planRename(st *syntax.Rename, ref syntax.Ref) (p renamePlan, err error) {
 	if p.from, err = s.nameOf(ref.Name); err != nil {
 		return p, s.at(ref, err)
 	}
@@ -67,7 +68,7 @@ func (s *statement) planRename(st *sql.Rename, ref sql.Ref) (p renamePlan, err e
 }
 
 // renamedName returns the new stored name of an object.
-func (s *statement) renamedName(from string, target sql.Ref) (string, error) {
+func (s *statement) renamedName(from string, target syntax.Ref) (string, error) {
 	if target.Name == "" {
 		return "", nil // Rename refuses it
 	}
@@ -83,7 +84,7 @@ func (s *statement) renamedName(from string, target sql.Ref) (string, error) {
 }
 
 // renamedMembers returns the new names of the objects of a schema, and of its marker.
-func (s *statement) renamedMembers(st *sql.Rename) (map[string]string, error) {
+func (s *statement) renamedMembers(st *syntax.Rename) (map[string]string, error) {
 	from, to := s.catalog().FindSchema(st.From.Name), st.To.Name
 	switch err := s.checkSchemaName(st.To); {
 	case from == "":
@@ -109,7 +110,7 @@ func (s *statement) renamedMembers(st *sql.Rename) (map[string]string, error) {
 	return renamed, nil
 }
 
-func (s *statement) runRename(st *sql.Rename, ref sql.Ref, p renamePlan) (*Result, error) {
+func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (*Result, error) {
 	if err := s.session.Tx.checkPending(s); err != nil { // they name tables
 		return nil, err
 	}
@@ -119,7 +120,7 @@ func (s *statement) runRename(st *sql.Rename, ref sql.Ref, p renamePlan) (*Resul
 		case st.IfExists && errors.Is(err, cluster.ErrNoTable):
 			return done("there was no %s", st.From.Name), nil
 		case errors.Is(err, cluster.ErrTableExists):
-			return nil, s.at(sql.Ref{Name: p.renamed[from], Pos: st.To.Pos}, err)
+			return nil, s.at(syntax.Ref{Name: p.renamed[from], Pos: st.To.Pos}, err)
 		case err != nil:
 			return nil, s.at(ref, err)
 		}

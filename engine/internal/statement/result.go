@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/format"
-
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
@@ -200,15 +199,15 @@ func Refine(ctx context.Context, err error) error {
 		err = cause
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return sql.NewError("", -1, "the statement took longer than its time limit", "", err)
+		return syntax.NewError("", -1, "the statement took longer than its time limit", "", err)
 	}
 	return asError(err)
 }
 
 // asError returns err as an Error. If err wraps an Error, it returns err unchanged.
 func asError(err error) error {
-	if err == nil || errors.As(err, new(*sql.Error)) {
+	if err == nil || errors.As(err, new(*syntax.Error)) {
 		return err
 	}
-	return sql.NewError("", -1, err.Error(), "", err)
+	return syntax.NewError("", -1, err.Error(), "", err)
 }

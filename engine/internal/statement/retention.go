@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
@@ -28,13 +29,13 @@ func (d *definition) checkRetention() error {
 	if d.Retain == "" && d.RetainBy == "" {
 		return nil
 	}
-	col, _ := d.column(sql.Ref{Name: d.RetainBy})
+	col, _ := d.column(syntax.Ref{Name: d.RetainBy})
 	age, ok := times.ParseInterval(d.Retain)
 	switch {
 	case d.Retain == "" || col < 0:
 		return errors.New("retention needs both options, as in (retain = '30 days', retain_by = ts)")
 	case !ok || !strings.ContainsFunc(d.Retain, unicode.IsLetter) || age == times.Interval{} || age.Months < 0 || age.Days < 0 || age.Micros < 0:
-		return fmt.Errorf("retain is a positive interval such as '30 days', not %s", sql.QuoteString(d.Retain))
+		return fmt.Errorf("retain is a positive interval such as '30 days', not %s", syntax.QuoteString(d.Retain))
 	case !d.typeOf(col).Of.IsTime():
 		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Seen().Brief())
 	}
@@ -92,7 +93,7 @@ func (c *Core) expireRows(ctx context.Context, name string) error {
 	s := &statement{core: c, ctx: ctx, session: NewSession(c)}
 	s.tables = s.session.newTables(ctx)
 	defer func() { s.tables.release() }()
-	_, err := s.change(sql.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
+	_, err := s.change(syntax.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
 		t, err := c.Node.Table(s.ctx, name) // under the lock, because ALTER may change the options
 		if err != nil {
 			return nil, err
@@ -103,7 +104,7 @@ func (c *Core) expireRows(ctx context.Context, name string) error {
 			return &Result{}, nil
 		}
 		s.text = fmt.Sprintf("DELETE FROM %s WHERE %s < NOW() - CAST(%s AS INTERVAL) AND TRY_CAST(%[2]s AS TIMESTAMP) IS NOT NULL",
-			sqltext.QuoteName(name), sqltext.QuoteName(schema.RetainBy), sql.QuoteString(schema.Retain))
+			sqltext.QuoteName(name), sqltext.QuoteName(schema.RetainBy), syntax.QuoteString(schema.Retain))
 		st, err := sql.Parse(s.text)
 		if err != nil {
 			return nil, err

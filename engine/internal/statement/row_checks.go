@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -29,7 +30,7 @@ var givenTable = names.Macro.Of("the rows")
 
 // violation is a query for the values of a row that violates a rule, and the error for them.
 type violation struct {
-	dialect sql.Dialect
+	dialect syntax.Dialect
 	query   string
 	whole   bool // it must see the older rows, too
 	err     func(row []column.Value) error
@@ -71,10 +72,10 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChu
 	st, err := sql.ParserOf(v.dialect).Parse(v.query)
 	var b *sql.Bound
 	if err == nil {
-		b, err = tables.bind(ctx, st.(*sql.Select).Query, nil)
+		b, err = tables.bind(ctx, st.(*syntax.Select).Query, nil)
 	}
-	if e := (*sql.Error)(nil); errors.As(err, &e) { // its position is not in the user's statement
-		return sql.NewCodedError(sqlstate.Of(err), "", -1, "a constraint of "+t.Name()+": "+e.Msg, e.Hint, e.Err)
+	if e := (*syntax.Error)(nil); errors.As(err, &e) { // its position is not in the user's statement
+		return syntax.NewCodedError(sqlstate.Of(err), "", -1, "a constraint of "+t.Name()+": "+e.Msg, e.Hint, e.Err)
 	} else if err != nil {
 		return err
 	}
@@ -120,7 +121,7 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 		if typ.Of == column.LongDigits {
 			c.Declared.Name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
 		} else if typ.Depth() > 0 {
-			c.Declared.Name = typ.DeclaredText(sql.Name)
+			c.Declared.Name = typ.DeclaredText(syntax.Name)
 		}
 		errs = append(errs, func(value string) error {
 			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typeText(typ)))
@@ -144,7 +145,7 @@ func misfit(name string, t collate.Type) (condition, code string) {
 	}
 	switch least, greatest, narrow := t.Definition().Range(); {
 	case t.IsEnum(), t.HasDomains() && t.Domain == collate.NoDomain:
-		checked := "`" + function.InDomains.Name + "`(" + name + ", " + sql.QuoteString(t.EncodeDomains()) + ", TRUE)"
+		checked := "`" + function.InDomains.Name + "`(" + name + ", " + syntax.QuoteString(t.EncodeDomains()) + ", TRUE)"
 		return name + " IS NOT NULL AND " + checked + " IS NULL", sqlstate.InvalidTextRepresentation
 	case narrow:
 		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, least, greatest), sqlstate.NumericValueOutOfRange
@@ -167,8 +168,8 @@ func misfit(name string, t collate.Type) (condition, code string) {
 	return "", ""
 }
 
-func dialectOf(name string) sql.Dialect {
-	d, _ := sql.ParseDialect(name)
+func dialectOf(name string) syntax.Dialect {
+	d, _ := syntax.ParseDialect(name)
 	return d
 }
 

@@ -9,17 +9,18 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-func (s *statement) noSchema(schema sql.Ref) error {
-	return sql.NewCodedError(sqlstate.InvalidSchemaName, s.text, schema.Pos, "unknown schema "+schema.Name, "CREATE SCHEMA "+sql.Name(schema.Name)+" makes it", nil)
+func (s *statement) noSchema(schema syntax.Ref) error {
+	return syntax.NewCodedError(sqlstate.InvalidSchemaName, s.text, schema.Pos, "unknown schema "+schema.Name,
+		"CREATE SCHEMA "+syntax.Name(schema.Name)+" makes it", nil)
 }
 
 // checkSchemaName returns an error if a new schema cannot have a name.
-func (s *statement) checkSchemaName(ref sql.Ref) error {
+func (s *statement) checkSchemaName(ref syntax.Ref) error {
 	name := names.Own(ref.Name)
 	lower := strings.ToLower(name)
 	isReserved := strings.Contains(name, "@") || strings.HasPrefix(lower, "pg_") || lower == "information_schema"
@@ -35,7 +36,7 @@ func (s *statement) checkSchemaName(ref sql.Ref) error {
 	return nil
 }
 
-func (s *statement) createSchema(st *sql.CreateSchema) (*Result, error) {
+func (s *statement) createSchema(st *syntax.CreateSchema) (*Result, error) {
 	if err := s.checkSchemaName(st.Name); err != nil {
 		return nil, err
 	}
@@ -48,7 +49,8 @@ func (s *statement) createSchema(st *sql.CreateSchema) (*Result, error) {
 	case exists && st.IfNotExists:
 		return done("%s exists already", name), nil
 	case exists:
-		return nil, sql.NewCodedError(sqlstate.DuplicateSchema, s.text, st.Name.Pos, "schema "+name+" exists already", "", err)
+		return nil, syntax.NewCodedError(sqlstate.DuplicateSchema, s.text, st.Name.Pos, "schema "+name+" exists already",
+			"", err)
 	case err != nil:
 		return nil, s.at(st.Name, err)
 	}

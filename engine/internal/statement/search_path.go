@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // searchPath returns the schemas of the setting search_path.
 func (s *Session) searchPath() []string {
-	if path := s.Settings().SearchPath; path != "" && path != sql.DefaultSearchPath {
-		return sql.SearchPath(path)
+	if path := s.Settings().SearchPath; path != "" && path != syntax.DefaultSearchPath {
+		return syntax.SearchPath(path)
 	}
 	return onlyPublic
 }
@@ -99,10 +99,10 @@ func (s *statement) exists(written string) bool {
 
 // newName returns the name under which a new object of a kind is stored, in a Ref that means this
 // object in any search path.
-func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (stored string, absolute sql.Ref, err error) {
+func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (stored string, absolute syntax.Ref, err error) {
 	schema, own := names.Split(ref.Name)
 	if !names.IsValid(own) {
-		return "", ref, sql.NewError(s.text, ref.Pos, "a name cannot have the control character 0x1F", "", nil)
+		return "", ref, syntax.NewError(s.text, ref.Pos, "a name cannot have the control character 0x1F", "", nil)
 	}
 	if database := names.Database(ref.Name); s.core.attached.has(database) {
 		return "", ref, s.at(ref, errAttached(database, own))
@@ -119,13 +119,14 @@ func (s *statement) newName(kind names.Kind, ref sql.Ref, temporary bool) (store
 		}
 		if found := s.catalog().FindSchema(candidate); found != "" {
 			stored = kind.Of(names.Join(found, own))
-			return stored, sql.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil
+			return stored, syntax.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil
 		}
 	}
 	if len(path) == 0 {
-		return "", ref, sql.NewCodedError(sqlstate.InvalidSchemaName, s.text, ref.Pos, "search_path has no schema for "+own, "write public."+sql.Name(own), nil)
+		return "", ref, syntax.NewCodedError(sqlstate.InvalidSchemaName, s.text, ref.Pos,
+			"search_path has no schema for "+own, "write public."+syntax.Name(own), nil)
 	}
-	return "", ref, s.noSchema(sql.Ref{Name: path[0], Pos: ref.Pos})
+	return "", ref, s.noSchema(syntax.Ref{Name: path[0], Pos: ref.Pos})
 }
 
 // sees reports whether the lists of s have an object: it is no temporary one of another session.

@@ -10,22 +10,22 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // defineSequence makes or alters a sequence.
-func (s *statement) defineSequence(st *sql.DefineSequence) (*Result, error) {
+func (s *statement) defineSequence(st *syntax.DefineSequence) (*Result, error) {
 	if st.Owner == nil {
 		return s.storeSequence(st)
 	}
-	ref := sql.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
+	ref := syntax.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
 	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // it needs its owner
 }
 
-func (s *statement) storeSequence(st *sql.DefineSequence) (*Result, error) {
+func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 	if st.Alters {
 		return s.alterSequence(st)
 	}
@@ -42,14 +42,14 @@ func (s *statement) storeSequence(st *sql.DefineSequence) (*Result, error) {
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
-		return nil, s.at(sql.Ref{Name: name, Pos: ref.Pos}, err)
+		return nil, s.at(syntax.Ref{Name: name, Pos: ref.Pos}, err)
 	}
 	s.warnNotTemporary("sequence", name, st.Temporary)
 	return done("sequence %s created", name), nil
 }
 
-func (s *statement) alterSequence(st *sql.DefineSequence) (*Result, error) {
-	ref := sql.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
+func (s *statement) alterSequence(st *syntax.DefineSequence) (*Result, error) {
+	ref := syntax.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
 	name, err := s.nameOf(ref.Name)
 	if err == nil && !s.now().Has(name) {
 		var q *identitySequence
@@ -79,7 +79,7 @@ func greatestOf(q *catalog.Sequence) int64 {
 }
 
 // applyOptions changes q as st says, and begins a new epoch.
-func (s *statement) applyOptions(q *catalog.Sequence, st *sql.DefineSequence) (err error) {
+func (s *statement) applyOptions(q *catalog.Sequence, st *syntax.DefineSequence) (err error) {
 	was := greatestOf(q)
 	q.Type, q.Increment, q.Cycle, q.Epoch = cmp.Or(st.Type, q.Type), *cmp.Or(st.Increment, &q.Increment), *cmp.Or(st.Cycle, &q.Cycle), rand.Text()
 	most, isNew := greatestOf(q), !st.Alters

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -276,7 +277,7 @@ func (q *identitySequence) Set(value int64, called bool) error {
 }
 
 // alter takes RESTART, and the options that say what holds anyway.
-func (q *identitySequence) alter(st *sql.DefineSequence) error {
+func (q *identitySequence) alter(st *syntax.DefineSequence) error {
 	if st.Increment != nil || st.Min != nil || st.Max != nil || st.Cycle != nil || st.Start != nil {
 		return errIdentitySequence
 	} else if !st.Restarts {

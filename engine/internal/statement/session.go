@@ -12,16 +12,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Settings are what SET can change.
 type Settings struct {
-	Dialect   sql.Dialect
+	Dialect   syntax.Dialect
 	Typing    format.Typing
-	Variables []sql.Arg // never changed in place
+	Variables []syntax.Arg // never changed in place
 
 	Constraints bool // new tables enforce their keys and NOT NULL
 	// Strict makes declared types and all constraints of new tables hold, failed casts errors, and
@@ -55,7 +55,7 @@ type Session struct {
 // overrides are what SET, the login and other statements have changed.
 type overrides struct {
 	values    atomic.Pointer[assignments]
-	variables atomic.Pointer[[]sql.Arg]
+	variables atomic.Pointer[[]syntax.Arg]
 	generator atomic.Pointer[function.Generator]
 	login     map[string]string // see Login; nil for other sessions
 
@@ -84,14 +84,14 @@ const (
 // SetVariable gives a variable the only value of rows, and closes them.
 func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 	defer rows.Close()
-	v := sql.Arg{Name: name, Kind: rows.Kinds.At(0)}
+	v := syntax.Arg{Name: name, Kind: rows.Kinds.At(0)}
 	for b := rows.Next(); b != nil; b = rows.Next() {
 		v.Value = b.Col(0).Value(0)
 		v.Value.Str = strings.Clone(v.Value.Str)
 	}
 	for rows.Err() == nil {
 		old := s.set.variables.Load()
-		all := slices.DeleteFunc(slices.Clone(s.Settings().Variables), func(a sql.Arg) bool { return a.Name == name })
+		all := slices.DeleteFunc(slices.Clone(s.Settings().Variables), func(a syntax.Arg) bool { return a.Name == name })
 		if v.Value.Valid {
 			all = append(all, v)
 		}

@@ -11,20 +11,20 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // assignments are the settings that have been changed. The last one of a name holds. They are never
 // changed in place.
-type assignments []sql.Assignment
+type assignments []syntax.Assignment
 
 // maxAssignments limits the settings that users make up.
 const maxAssignments = 300
 
 // with returns l with a, and without what a makes needless.
-func (l assignments) with(a sql.Assignment) assignments {
-	return append(slices.DeleteFunc(slices.Clone(l), func(b sql.Assignment) bool { return b.Name == a.Name && (b.Local || !a.Local) }), a)
+func (l assignments) with(a syntax.Assignment) assignments {
+	return append(slices.DeleteFunc(slices.Clone(l), func(b syntax.Assignment) bool { return b.Name == a.Name && (b.Local || !a.Local) }), a)
 }
 
 // changed returns the value that SET or the login has given to a setting.
@@ -52,7 +52,7 @@ func (s *Session) Settings() Settings {
 		now.Variables = *v
 	}
 	if d, ok := s.changed("dialect"); ok {
-		now.Dialect, _ = sql.ParseDialect(d)
+		now.Dialect, _ = syntax.ParseDialect(d)
 	}
 	if on, ok := s.changed("strict"); ok {
 		now.Strict = on == "on"
@@ -86,42 +86,42 @@ func (s *Session) Settings() Settings {
 // borrows reports whether the dialect and the constraints come with each request.
 func (s *Session) borrows() bool { return s.Client != nil && s.set.login == nil }
 
-// Setting returns the value of a setting, by its name in sql.Settings.
+// Setting returns the value of a setting, by its name in syntax.Settings.
 func (s *Session) Setting(name string) (value string, ok bool) {
 	switch name {
 	case "dialect":
 		return s.Settings().Dialect.String(), true
 	case "constraints":
-		return sql.OnOrOff(s.Settings().Constraints), true
+		return syntax.OnOrOff(s.Settings().Constraints), true
 	case "strict":
-		return sql.OnOrOff(s.Settings().Strict), true
+		return syntax.OnOrOff(s.Settings().Strict), true
 	case "search_path":
-		return cmp.Or(s.Settings().SearchPath, sql.DefaultSearchPath), true
+		return cmp.Or(s.Settings().SearchPath, syntax.DefaultSearchPath), true
 	case "TimeZone":
 		return cmp.Or(s.Settings().TimeZone, "UTC"), true
 	case "times":
-		return sql.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
+		return syntax.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":
-		return sql.OnOrOff(s.Settings().Typing == format.Typed), true
+		return syntax.OnOrOff(s.Settings().Typing == format.Typed), true
 	case "transaction_isolation":
 		if s.Tx.Open() {
 			return s.Tx.level(), true
 		}
 		return s.Setting("default_" + name)
 	case "transaction_read_only":
-		return sql.OnOrOff(s.readsOnly()), true
+		return syntax.OnOrOff(s.readsOnly()), true
 	}
 	if value, ok = s.changed(name); ok {
 		return value, true
 	}
-	setting, err := sql.FindSetting(name)
+	setting, err := syntax.FindSetting(name)
 	return setting.Default, err == nil && !strings.Contains(name, ".")
 }
 
 // timeout returns the value of a setting that is a time, or else first.
 func (s *Session) timeout(name string, first time.Duration) time.Duration {
 	if value, ok := s.changed(name); ok {
-		first, _ = sql.ParseTimeout(value)
+		first, _ = syntax.ParseTimeout(value)
 	}
 	return first
 }
@@ -138,13 +138,13 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 	}
 	maps.Copy(all, params)
 	user := cmp.Or(all["user"], "eau2")
-	s.Defaults.Dialect = sql.Postgres
+	s.Defaults.Dialect = syntax.Postgres
 	s.set.login = map[string]string{"session_authorization": user, "database": cmp.Or(all["database"], user), "default_transaction_isolation": "read committed"}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if name == "user" || name == "database" || name == "options" || strings.HasPrefix(name, "_pq_.") {
 			continue
 		}
-		setting, err := sql.FindSetting(name)
+		setting, err := syntax.FindSetting(name)
 		if err != nil {
 			return nil, err
 		}
@@ -161,7 +161,7 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 
 // Reported yields the settings that a client of PostgreSQL's protocol is told of.
 func (s *Session) Reported(yield func(name, value string) bool) {
-	for _, setting := range sql.Settings {
+	for _, setting := range syntax.Settings {
 		if !setting.Reported {
 			continue
 		}
@@ -195,15 +195,15 @@ func (s *Session) Reset() {
 
 // Set runs st if it is a SET, RESET or SHOW of settings. For other statements it returns nil and no
 // error.
-func (s *Session) Set(st sql.Statement) (*Result, error) {
+func (s *Session) Set(st syntax.Statement) (*Result, error) {
 	switch st := st.(type) {
-	case *sql.ShowSetting:
+	case *syntax.ShowSetting:
 		return s.show(st.Name)
-	case *sql.Set:
+	case *syntax.Set:
 		r, all := done("the settings are reset"), st.Assignments
 		if st.Kind == "RESET" && all == nil {
 			for _, a := range slices.Concat(*cmp.Or(s.set.values.Load(), &none), *cmp.Or(s.Tx.assigned(), &none)) {
-				all = append(all, sql.Assignment{Name: a.Name, Reset: true})
+				all = append(all, syntax.Assignment{Name: a.Name, Reset: true})
 			}
 		}
 		if err := s.assign(r, all); err != nil {
@@ -224,7 +224,7 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 
 // assign changes settings, and adds the warnings to r. Local ones are part of the transaction, and
 // in the dialect postgres all are.
-func (s *Session) assign(r *Result, all []sql.Assignment) error {
+func (s *Session) assign(r *Result, all []syntax.Assignment) error {
 	for _, a := range all {
 		if a.Name == "TimeZone" {
 			var err error
@@ -275,7 +275,7 @@ func (t *Transaction) endLocal(name string) {
 	if name == "typed" || name == "times" {
 		ended = []string{"typed", "times"}
 	}
-	hasEnded := func(a sql.Assignment) bool { return slices.Contains(ended, a.Name) }
+	hasEnded := func(a syntax.Assignment) bool { return slices.Contains(ended, a.Name) }
 	for done := false; !done; {
 		old := t.settings.Load()
 		next := slices.DeleteFunc(slices.Clone(*cmp.Or(old, &none)), hasEnded)
@@ -300,10 +300,10 @@ func (s *Session) show(name string) (*Result, error) {
 	if value, ok := s.Setting(name); ok {
 		return table([]column.Field{text(name)}, []any{value}), nil
 	} else if name != "" {
-		return nil, &sql.Error{Pos: -1, Code: "42704", Msg: "there is no setting " + name}
+		return nil, &syntax.Error{Pos: -1, Code: "42704", Msg: "there is no setting " + name}
 	}
 	var rows [][]any
-	for _, setting := range sql.Settings {
+	for _, setting := range syntax.Settings {
 		value, _ := s.Setting(setting.Name)
 		rows = append(rows, []any{setting.Name, value, ""})
 	}
@@ -339,20 +339,20 @@ func (s *Tables) Zone() string { return cmp.Or(s.zone.name, "UTC") }
 func (s *Tables) EncodesTimes() bool { return s.zone.encoded }
 
 // SetLater implements sql.Session.
-func (s *Tables) SetLater(a sql.Assignment) { s.assigned = append(s.assigned, a) }
+func (s *Tables) SetLater(a syntax.Assignment) { s.assigned = append(s.assigned, a) }
 
 // ProcessID implements sql.Session.
 func (s *Tables) ProcessID() int64 { return int64(cmp.Or(s.session.Client, &Client{}).ProcessID) }
 
 // setConfig makes the changes that the calls of set_config in a statement have asked for.
-func (s *statement) setConfig(st sql.Statement, r *Result) error {
+func (s *statement) setConfig(st syntax.Statement, r *Result) error {
 	switch st.(type) {
-	case *sql.Explain, *sql.Describe, *sql.CreateView, *sql.CreateMacro: // they only bind their queries
+	case *syntax.Explain, *syntax.Describe, *syntax.CreateView, *syntax.CreateMacro: // they only bind their queries
 		return nil
 	}
 	if s.tables.assigned == nil {
 		return nil
-	} else if err := CheckReadOnly(s.ctx, &sql.Set{Kind: "set_config"}); err != nil {
+	} else if err := CheckReadOnly(s.ctx, &syntax.Set{Kind: "set_config"}); err != nil {
 		return err
 	}
 	return s.session.assign(r, s.tables.assigned)

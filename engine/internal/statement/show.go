@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
@@ -24,7 +25,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-func (s *statement) describe(st *sql.Describe) (*Result, error) {
+func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	if st.Query != nil {
 		var b *sql.Bound
 		_, err := s.tables.files.Describe(func() (err error) {
@@ -150,7 +151,7 @@ func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.
 	return lo, hi, err
 }
 
-func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
+func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 	var rows [][]any
 	var warnings []string
 	tables, err := s.tablesFrom(st.From)
@@ -184,7 +185,7 @@ func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 }
 
 // tablesFrom returns the tables of a schema or database, or all if it has no name.
-func (s *statement) tablesFrom(from sql.Ref) ([]TableInfo, error) {
+func (s *statement) tablesFrom(from syntax.Ref) ([]TableInfo, error) {
 	database, schema := names.Split(from.Name)
 	switch {
 	case from.Name == "":
@@ -205,7 +206,7 @@ func (s *statement) tablesFrom(from sql.Ref) ([]TableInfo, error) {
 	}), nil
 }
 
-func (s *statement) showChunks(st *sql.ShowChunks) (*Result, error) {
+func (s *statement) showChunks(st *syntax.ShowChunks) (*Result, error) {
 	if _, err := s.nameOf(st.Table.Name); err != nil {
 		return nil, s.at(st.Table, err)
 	}
@@ -229,7 +230,7 @@ func (s *statement) showChunks(st *sql.ShowChunks) (*Result, error) {
 	return table([]column.Field{{Name: "chunk", Type: column.Int}, {Name: "rows", Type: column.Int}, {Name: "nodes", Type: column.String}}, rows...), nil
 }
 
-func (s *statement) showFunctions(st *sql.ShowFunctions) *Result {
+func (s *statement) showFunctions(st *syntax.ShowFunctions) *Result {
 	var rows [][]any
 	for _, f := range append(sql.Functions(), s.macros()...) {
 		if match.Name(st.Like, f.Name) {

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -25,14 +25,14 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Res
 			s = stored.Schema()
 		}
 	}
-	text := "CREATE TABLE " + sql.Name(t.Name()) + " " + definitionText(columns, s)
+	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(columns, s)
 	for _, x := range s.Indexes {
-		text += ";\n" + pgcatalog.IndexText(x, sql.Name(x.Name), sql.Name(t.Name()))
+		text += ";\n" + pgcatalog.IndexText(x, syntax.Name(x.Name), syntax.Name(t.Name()))
 	}
 	var warnings []string
 	if view != "" {
 		query := redact(now, view)
-		text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query
+		text = "CREATE VIEW " + syntax.Name(t.Name()) + " AS " + query
 		if query != view {
 			warnings = []string{redactedWarning}
 		}
@@ -55,10 +55,10 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
 		t := columns.Type(i).AsDeclared(c.Declared.Name)
-		text := sql.Name(columns.Columns[i].Name) + " " + typeText(t)
+		text := syntax.Name(columns.Columns[i].Name) + " " + typeText(t)
 		isWide := t.Definition().Exact && t.Definition().Bits > 0
 		if t.HasDomains() && (s.Strict || isWide) {
-			text = sql.Name(c.Name) + " " + t.DeclaredText(sql.Name)
+			text = syntax.Name(c.Name) + " " + t.DeclaredText(syntax.Name)
 		}
 		switch {
 		case isIdentity(c):
@@ -78,15 +78,16 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 	for _, k := range s.Keys {
 		text := ""
 		if k.Name != "" {
-			text, k.Name = "CONSTRAINT "+sql.Name(k.Name)+" ", ""
+			text, k.Name = "CONSTRAINT "+syntax.Name(k.Name)+" ", ""
 		}
 		parts = append(parts, text+keyName(k))
 	}
 	for _, c := range s.Checks {
-		parts = append(parts, "CONSTRAINT "+sql.Name(c.Name)+" CHECK ("+c.Condition+")")
+		parts = append(parts, "CONSTRAINT "+syntax.Name(c.Name)+" CHECK ("+c.Condition+")")
 	}
 	for _, k := range s.ForeignKeys {
-		parts = append(parts, "CONSTRAINT "+sql.Name(k.Name)+" "+pgcatalog.ForeignKeyText(k, sql.Name(k.Table), sql.Name))
+		parts = append(parts, "CONSTRAINT "+syntax.Name(k.Name)+" "+pgcatalog.ForeignKeyText(k, syntax.Name(k.Table),
+			syntax.Name))
 	}
 	if s.Strict {
 		options = append(options, "strict = true")
@@ -95,7 +96,7 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 		options = append(options, fmt.Sprint("constraints = ", s.Enforced))
 	}
 	if s.Retain != "" {
-		options = append(options, "retain = "+sql.QuoteString(s.Retain), "retain_by = "+sql.Name(s.RetainBy))
+		options = append(options, "retain = "+syntax.QuoteString(s.Retain), "retain_by = "+syntax.Name(s.RetainBy))
 	}
 	text := "(" + strings.Join(parts, ", ") + ")"
 	if options != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/names"
@@ -28,11 +29,11 @@ import (
 
 // Run runs a parsed statement of any kind. A query still runs while its rows are read. A statement
 // without rows is complete when Run returns.
-func (s *Session) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (*Result, error) {
+func (s *Session) Run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*Result, error) {
 	return s.core.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) { return s.core.run(ctx, s, st, text, args) })
 }
 
-func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text string, args []sql.Arg) (result *Result, err error) {
+func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, text string, args []syntax.Arg) (result *Result, err error) {
 	defer func() { session.Tx.watch(result) }()
 	ctx, end, err := c.begin(ctx, text, session.Client)
 	if err != nil {
@@ -88,9 +89,9 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 }
 
 // mayUseTables is false for the statements that must not wait for other nodes, or have no need to.
-func mayUseTables(st sql.Statement) bool {
+func mayUseTables(st syntax.Statement) bool {
 	switch st.(type) {
-	case *sql.Transaction, *sql.Set, *sql.ShowSetting, *sql.Kill, *sql.ShowQueries, *sql.ShowNodes, *sql.ForgetNodes:
+	case *syntax.Transaction, *syntax.Set, *syntax.ShowSetting, *syntax.Kill, *syntax.ShowQueries, *syntax.ShowNodes, *syntax.ForgetNodes:
 		return false
 	}
 	return true
@@ -98,8 +99,8 @@ func mayUseTables(st sql.Statement) bool {
 
 // Args returns the arguments of a statement as values. Arguments made by sql.Named of database/sql
 // keep their names.
-func Args(args []any) ([]sql.Arg, error) {
-	as := make([]sql.Arg, len(args))
+func Args(args []any) ([]syntax.Arg, error) {
+	as := make([]syntax.Arg, len(args))
 	for i, a := range args {
 		if n, ok := a.(stdsql.NamedArg); ok {
 			as[i].Name, a = n.Name, n.Value
@@ -140,7 +141,7 @@ type statement struct {
 	core    *Core
 	ctx     context.Context
 	text    string
-	args    []sql.Arg
+	args    []syntax.Arg
 	tables  *Tables
 	end     func()
 	session *Session
@@ -154,8 +155,8 @@ type statement struct {
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
 
-func (s *statement) run(st sql.Statement) (*Result, error) {
-	if q, ok := st.(*sql.Select); ok {
+func (s *statement) run(st syntax.Statement) (*Result, error) {
+	if q, ok := st.(*syntax.Select); ok {
 		if k, ok := q.Cached.(*cachedStatement); ok {
 			return s.runCached(k)
 		}
@@ -165,7 +166,7 @@ func (s *statement) run(st sql.Statement) (*Result, error) {
 		}
 		return s.rowsOf(n, s.end)
 	}
-	if c, ok := st.(*sql.Copy); ok && s.session.Client != nil {
+	if c, ok := st.(*syntax.Copy); ok && s.session.Client != nil {
 		return s.copyRows(c, s.end)
 	}
 	defer s.end()
@@ -177,7 +178,7 @@ const retryTime = 6 * time.Second
 
 // runWithRetries runs a statement. It retries it if it failed because a node was lost while it
 // changed tables, or because others replaced its table. It has changed nothing then.
-func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
+func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	for failed := (time.Time{}); ; {
@@ -204,116 +205,116 @@ func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
 }
 
 // dispatch runs a statement that returns no rows of tables.
-func (s *statement) dispatch(st sql.Statement) (*Result, error) {
+func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	switch st := st.(type) {
-	case *sql.Load:
+	case *syntax.Load:
 		return s.loadFile(st)
-	case *sql.CreateTable:
+	case *syntax.CreateTable:
 		return s.createEmpty(st)
-	case *sql.CreateTableAs:
+	case *syntax.CreateTableAs:
 		if st.Replace {
 			return s.createTable(st)
 		}
 		return s.restarting(func() (*Result, error) { return s.createTable(st) })
-	case *sql.CreateView:
+	case *syntax.CreateView:
 		s.tables.dry = true
 		return s.createView(st)
-	case *sql.CreateMacro:
+	case *syntax.CreateMacro:
 		s.tables.dry = true
 		return s.createMacro(st)
-	case *sql.SetVariable:
+	case *syntax.SetVariable:
 		rows, err := s.query(st.Query)
 		if err != nil {
 			return nil, err
 		}
 		return s.session.SetVariable(st.Name, rows)
-	case *sql.Change:
+	case *syntax.Change:
 		return s.modify(st)
 	case *Ingest:
 		return s.ingest(st)
 	case *Repeated:
 		return s.repeat(st)
-	case *sql.Truncate:
+	case *syntax.Truncate:
 		return s.truncate(st, func(childKey) (string, bool) { return "", true })
-	case *sql.Copy:
+	case *syntax.Copy:
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)
 		}
 		return s.restarting(func() (*Result, error) { return s.copyTo(st) })
-	case *sql.Backup:
+	case *syntax.Backup:
 		return s.backup(st)
-	case *sql.Explain:
+	case *syntax.Explain:
 		s.tables.dry = !st.Analyze
 		return s.explain(st)
-	case *sql.Drop:
+	case *syntax.Drop:
 		return s.drop(st)
-	case *sql.Rename:
+	case *syntax.Rename:
 		return s.rename(st)
-	case *sql.CreateSchema:
+	case *syntax.CreateSchema:
 		return s.createSchema(st)
-	case *sql.DefineSequence:
+	case *syntax.DefineSequence:
 		return s.defineSequence(st)
-	case *sql.DefineType:
+	case *syntax.DefineType:
 		return s.defineType(st)
-	case *sql.Comment:
+	case *syntax.Comment:
 		return s.comment(st)
-	case *sql.Lock:
+	case *syntax.Lock:
 		return s.lockTables(st)
-	case *sql.SetConstraints:
+	case *syntax.SetConstraints:
 		return s.setConstraints(st)
-	case *sql.Prepare: // PostgreSQL's clients count on the error, and DuckDB's on none
+	case *syntax.Prepare: // PostgreSQL's clients count on the error, and DuckDB's on none
 		return orError(done("%s prepared", st.Name), s.session.set.named.add(st, s.session.set.login == nil))
-	case *sql.Cursor:
-		if st.Op == sql.Deallocate || st.Op == sql.DeallocateAll {
+	case *syntax.Cursor:
+		if st.Op == syntax.Deallocate || st.Op == syntax.DeallocateAll {
 			return orError(done("deallocated"), s.session.Deallocate(st.Name))
 		}
-	case *sql.Set:
+	case *syntax.Set:
 		if st.Uses.Name != "" {
 			return s.use(st)
 		}
-	case *sql.Attach:
+	case *syntax.Attach:
 		return s.attach(st)
-	case *sql.Detach:
+	case *syntax.Detach:
 		return s.detach(st)
-	case *sql.ShowDatabases:
+	case *syntax.ShowDatabases:
 		return s.showDatabases(), nil
-	case *sql.AlterTable:
+	case *syntax.AlterTable:
 		return s.alter(st)
-	case *sql.DropIndex:
+	case *syntax.DropIndex:
 		return s.dropIndex(st)
-	case *sql.RenameIndex:
+	case *syntax.RenameIndex:
 		return s.renameIndex(st)
-	case *sql.Vacuum:
+	case *syntax.Vacuum:
 		return s.vacuum(st)
-	case *sql.Describe:
+	case *syntax.Describe:
 		s.tables.dry = true
 		return s.describe(st)
-	case *sql.Summarize:
+	case *syntax.Summarize:
 		return s.summarize(st)
-	case *sql.NoOp:
+	case *syntax.NoOp:
 		if st.Warns {
 			s.warnings = append(s.warnings, st.What+" has no effect: "+st.Why)
 		}
 		return done("nothing to do: %s", st.Why), nil
-	case *sql.ShowSchemas:
+	case *syntax.ShowSchemas:
 		return s.showSchemas(), nil
-	case *sql.ShowTables:
+	case *syntax.ShowTables:
 		return s.showTables(st)
-	case *sql.ShowFunctions:
+	case *syntax.ShowFunctions:
 		return s.showFunctions(st), nil
-	case *sql.ShowNodes:
+	case *syntax.ShowNodes:
 		return s.showNodes()
-	case *sql.ShowReplicas:
+	case *syntax.ShowReplicas:
 		return s.showReplicas()
-	case *sql.ShowChunks:
+	case *syntax.ShowChunks:
 		return s.showChunks(st)
-	case *sql.ShowQueries:
+	case *syntax.ShowQueries:
 		return s.showQueries()
-	case *sql.Kill:
+	case *syntax.Kill:
 		return s.killQuery(st)
-	case *sql.LeaveCluster:
+	case *syntax.LeaveCluster:
 		return s.leaveCluster()
-	case *sql.ForgetNodes:
+	case *syntax.ForgetNodes:
 		return s.forgetNodes(st)
 	}
 	if r, err := s.session.Set(st); r != nil || err != nil {
@@ -326,7 +327,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 const manyPairs = 1e10
 
 // boundPlan returns the bound plan of a query, not yet optimized.
-func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
+func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 	b, err := s.bindWithWarnings(q)
 	if err != nil {
 		return nil, err
@@ -335,7 +336,7 @@ func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
 }
 
 // bindWithWarnings is bindTables, and adds the warnings to those of s.
-func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
+func (s *statement) bindWithWarnings(q *syntax.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
 		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
@@ -369,7 +370,7 @@ func (s *statement) warnOfCrossJoins(n plan.Node) {
 }
 
 // query runs q for a statement that uses its rows.
-func (s *statement) query(q *sql.Query) (*Result, error) {
+func (s *statement) query(q *syntax.Query) (*Result, error) {
 	n, err := s.boundPlan(q)
 	if err != nil {
 		return nil, err
@@ -391,7 +392,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	return s.core.start(s.ctx, p, s.tables, end), nil
 }
 
-func (s *statement) loadFile(st *sql.Load) (*Result, error) {
+func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	var in load.Input
 	var err error
 	switch client := s.session.Client; {
@@ -435,7 +436,7 @@ func (s *statement) appendsInTransaction(name string) bool {
 }
 
 // loadInput reads the input of a LOAD into the table with an exact name.
-func (s *statement) loadInput(st *sql.Load, name string, in load.Input) (*Result, error) {
+func (s *statement) loadInput(st *syntax.Load, name string, in load.Input) (*Result, error) {
 	o := load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append, Zone: s.zoneOfFiles()}
 	report, warnings, err := s.core.Loader.Load(s.ctx, name, in, o)
 	if err != nil {
@@ -452,7 +453,7 @@ func (s *statement) loadInput(st *sql.Load, name string, in load.Input) (*Result
 }
 
 // copyRows returns the rows that a COPY writes. It calls end when they are computed.
-func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
+func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	var n plan.Node
 	var err error
 	if st.Query != nil {
@@ -475,7 +476,7 @@ func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
 	return s.rowsOf(n, end)
 }
 
-func (s *statement) copyTo(st *sql.Copy) (*Result, error) {
+func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 	rows, err := s.copyRows(st, func() {})
 	if err != nil {
 		return nil, err
@@ -490,7 +491,7 @@ func (s *statement) copyTo(st *sql.Copy) (*Result, error) {
 }
 
 // scan returns a table, and a plan that reads it.
-func (s *statement) scan(ref sql.Ref) (t plan.Table, n plan.Node, err error) {
+func (s *statement) scan(ref syntax.Ref) (t plan.Table, n plan.Node, err error) {
 	err = s.tables.lookUp(func() error {
 		if ref.File {
 			t, err = s.tables.File(s.ctx, ref.Name, nil)
@@ -510,12 +511,12 @@ func (s *statement) scan(ref sql.Ref) (t plan.Table, n plan.Node, err error) {
 
 // at adds the position of ref in the statement to err. If a table does not exist, it adds the
 // nearest name as a hint.
-func (s *statement) at(ref sql.Ref, err error) error {
-	if errors.As(err, new(*sql.Error)) || s.ctx.Err() != nil {
+func (s *statement) at(ref syntax.Ref, err error) error {
+	if errors.As(err, new(*syntax.Error)) || s.ctx.Err() != nil {
 		return err
 	}
 	if errors.Is(err, cluster.ErrReplaced) {
-		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was dropped or replaced meanwhile", ref.Name), "", err)
+		return syntax.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was dropped or replaced meanwhile", ref.Name), "", err)
 	}
 	kind, _ := names.KindOf(ref.Name)
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
@@ -525,13 +526,14 @@ func (s *statement) at(ref sql.Ref, err error) error {
 		} else if kind == names.Macro {
 			hint = "SHOW FUNCTIONS lists the macros, too"
 		}
-		return sql.NewCodedError(cmp.Or(code, sqlstate.UndefinedTable), s.text, ref.Pos, "unknown "+kind.String()+" "+ref.Name, hint, err)
+		return syntax.NewCodedError(cmp.Or(code, sqlstate.UndefinedTable), s.text, ref.Pos,
+			"unknown "+kind.String()+" "+ref.Name, hint, err)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		code := map[names.Kind]string{names.Type: sqlstate.DuplicateObject}[kind]
-		return sql.NewCodedError(code, s.text, ref.Pos, fmt.Sprintf("%s %s exists already", kind, ref.Name), "", err)
+		return syntax.NewCodedError(code, s.text, ref.Pos, fmt.Sprintf("%s %s exists already", kind, ref.Name), "", err)
 	}
-	return sql.NewError(s.text, ref.Pos, err.Error(), "", err)
+	return syntax.NewError(s.text, ref.Pos, err.Error(), "", err)
 }
 
 // underReplicated returns a warning if a new table has fewer replicas than it should have.

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // summary has the aggregates that SUMMARIZE shows of each column, after its name and type.
@@ -30,7 +30,7 @@ var summary = []struct {
 
 // summarize returns a row of statistics for each column of a table or query. It reads all rows
 // once.
-func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
+func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
 	var in plan.Node
 	var err error
 	if st.Query != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
@@ -58,7 +59,7 @@ type Tables struct {
 	catalog   *pgcatalog.Catalog // nil until the statement uses it
 	session   *Session
 	assigned  assignments // by set_config
-	variables []sql.Arg
+	variables []syntax.Arg
 	texts     map[string]string // the contents of files, by their paths
 	textBytes int64             // what they have of memory
 	memory    *exec.Memory
@@ -110,7 +111,7 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 			where = "being copied to"
 		}
 		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are %s %s: "+
-			"insert those that belong here, and then drop that table", table, where, sql.Name(recovered)))
+			"insert those that belong here, and then drop that table", table, where, syntax.Name(recovered)))
 	}
 }
 
@@ -175,7 +176,7 @@ func (s *Tables) lookUp(f func() error) error {
 }
 
 // bind binds a query to the tables.
-func (s *Tables) bind(ctx context.Context, q *sql.Query, args []sql.Arg) (b *sql.Bound, err error) {
+func (s *Tables) bind(ctx context.Context, q *syntax.Query, args []syntax.Arg) (b *sql.Bound, err error) {
 	err = s.lookUp(func() error {
 		s.catalog = nil
 		if b, err = sql.Bind(ctx, q, s, args); err == nil && s.catalog != nil {
@@ -267,7 +268,7 @@ func (s *Tables) Names() []string {
 func (s *Tables) Session() sql.Session { return s }
 
 // Variables returns those of the session.
-func (s *Tables) Variables() []sql.Arg { return s.variables }
+func (s *Tables) Variables() []syntax.Arg { return s.variables }
 
 func (s *Tables) release() {
 	defer s.closeAttached()

@@ -4,17 +4,17 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // tags are the command tags that differ from the kinds of their statements. A count follows those
 // that end with a space.
 var tags = map[string]string{"INSERT": "INSERT 0 ", "UPDATE": "UPDATE ", "DELETE": "DELETE ", "MERGE": "MERGE ", "COPY": "COPY ", "LOAD": "COPY ",
-	"CREATE TABLE AS": "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", sql.RollbackTo: sql.Rollback, sql.SetTransaction: "SET"}
+	"CREATE TABLE AS": "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", syntax.RollbackTo: syntax.Rollback, syntax.SetTransaction: "SET"}
 
 // kindOf returns the kind of a statement for Tag.
-func kindOf(st sql.Statement) string {
-	if _, ok := st.(*sql.CreateTableAs); ok {
+func kindOf(st syntax.Statement) string {
+	if _, ok := st.(*syntax.CreateTableAs); ok {
 		return "CREATE TABLE AS"
 	}
 	return st.Properties().Kind

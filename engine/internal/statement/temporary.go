@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -21,7 +21,7 @@ import (
 func (c *Core) tempPrefix() string { return names.Temp + "_" + c.Node.ID() + "_" }
 
 // temporaryName is newName in the temporary schema, which it makes if the session has none.
-func (s *statement) temporaryName(kind names.Kind, ref sql.Ref) (string, sql.Ref, error) {
+func (s *statement) temporaryName(kind names.Kind, ref syntax.Ref) (string, syntax.Ref, error) {
 	schema := s.core.tempPrefix() + strings.ToLower(rand.Text()[:12])
 	if s.session.set.temp.CompareAndSwap(nil, &schema) {
 		s.core.temporary.Store(schema, nil)

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -76,7 +76,7 @@ func (t *Transaction) rollBack(next error) {
 }
 
 // begin opens t with the settings of s.
-func (t *Transaction) begin(s *Session, st *sql.Transaction) {
+func (t *Transaction) begin(s *Session, st *syntax.Transaction) {
 	if s.Settings().Dialect.Rules().TransactionalSettings {
 		level, _ := s.Setting("default_transaction_isolation")
 		t.isolation.Store(new(cmp.Or(st.Isolation, level)))
@@ -131,8 +131,8 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	}
 	if errors.Is(err, cluster.ErrConflict) {
 		t.rollBack(MustRollBack("a conflict has ended the transaction", cluster.ErrConflict))
-		if e := (*sql.Error)(nil); errors.As(err, &e) {
-			return sql.NewError(e.Statement, e.Pos, e.Msg, rollBackHint, err)
+		if e := (*syntax.Error)(nil); errors.As(err, &e) {
+			return syntax.NewError(e.Statement, e.Pos, e.Msg, rollBackHint, err)
 		}
 		return MustRollBack(err.Error(), err)
 	}
@@ -143,23 +143,23 @@ const rollBackHint = "none of its changes remain: run ROLLBACK, and then the who
 
 // MustRollBack returns the error of a transaction that has failed as a whole.
 func MustRollBack(why string, cause error) error {
-	return sql.NewError("", -1, why, rollBackHint, cause)
+	return syntax.NewError("", -1, why, rollBackHint, cause)
 }
 
 // runInSession runs a statement in the transaction of its session, if one is open. An error undoes
 // only this statement.
-func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
+func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 	t := s.session.Tx
-	if control, ok := st.(*sql.Transaction); ok {
+	if control, ok := st.(*syntax.Transaction); ok {
 		defer s.end()
 		return s.control(control)
 	}
 	p := st.Properties()
-	err = t.do(s.ctx, p.Access == sql.Writes, func(ctx context.Context) error {
+	err = t.do(s.ctx, p.Access == syntax.Writes, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
-		if p.Access == sql.Writes && s.session.readsOnly() {
-			return &sql.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
-		} else if p.Access == sql.Writes && tx != nil {
+		if p.Access == syntax.Writes && s.session.readsOnly() {
+			return &syntax.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
+		} else if p.Access == syntax.Writes && tx != nil {
 			before := tx.Savepoint()
 			defer func() {
 				if r == nil { // also after a panic
@@ -167,7 +167,7 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 				}
 				tx.Release(before)
 			}()
-			q, ok := st.(*sql.Select)
+			q, ok := st.(*syntax.Select)
 			s.tables.locks = ok && q.Locks()
 		}
 		s.ctx, s.tables.tx = ctx, tx
@@ -182,10 +182,10 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 }
 
 // control runs BEGIN, COMMIT and their like.
-func (s *statement) control(st *sql.Transaction) (*Result, error) {
+func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	t := s.session.Tx
-	if t == nil && st.Op == sql.Begin {
-		return nil, sql.NewError(s.text, 0, "BEGIN is not possible in a session that others share",
+	if t == nil && st.Op == syntax.Begin {
+		return nil, syntax.NewError(s.text, 0, "BEGIN is not possible in a session that others share",
 			"call Begin of the Engine or Client, or run it on an engine.Conn; other clients use the transactions of their driver", nil)
 	} else if t == nil {
 		t = new(Transaction)
@@ -193,30 +193,31 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch open := t.Open(); {
-	case t.aborted.Load() && st.Op == sql.Commit && s.session.set.login != nil: // its driver looks at the tag
+	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil: // its driver looks at the tag
 		t.end()
-		return &Result{kind: sql.Rollback}, nil
-	case t.aborted.Load() && st.Op == sql.Commit:
+		return &Result{kind: syntax.Rollback}, nil
+	case t.aborted.Load() && st.Op == syntax.Commit:
 		t.end()
 		return nil, errors.New("nothing was committed: a statement of the transaction has failed")
 	case t.failed != nil:
 		return t.afterFailure(st.Op)
-	case t.aborted.Load() && st.Op != sql.Rollback && st.Op != sql.RollbackTo:
+	case t.aborted.Load() && st.Op != syntax.Rollback && st.Op != syntax.RollbackTo:
 		return nil, errAborted
-	case open && st.Op == sql.Begin:
+	case open && st.Op == syntax.Begin:
 		return &Result{Warnings: []string{"a transaction is open already"}}, nil
 	case !open && st.Savepoint.Name != "":
-		return nil, sql.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, st.Op+" needs a transaction", "BEGIN starts one", nil)
-	case !open && st.Op != sql.Begin:
+		return nil, syntax.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, st.Op+" needs a transaction",
+			"BEGIN starts one", nil)
+	case !open && st.Op != syntax.Begin:
 		return &Result{Warnings: []string{NoTransaction}}, nil
 	}
 	switch st.Op {
-	case sql.Begin:
+	case syntax.Begin:
 		t.core, t.tx, t.readOnly = s.core, s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
 		t.begin(s.session, st)
 		s.core.transactions.Store(t, nil)
 		return done("transaction begun"), nil
-	case sql.SetTransaction:
+	case syntax.SetTransaction:
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
 			return nil, sqlstate.New(sqlstate.ActiveTransaction, "a READ ONLY transaction stays so")
 		}
@@ -225,7 +226,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		}
 		t.readOnly = t.readOnly || st.ReadOnly != nil && *st.ReadOnly
 		return done("transaction set"), nil
-	case sql.Commit:
+	case syntax.Commit:
 		defer t.end()
 		commit := t.tx.Commit
 		if t.seesLatest() {
@@ -241,7 +242,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		}
 		s.session.keep(t.settings.Load())
 		return done("committed"), nil
-	case sql.Rollback:
+	case syntax.Rollback:
 		t.end()
 		return done("rolled back"), nil
 	}
@@ -254,22 +255,22 @@ const NoTransaction = "no transaction is open"
 // afterFailure answers a statement of a failed transaction. op is "" for most statements.
 func (t *Transaction) afterFailure(op string) (*Result, error) {
 	err := t.failed
-	if op == sql.Commit || op == sql.Rollback {
+	if op == syntax.Commit || op == syntax.Rollback {
 		t.end()
 	}
-	if op == sql.Rollback {
+	if op == syntax.Rollback {
 		return done("rolled back"), nil
 	}
-	if e := (*sql.Error)(nil); op == sql.Commit && errors.As(err, &e) {
-		err = sql.NewError("", -1, "nothing was committed: "+e.Msg, "", err)
+	if e := (*syntax.Error)(nil); op == syntax.Commit && errors.As(err, &e) {
+		err = syntax.NewError("", -1, "nothing was committed: "+e.Msg, "", err)
 	}
 	return nil, err
 }
 
 // savepoint runs SAVEPOINT, RELEASE or ROLLBACK TO. A name stands for its latest savepoint.
-func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, error) {
+func (s *statement) savepoint(t *Transaction, st *syntax.Transaction) (*Result, error) {
 	name := st.Savepoint.Name
-	if st.Op == sql.Savepoint {
+	if st.Op == syntax.Savepoint {
 		if len(t.savepoints) == maxSavepoints {
 			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded, "a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
 		}
@@ -281,7 +282,7 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 			continue
 		}
 		r := done("savepoint %s released", name)
-		if st.Op == sql.RollbackTo {
+		if st.Op == syntax.RollbackTo {
 			t.tx.RollbackTo(p.at)
 			t.settings.Store(p.settings)
 			t.aborted.Store(false)
@@ -293,13 +294,14 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 		t.savepoints = slices.Delete(t.savepoints, i, len(t.savepoints))
 		return r, nil
 	}
-	return nil, sql.NewCodedError(sqlstate.InvalidSavepoint, s.text, st.Savepoint.Pos, "unknown savepoint "+name, "", nil)
+	return nil, syntax.NewCodedError(sqlstate.InvalidSavepoint, s.text, st.Savepoint.Pos, "unknown savepoint "+name,
+		"", nil)
 }
 
 // change runs f in a transaction that has locked a table, with the context and the tables of that
 // transaction. If alters is set, plain INSERTs wait, too. f gets the exact name of the table.
 // Without an open transaction, change begins one, commits it after f, and retries after a conflict.
-func (s *statement) change(table sql.Ref, alters bool, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+func (s *statement) change(table syntax.Ref, alters bool, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
 	if alters {
 		return s.changeWith((*cluster.Tx).LockSchema, table, f)
 	}
@@ -307,7 +309,7 @@ func (s *statement) change(table sql.Ref, alters bool, f func(tx *cluster.Tx, na
 }
 
 // changeWith is change with a method of Tx that takes the lock.
-func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table sql.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
+func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table syntax.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
 	locked := func(tx *cluster.Tx) (*Result, error) {
 		name, err := s.nameOf(table.Name)
 		if err == nil {
@@ -373,10 +375,11 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 }
 
 // lockTables runs LOCK TABLE.
-func (s *statement) lockTables(st *sql.Lock) (*Result, error) {
+func (s *statement) lockTables(st *syntax.Lock) (*Result, error) {
 	tx := cluster.TxOf(s.ctx)
 	if tx == nil && !st.Reads {
-		return nil, sql.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, "LOCK TABLE needs a transaction", "BEGIN starts one", nil)
+		return nil, syntax.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, "LOCK TABLE needs a transaction",
+			"BEGIN starts one", nil)
 	}
 	for _, ref := range st.Tables {
 		name, err := s.nameOf(ref.Name)

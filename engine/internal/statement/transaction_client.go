@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // BeginTx returns an *engine.Tx of an engine.DB. Package engine sets it, like Inside.
@@ -40,15 +40,15 @@ func Ended(err error) *Transaction { return &Transaction{Single: true, failed: e
 // Forward runs a statement of a client whose transaction is on a node. st may be nil. send
 // gets the id of the transaction or "", and whether st begins it. rollBack ends a transaction whose
 // state the client does not know, if the node can be reached.
-func (s *Session) Forward(ctx context.Context, st sql.Statement, send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
+func (s *Session) Forward(ctx context.Context, st syntax.Statement, send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
 	t := s.Tx
-	p := sql.Properties{Access: sql.ReadsTables}
+	p := syntax.Properties{Access: syntax.ReadsTables}
 	if st != nil {
 		p = st.Properties()
 	}
-	if t == nil || !t.Single && !t.Open() && p.Kind != sql.Begin {
+	if t == nil || !t.Single && !t.Open() && p.Kind != syntax.Begin {
 		r, err := send("", false)
-		if errors.Is(err, Remote.Unavailable) && errors.As(err, new(Unanswered)) && p.Access == sql.Writes {
+		if errors.Is(err, Remote.Unavailable) && errors.As(err, new(Unanswered)) && p.Access == syntax.Writes {
 			err = fmt.Errorf("%w: %w", err, cluster.ErrUnknownOutcome)
 		}
 		return r, err
@@ -59,31 +59,31 @@ func (s *Session) Forward(ctx context.Context, st sql.Statement, send func(id st
 		return t.afterFailure(p.Kind)
 	}
 	begins := !t.Open()
-	if begins && p.Kind != sql.Begin { // another goroutine has ended it meanwhile
+	if begins && p.Kind != syntax.Begin { // another goroutine has ended it meanwhile
 		return send("", false)
 	} else if begins {
 		t.id = rand.Text()
 	}
 	r, err := send(t.id, begins)
 	lost := err != nil && (errors.Is(err, Remote.Unavailable) || ctx.Err() != nil)
-	control, isControl := st.(*sql.Transaction)
+	control, isControl := st.(*syntax.Transaction)
 	if isControl && err == nil {
 		t.follow(s, control)
 	}
 	switch {
 	case begins && !lost:
-	case begins, p.Kind == sql.Commit, p.Kind == sql.Rollback:
+	case begins, p.Kind == syntax.Commit, p.Kind == syntax.Rollback:
 		t.end()
 		if err != nil {
 			rollBack(t.id)
 		}
-		if p.Kind == sql.Rollback {
+		if p.Kind == syntax.Rollback {
 			return done("rolled back"), nil
 		}
-		if p.Kind == sql.Commit && lost && errors.As(err, new(Unanswered)) {
+		if p.Kind == syntax.Commit && lost && errors.As(err, new(Unanswered)) {
 			err = fmt.Errorf("%w: %w", err, cluster.ErrUnknownOutcome)
 		}
-	case lost && (isControl || p.Access == sql.Writes): // COMMIT must not keep what was reported as failed
+	case lost && (isControl || p.Access == syntax.Writes): // COMMIT must not keep what was reported as failed
 		rollBack(t.id)
 		t.failed = MustRollBack("the transaction has ended, because a change in it got no answer", ErrTxDone)
 	}
@@ -91,23 +91,23 @@ func (s *Session) Forward(ctx context.Context, st sql.Statement, send func(id st
 }
 
 // follow does to the settings of a client what a statement has done to its transaction on the node.
-func (t *Transaction) follow(s *Session, st *sql.Transaction) {
+func (t *Transaction) follow(s *Session, st *syntax.Transaction) {
 	switch st.Op {
-	case sql.Begin:
+	case syntax.Begin:
 		if !t.Open() {
 			t.begin(s, st)
 		}
-	case sql.Commit:
+	case syntax.Commit:
 		s.keep(t.assigned())
-	case sql.Savepoint:
+	case syntax.Savepoint:
 		t.savepoints = append(t.savepoints, savepoint{name: strings.Clone(st.Savepoint.Name), settings: t.assigned()})
-	case sql.Release, sql.RollbackTo:
+	case syntax.Release, syntax.RollbackTo:
 		for i, p := range slices.Backward(t.savepoints) {
 			if !strings.EqualFold(p.name, st.Savepoint.Name) {
 				continue
 			}
 			t.savepoints = t.savepoints[:i]
-			if st.Op == sql.RollbackTo {
+			if st.Op == syntax.RollbackTo {
 				t.settings.Store(p.settings)
 				t.savepoints = append(t.savepoints, p)
 			}

@@ -4,10 +4,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
-var errAborted = &sql.Error{Pos: -1, Code: "25P02", Msg: "current transaction is aborted, because a statement in it has failed",
+var errAborted = &syntax.Error{Pos: -1, Code: "25P02",
+	Msg:  "current transaction is aborted, because a statement in it has failed",
 	Hint: "run ROLLBACK, or ROLLBACK TO a savepoint"}
 
 // followsPostgres reports whether t is open, and has begun in the dialect postgres. t may be nil.

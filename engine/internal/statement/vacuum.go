@@ -8,7 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -16,7 +16,7 @@ import (
 const stillOnDisk = "deleted values may still be on a disk: "
 
 // vacuum rewrites tables that are in the log. Anybody may run it if there are none.
-func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
+func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
 		return nil, sqlstate.New(sqlstate.ActiveTransaction, "VACUUM is not possible within a transaction")
 	}

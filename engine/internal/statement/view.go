@@ -8,12 +8,13 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // createView stores a query under a name. Its tables must exist, so that mistakes show at once.
-func (s *statement) createView(st *sql.CreateView) (*Result, error) {
+func (s *statement) createView(st *syntax.CreateView) (*Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
 	if err != nil {
 		return nil, err
@@ -30,7 +31,7 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 }
 
 // storeView is createView with the results of newName.
-func (s *statement) storeView(st *sql.CreateView, name string, ref sql.Ref) (*Result, error) {
+func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref) (*Result, error) {
 	var b *sql.Bound
 	_, err := s.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
 		b, err = s.tables.bind(s.ctx, st.Query, nil)
@@ -48,11 +49,12 @@ func (s *statement) storeView(st *sql.CreateView, name string, ref sql.Ref) (*Re
 		}
 	}
 	if s.tables.reads(name) != nil {
-		return nil, sql.NewError(s.text, st.Name.Pos, fmt.Sprintf("view %s would use itself", name), "", nil)
+		return nil, syntax.NewError(s.text, st.Name.Pos, fmt.Sprintf("view %s would use itself", name), "", nil)
 	}
 	text, temporary := s.viewText(st.Query)
 	if temporary && !names.IsTemp(names.SchemaOf(name)) {
-		return nil, sql.NewError(s.text, st.Name.Pos, "a view that uses a temporary table must be temporary, too", "write CREATE TEMP VIEW", nil)
+		return nil, syntax.NewError(s.text, st.Name.Pos, "a view that uses a temporary table must be temporary, too",
+			"write CREATE TEMP VIEW", nil)
 	}
 	view := catalog.View{Query: s.withoutStars(text), Comments: s.catalog().View(name).Comments}
 	view.Columns = b.Plan.Fields()
@@ -86,7 +88,7 @@ func (s *statement) withoutStars(query string) string {
 }
 
 // defineView stores a view. In a strict session, the views on one that it replaces follow it.
-func (s *statement) defineView(name string, view catalog.View, st *sql.CreateView) (err error) {
+func (s *statement) defineView(name string, view catalog.View, st *syntax.CreateView) (err error) {
 	if s.tables.strict {
 		err = s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Text: view.Query})...)
 	}
@@ -105,7 +107,7 @@ func (s *statement) defineView(name string, view catalog.View, st *sql.CreateVie
 
 // viewText returns the text of a view, in which each object that is not in public has its schema.
 // It also reports whether one of them is temporary.
-func (s *statement) viewText(q *sql.Query) (text string, temporary bool) {
+func (s *statement) viewText(q *syntax.Query) (text string, temporary bool) {
 	text = sql.ViewTextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
@@ -141,7 +143,7 @@ func (s *statement) editView(name string, edit func(*catalog.View)) error {
 }
 
 // isView returns an error if ref is a view and should be a table, or the other way round.
-func (s *statement) isView(ref sql.Ref, view bool) error {
+func (s *statement) isView(ref syntax.Ref, view bool) error {
 	name, err := s.nameOf(ref.Name)
 	if err != nil {
 		return s.at(ref, err)
@@ -156,9 +158,11 @@ func (s *statement) isView(ref sql.Ref, view bool) error {
 	defer t.Release()
 	switch {
 	case view && t.View() == "":
-		return sql.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos, fmt.Sprintf("%s is a table, not a view", name), "DROP TABLE removes it", nil)
+		return syntax.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos,
+			fmt.Sprintf("%s is a table, not a view", name), "DROP TABLE removes it", nil)
 	case !view && t.View() != "":
-		return sql.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos, fmt.Sprintf("%s is a view, not a table", name), "DROP VIEW removes it", nil)
+		return syntax.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos,
+			fmt.Sprintf("%s is a view, not a table", name), "DROP VIEW removes it", nil)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -72,7 +73,7 @@ func (s *statement) viewsOn(table string) (all []boundView, _ error) {
 
 // keepViews rewrites views after a change of columns. One that cannot be kept is an error at ref,
 // or is dropped with cascade.
-func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref sql.Ref, cascade bool) error {
+func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref syntax.Ref, cascade bool) error {
 	for _, v := range views {
 		if !s.now().Has(v.name) {
 			continue
@@ -84,7 +85,7 @@ func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref sql.Ref
 			err = s.dropWith(v.name, ref, true)
 		case err != nil:
 			why, hint := "view "+v.name+" depends on "+c.Table+" as it is", "drop the view first"
-			err = sql.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, why, hint, nil)
+			err = syntax.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, why, hint, nil)
 		case query != "":
 			err = s.replaceQuery(v, query)
 		}
@@ -106,10 +107,10 @@ func (s *statement) replaceQuery(v boundView, query string) error {
 }
 
 // dropWith drops a view or sequence that cannot stay without the column or key that ref names.
-func (s *statement) dropWith(name string, ref sql.Ref, cascade bool) error {
+func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	kind, written := names.KindOf(names.Absolute(name))
-	st := &sql.Drop{Of: kind, View: kind == names.Table, IfExists: true, Cascade: cascade}
-	st.Names = []sql.Ref{{Name: written, Pos: ref.Pos}}
+	st := &syntax.Drop{Of: kind, View: kind == names.Table, IfExists: true, Cascade: cascade}
+	st.Names = []syntax.Ref{{Name: written, Pos: ref.Pos}}
 	r, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
 		inner.text = s.text
 		return inner.drop(st)
@@ -126,15 +127,15 @@ func (s *statement) dropWith(name string, ref sql.Ref, cascade bool) error {
 
 // keepDependents is called when d is stored with some parts of one action. The views and the owned
 // sequences of the table follow its columns, or are dropped with them.
-func (d *definition) keepDependents(parts []sql.Alteration, before cluster.Schema, views []boundView) error {
+func (d *definition) keepDependents(parts []syntax.Alteration, before cluster.Schema, views []boundView) error {
 	old, change := &definition{Schema: before}, sql.ColumnChange{Table: d.table}
 	for _, a := range parts {
 		var err error
 		switch col := old.find(a.Name.Name); {
 		case col < 0:
-		case a.Action == sql.RenameColumn:
+		case a.Action == syntax.RenameColumn:
 			change.From, change.To = old.Columns[col].Name, a.Text
-		case a.Action == sql.DropColumn:
+		case a.Action == syntax.DropColumn:
 			err = d.dropViewsOf(old.Columns[col].Name, a, views)
 		}
 		if err != nil {
@@ -153,7 +154,7 @@ func (d *definition) keepDependents(parts []sql.Alteration, before cluster.Schem
 }
 
 // dropViewsOf drops the views that use a dropped column, if a allows that.
-func (d *definition) dropViewsOf(column string, a sql.Alteration, views []boundView) error {
+func (d *definition) dropViewsOf(column string, a syntax.Alteration, views []boundView) error {
 	for _, v := range views {
 		if !v.Uses(d.table, column) || !d.s.now().Has(v.name) {
 			continue
@@ -167,14 +168,14 @@ func (d *definition) dropViewsOf(column string, a sql.Alteration, views []boundV
 }
 
 // keepSequences renames the owner of the sequences of a column, or drops them with the column.
-func (d *definition) keepSequences(a sql.Alteration, old *definition) (err error) {
+func (d *definition) keepSequences(a syntax.Alteration, old *definition) (err error) {
 	s, col := d.s, old.find(a.Name.Name)
 	for _, owned := range s.ownedSequences(d.table) {
 		switch {
 		case col < 0 || old.find(owned.Name) != col:
-		case a.Action == sql.RenameColumn:
+		case a.Action == syntax.RenameColumn:
 			err = s.setOwner(owned.Object, d.table, a.Text)
-		case a.Action == sql.DropColumn && d.strict:
+		case a.Action == syntax.DropColumn && d.strict:
 			err = s.dropWith(owned.Object, a.Name, a.Cascade)
 		}
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
@@ -19,7 +20,7 @@ func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }
 
 // inEachDialect runs f with an engine that has the objects of testdata/calls.txt.
 func inEachDialect(t *testing.T, f func(t *testing.T, e *engine.Engine)) {
-	for _, d := range sql.Dialects() {
+	for _, d := range syntax.Dialects() {
 		t.Run(d.String(), func(t *testing.T) {
 			e := enginetest.OpenEngine(t, engine.Options{Dialect: d.String()})
 			enginetest.Expect(t, e, `

@@ -1,0 +1,471 @@
+package syntax
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Parser parses the statements of a dialect. Only its Dialect is needed for those without calls.
+type Parser struct {
+	Dialect   Dialect
+	Functions FunctionSet
+	Limits    Limits
+}
+
+// FunctionSet tells the parser what it must know of the functions of a dialect. Names are in upper
+// case.
+type FunctionSet interface {
+	Synonym(name string) string // the function that a name stands for, or ""
+	IsAggregate(c *ast.Call) bool
+	IsTable(name string) bool // whether name() in FROM is the table with that name
+	IsFreeForMacro(name string) bool
+	CheckTimeFormat(format string) error // one of STRPTIME
+}
+
+type noFunctions struct{}
+
+func (noFunctions) Synonym(string) string        { return "" }
+func (noFunctions) IsAggregate(*ast.Call) bool   { return false }
+func (noFunctions) IsTable(string) bool          { return false }
+func (noFunctions) IsFreeForMacro(string) bool   { return true }
+func (noFunctions) CheckTimeFormat(string) error { return nil }
+
+// Parse parses one statement, which may end with a semicolon. Errors are *Error.
+func (p Parser) Parse(text string) (Statement, error) {
+	p.Limits.functions = p.Functions
+	return syntaxError(parse(text, p.Limits, p.Dialect))
+}
+
+// ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
+// It calls check from time to time, with the number of bytes that the statement has taken. An error
+// from check stops the parser.
+func (p Parser) ParseWithin(text string, args []Arg, check func(bytes int64) error) (Statement, error) {
+	p.Limits.args = &args
+	return p.ParseAlone(text, check)
+}
+
+// ParseAlone is ParseWithin without the values.
+func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
+	p.Limits.check = check
+	return p.Parse(text)
+}
+
+func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
+	err = task.Run(func() error {
+		escapes, err := usesEscapes(text, d)
+		if err == nil {
+			st, err = parseAs(text, limits, d, escapes)
+		}
+		return err
+	})
+	if p := (*task.Panic)(nil); errors.As(err, &p) {
+		err = NewError(text, 0, p.Error(), "", p)
+	}
+	return st, err
+}
+
+// parseAs is like parse, with a given escape mode for strings.
+func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, error) {
+	s, err := Scan(text, limits, d, escapes)
+	if err != nil {
+		return nil, err
+	}
+	return s.statement()
+}
+
+// statement parses the tokens, which must be one statement.
+func (s *Tokens) statement() (Statement, error) {
+	p := &parser{Tokens: s}
+	for p.end = 0; p.end < len(s.List)-1 && s.Kind(p.end) != SemiToken; {
+		p.end++
+	}
+	for i := p.end; i < len(s.List)-1; i++ {
+		if s.Kind(i) != SemiToken {
+			return nil, s.Errorf(i, "run them one by one", "more than one statement")
+		}
+	}
+	if p.end == 0 {
+		return nil, s.Errorf(-1, "", "the statement is empty")
+	}
+	defer func() { s.parsed = true }()
+	return p.statement()
+}
+
+// parser reads a statement. i is the current token.
+type parser struct {
+	*Tokens
+	i, end int
+}
+
+// accept skips the next token if it is one of words, and reports whether it is.
+func (p *parser) accept(words ...string) bool {
+	if p.i < p.end && p.Is(p.i, words...) {
+		p.i++
+		return true
+	}
+	return false
+}
+
+// acceptKind skips the next token if it is of kind k, and reports whether it is.
+func (p *parser) acceptKind(k TokenKind) bool {
+	if p.i < p.end && p.Kind(p.i) == k {
+		p.i++
+		return true
+	}
+	return false
+}
+
+// expected returns an error that says what should come next.
+func (p *parser) expected(what, usage string) error {
+	hint := ""
+	if usage != "" {
+		hint = "the statement is " + usage
+	}
+	if p.i >= p.end {
+		at := p.end - 1
+		return p.errorAfter(at, hint, "expected %s", what)
+	}
+	return p.Errorf(p.i, hint, "expected %s, not %s", what, p.Raw(p.i))
+}
+
+// finish returns st, or an error if more tokens follow.
+func (p *parser) finish(st Statement, usage string) (Statement, error) {
+	if p.i < p.end {
+		return nil, p.expected("the end of the statement", usage)
+	}
+	return st, nil
+}
+
+// table reads the name of a table, which may follow those of its database and its schema. A
+// database that is not attached is the engine's own, whatever it is called.
+func (p *parser) table(usage string) (Ref, error) { return p.object("a table", usage) }
+
+// object is table for anything that belongs to a schema.
+func (p *parser) object(what, usage string) (Ref, error) {
+	r, err := p.plainName(what, usage)
+	for dots := 0; err == nil && dots < 2 && p.Kind(p.i) == DotToken && p.IsName(p.i+1); dots++ {
+		r = Ref{Name: names.Qualified(r.Name, p.Value(p.i+1)), Pos: p.Pos(p.i + 1)}
+		p.i += 2
+	}
+	return r, err
+}
+
+// tableEndingAt returns the name of a table whose last part is token i.
+func (p *parser) tableEndingAt(i int) Ref {
+	r := Ref{Name: p.Value(i), Pos: p.Pos(i)}
+	for at := i; at > i-4 && p.Kind(at-1) == DotToken; at -= 2 {
+		r.Name = names.Qualified(p.Value(at-2), r.Name)
+	}
+	return r
+}
+
+// plainName reads a name that has no schema.
+func (p *parser) plainName(what, usage string) (Ref, error) {
+	if p.i >= p.end || !p.IsName(p.i) {
+		return Ref{}, p.expected("the name of "+what, usage)
+	}
+	p.i++
+	return Ref{Name: p.Value(p.i - 1), Pos: p.Pos(p.i - 1)}, nil
+}
+
+// file reads a file name in quotes.
+func (p *parser) file(usage string) (Ref, error) {
+	if p.i >= p.end || !p.IsString(p.i) {
+		return Ref{}, p.expected("a file name in quotes", usage)
+	}
+	r := Ref{Name: p.Value(p.i), File: true, Pos: p.Pos(p.i)}
+	p.i++
+	return r, nil
+}
+
+// query reads the rest of the statement, which must be a query.
+func (p *parser) query(usage string) (*Query, error) {
+	if p.i >= p.end || !p.startsQuery(p.i) && p.Kind(p.i) != OpenToken {
+		return nil, p.expected("SELECT", usage)
+	}
+	q, err := parseQuery(p.Tokens, p.i, p.end)
+	p.i = p.end
+	return q, err
+}
+
+var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
+
+func (p *parser) statement() (Statement, error) {
+	if text := p.rewritten(); text != "" {
+		return p.parseRewritten(text)
+	}
+	if p.isChange(0) {
+		c, err := p.change()
+		if err != nil {
+			return nil, err
+		}
+		return c, nil
+	}
+	if p.Kind(0) == OpenToken || p.startsQuery(0) {
+		q, err := p.query("")
+		if err != nil {
+			return nil, err
+		}
+		return &Select{Query: q}, nil
+	}
+	if p.Kind(0) != WordToken {
+		return nil, p.Errorf(0, "", "a statement starts with one of %s", strings.Join(firstWords, ", "))
+	}
+	if st := p.builtIn(); st != nil {
+		return st, nil
+	}
+	p.i = 1
+	switch first := strings.ToLower(p.Raw(0)); first {
+	case "load":
+		return p.load()
+	case "copy":
+		return p.copy()
+	case "attach":
+		return p.attach()
+	case "detach":
+		return p.detach()
+	case "backup":
+		return p.backup()
+	case "explain":
+		return p.explain()
+	case "describe", "desc":
+		return p.describe(describeUsage)
+	case "summarize":
+		return p.summarize()
+	case "pragma":
+		return p.pragma()
+	case "set":
+		return p.set()
+	case "reset":
+		return p.reset()
+	case "show":
+		return p.show()
+	case "create":
+		return p.create()
+	case "drop":
+		return p.drop()
+	case "begin", "start", "commit", "end", "rollback", "abort", "savepoint", "release":
+		return p.transaction(first)
+	case "kill":
+		return p.kill()
+	case "leave":
+		if !p.accept("cluster") {
+			return nil, p.expected("CLUSTER", leaveUsage)
+		}
+		return p.finish(&LeaveCluster{}, leaveUsage)
+	case "comment":
+		if p.accept("on") {
+			return p.comment()
+		}
+	case "use":
+		return p.use()
+	case "lock":
+		return p.lock()
+	case "prepare":
+		return p.prepare()
+	case "execute":
+		return p.execute()
+	case "deallocate":
+		return p.cursor(Deallocate)
+	case "vacuum":
+		return p.vacuum(), nil
+	case "alter":
+		return p.alter()
+	case "truncate":
+		return p.truncate()
+	default:
+		if op := cursorOps[first]; op != "" && p.Dialect.Rules().cursors {
+			return p.cursor(op)
+		}
+		if why := noOps[first]; why != "" {
+			return &NoOp{What: strings.ToUpper(first), Why: why}, nil
+		}
+		if p.Dialect.Rules().ownersAndGrants && (first == "grant" || first == "revoke") {
+			return &NoOp{What: strings.ToUpper(first), Why: noPrivileges, Warns: true}, nil
+		}
+		if r, ok := refused[first]; ok {
+			return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, 0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
+		}
+	}
+	return nil, p.Errorf(0, DidYouMean(p.Raw(0), firstWords), "unknown statement %s", p.Raw(0))
+}
+
+// noOps has the first words of statements that are no-ops, and why.
+var noOps = map[string]string{
+	"analyze":    "the statistics of a table are always up to date",
+	"checkpoint": "each statement is on disk when it ends",
+	"unlisten":   "there are no notifications",
+}
+
+// refused has the first words of statements that eau2 does not have, why not, and what to do
+// instead.
+var refused = map[string]struct{ why, hint string }{
+	"grant":   {"", readTokens},
+	"revoke":  {"", readTokens},
+	"call":    {"", "write the SELECT"},
+	"do":      {": there is no procedural language", ""},
+	"export":  {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
+	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
+}
+
+const (
+	directories  = "an engine has the tables of one directory"
+	readTokens   = "a node takes tokens of clients, which may be for reading only"
+	noPrivileges = "there are no roles or privileges, only tokens, which may be for reading only"
+)
+
+const explainUsage = "EXPLAIN [ANALYZE] SELECT …"
+
+func (p *parser) explain() (Statement, error) {
+	if p.accept("query") { // EXPLAIN QUERY PLAN of SQLite
+		p.accept("plan")
+	}
+	st := &Explain{Analyze: p.accept("analyze", "analyse")}
+	var err error
+	if !st.Analyze && p.isChange(p.i) {
+		st.Change, err = p.change()
+	} else {
+		st.Query, err = p.query(explainUsage)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return st, nil
+}
+
+const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
+
+func (p *parser) show() (Statement, error) {
+	if p.Is(p.i+1, "processlist", "columns", "fields") {
+		p.accept("full") // of MySQL
+	}
+	switch {
+	case p.accept("tables"):
+		return p.showTables()
+	case p.accept("databases"):
+		return p.finish(&ShowDatabases{}, showUsage)
+	case p.accept("schemas"):
+		return p.finish(&ShowSchemas{}, showUsage)
+	case p.accept("functions"):
+		like, err := p.like()
+		if err != nil {
+			return nil, err
+		}
+		return p.finish(&ShowFunctions{Like: like}, showUsage)
+	case p.accept("nodes"):
+		return p.finish(&ShowNodes{}, showUsage)
+	case p.accept("queries", "processlist"):
+		return p.finish(&ShowQueries{}, showUsage)
+	case p.accept("replicas"):
+		return p.finish(&ShowReplicas{}, showUsage)
+	case p.accept("chunks"):
+		if !p.accept("from", "in") {
+			return nil, p.expected("FROM and the name of a table", showUsage)
+		}
+		t, err := p.table(showUsage)
+		if err != nil {
+			return nil, err
+		}
+		return p.finish(&ShowChunks{Table: t}, showUsage)
+	case p.accept("create"):
+		p.accept("table", "view")
+		t, err := p.table(showUsage)
+		if err != nil {
+			return nil, err
+		}
+		return p.finish(&Describe{Table: t, Create: true}, showUsage)
+	case p.accept("columns", "fields"):
+		if !p.accept("from", "in") {
+			return nil, p.expected("FROM and the name of a table", showUsage)
+		}
+		return p.describe(showUsage)
+	}
+	if p.Is(p.i, "variables", "settings", "status") {
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.Raw(p.i))), p.Raw(p.i))
+	}
+	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
+}
+
+func (p *parser) showTables() (_ Statement, err error) {
+	st := &ShowTables{}
+	if p.accept("from", "in") {
+		if st.From, err = p.object("a schema or database", showUsage); err != nil {
+			return nil, err
+		}
+	}
+	if st.Like, err = p.like(); err != nil {
+		return nil, err
+	}
+	return p.finish(st, showUsage)
+}
+
+func (p *parser) like() (string, error) {
+	if !p.accept("like") {
+		return "", nil
+	}
+	if p.i >= p.end || !p.IsString(p.i) {
+		return "", p.expected("a pattern in quotes", showUsage)
+	}
+	p.i++
+	return p.Value(p.i - 1), nil
+}
+
+const killUsage = "KILL id, where SHOW QUERIES lists the ids"
+
+func (p *parser) kill() (Statement, error) {
+	p.accept("query") // KILL QUERY of MySQL
+	if p.i >= p.end || p.Kind(p.i) != WordToken && p.Kind(p.i) != NumberToken && !p.IsString(p.i) {
+		return nil, p.expected("the id of a statement", killUsage)
+	}
+	p.i++
+	return p.finish(&Kill{ID: p.Value(p.i - 1), Pos: p.Pos(p.i - 1)}, killUsage)
+}
+
+const leaveUsage = "LEAVE CLUSTER, which ends this node for good"
+
+const dropUsage = "DROP TABLE [IF EXISTS] t, or DROP VIEW [IF EXISTS] v"
+
+func (p *parser) drop() (Statement, error) {
+	if p.accept("index") {
+		return p.dropIndex()
+	}
+	st := &Drop{}
+	switch {
+	case p.accept("macro", "function"):
+		st.Of = names.Macro
+		p.accept("table")
+	case p.accept("schema"):
+		st.Of = names.Schema
+	case p.accept("sequence"):
+		st.Of = names.Sequence
+	case p.accept("type"):
+		st.Of = names.Type
+	case p.accept("view"):
+		st.View = true
+	case !p.accept("table"):
+		return nil, p.expected("TABLE or VIEW", dropUsage)
+	}
+	if p.accept("if") {
+		if !p.accept("exists") {
+			return nil, p.expected("EXISTS", dropUsage)
+		}
+		st.IfExists = true
+	}
+	for more := true; more; more = p.acceptKind(CommaToken) {
+		name, err := p.object("a "+st.Of.String(), dropUsage)
+		if err != nil {
+			return nil, err
+		}
+		st.Names = append(st.Names, name)
+	}
+	st.Cascade = p.cascade()
+	return p.finish(st, dropUsage)
+}
+
+// cascade reads CASCADE or RESTRICT, which is the default, and reports whether it is the former.
+func (p *parser) cascade() bool { return !p.accept("restrict") && p.accept("cascade") }

@@ -1,0 +1,251 @@
+package syntax
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
+)
+
+// AlterTable is ALTER TABLE with anything but RENAME TO, or CREATE INDEX.
+type AlterTable struct {
+	Table    Ref
+	IfExists bool
+	Parts    []Alteration
+}
+
+// Properties implements Statement.
+func (*AlterTable) Properties() Properties {
+	return Properties{Kind: "ALTER TABLE", RetryOnConflict: true}
+}
+
+// Vacuum is VACUUM [table, …].
+type Vacuum struct{ Tables []Ref }
+
+// Properties implements Statement. It asks for the right to write when it finds something to do.
+func (*Vacuum) Properties() Properties { return Properties{Kind: "VACUUM", Access: ReadsTables} }
+
+// ForgetNodes is ALTER CLUSTER FORGET node, …, which removes nodes that are lost for good.
+type ForgetNodes struct{ Names []string }
+
+// Properties implements Statement.
+func (*ForgetNodes) Properties() Properties { return Properties{Kind: "ALTER CLUSTER"} }
+
+const forgetUsage = "ALTER CLUSTER FORGET a, 'b-2', with the names of nodes that are lost for good"
+
+func (p *parser) alterCluster() (Statement, error) {
+	if !p.accept("forget") {
+		return nil, p.expected("FORGET", forgetUsage)
+	}
+	st := &ForgetNodes{}
+	for more := true; more; more = p.acceptKind(CommaToken) {
+		if p.i >= p.end || !p.IsName(p.i) && !p.IsString(p.i) {
+			return nil, p.expected("the name of a node", forgetUsage)
+		}
+		st.Names = append(st.Names, p.Value(p.i))
+		p.i++
+	}
+	return p.finish(st, forgetUsage)
+}
+
+const alterUsage = "ALTER TABLE t RENAME TO u, or ALTER TABLE t with ADD, DROP, RENAME or ALTER COLUMN, ADD or DROP CONSTRAINT, or SET (option = value)"
+
+func (p *parser) alter() (_ Statement, err error) {
+	if p.accept("cluster") {
+		return p.alterCluster()
+	}
+	if p.Dialect.Rules().ownersAndGrants && p.Is(p.end-3, "owner") && p.Is(p.end-2, "to") && !p.Is(p.end-4, "rename", "column") {
+		return &NoOp{What: "ALTER " + strings.ToUpper(p.Raw(1)), Why: noPrivileges}, nil
+	}
+	if p.accept("type") {
+		return p.alterType()
+	}
+	if p.accept("schema") {
+		return p.renameSchema()
+	}
+	if p.accept("index") {
+		return p.renameIndex()
+	}
+	sequence, view := p.accept("sequence"), p.accept("view")
+	if !sequence && !view && !p.accept("table") {
+		return nil, p.expected("TABLE", alterUsage)
+	}
+	st := &AlterTable{IfExists: p.acceptWords("if", "exists")}
+	if p.Is(p.i, "only") && !p.Is(p.i+1, "rename") { // no table inherits from another
+		p.i++
+	}
+	if st.Table, err = p.table(alterUsage); err != nil {
+		return nil, err
+	}
+	rename := &Rename{From: st.Table, IfExists: st.IfExists}
+	if sequence {
+		rename.Of = names.Sequence
+	}
+	switch {
+	case p.startsRename():
+		return p.newName(rename, alterUsage)
+	case sequence:
+		return p.sequenceOptions(&DefineSequence{Name: st.Table, Alters: true, Optional: st.IfExists})
+	case view:
+		return nil, p.expected("RENAME TO or SET SCHEMA", "")
+	}
+	for more := true; more; more = p.acceptKind(CommaToken) {
+		parts := make([]Alteration, 1)
+		if p.accept("set", "reset") {
+			parts, err = p.tableOptions(p.Is(p.i-1, "reset"), alterUsage)
+		} else {
+			parts[0], err = p.alteration(st.Table)
+		}
+		st.Parts = append(st.Parts, parts...)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return p.finish(st, alterUsage)
+}
+
+// startsRename reports whether RENAME TO or SET SCHEMA follows the name of an object.
+func (p *parser) startsRename() bool {
+	hasOldName := p.Is(p.i+3, "to") || p.Is(p.i+2, "to") && !p.Is(p.i+1, "to")
+	renames := p.Is(p.i, "rename") && !p.Is(p.i+1, "column") && !hasOldName
+	return renames || p.Is(p.i, "set") && p.Is(p.i+1, "schema")
+}
+
+// newName reads what startsRename has found.
+func (p *parser) newName(st *Rename, usage string) (_ Statement, err error) {
+	if p.acceptWords("set", "schema") {
+		st.To, err = p.plainName("a schema", usage)
+		st.To.Name = names.Qualified(st.To.Name, "")
+	} else {
+		p.i++
+		p.accept("to", "as")
+		st.To, err = p.table(usage)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}
+
+// renameSchema reads what follows ALTER SCHEMA.
+func (p *parser) renameSchema() (_ Statement, err error) {
+	const usage = "ALTER SCHEMA name RENAME TO other"
+	st := &Rename{Of: names.Schema}
+	if st.From, err = p.plainName("a schema", usage); err != nil {
+		return nil, err
+	} else if !p.acceptWords("rename", "to") {
+		return nil, p.expected("RENAME TO", usage)
+	} else if st.To, err = p.plainName("a schema", usage); err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}
+
+// alteration reads an action of ALTER TABLE on a column or a constraint.
+func (p *parser) alteration(table Ref) (a Alteration, err error) {
+	switch {
+	case p.accept("add"):
+		if p.startsKey(p.i) {
+			return p.constraint(Ref{}), nil
+		}
+		p.accept("column")
+		optional := p.acceptWords("if", "not", "exists")
+		a, err = p.newColumn(alterUsage)
+		a.Optional = optional
+	case p.acceptWords("validate", "constraint"):
+		a.Action = ValidateConstraint
+		a.Name, err = p.plainName("a constraint", alterUsage)
+	case p.acceptWords("drop", "primary", "key"):
+		a = Alteration{Action: DropKey, Name: Ref{Pos: p.Pos(p.i - 2)}, Primary: true}
+	case p.accept("drop"):
+		a.Action = DropKey
+		if !p.accept("constraint") {
+			a.Action = DropColumn
+			p.accept("column")
+		}
+		a.Optional = p.acceptWords("if", "exists")
+		a.Name, err = p.columnRef(alterUsage)
+		a.Cascade = p.cascade()
+	case p.accept("rename"):
+		a.Action = RenameColumn
+		if !p.Is(p.i+1, "to") && p.accept("constraint") {
+			a.Action = RenameKey
+		} else {
+			p.accept("column")
+		}
+		if a.Name, err = p.columnRef(alterUsage); err == nil && !p.accept("to") {
+			err = p.expected("TO", alterUsage)
+		} else if err == nil {
+			a.Text = p.Value(p.i)
+			_, err = p.columnRef(alterUsage)
+		}
+	case p.accept("alter"):
+		p.accept("column")
+		if a.Name, err = p.columnRef(alterUsage); err == nil {
+			err = p.alterColumn(table, &a)
+		}
+	default:
+		err = p.expected("ADD, DROP, RENAME, ALTER, SET or RESET", alterUsage)
+	}
+	return a, err
+}
+
+// alterColumn reads what follows ALTER COLUMN and its name.
+func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
+	switch {
+	case p.acceptWords("set", "default"):
+		a.Action = SetDefault
+		a.Text, err = p.defaultText(alterUsage)
+	case p.acceptWords("drop", "default"):
+		a.Action = SetDefault
+	case p.acceptWords("set", "not", "null"):
+		a.Action, a.Text = SetNotNull, "NOT NULL"
+	case p.acceptWords("drop", "not", "null"):
+		a.Action = DropNotNull
+	case p.acceptWords("add", "generated"):
+		a.Action, a.Start = AddIdentity, 1
+		err = p.identity(a)
+	case p.acceptWords("drop", "identity"):
+		a.Action = DropIdentity
+		p.acceptWords("if", "exists")
+	case p.accept("type"), p.acceptWords("set", "data", "type"), p.acceptWords("set", "type"):
+		if err = p.columnType(a); err != nil {
+			return err
+		}
+		from := sqltext.QuoteName(a.Name.Name)
+		if p.accept("using") {
+			lo := p.i
+			for p.i < p.end && p.Kind(p.i) != CommaToken {
+				p.i = p.Skip(p.i)
+			}
+			if err := p.checkExpr(lo); err != nil {
+				return err
+			}
+			a.Text = p.Between(lo, p.i)
+			from = "(" + a.Text + ")"
+		}
+		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + names.Quote(table.Name, sqltext.QuoteName))
+		if err != nil {
+			return err
+		}
+		a.Action, a.Query = SetType, st.(*Select).Query
+		a.Query.ExtraColumns = 2
+	default:
+		err = p.expected("TYPE, or SET or DROP with DEFAULT or NOT NULL", alterUsage)
+	}
+	return err
+}
+
+// vacuum reads the tables of VACUUM, and skips all that other databases allow around them.
+func (p *parser) vacuum() Statement {
+	st := &Vacuum{}
+	for ; p.i < p.end; p.i = p.Skip(p.i) {
+		if p.Is(p.i, "into") {
+			return &NoOp{What: "VACUUM", Why: backupUsage + " copies all tables"}
+		}
+		if p.IsName(p.i) && p.Kind(p.i+1) != DotToken && !p.Is(p.i, "full", "freeze", "verbose", "analyze", "analyse") {
+			st.Tables = append(st.Tables, p.tableEndingAt(p.i))
+		}
+	}
+	return st
+}

@@ -1,0 +1,202 @@
+package syntax
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or COPY {t [(column, …)] | (SELECT …)} TO STDOUT [(option, …)]"
+
+// CopyStream is a COPY whose rows pass through the connection of a client, as in PostgreSQL.
+type CopyStream struct {
+	Query string  // of TO STDOUT
+	Into  *Change // of FROM STDIN; its query is a plan.Project of the columns that the client sends
+	// Types is nil, or has the types of these columns. Without it they have the storage types of the
+	// table, whose writer gives them their meaning. collate.Unknown has only NULLs.
+	Types []collate.Type
+
+	CSV, Binary              bool // otherwise the format is text
+	Delimiter, Quote, Escape byte
+	Null                     string
+	Header, Match            bool // HEADER MATCH sets both
+
+	ForceQuote, ForceNotNull, ForceNull []string // names of columns; "" stands for all
+
+	ColumnNames []*ast.Name
+}
+
+// ParseCopy parses a CopyStream. It returns nil and no error for statements other than COPY.
+func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStream, error) {
+	if first, err := (&lexer{text: text, dialect: d}).next(); err != nil || !strings.EqualFold(text[first.Pos:first.End], "copy") {
+		return nil, nil
+	}
+	escapes, err := usesEscapes(text, d)
+	if err != nil {
+		return nil, err
+	}
+	s, err := Scan(text, Limits{check: check}, d, escapes)
+	if err != nil {
+		return nil, err
+	}
+	end := len(s.List) - 1
+	for s.Kind(end-1) == SemiToken {
+		end--
+	}
+	st, err := parseTokens(s, 1, end, (*queryParser).copyStream)
+	_, err = syntaxError(nil, err)
+	return st, err
+}
+
+func (p *queryParser) copyStream() *CopyStream {
+	st := &CopyStream{Binary: p.peekWord("binary") && !p.Is(p.i+1, "from", "to") && p.IsName(p.i+1) && p.accept("binary")}
+	if lo := p.i; p.Kind(lo) == OpenToken { // the spaces keep the positions of errors
+		st.Query, p.i = strings.Repeat(" ", p.Pos(lo)+1)+p.Source[p.Pos(lo)+1:p.Pos(p.Mate(lo))], p.Mate(lo)+1
+	} else {
+		table, err := p.targetName(copyStreamUsage)
+		p.check(err)
+		at, list := p.i-1, "*"
+		if st.ColumnNames = p.columnNames(); st.ColumnNames != nil {
+			list = p.Between(at+2, p.i-1)
+		}
+		if p.accept("from") {
+			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true,
+				query: &Query{Tokens: p.Tokens, Hi: p.end}, At: at, Alias: names.Own(table.Name), Body: st}
+		} else {
+			st.Query = "SELECT " + list + " FROM " + p.Between(lo, at+1)
+		}
+	}
+	if st.Into == nil {
+		p.require("TO", copyStreamUsage)
+	}
+	if p.IsString(p.i) || p.Is(p.i, "program") {
+		err := p.Errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`, "COPY cannot use a file or program of the node")
+		err.Code = "42501"
+		p.check(err)
+	}
+	if !p.accept("stdin", "stdout") {
+		p.check(p.expected("STDIN or STDOUT", copyStreamUsage))
+	}
+	p.copyStreamOptions(st)
+	if p.Is(p.i, "where") {
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "COPY … WHERE is not supported")
+	}
+	return st
+}
+
+// copyStreamOptions reads (option value, …), or the older form without parentheses and commas.
+func (p *queryParser) copyStreamOptions(st *CopyStream) {
+	p.accept("with", "using")
+	given, listed := map[string]option{}, p.acceptKind(OpenToken)
+	for p.i < p.end && !p.Is(p.i, "where") {
+		o := option{at: p.i, of: p.i, name: strings.ToLower(p.name().Name), value: "true"}
+		for o.name == "force" || o.name == "force_not" {
+			o.name += "_" + strings.ToLower(p.name().Name)
+		}
+		switch flag := o.name == "header" || o.name == "freeze"; {
+		case strings.HasPrefix(o.name, "force_"):
+			names := p.forcedColumns()
+			if to := map[string]*[]string{"force_quote": &st.ForceQuote, "force_not_null": &st.ForceNotNull, "force_null": &st.ForceNull}[o.name]; to != nil {
+				*to = names
+			}
+		case !listed && (o.name == "csv" || o.name == "binary"):
+			o.name, o.value = "format", o.name
+		case !flag || listed && p.Kind(p.i) != CommaToken && p.Kind(p.i) != CloseToken:
+			p.accept("as")
+			if !p.IsName(p.i) && p.Kind(p.i) != StringToken && p.Kind(p.i) != NumberToken {
+				p.check(p.expected("a value of option "+o.name, copyStreamUsage))
+			}
+			o.of, o.value = p.i, p.anyName().Name
+		}
+		if _, twice := given[o.name]; twice {
+			p.fail(o.at, "", "option %s is given twice", o.name)
+		}
+		given[o.name] = o
+		if listed && !p.acceptKind(CommaToken) {
+			p.expectKind(CloseToken)
+			break
+		}
+	}
+	if o, ok := given["format"]; ok {
+		if st.CSV, st.Binary = strings.EqualFold(o.value, "csv"), strings.EqualFold(o.value, "binary"); !st.CSV && !st.Binary && !strings.EqualFold(o.value, "text") {
+			p.check(p.bad(o, "text, csv or binary", ""))
+		}
+	}
+	st.Delimiter, st.Quote, st.Null = '\t', '"', `\N`
+	if st.CSV {
+		st.Delimiter, st.Null = ',', ""
+	}
+	for _, o := range slices.SortedFunc(maps.Values(given), func(a, b option) int { return a.at - b.at }) {
+		p.check(p.copyStreamOption(st, o))
+	}
+	st.Escape = cmp.Or(st.Escape, st.Quote)
+	switch {
+	case !st.CSV && strings.ContainsRune(`\.abcdefghijklmnopqrstuvwxyz0123456789`, rune(st.Delimiter)), st.CSV && st.Delimiter == st.Quote:
+		p.fail(0, "", "%c cannot be the delimiter of this format", st.Delimiter)
+	case strings.ContainsAny(st.Null, "\r\n"+string(st.Delimiter)), st.CSV && strings.ContainsRune(st.Null, rune(st.Quote)):
+		p.fail(0, "", "the text for NULL cannot have the delimiter, the quote or a line break")
+	}
+}
+
+// forcedColumns reads *, or names with or without parentheses.
+func (p *queryParser) forcedColumns() (names []string) {
+	if p.IsOp(p.i, "*") {
+		p.i++
+		return []string{""}
+	}
+	listed := p.acceptKind(OpenToken)
+	for more := true; more; more = p.acceptKind(CommaToken) {
+		names = append(names, p.name().Name)
+	}
+	if listed {
+		p.expectKind(CloseToken)
+	}
+	return names
+}
+
+// copyStreamOption sets an option, once the format is known.
+func (p *parser) copyStreamOption(st *CopyStream, o option) (err error) {
+	fits, character := !st.Binary, (*byte)(nil)
+	switch o.name {
+	case "format", "freeze":
+		fits = true
+	case "encoding":
+		fits = true
+		if !slices.Contains([]string{"utf8", "utf-8", "unicode"}, strings.ToLower(o.value)) {
+			err = p.bad(o, "UTF8", "")
+		}
+	case "null":
+		st.Null = o.value
+	case "header":
+		if st.Match = st.Into != nil && strings.EqualFold(o.value, "match"); !st.Match {
+			st.Header, err = p.flag(o, "")
+		}
+		st.Header = st.Header || st.Match
+		fits = fits || !st.Header
+	case "delimiter", "delimiters":
+		character = &st.Delimiter
+	case "quote":
+		character, fits = &st.Quote, st.CSV
+	case "escape":
+		character, fits = &st.Escape, st.CSV
+	case "force_quote", "force_not_null", "force_null":
+		fits = st.CSV && (o.name == "force_quote") == (st.Into == nil)
+	default:
+		return p.Errorf(o.at, "the options are FORMAT, DELIMITER, NULL, HEADER, QUOTE, ESCAPE, FORCE_QUOTE, FORCE_NOT_NULL, FORCE_NULL and ENCODING", "unknown option %s", o.name)
+	}
+	switch {
+	case !fits:
+		return p.Errorf(o.at, "", "option %s does not go with this format or direction", o.name)
+	case character != nil && (len(o.value) != 1 || o.value[0] > '~' || strings.ContainsAny(o.value, "\x00\r\n")):
+		return p.bad(o, `one ASCII character, such as ';' or E'\t'`, "")
+	case character != nil:
+		*character = o.value[0]
+	}
+	return err
+}

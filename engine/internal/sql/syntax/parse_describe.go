@@ -1,0 +1,69 @@
+package syntax
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+const describeUsage = "DESCRIBE t, or DESCRIBE SELECT …"
+
+// described reads a table, a file or a query after DESCRIBE or SUMMARIZE.
+func (p *parser) described(usage string) (t Ref, q *Query, err error) {
+	switch {
+	case p.i < p.end && (p.startsQuery(p.i) || p.Kind(p.i) == OpenToken):
+		q, err = p.query(usage)
+	case p.i < p.end && p.Kind(p.i) == StringToken:
+		t, err = p.file(usage)
+	default:
+		p.accept("table")
+		t, err = p.table(usage)
+	}
+	return t, q, err
+}
+
+func (p *parser) describe(usage string) (Statement, error) {
+	t, q, err := p.described(usage)
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&Describe{Table: t, Query: q}, usage)
+}
+
+const summarizeUsage = "SUMMARIZE t, or SUMMARIZE SELECT …"
+
+func (p *parser) summarize() (Statement, error) {
+	t, q, err := p.described(summarizeUsage)
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&Summarize{Table: t, Query: q}, summarizeUsage)
+}
+
+// pragma reads PRAGMA table_info('t'), which is DESCRIBE t.
+func (p *parser) pragma() (Statement, error) {
+	if !p.Is(1, "table_info") || p.Kind(2) != OpenToken || !p.IsName(3) && p.Kind(3) != StringToken || p.Kind(4) != CloseToken {
+		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, 0, "PRAGMA table_info('t') is DESCRIBE t; SET dialect = 'mysql' is a setting", "this PRAGMA is not supported")
+	}
+	p.i = 5
+	return p.finish(&Describe{Table: Ref{Name: p.Value(3), Pos: p.Pos(3)}}, describeUsage)
+}
+
+const atStart = "memory and threads are given when the engine is opened"
+
+// options maps to the program options that do what other databases do by a statement or setting.
+var options = map[string]config.Option{
+	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
+	"grant": "TokenFile", "revoke": "TokenFile",
+	"database": "Dir",
+}
+
+// withOption returns e with the option for a word, if there is one, as its cause.
+func withOption(e *Error, word string) *Error {
+	if o, ok := options[strings.ToLower(word)]; ok {
+		e.Code = sqlstate.Of(e) // the former cause may have had it
+		e.Err = o
+	}
+	return e
+}

@@ -1,0 +1,484 @@
+package syntax
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// expr reads an expression. It is in *x when the whole query has been read.
+func (p *queryParser) expr(x *ast.Expr) { p.read(slot{one: x}) }
+
+// appendExpr is expr for one more element of a list.
+func (p *queryParser) appendExpr(list *[]ast.Expr) {
+	*list = append(*list, nil)
+	p.read(slot{list: list, at: len(*list) - 1})
+}
+
+// exprs reads expressions with commas between them.
+func (p *queryParser) exprs(list *[]ast.Expr) { p.each(func() { p.appendExpr(list) }) }
+
+// upTo calls read, for which the tokens end before token end.
+func (p *queryParser) upTo(end int, read func()) {
+	all := p.end
+	p.end = min(all, end)
+	read()
+	p.end = all
+}
+
+// read reads operands with operators between them.
+func (p *queryParser) read(to slot) {
+	start := len(p.parts)
+	for more := true; more; more = p.infix() {
+		p.signedOperand()
+	}
+	if len(p.parts)-start > 3 && p.Dialect.Rules().nestedPredicates {
+		p.groupPredicates(start)
+	}
+	p.complete(start, to)
+}
+
+// signedOperand reads an operand with the operators before it.
+func (p *queryParser) signedOperand() {
+	for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
+		if p.IsOp(p.i, "~") && p.Dialect.Rules().flatBitOperators {
+			p.complement()
+			return
+		}
+		p.operator(p.Raw(p.i), 1)
+	}
+	x := p.operand()
+	p.parts = append(p.parts, part{":n", x.Place().Lo, x})
+}
+
+// complement reads ~ and all the arithmetic after it as one operand.
+func (p *queryParser) complement() {
+	x, lo, start := &ast.Unary{Op: "~"}, p.i, len(p.parts)
+	p.i++
+	for p.signedOperand(); p.i < p.end && p.Kind(p.i) == OpToken && arithmetic[p.Raw(p.i)]; p.signedOperand() {
+		p.sign()
+	}
+	p.complete(start, slot{one: &x.X})
+	x.Span = p.span(lo)
+	p.parts = append(p.parts, part{":n", lo, x})
+}
+
+var (
+	arithmetic   = WordSet("+", "-", "*", "/", "//", "%", "^", "**")
+	bitOperators = WordSet("&", "<<", ">>")
+)
+
+// operator skips the n tokens of an operator, which sqlparser gets as text.
+func (p *queryParser) operator(text string, n int) {
+	p.parts = append(p.parts, part{text: text, tok: p.i})
+	p.i += n
+}
+
+// infix reads the operators after an operand, and reports whether another operand must follow.
+func (p *queryParser) infix() bool {
+	for p.i < p.end {
+		if p.Kind(p.i) == OpToken {
+			p.sign()
+			return true
+		}
+		if p.peekWord("not") {
+			p.operator("not", 1)
+			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") && !p.isSimilarTo(p.i) && !p.isGlob(p.i) {
+				p.unexpected("")
+			}
+		}
+		switch next := p.Kind(p.i + 1); {
+		case p.peekWord("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
+			p.peekWord("escape") && (next == StringToken || next == DoubleQuotedToken || next == ParamToken || next == WordToken && p.Dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
+			p.operator(p.Raw(p.i), 1)
+			return true
+		case p.peekWord("ilike"), p.isGlob(p.i):
+			p.operator("like", 1)
+			return true
+		case p.isSimilarTo(p.i):
+			p.operator("like", 2)
+			return true
+		case p.peekWord("in"):
+			p.operator("in", 1)
+			x := p.inList()
+			p.parts = append(p.parts, part{"::n", x.Place().Lo, x}) // a list, for sqlparser
+		case p.peekWord("is"):
+			n, text := 1, "is "
+			if p.Is(p.i+1, "not") {
+				n, text = 2, "is not "
+			}
+			if p.Is(p.i+n, "distinct") && p.Is(p.i+n+1, "from") {
+				p.operator("<=>", n+2)
+				return true
+			}
+			if p.Is(p.i+n, "unknown") {
+				p.operator(text+"null", n+1)
+				continue
+			}
+			p.operator(text+p.Raw(p.i+n), n)
+			if !p.accept("null", "true", "false") {
+				p.unexpected("")
+			}
+		default:
+			return false
+		}
+	}
+	return false
+}
+
+// signs has the operators that sqlparser lacks, with one of the same precedence.
+var signs = map[string]string{"==": "=", "//": "div", "**": "^", "@>": ">", "<@": "<", "^@": "<"}
+
+// sign reads an operator that is a symbol.
+func (p *queryParser) sign() {
+	if p.IsOp(p.i, "!") && p.IsOp(p.i+1, "~") {
+		p.operator("not", 1)
+	}
+	switch sign := p.Raw(p.i); {
+	case sign == "~": // of PostgreSQL. A * after it ignores upper and lower case.
+		if p.IsOp(p.i+1, "~") && p.Token(p.i+1).Pos == p.Token(p.i).End {
+			p.operator("like", 2)
+		} else {
+			p.operator("regexp", 1)
+		}
+		if p.IsOp(p.i, "*") {
+			p.i++
+		}
+	case sign == "?": // ?| and ?& are two tokens
+		p.operator(">", len(p.existenceSign(p.i)))
+	case sign == "||" && !p.Dialect.Rules().pipesMeanOr, bitOperators[sign] && p.Dialect.Rules().flatBitOperators:
+		p.operator("|", 1)
+	case sign == "::" || sign == "->" || sign == "->>":
+		p.unexpected("")
+	default:
+		p.operator(cmp.Or(signs[sign], sign), 1)
+	}
+}
+
+// inList reads the right side of IN.
+func (p *queryParser) inList() ast.Expr {
+	switch lo := p.i; {
+	case p.Kind(lo) == ParamToken:
+		x := p.literal()
+		return &ast.Row{Span: x.Span, Items: []ast.Expr{x}}
+	case p.isQuery(lo, false):
+		return p.subquery()
+	case p.Mate(lo)-lo > longList && p.Kind(p.Mate(lo)+1) != BracketToken && p.constants(lo):
+		p.i = p.Mate(lo) + 1
+		return &ast.Constants{Span: p.span(lo)}
+	case p.Kind(lo) == OpenToken:
+		return p.row()
+	}
+	x := p.operand()
+	return elements(&ast.Elements{Span: x.Place(), X: x})
+}
+
+// maxOperands is the largest number of operands in a query. Long lists of constants count once.
+const maxOperands = 1 << 18
+
+// operand reads a name, literal, call or the like, and the operators after it that bind tightest.
+func (p *queryParser) operand() ast.Expr {
+	if p.operands++; p.operands > maxOperands {
+		p.failWith(sqlstate.ProgramLimitExceeded, 0, "load long lists of values as a table", "the statement is too long")
+	}
+	lo := p.i
+	x := p.primary()
+	for p.i < p.end {
+		switch at := p.i; {
+		case p.IsOp(at, "::"):
+			x = &ast.Cast{X: x, Type: p.castType(), At: at + 1, Span: p.span(lo)}
+		case p.IsOp(at, "->"), p.IsOp(at, "->>"):
+			if p.i++; p.IsOp(p.i, "-") && p.Kind(p.i+1) == NumberToken {
+				p.i++
+			}
+			if !p.startsOperand(p.i) || p.Kind(p.i) == OpToken {
+				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.Raw(at))
+			}
+			x = &ast.Binary{Op: p.Raw(at), Left: x, Right: p.path(), Span: p.span(lo)}
+		case p.IsOp(at, "#>"), p.IsOp(at, "#>>"):
+			p.i++
+			steps := p.primary()
+			typ := p.i + 1
+			if p.IsOp(p.i, "::") {
+				steps = &ast.Cast{X: steps, Type: p.castType(), At: typ, Span: p.span(at + 1)}
+			}
+			x = &ast.Call{Name: p.Raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
+		case p.Kind(at) == DotToken:
+			x = p.member(x, lo)
+		case p.Kind(at) == BracketToken:
+			x = p.subscript(x, lo)
+		case p.acceptWords("at", "time", "zone"):
+			if !p.IsFile(p.i) && !p.IsName(p.i) {
+				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
+			}
+			x = &ast.Binary{Op: "AT TIME ZONE", Left: x, Right: p.primary(), Span: p.span(lo)}
+		default:
+			return x
+		}
+	}
+	return x
+}
+
+// path reads the right side of -> and ->>.
+func (p *queryParser) path() ast.Expr {
+	if p.IsString(p.i) {
+		return p.literal()
+	}
+	return p.primary()
+}
+
+// castType reads ::, AS or a comma, and the type after it.
+func (p *queryParser) castType() *ast.Type {
+	t, err := p.parseType(p.i + 1)
+	p.check(err)
+	p.i = t.Hi + 1
+	return t
+}
+
+// literal reads one token as a literal.
+func (p *queryParser) literal() *ast.Literal {
+	p.i++
+	return &ast.Literal{Span: p.span(p.i - 1)}
+}
+
+// primary reads an operand without operators.
+func (p *queryParser) primary() ast.Expr {
+	lo := p.i
+	switch k := p.Kind(lo); {
+	case lo >= p.end:
+		p.unexpected("")
+	case k == StringToken, k == NumberToken, k == HexToken, k == ParamToken:
+		return p.literal()
+	case p.isQuery(lo, false):
+		return p.subquery()
+	case p.startsUnpack(lo):
+		return p.unpack()
+	case p.IsOp(lo, "#") && p.Kind(lo+1) == NumberToken:
+		p.i += 2
+		return &ast.Position{Span: p.span(lo)}
+	case k == OpenToken:
+		return p.parens()
+	case k == BracketToken:
+		return p.list(lo)
+	case k == BraceToken:
+		return p.braces(lo)
+	case k == WordToken && p.Kind(lo+1) != DotToken:
+		if x := p.keyword(); x != nil {
+			return x
+		}
+	}
+	if p.IsName(lo) && p.Kind(lo+1) == OpenToken {
+		if KeywordIn(p.Value(lo), CastNames...) {
+			return p.cast()
+		}
+		return p.call()
+	}
+	n := p.qualified()
+	last := len(n.Qualifiers) - 1
+	if p.Kind(p.i) == OpenToken { // x.f()
+		p.i -= 2
+		n = &ast.Name{Span: p.span(lo), Name: n.Qualifiers[last], Qualifiers: append([]string(nil), n.Qualifiers[:last]...)}
+	}
+	return n
+}
+
+// parens reads (x), (x, y), or the () of GROUP BY.
+func (p *queryParser) parens() ast.Expr {
+	lo, end := p.i, p.Mate(p.i)
+	if end == lo+1 {
+		p.i += 2
+		return &ast.Row{Span: p.span(lo)}
+	}
+	if p.hasComma(lo) {
+		return p.row()
+	}
+	x := &ast.Paren{Span: ast.Span{Lo: lo, Hi: end}}
+	p.i++
+	p.expr(&x.X)
+	p.acceptKind(CommaToken)
+	p.expectKind(CloseToken)
+	return x
+}
+
+// hasComma reports whether the parentheses that open at token lo have several elements.
+func (s *Tokens) hasComma(lo int) bool {
+	for i := lo + 1; i < s.Mate(lo)-1; i = s.Skip(i) {
+		if s.Kind(i) == CommaToken {
+			return true
+		}
+	}
+	return false
+}
+
+// row reads (a, …).
+func (p *queryParser) row() *ast.Row {
+	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.Mate(p.i)}}
+	p.expectKind(OpenToken)
+	p.exprs(&r.Items)
+	p.expectKind(CloseToken)
+	return r
+}
+
+func (p *queryParser) subquery() *ast.Subquery {
+	lo := p.i
+	return &ast.Subquery{Exists: p.acceptWords("exists"), Query: p.inParens(), Span: p.span(lo)}
+}
+
+// keyword reads an operand that starts with a word. It returns nil if that is the name of a column
+// or function.
+func (p *queryParser) keyword() ast.Expr {
+	lo, next := p.i, p.Kind(p.i+1)
+	w := strings.ToLower(p.Raw(lo))
+	switch w {
+	case "null", "true", "false":
+		return p.literal()
+	case "case":
+		if lo+1 < p.end && next != CommaToken && next != CloseToken && !p.Is(lo+1, "from") {
+			return p.caseExpr()
+		}
+	case "interval":
+		return p.interval()
+	case "exists":
+		if next == OpenToken {
+			return p.subquery()
+		}
+	case "array":
+		if next == BracketToken {
+			p.i++
+			return p.list(lo)
+		}
+		if p.isQuery(lo+1, true) {
+			p.i++
+			return &ast.Subquery{Array: true, Query: p.inParens(), Span: p.span(lo)}
+		}
+	case "map":
+		if next == BraceToken {
+			p.i++
+			return p.braces(lo)
+		}
+	case "any", "some", "all":
+		if next == OpenToken && (p.Kind(lo-1) == OpToken || p.Is(lo-1, patternWords...)) {
+			return p.quantified()
+		}
+	case "date", "time", "timestamp", "timestamptz", "datetime":
+		if next == StringToken {
+			p.i += 2
+			return &ast.Literal{Span: p.span(lo)}
+		}
+	case "grouping":
+		if p.Is(lo+1, "sets") && p.Kind(lo+2) == OpenToken {
+			p.i++
+			c := p.call()
+			c.Lo, c.Name = lo, "GROUPING SETS"
+			return c
+		}
+	case "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "utc_date", "utc_time", "utc_timestamp":
+		if next != OpenToken {
+			return &ast.Call{Name: p.upper(), Span: p.span(lo)}
+		}
+	}
+	if ReservedWords[w] || (w == "order" || w == "group") && p.Is(lo+1, "by") {
+		p.unexpected("")
+	}
+	if p.Dialect.Rules().keywordOperands {
+		return p.postgresOperand(w)
+	}
+	return nil
+}
+
+func (p *queryParser) caseExpr() *ast.Case {
+	c, lo := &ast.Case{}, p.i
+	p.i++
+	if !p.peekWord("when") {
+		p.expr(&c.X)
+	}
+	p.expectWord("when")
+	for more := true; more; more = p.acceptWords("when") {
+		p.appendExpr(&c.Whens)
+		p.expectWord("then")
+		p.appendExpr(&c.Thens)
+	}
+	if p.acceptWords("else") {
+		p.expr(&c.Else)
+	}
+	p.expectWord("end")
+	c.Span = p.span(lo)
+	return c
+}
+
+// interval reads INTERVAL 1 DAY or INTERVAL '7 days'. It returns nil if the word is a name.
+func (p *queryParser) interval() ast.Expr {
+	v, lo := &ast.Interval{}, p.i
+	switch {
+	case p.IsString(lo+1) && (hasUnit(p.Value(lo+1)) || strings.Contains(p.Value(lo+1),
+		":") && (p.Kind(lo+2) != WordToken || len(p.Raw(lo+2)) < len("day") || !function.IsUnit(p.Raw(lo+2)))):
+		p.i += 2
+	case p.startsInterval(lo):
+		p.i++
+		p.expr(&v.X)
+		if p.isReserved(p.i) {
+			p.unexpected("")
+		}
+		p.name()
+	default:
+		return nil
+	}
+	v.Span = p.span(lo)
+	return v
+}
+
+func (p *queryParser) cast() *ast.Cast {
+	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.Mate(p.i + 1)}}
+	name := p.upper()
+	p.i++
+	p.expr(&c.X)
+	if !p.peekWord("as") && (name != "CONVERT" || p.Kind(p.i) != CommaToken) {
+		p.fail(c.Hi, "write CAST(x AS type); "+TypesHint, "%s needs a type", name)
+	}
+	c.Type, c.Try, c.At = p.castType(), name == "TRY_CAST", c.Lo
+	if !p.acceptKind(CloseToken) {
+		p.fail(p.i, TypesHint, "unexpected %s after the type", p.Raw(p.i))
+	}
+	return c
+}
+
+// patternWords are the operators that take ANY and ALL of several patterns.
+var patternWords = []string{"like", "ilike", "regexp", "rlike"}
+
+// quantified reads the right side of x < ANY (SELECT …), x < ALL (ARRAY[1, 2]), x = ANY (?) or
+// x LIKE ANY ('a%', 'b%').
+func (p *queryParser) quantified() *ast.Quantified {
+	lo := p.i
+	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.Mate(lo + 1)}, Word: p.upper()}
+	pattern := p.Is(lo-1, patternWords...) || p.IsOp(lo-1, "~") || p.IsOp(lo-1, "*") && p.IsOp(lo-2, "~")
+	// A string is an array in the dialect postgres, or with a cast to one.
+	text := p.Kind(p.i+1) == StringToken && !p.Dialect.Rules().Arrays && !p.castsToList(p.i+2)
+	switch query, first := p.isQuery(p.i, true), p.i+1; {
+	case query && Comparisons[p.Raw(lo-1)]:
+		q.X = p.subquery()
+	case query || !pattern && p.hasComma(p.i) || text && (!pattern || strings.HasPrefix(p.Value(first), "{")):
+		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
+	case p.Kind(first) == ParamToken && first+1 == q.Hi, pattern && (text || p.hasComma(p.i)):
+		q.X = p.row()
+	default:
+		list := &ast.Elements{Span: ast.Span{Lo: first, Hi: q.Hi - 1}}
+		p.i++
+		p.expr(&list.X)
+		p.expectKind(CloseToken)
+		q.X = elements(list)
+		_, q.Array = q.X.(*ast.Row)
+	}
+	return q
+}
+
+// CastNames are the words that begin a cast.
+var CastNames = []string{"CAST", "TRY_CAST", "CONVERT"}
+
+// SimilarTo is the operator of an ast.Compare for SIMILAR TO.
+const SimilarTo = "SIMILAR TO"
+
+// isSimilarTo reports whether the words SIMILAR TO begin at token i.
+func (s *Tokens) isSimilarTo(i int) bool { return s.Is(i, "similar") && s.Is(i+1, "to") }

@@ -1,0 +1,267 @@
+package syntax
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
+)
+
+// from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
+// JOIN.
+func (p *queryParser) from() ast.Node {
+	lo := p.i
+	if p.startsPath(lo) {
+		p.fail(lo, "the name of a file needs quotes: FROM 'x.csv'", "unexpected %s after FROM", p.Raw(lo))
+	}
+	left := p.joined()
+	for p.acceptKind(CommaToken) {
+		j := p.newJoin(left)
+		j.Right = p.joined()
+		j.Span, left = p.span(lo), j
+	}
+	return left
+}
+
+// newJoin returns the join whose JOIN or comma was read last.
+func (p *queryParser) newJoin(left ast.Node) *ast.Join {
+	if p.joins++; p.joins > p.maxJoins {
+		p.failWith(sqlstate.ProgramLimitExceeded, p.i-1, MaterializeHint, "more than %d joins in a statement", p.maxJoins)
+	}
+	return &ast.Join{At: p.i - 1, Left: left}
+}
+
+// joined reads a table and the joins after it.
+func (p *queryParser) joined() ast.Node {
+	lo := p.i
+	left := p.table()
+	for p.usingSample(); p.i < p.end && p.joinWord(p.i) >= 0; p.usingSample() {
+		kind := p.joinKind()
+		j, t := p.newJoin(left), JoinTypes[kind]
+		j.Kind = kind
+		if t.needsCondition() {
+			j.Right = p.joined() // a LEFT JOIN b JOIN c ON … ON …
+		} else {
+			j.Right = p.table()
+		}
+		switch {
+		case t.Natural, t.Positional:
+		case p.acceptWords("on"):
+			p.expr(&j.On)
+		case p.i < p.end && p.isCondition(p.i):
+			p.i++
+			j.Using = p.columnNames()
+		case t.needsCondition():
+			p.unexpected("LEFT, RIGHT, FULL, SEMI, ANTI and ASOF JOIN need ON or USING")
+		}
+		if p.Kind(p.i) == WordToken && p.joinWord(p.i) < 0 && !p.startsClause(p.i) {
+			p.check(p.checkAlias(p.i))
+		}
+		j.Span, left = p.span(lo), j
+	}
+	return left
+}
+
+// joinKind reads the words up to JOIN, and returns their key in JoinTypes.
+func (p *queryParser) joinKind() string {
+	var words []string
+	lo := p.i
+	for at := p.joinWord(lo); p.i < at; {
+		words = append(words, p.upper())
+	}
+	p.i++
+	kind, outer := strings.CutSuffix(strings.ToLower(strings.Join(words, " ")), " outer")
+	if t, ok := JoinTypes[kind]; !ok || outer && !t.outer() {
+		p.fail(lo, joinsHint, "there is no %s JOIN", strings.Join(words, " "))
+	}
+	return kind
+}
+
+// table reads an operand of JOIN.
+func (p *queryParser) table() ast.Node {
+	t, lo := &ast.Source{With: p.with}, p.i
+	t.Alias = p.prefixAlias()
+	t.Lateral = (p.Kind(lo+1) == OpenToken || p.Kind(lo+1) == WordToken && p.Kind(lo+2) == OpenToken && !p.Is(lo+1,
+		"as", "on", "using", "where", "join", "pivot", "unpivot")) && p.acceptWords("lateral")
+	switch {
+	case p.i >= p.end || p.isReserved(p.i):
+		p.unexpected("")
+	case p.isQuery(p.i, true):
+		t.Of = p.inParens()
+	case p.acceptKind(OpenToken):
+		inner := p.from()
+		p.expectKind(CloseToken)
+		switch {
+		case p.isPivot(p.i):
+			t.Of = p.pivotOf(inner)
+		case t.Alias != nil, p.Dialect.Rules().shorthands && p.peekWord("as"):
+			t.Of = selectAll(inner)
+		default:
+			return inner
+		}
+	case p.IsFile(p.i):
+		p.FileSources = append(p.FileSources, p.i)
+		t.Of = p.anyName()
+	case p.Is(p.i, "values") && p.Kind(p.i+1) == OpenToken:
+		t.Of = selectAll(p.bareValues())
+	case p.Kind(p.i+1) == OpenToken && (p.Kind(p.i) == WordToken || strings.Contains(p.Value(p.i), "@")): // macro@node
+		p.FileSources = append(p.FileSources, p.i)
+		p.tableFunction(t)
+		t.Ordinality = p.acceptWords("with", "ordinality")
+	default:
+		t.Of, p.Sources = p.qualified(), append(p.Sources, t)
+	}
+	for p.afterTable(t, lo); p.isPivot(p.i); p.afterTable(t, lo) {
+		t = &ast.Source{Of: p.pivotOf(t), Lateral: t.Lateral}
+	}
+	return t
+}
+
+// bareValues reads VALUES (…), (…) without parentheses around it. A comma before anything but a
+// row belongs to FROM.
+func (p *queryParser) bareValues() *ast.Values {
+	v, lo := &ast.Values{}, p.i
+	for more := true; more; more = p.Kind(p.i) == CommaToken && p.Kind(p.i+1) == OpenToken && !p.isQuery(p.i+1, true) {
+		p.i++
+		p.upTo(p.Skip(p.i), func() { p.appendExpr(&v.Rows) })
+	}
+	v.Span = p.span(lo)
+	return v
+}
+
+// afterTable reads the alias and the sample of t, which begins at token lo.
+func (p *queryParser) afterTable(t *ast.Source, lo int) {
+	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
+		if p.isAt() {
+			p.atSnapshot(t)
+			continue
+		}
+		if p.acceptWords("tablesample") {
+			t.Sample = p.sample(t.Sample)
+			continue
+		}
+		if p.Kind(p.i) == WordToken {
+			p.check(p.checkAlias(p.i))
+		}
+		if t.Alias != nil {
+			break
+		}
+		if t.Alias = p.alias(); t.Alias == nil && p.Kind(p.i) != OpenToken {
+			break
+		}
+		t.Alias, t.Columns = cmp.Or(t.Alias, &ast.Name{}), p.columnNames()
+	}
+	t.Span = p.span(lo)
+}
+
+// tableFunction reads a call in FROM.
+func (p *queryParser) tableFunction(t *ast.Source) {
+	lo := p.i
+	switch name := strings.ToUpper(p.Raw(lo)); {
+	case Readers[strings.ToLower(name)]:
+		p.reader(t)
+	case p.Kind(lo+2) == CloseToken && p.functions.IsTable(name): // duckdb_tables()
+		t.Of = p.name()
+		p.i += 2
+	default:
+		t.Of = p.call()
+	}
+}
+
+// Readers has the functions of DuckDB that read a file in FROM.
+var Readers = WordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx",
+	"iceberg_scan", "delta_scan")
+
+// reader reads read_csv('x.csv', …) as 'x.csv' with options.
+func (p *queryParser) reader(t *ast.Source) {
+	end, name := p.Mate(p.i+1), p.upper()
+	p.i++
+	if format := tableFormatOf(name); format != "" {
+		t.Options = &sor.Options{}
+		t.Options.SQL.Table.Format = format
+	}
+	files, next := p.IsFile(p.i) || p.Kind(p.i) == BracketToken, p.Skip(p.i)
+	switch more := p.Kind(next) == CommaToken; {
+	case p.Kind(p.i) == WordToken && p.Kind(p.i+1) != DotToken: // a parameter of a macro, or a function
+		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
+		p.appendExpr(&c.Args)
+		if p.i != end {
+			p.expectKind(CommaToken)
+			p.check(p.readOptions(t, name, p.i, end))
+		}
+		t.Of, p.i = c, end+1
+		return
+	case files && more:
+		p.check(p.readOptions(t, name, next+1, end))
+	case !files || next != end:
+		p.fail(p.i, "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options", "%s takes only the name of a file", name)
+	}
+	if p.acceptKind(BracketToken) {
+		t.Of = p.files(t)
+	} else {
+		t.Of = p.anyName()
+	}
+	p.i = end + 1
+}
+
+// files reads the rest of ['a.csv', 'b.csv'] as the UNION ALL BY NAME of these files.
+func (p *queryParser) files(t *ast.Source) *ast.Query {
+	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.Mate(p.i - 1)}}
+	p.each(func() {
+		if !p.IsFile(p.i) {
+			p.fail(p.i, "", "expected the name of a file in quotes")
+		}
+		name := p.anyName()
+		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode}}
+		all.Rest = append(all.Rest, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows})
+	})
+	p.expectKind(CloseToken)
+	all.First, all.Rest = all.Rest[0].Body, all.Rest[1:]
+	return &ast.Query{Span: all.Span, Body: all}
+}
+
+const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"
+
+// usingSample reads USING SAMPLE, which may follow any clause of a SELECT.
+func (p *queryParser) usingSample() {
+	if p.current == nil || !p.acceptWords("using", "sample") {
+		return
+	}
+	p.current.Sample = p.sample(p.current.Sample)
+	if p.IsName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
+		p.fail(p.i, sampleHint, "unexpected %s", p.Raw(p.i))
+	}
+}
+
+// sample reads what follows TABLESAMPLE or USING SAMPLE. before is an earlier sample of the same
+// rows, or nil.
+func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
+	if before != nil {
+		p.fail(p.i-1, "leave out one of them", "the rows have two samples")
+	}
+	s := &ast.Sample{Share: !p.accept("reservoir") && p.accept("bernoulli", "system")}
+	inside := p.acceptKind(OpenToken)
+	var err error
+	if s.Size, err = strconv.ParseFloat(p.Value(p.i), 64); err != nil || !p.acceptKind(NumberToken) {
+		p.fail(p.i, sampleHint, "a sample needs a number")
+	}
+	if p.IsOp(p.i, "%") || p.peekWord("percent", "rows") {
+		s.Share = p.upper() != "ROWS"
+	}
+	if s.Share {
+		s.Size /= 100
+	}
+	if inside && !p.acceptKind(CloseToken) {
+		p.fail(p.i, sampleHint, "unexpected %s", p.Raw(p.i))
+	}
+	if !inside && p.Kind(p.i) == OpenToken && p.Is(p.i+1, "bernoulli", "system", "reservoir") && p.Kind(p.i+2) == CloseToken {
+		p.i += 3
+	}
+	if p.peekWord("repeatable") {
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "store the sample as a table: CREATE TABLE … AS SELECT …", "REPEATABLE is not supported")
+	}
+	return s
+}

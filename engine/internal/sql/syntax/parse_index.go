@@ -1,0 +1,118 @@
+package syntax
+
+import "github.com/eau2db/eau2/internal/names"
+
+// Index is the definition of an index, with the fields of a cluster.Index.
+type Index struct {
+	Name, Dialect string
+	Keys          []string
+	Where         string
+	Unique        bool
+}
+
+// DropIndex is DROP INDEX [IF EXISTS] name [ON table].
+type DropIndex struct{ Name, Table Ref }
+
+// Properties implements Statement.
+func (*DropIndex) Properties() Properties {
+	return Properties{Kind: "DROP INDEX", RetryOnConflict: true}
+}
+
+const indexUsage = "CREATE UNIQUE INDEX [IF NOT EXISTS] name ON t (column, …), or DROP INDEX [IF EXISTS] name"
+
+// createIndex reads what follows CREATE [UNIQUE] INDEX.
+func (p *parser) createIndex(unique bool) (_ Statement, err error) {
+	p.accept("concurrently")
+	st, a := &AlterTable{}, Alteration{Action: AddIndex, Optional: p.acceptWords("if", "not", "exists"), Name: Ref{Pos: p.Pos(p.i)}}
+	if !p.Is(p.i, "on") && p.IsName(p.i) {
+		a.Name, _ = p.table(indexUsage)
+		a.Name.Name = names.Own(a.Name.Name)
+	}
+	if !p.accept("on") {
+		return nil, p.expected("ON", indexUsage)
+	}
+	if st.Table, err = p.table(indexUsage); err != nil {
+		return nil, err
+	}
+	if p.accept("using") {
+		p.i++
+	}
+	if p.i >= p.end || p.Kind(p.i) != OpenToken {
+		return nil, p.expected("columns in parentheses", indexUsage)
+	}
+	a.Index = &Index{Name: a.Name.Name, Dialect: p.Dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
+	if unique {
+		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
+	}
+	p.i = p.Skip(p.i)
+	for p.Is(p.i, "include", "with") && p.Kind(p.i+1) == OpenToken { // they change no answer
+		p.i = p.Skip(p.i + 1)
+	}
+	if p.accept("where") {
+		a.Index.Where, a.Columns, p.i = p.rest(p.i), nil, p.end
+	}
+	st.Parts = []Alteration{a}
+	return p.finish(st, indexUsage)
+}
+
+// indexKeys returns the expressions in the parentheses that open at token i, without their orders
+// and operator classes.
+func (s *Tokens) indexKeys(i int) (keys []string) {
+	for end := s.Mate(i); i < end; {
+		lo := i + 1
+		hi := s.Skip(lo)
+		for hi < end && s.Kind(hi) != CommaToken && (s.Kind(hi) != WordToken || !s.isOperandEnd(hi-1)) {
+			hi = s.Skip(hi)
+		}
+		keys = append(keys, s.Between(lo, min(hi, end)))
+		i = hi
+		for i < end && s.Kind(i) != CommaToken {
+			i = s.Skip(i)
+		}
+	}
+	return keys
+}
+
+// dropIndex reads what follows DROP INDEX. Only strict tables store other indexes than keys, so
+// IF EXISTS makes no difference.
+func (p *parser) dropIndex() (_ Statement, err error) {
+	st := &DropIndex{}
+	p.accept("concurrently")
+	p.acceptWords("if", "exists")
+	if st.Name, err = p.object("an index", indexUsage); err != nil {
+		return nil, err
+	}
+	if p.accept("on") {
+		if st.Table, err = p.table(indexUsage); err != nil {
+			return nil, err
+		}
+	}
+	p.cascade()
+	return p.finish(st, indexUsage)
+}
+
+// RenameIndex is ALTER INDEX name RENAME TO other.
+type RenameIndex struct {
+	Name, To Ref
+	IfExists bool
+}
+
+// Properties implements Statement.
+func (*RenameIndex) Properties() Properties {
+	return Properties{Kind: "ALTER INDEX", RetryOnConflict: true}
+}
+
+// renameIndex reads what follows ALTER INDEX.
+func (p *parser) renameIndex() (_ Statement, err error) {
+	const usage = "ALTER INDEX [IF EXISTS] name RENAME TO other"
+	st := &RenameIndex{IfExists: p.acceptWords("if", "exists")}
+	if st.Name, err = p.object("an index", usage); err != nil {
+		return nil, err
+	} else if !p.acceptWords("rename", "to") {
+		return nil, p.expected("RENAME TO", usage)
+	}
+	if st.To, err = p.plainName("an index", usage); err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}

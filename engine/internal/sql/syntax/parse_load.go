@@ -1,0 +1,116 @@
+package syntax
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
+)
+
+const loadUsage = "LOAD 'file.sor' INTO t [(name [TYPE], …)] [WITH (option=value, …)]"
+
+func (p *parser) load() (Statement, error) {
+	st := &Load{}
+	p.accept("data")
+	var err error
+	if st.Path, err = p.file(loadUsage); err != nil {
+		return nil, err
+	}
+	if !p.accept("into") {
+		return nil, p.expected("INTO", loadUsage)
+	}
+	p.accept("table")
+	if st.Table, err = p.table(loadUsage); err != nil {
+		return nil, err
+	}
+	if p.acceptKind(OpenToken) {
+		if st.Options.Columns, err = p.loadColumns(&st.Options); err != nil {
+			return nil, err
+		}
+	}
+	if p.accept("with") {
+		if !p.acceptKind(OpenToken) {
+			return nil, p.expected("( after WITH", loadUsage)
+		}
+		all := fileOptions{&st.Options, map[string]option{}}
+		if err := p.options(loadUsage, func(o option) error { return p.loadOption(st, all, o) }); err != nil {
+			return nil, err
+		}
+		if err := p.settleLoad(st, all); err != nil {
+			return nil, err
+		}
+	}
+	st.FromNode = st.FromNode || st.FromAll
+	return p.finish(st, loadUsage)
+}
+
+// loadColumns reads the list of columns, name [TYPE], …, and the closing parenthesis. It sets the
+// Kinds of o.
+func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
+	var cols []sor.Column
+	seen := map[string]bool{}
+	for {
+		if p.i >= p.end || !p.IsName(p.i) {
+			return nil, p.expected("the name of a column", loadUsage)
+		}
+		c := sor.Column{Name: p.Value(p.i)}
+		if seen[c.Name] {
+			return nil, p.CodedErrorf(sqlstate.DuplicateColumn, p.i, "", "two columns are called %s", c.Name)
+		}
+		seen[c.Name] = true
+		p.i++
+		if p.i < p.end && p.Kind(p.i) == WordToken {
+			written, err := p.ParseBuiltInType(p.i)
+			if err != nil {
+				return nil, err
+			}
+			t := p.ofColumn(written).Seen()
+			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
+			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == collate.Float32
+			if isRounded || t.IsNested() {
+				if o.Logical == nil {
+					o.Logical = map[string]string{}
+				}
+				o.Logical[c.Name] = t.EncodeFull()
+			}
+			if t.Of != column.NoKind && t.Of != column.Decimal && !t.IsNested() {
+				if o.Kinds == nil {
+					o.Kinds = map[string]column.TextKind{}
+				}
+				o.Kinds[c.Name] = t.Of
+			}
+		}
+		cols = append(cols, c)
+		if p.acceptKind(CloseToken) {
+			return cols, nil
+		}
+		if !p.acceptKind(CommaToken) {
+			return nil, p.expected(", or ) in the list of columns", loadUsage)
+		}
+	}
+}
+
+const loadOptionsHint = readOptionsHint + "; and from=bytes, len=bytes, from_node=true|false, from_all=true|false and append=true|false"
+
+// loadOption sets an option.
+func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
+	known, err := p.fileOption(o, given)
+	if known {
+		return err
+	}
+	switch given.name {
+	case "from":
+		o.From, err = p.count(given, 0)
+	case "len":
+		o.Len, err = p.count(given, 1)
+	case "from_node":
+		st.FromNode, err = p.flag(given, "")
+	case "from_all":
+		st.FromAll, err = p.flag(given, "")
+	case "append":
+		st.Append, err = p.flag(given, "")
+	default:
+		return p.Errorf(given.at, loadOptionsHint, "unknown option %s", p.Value(given.at))
+	}
+	return err
+}

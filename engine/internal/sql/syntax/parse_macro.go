@@ -1,0 +1,106 @@
+package syntax
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// CreateMacro is CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or AS TABLE query.
+// The macro is stored as a view with the name MacroName and the text Query.ViewText.
+type CreateMacro struct {
+	Name                            Ref
+	Replace, IfNotExists, Temporary bool
+	Query                           *Query // all of the statement; it has a body if the macro is a table
+
+	Params []*ast.Named      // X is the default, or nil
+	Types  map[int]*ast.Type // the type of each parameter that has one
+	Expr   ast.Expr
+	Next   *CreateMacro // an overload with another number of parameters, or nil
+}
+
+// Properties implements Statement.
+func (*CreateMacro) Properties() Properties { return writer("CREATE MACRO") }
+
+// MacroName returns the name of a macro in the catalogue.
+func MacroName(name string) string { return names.Macro.Of(strings.ToLower(name)) }
+
+const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or … AS TABLE SELECT …"
+
+// createMacro reads what follows MACRO.
+func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
+	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{Tokens: p.Tokens, Hi: p.end}
+	if p.Kind(p.i) != WordToken || p.Kind(p.i+1) != OpenToken {
+		p.check(p.expected("a name and parameters in parentheses", macroUsage))
+	}
+	m.Name = Ref{Name: p.Value(p.i), Pos: p.Pos(p.i)}
+	if name := p.upper(); !p.functions.IsFreeForMacro(name) {
+		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
+	}
+	p.macroOverload(m)
+	counts := map[int]bool{len(m.Params): true}
+	for last := m; p.Dialect.Rules().shorthands && p.Kind(p.i+1) == OpenToken && p.acceptKind(CommaToken); last = last.Next {
+		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{Tokens: p.Tokens, Hi: p.end}}
+		p.macroOverload(o)
+		if counts[len(o.Params)] || (o.Expr == nil) != (m.Expr == nil) {
+			p.fail(at, "", "the overloads of a macro need different numbers of parameters, and all or none are tables")
+		}
+		counts[len(o.Params)], last.Next = true, o
+	}
+	return m
+}
+
+// Overload returns the one with the fewest parameters that takes n arguments, or else m.
+func (m *CreateMacro) Overload(n int) *CreateMacro {
+	best := m
+	for o := m.Next; o != nil; o = o.Next {
+		if len(o.Params) >= n && (len(best.Params) < n || len(o.Params) < len(best.Params)) {
+			best = o
+		}
+	}
+	return best
+}
+
+// macroOverload reads parameters and a body.
+func (p *queryParser) macroOverload(m *CreateMacro) {
+	m.Types = map[int]*ast.Type{}
+	for p.i++; !p.acceptKind(CloseToken); {
+		if m.Params != nil {
+			p.expectKind(CommaToken)
+		}
+		name := p.name()
+		if m.Param(name.Name) >= 0 {
+			p.fail(name.Lo, "", "two parameters are called %s", name.Name)
+		}
+		m.Params = append(m.Params, &ast.Named{Name: name.Name})
+		if p.Kind(p.i) == WordToken && p.Dialect.Rules().shorthands {
+			p.i-- // castType skips a token
+			m.Types[len(m.Params)-1] = p.castType()
+		}
+		if p.acceptKind(AssignToken) {
+			p.expr(&m.Params[len(m.Params)-1].X)
+		}
+	}
+	if i := slices.IndexFunc(p.List, func(t Token) bool { return t.kind == ParamToken }); i >= 0 {
+		p.fail(i, "", "a macro cannot have the parameters of a statement")
+	}
+	p.expectWord("as")
+	if p.acceptWords("table") {
+		m.Query.Body = p.query()
+	} else {
+		p.expr(&m.Expr)
+	}
+}
+
+// Param returns the position of the parameter with a name, or -1.
+func (m *CreateMacro) Param(name string) int {
+	return slices.IndexFunc(m.Params, func(p *ast.Named) bool { return strings.EqualFold(p.Name, name) })
+}
+
+// Usage returns the name and the parameters of m as they were written.
+func (m *CreateMacro) Usage() string {
+	first := slices.IndexFunc(m.Query.List, func(t Token) bool { return t.kind == OpenToken })
+	return m.Query.Between(first-1, m.Query.Mate(first)+1)
+}

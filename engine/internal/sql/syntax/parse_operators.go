@@ -1,0 +1,178 @@
+package syntax
+
+import (
+	"cmp"
+	"fmt"
+	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/xwb1989/sqlparser"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// pending collects the expressions of a query for sqlparser, which resolves operator precedence. It
+// gets all of them in one call, with a parameter for each operand: select :n0 + :n1, …. No other
+// file knows sqlparser.
+type pending struct {
+	parts []part // of the expressions that are being read, the innermost last
+	out   []byte // the complete ones
+	marks []mark
+	slots []slot     // where they belong
+	nodes []ast.Expr // their operands
+}
+
+// part is an operator, or an operand with the beginning of its parameter.
+type part struct {
+	text    string
+	tok     int
+	operand ast.Expr
+}
+
+// mark says where the text for a token ends.
+type mark struct{ end, tok int }
+
+// slot is the place of an expression in the tree: a field, or an element of a list that may grow.
+type slot struct {
+	one  *ast.Expr
+	list *[]ast.Expr
+	at   int
+}
+
+func (s slot) set(x ast.Expr) {
+	if s.one == nil {
+		s.one = &(*s.list)[s.at]
+	}
+	*s.one = x
+}
+
+// complete ends the expression whose parts begin at start.
+func (p *queryParser) complete(start int, to slot) {
+	parts := p.parts[start:]
+	p.parts = p.parts[:start]
+	if len(parts) == 1 {
+		to.set(parts[0].operand)
+		return
+	}
+	if p.out == nil {
+		p.out = append(make([]byte, 0, 128), "select"...)
+	}
+	for _, x := range append(parts, part{text: ",", tok: p.i}) {
+		p.out = append(append(p.out, ' '), x.text...)
+		if x.operand != nil {
+			p.out = strconv.AppendInt(p.out, int64(len(p.nodes)), 10)
+			p.nodes = append(p.nodes, x.operand)
+		}
+		p.marks = append(p.marks, mark{len(p.out), x.tok})
+	}
+	p.slots = append(p.slots, to)
+}
+
+// parseOperators puts the complete expressions in their slots.
+func (p *queryParser) parseOperators() {
+	if p.slots == nil {
+		return
+	}
+	stmt, err := sqlparser.ParseStrictDDL(string(append(p.out, '0')))
+	if err != nil {
+		pos := len(p.out)
+		_, _ = fmt.Sscanf(err.Error(), "syntax error at position %d", &pos)
+		at := sort.Search(len(p.marks)-1, func(i int) bool { return p.marks[i].end >= pos-1 })
+		e := p.syntaxError(p.marks[at].tok, "")
+		e.Code, e.Err = "42601", fmt.Errorf("sqlparser: %w", err)
+		p.check(e)
+	}
+	for i, to := range p.slots {
+		to.set(p.convert(stmt.(*sqlparser.Select).SelectExprs[i].(*sqlparser.AliasedExpr).Expr))
+	}
+}
+
+// convert returns our tree for that of sqlparser.
+func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
+	switch e := e.(type) {
+	case *sqlparser.SQLVal:
+		return p.node(e.Val[len(":n"):])
+	case sqlparser.ListArg:
+		return p.node(e[len("::n"):])
+	case *sqlparser.AndExpr:
+		return logicOf(false, p.convert(e.Left), p.convert(e.Right))
+	case *sqlparser.OrExpr:
+		return logicOf(true, p.convert(e.Left), p.convert(e.Right))
+	case *sqlparser.NotExpr:
+		return unaryOf("NOT", p.convert(e.Expr))
+	case *sqlparser.UnaryExpr:
+		return unaryOf(strings.Replace(strings.ToUpper(strings.TrimSpace(e.Operator)), "!", "NOT", 1), p.convert(e.Expr))
+	case *sqlparser.BinaryExpr:
+		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
+		switch sign := p.Raw(x.Left.Place().Hi + 1); {
+		case sign == "||", bitOperators[sign]:
+			x.Op = sign
+		case sign == "**", sign == "^" && !p.Dialect.Rules().caretIsXor:
+			x.Op = "POWER"
+		}
+		x.Span = spanOf(x.Left, x.Right)
+		return x
+	case *sqlparser.ComparisonExpr:
+		return p.comparison(e)
+	case *sqlparser.RangeCond:
+		x := &ast.Between{Not: e.Operator != sqlparser.BetweenStr, X: p.convert(e.Left), From: p.convert(e.From), To: p.convert(e.To)}
+		x.Span = spanOf(x.X, x.To)
+		return x
+	case *sqlparser.IsExpr:
+		words := strings.Fields(strings.ToUpper(e.Operator))
+		x := &ast.Is{Not: len(words) == 3, What: words[len(words)-1], X: p.convert(e.Expr)}
+		x.Span = x.X.Place()
+		x.Hi += len(words)
+		return x
+	}
+	panic(fmt.Sprintf("sqlparser has returned a %T", e))
+}
+
+func (p *queryParser) node(number []byte) ast.Expr {
+	i, _ := strconv.Atoi(string(number))
+	return p.nodes[i]
+}
+
+func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
+	x := &ast.Compare{Left: p.convert(e.Left), Right: p.convert(e.Right)}
+	if x.Op, x.Not = strings.CutPrefix(strings.ToUpper(e.Operator), "NOT "); x.Op == "!=" {
+		x.Op = "<>"
+	}
+	first, last := x.Left.Place().Hi+1, x.Right.Place().Lo-1
+	if p.IsOp(first, "@>") || p.IsOp(first, "<@") || p.IsOp(first, "^@") {
+		x.Op = p.Raw(first)
+	}
+	if p.isSimilarTo(last - 1) {
+		x.Op = SimilarTo
+	}
+	x.Op = cmp.Or(p.existenceSign(first), x.Op)
+	x.Not = x.Not || p.Is(first, "is") && !p.Is(first+1, "not")
+	if p.isGlob(last) {
+		x.Op = "GLOB"
+	}
+	x.Fold = p.Is(last, "ilike") || p.IsOp(last, "*")
+	if e.Escape != nil {
+		x.Escape = p.convert(e.Escape)
+	}
+	x.Span = spanOf(x.Left, cmp.Or(x.Escape, x.Right))
+	return x
+}
+
+func spanOf(first, last ast.Expr) ast.Span {
+	return ast.Span{Lo: first.Place().Lo, Hi: last.Place().Hi}
+}
+
+func unaryOf(op string, x ast.Expr) *ast.Unary {
+	return &ast.Unary{Span: ast.Span{Lo: x.Place().Lo - 1, Hi: x.Place().Hi}, Op: op, X: x}
+}
+
+// logicOf returns l AND r, or l OR r. It continues l if that is such a chain.
+func logicOf(or bool, l, r ast.Expr) *ast.Logic {
+	chain, ok := l.(*ast.Logic)
+	if !ok || chain.Or != or {
+		chain = &ast.Logic{Or: or, Args: []ast.Expr{l}}
+	}
+	chain.Span, chain.Args = spanOf(l, r), append(chain.Args, r)
+	return chain
+}

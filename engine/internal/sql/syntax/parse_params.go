@@ -1,0 +1,212 @@
+package syntax
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// paramNumber returns the number of a parameter such as $1, or 0 for ? and :name.
+func paramNumber(raw string) int {
+	if raw[0] == ':' {
+		return 0
+	}
+	n, _ := strconv.Atoi(raw[1:])
+	return n
+}
+
+// Assign returns the values of the parameters, by token. A statement has one kind of parameters: ?,
+// $1 or :name.
+func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
+	var marks, numbers, names []int
+	for i := range s.List {
+		switch {
+		case s.Kind(i) != ParamToken:
+		case s.Raw(i) == "?":
+			marks = append(marks, i)
+		case s.Raw(i)[0] == ':':
+			names = append(names, i)
+		default:
+			numbers = append(numbers, i)
+		}
+	}
+	for _, kinds := range [][2][]int{{marks, names}, {marks, numbers}, {numbers, names}} {
+		if a, b := kinds[0], kinds[1]; len(a) > 0 && len(b) > 0 {
+			return nil, s.Errorf(max(a[0], b[0]), "", "a statement cannot have both %s and %s", kindOfParam(s.Raw(a[0])), kindOfParam(s.Raw(b[0])))
+		}
+	}
+	if len(names) > 0 {
+		return s.assignNames(names, args)
+	}
+	if slices.ContainsFunc(args, func(a Arg) bool { return a.Name != "" }) {
+		return nil, s.Errorf(-1, "", "named values were given, but the statement has no :name")
+	}
+	of := make(map[int]Arg, len(marks)+len(numbers))
+	most := len(marks)
+	used := make([]bool, len(args))
+	for n, t := range append(marks, numbers...) {
+		if len(numbers) > 0 {
+			n = paramNumber(s.Raw(t)) - 1
+			most = max(most, n+1)
+		}
+		switch {
+		case n < 0:
+			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "parameters are counted from 1")
+		case n < len(args):
+			of[t], used[n] = args[n].at(n), true
+		case len(numbers) > 0:
+			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for %s: there are %d", s.Raw(t), len(args))
+		}
+	}
+	for i, a := range args {
+		if a.Typed {
+			used[i], most = true, max(most, i+1)
+		}
+	}
+	if len(args) != most {
+		at := -1
+		if len(args) < len(marks) {
+			at = marks[len(args)]
+		}
+		return nil, s.CodedErrorf(sqlstate.UndefinedParameter, at, "", "the statement has %s, but %s given", Count(most, "parameter"), were(len(args), "value"))
+	}
+	if i := slices.Index(used, false); i >= 0 {
+		return nil, s.Errorf(numbers[0], "", "a value was given for $%d, which the statement does not have", i+1)
+	}
+	return of, nil
+}
+
+func (a Arg) at(index int) Arg {
+	a.Index = index
+	return a
+}
+
+// kindOfParam returns ?, $1 or :name.
+func kindOfParam(raw string) string {
+	switch {
+	case raw == "?":
+		return raw
+	case raw[0] == ':':
+		return ":name"
+	}
+	return "$1"
+}
+
+// assignNames is assign for parameters with names, at the tokens names.
+func (s *Tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
+	named := map[string]Arg{}
+	for i, a := range args {
+		if a.Name == "" {
+			return nil, s.Errorf(names[0], "", "the parameters have names, so the values need names too")
+		}
+		named[a.Name] = a.at(i)
+	}
+	of, used := map[int]Arg{}, map[string]bool{}
+	for _, t := range names {
+		name := s.Raw(t)[1:]
+		v, ok := named[name]
+		if !ok {
+			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for :%s", name)
+		}
+		of[t], used[name] = v, true
+	}
+	for _, a := range args {
+		if !used[a.Name] {
+			return nil, s.Errorf(-1, "", "a value was given for :%s, which the statement does not have", a.Name)
+		}
+	}
+	return of, nil
+}
+
+// unknownString stands for the value of a parameter while a statement is only checked. As the name
+// of a file it has a format.
+const unknownString = "?.csv"
+
+// paramString returns the string that token i, a parameter, stands for where only a string is
+// allowed, such as the name of a file.
+func (s *Tokens) paramString(i int) (text string, ok bool) {
+	if !s.parsed {
+		s.parsedArgs = true
+	}
+	if s.Args == nil {
+		return unknownString, true
+	}
+	a := s.Args[i]
+	return a.Value.Str, a.Value.Valid && a.Value.Type == column.String && a.Set == nil && a.List == nil
+}
+
+// Count returns a number with a noun, in the plural unless it is 1.
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return strconv.Itoa(n) + " " + noun + "s"
+}
+
+func were(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun + " was"
+	}
+	return Count(n, noun) + " were"
+}
+
+// Params returns the parameters of a statement in their order: "" for each ? and for each number up
+// to the largest $1, and name for :name. It returns each name only once.
+func Params(statement string) ([]string, error) { return Standard.Params(statement) }
+
+// Params is the function Params in this dialect.
+func (d Dialect) Params(statement string) ([]string, error) {
+	escapes, err := usesEscapes(statement, d)
+	if err != nil {
+		return nil, err
+	}
+	s, err := Scan(statement, Limits{}, d, escapes)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for i := range s.List {
+		if s.Kind(i) != ParamToken {
+			continue
+		}
+		switch r := s.Raw(i); {
+		case r == "?":
+			names = append(names, "")
+		case r[0] != ':':
+			for len(names) < min(paramNumber(r), maxParams) {
+				names = append(names, "")
+			}
+		case !slices.Contains(names, r[1:]):
+			names = append(names, r[1:])
+		}
+	}
+	return names, nil
+}
+
+// maxParams is the largest number of a parameter, as in PostgreSQL.
+const maxParams = 65535
+
+// Arg is the value of a parameter: of the next ?, or of :Name. An invalid Value is NULL, of any
+// type.
+type Arg struct {
+	Name  string
+	Value column.Value
+	Kind  collate.Kind   // of Value, or of the values of List
+	Set   *set.Set       // the right side of IN; used instead of Value
+	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
+
+	// Typed means that the value has exactly the type of Value and Kind, even if it is NULL, and that
+	// the statement need not use it.
+	Typed bool
+
+	Index int // among the values of the statement
+}
+
+// IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
+func (a Arg) IsDecimal() bool {
+	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(collate.Numeric.Kind) || a.Value.Str != "")
+}

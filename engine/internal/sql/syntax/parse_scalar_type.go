@@ -1,0 +1,116 @@
+package syntax
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// parseScalarType is parseType for a row of the table of types.
+func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
+	at := lo
+	if s.Dialect.Rules().CatalogTypes && s.isSchema(at, "pg_catalog") {
+		at += 2
+	}
+	if !s.isTypeWord(at) {
+		return nil, s.Errorf(at, TypesHint, "a type is missing")
+	}
+	written := strings.ToUpper(s.Value(at))
+	name, next := s.furtherTypeWords(written, at+1)
+	named, ok := collate.Lookup(name, s.Vocabulary())
+	if !ok {
+		return nil, s.unknownType(at)
+	}
+	t := &ast.Type{Span: ast.Span{Lo: lo}, Type: named.Type, Named: named, Word: name}
+	if s.Dialect.Rules().charIsOneCharacter && (name == "CHAR" || name == "CHARACTER") {
+		t.Size = 1
+	}
+	if t.Domain == collate.OtherNumeric {
+		if next, ok = s.decimalSizes(t, next); !ok {
+			return nil, s.Errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point",
+				"malformed %s", written)
+		}
+	}
+	if s.isSize(next) {
+		n, err := strconv.Atoi(s.Raw(next + 1))
+		takesLength := t.Storage == column.String && !t.Of.IsTime()
+		if err != nil || !takesLength || n == 0 {
+			return nil, s.Errorf(next, "", "%s takes no length", written)
+		}
+		t.Size, next = n, next+3
+		if t.Domain == collate.Varchar || t.Domain == collate.Char {
+			t.Length = uint32(min(n, math.MaxInt32))
+		}
+	}
+	t.Hi = next - 1
+	return t, nil
+}
+
+// isSize reports whether token i begins a number in parentheses.
+func (s *Tokens) isSize(i int) bool {
+	return s.Kind(i) == OpenToken && s.Kind(i+1) == NumberToken && s.Kind(i+2) == CloseToken
+}
+
+// furtherTypeWords reads what belongs to the first word of a type, from token i on. It returns one
+// word for all of that, and the next token.
+func (s *Tokens) furtherTypeWords(first string, i int) (name string, next int) {
+	named, _ := collate.Lookup(first, s.Vocabulary())
+	hasFraction := named.Of == column.Timestamp || named.Of == column.Time || named.Of == column.Interval
+	if first == "FLOAT" && s.isSize(i) {
+		return "DOUBLE", i + 3
+	} else if hasFraction && s.isSize(i) {
+		i += 3 // all digits of a fraction are kept
+	}
+	saysZone := s.Is(i, "with", "without") && s.Is(i+1, "time") && s.Is(i+2, "zone")
+	switch {
+	case KeywordIn(first, "SIGNED", "UNSIGNED") && s.Is(i, "integer", "int"), first == "DOUBLE" && s.Is(i, "precision"):
+		return first, i + 1
+	case KeywordIn(first, "CHAR", "CHARACTER") && s.Is(i, "varying"):
+		return "VARCHAR", i + 1
+	case saysZone && first == "TIMESTAMP" && s.Is(i, "with"):
+		return "TIMESTAMPTZ", i + 3
+	case saysZone && KeywordIn(first, "TIMESTAMP", "TIME"):
+		return first, i + 3
+	}
+	return first, i
+}
+
+// decimalSizes reads the (p, s) of the DECIMAL t at token i, which may be missing, and returns the
+// next token. Whole numbers that may be too long for a FLOAT get a type that holds them.
+func (s *Tokens) decimalSizes(t *ast.Type, i int) (next int, ok bool) {
+	numbers := []int{10, 0}
+	switch {
+	case s.Kind(i) == OpenToken:
+		for k := range numbers {
+			n, err := strconv.Atoi(s.Raw(i + 1))
+			if err != nil || n > 65 || s.Kind(i+1) != NumberToken {
+				return i + 1, false
+			}
+			numbers[k] = n
+			if i += 2; s.Kind(i) != CommaToken {
+				break
+			}
+		}
+		if s.Kind(i) != CloseToken || numbers[1] > numbers[0] {
+			return i, false
+		}
+		i++
+	case s.Dialect.Rules().decimalHasMills:
+		numbers = []int{18, 3}
+	case !s.Dialect.Rules().decimalIsWhole: // the others keep all digits
+		return i, true
+	}
+	t.Type, t.Size = collate.Decimal(numbers[0], numbers[1]), numbers[0]
+	if t.Scale == 0 && t.Size > 15 {
+		t.Type = collate.Type{Storage: column.Int}
+		if t.Size > 18 {
+			t.Type = collate.WideNumbers(0, 0)
+		}
+		t.Domain, t.Length = collate.OtherNumeric, uint32(t.Size)
+	}
+	return i, true
+}

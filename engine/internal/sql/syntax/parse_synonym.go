@@ -1,0 +1,71 @@
+package syntax
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// guardedType matches the block of DO that stands for CREATE TYPE IF NOT EXISTS, which PostgreSQL
+// does not have.
+var guardedType = match.Regexp(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTION\s+WHEN\s+duplicate_object\s+THEN\s+NULL\s*;\s*END[\s;]*$`)
+
+// synonyms has statements of other databases, in lower case and with one space between two tokens,
+// and statements with the same meaning.
+var synonyms = map[string]string{
+	"show all tables":         "SHOW TABLES",
+	"show full tables":        "SHOW TABLES",
+	"show table status":       "SHOW TABLES",
+	"pragma show_tables":      "SHOW TABLES",
+	"pragma table_list":       "SHOW TABLES",
+	"pragma database_list":    "SELECT 'main' AS name",
+	"pragma version":          "SELECT VERSION() AS version",
+	"call pragma_version ( )": "SELECT VERSION() AS version",
+	"pragma functions":        "SHOW FUNCTIONS",
+	"show version":            "SELECT VERSION() AS version",
+}
+
+// rewritten returns the canonical form of the statement, or "".
+func (p *parser) rewritten() string {
+	if same := p.synonym(); same != "" {
+		return same
+	}
+	if p.Is(0, "table") { // TABLE t is FROM t
+		return "FROM " + p.rest(1)
+	}
+	if p.end == 2 && p.Is(0, "do") && p.IsString(1) && p.Dialect.Rules().ServerFunctions {
+		if m := guardedType().FindStringSubmatch(p.Value(1)); m != nil {
+			return "CREATE TYPE IF NOT EXISTS " + m[1]
+		}
+	}
+	if p.selectsSeries() {
+		return "SELECT * FROM " + p.rest(1)
+	}
+	return ""
+}
+
+// longestSynonym is the largest number of tokens in a key of synonyms.
+const longestSynonym = 5
+
+// synonym returns a statement with the meaning of this one, or "" if it has none.
+func (p *parser) synonym() string {
+	if p.end > longestSynonym {
+		return ""
+	}
+	words := make([]string, p.end)
+	for i := range words {
+		words[i] = strings.ToLower(p.Raw(i))
+	}
+	return synonyms[strings.Join(words, " ")]
+}
+
+// rest returns the text of the statement from token i on.
+func (p *parser) rest(i int) string { return p.Between(i, p.end) }
+
+// Between returns the text from token lo up to, but not including, token hi.
+func (s *Tokens) Between(lo, hi int) string {
+	if lo >= hi {
+		return ""
+	}
+	return s.Source[s.Pos(lo):s.Token(hi-1).End]
+}

@@ -1,0 +1,190 @@
+package syntax
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+const (
+	TypesHint = "the types are BOOL, INT, FLOAT and STRING"
+	tooDeep   = "more than %d lists, structs and maps within each other"
+)
+
+// Vocabulary returns the further names of types that the dialect has.
+func (s *Tokens) Vocabulary() collate.Vocabulary { return s.Dialect.Rules().typeNames }
+
+// parseType reads the type that starts at token lo.
+func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
+	switch {
+	case s.Is(lo, "struct", "row", "map") && s.Kind(lo+1) == OpenToken:
+		t, err = s.parseMembers(lo)
+	case s.isUserType(lo):
+		t, err = s.parseEnumType(lo)
+	default:
+		t, err = s.parseScalarType(lo)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for depth := t.Depth(); depth <= collate.MaxDepth; depth++ {
+		next, length := t.Hi+1, -1
+		if s.Is(next, "array") {
+			next++
+		}
+		if s.Kind(next) == BracketToken && s.Mate(next) == next+1 {
+			next += 2
+		} else if s.Kind(next) == BracketToken && s.Kind(next+1) == NumberToken && s.Mate(next) == next+2 {
+			length, _ = strconv.Atoi(s.Raw(next + 1))
+			next += 3
+		}
+		if next == t.Hi+1 {
+			return t, nil
+		} else if err := s.notOnlyInCasts(t); err != nil {
+			return nil, err
+		}
+		t.Type, t.Named, t.Size = collate.ListOf(s.ofPart(t)), &collate.Definition{}, 0
+		t.Hi, t.Lengths = next-1, append(t.Lengths, length)
+	}
+	return nil, s.CodedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
+}
+
+// ParseBuiltInType is parseType where no enum can stand.
+func (s *Tokens) ParseBuiltInType(lo int) (*ast.Type, error) {
+	t, err := s.parseType(lo)
+	if err != nil {
+		return nil, err
+	} else if t.Enums != nil {
+		return nil, s.unknownType(t.Enums[0].Lo)
+	}
+	return t, s.notOnlyInCasts(t)
+}
+
+func (s *Tokens) unknownType(i int) error {
+	return s.CodedErrorf(sqlstate.UndefinedObject, i, TypesHint, "unknown type %s", s.Raw(i))
+}
+
+// notOnlyInCasts returns an error if no column and no part of a value can have the type t.
+func (s *Tokens) notOnlyInCasts(t *ast.Type) error {
+	if t.Named.Unit == 0 {
+		return nil
+	}
+	return s.CodedErrorf(sqlstate.UndefinedObject, t.Lo, "write TIMESTAMP", "only a cast takes %s", t.Word)
+}
+
+// isUserType reports whether token i begins the name of a type that is not built in.
+func (s *Tokens) isUserType(i int) bool {
+	isFree := s.IsName(i) && !s.isReserved(i)
+	if !isFree || s.isSchema(i, "pg_catalog") || s.Kind(i+1) == OpenToken {
+		return false
+	}
+	_, builtIn := collate.Lookup(s.Value(i), s.Vocabulary())
+	return s.Kind(i+1) == DotToken || !s.isTypeWord(i) || !builtIn
+}
+
+func (s *Tokens) isTypeWord(i int) bool {
+	return s.Kind(i) == WordToken || s.Kind(i) == DoubleQuotedToken && s.Dialect.Rules().CatalogTypes
+}
+
+// parseEnumType reads the name of a type that the binder looks up.
+func (s *Tokens) parseEnumType(lo int) (*ast.Type, error) {
+	p := &parser{s, lo, len(s.List)}
+	ref, err := p.object("a type", "")
+	if err == nil && strings.Contains(ref.Name, "\n") {
+		err = s.unknownType(lo)
+	}
+	name := ast.Name{Span: ast.Span{Lo: lo, Hi: p.i - 1}, Name: ref.Name}
+	enum := collate.EnumOf(names.Type.Of(ref.Name), nil)
+	return &ast.Type{Span: name.Span, Type: enum, Named: &collate.Definition{}, Word: s.Value(name.Hi),
+		Enums: []ast.Name{name}}, err
+}
+
+// parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.
+func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
+	var members []collate.Member
+	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.Mate(lo + 1)}, Named: &collate.Definition{}, Word: s.Value(lo)}
+	isMap, seen := s.Is(lo, "map"), map[string]bool{}
+	for next := lo + 1; next < t.Hi; {
+		name := ""
+		next++
+		if !isMap {
+			name = s.Value(next)
+			if !s.IsName(next) && s.Kind(next) != StringToken {
+				return nil, s.Errorf(next, "", "a member of a STRUCT needs a name and a type")
+			}
+			if seen[name] {
+				return nil, s.Errorf(next, "", "two members are called %s", name)
+			}
+			seen[name] = true
+			next++
+		}
+		member, err := s.parseType(next)
+		if err == nil {
+			err = s.notOnlyInCasts(member)
+		}
+		if err != nil {
+			return nil, err
+		}
+		members, t.Enums = append(members, collate.Member{Name: name, Type: s.ofPart(member)}), append(t.Enums, member.Enums...)
+		if next = member.Hi + 1; next < t.Hi && s.Kind(next) != CommaToken {
+			return nil, s.Errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.Raw(lo)), s.Raw(next))
+		}
+	}
+	switch {
+	case !isMap:
+		t.Type = collate.StructOf(members...)
+	case len(members) != 2 || members[0].Type.IsNested():
+		return nil, s.Errorf(lo, "", "a MAP has a type of keys, which is not nested, and a type of values")
+	default:
+		t.Type = collate.MapOf(members[0].Type, members[1].Type)
+	}
+	return t, nil
+}
+
+// castsToList reports whether token i is the :: of a cast to a list.
+func (s *Tokens) castsToList(i int) bool {
+	if !s.IsOp(i, "::") {
+		return false
+	}
+	t, err := s.parseType(i + 1)
+	return err == nil && t.IsList()
+}
+
+// ofColumn returns the type of a column that is declared as t. A column remembers more of a type of
+// numbers than a cast does.
+func (s *Tokens) ofColumn(t *ast.Type) collate.Type {
+	var own collate.Type
+	switch {
+	case t.Domain == collate.UBigInt:
+		own = collate.WideNumbers(20, 0)
+	case t.Domain == collate.UHugeInt:
+		own = collate.WideNumbers(39, 0)
+	case t.Domain == collate.HugeInt:
+		return t.AsDigits()
+	case t.Is(collate.WideNumbers(0, 0)):
+		own = collate.WideNumbers(t.Size, 0)
+	case s.IsBareNumeric(t):
+		return collate.Numeric
+	default:
+		return t.Type
+	}
+	return own.InDomainOf(t.Kind).Type()
+}
+
+// IsBareNumeric reports whether t is a NUMERIC without a scale in a dialect in which that is exact.
+func (s *Tokens) IsBareNumeric(t *ast.Type) bool {
+	return t.IsBareNumeric() && s.Dialect.Rules().DecimalLiterals
+}
+
+// ofPart returns the type of a part of a nested value that is declared as t.
+func (s *Tokens) ofPart(t *ast.Type) collate.Type {
+	own := s.ofColumn(t).Seen()
+	if s.Dialect.Rules().DeclaredNumbers {
+		return own.AsNumber()
+	}
+	return own
+}

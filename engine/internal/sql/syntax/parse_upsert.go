@@ -1,0 +1,50 @@
+package syntax
+
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+const upsertUsage = "INSERT INTO t … ON CONFLICT [(column, …) | ON CONSTRAINT name] DO NOTHING | DO UPDATE SET column = excluded.column, … [WHERE condition]"
+
+// orConflict reads the words before INTO that make an INSERT an upsert, or returns nil.
+func (p *queryParser) orConflict() *ast.Upsert {
+	if p.Is(p.i-1, "replace") || p.acceptWords("or", "replace") || p.acceptWords("or", "ignore") || p.accept("ignore") {
+		return &ast.Upsert{At: p.i - 1, Replaces: p.Is(p.i-1, "replace")}
+	}
+	return nil
+}
+
+// conflictClause returns the first token of ON CONFLICT, or the end of the statement.
+func (p *queryParser) conflictClause() int {
+	i := p.i
+	for ; i < p.end; i = p.Skip(i) {
+		if p.Is(i, "on") && (p.Is(i+1, "conflict") && (p.Kind(i+2) == OpenToken || p.Is(i+2, "do", "on")) || p.Is(i+1, "duplicate") && p.Is(i+2, "key")) {
+			break
+		}
+	}
+	return i
+}
+
+// onConflict reads ON CONFLICT after the rows of in, if it is there. u is what orConflict has read.
+func (p *queryParser) onConflict(c *Change, in *ast.Insert, u *ast.Upsert) {
+	if p.Is(p.i, "on") && p.Is(p.i+1, "duplicate") {
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "the statement is "+upsertUsage, "ON DUPLICATE KEY is not supported")
+	}
+	if u == nil && p.acceptWords("on", "conflict") {
+		if u = (&ast.Upsert{At: p.i - 2, Columns: p.columnNames()}); u.Columns == nil && p.acceptWords("on", "constraint") {
+			u.Constraint = p.name()
+		}
+		p.require("DO", upsertUsage)
+		if !p.accept("nothing") {
+			p.require("UPDATE", upsertUsage)
+			u.Update.Set = p.assignments(upsertUsage)
+			if p.accept("where") {
+				p.expr(&u.Update.Cond)
+			}
+		}
+	}
+	if u != nil {
+		u.Insert, c.Verb, c.Appends, c.Body = in, "changed", false, u
+	}
+}

@@ -1,0 +1,32 @@
+package syntax
+
+import "strings"
+
+// SetVariable is SET VARIABLE name = expression, or RESET VARIABLE name.
+type SetVariable struct {
+	Name  string // in lower case
+	Query *Query // has one row with the value
+}
+
+// Properties implements Statement.
+func (*SetVariable) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
+
+func (p *parser) setVariable(reset bool) (Statement, error) {
+	const usage = "SET VARIABLE name = expression, or RESET VARIABLE name"
+	if p.i >= p.end || !p.IsName(p.i) {
+		return nil, p.expected("the name of a variable", usage)
+	}
+	name, value := strings.ToLower(p.Value(p.i)), "NULL"
+	p.i++
+	if !reset {
+		if !p.IsOp(p.i, "=") && !p.Is(p.i, "to") && p.Kind(p.i) != AssignToken || p.i+1 >= p.end {
+			return nil, p.expected("= and a value", usage)
+		}
+		value, p.i = p.rest(p.i+1), p.end
+	}
+	st, err := p.parseRewritten("SELECT (" + value + ")")
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&SetVariable{name, st.(*Select).Query}, usage)
+}

@@ -1,0 +1,76 @@
+package syntax
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
+)
+
+// Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
+// binds to one query, which returns the changes: see Changes.
+type Change struct {
+	Kind    string // its first word
+	Verb    string // what it has done to its rows, such as "updated"
+	Table   Ref
+	Appends bool // it only adds rows, and so needs no Target.Rows
+	All     bool // it deletes all rows, and returns none
+
+	query     *Query // has the tokens, and no body
+	At        int    // the token of Table
+	Alias     string // of the table, or its name
+	Body      any    // *ast.Insert, *ast.Upsert, *ast.Update, *ast.Merge or *CopyStream
+	Returning []*ast.Item
+	constant  bool // it is INSERT … VALUES
+}
+
+// Properties implements Statement. An INSERT of a query may take long, so if its table was
+// replaced, its user decides whether it runs again.
+func (c *Change) Properties() Properties {
+	return Properties{Kind: c.Kind, ReturnsRows: c.Returning != nil, Retryable: c.Appends, RetryOnConflict: c.constant || !c.Appends}
+}
+
+// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
+func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.Returning == nil }
+
+// Target is the table of a Change.
+type Target struct {
+	collate.Schema // as it is stored
+
+	Defaults []string // by column: an expression, or ""; may be nil
+	Declared []string // by column: a collate.Declaration.Name; may be nil
+	Strict   bool
+	Identity int  // the identity column, or -1
+	Always   bool // it refuses given values
+	Keys     []Key
+	Rows     contract.Table // the table, with the ids of its rows as a last column
+}
+
+// DeclaredType returns the type of a column with its domains. Its enums have no labels.
+func (t *Target) DeclaredType(col int) collate.Type {
+	if t.Declared == nil {
+		return t.Type(col)
+	}
+	return t.Type(col).AsDeclared(t.Declared[col])
+}
+
+// Length returns the most characters that a column takes, or 0.
+func (t *Target) Length(col int) uint32 {
+	if !t.Strict || !t.Type(col).IsOnly(column.String) {
+		return 0
+	}
+	return t.DeclaredType(col).Length
+}
+
+// Key is a unique key of a Target.
+type Key struct {
+	Name    string
+	Columns []int
+}
+
+// For returns the query of c for a table. Bind returns its Changes.
+func (c *Change) For(t *Target) *Query {
+	q := *c.query
+	q.Change, q.Target = c, t
+	return &q
+}

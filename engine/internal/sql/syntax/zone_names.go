@@ -1,0 +1,80 @@
+package syntax
+
+import (
+	"cmp"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+const Utc = "UTC"
+
+// namedOffset matches an offset after an optional name: +02:00, UTC-3, <+05:30>-05:30.
+var namedOffset = match.Regexp(`^([A-Za-z]{3,}|<[^<>]*>)?([-+]?)(\d\d?(?::\d\d)?)$`)
+
+// ZoneNamed returns the name that package times has for a zone of the dialect. Under the rule
+// OffsetsCountWest, and after a name in angle brackets, an offset has the sign of POSIX.
+func (r *Rules) ZoneNamed(name string) string {
+	m := namedOffset().FindStringSubmatch(name)
+	if m == nil {
+		return name
+	}
+	countsWest := r.OffsetsCountWest || strings.HasPrefix(name, "<")
+	switch {
+	case strings.Trim(m[3], "0:") == "":
+		return Utc
+	case countsWest == (m[2] == "-"):
+		return "+" + m[3]
+	}
+	return "-" + m[3]
+}
+
+// Zone returns the zone for a value of the setting TimeZone, as package times names it. It is UTC
+// for "", and without the rule SessionZones.
+func (r *Rules) Zone(setting string) string {
+	if setting == "" || setting == Utc || !r.SessionZones {
+		return Utc
+	}
+	return r.ZoneNamed(setting)
+}
+
+// zoneSetting returns a value for the setting TimeZone as SHOW has it. A number counts the hours
+// ahead of UTC. ok is false if there is no such zone.
+func zoneSetting(value string) (_ string, ok bool) {
+	if hours, err := strconv.ParseFloat(value, 64); err == nil && math.Abs(hours) < 24 {
+		ahead := 60 * int(math.Round(hours*60))
+		value = "<" + times.Offset(ahead, false) + ">" + times.Offset(-ahead, false)
+	}
+	var z times.Zone
+	name := Standard.Rules().ZoneNamed(value)
+	if z.Choose(name) != nil {
+		return "", false
+	}
+	if name == value || name == Utc {
+		value = z.Name()
+	}
+	return strings.Clone(value), true
+}
+
+// hoursOfInterval returns the value of SET TIME ZONE INTERVAL '…' as a number.
+func hoursOfInterval(text string) string {
+	iv, ok := times.ParseInterval(text)
+	if !ok || iv.Months != 0 || iv.Days != 0 {
+		return text
+	}
+	return strconv.FormatFloat(float64(iv.Micros)/3600e6, 'f', -1, 64)
+}
+
+// ZoneAssignment returns what an assignment to TimeZone means in the dialect.
+func (r *Rules) ZoneAssignment(a Assignment) (Assignment, error) {
+	switch {
+	case r.SessionZones && a.Warning != "":
+		return a, SettingError("22023", "%s", a.Warning)
+	case !r.SessionZones && cmp.Or(a.Value, Utc) != Utc:
+		a.Value, a.Warning = Utc, "TimeZone stays UTC: only the dialects postgres and duckdb have other zones"
+	}
+	return a, nil
+}
