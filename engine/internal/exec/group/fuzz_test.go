@@ -39,6 +39,7 @@ func FuzzPushState(f *testing.F) {
 	}
 	f.Add(uint16(0), uint16(0), uint16(0), int64(1), "", true)
 	f.Add(uint16(1), uint16(7), uint16(3), int64(-1), "\x01\xff", false)
+	f.Add(uint16(125), uint16(67), uint16(1), int64(-15), "\x00", false) // a NULL among the LARGEST
 	f.Add(uint16(0), uint16(6), uint16(0), int64(1)<<62, "\x00\x01\x02\x03\x04\x05\x06\x07\x08\x05abc", true)
 	f.Fuzz(func(t *testing.T, batch, col, row uint16, number int64, text string, null bool) {
 		a, err := New(n, 1, nil)

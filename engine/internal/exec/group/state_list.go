@@ -178,7 +178,9 @@ func (s *listState) entry(w *Worker, e []uint64, text string) (string, error) {
 		}
 		e[k] = 0
 		text = text[size:]
-		if n == 0 {
+		if _, hasNoNulls := s.of.(*list); n == 0 && hasNoNulls {
+			return "", errState
+		} else if n == 0 {
 			continue
 		}
 		h, err := w.strings(operand).keep(strings.Clone(text[:n-1]))
