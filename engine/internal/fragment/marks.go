@@ -15,9 +15,10 @@ type Marks struct {
 
 // Mark has the fields of a plan.Call or plan.Cast that change only its warnings.
 type Mark struct {
-	Try   bool           `json:",omitempty"`
-	Check function.Check `json:",omitempty"`
-	Scale []byte         `json:",omitempty"`
+	Try      bool           `json:",omitempty"`
+	Check    function.Check `json:",omitempty"`
+	Scale    []byte         `json:",omitempty"`
+	Implicit bool           `json:",omitempty"`
 }
 
 // mark notes the mark of x if it is a Cast or a Call. Those within it must have been written.
@@ -27,7 +28,7 @@ func (e *encoder) mark(x plan.Expr) {
 	case *plan.Cast:
 		m.Try = x.Try
 	case *plan.Call:
-		m.Try, m.Check = x.Try, x.Check
+		m.Try, m.Check, m.Implicit = x.Try, x.Check, x.Implicit
 		if x.Scale != nil {
 			m.Scale = []byte(x.Scale.Encode())
 		}
@@ -36,7 +37,7 @@ func (e *encoder) mark(x plan.Expr) {
 	}
 	e.lossy = e.lossy || plan.MayLose(x)
 	e.marked++
-	if m.Try || m.Check != function.NoCheck || m.Scale != nil {
+	if m.Try || m.Implicit || m.Check != function.NoCheck || m.Scale != nil {
 		if e.marks.ByExpr == nil {
 			e.marks.ByExpr = map[int]Mark{}
 		}
@@ -53,7 +54,7 @@ func (d *decoder) mark(x plan.Expr) {
 	case *plan.Call:
 		d.marked++
 		m := d.marks.ByExpr[d.marked]
-		x.Try, x.Check = m.Try, m.Check
+		x.Try, x.Check, x.Implicit = m.Try, m.Check, m.Implicit && len(x.Args) > 0
 		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable && function.SkipOf(x.Func) == nil && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
 			d.Failf("a check on %s", x.Func.Name)
 		}
