@@ -71,8 +71,8 @@ func (k *keyFilters) search(s *filterSlot) (f *bloom.Filter, due bool) {
 	return s.filter, s.filter == nil && s.wait != never && k.used+s.size <= k.limit
 }
 
-// get returns the filter of a slot, or nil. If that is due and the budget has room, get calls build,
-// which may return nil.
+// get returns the filter of a slot, or nil. If that is due and the budget has room, get calls
+// build, which may return nil.
 func (k *keyFilters) get(s *filterSlot, build func() *bloom.Filter) *bloom.Filter {
 	s.building.Lock()
 	defer s.building.Unlock()

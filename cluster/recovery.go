@@ -101,8 +101,8 @@ func (r *repairer) recoverOwn() {
 	}
 }
 
-// recoverLate copies the rows of late segments to tables that users see: of those that this node has
-// made, and unless own is set, of those that it inherits.
+// recoverLate copies the rows of late segments to tables that users see: of those that this node
+// has made, and unless own is set, of those that it inherits.
 func (n *Node) recoverLate(ctx context.Context, own bool) error {
 	_ = n.reconcile(ctx) // so that a table with missed commits gets the rows; else they go to another
 	var errs []error

@@ -159,7 +159,8 @@ func (k Kind) Holds(n int64) bool {
 	return n >= least && n <= greatest && (n >= 0 || !d.Unsigned)
 }
 
-// domainMark follows the type of a part in a shape. After it comes the name of the domain in quotes.
+// domainMark follows the type of a part in a shape. After it comes the name of the domain in
+// quotes.
 const domainMark = '~'
 
 // mapShapeDomains returns a shape with other names of domains. An empty name removes one.

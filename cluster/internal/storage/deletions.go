@@ -35,7 +35,8 @@ func (d *Deletions) Rows(live []int32) []int32 {
 	return rows
 }
 
-// LiveNumbers is the inverse of Rows, and leaves out deleted rows. It overwrites rows. d may be nil.
+// LiveNumbers is the inverse of Rows, and leaves out deleted rows. It overwrites rows. d may be
+// nil.
 func (d *Deletions) LiveNumbers(rows []int32) []int32 {
 	if d == nil {
 		return rows

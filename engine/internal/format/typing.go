@@ -175,7 +175,8 @@ func (c *Converter) array(col int, f arrow.Field, v *vector.Vec) arrow.Array {
 	return array.MakeFromData(c.convert(f.Name, k.Type(), f.Type, v))
 }
 
-// The keys of a column's logical type, its details and its domains in the metadata of an Arrow field.
+// The keys of a column's logical type, its details and its domains in the metadata of an Arrow
+// field.
 const typeKey, detailsKey, declaredKey = "eau2.type", "eau2.details", "eau2.declared"
 
 // written returns the logical type and the details that the metadata of a file has for a column.

@@ -24,8 +24,8 @@ func DeclaredName(r Reader, col int) string {
 	return withoutEnums(common.Kind).DeclaredName()
 }
 
-// declaredName returns the domains of a column for the metadata of a file with types. Its schema has
-// 64 bits for all integers, since a table that is not strict takes any.
+// declaredName returns the domains of a column for the metadata of a file with types. Its schema
+// has 64 bits for all integers, since a table that is not strict takes any.
 func (c *Converter) declaredName(col int) string {
 	if !c.file || c.Typing != Typed {
 		return ""

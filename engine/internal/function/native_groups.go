@@ -15,8 +15,8 @@ func init() {
 	hide(UnitHasClock)
 }
 
-// stringGroups computes a native form whose units or zones differ from row to row. The rows with the
-// same strings get a kernel of their own, for which these are constants.
+// stringGroups computes a native form whose units or zones differ from row to row. The rows with
+// the same strings get a kernel of their own, for which these are constants.
 type stringGroups struct {
 	native Overload
 	known  map[string]*stringGroup

@@ -171,7 +171,8 @@ func (c *TimeTexts) write(dst []byte, s string, k *collate.Kind) (_ []byte, chan
 }
 
 // keeps reports whether WriteTimes leaves the time s as it is. DuckDB detects dates of three
-// numbers. Unless the year is first, a time of day needs seconds, and AM or PM just if the month is.
+// numbers. Unless the year is first, a time of day needs seconds, and AM or PM just if the month
+// is.
 func (c *TimeTexts) keeps(s string, o times.Order) bool {
 	if c.style&KeepUnusual == 0 {
 		return false

@@ -20,7 +20,8 @@ func hidesDigits(n plan.Node) bool {
 	return ok && s.AsNumbers
 }
 
-// withStoredColumns returns a plan with the columns of n, which hidesDigits, over those of the table.
+// withStoredColumns returns a plan with the columns of n, which hidesDigits, over those of the
+// table.
 func withStoredColumns(n plan.Node) plan.Node {
 	p := &plan.Project{Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	seen, _ := n.(*plan.Scan)

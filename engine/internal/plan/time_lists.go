@@ -156,8 +156,8 @@ func (g *Agg) collectNumbers(result Expr) Expr {
 	return scaledList{numbers: result, elem: t, spaced: g.Separator == function.CollectedComma}.text()
 }
 
-// withListTexts takes and returns the results of useScales. It formats the lists of times in further
-// columns, for an operator that repeats rows.
+// withListTexts takes and returns the results of useScales. It formats the lists of times in
+// further columns, for an operator that repeats rows.
 func withListTexts(n Node, columns []Expr) (Node, []Expr) {
 	var p *Project
 	for i, e := range columns {

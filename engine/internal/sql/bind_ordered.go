@@ -242,7 +242,8 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	return b.addAggregate(g, tok, sc)
 }
 
-// listOrJSON returns x, the result of ARRAY_AGG, as JSON if the name in e means that in the dialect.
+// listOrJSON returns x, the result of ARRAY_AGG, as JSON if the name in e means that in the
+// dialect.
 func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
 	rules := b.Dialect.Rules()
 	isServerJSON := e.Name == "JSON_AGG" && rules.ServerFunctions && b.isStrict()

@@ -193,7 +193,8 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 	return plan.TypedCall(function.Element, t.Elem(), plan.Convert(x, column.String), key, plan.TypeArg(t.Elem())), nil
 }
 
-// hasOtherTexts reports whether a map with keys of type t may have a key in another text than its own.
+// hasOtherTexts reports whether a map with keys of type t may have a key in another text than its
+// own.
 func hasOtherTexts(t collate.Type, key plan.Expr) bool {
 	isConverted := t.Storage == column.Int && key.Type() == column.Float
 	return isConverted || t.Collation().Shown() != column.NoKind || t.Sub != collate.NoSubtype

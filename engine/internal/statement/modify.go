@@ -168,8 +168,8 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	return t
 }
 
-// modifier is one attempt of a syntax.Change. It streams the rows of its query into a set of deleted
-// rows and a writer of new ones.
+// modifier is one attempt of a syntax.Change. It streams the rows of its query into a set of
+// deleted rows and a writer of new ones.
 type modifier struct {
 	*statement
 	*sql.Changes

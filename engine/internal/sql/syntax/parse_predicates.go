@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// The grammar of sqlparser takes no predicate as an operand, as in a IS NULL = b or b = NOT c. Under
-// the rule nestedPredicates, such an operand becomes an expression of its own first.
+// The grammar of sqlparser takes no predicate as an operand, as in a IS NULL = b or b = NOT c.
+// Under the rule nestedPredicates, such an operand becomes an expression of its own first.
 
 // level is the precedence of an operator in PostgreSQL, as far as predicates need it.
 type level uint8
