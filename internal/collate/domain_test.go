@@ -14,8 +14,11 @@ func TestEachDomainSurvivesItsDeclaration(t *testing.T) {
 			continue
 		}
 		for _, typ := range []Type{d.Type, ListOf(d.Type), StructOf(Member{`a~"integer"`, d.Type})} {
-			declared := typ.Declaration()
-			if got := (Type{typ.Storage, declared.Kind}).AsDeclared(declared.Name); got != typ {
+			declared, want := typ.Declaration(), typ
+			if typ.Domain == Literal {
+				want = typ.Base() // a column is no literal
+			}
+			if got := (Type{typ.Storage, declared.Kind}).AsDeclared(declared.Name); got != want {
 				t.Errorf("%#v has become %#v", typ, got)
 			}
 			if declared.HasDomains() || typ.EncodeFull() != typ.Base().EncodeFull() {
