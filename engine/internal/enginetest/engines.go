@@ -3,6 +3,7 @@ package enginetest
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
@@ -40,6 +41,11 @@ type besideEngine struct {
 
 func (b besideEngine) Query(ctx context.Context, text string, args ...any) (*engine.Rows, error) {
 	rows, err := b.Client.Query(ctx, text, args...)
+	if err == nil && strings.HasPrefix(strings.TrimSpace(text), "SET dialect") { // also for the files
+		if _, err := b.local.Exec(ctx, text); err != nil {
+			return nil, err
+		}
+	}
 	if errors.Is(err, statement.ErrClientFile) {
 		return b.local.Query(ctx, text, args...)
 	}
