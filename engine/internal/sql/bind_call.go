@@ -351,9 +351,31 @@ func extractForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, err
 	unit := ""
 	switch args[0].(type) {
 	case *ast.Literal, *ast.Value:
-		unit = b.Value(start(args[0]))
+		unit = b.unitIn(args[0], sc)
 	}
 	return b.partOf(tok, unit, args, sc)
+}
+
+// unitIn returns the unit that a word or a constant names, or "".
+func (b *binder) unitIn(e ast.Expr, sc *scope) string {
+	switch e := e.(type) {
+	case *ast.Literal:
+		unit, _ := b.stringOf(e)
+		return unit
+	case *ast.Value:
+		return e.Value.Str
+	case *ast.Name:
+		if e.Qualifiers == nil {
+			return e.Name
+		}
+	case *ast.Cast:
+		if start(e.X) == e.Lo { // $1::text
+			return b.unitIn(e.X, sc)
+		}
+	}
+	*b.varies = *b.varies || len(b.params) > 0
+	v, _ := b.constant(e, sc)
+	return v.Str
 }
 
 // datePartForm binds DATE_PART('year', date), which is EXTRACT with ISO weeks.
@@ -361,7 +383,7 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	if err := b.wantArgs(tok, 2, 2, args, "DATE_PART(unit, date)"); err != nil {
 		return nil, err
 	}
-	unit := b.Value(start(args[0]))
+	unit := b.unitIn(args[0], sc)
 	if b.noValues && b.isTyped(start(args[0])) {
 		unit = "year"
 	} else if strings.EqualFold(unit, "week") {

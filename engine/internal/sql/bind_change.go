@@ -248,7 +248,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		return x, nil
 	}
 	b.want(t, e)
-	_, literal := ast.Bare(e).(*ast.Literal)
+	written, literal := ast.Bare(e).(*ast.Literal)
 	if d, ok := b.duration(start(e)); ok && literal && t.Of == column.Interval {
 		return &plan.Const{Value: d}, nil
 	}
@@ -260,7 +260,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	}
 	if c, ok := x.(*plan.Const); ok && literal && t.AnyScale && plan.TypeOf(c).Is(floatType) {
 		v, err := t.Convert(c.Value) // outside the dialect postgres, the constant has no scale
-		return &plan.Const{Value: b.withWrittenScale(v, t, start(ast.Bare(e))), Kind: t.Kind}, err
+		return &plan.Const{Value: withWrittenScale(v, t, written), Kind: t.Kind}, err
 	}
 	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
 		if x, err = plan.ConvertNested(x, t); err != nil {

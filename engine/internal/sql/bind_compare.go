@@ -359,18 +359,10 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 
 // set returns the set if the list is a single parameter with a set as its value, or else nil.
 func (b *binder) set(list []ast.Expr) *set.Set {
-	if len(list) != 1 {
+	if len(list) != 1 || ast.LiteralOf(list[0], ast.Param) == nil {
 		return nil
 	}
-	v, ok := list[0].(*ast.Literal)
-	if !ok {
-		return nil
-	}
-	i := v.Hi
-	if b.Kind(i) != syntax.ParamToken {
-		return nil
-	}
-	return b.params[i].Set
+	return b.params[start(list[0])].Set
 }
 
 // inSet binds x IN s.

@@ -3,7 +3,6 @@ package sql
 import (
 	"encoding/hex"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -16,158 +15,172 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// constantAt returns the value of the constant at token i, as AfterConstant takes it.
-func (b *binder) constantAt(i int) (column.Value, error) {
-	switch {
-	case b.Kind(i) == syntax.OpToken:
-		return b.number(i+1, b.Raw(i))
-	case b.Kind(i) == syntax.WordToken && b.Kind(i+1) == syntax.StringToken:
-		text := b.inZone(stringConst(b.Value(i+1)), b.kindAt(i).Type())
-		return b.dateLiteral(i+1, strings.ToLower(b.Raw(i)), textOfConst(text))
+// valueOf returns the value of a literal or parameter.
+func (b *binder) valueOf(l *ast.Literal) (column.Value, error) {
+	switch l.Kind {
+	case ast.Param:
+		a := b.params[l.Lo]
+		if a.Set != nil {
+			return column.Value{}, b.Errorf(l.Lo, "", "a set can only be the right side of IN: x IN ?")
+		} else if a.List != nil {
+			a.Value, _ = nested.ListOf(a.List, a.Kind)
+		}
+		return a.Value, nil
+	case ast.Number:
+		return b.number(l, l.Prefix)
+	case ast.String:
+		return column.StringValue(l.Text), nil
+	case ast.Hex:
+		bytes, _ := hex.DecodeString(l.Text) // the scanner has checked the digits
+		return column.StringValue(string(bytes)), nil
+	case ast.Time:
+		text := b.inZone(stringConst(l.Text), b.kindOf(l).Type())
+		return b.dateLiteral(l.Hi, strings.ToLower(l.Prefix), textOfConst(text))
+	case ast.Null:
+		return column.Null(column.Bool), nil
 	}
-	return b.literalAt(i)
+	return column.BoolValue(l.Kind == ast.True), nil
 }
 
-// literalAt returns the value of token i, a literal or parameter.
-func (b *binder) literalAt(i int) (column.Value, error) {
-	switch b.Kind(i) {
-	case syntax.ParamToken:
-		switch a := b.params[i]; {
-		case a.Set != nil:
-			return column.Value{}, b.Errorf(i, "", "a set can only be the right side of IN: x IN ?")
-		case a.List != nil:
-			v, _ := nested.ListOf(a.List, a.Kind)
-			return v, nil
-		}
-		return b.params[i].Value, nil
-	case syntax.NumberToken:
-		return b.number(i, "")
-	case syntax.HexToken:
-		r := b.Raw(i)
-		s, err := hex.DecodeString(r[2 : len(r)-1])
-		if err != nil {
-			return column.Value{}, b.CodedErrorf(sqlstate.InvalidTextRepresentation, i, "", "malformed hexadecimal string")
-		}
-		return column.StringValue(string(s)), nil
-	case syntax.StringToken, syntax.DoubleQuotedToken:
-		return column.StringValue(b.Value(i)), nil
-	case syntax.WordToken:
-		switch {
-		case b.Is(i, "true"):
-			return column.BoolValue(true), nil
-		case b.Is(i, "false"):
-			return column.BoolValue(false), nil
-		case b.Is(i, "null"):
-			return column.Null(column.Bool), nil
-		}
+// stringOf returns the text of a literal or parameter, and whether it is a string.
+func (b *binder) stringOf(l *ast.Literal) (text string, ok bool) {
+	if l.Kind == ast.Param {
+		return b.ParamString(l.Lo)
 	}
-	return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, i, "", "unsupported literal")
+	return l.Value(), l.Kind == ast.String
+}
+
+// constantList has the values of the right side of IN, and the token of each.
+type constantList struct {
+	consts []plan.Const
+	toks   []int
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
 // list or a parameter with several values.
 func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, err error) {
-	several := false
-	var values []column.Value
+	several, size := false, 0
 	for _, e := range right {
-		i := start(e)
-		switch e.(type) {
+		switch e := e.(type) {
 		default:
 			return nil, nil, nil // an expression
 		case *ast.Constants:
-			several = true
-			values = slices.Grow(values, (b.Mate(i)-i)/2)
-			toks = slices.Grow(toks, (b.Mate(i)-i)/2)
-			for end := b.Mate(i); i+1 < end; {
-				if len(values)&0xffff == 0 && b.ctx.Err() != nil {
-					return nil, nil, b.ctx.Err()
-				}
-				i++
-				if values, toks, err = b.appendConstant(values, toks, i); err != nil {
-					return nil, nil, err
-				}
-				i = b.AfterConstant(i)
-			}
+			several, size = true, size+(e.Hi-e.Lo)/2
 		case *ast.Literal:
-			several = several || b.Kind(i) == syntax.ParamToken && b.params[i].List != nil
-			if values, toks, err = b.appendConstant(values, toks, i); err != nil {
-				return nil, nil, err
-			}
+			values := b.params[e.Lo].List
+			several, size = several || values != nil, size+max(len(values), 1)
 		}
 	}
 	if !several {
 		return nil, nil, nil
 	}
-	consts := make([]plan.Const, len(values))
-	list = make([]plan.Expr, len(values))
-	for i, v := range values {
-		consts[i].Value = v
-		if v.Type == column.String {
-			consts[i].Kind = b.kindAt(toks[i])
+	all := constantList{make([]plan.Const, 0, size), make([]int, 0, size)}
+	for _, e := range right {
+		if err := b.addConstants(&all, e); err != nil {
+			return nil, nil, err
 		}
-		list[i] = &consts[i]
 	}
-	return list, toks, nil
+	list = make([]plan.Expr, len(all.consts))
+	for i := range list {
+		list[i] = &all.consts[i]
+	}
+	return list, all.toks, nil
 }
 
-// appendConstant appends the value of the constant at token i, or the values of a parameter, and
-// their token.
-func (b *binder) appendConstant(values []column.Value, toks []int, i int) ([]column.Value, []int, error) {
-	if b.Kind(i) == syntax.ParamToken && b.params[i].List != nil {
-		list := b.params[i].List
-		return append(values, list...), append(toks, slices.Repeat([]int{i}, len(list))...), nil
+// addConstants adds the values of an *ast.Literal or *ast.Constants.
+func (b *binder) addConstants(to *constantList, e ast.Expr) error {
+	if l, ok := e.(*ast.Literal); ok {
+		return b.addLiteral(to, l)
 	}
-	v, err := b.constantAt(i)
-	return append(values, v), append(toks, i), err
+	for l := range b.Constants(start(e)) {
+		if len(to.toks)&0xffff == 0 && b.ctx.Err() != nil {
+			return b.ctx.Err()
+		}
+		if err := b.addLiteral(to, &l); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addLiteral adds the value of a constant, or the values of a parameter.
+func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
+	values := make([]column.Value, 1)
+	if l.Kind == ast.Param && b.params[l.Lo].List != nil {
+		values = b.params[l.Lo].List
+	} else if values[0], err = b.valueOf(l); err != nil {
+		return err
+	}
+	for _, v := range values {
+		c := plan.Const{Value: v}
+		if v.Type == column.String {
+			c.Kind = b.kindOf(l)
+		}
+		to.consts, to.toks = append(to.consts, c), append(to.toks, l.Lo)
+	}
+	return nil
 }
 
 // row sets values to a row of constants, which opens at token i, for the given columns.
-func (b *binder) row(values []column.Value, i int, into collate.Schema) (err error) {
+func (b *binder) row(values []column.Value, i int, into collate.Schema) error {
 	n, columns := 0, into.Columns
-	for at, end := i+1, b.Mate(i); at < end; at++ {
-		if n++; n <= len(columns) {
-			v, of := &values[n-1], &columns[n-1]
-			b.wantAt(at, into.Type(n-1))
-			b.longNumbers = into.Kinds.At(n - 1).Of.IsNumber()
-			*v, err = b.constantAt(at)
-			b.longNumbers = false
-			if err != nil {
+	for l := range b.Constants(i) {
+		if n < len(columns) {
+			if err := b.storeLiteral(&values[n], &l, columns[n].Name, into.Type(n)); err != nil {
 				return err
 			}
-			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {
-				*v = d
-			}
-			t := into.Type(n - 1)
-			if b.Kind(at) == syntax.ParamToken && b.zone.exists() && t.Of.IsTime() {
-				*v = b.paramInZone(at, t)
-			}
-			hasTimes := t.Of.IsTime() || b.zone.exists() && t.HasTimes()
-			isSpelled := (hasTimes || t.IsList()) && b.Kind(at) != syntax.ParamToken || t.Is(blobType) && b.Kind(at) == syntax.StringToken
-			if b.strictCasts() && (v.Type != t.Seen().Storage || isSpelled) {
-				c := &plan.Const{Value: *v}
-				if b.Kind(at) != syntax.ParamToken {
-					c = b.numberConst(*v, b.Value(b.AfterConstant(at)-1))
-				}
-				x, err := b.stored(c, t)
-				if err == nil {
-					*v, err = eval.Constant(x)
-				}
-				if err != nil {
-					return b.Wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
-				}
-			}
-			if plain := b.Kind(at) == syntax.NumberToken || b.Kind(at) == syntax.StringToken; !plain || v.Type != of.Type || t.StoresDigits() || t.Is(uuidType) {
-				if *v, err = t.Convert(*v); err != nil {
-					return b.Wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
-				}
-				*v = b.withWrittenScale(*v, t, b.AfterConstant(at)-1)
-			}
 		}
-		at = b.AfterConstant(at)
+		n++
 	}
 	if n != len(columns) {
 		return b.CodedErrorf(sqlstate.SyntaxError, i, "", "a row has %s, for %s", syntax.Count(n, "value"),
 			syntax.Count(len(columns), "column"))
 	}
+	return nil
+}
+
+// storeLiteral sets v to what a column with a name and a type stores for l.
+func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t collate.Type) (err error) {
+	b.longNumbers = t.Of.IsNumber()
+	*v, err = b.valueOf(l)
+	b.longNumbers = false
+	if err != nil {
+		return err
+	}
+	at, isParam := l.Lo, l.Kind == ast.Param
+	if isParam {
+		b.wantAt(at, t)
+		if d, ok := b.duration(at); ok && t.Of == column.Interval {
+			*v = d
+		} else if b.zone.exists() && t.Of.IsTime() {
+			*v = b.paramInZone(at, t)
+		}
+	}
+	hasTimes := t.Of.IsTime() || b.zone.exists() && t.HasTimes()
+	isBytes := l.Kind == ast.String && t.Is(blobType)
+	isSpelled := !isParam && (hasTimes || t.IsList())
+	needsCast := v.Type != t.Seen().Storage || isSpelled || isBytes
+	if needsCast && b.strictCasts() {
+		c := &plan.Const{Value: *v}
+		if !isParam {
+			c = b.numberConst(*v, l.Value())
+		}
+		x, err := b.stored(c, t)
+		if err == nil {
+			*v, err = eval.Constant(x)
+		}
+		if err != nil {
+			return b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+		}
+	}
+	isPlain := l.Kind == ast.Number && l.Prefix == "" || l.Kind == ast.String
+	fits := v.Type == t.Storage && !t.StoresDigits() && !t.Is(uuidType)
+	if isPlain && fits {
+		return nil
+	}
+	if *v, err = t.Convert(*v); err != nil {
+		return b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+	}
+	*v = withWrittenScale(*v, t, l)
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/times"
@@ -230,7 +229,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		y = plan.TypedCall(function.InRange, c.Type, y, &plan.Const{Value: column.FloatValue(-limit)}, &plan.Const{Value: column.FloatValue(limit)})
 	case narrow && name != "" && y.Type() == column.Int:
 		y = within(y, column.IntValue(least), column.IntValue(most), false)
-	case name == "int8" && isSmall(y) && b.Kind(start(e.X)) != syntax.ParamToken:
+	case name == "int8" && isSmall(y) && !b.isParam(start(e.X)):
 		y = &plan.Cast{X: y, To: column.Int}
 	case c.Is(floatType) && !isDouble(y):
 		y = asDouble(y)

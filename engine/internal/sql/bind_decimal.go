@@ -39,17 +39,6 @@ func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
 	return plan.TypedCall(function.AsWhole, whole, plan.Convert(x, column.Float), x)
 }
 
-// keepsDigits reports whether the number at token i is compared with or cast to a type that may
-// have more digits than INT and FLOAT.
-func (b *binder) keepsDigits(i int) bool {
-	cast := b.Is(i+1, "as") && (b.Is(i-2, "cast", "try_cast") || b.Is(i-3, "cast", "try_cast")) // perhaps with a sign
-	if b.longNumbers || !cast && !b.IsOp(i+1, "::") {
-		return b.longNumbers
-	}
-	named, _ := collate.Lookup(b.Value(i+2), b.Vocabulary())
-	return named.Exact || named.Of.IsNumber()
-}
-
 // withDecimals returns the two sides of a set operation with one type in the columns where a
 // DECIMAL meets other exact numbers.
 func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {

@@ -7,7 +7,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 )
@@ -52,7 +51,7 @@ func (b *binder) decimalParams(xs []plan.Expr) {
 // decimalsInList is decimalParams for the constants and tokens that inConstants returns.
 func (b *binder) decimalsInList(list []plan.Expr, toks []int) {
 	for i, tok := range toks {
-		if b.Kind(tok) == syntax.ParamToken && !b.params[tok].Typed {
+		if b.isParam(tok) && !b.params[tok].Typed {
 			list[i] = parsedDecimal(list[i].(*plan.Const))
 		}
 	}

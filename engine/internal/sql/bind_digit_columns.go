@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/sor"
@@ -43,11 +43,11 @@ func (b *binder) storedDigits(x plan.Expr) (plan.Expr, error) {
 	return number, nil
 }
 
-// withWrittenScale returns v, which a column of the type t stores for the constant that ends with
-// token at. If the column has display scales, it adds the zeros that the constant ends with.
-func (b *binder) withWrittenScale(v column.Value, t collate.Type, at int) column.Value {
-	if t.AnyScale && t.StoresDigits() && v.Valid && b.Kind(at) == syntax.NumberToken {
-		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(b.Value(at))))
+// withWrittenScale returns v, which a column of the type t stores for l. If the column has display
+// scales, it adds the zeros that l ends with.
+func withWrittenScale(v column.Value, t collate.Type, l *ast.Literal) column.Value {
+	if t.AnyScale && t.StoresDigits() && v.Valid && l.Kind == ast.Number {
+		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(l.Value())))
 	}
 	return v
 }

@@ -208,11 +208,9 @@ func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
 	case "NOT":
 		return b.not(e.X, sc)
 	case "-":
-		if v, ok := e.X.(*ast.Literal); ok {
-			if i := v.Hi; b.Kind(i) == syntax.NumberToken {
-				n, err := b.number(i, "-")
-				return b.numberConst(n, b.Value(i)), err
-			}
+		if l := ast.LiteralOf(e.X, ast.Number); l != nil {
+			n, err := b.number(l, "-")
+			return b.numberConst(n, l.Value()), err
 		}
 	}
 	x, err := b.expr(e.X, sc)

@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -60,9 +59,9 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 
 // distance returns the value of a distance. An integer that is too large for INT is a FLOAT.
 func (b *binder) distance(x ast.Expr, sc *scope) (column.Value, error) {
-	if l, ok := ast.Bare(x).(*ast.Literal); ok && b.Kind(l.Lo) == syntax.NumberToken {
-		if f, _ := strconv.ParseFloat(b.Value(l.Lo), 64); f > math.MaxInt64/2 {
-			if v, err := b.number(l.Lo, ""); err == nil {
+	if l := ast.LiteralOf(ast.Bare(x), ast.Number); l != nil {
+		if f, _ := strconv.ParseFloat(l.Value(), 64); f > math.MaxInt64/2 {
+			if v, err := b.number(l, ""); err == nil {
 				return v, nil
 			}
 			return column.FloatValue(min(f, math.MaxFloat64)), nil
@@ -169,7 +168,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 func (b *binder) farTime(key plan.Expr, sign string, by ast.Expr, sc *scope) plan.Expr {
 	at, unit := start(by), "DAY"
 	if iv, ok := by.(*ast.Interval); ok {
-		by, unit = iv.X, b.Value(iv.Hi)
+		by, unit = iv.X, iv.Text
 	}
 	parts := strings.Fields(unit) // INTERVAL '1 year 2 days'
 	if by != nil {

@@ -51,7 +51,7 @@ func (b *binder) wantAt(i int, t collate.Type) {
 }
 
 func (b *binder) isOpenAt(i int) bool {
-	return b.inference != nil && b.Kind(i) == syntax.ParamToken && b.inference.types[b.params[i].Index].IsUnknown()
+	return b.inference != nil && b.isParam(i) && b.inference.types[b.params[i].Index].IsUnknown()
 }
 
 // want gives a type to those of es that are open.
@@ -82,7 +82,7 @@ func (b *binder) isOpen(e ast.Expr) bool {
 	if b.inference == nil {
 		return false
 	} else if l, ok := e.(*ast.Literal); ok {
-		return b.isOpenAt(l.Lo) || b.Is(l.Lo, "null")
+		return b.isOpenAt(l.Lo) || l.Kind == ast.Null
 	}
 	parts := alike(e)
 	return len(parts) > 0 && !slices.ContainsFunc(parts, func(e ast.Expr) bool { return !b.isOpen(e) })

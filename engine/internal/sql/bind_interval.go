@@ -21,16 +21,16 @@ var shifts = map[string]string{"+": "DATE_ADD", "-": "DATE_SUB"}
 // interval binds an INTERVAL as a value.
 func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	if iv.X == nil {
-		return b.intervalAt(iv.Hi)
+		return b.intervalAt(iv.Text, iv.Hi)
 	}
 	n, err := b.expr(iv.X, sc)
 	if err == nil {
-		err = b.checkUnit("DATE_ADD", b.Value(iv.Hi), iv.Hi)
+		err = b.checkUnit("DATE_ADD", iv.Text, iv.Hi)
 	}
 	if err != nil {
 		return nil, err
 	}
-	x := plan.IntervalOf(b.unitCount(n, b.Value(iv.Hi)), b.Value(iv.Hi))
+	x := plan.IntervalOf(b.unitCount(n, iv.Text), iv.Text)
 	if _, constant := n.(*plan.Const); constant {
 		if v, err := eval.Constant(x); err == nil && v.Valid {
 			return &plan.Const{Value: v, Kind: collate.Interval}, nil
@@ -39,12 +39,12 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	return x, nil
 }
 
-// intervalAt returns the interval in the string at token tok.
-func (b *binder) intervalAt(tok int) (plan.Expr, error) {
-	iv, ok := times.ParseInterval(b.signedParts(b.Value(tok)))
+// intervalAt returns the interval in text, which stands at token tok.
+func (b *binder) intervalAt(text string, tok int) (plan.Expr, error) {
+	iv, ok := times.ParseInterval(b.signedParts(text))
 	if !ok {
 		return nil, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, tok, syntax.UnitsHint, "'%s' is not an interval",
-			b.Value(tok))
+			text)
 	}
 	return &plan.Const{Value: column.StringValue(iv.String()), Kind: collate.Interval}, nil
 }
@@ -63,22 +63,22 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	}
 	unit := iv.Hi
 	if iv.X == nil {
-		return b.shiftByText(name, d, unit, at)
+		return b.shiftByText(name, d, iv.Text, unit, at)
 	}
 	n, err := b.expr(iv.X, sc)
 	if err != nil {
 		return nil, err
 	}
-	return b.shiftBy(name, d, b.unitCount(n, b.Value(unit)), b.Value(unit), unit, at)
+	return b.shiftBy(name, d, b.unitCount(n, iv.Text), iv.Text, unit, at)
 }
 
-// shiftByText binds date + INTERVAL '1 month 7 days', whose string is token tok.
-func (b *binder) shiftByText(name string, d plan.Expr, tok, at int) (plan.Expr, error) {
-	n, unit, _ := strings.Cut(b.Value(tok), " ")
+// shiftByText binds date + INTERVAL '1 month 7 days', whose text stands at token tok.
+func (b *binder) shiftByText(name string, d plan.Expr, text string, tok, at int) (plan.Expr, error) {
+	n, unit, _ := strings.Cut(text, " ")
 	if _, err := strconv.ParseInt(n, 10, 64); err == nil && function.IsUnit(unit) {
 		return b.shiftBy(name, d, &plan.Const{Value: column.StringValue(n)}, strings.TrimSpace(unit), tok, at)
 	}
-	iv, err := b.intervalAt(tok)
+	iv, err := b.intervalAt(text, tok)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error)
 				n = constant(column.IntValue(whole))
 			}
 		}
-		return n, constant(column.StringValue(strings.ToUpper(b.Value(iv.Hi)))), err
+		return n, constant(column.StringValue(strings.ToUpper(iv.Text))), err
 	}
 	if len(args) < 3 {
 		return nil, nil, nil

@@ -9,26 +9,24 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// kindAt returns the kind of the constant or parameter that begins at token i.
-func (b *binder) kindAt(i int) collate.Kind {
-	word := ""
+// kindOf returns the kind of a literal or parameter whose value is a STRING.
+func (b *binder) kindOf(l *ast.Literal) collate.Kind {
 	switch {
-	case b.Kind(i) == syntax.ParamToken:
-		return b.params[i].Kind
-	case b.Kind(i) == syntax.NumberToken: // if it is a STRING at all
+	case l.Kind == ast.Param:
+		return b.params[l.Lo].Kind
+	case l.Kind == ast.Number && l.Prefix == "":
 		return collate.Kind{Of: column.LongDigits, Point: '.'}
-	case b.Kind(i) == syntax.HexToken:
-		return b.hexKind(i)
-	case b.Kind(i+1) == syntax.StringToken:
-		word = b.Raw(i)
+	case l.Kind == ast.Hex:
+		return b.hexKind(l)
+	case l.Kind == ast.Time:
+		named, _ := collate.Lookup(l.Prefix, 0)
+		return named.Kind
 	}
-	named, _ := collate.Lookup(word, 0)
-	return named.Kind
+	return collate.Kind{}
 }
 
 // withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
@@ -116,12 +114,11 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 
 // width binds the INTERVAL of TIME_BUCKET as a string such as '15 MINUTE'.
 func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
-	unit := iv.Hi
 	if iv.X == nil {
-		return &plan.Const{Value: column.StringValue(b.Value(unit))}, nil
+		return &plan.Const{Value: column.StringValue(iv.Text)}, nil
 	}
 	n, err := b.constant(iv.X, sc)
-	return &plan.Const{Value: column.StringValue(n.String() + " " + b.Value(unit))}, err
+	return &plan.Const{Value: column.StringValue(n.String() + " " + iv.Text)}, err
 }
 
 // The types without a kind, and that of numbers with any number of digits.

@@ -17,9 +17,12 @@ func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, erro
 	lim := &plan.Limit{Input: n}
 	var err error
 	if l.Percent {
-		at := start(l.Rows)
+		at, digits := start(l.Rows), ""
+		if n := ast.LiteralOf(l.Rows, ast.Number); n != nil {
+			digits = n.Value()
+		}
 		inSubquery := outer != nil && (outer != b.cteOuter || plan.HasParams(n))
-		if lim.Percent, err = strconv.ParseFloat(b.Value(at), 64); err != nil || lim.Percent > 100 || inSubquery {
+		if lim.Percent, err = strconv.ParseFloat(digits, 64); err != nil || lim.Percent > 100 || inSubquery {
 			return nil, b.Errorf(at, "write a number of rows", "LIMIT takes up to 100 %%, and none in a subquery")
 		}
 		if lim.Percent > 0 {

@@ -21,17 +21,17 @@ import (
 
 // literal binds a literal or parameter.
 func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
-	x, err := b.constantAt(v.Lo)
+	x, err := b.valueOf(v)
 	if err != nil {
 		return nil, err
 	}
 	c := &plan.Const{Value: x}
 	if x.Type == column.String {
-		c.Kind = b.kindAt(v.Lo)
-	} else if b.Kind(v.Lo) == syntax.NumberToken {
-		c = b.numberConst(x, b.Value(v.Lo))
+		c.Kind = b.kindOf(v)
+	} else if v.Kind == ast.Number {
+		c = b.numberConst(x, v.Value())
 	}
-	if b.Kind(v.Lo) == syntax.ParamToken {
+	if v.Kind == ast.Param {
 		if b.params[v.Lo].IsDecimal() {
 			c = decimalConst(x)
 		}
@@ -43,12 +43,12 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 	return c, nil
 }
 
-// number returns the value of token i, a number, with the given sign.
-func (b *binder) number(i int, sign string) (column.Value, error) {
-	if v, ok := shortNumber(b.Raw(i), sign == "-"); ok {
+// number returns the value of a number with the given sign.
+func (b *binder) number(l *ast.Literal, sign string) (column.Value, error) {
+	if v, ok := shortNumber(l.Text, sign == "-"); ok {
 		return v, nil
 	}
-	s := b.Value(i)
+	i, s, keepsDigits := l.Hi, l.Value(), b.longNumbers || l.Exact
 	if len(s) > 2 && s[0] == '0' && s[1]|0x20 == 'x' {
 		n, err := strconv.ParseInt(sign+s[2:], 16, 64)
 		if err != nil {
@@ -58,7 +58,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 	}
 	if !strings.ContainsAny(s, ".eE") {
 		n, err := strconv.ParseInt(sign+s, 10, 64)
-		if err != nil && b.keepsDigits(i) {
+		if err != nil && keepsDigits {
 			return column.StringValue(sign + s), nil
 		}
 		if long, exact, _ := decimal.Parse(sign + s); err != nil && exact && long.Magnitude() <= decimal.MaxDigits {
@@ -70,7 +70,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		return column.IntValue(n), nil
 	}
 	f, err := strconv.ParseFloat(sign+s, 64)
-	if !strings.ContainsAny(s, "eE") && strings.Trim(s, "0.") != strings.Trim(strconv.FormatFloat(math.Abs(f), 'f', -1, 64), "0.") && b.keepsDigits(i) {
+	if !strings.ContainsAny(s, "eE") && strings.Trim(s, "0.") != strings.Trim(strconv.FormatFloat(math.Abs(f), 'f', -1, 64), "0.") && keepsDigits {
 		return column.StringValue(sign + s), nil
 	}
 	if err != nil || math.IsInf(f, 0) {

@@ -206,7 +206,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	}
 	g := plan.Agg{Func: function.GroupConcat, Distinct: e.Distinct, Separator: ","}
 	if e.Separator != nil {
-		g.Separator = b.Value(e.Separator.Lo)
+		g.Separator, _ = b.stringOf(e.Separator)
 	} else if len(args) == 2 && f == function.GroupConcat {
 		if isConstant(args[1]) && b.hasTyped(written[1]) {
 			v, _ := b.constant(written[1], inner)

@@ -18,6 +18,12 @@ func (b *binder) bindParams(args []syntax.Arg) (err error) {
 	return err
 }
 
+// isParam reports whether a parameter stands at token i.
+func (b *binder) isParam(i int) bool {
+	_, ok := b.params[i]
+	return ok
+}
+
 // isSlice reports whether x is a parameter whose value is a slice.
 func (b *binder) isSlice(x plan.Expr) bool {
 	c, _ := x.(*plan.Const)
@@ -27,11 +33,11 @@ func (b *binder) isSlice(x plan.Expr) bool {
 
 // duration returns the interval of token i, if that is a parameter whose value is a time.Duration.
 func (b *binder) duration(i int) (_ column.Value, ok bool) {
-	if b.Kind(i) != syntax.ParamToken {
+	a := b.params[i]
+	if a.Kind.Of != column.Interval || a.Value.Type != column.Int {
 		return column.Value{}, false
 	}
-	a := b.params[i]
-	return column.StringValue(times.Interval{Micros: a.Value.Int / 1000}.String()), a.Kind.Of == column.Interval && a.Value.Type == column.Int
+	return column.StringValue(times.Interval{Micros: a.Value.Int / 1000}.String()), true
 }
 
 // withDurations returns args with an interval for each time.Duration, if they have a time.

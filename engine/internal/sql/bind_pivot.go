@@ -94,10 +94,9 @@ func (b *binder) nameOf(it *ast.Item) string {
 		}
 		return strings.Join(names, "_")
 	}
-	switch at := it.X.Place(); {
-	case at.Lo < at.Hi:
+	if at := it.X.Place(); at.Lo < at.Hi {
 		return b.textOf(it.X)
-	case b.Is(at.Lo, "null"):
+	} else if ast.LiteralOf(it.X, ast.Null) != nil {
 		return "NULL"
 	}
 	return b.Value(start(it.X))
@@ -169,7 +168,7 @@ func (b *binder) hasValue(key, value ast.Expr, sc *scope) (conds []ast.Expr, err
 			v = &ast.Value{Span: n.Span, Value: column.StringValue(n.Name)}
 		}
 		equal := &ast.Compare{Span: keys[i].Place(), Op: "<=>", Left: keys[i], Right: v}
-		if _, known := v.(*ast.Value); known || b.Kind(v.Place().Lo) == syntax.StringToken && v.Place().Lo == v.Place().Hi {
+		if _, known := v.(*ast.Value); known || ast.LiteralOf(v, ast.String) != nil {
 			equal.Op = "=" // it is not NULL, and this is faster
 		}
 		conds = append(conds, equal)

@@ -204,32 +204,32 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 	_, enclosed := e.(*ast.Paren)
 	e = ast.Bare(e)
 	if u, ok := e.(*ast.Unary); ok && clause == inOrderBy {
-		if v, ok := u.X.(*ast.Literal); ok && s.Kind(v.Hi) == syntax.NumberToken {
-			s.warn("ORDER BY " + u.Op + s.Raw(v.Hi) + " does not sort: write DESC after the column")
+		if v := ast.LiteralOf(u.X, ast.Number); v != nil {
+			s.warn("ORDER BY " + u.Op + v.Text + " does not sort: write DESC after the column")
 		}
 	}
 	if p, ok := e.(*ast.Position); ok && clause != inGroupBy {
-		e = &ast.Literal{Span: p.Span}
+		e = p.Number
 	}
 	v, ok := e.(*ast.Literal)
 	if !ok {
 		return -1, nil
 	}
-	i := v.Hi
-	if clause == inOrderBy && (s.Kind(i) == syntax.StringToken || s.Kind(i) == syntax.ParamToken) {
-		s.warn("ORDER BY " + s.Raw(i) + " does not sort: a string or parameter is no column")
+	isString := v.Kind == ast.String || v.Kind == ast.Time
+	if clause == inOrderBy && (isString || v.Kind == ast.Param) {
+		s.warn("ORDER BY " + s.textOf(v) + " does not sort: a string or parameter is no column")
 	}
-	if s.Kind(i) != syntax.NumberToken {
+	if v.Kind != ast.Number {
 		return -1, nil
 	}
-	n, err := strconv.Atoi(s.Raw(i))
+	n, err := strconv.Atoi(v.Text)
 	if err != nil || n < 1 || n > len(s.items) {
 		if enclosed && clause == inOrderBy {
-			s.warn("ORDER BY (" + s.Raw(i) + ") does not sort: no column has this number")
+			s.warn("ORDER BY (" + v.Text + ") does not sort: no column has this number")
 			return -1, nil
 		}
-		return -1, s.CodedErrorf(sqlstate.InvalidColumnReference, i, "", "%s %s: the SELECT list has %s", clause,
-			s.Raw(i), syntax.Count(len(s.items), "column"))
+		return -1, s.CodedErrorf(sqlstate.InvalidColumnReference, v.Hi, "", "%s %s: the SELECT list has %s", clause,
+			v.Text, syntax.Count(len(s.items), "column"))
 	}
 	return n - 1, nil
 }

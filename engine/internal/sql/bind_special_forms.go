@@ -82,14 +82,17 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	}
 	x = b.now(x)
 	for _, e := range args[1:] {
-		at := start(e)
-		if v, ok := e.(*ast.Literal); !ok || !b.IsString(v.Hi) {
+		at, text, isString := start(e), "", false
+		if l, ok := e.(*ast.Literal); ok {
+			text, isString = b.stringOf(l)
+		}
+		if !isString {
 			return nil, b.Errorf(at, "write date + INTERVAL n unit", "%s takes a date, and strings such as '-7 days'", name)
 		}
-		if unit, ok := strings.CutPrefix(strings.ToLower(b.Value(at)), "start of "); ok {
+		if unit, ok := strings.CutPrefix(strings.ToLower(text), "start of "); ok {
 			x, err = b.apply(at, "DATE_TRUNC", &plan.Const{Value: column.StringValue(unit)}, x)
 		} else {
-			x, err = b.shiftByText("DATE_ADD", x, at, at)
+			x, err = b.shiftByText("DATE_ADD", x, text, at, at)
 		}
 		if err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -18,9 +19,9 @@ var (
 	zonedType = collate.WithZone.Type()
 )
 
-// hexKind returns the kind of the literal x'…' at token i. It is a BLOB if it cannot be text.
-func (b *binder) hexKind(i int) collate.Kind {
-	if v, err := b.constantAt(i); err == nil && !utf8.ValidString(v.Str) {
+// hexKind returns the kind of the literal x'…'. It is a BLOB if it cannot be text.
+func (b *binder) hexKind(l *ast.Literal) collate.Kind {
+	if v, err := b.valueOf(l); err == nil && !utf8.ValidString(v.Str) {
 		return blobType.Kind
 	}
 	return collate.Kind{}

@@ -55,7 +55,7 @@ func TextForUnknown(types []collate.Type) {
 	}
 }
 
-func (b *binder) isTyped(i int) bool { return b.Kind(i) == syntax.ParamToken && b.params[i].Typed }
+func (b *binder) isTyped(i int) bool { return b.params[i].Typed }
 
 // hasTyped reports whether a typed parameter is written in e.
 func (b *binder) hasTyped(e ast.Expr) bool {

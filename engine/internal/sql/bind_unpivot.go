@@ -116,8 +116,8 @@ func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error)
 		}
 		var items []item
 		for _, x := range parts {
-			if l, ok := x.(*ast.Literal); ok && s.Kind(l.Lo) == syntax.StringToken {
-				x = &ast.Name{Span: l.Span, Name: s.Value(l.Lo)}
+			if l := ast.LiteralOf(x, ast.String); l != nil {
+				x = &ast.Name{Span: l.Span, Name: l.Text}
 			}
 			more, err := s.listItems(&ast.Item{X: x, Columns: written.Columns}, s.scope(inUnpivot))
 			if err != nil {

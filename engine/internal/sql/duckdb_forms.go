@@ -86,7 +86,7 @@ func (b *binder) dateParts(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) != 2 {
 		return nil, nil
 	}
-	if l, ok := e.Args[0].(*ast.Literal); ok && !b.Is(l.Lo, "null") {
+	if l, ok := e.Args[0].(*ast.Literal); ok && l.Kind != ast.Null {
 		return nil, nil
 	}
 	xs, err := b.exprs(e.Args, sc)

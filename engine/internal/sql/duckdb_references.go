@@ -121,7 +121,7 @@ func (b *binder) unpackAll(es []ast.Expr, named bool, sc *scope) (all []ast.Expr
 
 // columnAt binds #n, which counts the columns of FROM.
 func (b *binder) columnAt(e *ast.Position, sc *scope) (plan.Expr, error) {
-	n, _ := strconv.Atoi(b.Raw(e.Hi))
+	n, _ := strconv.Atoi(e.Number.Text)
 	for i, c := range sc.cols {
 		if !c.system {
 			b.noteColumn(&sc.cols[i], e.Lo, false)
@@ -131,7 +131,7 @@ func (b *binder) columnAt(e *ast.Position, sc *scope) (plan.Expr, error) {
 			}
 		}
 	}
-	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, e.Lo, "", "FROM has no column #%s", b.Raw(e.Hi))
+	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, e.Lo, "", "FROM has no column #%s", e.Number.Text)
 }
 
 // reference binds alias.x or schema.table.column. It returns nil for other names.

@@ -242,8 +242,8 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Interval:
 		return "interval", true
 	case *ast.Literal:
-		if e.Lo < e.Hi && b.Kind(e.Lo) == syntax.WordToken {
-			return b.typeName(b.Value(e.Lo)), true
+		if e.Kind == ast.Time {
+			return b.typeName(strings.ToLower(e.Prefix)), true
 		}
 	case *ast.Subquery:
 		if e.Exists || e.Array {

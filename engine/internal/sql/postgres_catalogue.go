@@ -114,7 +114,7 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		}
 	case *ast.Compare:
 		c := *e
-		if alias := b.aliasType(e.Left); pgcatalog.IsAlias(alias) && b.Kind(start(e.Right)) == syntax.StringToken && start(e.Right) == e.Hi {
+		if pgcatalog.IsAlias(b.aliasType(e.Left)) && ast.LiteralOf(e.Right, ast.String) != nil && e.Escape == nil {
 			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
 		} else if isRegproc(e.Left) && b.textOf(e.Right) == "0" {
 			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function

@@ -165,11 +165,11 @@ func (r *renamer) sequence(c *ast.Call) {
 	if cast, ok := arg.(*ast.Cast); ok && strings.EqualFold(cast.Type.Word, "regclass") {
 		arg = ast.Bare(cast.X)
 	}
-	at := start(arg)
-	if _, ok := arg.(*ast.Literal); !ok || r.Kind(at) != syntax.StringToken {
+	at, written := start(arg), ast.LiteralOf(arg, ast.String)
+	if written == nil {
 		return
 	}
-	_, name := names.KindOf(r.rename(names.Sequence.Of(pgcatalog.ParseName(r.Value(at)))))
+	_, name := names.KindOf(r.rename(names.Sequence.Of(pgcatalog.ParseName(written.Text))))
 	if name == "" {
 		return
 	}

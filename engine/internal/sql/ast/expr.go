@@ -2,7 +2,7 @@ package ast
 
 import "github.com/eau2db/eau2/column"
 
-// Expr is one of the nodes in this file and in nested.go.
+// Expr is one of the nodes in this file, literal.go and nested.go.
 type Expr = Node
 
 // Name is the name of a column, table or anything else. Qualifiers are the names before it.
@@ -12,16 +12,13 @@ type Name struct {
 	Name       string
 }
 
-// Literal is a number, string, parameter, TRUE, FALSE, NULL or DATE '…'. Its tokens have the value.
-type Literal struct{ Span }
-
 // Value is a constant that the text implies, such as the 1 of FETCH FIRST ROW ONLY.
 type Value struct {
 	Span
 	Value column.Value
 }
 
-// Constants is a long list of constants in parentheses. Its tokens have the values.
+// Constants is a long list of constants in parentheses. Package syntax reads them on demand.
 type Constants struct{ Span }
 
 // Star is *, t.*, or * EXCLUDE (a) REPLACE (x AS b).
@@ -142,7 +139,8 @@ type Cast struct {
 // Interval is INTERVAL x unit, whose last token is the unit. X is nil in INTERVAL '7 days'.
 type Interval struct {
 	Span
-	X Expr
+	X    Expr
+	Text string // the unit; without X, the string
 }
 
 // Subquery is (SELECT …), EXISTS (SELECT …) or ARRAY(SELECT …).
@@ -167,5 +165,8 @@ type Unpack struct {
 	Item *Item
 }
 
-// Position is #1: a column by its number, which is the last token.
-type Position struct{ Span }
+// Position is #1: a column by its number.
+type Position struct {
+	Span
+	Number *Literal
+}

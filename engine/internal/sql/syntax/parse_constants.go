@@ -1,5 +1,12 @@
 package syntax
 
+import (
+	"iter"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
 // Long lists of constants get no nodes in the syntax tree, which would take many times their
 // size. Their values are read from the tokens: those of IN, and the rows of INSERT.
 
@@ -11,16 +18,16 @@ const longList = 200
 func (s *Tokens) constants(i int) bool {
 	end := s.Mate(i)
 	for i++; i < end; i++ {
-		if i = s.AfterConstant(i); i < 0 || i < end && s.Kind(i) != CommaToken {
+		if i = s.afterConstant(i); i < 0 || i < end && s.Kind(i) != CommaToken {
 			return false
 		}
 	}
 	return i > 0
 }
 
-// AfterConstant returns the token after the constant or parameter at token i, or -1 if there is
+// afterConstant returns the token after the constant or parameter at token i, or -1 if there is
 // none.
-func (s *Tokens) AfterConstant(i int) int {
+func (s *Tokens) afterConstant(i int) int {
 	switch s.Kind(i) {
 	case NumberToken, StringToken, HexToken, ParamToken:
 		return i + 1
@@ -37,4 +44,73 @@ func (s *Tokens) AfterConstant(i int) int {
 		}
 	}
 	return -1
+}
+
+// Constants returns those of the ast.Constants or ast.InsertedRow that begins at token open.
+func (s *Tokens) Constants(open int) iter.Seq[ast.Literal] {
+	return func(yield func(ast.Literal) bool) {
+		for i, end := open+1, s.Mate(open); i < end; i += 2 {
+			l := ast.Literal{Span: ast.Span{Lo: i}}
+			if i+1 < end && s.List[i+1].kind != CommaToken {
+				i++
+			}
+			l.Hi = i
+			s.fillLiteral(&l)
+			if !yield(l) {
+				return
+			}
+		}
+	}
+}
+
+// fillLiteral sets the kind and the texts of l, whose span is one token, or two with a prefix.
+func (s *Tokens) fillLiteral(l *ast.Literal) {
+	t := &s.List[l.Hi]
+	switch raw := s.Source[t.Pos:t.End]; t.kind {
+	case NumberToken:
+		l.Kind, l.Text = ast.Number, raw
+	case StringToken, DoubleQuotedToken:
+		l.Kind, l.Text = ast.String, unquote(raw, s.escapes, s.Dialect)
+	case HexToken:
+		l.Kind, l.Text = ast.Hex, raw[len("x'"):len(raw)-1]
+	case ParamToken:
+		l.Kind = ast.Param
+	default:
+		switch {
+		case KeywordIn(raw, "null"):
+			l.Kind, l.Text = ast.Null, "NULL"
+		case KeywordIn(raw, "true"):
+			l.Kind, l.Text = ast.True, raw
+		default:
+			l.Kind, l.Text = ast.False, raw
+		}
+	}
+	if l.Lo < l.Hi {
+		l.Prefix = s.Raw(l.Lo)
+		if l.Kind == ast.String {
+			l.Kind = ast.Time
+		}
+	}
+}
+
+// literal reads one token as a literal.
+func (p *queryParser) literal() *ast.Literal { return p.literalOf(1) }
+
+// literalOf reads n tokens as a literal.
+func (p *queryParser) literalOf(n int) *ast.Literal {
+	p.i += n
+	l := &ast.Literal{Span: p.span(p.i - n)}
+	p.fillLiteral(l)
+	l.Exact = l.Kind == ast.Number && p.isCastExactly(l.Hi)
+	return l
+}
+
+// isCastExactly returns Literal.Exact for the number at token i, which may have a sign.
+func (s *Tokens) isCastExactly(i int) bool {
+	inCast := s.Is(i+1, "as") && (s.Is(i-2, "cast", "try_cast") || s.Is(i-3, "cast", "try_cast"))
+	if !inCast && !s.IsOp(i+1, "::") {
+		return false
+	}
+	named, _ := collate.Lookup(s.Value(i+2), s.Vocabulary())
+	return named.Exact || named.Of.IsNumber()
 }

@@ -238,12 +238,6 @@ func (p *queryParser) castType() *ast.Type {
 	return t
 }
 
-// literal reads one token as a literal.
-func (p *queryParser) literal() *ast.Literal {
-	p.i++
-	return &ast.Literal{Span: p.span(p.i - 1)}
-}
-
 // primary reads an operand without operators.
 func (p *queryParser) primary() ast.Expr {
 	lo := p.i
@@ -257,8 +251,8 @@ func (p *queryParser) primary() ast.Expr {
 	case p.startsUnpack(lo):
 		return p.unpack()
 	case p.IsOp(lo, "#") && p.Kind(lo+1) == NumberToken:
-		p.i += 2
-		return &ast.Position{Span: p.span(lo)}
+		p.i++
+		return &ast.Position{Number: p.literal(), Span: p.span(lo)}
 	case k == OpenToken:
 		return p.parens()
 	case k == BracketToken:
@@ -365,8 +359,7 @@ func (p *queryParser) keyword() ast.Expr {
 		}
 	case "date", "time", "timestamp", "timestamptz", "datetime":
 		if next == StringToken {
-			p.i += 2
-			return &ast.Literal{Span: p.span(lo)}
+			return p.literalOf(2)
 		}
 	case "grouping":
 		if p.Is(lo+1, "sets") && p.Kind(lo+2) == OpenToken {
@@ -426,7 +419,7 @@ func (p *queryParser) interval() ast.Expr {
 	default:
 		return nil
 	}
-	v.Span = p.span(lo)
+	v.Span, v.Text = p.span(lo), p.Value(p.i-1)
 	return v
 }
 

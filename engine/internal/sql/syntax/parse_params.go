@@ -126,9 +126,9 @@ func (s *Tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 // of a file it has a format.
 const unknownString = "?.csv"
 
-// paramString returns the string that token i, a parameter, stands for where only a string is
+// ParamString returns the string that token i, a parameter, stands for where only a string is
 // allowed, such as the name of a file.
-func (s *Tokens) paramString(i int) (text string, ok bool) {
+func (s *Tokens) ParamString(i int) (text string, ok bool) {
 	if !s.parsed {
 		s.parsedArgs = true
 	}

@@ -280,7 +280,7 @@ func (s *Tokens) Value(i int) string {
 	case StringToken, DoubleQuotedToken:
 		return unquote(s.Raw(i), s.escapes, s.Dialect)
 	case ParamToken:
-		text, _ := s.paramString(i)
+		text, _ := s.ParamString(i)
 		return text
 	}
 	return ""
@@ -294,7 +294,7 @@ func (s *Tokens) IsName(i int) bool {
 // IsString reports whether token i can be a string, in a place where no name can stand.
 func (s *Tokens) IsString(i int) bool {
 	if s.Kind(i) == ParamToken {
-		_, ok := s.paramString(i)
+		_, ok := s.ParamString(i)
 		return ok
 	}
 	return s.Kind(i) == StringToken || s.Kind(i) == DoubleQuotedToken
