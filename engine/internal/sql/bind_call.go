@@ -484,10 +484,11 @@ func ifForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 // coalesceForm binds COALESCE(a, …) and IFNULL(a, b). If an argument after the first is not a
 // column or constant, it returns a CASE, which evaluates the argument only if needed. The argument
 // could fail or take long.
-func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+func coalesceForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, args, name := call.Lo, call.Args, writtenName(call)
 	minArgs, most := 1, 1<<20
 	usage := "COALESCE(a, …)"
-	if !b.Is(tok, "coalesce") {
+	if name != "COALESCE" {
 		minArgs, most, usage = 2, 2, "IFNULL(a, b)"
 	}
 	if err := b.wantArgs(tok, minArgs, most, args, usage); err != nil {
@@ -535,7 +536,7 @@ func nullIfForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	eq, err := b.compare("=", xs[0], xs[1], tok)
+	eq, err := b.compare(equalInNullIf, xs[0], xs[1], tok)
 	if err != nil {
 		return nil, err
 	}

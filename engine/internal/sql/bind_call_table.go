@@ -91,7 +91,8 @@ func newCallTable(rules *syntax.Rules) callTable {
 	if rules.StrictFunctions {
 		t.native("ARRAY_TO_JSON", "ROW_TO_JSON", "TO_JSONB")
 		t.arguments((*binder).factors, "*", "/")
-		t.arguments((*binder).typedOperands, "+", "-", "%", "GREATEST", "LEAST")
+		t.arguments((*binder).typedOperands, "+", "-", "%")
+		t.arguments((*binder).orderedOperands, "GREATEST", "LEAST")
 		t.arguments(padLength, "LPAD", "RPAD")
 		t.arguments(trimCharacters, "TRIM", "LTRIM", "RTRIM")
 		t.result(asWritten, "ROUND")
@@ -129,9 +130,9 @@ func newCallTable(rules *syntax.Rules) callTable {
 	t.early(ofBuiltIn((*binder).namedGroups), withAliases("REGEXP_EXTRACT", "REGEXP_EXTRACT_ALL")...)
 	t.early(ofBuiltIn((*binder).seededRand), withAliases("RAND")...)
 
-	t.form(coalesceForm, "COALESCE", "IFNULL", "NVL")
+	t.code(coalesceForm, "COALESCE", "IFNULL", "NVL")
 	t.form(concatForm, "CONCAT")
-	t.form(dateForm, "DATE", "DATETIME")
+	t.code(dateForm, "DATE", "DATETIME")
 	t.form(ifForm, "IF")
 	t.form(isNullForm, "ISNULL")
 	t.form(nullIfForm, "NULLIF")
@@ -193,7 +194,11 @@ func (t callTable) early(bind bindCall, names ...string) {
 }
 
 func (t callTable) form(bind bindForm, names ...string) {
-	t.update(names, func(to *binding) { to.bind = byForm(bind).bind })
+	t.code(byForm(bind).bind, names...)
+}
+
+func (t callTable) code(bind bindCall, names ...string) {
+	t.update(names, func(to *binding) { to.bind = bind })
 }
 
 func (t callTable) scalar(bind bindScalar, names ...string) {

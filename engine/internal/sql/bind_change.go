@@ -205,10 +205,7 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 }
 
 // isDefault reports whether e is the word DEFAULT.
-func (b *binder) isDefault(e ast.Expr) bool {
-	n, ok := e.(*ast.Name)
-	return ok && n.Qualifiers == nil && b.Is(n.Lo, "default")
-}
+func isDefault(e ast.Expr) bool { return ast.IsKeyword(e, "default") }
 
 // assigned binds the value of a column of the table, and converts it. An expression without columns
 // becomes a constant, and then only its value must fit. For e, see valueFor.
@@ -232,7 +229,7 @@ func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
 // default.
 func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err error) {
 	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
-	if e == nil || b.isDefault(e) {
+	if e == nil || isDefault(e) {
 		if b.Target.Defaults == nil || b.Target.Defaults[col] == "" {
 			return &plan.Const{Value: column.Null(t.Storage)}, nil
 		}

@@ -71,13 +71,23 @@ func negate(x plan.Expr, not bool, err error) (plan.Expr, error) {
 
 const compareHint = "write the string as a number, or turn one side into the other's type with CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
 
+// equalInNullIf is = for compare, but the text beside a time need not be one: NULLIF(day, 'n/a').
+const equalInNullIf = "NULLIF"
+
 // compare binds a comparison. The operator is token at.
 func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error) {
 	if b.isSlice(l) && !plan.KindOf(r).IsNested() || b.isSlice(r) && !plan.KindOf(l).IsNested() {
 		return nil, b.Errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
 	}
 	sides := []plan.Expr{l, r}
-	if err := b.comparable(at, sides); err != nil {
+	readsTimes := true
+	switch name {
+	case equalInNullIf:
+		name, readsTimes = "=", false
+	case "<", "<=", ">", ">=":
+		b.warnOfTextOrder(sides)
+	}
+	if err := b.comparable(at, sides, readsTimes); err != nil {
 		return nil, err
 	}
 	if name == "=" || name == "<>" || name == "<=>" {
@@ -382,7 +392,7 @@ const manyInts = 1000
 // comparison, joined by OR.
 func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at int) (plan.Expr, error) {
 	all := append([]plan.Expr{x}, list...)
-	if err := b.comparable(at, all); err != nil {
+	if err := b.comparable(at, all, true); err != nil {
 		return nil, err
 	}
 	if err := b.textsAsNumbers(at, all); err != nil {

@@ -94,7 +94,7 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 		return err
 	}
 	b.uuidLiterals(xs)
-	b.textBesideEnums(at, xs)
+	b.textBesideEnums(xs)
 	b.asFloat32s(xs)
 	b.inOneZone(xs)
 	for i := range xs {
@@ -111,8 +111,8 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	return nil
 }
 
-// comparable is typeLiterals for the operands of a comparison, which may be times, too.
-func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
+// comparable is typeLiterals for the operands of a comparison. With readsTimes, also for times.
+func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error) {
 	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)
@@ -120,7 +120,7 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 		return nil
 	}
 	k := plan.CommonKind(xs...)
-	for i := 0; i < len(xs) && !b.Is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
+	for i := 0; i < len(xs) && readsTimes; i++ {
 		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
 			return b.Wrap(at, "", err)
 		}

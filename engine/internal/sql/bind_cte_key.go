@@ -145,7 +145,7 @@ func (b *binder) groupByKey(w *ast.With, rows *rel) (*rel, error) {
 		}
 		i, _ := sc.find("", name.Name)
 		if i < 0 {
-			return nil, b.unknownColumn(sc, name.Name, name.Hi)
+			return nil, b.unknownColumn(sc, name)
 		}
 		if before := s.Items[i]; before != nil && (!isKey || isKeyAggregate(before)) {
 			return nil, b.Errorf(name.Hi, "", "USING KEY names %s twice", name.Name)

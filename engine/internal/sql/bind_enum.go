@@ -63,17 +63,25 @@ func UnknownType(text string, typ syntax.Ref) error {
 func isEnum(x plan.Expr) bool { return plan.TypeOf(x).IsEnum() }
 
 // textBesideEnums keeps the literals in quotes among xs from becoming values of an enum beside
-// them, under the rule LabelsNeedCasts. Token at is the operator.
-func (b *binder) textBesideEnums(at int, xs []plan.Expr) {
+// them, under the rule LabelsNeedCasts.
+func (b *binder) textBesideEnums(xs []plan.Expr) {
 	if !b.Dialect.Rules().LabelsNeedCasts || !slices.ContainsFunc(xs, isEnum) {
 		return
 	}
 	for i, x := range xs {
-		if !b.isQuoted(x) {
-			continue
+		if b.isQuoted(x) {
+			xs[i] = plan.InDomain(x, stringType.In(collate.Varchar).Kind)
 		}
-		xs[i] = plan.InDomain(x, stringType.In(collate.Varchar).Kind)
-		if syntax.KeywordIn(b.Raw(at), "<", "<=", ">", ">=", "between", "greatest", "least") {
+	}
+}
+
+// warnOfTextOrder warns if xs are to be ordered, and textBesideEnums will make text of them.
+func (b *binder) warnOfTextOrder(xs []plan.Expr) {
+	if !b.Dialect.Rules().LabelsNeedCasts || !slices.ContainsFunc(xs, isEnum) {
+		return
+	}
+	for _, x := range xs {
+		if b.isQuoted(x) {
 			name := names.Show(plan.TypeOf(xs[slices.IndexFunc(xs, isEnum)]).EnumName())
 			b.warn(fmt.Sprintf("an enum is compared with %s as text; %[1]s::%s has the order of the labels", x, name))
 		}

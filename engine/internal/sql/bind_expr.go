@@ -152,7 +152,7 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 	for i := 0; i < len(e.Args); i++ {
 		arg := e.Args[i]
 		x, err := b.expr(arg, sc)
-		if err == nil && i+1 < len(e.Args) && b.IsOp(opAfter(arg), "&&") && plan.KindOf(x).IsList() {
+		if err == nil && i+1 < len(e.Args) && e.Symbols[i] == "&&" && plan.KindOf(x).IsList() {
 			i++
 			x, err = b.ofLists("LIST_HAS_ANY", &bound{Span: arg.Place(), x: x}, e.Args[i], sc)
 		} else if err == nil {
@@ -162,7 +162,7 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 		if err == nil {
 			continue
 		}
-		if bound, ok := err.(*syntax.Error); ok && errors.Is(err, errStringCondition) && b.IsOp(opAfter(e.Args[max(i-1, 0)]), "||") {
+		if bound, ok := err.(*syntax.Error); ok && errors.Is(err, errStringCondition) && e.Symbols[max(i-1, 0)] == "||" {
 			bound.Hint = "|| is OR in the dialect of MySQL: use CONCAT(a, b), or SET dialect = 'standard'"
 		}
 		return nil, err
@@ -239,7 +239,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	if err != nil {
 		e := b.callError(at, err)
 		e.Code = sqlstate.UndefinedFunction
-		e.Msg = fmt.Sprintf("there is no %s%s", b.Raw(at), x.Type())
+		e.Msg = fmt.Sprintf("there is no %s%s", b.textOf(ast.Span{Lo: at, Hi: at}), x.Type())
 		return nil, e
 	}
 	rules := b.Dialect.Rules()

@@ -85,30 +85,30 @@ func (r *rel) as(alias string) *rel {
 }
 
 func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, error) {
-	at, name, written := n.Hi, b.Value(n.Hi), b.Value(n.Hi)
-	switch schema := b.Value(at - 2); {
+	at, name, written := n.Hi, n.Name, n.Name
+	switch last := len(n.Qualifiers) - 1; {
 	case n.Qualifiers == nil:
 	case len(n.Qualifiers) > 2:
 		return nil, b.Errorf(n.Lo, "write schema.table", "the name of a table has too many parts")
-	case strings.EqualFold(schema, "information_schema"):
-		r, err := b.schemaTable(at)
+	case strings.EqualFold(n.Qualifiers[last], "information_schema"):
+		r, err := b.schemaTable(name, at)
 		if err != nil {
 			return nil, err
 		}
 		return r.as(aliasOf(e, name)), nil
-	case !strings.EqualFold(schema, "pg_catalog"):
+	case !strings.EqualFold(n.Qualifiers[last], "pg_catalog"):
 		written = b.WrittenName(n)
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
-	if e.Options != nil && !b.IsFile(at) {
-		return b.tableAt(e, written, at)
+	if e.Options != nil && !n.IsFile() {
+		return b.tableAt(e, n, written)
 	}
 	if r := b.recurring(e.With, n); r != nil {
 		return r.as(aliasOf(e, name)), nil
 	}
-	if n.Qualifiers == nil && !b.IsFile(at) { // main.t is never a CTE
+	if n.Qualifiers == nil && !n.IsFile() { // main.t is never a CTE
 		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
 			if err != nil {
 				return nil, err
@@ -116,15 +116,17 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 			return r.as(aliasOf(e, name)), nil
 		}
 	}
-	if b.Kind(at) == syntax.ParamToken && !b.IsString(at) {
-		return nil, b.Errorf(at, "", "the name of a file is a STRING, not %s", b.Args[at].Value.Type)
+	if n.Spelling == ast.AsParam {
+		if _, ok := b.ParamString(at); !ok {
+			return nil, b.Errorf(at, "", "the name of a file is a STRING, not %s", b.Args[at].Value.Type)
+		}
 	}
 	// FROM "sales.csv" is a file, too, if no table has that name. A URL may have secrets, so no
 	// attached database is asked for it.
 	hasName := func(table string) bool { return names.Own(table) == name }
-	looksLikeFile := n.Qualifiers == nil && b.Kind(at) == syntax.DoubleQuotedToken && strings.Contains(name, ".")
+	looksLikeFile := n.Qualifiers == nil && n.Spelling == ast.InDoubleQuotes && strings.Contains(name, ".")
 	mayBeFile := looksLikeFile && !slices.ContainsFunc(b.cat.Names(), hasName)
-	if b.IsFile(at) || mayBeFile && address.Is(name) {
+	if n.IsFile() || mayBeFile && address.Is(name) {
 		return b.file(e, name, at)
 	}
 	t, err := b.findTable(written)

@@ -219,7 +219,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 	case *ast.Call:
 		b.inferArguments(e, sc)
 	case *ast.Logic:
-		if b.IsOp(opAfter(e.Args[0]), "&&") {
+		if e.Symbols[0] == "&&" {
 			b.same(sc, e.Args...)
 		}
 		b.want(boolType, e.Args...)

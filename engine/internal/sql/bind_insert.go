@@ -62,7 +62,7 @@ func (b *binder) checkIdentity(in *ast.Insert, of []int) error {
 	if i < 0 || !b.Target.Always || in.Overriding {
 		return nil
 	}
-	given := func(r ast.InsertedRow) bool { return i >= len(r.Exprs) || !b.isDefault(r.Exprs[i]) }
+	given := func(r ast.InsertedRow) bool { return i >= len(r.Exprs) || !isDefault(r.Exprs[i]) }
 	if in.Query != nil || slices.ContainsFunc(in.Rows, given) {
 		return b.generatedAlways()
 	}

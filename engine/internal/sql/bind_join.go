@@ -103,7 +103,10 @@ func lacksFrom(n ast.Node) bool {
 
 // pair is a column of the left side and one of the right side that USING or NATURAL merges. Both
 // are indexes in the columns of the join.
-type pair struct{ left, right, tok int }
+type pair struct {
+	left, right, tok int
+	isLast           bool // in USING
+}
 
 // pairs returns the columns that the join e of l and r merges, in the order of l. tok is the word
 // JOIN.
@@ -121,7 +124,7 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 		}
 		paired[left] = true
 		right, err := b.oneColumn(rs, name, at)
-		ps = append(ps, pair{left, len(l.cols) + right, at})
+		ps = append(ps, pair{left, len(l.cols) + right, at, len(ps) == len(e.Using)-1})
 		return err
 	}
 	for _, c := range e.Using {
@@ -177,7 +180,7 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		b.noteColumn(&r.cols[p.left], p.tok, false)
 		b.noteColumn(&r.cols[p.right], p.tok, false)
 		sign := "="
-		if asOf && b.Kind(p.tok+1) == syntax.CloseToken {
+		if asOf && p.isLast {
 			sign = ">="
 		}
 		eq, err := b.compare(sign, left, right, p.tok)

@@ -15,7 +15,7 @@ func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, err
 		return nil, err
 	}
 	op, sign := opAfter(e.Left), ""
-	if b.IsOp(op+1, "-") {
+	if e.FromEnd {
 		sign = "-"
 	}
 	if c, ok := path.(*plan.Const); ok && c.Value.Valid && c.Type() == column.Int {
@@ -24,7 +24,7 @@ func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, err
 		path, _ = b.apply(op, "CONCAT", &plan.Const{Value: column.StringValue("$[" + sign)}, path, &plan.Const{Value: column.StringValue("]")})
 	}
 	name := "JSON_EXTRACT"
-	if b.IsOp(op, "->>") {
+	if e.Op == "->>" {
 		name = "JSON_EXTRACT_STRING"
 	}
 	if plan.KindOf(path).IsList() {

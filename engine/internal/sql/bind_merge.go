@@ -115,7 +115,7 @@ func (b *binder) insertedRow(w *ast.Branch, sc *scope) ([]plan.Expr, error) {
 			syntax.Count(len(given), "value"), syntax.Count(len(of), "column"))
 	}
 	for i := 0; i < len(given) && err == nil; i++ {
-		if of[i] == b.Target.Identity && b.Target.Always && !w.Overriding && !b.isDefault(given[i]) {
+		if of[i] == b.Target.Identity && b.Target.Always && !w.Overriding && !isDefault(given[i]) {
 			return nil, b.generatedAlways()
 		}
 		values[of[i]], err = b.assigned(given[i], of[i], sc)

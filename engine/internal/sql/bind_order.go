@@ -25,9 +25,9 @@ func sortKeys(o *ast.Key, x plan.Expr) []plan.SortKey {
 }
 
 // isAll reports whether e is the word ALL of ORDER BY ALL.
-func (b *binder) isAll(e ast.Expr) bool {
+func isAll(e ast.Expr) bool {
 	c, ok := e.(*ast.Name)
-	return ok && c.Qualifiers == nil && (b.Is(c.Lo, "all") || b.IsBareStar(c.Lo))
+	return ok && c.Spelling == ast.AsStar || ast.IsKeyword(e, "all")
 }
 
 // orderBy binds DISTINCT ON and ORDER BY.
@@ -49,7 +49,7 @@ func (s *selectBinder) orderBy() error {
 	}
 	for _, o := range order {
 		k := orderKey{by: o, tok: start(o.X)}
-		if s.isAll(o.X) {
+		if isAll(o.X) {
 			for k.item = range s.visible {
 				s.order = append(s.order, k)
 			}

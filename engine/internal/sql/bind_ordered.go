@@ -1,11 +1,12 @@
 package sql
 
 import (
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
@@ -215,7 +216,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		c, ok := args[1].(*plan.Const)
 		if ok = ok && c.Value.Valid && c.Value.Type == column.String; ok {
 			g.Separator, args = c.Value.Str, args[:1]
-		} else if !b.Is(tok, "group_concat") {
+		} else if !strings.EqualFold(e.Written, "group_concat") {
 			return nil, b.Errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}

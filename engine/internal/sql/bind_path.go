@@ -29,10 +29,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	if len(names) > maxDepth {
 		return nil, b.CodedErrorf(sqlstate.StatementTooComplex, n.Lo, "", "an expression is nested too deeply")
 	}
-	first := func(count int) (plan.Expr, error) {
-		span := ast.Span{Lo: n.Lo, Hi: n.Hi - 2*(len(names)-count)}
-		return b.columnName(sc, &ast.Name{Span: span, Qualifiers: append([]string(nil), names[:count-1]...), Name: names[count-1]})
-	}
+	first := func(count int) (plan.Expr, error) { return b.columnName(sc, n.First(count)) }
 	used := 1
 	for s := sc; s != nil && sc.lambdaParam(names[0]) == nil; s = s.outer {
 		if i, _ := s.find(names[0], names[1]); i >= 0 {

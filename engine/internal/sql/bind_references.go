@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -104,12 +103,12 @@ func (b *binder) noteTable(r *rel, e *ast.Source, t plan.Table) *rel {
 	return r
 }
 
-// noteColumn notes a use of c at a token. byName says that it was looked up by a name.
-func (b *binder) noteColumn(c *scopeCol, at int, byName bool) {
+// noteColumn notes a use of c at a token. named says that the token is its name.
+func (b *binder) noteColumn(c *scopeCol, at int, named bool) {
 	if b.resolution == nil {
 		return
 	}
-	u := columnUse{at: at, table: c.table, named: byName && b.IsName(at) && strings.EqualFold(b.Value(at), c.name)}
+	u := columnUse{at: at, table: c.table, named: named}
 	if c.stored != nil {
 		u.storedColumn = *c.stored
 	}
@@ -130,8 +129,7 @@ func (s *selectBinder) noteItems(e *ast.Item, items []item) {
 
 // noteStar notes the columns of * or t.*, if it is written so and has some of a table or view.
 func (s *selectBinder) noteStar(star *ast.Star, items []item) {
-	isWritten := s.Raw(star.Hi) == "*" && (star.Lo == star.Hi || star.Of != nil)
-	if !isWritten || star.Changes != nil {
+	if !star.Written || star.Changes != nil {
 		return
 	}
 	var columns []string

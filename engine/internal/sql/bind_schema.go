@@ -18,14 +18,14 @@ func (b *binder) tableList(name string) *rel {
 
 // schemaTable returns information_schema.tables or information_schema.columns. The name is token
 // at.
-func (b *binder) schemaTable(at int) (*rel, error) {
+func (b *binder) schemaTable(name string, at int) (*rel, error) {
 	switch {
-	case strings.EqualFold(b.Value(at), "tables"):
+	case strings.EqualFold(name, "tables"):
 		return b.tableList("information_schema.tables"), nil
-	case strings.EqualFold(b.Value(at), "columns"):
+	case strings.EqualFold(name, "columns"):
 		return b.columnList(at)
 	}
-	return nil, b.CodedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.Value(at))
+	return nil, b.CodedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", name)
 }
 
 // columnList returns information_schema.columns. Its name is token at.

@@ -89,7 +89,9 @@ func (sc *scope) withSchema(n *ast.Name) *ast.Name {
 		}
 		for _, schema := range schemas {
 			if table := names.Qualified(schema, q[i]); sc.has(table, "") {
-				return &ast.Name{Span: ast.Span{Lo: n.Lo + 2*i, Hi: n.Hi}, Qualifiers: append([]string{table}, q[i+1:]...), Name: n.Name}
+				short := *n
+				short.Lo, short.Qualifiers = n.Lo+2*i, append([]string{table}, q[i+1:]...)
+				return &short
 			}
 		}
 	}
@@ -146,9 +148,10 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			c.Name = table + "." + sc.cols[i].name
 		}
 		b.tokenOf[c] = at
-		b.noteColumn(&sc.cols[i], at, true)
-		if b.Kind(at) == syntax.DoubleQuotedToken && b.Dialect.Rules().DoubleQuotedStrings {
-			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.Raw(at), sc.cols[i].name, name))
+		b.noteColumn(&sc.cols[i], at, n.IsIdentifier() && strings.EqualFold(name, sc.cols[i].name))
+		if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
+			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string",
+				b.textOf(ast.Span{Lo: at, Hi: at}), sc.cols[i].name, name))
 		}
 		return c, nil
 	}
@@ -169,11 +172,11 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
 			return x, err
 		}
-		if b.Kind(at) == syntax.DoubleQuotedToken && b.Dialect.Rules().DoubleQuotedStrings {
+		if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
 			return &plan.Const{Value: column.StringValue(name)}, nil
 		}
 	}
-	return nil, b.unknownColumn(sc, name, at)
+	return nil, b.unknownColumn(sc, n)
 }
 
 // namedItem returns the item of the SELECT list with this alias, for WHERE and for later items. It
@@ -358,7 +361,8 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	return b.CodedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s in %s.%s", table, table, name)
 }
 
-func (b *binder) unknownColumn(sc *scope, name string, at int) error {
+func (b *binder) unknownColumn(sc *scope, n *ast.Name) error {
+	name, at := n.Name, n.Hi
 	var names, full []string
 	for i, c := range sc.cols {
 		if !c.hidden {
@@ -371,7 +375,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 		}
 	}
 	quote := "strings are written in single quotes"
-	if b.Kind(at) == syntax.DoubleQuotedToken {
+	if n.Spelling == ast.InDoubleQuotes {
 		quote += ": '" + name + "'"
 	}
 	if len(sc.cols) == 0 && len(names) == 0 {
@@ -379,7 +383,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 	}
 	near := syntax.DidYouMean(name, names)
 	hint := near
-	if b.Kind(at) == syntax.DoubleQuotedToken {
+	if n.Spelling == ast.InDoubleQuotes {
 		hint = quote
 		if near != "" {
 			hint = near + " Or, for a string: '" + name + "'"

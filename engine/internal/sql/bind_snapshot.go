@@ -15,9 +15,9 @@ type rebinder interface {
 	FirstValue(call string, v column.Value) column.Value
 }
 
-// tableAt binds a table with AT (…), which must be one of an attached catalogue. Its own name is at
-// token at.
-func (b *binder) tableAt(e *ast.Source, written string, at int) (*rel, error) {
+// tableAt binds a table with AT (…), which must be one of an attached catalogue.
+func (b *binder) tableAt(e *ast.Source, n *ast.Name, written string) (*rel, error) {
+	at := n.Hi
 	t, err := b.cat.Table(readoptions.WithTable(b.ctx, e.Options.SQL.Table), b.inPath(written))
 	switch {
 	case errors.Is(err, ErrNoTable):
@@ -27,5 +27,5 @@ func (b *binder) tableAt(e *ast.Source, written string, at int) (*rel, error) {
 	case !t.Traits().Typed:
 		return nil, b.Errorf(at, "", syntax.OnlyLakehouse)
 	}
-	return scanOf(t, t.Kinds()).as(aliasOf(e, b.Value(at))), b.charge(at, len(t.Fields()))
+	return scanOf(t, t.Kinds()).as(aliasOf(e, n.Name)), b.charge(at, len(t.Fields()))
 }

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -71,8 +71,8 @@ func (b *binder) now(x plan.Expr) plan.Expr {
 
 // dateForm binds DATE(x) and DATETIME(x), also with the modifiers of SQLite, such as '-7 days' and
 // 'start of month'.
-func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
-	name := strings.ToUpper(b.Value(tok))
+func dateForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, args, name := call.Lo, call.Args, writtenName(call)
 	if err := b.wantArgs(tok, 1, 1<<20, args, name+"(date)"); err != nil {
 		return nil, err
 	}
@@ -102,14 +102,15 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 }
 
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
-func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+func jsonForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, args, name := call.Lo, call.Args, writtenName(call)
 	marks, between := "{}", []string{": ", ", "}
-	if b.Is(tok, "json_array", "json_build_array", "jsonb_build_array") {
+	if syntax.KeywordIn(name, "json_array", "json_build_array", "jsonb_build_array") {
 		marks, between = "[]", []string{", "}
 	} else if len(args)%2 == 1 {
-		return nil, b.Errorf(tok, "", "%s needs a value for each name", strings.ToUpper(b.Value(tok)))
+		return nil, b.Errorf(tok, "", "%s needs a value for each name", name)
 	}
-	compact := b.Dialect.Rules().CompactJSON && b.Is(tok, "json_object", "json_array")
+	compact := b.Dialect.Rules().CompactJSON && syntax.KeywordIn(name, "json_object", "json_array")
 	for i := 0; compact && i < len(between); i++ {
 		between[i] = strings.TrimSpace(between[i])
 	}

@@ -243,7 +243,7 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 		return nil, err
 	}
 	for _, o := range order {
-		if b.isAll(o.X) {
+		if isAll(o.X) {
 			for _, x := range exprs[:visible] {
 				keys = append(keys, sortKeys(o, x)...)
 			}

@@ -14,7 +14,7 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
 	for i := 0; i < len(of) && err == nil; i++ {
 		col, e := of[i], a.Values[i]
-		if col == b.Target.Identity && (b.Target.Always || b.isDefault(e)) {
+		if col == b.Target.Identity && (b.Target.Always || isDefault(e)) {
 			return nil, nil, b.CodedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
 		}
 		unchanged[col] = false

@@ -298,7 +298,7 @@ func (b *binder) smallPart(tok int, unit string, x, whole plan.Expr) (plan.Expr,
 func (b *binder) canonicalName(e ast.Expr) string {
 	switch e := ast.Bare(e).(type) {
 	case *ast.Call:
-		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || b.Kind(e.Hi) != syntax.CloseToken {
+		if e.Over != nil || e.Filter != nil || e.Order != nil || e.Side != "" || e.Nulls != "" || e.Name == "EXTRACT" || e.Lo == e.Hi {
 			break
 		}
 		if e.Name == "COUNT" && (len(e.Args) == 0 || isStar(e.Args[0])) {
@@ -311,17 +311,14 @@ func (b *binder) canonicalName(e ast.Expr) string {
 		if e.Distinct {
 			distinct = "DISTINCT "
 		}
-		name := strings.ToLower(e.Name)
-		if b.Kind(e.Lo+1) == syntax.OpenToken { // it may be a synonym
-			name = strings.ToLower(b.Value(e.Lo))
-		}
+		name := strings.ToLower(writtenName(e))
 		if name == "coalesce" {
 			name = e.Name
 		}
 		return name + "(" + distinct + strings.Join(args, ", ") + ")"
 	case *ast.Binary:
-		if at := opAfter(e.Left); b.Kind(at) == syntax.OpToken {
-			return "(" + b.canonicalName(e.Left) + " " + b.Raw(at) + " " + b.canonicalName(e.Right) + ")"
+		if e.Symbol != "" {
+			return "(" + b.canonicalName(e.Left) + " " + e.Symbol + " " + b.canonicalName(e.Right) + ")"
 		}
 	case *ast.Compare:
 		if syntax.Comparisons[e.Op] && !e.Not && e.Op != "<=>" {

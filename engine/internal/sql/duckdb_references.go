@@ -196,7 +196,9 @@ func (b *binder) schemaColumn(n *ast.Name, sc *scope) (plan.Expr, error) {
 	if i, _ := sc.find(table, parts[2]); i < 0 || sc.cols[i].schema == "" || len(parts) > maxDepth {
 		return nil, nil
 	}
-	x, err := b.columnName(sc, &ast.Name{Span: ast.Span{Lo: n.Lo, Hi: n.Lo + 4}, Qualifiers: []string{table}, Name: parts[2]})
+	name := *n.First(3)
+	name.Qualifiers = []string{table}
+	x, err := b.columnName(sc, &name)
 	for i := 3; i < len(parts) && err == nil; i++ {
 		x, err = b.member(x, parts[i], n.Lo+2*i)
 	}

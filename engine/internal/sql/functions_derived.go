@@ -154,8 +154,8 @@ func (d *definer) addJSON() {
 	d.add("ARRAY_TO_JSON(list)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
 	d.add("ROW_TO_JSON(row)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
 	d.add("TO_JSONB(x)", "TO_JSON, but NULL for NULL", sameIn(syntax.Postgres, "TO_JSON"))
-	d.add("JSON_ARRAY(a, …)", "an array of the values", byForm(jsonForm), "JSON_BUILD_ARRAY")
-	d.add("JSON_OBJECT(name, value, …)", "an object with these members", byForm(jsonForm), "JSON_BUILD_OBJECT")
+	d.add("JSON_ARRAY(a, …)", "an array of the values", byCode(jsonForm), "JSON_BUILD_ARRAY")
+	d.add("JSON_OBJECT(name, value, …)", "an object with these members", byCode(jsonForm), "JSON_BUILD_OBJECT")
 	d.sql("JSON_ARRAY_ELEMENTS(j)", "a row for each element, as JSON", "COALESCE(UNNEST(j::JSON[]), 'null'::JSON)")
 	d.sql("JSON_ARRAY_ELEMENTS_TEXT(j)", "a row for each element, as text", "UNNEST(j::JSON[]) ->> '$'")
 	d.add("JSON_EXTRACT_PATH(j, step, …)", "the part that constant names and indexes lead to, as JSON",

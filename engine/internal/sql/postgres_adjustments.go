@@ -20,6 +20,12 @@ func (b *binder) typedOperands(at int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, b.typeLiterals(at, args)
 }
 
+// orderedOperands is typedOperands for a function that orders them.
+func (b *binder) orderedOperands(at int, args []plan.Expr) ([]plan.Expr, error) {
+	b.warnOfTextOrder(args)
+	return b.typedOperands(at, args)
+}
+
 // factors is typedOperands, and takes a difference of timestamps as an interval, not as days.
 func (b *binder) factors(at int, args []plan.Expr) ([]plan.Expr, error) {
 	if err := b.typeLiterals(at, args); err != nil {

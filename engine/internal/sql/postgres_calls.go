@@ -221,10 +221,9 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Call:
 		if e.Name == "TRIM" {
 			return cmp.Or(map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim"}[e.Side], "btrim"), false
-		} else if b.IsName(e.Lo) && b.Kind(e.Lo+1) != syntax.DotToken {
-			return b.Value(e.Lo), false
+		} else if e.Name != "#>" && e.Name != "#>>" {
+			return cmp.Or(e.Written, strings.ToLower(e.Name)), false
 		}
-		return strings.ToLower(e.Name), false
 	case *ast.Cast:
 		if name, weak = b.resultName(e.X); weak {
 			name = b.typeName(e.Type.Word)
@@ -246,8 +245,10 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 			return b.typeName(strings.ToLower(e.Prefix)), true
 		}
 	case *ast.Subquery:
-		if e.Exists || e.Array {
-			return b.Value(e.Lo), false
+		if e.Exists {
+			return "exists", false
+		} else if e.Array {
+			return "array", false
 		} else if s, ok := e.Query.Body.(*ast.Select); ok && s.Items[0].Alias != nil {
 			return s.Items[0].Alias.Name, false
 		} else if ok {

@@ -47,7 +47,7 @@ func keywordRows() *plan.Values {
 // catalogTable binds a virtual table. It returns nil for all others.
 func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	n, ok := e.Of.(*ast.Name)
-	if !ok || b.IsFile(n.Hi) {
+	if !ok || n.IsFile() {
 		return nil, nil
 	}
 	schema := strings.Join(n.Qualifiers, ".")

@@ -6,7 +6,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/contract"
 )
 
@@ -18,7 +17,7 @@ const ctid = "ctid"
 func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 	stored, ok := t.(contract.AddressTable)
 	isCTID := func(f column.Field) bool { return f.Name == ctid }
-	if !ok || t.Traits().Database != "" || !b.hasCatalog() || !b.mentionsCTID() || slices.ContainsFunc(t.Fields(), isCTID) {
+	if !ok || t.Traits().Database != "" || !b.hasCatalog() || !b.NamesCTID || slices.ContainsFunc(t.Fields(), isCTID) {
 		return b.declaredScan(t)
 	}
 	addressed, err := stored.WithAddresses(b.ctx)
@@ -36,13 +35,4 @@ func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 	r := relOf(p)
 	r.star, r.cols[last].system = r.starIndexes()[:width], true
 	return r, nil
-}
-
-func (b *binder) mentionsCTID() bool {
-	for i := range b.List {
-		if b.Is(i, ctid) || b.Kind(i) == syntax.DoubleQuotedToken && b.Value(i) == ctid {
-			return true
-		}
-	}
-	return false
 }

@@ -141,7 +141,7 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // callTable binds a scalar function in FROM, as the query that selects it.
 func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
-	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, b.Value(call.Lo))}}
+	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, call.Written)}}
 	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
 	if err == nil && strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil && !e.Ordinality && item.Alias.Name != "value" {
 		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it

@@ -71,7 +71,11 @@ func nameEdits(q *syntax.Query, rename func(written string) string, trees ...ast
 			case *ast.Select:
 				items = append(items, n.Items...)
 			case *ast.Name:
-				r.qualifier(n)
+				r.qualifier(n.Lo, n.Qualifiers)
+			case *ast.Star:
+				if of, ok := n.Of.(*ast.Name); ok && len(of.Qualifiers) == 1 {
+					r.qualifier(of.Lo, []string{of.Qualifiers[0], of.Name})
+				}
 			case *ast.Cast:
 				r.castType(n)
 			case *ast.Call:
@@ -130,13 +134,14 @@ func (r *renamer) table(t *ast.Source) {
 }
 
 // qualifier changes the schema in schema.table.column and schema.table.* with that of the table.
-func (r *renamer) qualifier(n *ast.Name) {
-	if n.Qualifiers == nil || r.Kind(n.Lo+3) != syntax.DotToken {
+// The qualifiers begin at token at.
+func (r *renamer) qualifier(at int, qualifiers []string) {
+	if len(qualifiers) < 2 {
 		return
 	}
-	schema := r.schemas[names.Fold(names.Join(n.Qualifiers[0], r.Value(n.Lo+2)))]
-	if schema != "" && !names.SameSchema(schema, n.Qualifiers[0]) {
-		r.replace(n.Lo, n.Lo, schema)
+	schema := r.schemas[names.Fold(names.Join(qualifiers[0], qualifiers[1]))]
+	if schema != "" && !names.SameSchema(schema, qualifiers[0]) {
+		r.replace(at, at, schema)
 	}
 }
 
@@ -149,7 +154,7 @@ func (r *renamer) castType(c *ast.Cast) {
 }
 
 func (r *renamer) call(c *ast.Call) {
-	if !r.IsName(c.Lo) || r.Kind(c.Lo+1) != syntax.OpenToken {
+	if c.Written == "" || c.Lo == c.Hi { // an operator, or a word such as CURRENT_DATE
 		return
 	}
 	if syntax.KeywordIn(c.Name, "NEXTVAL", "CURRVAL", "SETVAL") && len(c.Args) > 0 {
@@ -175,7 +180,7 @@ func (r *renamer) sequence(c *ast.Call) {
 	}
 	literal := syntax.QuoteString(names.Quote(name, function.QuoteIdent))
 	if c.Name == "NEXTVAL" && at > c.Lo { // as PostgreSQL's clients expect it in a default
-		r.edits = append(r.edits, r.Replacing(c.Lo, r.Mate(c.Lo+1), "nextval("+literal+")"))
+		r.edits = append(r.edits, r.Replacing(c.Lo, c.Hi, "nextval("+literal+")"))
 	} else {
 		r.edits = append(r.edits, r.Replacing(at, at, literal))
 	}

@@ -1,6 +1,10 @@
 package ast
 
-import "github.com/eau2db/eau2/column"
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // Expr is one of the nodes in this file, literal.go and nested.go.
 type Expr = Node
@@ -10,6 +14,46 @@ type Name struct {
 	Span
 	Qualifiers []string
 	Name       string
+	Spelling   Spelling // of Name
+}
+
+// Spelling says how a Name is written.
+type Spelling uint8
+
+// The spellings of names.
+const (
+	Implied Spelling = iota // the text does not have it
+	Unquoted
+	InBackticks
+	InDoubleQuotes // in some dialects it is a string, unless a column has the name
+	AsString       // of a file or an alias
+	AsParam        // of a file
+	AsStar         // the * of ORDER BY *
+)
+
+// First returns the name of the first count parts of n. A qualifier counts as Unquoted.
+func (n *Name) First(count int) *Name {
+	dropped := len(n.Qualifiers) + 1 - count
+	if dropped == 0 {
+		return n
+	}
+	return &Name{
+		Span: Span{n.Lo, n.Hi - 2*dropped}, Qualifiers: append([]string(nil), n.Qualifiers[:count-1]...),
+		Name: n.Qualifiers[count-1], Spelling: Unquoted,
+	}
+}
+
+// IsIdentifier reports whether the text has n as a name, with or without quotes.
+func (n *Name) IsIdentifier() bool { return Unquoted <= n.Spelling && n.Spelling <= InDoubleQuotes }
+
+// IsFile reports whether n, which stands for a table, can only be the name of a file.
+func (n *Name) IsFile() bool { return n.Spelling == AsString || n.Spelling == AsParam }
+
+// IsKeyword reports whether e is a word such as DEFAULT, without quotes and qualifiers.
+func IsKeyword(e Expr, word string) bool {
+	n, ok := e.(*Name)
+	isBare := ok && n.Qualifiers == nil && n.Spelling == Unquoted
+	return isBare && strings.EqualFold(n.Name, word)
 }
 
 // Value is a constant that the text implies, such as the 1 of FETCH FIRST ROW ONLY.
@@ -27,6 +71,7 @@ type Star struct {
 	Of      Expr   // what stands before the dot, or nil
 	Table   string // Of, if that is one name: of a table, or else of a struct
 	Changes []Change
+	Written bool // it is not implied, as in FROM t without SELECT
 }
 
 // Change is one element of EXCLUDE, EXCEPT, REPLACE or RENAME, which is Op. Without Op, it
@@ -59,14 +104,17 @@ type Unary struct {
 type Binary struct {
 	Span
 	Op          string
+	Symbol      string // Op as it is written; "" if that is a word
+	FromEnd     bool   // a minus stands before the index: json -> -1
 	Left, Right Expr
 }
 
 // Logic is a chain of ANDs, or of ORs.
 type Logic struct {
 	Span
-	Or   bool
-	Args []Expr
+	Or      bool
+	Args    []Expr
+	Symbols map[int]string // the && or || after an argument, by its index; none for AND and OR
 }
 
 // Compare is a comparison, IN, LIKE, REGEXP or SIMILAR TO. IS DISTINCT FROM is <=> with Not.
@@ -117,6 +165,7 @@ type Call struct {
 	Span
 	Name      string // in upper case
 	Synonym   string // the name that is written, if that stands for Name; else ""
+	Written   string // the name with the case that it has in the text; "" if the call is implied
 	Distinct  bool
 	Args      []Expr
 	Side      string // of TRIM with FROM: BOTH, LEADING or TRAILING

@@ -71,11 +71,13 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 // callName reads the name of a function. It resolves a synonym, whose arguments have the syntax of
 // the function that it stands for.
 func (p *queryParser) callName() *ast.Call {
-	name := p.upper()
+	written := p.Value(p.i)
+	name := strings.ToUpper(written)
+	p.i++
 	if same := p.functions.Synonym(name); same != "" {
-		return &ast.Call{Name: same, Synonym: name}
+		return &ast.Call{Name: same, Synonym: name, Written: written}
 	}
-	return &ast.Call{Name: name}
+	return &ast.Call{Name: name, Written: written}
 }
 
 // plainCalls look like calls of functions, but the binder reads only their arguments.

@@ -197,7 +197,8 @@ func (p *queryParser) operand() ast.Expr {
 			if !p.startsOperand(p.i) || p.Kind(p.i) == OpToken {
 				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.Raw(at))
 			}
-			x = &ast.Binary{Op: p.Raw(at), Left: x, Right: p.path(), Span: p.span(lo)}
+			x = &ast.Binary{Op: p.Raw(at), Symbol: p.Raw(at), FromEnd: p.IsOp(at+1, "-"), Left: x, Right: p.path(),
+				Span: p.span(lo)}
 		case p.IsOp(at, "#>"), p.IsOp(at, "#>>"):
 			p.i++
 			steps := p.primary()
@@ -271,10 +272,10 @@ func (p *queryParser) primary() ast.Expr {
 		return p.call()
 	}
 	n := p.qualified()
-	last := len(n.Qualifiers) - 1
 	if p.Kind(p.i) == OpenToken { // x.f()
 		p.i -= 2
-		n = &ast.Name{Span: p.span(lo), Name: n.Qualifiers[last], Qualifiers: append([]string(nil), n.Qualifiers[:last]...)}
+		n = n.First(len(n.Qualifiers))
+		n.Spelling = spellings[p.Kind(n.Hi)]
 	}
 	return n
 }
@@ -365,12 +366,12 @@ func (p *queryParser) keyword() ast.Expr {
 		if p.Is(lo+1, "sets") && p.Kind(lo+2) == OpenToken {
 			p.i++
 			c := p.call()
-			c.Lo, c.Name = lo, "GROUPING SETS"
+			c.Lo, c.Name, c.Written = lo, "GROUPING SETS", ""
 			return c
 		}
 	case "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "utc_date", "utc_time", "utc_timestamp":
 		if next != OpenToken {
-			return &ast.Call{Name: p.upper(), Span: p.span(lo)}
+			return &ast.Call{Name: p.upper(), Written: p.Value(lo), Span: p.span(lo)}
 		}
 	}
 	if ReservedWords[w] || (w == "order" || w == "group") && p.Is(lo+1, "by") {

@@ -186,7 +186,7 @@ func (p *queryParser) reader(t *ast.Source) {
 	files, next := p.IsFile(p.i) || p.Kind(p.i) == BracketToken, p.Skip(p.i)
 	switch more := p.Kind(next) == CommaToken; {
 	case p.Kind(p.i) == WordToken && p.Kind(p.i+1) != DotToken: // a parameter of a macro, or a function
-		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
+		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name, Written: p.Value(p.i - 2)}
 		p.appendExpr(&c.Args)
 		if p.i != end {
 			p.expectKind(CommaToken)

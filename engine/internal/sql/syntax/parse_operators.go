@@ -96,16 +96,19 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 	case sqlparser.ListArg:
 		return p.node(e[len("::n"):])
 	case *sqlparser.AndExpr:
-		return logicOf(false, p.convert(e.Left), p.convert(e.Right))
+		return p.logicOf(false, p.convert(e.Left), p.convert(e.Right))
 	case *sqlparser.OrExpr:
-		return logicOf(true, p.convert(e.Left), p.convert(e.Right))
+		return p.logicOf(true, p.convert(e.Left), p.convert(e.Right))
 	case *sqlparser.NotExpr:
 		return unaryOf("NOT", p.convert(e.Expr))
 	case *sqlparser.UnaryExpr:
 		return unaryOf(strings.Replace(strings.ToUpper(strings.TrimSpace(e.Operator)), "!", "NOT", 1), p.convert(e.Expr))
 	case *sqlparser.BinaryExpr:
 		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
-		switch sign := p.Raw(x.Left.Place().Hi + 1); {
+		if at := x.Left.Place().Hi + 1; p.Kind(at) == OpToken {
+			x.Symbol = p.Raw(at)
+		}
+		switch sign := x.Symbol; {
 		case sign == "||", bitOperators[sign]:
 			x.Op = sign
 		case sign == "**", sign == "^" && !p.Dialect.Rules().caretIsXor:
@@ -168,10 +171,16 @@ func unaryOf(op string, x ast.Expr) *ast.Unary {
 }
 
 // logicOf returns l AND r, or l OR r. It continues l if that is such a chain.
-func logicOf(or bool, l, r ast.Expr) *ast.Logic {
+func (p *queryParser) logicOf(or bool, l, r ast.Expr) *ast.Logic {
 	chain, ok := l.(*ast.Logic)
 	if !ok || chain.Or != or {
 		chain = &ast.Logic{Or: or, Args: []ast.Expr{l}}
+	}
+	if at := l.Place().Hi + 1; p.Kind(at) == OpToken {
+		if chain.Symbols == nil {
+			chain.Symbols = map[int]string{}
+		}
+		chain.Symbols[len(chain.Args)-1] = p.Raw(at)
 	}
 	chain.Span, chain.Args = spanOf(l, r), append(chain.Args, r)
 	return chain

@@ -251,7 +251,7 @@ func (p *queryParser) star() *ast.Star {
 
 // starOf is star after the dot that follows of, which begins at token lo.
 func (p *queryParser) starOf(of ast.Expr, lo int) *ast.Star {
-	s := &ast.Star{Of: of}
+	s := &ast.Star{Of: of, Written: true}
 	if n, ok := of.(*ast.Name); ok && n.Qualifiers == nil {
 		s.Table = n.Name
 	}

@@ -122,7 +122,15 @@ func (p *queryParser) name() *ast.Name {
 // anyName is name for a token of any kind.
 func (p *queryParser) anyName() *ast.Name {
 	p.i++
-	return &ast.Name{Span: p.span(p.i - 1), Name: p.Value(p.i - 1)}
+	n := &ast.Name{Span: p.span(p.i - 1), Name: p.Value(p.i - 1), Spelling: spellings[p.Kind(p.i-1)]}
+	p.NamesCTID = p.NamesCTID || n.Name == "ctid"
+	return n
+}
+
+// spellings has that of a name by the kind of its token.
+var spellings = [SemiToken + 1]ast.Spelling{
+	WordToken: ast.Unquoted, QuotedToken: ast.InBackticks, DoubleQuotedToken: ast.InDoubleQuotes,
+	StringToken: ast.AsString, ParamToken: ast.AsParam, OpToken: ast.AsStar,
 }
 
 // qualified reads names with dots between them.
@@ -130,7 +138,7 @@ func (p *queryParser) qualified() *ast.Name {
 	n := p.name()
 	for !p.IsOp(p.i+1, "*") && p.acceptKind(DotToken) {
 		last := p.name()
-		n.Qualifiers, n.Name, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Hi
+		n.Qualifiers, n.Name, n.Spelling, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Spelling, last.Hi
 	}
 	return n
 }

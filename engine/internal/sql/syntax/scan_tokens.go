@@ -27,6 +27,7 @@ type Tokens struct {
 	Sources     []*ast.Source // the names in FROM, without files in single quotes
 	FileSources []int         // the first tokens of those files, and of the calls in FROM
 
+	NamesCTID  bool // a name in it is ctid, the hidden column of PostgreSQL
 	locks      bool // it has FOR UPDATE
 	parsed     bool
 	parsedArgs bool // the parser has looked at the value of a parameter
