@@ -228,7 +228,7 @@ func (b *binder) applyAfter(f *function.Func, tok int, first plan.Expr, rest []a
 func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {
 	if len(args) < min || len(args) > max {
 		return b.CodedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s",
-			strings.ToUpper(b.Value(tok)), syntax.Count(len(args), "argument"), usage)
+			strings.ToUpper(b.NameAt(tok)), syntax.Count(len(args), "argument"), usage)
 	}
 	return nil
 }
@@ -415,14 +415,14 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		parts = []string{name}
 	}
 	if parts == nil {
-		return nil, b.Errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.Value(tok)))
+		return nil, b.Errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.NameAt(tok)))
 	}
 	x, err := b.expr(args[1], sc)
 	if err != nil {
 		return nil, err
 	}
 	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.Value(tok)), x.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.NameAt(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {

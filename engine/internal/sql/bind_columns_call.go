@@ -30,7 +30,7 @@ func (s *selectBinder) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
 		return nil, err
 	}
 	if len(columns) == 0 {
-		return nil, s.Errorf(at, "", "no column matches %s", s.textOf(call))
+		return nil, s.Errorf(at, "", "no column matches %s", s.TextOf(call))
 	}
 	defer func(around chosenColumn) { s.column = around }(s.column)
 	for i := range columns {
@@ -188,21 +188,8 @@ func (b *binder) columnsCall(e *ast.Call) (plan.Expr, error) {
 	switch first := b.column.call; {
 	case first == nil:
 		return nil, b.Errorf(e.Lo, "name the columns", "COLUMNS works only in the SELECT list")
-	case first != e && !b.sameArguments(first, e):
+	case first != e && !b.SameArguments(first, e):
 		return nil, b.Errorf(e.Lo, "name the columns", "all COLUMNS of an expression need the same argument")
 	}
 	return b.column.expr, nil
-}
-
-// sameArguments reports whether two calls have the same tokens in their parentheses.
-func (b *binder) sameArguments(c, d *ast.Call) bool {
-	if c.Hi-c.Lo != d.Hi-d.Lo {
-		return false
-	}
-	for i := 1; c.Lo+i < c.Hi; i++ {
-		if b.Raw(c.Lo+i) != b.Raw(d.Lo+i) && !b.Is(c.Lo+i, b.Raw(d.Lo+i)) {
-			return false
-		}
-	}
-	return true
 }

@@ -239,7 +239,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	if err != nil {
 		e := b.callError(at, err)
 		e.Code = sqlstate.UndefinedFunction
-		e.Msg = fmt.Sprintf("there is no %s%s", b.textOf(ast.Span{Lo: at, Hi: at}), x.Type())
+		e.Msg = fmt.Sprintf("there is no %s%s", b.TextOf(ast.Span{Lo: at, Hi: at}), x.Type())
 		return nil, e
 	}
 	rules := b.Dialect.Rules()

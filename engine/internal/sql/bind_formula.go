@@ -116,7 +116,7 @@ func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *s
 	inner := &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter}
 	x, err := v.expr(m.Expr, inner)
 	if err != nil {
-		return nil, b.within(e.Lo, "function", strings.ToLower(b.Value(e.Lo)), err)
+		return nil, b.within(e.Lo, "function", strings.ToLower(b.NameAt(e.Lo)), err)
 	}
 	return x, nil
 }

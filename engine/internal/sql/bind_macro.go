@@ -116,7 +116,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	}
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	v.budget, v.inExpr = b.budget, true
-	err = v.charge(0, tableSize/4+len(m.Query.List))
+	err = v.charge(0, tableSize/4+m.Query.Len())
 	for i, p := range m.Params {
 		if v.macro.args[i] == nil && p.X == nil {
 			return true, b.Errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).Because(errMacroCall)

@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -192,12 +191,12 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		return t, errStructure
 	}
 	if s[0] == '"' {
-		name, err := syntax.Scan(jsontext.Text(s), syntax.Limits{}, b.Dialect, false)
-		if err != nil || name.Is(0, "null") {
-			return collate.AnyJSON, err
+		name := jsontext.Text(s)
+		if strings.EqualFold(strings.TrimSpace(name), "null") {
+			return collate.AnyJSON, nil
 		}
-		written, err := name.ParseBuiltInType(0)
-		if err != nil || name.Kind(written.Hi+1) != syntax.EOFToken || written.Depth() > depth {
+		written, err := b.Dialect.ParseType(name)
+		if err != nil || written.Depth() > depth {
 			return t, sqlstate.New(sqlstate.UndefinedObject, "unknown type "+s)
 		}
 		return written.Type, nil

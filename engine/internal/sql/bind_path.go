@@ -139,7 +139,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	}
 	t := plan.TypeOf(x)
 	if !t.IsStruct() {
-		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.textOf(e.Of), t.Brief())
+		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
 	}
 	*s.allMembers = true
 	for _, m := range t.Members() {

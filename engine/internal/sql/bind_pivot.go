@@ -95,11 +95,11 @@ func (b *binder) nameOf(it *ast.Item) string {
 		return strings.Join(names, "_")
 	}
 	if at := it.X.Place(); at.Lo < at.Hi {
-		return b.textOf(it.X)
+		return b.TextOf(it.X)
 	} else if ast.LiteralOf(it.X, ast.Null) != nil {
 		return "NULL"
 	}
-	return b.Value(start(it.X))
+	return b.NameAt(start(it.X))
 }
 
 // otherColumns returns a * without the columns of in that the keys and aggregates of p use.

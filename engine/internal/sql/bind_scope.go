@@ -151,7 +151,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		b.noteColumn(&sc.cols[i], at, n.IsIdentifier() && strings.EqualFold(name, sc.cols[i].name))
 		if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
 			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string",
-				b.textOf(ast.Span{Lo: at, Hi: at}), sc.cols[i].name, name))
+				b.TextOf(ast.Span{Lo: at, Hi: at}), sc.cols[i].name, name))
 		}
 		return c, nil
 	}

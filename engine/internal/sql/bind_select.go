@@ -152,7 +152,7 @@ func (b *binder) exprName(x ast.Expr) string {
 	case rules.CanonicalNames:
 		return b.canonicalName(x)
 	}
-	return b.textOf(x)
+	return b.TextOf(x)
 }
 
 // add appends an item to the SELECT list.
@@ -217,7 +217,7 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 	}
 	isString := v.Kind == ast.String || v.Kind == ast.Time
 	if clause == inOrderBy && (isString || v.Kind == ast.Param) {
-		s.warn("ORDER BY " + s.textOf(v) + " does not sort: a string or parameter is no column")
+		s.warn("ORDER BY " + s.TextOf(v) + " does not sort: a string or parameter is no column")
 	}
 	if v.Kind != ast.Number {
 		return -1, nil

@@ -57,11 +57,11 @@ func (b *binder) asList(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case plan.IsAlwaysNull(x):
 		return &plan.Const{Value: column.Null(column.String), Kind: collate.ListOf(collate.Unknown).Kind}, nil
 	case t.IsStruct():
-		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.textOf(e))
+		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.TextOf(e))
 	case t.IsMap():
-		return nil, b.Errorf(start(e), "take its MAP_KEYS, MAP_VALUES or MAP_ENTRIES", "%s is a map, not a list", b.textOf(e))
+		return nil, b.Errorf(start(e), "take its MAP_KEYS, MAP_VALUES or MAP_ENTRIES", "%s is a map, not a list", b.TextOf(e))
 	case t.Storage != column.String || !t.IsNested() && t.Collation().Of != column.NoKind:
-		return nil, b.Errorf(start(e), "", "%s is %s, not a list", b.textOf(e), t)
+		return nil, b.Errorf(start(e), "", "%s is %s, not a list", b.TextOf(e), t)
 	}
 	return x, nil
 }
@@ -149,7 +149,7 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	if err != nil {
 		return nil, err
 	}
-	it := item{name: s.textOf(e), expr: x, tok: e.Lo}
+	it := item{name: s.TextOf(e), expr: x, tok: e.Lo}
 	_, written := e.Args[0].(*ast.List)
 	if a.Alias != nil {
 		it.name, it.alias = a.Alias.Name, true
@@ -158,11 +158,11 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	}
 	items := appendMembers(nil, it, depth, "", slices.ContainsFunc(e.Args, func(arg ast.Expr) bool {
 		named, ok := arg.(*ast.Named)
-		return ok && strings.EqualFold(named.Name, keepParents) && !syntax.KeywordIn(s.textOf(named.X), "false", "0")
+		return ok && strings.EqualFold(named.Name, keepParents) && !syntax.KeywordIn(s.TextOf(named.X), "false", "0")
 	}))
 	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {
-		return nil, s.Errorf(e.Lo, "", "%s has no members", s.textOf(e.Args[0]))
+		return nil, s.Errorf(e.Lo, "", "%s has no members", s.TextOf(e.Args[0]))
 	}
 	return items, s.charge(e.Lo, len(items)*s.size(x))
 }

@@ -53,7 +53,7 @@ func (b *binder) unnestTable(f *plan.FlatMap, e *ast.Source, call *ast.Call, nam
 	}
 	for i, arg := range args {
 		if named, ok := arg.(*ast.Named); ok {
-			return nil, b.Errorf(start(arg), "write FROM t, LATERAL (SELECT "+b.textOf(call)+")", "%s is an option of UNNEST in the SELECT list", named.Name)
+			return nil, b.Errorf(start(arg), "write FROM t, LATERAL (SELECT "+b.TextOf(call)+")", "%s is an option of UNNEST in the SELECT list", named.Name)
 		}
 		x, err := b.expr(arg, sc)
 		if err == nil {

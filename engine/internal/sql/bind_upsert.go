@@ -41,7 +41,7 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 	case u.Constraint != nil:
 		what = " called " + u.Constraint.Name
 	case u.Columns != nil:
-		columns = b.Tokens.Between(u.Columns[0].Lo, u.Columns[len(u.Columns)-1].Hi+1)
+		columns = b.TextOf(ast.Span{Lo: u.Columns[0].Lo, Hi: u.Columns[len(u.Columns)-1].Hi})
 		what = " (" + columns + ")"
 	}
 	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)

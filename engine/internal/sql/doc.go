@@ -13,6 +13,9 @@
 //	bound, err := sql.Bind(ctx, st.(*syntax.Select).Query, catalogue, nil)
 //	p := plan.Optimize(bound.Plan)
 //
+// The binder reads the tree of package ast. To it, a token is only a position: for errors, for the
+// names of columns, for the values of parameters, and for edits of stored SQL (stored_*.go).
+//
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //

@@ -325,5 +325,5 @@ func (b *binder) canonicalName(e ast.Expr) string {
 			return "(" + b.canonicalName(e.Left) + " " + strings.Replace(e.Op, "<>", "!=", 1) + " " + b.canonicalName(e.Right) + ")"
 		}
 	}
-	return b.textOf(ast.Bare(e))
+	return b.TextOf(ast.Bare(e))
 }

@@ -87,7 +87,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	if try {
 		y = plan.Try(y, from)
 	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) { // these have no strict variants
-		y = orFailure(y, from, b.textOf(c))
+		y = orFailure(y, from, b.TextOf(c))
 	}
 	if c.IsList() {
 		return b.withLengths(y, e, try)
@@ -107,7 +107,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		if try {
 			return onlyIf(fits, y), nil
 		}
-		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.textOf(c), y), nil
+		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.TextOf(c), y), nil
 	}
 	return y, nil
 }

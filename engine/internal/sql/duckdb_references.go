@@ -156,7 +156,7 @@ func (b *binder) unionKey(e ast.Expr, body ast.Node, sc *scope) (plan.Expr, erro
 	if err == nil || !b.Dialect.Rules().MoreReferences {
 		return x, err
 	}
-	if at := slices.Compact(b.itemPositions(b.textOf(e), body)); len(at) == 1 && at[0] < len(sc.cols) {
+	if at := slices.Compact(b.itemPositions(b.TextOf(e), body)); len(at) == 1 && at[0] < len(sc.cols) {
 		return columnOf(sc.cols, at[0]), nil
 	}
 	return nil, err
@@ -180,7 +180,7 @@ func (b *binder) itemPositions(text string, n ast.Node) (at []int) {
 			if call, ok := ast.Bare(it.X).(*ast.Call); star || it.Columns != nil || ok && b.isUnnest(call) {
 				break // it may be several columns
 			}
-			if strings.EqualFold(b.textOf(it.X), text) || it.Alias != nil && strings.EqualFold(it.Alias.Name, text) {
+			if strings.EqualFold(b.TextOf(it.X), text) || it.Alias != nil && strings.EqualFold(it.Alias.Name, text) {
 				return []int{i}
 			}
 		}

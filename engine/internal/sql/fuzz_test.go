@@ -6,6 +6,7 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -81,15 +82,11 @@ func FuzzParse(f *testing.F) {
 // Statements that combine pieces of others reach more of the binder than random bytes.
 func TestShuffledStatements(t *testing.T) {
 	var pieces []string
-	var sources []*syntax.Tokens
+	var sources [][]string
+	token := regexp.MustCompile(`\w?('[^']*')+|"[^"]*"|\x60[^\x60]*\x60|\d+\.\d+|[:$]?[\pL\w]+|-?[<=>!|&:]+|\S`)
 	for _, text := range statements(t) {
-		s, err := syntax.Scan(text, syntax.Limits{}, syntax.Standard, false)
-		if err != nil || !s.Is(0, "select", "with") {
-			continue
-		}
-		sources = append(sources, s)
-		for i := range s.List[:len(s.List)-1] {
-			pieces = append(pieces, s.Raw(i))
+		if s := token.FindAllString(text, -1); s != nil && syntax.KeywordIn(s[0], "select", "with") {
+			sources, pieces = append(sources, s), append(pieces, s...)
 		}
 	}
 	r, bound := rand.New(rand.NewSource(1)), 0
@@ -97,17 +94,17 @@ func TestShuffledStatements(t *testing.T) {
 	for range rounds {
 		s := sources[r.Intn(len(sources))]
 		var words []string
-		for i := range s.List[:len(s.List)-1] {
-			switch r.Intn(20 + 2*len(s.List)) {
+		for _, word := range s {
+			switch r.Intn(20 + 2*len(s)) {
 			case 0: // skip it
 			case 1:
-				words = append(words, s.Raw(i), s.Raw(i))
+				words = append(words, word, word)
 			case 2, 3:
 				words = append(words, pieces[r.Intn(len(pieces))])
 			case 4:
-				words = append(words, "(", s.Raw(i), ")")
+				words = append(words, "(", word, ")")
 			default:
-				words = append(words, s.Raw(i))
+				words = append(words, word)
 			}
 		}
 		if checkText(t, strings.Join(words, " ")) {

@@ -48,9 +48,8 @@ func TestWrittenTypes(t *testing.T) {
 		`struct(a time, "b c" map(varchar(3), interval[]))`: `STRUCT(a TIME, "b c" MAP(STRING, INTERVAL[]))`,
 		"struct()": "", "struct(a)": "", "struct(a int, a int)": "", "map(int)": "", "map(int[], int)": "", "int" + strings.Repeat("[]", 65): "",
 	} {
-		s, _ := syntax.Scan(text, syntax.Limits{}, syntax.Standard, false)
-		got, err := s.ParseBuiltInType(0)
-		if (err != nil) != (want == "") || err == nil && (got.String() != want || s.Kind(got.Hi+1) != syntax.EOFToken) {
+		got, err := syntax.Standard.ParseType(text)
+		if (err != nil) != (want == "") || err == nil && got.String() != want {
 			t.Errorf("%s is %s, %v; want %s", text, got, err, want)
 		}
 	}

@@ -81,12 +81,8 @@ func (e RowExpr) Renamed(from, to string) string {
 func (e RowExpr) Unqualified() string {
 	var edits []syntax.Edit
 	for _, u := range e.uses {
-		first := u.at
-		for e.query.Kind(first-1) == syntax.DotToken {
-			first -= 2
-		}
-		if u.named && first < u.at {
-			edits = append(edits, e.query.Replacing(first, u.at-1, ""))
+		if u.named {
+			edits = append(edits, e.query.Unqualifying(u.at)...)
 		}
 	}
 	return e.with(edits)

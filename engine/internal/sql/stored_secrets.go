@@ -1,9 +1,9 @@
 package sql
 
 import (
-	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -16,53 +16,40 @@ func RedactStored(text string, lookUp func(name string) string) string {
 		return text
 	}
 	finder := fileFinder{lookUp: lookUp, reads: map[string]bool{}}
-	s, files := finder.find(text)
-	if s == nil {
+	q, files := finder.find(text)
+	if q == nil {
 		return objstore.Redact(text)
 	}
 	hidden := map[int]string{}
 	for _, file := range files {
-		redactFile(s, file, hidden)
+		redactFile(file, hidden)
 	}
 	if len(hidden) == 0 {
 		return text
 	}
-	var out strings.Builder
-	if s.Dialect != syntax.Standard {
-		out.WriteString(s.Dialect.String() + " ")
+	var edits []syntax.Edit
+	for at, value := range hidden {
+		edits = append(edits, q.Replacing(at, at, syntax.QuoteString(value)))
 	}
-	copied := 0
-	for i := range s.List {
-		if value, ok := hidden[i]; ok && s.Pos(i) >= copied {
-			out.WriteString(s.Source[copied:s.Pos(i)] + syntax.QuoteString(value))
-			copied = int(s.Token(i).End)
-		}
-	}
-	return out.String() + s.Source[copied:]
+	return q.EditedViewText(edits)
 }
 
 // redactFile adds the redacted values of those tokens of a file's name that have secrets. A URL may
 // be made of several strings.
-func redactFile(s *syntax.Tokens, file tokenRange, hidden map[int]string) {
+func redactFile(file []ast.Literal, hidden map[int]string) {
 	before := ""
-	for i := file.start; i < file.end; i++ {
-		value := s.Value(i)
-		if strings.Contains(value, "://") {
+	for _, part := range file {
+		if strings.Contains(part.Text, "://") {
 			before = ""
-		} else if s.Kind(i) != syntax.StringToken {
-			continue
 		}
-		quoted := strings.ReplaceAll(value, "'", "''")
+		quoted := strings.ReplaceAll(part.Text, "'", "''")
 		redacted, at := objstore.RedactAt("'"+before+quoted, 1+len(before))
 		if redacted[at:] != quoted {
-			hidden[i] = strings.ReplaceAll(redacted[at:], "''", "'")
+			hidden[part.Lo] = strings.ReplaceAll(redacted[at:], "''", "'")
 		}
 		before += quoted
 	}
 }
-
-// tokenRange is the tokens from start up to end.
-type tokenRange struct{ start, end int }
 
 // fileFinder finds the names of files in stored SQL.
 type fileFinder struct {
@@ -70,41 +57,15 @@ type fileFinder struct {
 	reads  map[string]bool // whether a macro reads files
 }
 
-// find returns the tokens of a view or macro, and those ranges of them that may name files. It
-// returns nil if it cannot parse the text.
-func (f *fileFinder) find(text string) (s *syntax.Tokens, files []tokenRange) {
-	var macro *syntax.CreateMacro
+// find returns the query of a view or macro, and its FileNames. It returns nil if it cannot parse
+// the text.
+func (f *fileFinder) find(text string) (q *syntax.Query, files [][]ast.Literal) {
 	if q, err := ParseView(text); err == nil {
-		s = q.Tokens
-	} else if macro, err = ParseMacro(text); err == nil {
-		s = macro.Query.Tokens
-	} else {
-		return nil, nil
+		return q, q.FileNames(nil, f.takesFiles)
+	} else if macro, err := ParseMacro(text); err == nil {
+		return macro.Query, macro.Query.FileNames(macro, f.takesFiles)
 	}
-	for _, t := range s.Sources {
-		if at := start(t.Of); strings.Contains(s.Value(at), "://") {
-			files = append(files, tokenRange{at, at + 1})
-		}
-	}
-	for i := range s.List {
-		inFrom := slices.Contains(s.FileSources, i)
-		isCall := s.IsName(i) && s.Kind(i+1) == syntax.OpenToken
-		isDefined := macro != nil && s.Pos(i) == macro.Name.Pos
-		switch {
-		case inFrom && s.IsFile(i):
-			files = append(files, tokenRange{i, i + 1})
-		case isCall && !isDefined && f.takesFiles(s.Value(i), inFrom):
-			files = append(files, listElements(s, i+1)...)
-		}
-	}
-	for m := macro; m != nil; m = m.Next {
-		for _, p := range m.Params {
-			if p.X != nil && mentions(s, files, p.Name) {
-				files = append(files, listElement(s, start(p.X)))
-			}
-		}
-	}
-	return s, files
+	return nil, nil
 }
 
 // takesFiles reports whether the arguments of a function or macro may be the names of files.
@@ -118,37 +79,8 @@ func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 	}
 	if _, known := f.reads[name]; !known {
 		f.reads[name] = true // if it uses itself
-		s, files := f.find(text)
-		f.reads[name] = s == nil || len(files) > 0
+		q, files := f.find(text)
+		f.reads[name] = q == nil || len(files) > 0
 	}
 	return f.reads[name]
-}
-
-// listElements returns the elements of the list whose parenthesis is token i.
-func listElements(s *syntax.Tokens, i int) (all []tokenRange) {
-	for end := s.Mate(i); i < end; i = all[len(all)-1].end {
-		all = append(all, listElement(s, i+1))
-	}
-	return all
-}
-
-// listElement returns the element of a list that begins at token i.
-func listElement(s *syntax.Tokens, i int) tokenRange {
-	end := i
-	for s.Kind(end) != syntax.CommaToken && s.Kind(end) != syntax.CloseToken && s.Kind(end) != syntax.EOFToken {
-		end = s.Skip(end)
-	}
-	return tokenRange{i, end}
-}
-
-// mentions reports whether some ranges of tokens have a name.
-func mentions(s *syntax.Tokens, ranges []tokenRange, name string) bool {
-	for _, r := range ranges {
-		for i := r.start; i < r.end; i++ {
-			if s.IsName(i) && strings.EqualFold(s.Value(i), name) {
-				return true
-			}
-		}
-	}
-	return false
 }

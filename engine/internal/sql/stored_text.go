@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -99,17 +98,14 @@ func (r *renamer) keepName(it *ast.Item) {
 			return
 		}
 	}
-	span := it.X.Place()
-	item := &syntax.Query{Tokens: r.Tokens, Lo: span.Lo, Hi: span.Hi + 1}
-	isOutside := func(e syntax.Edit) bool { return e.Lo < r.Pos(span.Lo) || e.Lo >= int(r.Token(span.Hi).End) }
-	edits := slices.DeleteFunc(slices.Clone(r.edits), isOutside)
-	if len(edits) == 0 || it.Alias != nil || it.Columns != nil {
+	text, changed := r.EditedPart(it.X, r.edits)
+	if !changed || it.Alias != nil || it.Columns != nil {
 		return
 	}
-	q, x, _ := parseExpr(r.Dialect, item.Edited(edits))
+	q, x, _ := parseExpr(r.Dialect, text)
 	name := (&binder{Query: r.Query}).exprName(it.X)
 	if now, ok := x.(*ast.Paren); !ok || (&binder{Query: q}).exprName(now.X) != name {
-		r.edits = append(r.edits, r.After(span.Hi, " AS "+r.Dialect.QuoteName(name)))
+		r.edits = append(r.edits, r.After(it.X.Place().Hi, " AS "+r.Dialect.QuoteName(name)))
 	}
 }
 
@@ -126,7 +122,7 @@ func (r *renamer) table(t *ast.Source) {
 	}
 	r.replace(n.Lo, n.Hi, name)
 	if t.Alias == nil && !strings.EqualFold(names.Own(name), n.Name) {
-		r.edits = append(r.edits, r.After(n.Hi, " AS "+r.Raw(n.Hi)))
+		r.edits = append(r.edits, r.After(n.Hi, " AS "+r.TextOf(ast.Span{Lo: n.Hi, Hi: n.Hi})))
 	}
 	if r.IsView {
 		r.schemas[names.Fold(catalog.StoredName(r.WrittenName(n)))] = names.SchemaOf(name)

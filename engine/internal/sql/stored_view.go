@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
@@ -118,14 +119,7 @@ func (r *Resolution) renameEdits(c ColumnChange) (edits []syntax.Edit, ok bool) 
 
 func (r *Resolution) starEdits() (edits []syntax.Edit) {
 	for star, columns := range r.stars {
-		text := strings.Join(columns, ", ")
-		if r.query.TouchesNext(star.Lo - 1) { // SELECT*FROM
-			text = " " + text
-		}
-		if r.query.TouchesNext(star.Hi) && r.query.Kind(star.Hi+1) == syntax.WordToken {
-			text += " "
-		}
-		edits = append(edits, r.query.Replacing(star.Lo, star.Hi, text))
+		edits = append(edits, r.query.Expanding(star, columns))
 	}
 	return edits
 }
@@ -134,8 +128,8 @@ func (r *Resolution) starEdits() (edits []syntax.Edit) {
 func (r *Resolution) qualifierEdits() (edits []syntax.Edit) {
 	q := r.query
 	for _, u := range r.columns {
-		if u.named && u.table != "" && q.Kind(u.at-1) != syntax.DotToken {
-			edits = append(edits, q.Prefixing(u.at, q.Dialect.QuoteName(u.table)+"."))
+		if u.named && u.table != "" {
+			edits = append(edits, q.Qualifying(u.at, u.table)...)
 		}
 	}
 	return edits
@@ -162,9 +156,9 @@ func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []syntax.Edit) {
 			items = append(items, used[position])
 		}
 		name := source.Of.Place()
-		text := "(SELECT " + cmp.Or(strings.Join(items, ", "), "1") + " FROM " + q.Between(name.Lo, name.Hi+1) + ")"
+		text := "(SELECT " + cmp.Or(strings.Join(items, ", "), "1") + " FROM " + q.TextOf(name) + ")"
 		if source.Alias == nil {
-			text += " AS " + q.Raw(name.Hi)
+			text += " AS " + q.TextOf(ast.Span{Lo: name.Hi, Hi: name.Hi})
 		}
 		edits = append(edits, q.Replacing(name.Lo, name.Hi, text))
 	}

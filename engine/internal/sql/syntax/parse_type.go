@@ -53,6 +53,19 @@ func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 	return nil, s.CodedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
 }
 
+// ParseType parses a text that is one type without enums.
+func (d Dialect) ParseType(text string) (*ast.Type, error) {
+	s, err := Scan(text, Limits{}, d, false)
+	if err != nil {
+		return nil, err
+	}
+	t, err := s.ParseBuiltInType(0)
+	if err == nil && s.Kind(t.Hi+1) != EOFToken {
+		return nil, s.unknownType(0)
+	}
+	return t, err
+}
+
 // ParseBuiltInType is parseType where no enum can stand.
 func (s *Tokens) ParseBuiltInType(lo int) (*ast.Type, error) {
 	t, err := s.parseType(lo)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 // Edit replaces the bytes of a text from lo up to hi.
@@ -42,5 +44,42 @@ func (q *Query) Edited(edits []Edit) string {
 	return text.String() + q.Source[from:q.Token(q.Hi-1).End]
 }
 
-// Prefixing returns the edit that inserts a text before token i.
-func (s *Tokens) Prefixing(i int, text string) Edit { return Edit{s.Pos(i), s.Pos(i), text} }
+// EditedPart returns the text of a node with those of the edits that lie in it, and whether there
+// are any.
+func (s *Tokens) EditedPart(n ast.Node, edits []Edit) (text string, changed bool) {
+	span := n.Place()
+	isOutside := func(e Edit) bool { return e.Lo < s.Pos(span.Lo) || e.Lo >= int(s.Token(span.Hi).End) }
+	edits = slices.DeleteFunc(slices.Clone(edits), isOutside)
+	return (&Query{Tokens: s, Lo: span.Lo, Hi: span.Hi + 1}).Edited(edits), len(edits) > 0
+}
+
+// Expanding returns the edit that replaces a star by a list of columns.
+func (s *Tokens) Expanding(star ast.Span, columns []string) Edit {
+	text := strings.Join(columns, ", ")
+	if s.TouchesNext(star.Lo - 1) { // SELECT*FROM
+		text = " " + text
+	}
+	edit := s.After(star.Hi, text)
+	edit.Lo = s.Pos(star.Lo)
+	return edit
+}
+
+// Qualifying returns the edit that puts a table before the column at token i, unless it has one.
+func (s *Tokens) Qualifying(i int, table string) []Edit {
+	if s.Kind(i-1) == DotToken {
+		return nil
+	}
+	return []Edit{{s.Pos(i), s.Pos(i), s.Dialect.QuoteName(table) + "."}}
+}
+
+// Unqualifying returns the edit that removes the names before the column at token i, if it has any.
+func (s *Tokens) Unqualifying(i int) []Edit {
+	first := i
+	for s.Kind(first-1) == DotToken {
+		first -= 2
+	}
+	if first == i {
+		return nil
+	}
+	return []Edit{s.Replacing(first, i-1, "")}
+}
