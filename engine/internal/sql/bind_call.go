@@ -372,10 +372,12 @@ func (b *binder) unitIn(e ast.Expr, sc *scope) string {
 		if start(e.X) == e.Lo { // $1::text
 			return b.unitIn(e.X, sc)
 		}
+	case *ast.Binary: // 'day' || 's'
+		*b.varies = *b.varies || len(b.params) > 0
+		v, _ := b.constant(e, sc)
+		return v.Str
 	}
-	*b.varies = *b.varies || len(b.params) > 0
-	v, _ := b.constant(e, sc)
-	return v.Str
+	return ""
 }
 
 // datePartForm binds DATE_PART('year', date), which is EXTRACT with ISO weeks.

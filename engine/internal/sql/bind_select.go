@@ -217,7 +217,8 @@ func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 	}
 	isString := v.Kind == ast.String || v.Kind == ast.Time
 	if clause == inOrderBy && (isString || v.Kind == ast.Param) {
-		s.warn("ORDER BY " + s.TextOf(v) + " does not sort: a string or parameter is no column")
+		s.warn("ORDER BY " + s.TextOf(ast.Span{Lo: v.Hi, Hi: v.Hi}) +
+			" does not sort: a string or parameter is no column")
 	}
 	if v.Kind != ast.Number {
 		return -1, nil

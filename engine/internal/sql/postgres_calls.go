@@ -208,6 +208,22 @@ func (b *binder) numericPart(tok int, unit string, x, whole plan.Expr) (plan.Exp
 	return plan.WithKind(plan.Convert(whole, column.Float), collate.Decimal(15, scale).Kind), nil
 }
 
+// leadingName returns the column or function with which an expression such as doc #> path begins,
+// or "".
+func leadingName(e ast.Expr) (name string) {
+	ast.Walk(e, func(n ast.Node) {
+		if start(n) != start(e) {
+			return
+		}
+		if c, ok := n.(*ast.Call); ok {
+			name = c.Written
+		} else if c, ok := n.(*ast.Name); ok && c.Qualifiers == nil {
+			name = c.Name
+		}
+	})
+	return name
+}
+
 // resultName returns the name of a column without an alias in the dialect Postgres. A weak name
 // gives way to the type of a cast around e.
 func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
@@ -221,9 +237,10 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Call:
 		if e.Name == "TRIM" {
 			return cmp.Or(map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim"}[e.Side], "btrim"), false
-		} else if e.Name != "#>" && e.Name != "#>>" {
-			return cmp.Or(e.Written, strings.ToLower(e.Name)), false
+		} else if e.Written != "" {
+			return e.Written, false
 		}
+		return cmp.Or(leadingName(e), strings.ToLower(e.Name)), false
 	case *ast.Cast:
 		if name, weak = b.resultName(e.X); weak {
 			name = b.typeName(e.Type.Word)

@@ -8,7 +8,7 @@ func Walk(root Node, visit func(Node)) {
 	walker{visit, map[any]bool{}}.walk(reflect.ValueOf(root))
 }
 
-// walker uses reflection, so that it cannot miss a new field. Only DDL needs it.
+// walker uses reflection, so that it cannot miss a new field. Only DDL and rare forms need it.
 type walker struct {
 	visit func(Node)
 	seen  map[any]bool
