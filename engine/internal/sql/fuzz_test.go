@@ -156,12 +156,9 @@ func checkText(t *testing.T, text string) bool {
 // args returns a value for every parameter of a query.
 func args(q *syntax.Query) []syntax.Arg {
 	var a []syntax.Arg
-	seen := map[string]bool{}
-	for i := q.Lo; i < q.Hi; i++ {
-		if name := q.Raw(i); q.Kind(i) == syntax.ParamToken && !seen[name] {
-			seen[name] = name != "?"
-			a = append(a, syntax.Arg{Name: strings.TrimLeft(name, ":?"), Value: column.IntValue(1)})
-		}
+	names, _ := q.Dialect.Params(q.Source)
+	for _, name := range names {
+		a = append(a, syntax.Arg{Name: name, Value: column.IntValue(1)})
 	}
 	return a
 }

@@ -11,7 +11,7 @@ import (
 
 // prefixAlias reads the name: before an item of a SELECT list or a table, or returns nil.
 func (p *queryParser) prefixAlias() *ast.Name {
-	if !p.Dialect.Rules().shorthands || p.Kind(p.i+1) != ColonToken || !p.IsName(p.i) && p.Kind(p.i) != StringToken {
+	if !p.Dialect.Rules().shorthands || p.kind(p.i+1) != colonToken || !p.isName(p.i) && p.kind(p.i) != stringToken {
 		return nil
 	}
 	name := p.anyName()
@@ -21,7 +21,7 @@ func (p *queryParser) prefixAlias() *ast.Name {
 
 // isGlob reports whether token i, which follows an operand, is the operator GLOB.
 func (p *queryParser) isGlob(i int) bool {
-	return p.Dialect.Rules().textKeywords && p.Is(i, "glob") && i+1 < p.end && p.startsOperand(i+1) && !p.startsClause(i+1)
+	return p.Dialect.Rules().textKeywords && p.is(i, "glob") && i+1 < p.end && p.startsOperand(i+1) && !p.startsClause(i+1)
 }
 
 // where reads the condition after WHERE.
@@ -43,11 +43,11 @@ func (p *parser) acceptNullOrder() bool {
 // nullOrder reads what follows SET default_null_order. The order is a rule, so it sets the dialect.
 func (p *parser) nullOrder() (Statement, error) {
 	const usage = "SET default_null_order = 'nulls_first' or 'nulls_last'"
-	if p.IsOp(p.i, "=") || p.Is(p.i, "to") {
+	if p.isOp(p.i, "=") || p.is(p.i, "to") {
 		p.i++
 	}
 	d := DuckDB
-	switch value := p.Value(p.i); {
+	switch value := p.value(p.i); {
 	case KeywordIn(value, "nulls_first", "nulls first"):
 		d = DuckDBNullsFirst
 	case !KeywordIn(value, "nulls_last", "nulls last", "default"):
@@ -61,15 +61,15 @@ func setDialect(d Dialect) *Set {
 	return &Set{Kind: "SET", Assignments: []Assignment{{Name: "dialect", Value: d.String()}}, Dialect: d}
 }
 
-// IsBareStar reports whether token i is a * that may stand for ALL.
-func (s *Tokens) IsBareStar(i int) bool { return s.Dialect.Rules().StarExpressions && s.IsOp(i, "*") }
+// isBareStar reports whether token i is a * that may stand for ALL.
+func (s *Tokens) isBareStar(i int) bool { return s.Dialect.Rules().StarExpressions && s.isOp(i, "*") }
 
 // sortKey reads the expression of k.
 func (p *queryParser) sortKey(k *ast.Key) {
 	switch {
 	case !p.Dialect.Rules().StarExpressions:
 		p.expr(&k.X)
-	case p.IsBareStar(p.i):
+	case p.isBareStar(p.i):
 		k.X = p.anyName()
 	default:
 		around := p.columns
@@ -98,8 +98,8 @@ func (p *queryParser) starFilter(star *ast.Star) *ast.Call {
 
 // startsUnpack reports whether *COLUMNS(…) or UNPACK(…) starts at token i.
 func (s *Tokens) startsUnpack(i int) bool {
-	return s.Dialect.Rules().StarExpressions && (s.IsOp(i, "*") && s.Is(i+1,
-		"columns") && s.Kind(i+2) == OpenToken || s.Is(i, "unpack") && s.Kind(i+1) == OpenToken)
+	return s.Dialect.Rules().StarExpressions && (s.isOp(i, "*") && s.is(i+1,
+		"columns") && s.kind(i+2) == openToken || s.is(i, "unpack") && s.kind(i+1) == openToken)
 }
 
 func (p *queryParser) unpack() *ast.Unpack {

@@ -40,11 +40,11 @@ var ForeignFunctions = map[string]string{
 func (s *Tokens) MeansOr(i int) bool {
 	for i--; i >= 0 && !s.Dialect.Rules().pipesMeanOr; i-- {
 		switch {
-		case s.IsOp(i, "||"):
+		case s.isOp(i, "||"):
 			return true
-		case s.Kind(i) == CloseToken:
-			i = s.Mate(i)
-		case s.Kind(i).opens(), s.Kind(i) == CommaToken, s.Is(i, "select", "where", "and", "or"):
+		case s.kind(i) == closeToken:
+			i = s.mate(i)
+		case s.kind(i).opens(), s.kind(i) == commaToken, s.is(i, "select", "where", "and", "or"):
 			return false
 		}
 	}

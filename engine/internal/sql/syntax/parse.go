@@ -71,7 +71,7 @@ func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
 
 // parseAs is like parse, with a given escape mode for strings.
 func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, error) {
-	s, err := Scan(text, limits, d, escapes)
+	s, err := scan(text, limits, d, escapes)
 	if err != nil {
 		return nil, err
 	}
@@ -81,11 +81,11 @@ func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, er
 // statement parses the tokens, which must be one statement.
 func (s *Tokens) statement() (Statement, error) {
 	p := &parser{Tokens: s}
-	for p.end = 0; p.end < len(s.List)-1 && s.Kind(p.end) != SemiToken; {
+	for p.end = 0; p.end < len(s.all)-1 && s.kind(p.end) != semiToken; {
 		p.end++
 	}
-	for i := p.end; i < len(s.List)-1; i++ {
-		if s.Kind(i) != SemiToken {
+	for i := p.end; i < len(s.all)-1; i++ {
+		if s.kind(i) != semiToken {
 			return nil, s.Errorf(i, "run them one by one", "more than one statement")
 		}
 	}
@@ -104,7 +104,7 @@ type parser struct {
 
 // accept skips the next token if it is one of words, and reports whether it is.
 func (p *parser) accept(words ...string) bool {
-	if p.i < p.end && p.Is(p.i, words...) {
+	if p.i < p.end && p.is(p.i, words...) {
 		p.i++
 		return true
 	}
@@ -112,8 +112,8 @@ func (p *parser) accept(words ...string) bool {
 }
 
 // acceptKind skips the next token if it is of kind k, and reports whether it is.
-func (p *parser) acceptKind(k TokenKind) bool {
-	if p.i < p.end && p.Kind(p.i) == k {
+func (p *parser) acceptKind(k tokenKind) bool {
+	if p.i < p.end && p.kind(p.i) == k {
 		p.i++
 		return true
 	}
@@ -130,7 +130,7 @@ func (p *parser) expected(what, usage string) error {
 		at := p.end - 1
 		return p.errorAfter(at, hint, "expected %s", what)
 	}
-	return p.Errorf(p.i, hint, "expected %s, not %s", what, p.Raw(p.i))
+	return p.Errorf(p.i, hint, "expected %s, not %s", what, p.raw(p.i))
 }
 
 // finish returns st, or an error if more tokens follow.
@@ -148,8 +148,8 @@ func (p *parser) table(usage string) (Ref, error) { return p.object("a table", u
 // object is table for anything that belongs to a schema.
 func (p *parser) object(what, usage string) (Ref, error) {
 	r, err := p.plainName(what, usage)
-	for dots := 0; err == nil && dots < 2 && p.Kind(p.i) == DotToken && p.IsName(p.i+1); dots++ {
-		r = Ref{Name: names.Qualified(r.Name, p.Value(p.i+1)), Pos: p.Pos(p.i + 1)}
+	for dots := 0; err == nil && dots < 2 && p.kind(p.i) == dotToken && p.isName(p.i+1); dots++ {
+		r = Ref{Name: names.Qualified(r.Name, p.value(p.i+1)), Pos: p.Pos(p.i + 1)}
 		p.i += 2
 	}
 	return r, err
@@ -157,35 +157,35 @@ func (p *parser) object(what, usage string) (Ref, error) {
 
 // tableEndingAt returns the name of a table whose last part is token i.
 func (p *parser) tableEndingAt(i int) Ref {
-	r := Ref{Name: p.Value(i), Pos: p.Pos(i)}
-	for at := i; at > i-4 && p.Kind(at-1) == DotToken; at -= 2 {
-		r.Name = names.Qualified(p.Value(at-2), r.Name)
+	r := Ref{Name: p.value(i), Pos: p.Pos(i)}
+	for at := i; at > i-4 && p.kind(at-1) == dotToken; at -= 2 {
+		r.Name = names.Qualified(p.value(at-2), r.Name)
 	}
 	return r
 }
 
 // plainName reads a name that has no schema.
 func (p *parser) plainName(what, usage string) (Ref, error) {
-	if p.i >= p.end || !p.IsName(p.i) {
+	if p.i >= p.end || !p.isName(p.i) {
 		return Ref{}, p.expected("the name of "+what, usage)
 	}
 	p.i++
-	return Ref{Name: p.Value(p.i - 1), Pos: p.Pos(p.i - 1)}, nil
+	return Ref{Name: p.value(p.i - 1), Pos: p.Pos(p.i - 1)}, nil
 }
 
 // file reads a file name in quotes.
 func (p *parser) file(usage string) (Ref, error) {
-	if p.i >= p.end || !p.IsString(p.i) {
+	if p.i >= p.end || !p.isString(p.i) {
 		return Ref{}, p.expected("a file name in quotes", usage)
 	}
-	r := Ref{Name: p.Value(p.i), File: true, Pos: p.Pos(p.i)}
+	r := Ref{Name: p.value(p.i), File: true, Pos: p.Pos(p.i)}
 	p.i++
 	return r, nil
 }
 
 // query reads the rest of the statement, which must be a query.
 func (p *parser) query(usage string) (*Query, error) {
-	if p.i >= p.end || !p.startsQuery(p.i) && p.Kind(p.i) != OpenToken {
+	if p.i >= p.end || !p.startsQuery(p.i) && p.kind(p.i) != openToken {
 		return nil, p.expected("SELECT", usage)
 	}
 	q, err := parseQuery(p.Tokens, p.i, p.end)
@@ -206,21 +206,21 @@ func (p *parser) statement() (Statement, error) {
 		}
 		return c, nil
 	}
-	if p.Kind(0) == OpenToken || p.startsQuery(0) {
+	if p.kind(0) == openToken || p.startsQuery(0) {
 		q, err := p.query("")
 		if err != nil {
 			return nil, err
 		}
 		return &Select{Query: q}, nil
 	}
-	if p.Kind(0) != WordToken {
+	if p.kind(0) != wordToken {
 		return nil, p.Errorf(0, "", "a statement starts with one of %s", strings.Join(firstWords, ", "))
 	}
 	if st := p.builtIn(); st != nil {
 		return st, nil
 	}
 	p.i = 1
-	switch first := strings.ToLower(p.Raw(0)); first {
+	switch first := strings.ToLower(p.raw(0)); first {
 	case "load":
 		return p.load()
 	case "copy":
@@ -292,7 +292,7 @@ func (p *parser) statement() (Statement, error) {
 			return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, 0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
 		}
 	}
-	return nil, p.Errorf(0, DidYouMean(p.Raw(0), firstWords), "unknown statement %s", p.Raw(0))
+	return nil, p.Errorf(0, DidYouMean(p.raw(0), firstWords), "unknown statement %s", p.raw(0))
 }
 
 // noOps has the first words of statements that are no-ops, and why.
@@ -341,7 +341,7 @@ func (p *parser) explain() (Statement, error) {
 const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
 
 func (p *parser) show() (Statement, error) {
-	if p.Is(p.i+1, "processlist", "columns", "fields") {
+	if p.is(p.i+1, "processlist", "columns", "fields") {
 		p.accept("full") // of MySQL
 	}
 	switch {
@@ -385,8 +385,8 @@ func (p *parser) show() (Statement, error) {
 		}
 		return p.describe(showUsage)
 	}
-	if p.Is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.Raw(p.i))), p.Raw(p.i))
+	if p.is(p.i, "variables", "settings", "status") {
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }
@@ -408,22 +408,22 @@ func (p *parser) like() (string, error) {
 	if !p.accept("like") {
 		return "", nil
 	}
-	if p.i >= p.end || !p.IsString(p.i) {
+	if p.i >= p.end || !p.isString(p.i) {
 		return "", p.expected("a pattern in quotes", showUsage)
 	}
 	p.i++
-	return p.Value(p.i - 1), nil
+	return p.value(p.i - 1), nil
 }
 
 const killUsage = "KILL id, where SHOW QUERIES lists the ids"
 
 func (p *parser) kill() (Statement, error) {
 	p.accept("query") // KILL QUERY of MySQL
-	if p.i >= p.end || p.Kind(p.i) != WordToken && p.Kind(p.i) != NumberToken && !p.IsString(p.i) {
+	if p.i >= p.end || p.kind(p.i) != wordToken && p.kind(p.i) != numberToken && !p.isString(p.i) {
 		return nil, p.expected("the id of a statement", killUsage)
 	}
 	p.i++
-	return p.finish(&Kill{ID: p.Value(p.i - 1), Pos: p.Pos(p.i - 1)}, killUsage)
+	return p.finish(&Kill{ID: p.value(p.i - 1), Pos: p.Pos(p.i - 1)}, killUsage)
 }
 
 const leaveUsage = "LEAVE CLUSTER, which ends this node for good"
@@ -456,7 +456,7 @@ func (p *parser) drop() (Statement, error) {
 		}
 		st.IfExists = true
 	}
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		name, err := p.object("a "+st.Of.String(), dropUsage)
 		if err != nil {
 			return nil, err

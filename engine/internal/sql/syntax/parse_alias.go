@@ -38,20 +38,20 @@ const (
 // not an alias: it means something in other databases, or is a misspelt word of a join. If the
 // statement uses the word, it is a name.
 func (s *Tokens) checkAlias(i int) error {
-	if s.Is(i, "cross", "outer") && s.Is(i+1, "apply") {
+	if s.is(i, "cross", "outer") && s.is(i+1, "apply") {
 		i++
 	}
-	word := strings.ToLower(s.Raw(i))
+	word := strings.ToLower(s.raw(i))
 	if s.joinWord(i+1) < 0 && word != "apply" {
 		hint, known := foreignTableWords[word]
-		anyWord := s.Kind(i-1) == CloseToken || s.Dialect.Rules().anyTableAlias && word != "returning" // can be the alias
+		anyWord := s.kind(i-1) == closeToken || s.Dialect.Rules().anyTableAlias && word != "returning" // can be the alias
 		if !known || anyWord && word != "with" || s.uses(i) {
 			return nil
 		}
 		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, hint, "%s is not supported here", strings.ToUpper(word))
 	}
 	hint, known := foreignJoinWords[word]
-	if !known && s.Kind(i-1) != CloseToken {
+	if !known && s.kind(i-1) != closeToken {
 		hint, known = foreignTableWords[word]
 	}
 	if near := match.Nearest(word, joinWords); !known && near != "" && strings.Trim(word, near)+strings.Trim(near, word) == "" { // the same letters
@@ -69,8 +69,8 @@ var joinWords = []string{"inner", "cross", "left", "right", "full", "natural", "
 // uses reports whether the statement uses the word at token i as the name of a table, as in
 // word.column. A series has a column of its own name.
 func (s *Tokens) uses(i int) bool {
-	for j := range s.List {
-		if j != i && s.IsName(j) && strings.EqualFold(s.Value(j), s.Raw(i)) && (s.Kind(j+1) == DotToken || s.Kind(i-1) == CloseToken) {
+	for j := range s.all {
+		if j != i && s.isName(j) && strings.EqualFold(s.value(j), s.raw(i)) && (s.kind(j+1) == dotToken || s.kind(i-1) == closeToken) {
 			return true
 		}
 	}

@@ -38,11 +38,11 @@ func (p *parser) alterCluster() (Statement, error) {
 		return nil, p.expected("FORGET", forgetUsage)
 	}
 	st := &ForgetNodes{}
-	for more := true; more; more = p.acceptKind(CommaToken) {
-		if p.i >= p.end || !p.IsName(p.i) && !p.IsString(p.i) {
+	for more := true; more; more = p.acceptKind(commaToken) {
+		if p.i >= p.end || !p.isName(p.i) && !p.isString(p.i) {
 			return nil, p.expected("the name of a node", forgetUsage)
 		}
-		st.Names = append(st.Names, p.Value(p.i))
+		st.Names = append(st.Names, p.value(p.i))
 		p.i++
 	}
 	return p.finish(st, forgetUsage)
@@ -54,8 +54,8 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("cluster") {
 		return p.alterCluster()
 	}
-	if p.Dialect.Rules().ownersAndGrants && p.Is(p.end-3, "owner") && p.Is(p.end-2, "to") && !p.Is(p.end-4, "rename", "column") {
-		return &NoOp{What: "ALTER " + strings.ToUpper(p.Raw(1)), Why: noPrivileges}, nil
+	if p.Dialect.Rules().ownersAndGrants && p.is(p.end-3, "owner") && p.is(p.end-2, "to") && !p.is(p.end-4, "rename", "column") {
+		return &NoOp{What: "ALTER " + strings.ToUpper(p.raw(1)), Why: noPrivileges}, nil
 	}
 	if p.accept("type") {
 		return p.alterType()
@@ -71,7 +71,7 @@ func (p *parser) alter() (_ Statement, err error) {
 		return nil, p.expected("TABLE", alterUsage)
 	}
 	st := &AlterTable{IfExists: p.acceptWords("if", "exists")}
-	if p.Is(p.i, "only") && !p.Is(p.i+1, "rename") { // no table inherits from another
+	if p.is(p.i, "only") && !p.is(p.i+1, "rename") { // no table inherits from another
 		p.i++
 	}
 	if st.Table, err = p.table(alterUsage); err != nil {
@@ -89,10 +89,10 @@ func (p *parser) alter() (_ Statement, err error) {
 	case view:
 		return nil, p.expected("RENAME TO or SET SCHEMA", "")
 	}
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		parts := make([]Alteration, 1)
 		if p.accept("set", "reset") {
-			parts, err = p.tableOptions(p.Is(p.i-1, "reset"), alterUsage)
+			parts, err = p.tableOptions(p.is(p.i-1, "reset"), alterUsage)
 		} else {
 			parts[0], err = p.alteration(st.Table)
 		}
@@ -106,9 +106,9 @@ func (p *parser) alter() (_ Statement, err error) {
 
 // startsRename reports whether RENAME TO or SET SCHEMA follows the name of an object.
 func (p *parser) startsRename() bool {
-	hasOldName := p.Is(p.i+3, "to") || p.Is(p.i+2, "to") && !p.Is(p.i+1, "to")
-	renames := p.Is(p.i, "rename") && !p.Is(p.i+1, "column") && !hasOldName
-	return renames || p.Is(p.i, "set") && p.Is(p.i+1, "schema")
+	hasOldName := p.is(p.i+3, "to") || p.is(p.i+2, "to") && !p.is(p.i+1, "to")
+	renames := p.is(p.i, "rename") && !p.is(p.i+1, "column") && !hasOldName
+	return renames || p.is(p.i, "set") && p.is(p.i+1, "schema")
 }
 
 // newName reads what startsRename has found.
@@ -168,7 +168,7 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		a.Cascade = p.cascade()
 	case p.accept("rename"):
 		a.Action = RenameColumn
-		if !p.Is(p.i+1, "to") && p.accept("constraint") {
+		if !p.is(p.i+1, "to") && p.accept("constraint") {
 			a.Action = RenameKey
 		} else {
 			p.accept("column")
@@ -176,7 +176,7 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		if a.Name, err = p.columnRef(alterUsage); err == nil && !p.accept("to") {
 			err = p.expected("TO", alterUsage)
 		} else if err == nil {
-			a.Text = p.Value(p.i)
+			a.Text = p.value(p.i)
 			_, err = p.columnRef(alterUsage)
 		}
 	case p.accept("alter"):
@@ -215,13 +215,13 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		from := sqltext.QuoteName(a.Name.Name)
 		if p.accept("using") {
 			lo := p.i
-			for p.i < p.end && p.Kind(p.i) != CommaToken {
-				p.i = p.Skip(p.i)
+			for p.i < p.end && p.kind(p.i) != commaToken {
+				p.i = p.skip(p.i)
 			}
 			if err := p.checkExpr(lo); err != nil {
 				return err
 			}
-			a.Text = p.Between(lo, p.i)
+			a.Text = p.between(lo, p.i)
 			from = "(" + a.Text + ")"
 		}
 		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + names.Quote(table.Name, sqltext.QuoteName))
@@ -239,11 +239,11 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 // vacuum reads the tables of VACUUM, and skips all that other databases allow around them.
 func (p *parser) vacuum() Statement {
 	st := &Vacuum{}
-	for ; p.i < p.end; p.i = p.Skip(p.i) {
-		if p.Is(p.i, "into") {
+	for ; p.i < p.end; p.i = p.skip(p.i) {
+		if p.is(p.i, "into") {
 			return &NoOp{What: "VACUUM", Why: backupUsage + " copies all tables"}
 		}
-		if p.IsName(p.i) && p.Kind(p.i+1) != DotToken && !p.Is(p.i, "full", "freeze", "verbose", "analyze", "analyse") {
+		if p.isName(p.i) && p.kind(p.i+1) != dotToken && !p.is(p.i, "full", "freeze", "verbose", "analyze", "analyse") {
 			st.Tables = append(st.Tables, p.tableEndingAt(p.i))
 		}
 	}

@@ -62,7 +62,7 @@ func (p *parser) attachment() (_ Statement, err error) {
 	default:
 		st.Name = Ref{Name: BaseName(filepath.ToSlash(path)), Pos: st.Location.Pos}
 	}
-	if err == nil && p.acceptKind(OpenToken) {
+	if err == nil && p.acceptKind(openToken) {
 		err = p.options(attachUsage, func(o option) error { return p.attachOption(st, o) })
 	}
 	if err != nil {
@@ -103,10 +103,10 @@ func (p *parser) detach() (_ Statement, err error) {
 // builtIn reads the rest of INSTALL or LOAD if it names an extension that DuckDB needs for ATTACH.
 // It returns nil for all other statements.
 func (p *parser) builtIn() Statement {
-	if p.end != 2 || !p.Is(0, "install", "load") || !KeywordIn(p.Value(1), "sqlite", "sqlite_scanner", "postgres", "postgres_scanner", "iceberg", "delta") {
+	if p.end != 2 || !p.is(0, "install", "load") || !KeywordIn(p.value(1), "sqlite", "sqlite_scanner", "postgres", "postgres_scanner", "iceberg", "delta") {
 		return nil
 	}
-	return &NoOp{What: strings.ToUpper(p.Raw(0)), Why: "eau2 needs no extension for it"}
+	return &NoOp{What: strings.ToUpper(p.raw(0)), Why: "eau2 needs no extension for it"}
 }
 
 // BaseName returns the name of a file without its directory and extensions. It is the name of the

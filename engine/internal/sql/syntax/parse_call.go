@@ -25,7 +25,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 		p.acceptWords("all") // the default
 	}
 	window := function.LookupWindow(c.Name) != nil
-	if p.Kind(p.i) != CloseToken && !(window && p.Is(p.i, "order") && p.Is(p.i+1, "by")) || c.Distinct {
+	if p.kind(p.i) != closeToken && !(window && p.is(p.i, "order") && p.is(p.i+1, "by")) || c.Distinct {
 		p.arguments(c)
 	}
 	p.nulls(c)
@@ -33,29 +33,29 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 		c.Order = p.orderBy()
 		p.nulls(c)
 	}
-	if c.Name == "GROUP_CONCAT" && p.IsString(p.i+1) && p.acceptWords("separator") {
+	if c.Name == "GROUP_CONCAT" && p.isString(p.i+1) && p.acceptWords("separator") {
 		c.Separator = p.literal()
 	}
 	if alias := p.alias(); alias != nil {
-		if k := p.Kind(p.i); k != CommaToken && k != CloseToken {
+		if k := p.kind(p.i); k != commaToken && k != closeToken {
 			p.unexpected("")
 		}
 		p.fail(alias.Lo, "a comma or an operator may be missing", "an argument of %s cannot have an alias", c.Name)
 	}
-	p.expectKind(CloseToken)
-	if aggregate && c.Order == nil && p.Kind(p.i+2) == OpenToken && p.acceptWords("within", "group") {
+	p.expectKind(closeToken)
+	if aggregate && c.Order == nil && p.kind(p.i+2) == openToken && p.acceptWords("within", "group") {
 		p.withinGroup(c, lo)
 	}
-	if p.Kind(p.i+1) == OpenToken && (p.Is(p.i+2, "where") || p.Dialect.Rules().shorthands) && p.acceptWords("filter") {
+	if p.kind(p.i+1) == openToken && (p.is(p.i+2, "where") || p.Dialect.Rules().shorthands) && p.acceptWords("filter") {
 		p.i++
 		p.accept("where")
 		p.expr(&c.Filter)
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	}
-	if p.Is(p.i+2, "over") { // else the words belong to a call around this one
+	if p.is(p.i+2, "over") { // else the words belong to a call around this one
 		p.nulls(c)
 	}
-	if (p.Kind(p.i+1) == OpenToken || p.IsName(p.i+1)) && p.acceptWords("over") {
+	if (p.kind(p.i+1) == openToken || p.isName(p.i+1)) && p.acceptWords("over") {
 		c.Over = p.window()
 	}
 	if !aggregate && KeywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
@@ -71,7 +71,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 // callName reads the name of a function. It resolves a synonym, whose arguments have the syntax of
 // the function that it stands for.
 func (p *queryParser) callName() *ast.Call {
-	written := p.Value(p.i)
+	written := p.value(p.i)
 	name := strings.ToUpper(written)
 	p.i++
 	if same := p.functions.Synonym(name); same != "" {
@@ -84,7 +84,7 @@ func (p *queryParser) callName() *ast.Call {
 var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS", "UNNEST"}
 
 func (p *queryParser) nulls(c *ast.Call) {
-	if !p.peekWord("ignore", "respect") || !p.Is(p.i+1, "nulls") {
+	if !p.peekWord("ignore", "respect") || !p.is(p.i+1, "nulls") {
 		return
 	}
 	word := p.upper()
@@ -103,7 +103,7 @@ func (p *queryParser) withinGroup(c *ast.Call, lo int) {
 	} else if c.Order = p.orderBy(); c.Order == nil {
 		p.fail(lo, "write "+c.Name+"(p) WITHIN GROUP (ORDER BY x)", "%s needs an expression after ORDER BY", c.Name)
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 }
 
 // arguments reads one or more arguments.
@@ -112,10 +112,10 @@ func (p *queryParser) arguments(c *ast.Call) {
 	case c.Name == "TRIM" && p.peekWord("both", "leading", "trailing") && p.startsOperand(p.i+1):
 		c.Side = p.upper()
 		p.acceptWords("from")
-	case c.Name == "EXTRACT" && p.Kind(p.i) == WordToken && p.Is(p.i+1, "from"):
+	case c.Name == "EXTRACT" && p.kind(p.i) == wordToken && p.is(p.i+1, "from"):
 		c.Args = append(c.Args, &ast.Value{Value: column.StringValue(p.upper()), Span: p.span(p.i - 1)})
 		p.i++
-	case c.Name == "POSITION" && p.Is(p.next(p.i, "in"), "in"):
+	case c.Name == "POSITION" && p.is(p.next(p.i, "in"), "in"):
 		p.upTo(p.next(p.i, "in"), func() { p.appendExpr(&c.Args) })
 		p.expectWord("in")
 	}
@@ -123,7 +123,7 @@ func (p *queryParser) arguments(c *ast.Call) {
 	for {
 		p.argument(c)
 		switch {
-		case p.acceptKind(CommaToken), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
+		case p.acceptKind(commaToken), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
 		case c.Name == "OVERLAY" && p.accept("placing", "from", "for"):
 		case c.Name == "TRIM" && p.acceptWords("from"):
 			c.Side = cmp.Or(c.Side, "BOTH")
@@ -158,15 +158,15 @@ func (p *queryParser) windowClause(s *ast.Select) {
 
 // window reads the name of a window, or ([name] PARTITION BY … ORDER BY … ROWS …).
 func (p *queryParser) window() *ast.Window {
-	w := &ast.Window{Span: ast.Span{Lo: p.i, Hi: p.Mate(p.i)}}
+	w := &ast.Window{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
 	if p.isReserved(p.i) {
 		p.unexpected("")
 	}
-	if !p.acceptKind(OpenToken) {
+	if !p.acceptKind(openToken) {
 		w.Base = p.name()
 		return w
 	}
-	if p.IsName(p.i) && !p.peekWord("partition", "order", "rows", "range", "groups") {
+	if p.isName(p.i) && !p.peekWord("partition", "order", "rows", "range", "groups") {
 		w.Base = p.name()
 	}
 	if p.acceptWords("partition", "by") {
@@ -176,7 +176,7 @@ func (p *queryParser) window() *ast.Window {
 	if p.peekWord("rows", "range", "groups") {
 		w.Frame = p.frame()
 	}
-	if !p.acceptKind(CloseToken) {
+	if !p.acceptKind(closeToken) {
 		p.unexpected("a window has partitions, an order and a frame, in this sequence")
 	}
 	return w

@@ -16,9 +16,9 @@ const longList = 200
 // constants reports whether the parentheses that open at token i have only constants and
 // parameters, separated by commas.
 func (s *Tokens) constants(i int) bool {
-	end := s.Mate(i)
+	end := s.mate(i)
 	for i++; i < end; i++ {
-		if i = s.afterConstant(i); i < 0 || i < end && s.Kind(i) != CommaToken {
+		if i = s.afterConstant(i); i < 0 || i < end && s.kind(i) != commaToken {
 			return false
 		}
 	}
@@ -28,18 +28,18 @@ func (s *Tokens) constants(i int) bool {
 // afterConstant returns the token after the constant or parameter at token i, or -1 if there is
 // none.
 func (s *Tokens) afterConstant(i int) int {
-	switch s.Kind(i) {
-	case NumberToken, StringToken, HexToken, ParamToken:
+	switch s.kind(i) {
+	case numberToken, stringToken, hexToken, paramToken:
 		return i + 1
-	case OpToken:
-		if s.Kind(i+1) == NumberToken && (s.Raw(i) == "-" || s.Raw(i) == "+") {
+	case opToken:
+		if s.kind(i+1) == numberToken && (s.raw(i) == "-" || s.raw(i) == "+") {
 			return i + 2
 		}
-	case WordToken:
+	case wordToken:
 		switch {
-		case s.Is(i, "null", "true", "false"):
+		case s.is(i, "null", "true", "false"):
 			return i + 1
-		case s.Kind(i+1) == StringToken && s.Is(i, "date", "time", "timestamp", "datetime"):
+		case s.kind(i+1) == stringToken && s.is(i, "date", "time", "timestamp", "datetime"):
 			return i + 2
 		}
 	}
@@ -49,9 +49,9 @@ func (s *Tokens) afterConstant(i int) int {
 // Constants returns those of the ast.Constants or ast.InsertedRow that begins at token open.
 func (s *Tokens) Constants(open int) iter.Seq[ast.Literal] {
 	return func(yield func(ast.Literal) bool) {
-		for i, end := open+1, s.Mate(open); i < end; i += 2 {
+		for i, end := open+1, s.mate(open); i < end; i += 2 {
 			l := ast.Literal{Span: ast.Span{Lo: i}}
-			if i+1 < end && s.List[i+1].kind != CommaToken {
+			if i+1 < end && s.all[i+1].kind != commaToken {
 				i++
 			}
 			l.Hi = i
@@ -65,15 +65,15 @@ func (s *Tokens) Constants(open int) iter.Seq[ast.Literal] {
 
 // fillLiteral sets the kind and the texts of l, whose span is one token, or two with a prefix.
 func (s *Tokens) fillLiteral(l *ast.Literal) {
-	t := &s.List[l.Hi]
-	switch raw := s.Source[t.Pos:t.End]; t.kind {
-	case NumberToken:
+	t := &s.all[l.Hi]
+	switch raw := s.Source[t.pos:t.end]; t.kind {
+	case numberToken:
 		l.Kind, l.Text = ast.Number, raw
-	case StringToken, DoubleQuotedToken:
+	case stringToken, doubleQuotedToken:
 		l.Kind, l.Text = ast.String, unquote(raw, s.escapes, s.Dialect)
-	case HexToken:
+	case hexToken:
 		l.Kind, l.Text = ast.Hex, raw[len("x'"):len(raw)-1]
-	case ParamToken:
+	case paramToken:
 		l.Kind = ast.Param
 	default:
 		switch {
@@ -86,7 +86,7 @@ func (s *Tokens) fillLiteral(l *ast.Literal) {
 		}
 	}
 	if l.Lo < l.Hi {
-		l.Prefix = s.Raw(l.Lo)
+		l.Prefix = s.raw(l.Lo)
 		if l.Kind == ast.String {
 			l.Kind = ast.Time
 		}
@@ -107,10 +107,10 @@ func (p *queryParser) literalOf(n int) *ast.Literal {
 
 // isCastExactly returns Literal.Exact for the number at token i, which may have a sign.
 func (s *Tokens) isCastExactly(i int) bool {
-	inCast := s.Is(i+1, "as") && (s.Is(i-2, "cast", "try_cast") || s.Is(i-3, "cast", "try_cast"))
-	if !inCast && !s.IsOp(i+1, "::") {
+	inCast := s.is(i+1, "as") && (s.is(i-2, "cast", "try_cast") || s.is(i-3, "cast", "try_cast"))
+	if !inCast && !s.isOp(i+1, "::") {
 		return false
 	}
-	named, _ := collate.Lookup(s.Value(i+2), s.Vocabulary())
+	named, _ := collate.Lookup(s.value(i+2), s.Vocabulary())
 	return named.Exact || named.Of.IsNumber()
 }

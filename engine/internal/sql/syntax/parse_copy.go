@@ -16,13 +16,13 @@ func (p *parser) copy() (Statement, error) {
 	st := &Copy{}
 	var err error
 	switch {
-	case p.i < p.end && p.Kind(p.i) == OpenToken:
-		lo, hi := p.i+1, p.Mate(p.i)
+	case p.i < p.end && p.kind(p.i) == openToken:
+		lo, hi := p.i+1, p.mate(p.i)
 		if st.Query, err = parseQuery(p.Tokens, lo, hi); err != nil {
 			return nil, err
 		}
 		p.i = hi + 1
-	case p.Kind(p.i) == StringToken:
+	case p.kind(p.i) == stringToken:
 		st.Table, err = p.file(copyUsage)
 	default:
 		st.Table, err = p.table(copyUsage)
@@ -38,7 +38,7 @@ func (p *parser) copy() (Statement, error) {
 	}
 	at := p.i
 	if p.accept("stdout") {
-		st.Path = Ref{Name: destination.Standard, File: true, Pos: int(p.List[at].Pos)}
+		st.Path = Ref{Name: destination.Standard, File: true, Pos: int(p.all[at].pos)}
 	} else if st.Path, err = p.file(copyUsage); err != nil {
 		return nil, err
 	}
@@ -111,14 +111,14 @@ func (p *parser) copyFrom(t Ref) (Statement, error) {
 // PostgreSQL have it: WITH CSV HEADER DELIMITER ';'. It calls set for each.
 func (p *parser) copyOptions(usage string, set func(option) error) error {
 	with := p.accept("with")
-	if p.acceptKind(OpenToken) {
+	if p.acceptKind(openToken) {
 		return p.options(usage, set)
 	}
 	if with && p.i >= p.end {
 		return p.expected("an option", usage)
 	}
 	for p.i < p.end {
-		o := option{name: strings.ToLower(p.Value(p.i)), at: p.i, value: "true", of: p.i}
+		o := option{name: strings.ToLower(p.value(p.i)), at: p.i, value: "true", of: p.i}
 		p.i++
 		switch {
 		case o.name == "csv":
@@ -128,7 +128,7 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 			if p.i >= p.end {
 				return p.expected("a value of option "+o.name, usage)
 			}
-			o.value, o.of = p.Value(p.i), p.i
+			o.value, o.of = p.value(p.i), p.i
 			p.i++
 		}
 		if err := set(o); err != nil {
@@ -185,7 +185,7 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 			st.Options.Compression = format.Uncompressed
 		}
 	default:
-		return p.Errorf(o.at, copyOptionsHint, "unknown option %s", p.Value(o.at))
+		return p.Errorf(o.at, copyOptionsHint, "unknown option %s", p.value(o.at))
 	}
 	return err
 }
@@ -194,22 +194,22 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 func (p *parser) partitionBy(st *Copy, o option) error {
 	const usage = "PARTITION_BY (column, …)"
 	if o.of != o.at {
-		st.PartitionBy = []Ref{{Name: o.value, Pos: int(p.List[o.of].Pos)}}
+		st.PartitionBy = []Ref{{Name: o.value, Pos: int(p.all[o.of].pos)}}
 		return nil
 	}
-	if !p.acceptKind(OpenToken) {
+	if !p.acceptKind(openToken) {
 		return p.expected("a list of columns", usage)
 	}
 	for {
-		if p.i >= p.end || !p.IsName(p.i) && !p.IsString(p.i) {
+		if p.i >= p.end || !p.isName(p.i) && !p.isString(p.i) {
 			return p.expected("a column", usage)
 		}
-		st.PartitionBy = append(st.PartitionBy, Ref{Name: p.Value(p.i), Pos: int(p.List[p.i].Pos)})
+		st.PartitionBy = append(st.PartitionBy, Ref{Name: p.value(p.i), Pos: int(p.all[p.i].pos)})
 		p.i++
-		if p.acceptKind(CloseToken) {
+		if p.acceptKind(closeToken) {
 			return nil
 		}
-		if !p.acceptKind(CommaToken) {
+		if !p.acceptKind(commaToken) {
 			return p.expected(", or )", usage)
 		}
 	}

@@ -34,19 +34,19 @@ type CopyStream struct {
 
 // ParseCopy parses a CopyStream. It returns nil and no error for statements other than COPY.
 func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStream, error) {
-	if first, err := (&lexer{text: text, dialect: d}).next(); err != nil || !strings.EqualFold(text[first.Pos:first.End], "copy") {
+	if first, err := (&lexer{text: text, dialect: d}).next(); err != nil || !strings.EqualFold(text[first.pos:first.end], "copy") {
 		return nil, nil
 	}
 	escapes, err := usesEscapes(text, d)
 	if err != nil {
 		return nil, err
 	}
-	s, err := Scan(text, Limits{check: check}, d, escapes)
+	s, err := scan(text, Limits{check: check}, d, escapes)
 	if err != nil {
 		return nil, err
 	}
-	end := len(s.List) - 1
-	for s.Kind(end-1) == SemiToken {
+	end := len(s.all) - 1
+	for s.kind(end-1) == semiToken {
 		end--
 	}
 	st, err := parseTokens(s, 1, end, (*queryParser).copyStream)
@@ -55,27 +55,27 @@ func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStr
 }
 
 func (p *queryParser) copyStream() *CopyStream {
-	st := &CopyStream{Binary: p.peekWord("binary") && !p.Is(p.i+1, "from", "to") && p.IsName(p.i+1) && p.accept("binary")}
-	if lo := p.i; p.Kind(lo) == OpenToken { // the spaces keep the positions of errors
-		st.Query, p.i = strings.Repeat(" ", p.Pos(lo)+1)+p.Source[p.Pos(lo)+1:p.Pos(p.Mate(lo))], p.Mate(lo)+1
+	st := &CopyStream{Binary: p.peekWord("binary") && !p.is(p.i+1, "from", "to") && p.isName(p.i+1) && p.accept("binary")}
+	if lo := p.i; p.kind(lo) == openToken { // the spaces keep the positions of errors
+		st.Query, p.i = strings.Repeat(" ", p.Pos(lo)+1)+p.Source[p.Pos(lo)+1:p.Pos(p.mate(lo))], p.mate(lo)+1
 	} else {
 		table, err := p.targetName(copyStreamUsage)
 		p.check(err)
 		at, list := p.i-1, "*"
 		if st.ColumnNames = p.columnNames(); st.ColumnNames != nil {
-			list = p.Between(at+2, p.i-1)
+			list = p.between(at+2, p.i-1)
 		}
 		if p.accept("from") {
 			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true,
 				query: &Query{Tokens: p.Tokens, Hi: p.end}, At: at, Alias: names.Own(table.Name), Body: st}
 		} else {
-			st.Query = "SELECT " + list + " FROM " + p.Between(lo, at+1)
+			st.Query = "SELECT " + list + " FROM " + p.between(lo, at+1)
 		}
 	}
 	if st.Into == nil {
 		p.require("TO", copyStreamUsage)
 	}
-	if p.IsString(p.i) || p.Is(p.i, "program") {
+	if p.isString(p.i) || p.is(p.i, "program") {
 		err := p.Errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`, "COPY cannot use a file or program of the node")
 		err.Code = "42501"
 		p.check(err)
@@ -84,7 +84,7 @@ func (p *queryParser) copyStream() *CopyStream {
 		p.check(p.expected("STDIN or STDOUT", copyStreamUsage))
 	}
 	p.copyStreamOptions(st)
-	if p.Is(p.i, "where") {
+	if p.is(p.i, "where") {
 		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "COPY … WHERE is not supported")
 	}
 	return st
@@ -93,8 +93,8 @@ func (p *queryParser) copyStream() *CopyStream {
 // copyStreamOptions reads (option value, …), or the older form without parentheses and commas.
 func (p *queryParser) copyStreamOptions(st *CopyStream) {
 	p.accept("with", "using")
-	given, listed := map[string]option{}, p.acceptKind(OpenToken)
-	for p.i < p.end && !p.Is(p.i, "where") {
+	given, listed := map[string]option{}, p.acceptKind(openToken)
+	for p.i < p.end && !p.is(p.i, "where") {
 		o := option{at: p.i, of: p.i, name: strings.ToLower(p.name().Name), value: "true"}
 		for o.name == "force" || o.name == "force_not" {
 			o.name += "_" + strings.ToLower(p.name().Name)
@@ -107,9 +107,9 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 			}
 		case !listed && (o.name == "csv" || o.name == "binary"):
 			o.name, o.value = "format", o.name
-		case !flag || listed && p.Kind(p.i) != CommaToken && p.Kind(p.i) != CloseToken:
+		case !flag || listed && p.kind(p.i) != commaToken && p.kind(p.i) != closeToken:
 			p.accept("as")
-			if !p.IsName(p.i) && p.Kind(p.i) != StringToken && p.Kind(p.i) != NumberToken {
+			if !p.isName(p.i) && p.kind(p.i) != stringToken && p.kind(p.i) != numberToken {
 				p.check(p.expected("a value of option "+o.name, copyStreamUsage))
 			}
 			o.of, o.value = p.i, p.anyName().Name
@@ -118,8 +118,8 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 			p.fail(o.at, "", "option %s is given twice", o.name)
 		}
 		given[o.name] = o
-		if listed && !p.acceptKind(CommaToken) {
-			p.expectKind(CloseToken)
+		if listed && !p.acceptKind(commaToken) {
+			p.expectKind(closeToken)
 			break
 		}
 	}
@@ -146,16 +146,16 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 
 // forcedColumns reads *, or names with or without parentheses.
 func (p *queryParser) forcedColumns() (names []string) {
-	if p.IsOp(p.i, "*") {
+	if p.isOp(p.i, "*") {
 		p.i++
 		return []string{""}
 	}
-	listed := p.acceptKind(OpenToken)
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	listed := p.acceptKind(openToken)
+	for more := true; more; more = p.acceptKind(commaToken) {
 		names = append(names, p.name().Name)
 	}
 	if listed {
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	}
 	return names
 }

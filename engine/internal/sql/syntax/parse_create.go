@@ -42,10 +42,10 @@ func (p *parser) create() (Statement, error) {
 	case p.accept("extension"):
 		return p.createExtension()
 	}
-	if hint := notCreated[strings.ToLower(p.Value(p.i))]; hint != "" && p.i < p.end {
-		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.Raw(p.i))), p.Raw(p.i))
+	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
-	if p.Is(p.i, "index") && p.next(p.i, "on") < p.end {
+	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
 		p.i++
 		stored, _ := p.createIndex(false) // one that is not understood is not stored
 		return &NoOp{What: "CREATE INDEX", Why: "queries skip the parts of a table that cannot match, without an index", IfStrict: stored}, nil
@@ -54,7 +54,7 @@ func (p *parser) create() (Statement, error) {
 	if !view && !p.accept("table") {
 		return nil, p.expected("TABLE", createUsage)
 	}
-	if !st.Replace && (!view || p.Is(p.i+1, "not")) && p.accept("if") {
+	if !st.Replace && (!view || p.is(p.i+1, "not")) && p.accept("if") {
 		if !p.accept("not") || !p.accept("exists") {
 			return nil, p.expected("IF NOT EXISTS", createUsage)
 		}
@@ -67,10 +67,10 @@ func (p *parser) create() (Statement, error) {
 	if view {
 		return p.createView(st)
 	}
-	if p.Is(p.i, "like") {
-		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "write CREATE TABLE "+p.Raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
+	if p.is(p.i, "like") {
+		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
 	}
-	if p.i < p.end && p.Kind(p.i) == OpenToken && !p.startsQuery(p.i+1) && p.Kind(p.i+1) != OpenToken && !p.startsColumnNames(p.i) {
+	if p.i < p.end && p.kind(p.i) == openToken && !p.startsQuery(p.i+1) && p.kind(p.i+1) != openToken && !p.startsColumnNames(p.i) {
 		return p.createEmpty(st)
 	}
 	if st.Query, err = p.definingQuery(true); err != nil {
@@ -81,20 +81,20 @@ func (p *parser) create() (Statement, error) {
 
 // startsColumnNames reports whether the (a, b) of (a, b) AS SELECT … opens at token i.
 func (s *Tokens) startsColumnNames(i int) bool {
-	next := s.Kind(i + 2)
-	return s.Kind(i) == OpenToken && (next == CommaToken || next == CloseToken) && s.Is(s.Mate(i)+1, "as")
+	next := s.kind(i + 2)
+	return s.kind(i) == openToken && (next == commaToken || next == closeToken) && s.is(s.mate(i)+1, "as")
 }
 
 // definingQuery reads [(column, …)] AS SELECT … after the name of a new table or view.
 func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
-	name := &ast.Name{Span: ast.Span{Lo: p.i - 1, Hi: p.i - 1}, Name: p.Value(p.i - 1)}
+	name := &ast.Name{Span: ast.Span{Lo: p.i - 1, Hi: p.i - 1}, Name: p.value(p.i - 1)}
 	var columns []*ast.Name
 	if p.startsColumnNames(p.i) {
 		var err error
-		if columns, err = parseTokens(p.Tokens, p.i, p.Skip(p.i), (*queryParser).columnNames); err != nil {
+		if columns, err = parseTokens(p.Tokens, p.i, p.skip(p.i), (*queryParser).columnNames); err != nil {
 			return nil, err
 		}
-		p.i = p.Skip(p.i)
+		p.i = p.skip(p.i)
 	}
 	if !p.accept("as") && (!optionalAs || !p.startsQuery(p.i)) {
 		return nil, p.expected("AS SELECT", createUsage)
@@ -118,7 +118,7 @@ func (p *parser) createView(head *CreateTableAs) (Statement, error) {
 		return nil, err
 	}
 	for i := q.Lo; i < q.Hi; i++ {
-		if p.Kind(i) == ParamToken {
+		if p.kind(i) == paramToken {
 			return nil, p.Errorf(i, "a macro takes arguments", "a view cannot have parameters")
 		}
 	}
@@ -145,13 +145,13 @@ func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 			seen[c.Name.Name] = true
 			st.Parts = append(st.Parts, c)
 		}
-		if p.acceptKind(CloseToken) {
+		if p.acceptKind(closeToken) {
 			break
 		}
-		if !p.acceptKind(CommaToken) {
+		if !p.acceptKind(commaToken) {
 			return nil, p.expected(", or ) in the list of columns", createUsage)
 		}
-		if p.Dialect.Rules().shorthands && p.acceptKind(CloseToken) {
+		if p.Dialect.Rules().shorthands && p.acceptKind(closeToken) {
 			break
 		}
 	}

@@ -50,7 +50,7 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 		p.accept("next", "forward")
 		if p.accept("all") {
 			st.Count = math.MaxInt64
-		} else if n, err := strconv.ParseInt(p.Raw(p.i), 10, 64); err == nil && n > 0 {
+		} else if n, err := strconv.ParseInt(p.raw(p.i), 10, 64); err == nil && n > 0 {
 			st.Count, p.i = n, p.i+1
 		}
 		p.accept("from", "in")
@@ -60,11 +60,11 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 			return nil, e
 		}
 	}
-	if p.i >= p.end || !p.IsName(p.i) || p.Value(p.i) == "" {
+	if p.i >= p.end || !p.isName(p.i) || p.value(p.i) == "" {
 		return nil, p.expected("a name", cursorUsage)
 	}
-	st.Name = strings.Clone(p.Value(p.i))
-	if p.Kind(p.i) == WordToken {
+	st.Name = strings.Clone(p.value(p.i))
+	if p.kind(p.i) == wordToken {
 		st.Name = strings.ToLower(st.Name)
 	}
 	p.i++
@@ -72,12 +72,12 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 		return p.finish(st, cursorUsage)
 	}
 	for p.accept("binary", "asensitive", "insensitive", "no", "scroll") {
-		st.Binary = st.Binary || p.Is(p.i-1, "binary")
+		st.Binary = st.Binary || p.is(p.i-1, "binary")
 	}
 	if st.Hold = p.acceptPhrase("cursor with hold for"); !st.Hold && !p.acceptPhrase("cursor for") && !p.acceptPhrase("cursor without hold for") {
 		return nil, p.expected("CURSOR FOR", cursorUsage)
 	}
-	if p.i >= p.end || p.isChange(p.i) || !p.startsQuery(p.i) && p.Kind(p.i) != OpenToken && !p.Is(p.i, "table") {
+	if p.i >= p.end || p.isChange(p.i) || !p.startsQuery(p.i) && p.kind(p.i) != openToken && !p.is(p.i, "table") {
 		return nil, p.expected("SELECT", cursorUsage)
 	}
 	st.Query = p.Source[p.Pos(p.i):]

@@ -22,10 +22,10 @@ func (p *parser) checkExpr(lo int) error {
 // columns, so "…" is a string, as SQLite's clients write it.
 func (p *parser) defaultText(usage string) (string, error) {
 	lo := p.i
-	for cases := 0; p.i < p.end && p.Kind(p.i) != CommaToken && p.Kind(p.i) != CloseToken; p.i = p.Skip(p.i) {
-		if p.Is(p.i, "case") {
+	for cases := 0; p.i < p.end && p.kind(p.i) != commaToken && p.kind(p.i) != closeToken; p.i = p.skip(p.i) {
+		if p.is(p.i, "case") {
 			cases++
-		} else if p.Is(p.i, "end") {
+		} else if p.is(p.i, "end") {
 			cases--
 		} else if p.i > lo && cases == 0 && p.startsPart(p.i) && p.isOperandEnd(p.i-1) {
 			break
@@ -36,27 +36,27 @@ func (p *parser) defaultText(usage string) (string, error) {
 	}
 	var text strings.Builder
 	for i := lo; i < p.i; i++ {
-		raw := p.Raw(i)
+		raw := p.raw(i)
 		switch {
-		case p.IsOp(i, "::") && p.Kind(i-1) == StringToken && (p.isUserType(i+1) || p.Is(i+1, "regclass")): // the text is enough
+		case p.isOp(i, "::") && p.kind(i-1) == stringToken && (p.isUserType(i+1) || p.is(i+1, "regclass")): // the text is enough
 			t, err := p.parseType(i + 1)
 			if err != nil {
 				return "", err
 			}
 			i = t.Hi
 			continue
-		case p.Kind(i) == ParamToken || p.Kind(i-1) == OpenToken && p.startsQuery(i) || p.Is(i, "getvariable"):
+		case p.kind(i) == paramToken || p.kind(i-1) == openToken && p.startsQuery(i) || p.is(i, "getvariable"):
 			return "", p.Errorf(i, "", "a default cannot have parameters, variables or subqueries")
 		case p.differsFromStandard(i, raw):
 			return "", p.Errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
-		case p.Is(i, "uuid_generate_v4") && p.Kind(i+1) == OpenToken:
+		case p.is(i, "uuid_generate_v4") && p.kind(i+1) == openToken:
 			raw = "gen_random_uuid"
-		case p.Kind(i) == StringToken, p.Kind(i) == DoubleQuotedToken:
-			if raw = QuoteString(p.Value(i)); !utf8.ValidString(raw) {
-				raw = fmt.Sprintf("x'%x'", p.Value(i))
+		case p.kind(i) == stringToken, p.kind(i) == doubleQuotedToken:
+			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
+				raw = fmt.Sprintf("x'%x'", p.value(i))
 			}
 		}
-		if i > lo && p.Pos(i) > int(p.Token(i-1).End) {
+		if i > lo && p.Pos(i) > int(p.token(i-1).end) {
 			text.WriteByte(' ')
 		}
 		text.WriteString(raw)
@@ -94,20 +94,20 @@ func (p *parser) differsFromStandard(i int, raw string) bool {
 		return rules.pipesMeanOr
 	case raw == "^":
 		return rules.caretIsXor
-	case p.Kind(i+1) != OpenToken:
+	case p.kind(i+1) != openToken:
 		return false
 	}
-	return rules.ConcatKeepsNull && p.Is(i, "concat") || rules.WeeksFromSunday && p.Is(i, "week", "yearweek")
+	return rules.ConcatKeepsNull && p.is(i, "concat") || rules.WeeksFromSunday && p.is(i, "week", "yearweek")
 }
 
 // IsOfRow reports whether an expression depends on nothing but its row and the time.
 func (d Dialect) IsOfRow(expr string) bool {
 	escapes, _ := usesEscapes(expr, d)
-	s, _ := Scan(expr, Limits{}, d, escapes)
-	for i := 0; s != nil && i < len(s.List); i++ {
-		isSubquery := s.Kind(i-1) == OpenToken && s.startsQuery(i)
-		usesSession := s.Kind(i+1) == OpenToken && s.Is(i, "getvariable", "nextval", "currval", "setval")
-		if s.Kind(i) == ParamToken || isSubquery || usesSession {
+	s, _ := scan(expr, Limits{}, d, escapes)
+	for i := 0; s != nil && i < len(s.all); i++ {
+		isSubquery := s.kind(i-1) == openToken && s.startsQuery(i)
+		usesSession := s.kind(i+1) == openToken && s.is(i, "getvariable", "nextval", "currval", "setval")
+		if s.kind(i) == paramToken || isSubquery || usesSession {
 			return false
 		}
 	}

@@ -58,13 +58,13 @@ const (
 
 // columnType reads the type of a column into a.
 func (p *parser) columnType(a *Alteration) error {
-	named, known := collate.Lookup(p.Raw(p.i), p.Vocabulary()|collate.OfColumns)
-	inCasts, _ := collate.Lookup(p.Raw(p.i), p.Vocabulary())
+	named, known := collate.Lookup(p.raw(p.i), p.Vocabulary()|collate.OfColumns)
+	inCasts, _ := collate.Lookup(p.raw(p.i), p.Vocabulary())
 	switch isInt := named.Bits > 0 && !named.Exact; {
 	case known && named != inCasts:
 		a.Type, p.i = named.Type, p.i+1
-	case isInt && p.Kind(p.i+1) == OpenToken: // MySQL's width
-		a.Type, p.i = named.Type, p.Skip(p.i+1)
+	case isInt && p.kind(p.i+1) == openToken: // MySQL's width
+		a.Type, p.i = named.Type, p.skip(p.i+1)
 	default:
 		t, err := p.parseType(p.i)
 		if err == nil {
@@ -92,14 +92,14 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if c.Name, err = p.columnRef(usage); err != nil {
 		return c, err
 	}
-	if !p.IsName(p.i) {
+	if !p.isName(p.i) {
 		return c, p.Errorf(p.i-1, "write "+c.Name.Name+" INT; "+TypesHint, "column %s needs a type", c.Name.Name)
 	}
-	if named, _ := collate.Lookup(p.Raw(p.i), collate.OfColumns); named.Serial {
+	if named, _ := collate.Lookup(p.raw(p.i), collate.OfColumns); named.Serial {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
 	for err = p.columnType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
-		if p.isNamed(p.i) && p.Is(p.i+2, "default", "generated") {
+		if p.isNamed(p.i) && p.is(p.i+2, "default", "generated") {
 			p.i += 2
 		}
 		a := Alteration{Action: AddIdentity, Name: c.Name, Start: 1}
@@ -127,10 +127,10 @@ func (p *parser) identity(a *Alteration) error {
 	if a.Always = p.accept("always"); !a.Always && !p.acceptWords("by", "default") || !p.acceptWords("as", "identity") {
 		return p.Errorf(p.i, "a view can have computed columns", "a generated column can only be "+identityUsage)
 	}
-	if !p.acceptKind(OpenToken) {
+	if !p.acceptKind(openToken) {
 		return nil
 	}
-	for !p.acceptKind(CloseToken) {
+	for !p.acceptKind(closeToken) {
 		if p.acceptWords("sequence", "name") { // it is always named as PostgreSQL would name it
 			if _, err := p.table(identityUsage); err != nil {
 				return err
@@ -142,10 +142,10 @@ func (p *parser) identity(a *Alteration) error {
 		first := p.i
 		p.accept("start", "increment", "cache")
 		p.accept("with", "by")
-		n, err := strconv.ParseInt(p.Value(p.i), 10, 64)
-		if p.Is(first, "start") && err == nil && n > 0 {
+		n, err := strconv.ParseInt(p.value(p.i), 10, 64)
+		if p.is(first, "start") && err == nil && n > 0 {
 			a.Start = n
-		} else if (!p.Is(first, "increment") || n != 1) && (!p.Is(first, "cache") || err != nil) {
+		} else if (!p.is(first, "increment") || n != 1) && (!p.is(first, "cache") || err != nil) {
 			return p.Errorf(first, "", "an identity column counts up by 1 from a positive number: "+identityUsage)
 		}
 		p.i++
@@ -156,8 +156,8 @@ func (p *parser) identity(a *Alteration) error {
 // startsPart reports whether a constraint, the default or the identity of a column starts at
 // token i.
 func (s *Tokens) startsPart(i int) bool {
-	return s.isNamed(i) || s.Is(i, "not", "null", "unique", "references", "check", "default", "generated", "autoincrement", "auto_increment") ||
-		s.Is(i, "primary") && s.Is(i+1, "key")
+	return s.isNamed(i) || s.is(i, "not", "null", "unique", "references", "check", "default", "generated", "autoincrement", "auto_increment") ||
+		s.is(i, "primary") && s.is(i+1, "key")
 }
 
 // startsKey reports whether a table constraint starts at token i.
@@ -165,11 +165,11 @@ func (s *Tokens) startsKey(i int) bool {
 	if s.isNamed(i) {
 		i += 2
 	}
-	return s.Is(i, "primary", "foreign") && s.Is(i+1, "key") || s.Is(i, "unique", "check") && s.Kind(i+1) == OpenToken
+	return s.is(i, "primary", "foreign") && s.is(i+1, "key") || s.is(i, "unique", "check") && s.kind(i+1) == openToken
 }
 
 // isNamed reports whether token i is the CONSTRAINT of CONSTRAINT name, before a constraint.
-func (s *Tokens) isNamed(i int) bool { return s.Is(i, "constraint") && s.IsName(i+1) }
+func (s *Tokens) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
 
 // constraintWords are the words that can follow the first one of a constraint.
 var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check", "references", "on", "delete", "update", "set", "default", "cascade", "restrict", "no", "action",
@@ -180,35 +180,35 @@ var constraintWords = []string{"key", "not", "null", "primary", "foreign", "uniq
 func (p *parser) constraint(of Ref) Alteration {
 	from, a := p.i, Alteration{Action: AddUnchecked, Name: Ref{Pos: p.Pos(p.i)}}
 	if p.isNamed(p.i) {
-		a.Name.Name = p.Value(p.i + 1)
+		a.Name.Name = p.value(p.i + 1)
 		p.i += 2
 	}
 	first := p.i
-	for ; p.i < p.end; p.i = p.Skip(p.i) {
-		known := p.Kind(p.i) == OpenToken || p.Is(p.i, constraintWords...) || p.Is(p.i-1,
-			"references") || p.Kind(p.i) == DotToken || p.Kind(p.i-1) == DotToken
-		goesOn := p.Is(p.i-1, "not", "set") || p.Is(p.i, "not") && !p.Is(p.i+1, "null") || p.Is(p.i, "references") && p.Is(first, "foreign")
+	for ; p.i < p.end; p.i = p.skip(p.i) {
+		known := p.kind(p.i) == openToken || p.is(p.i, constraintWords...) || p.is(p.i-1,
+			"references") || p.kind(p.i) == dotToken || p.kind(p.i-1) == dotToken
+		goesOn := p.is(p.i-1, "not", "set") || p.is(p.i, "not") && !p.is(p.i+1, "null") || p.is(p.i, "references") && p.is(first, "foreign")
 		if !known || p.i > first && p.startsPart(p.i) && !goesOn {
 			break
 		}
 	}
-	a.Text = p.Between(from, p.i)
+	a.Text = p.between(from, p.i)
 	switch {
-	case p.Is(p.i-2, "not") && p.Is(p.i-1, "enforced"):
-	case p.Is(first, "not") && p.Is(first+1, "null"):
+	case p.is(p.i-2, "not") && p.is(p.i-1, "enforced"):
+	case p.is(first, "not") && p.is(first+1, "null"):
 		a.Action, a.Name = SetNotNull, of
-	case p.Is(first, "primary", "unique"):
-		a.Action, a.Primary, a.Columns = AddKey, p.Is(first, "primary"), []Ref{of}
-		if p.Is(first+1, "key") {
+	case p.is(first, "primary", "unique"):
+		a.Action, a.Primary, a.Columns = AddKey, p.is(first, "primary"), []Ref{of}
+		if p.is(first+1, "key") {
 			first++
 		}
-		if p.Kind(first+1) == OpenToken || of == (Ref{}) {
+		if p.kind(first+1) == openToken || of == (Ref{}) {
 			a.Columns = p.keyColumns(first + 1)
 		}
-	case p.Is(first, "check") && p.Kind(first+1) == OpenToken:
+	case p.is(first, "check") && p.kind(first+1) == openToken:
 		a.Action, a.Columns = AddCheck, []Ref{of}
-		a.Check = Check{Name: a.Name.Name, Dialect: p.Dialect.String(), Condition: p.Between(first+2, p.Mate(first+1))}
-	case p.Is(first, "foreign", "references"):
+		a.Check = Check{Name: a.Name.Name, Dialect: p.Dialect.String(), Condition: p.between(first+2, p.mate(first+1))}
+	case p.is(first, "foreign", "references"):
 		if columns, to := (&parser{p.Tokens, first, p.i}).foreignKey(of); to != nil {
 			a.Action, a.Columns, a.References = AddForeignKey, columns, *to
 		}
@@ -234,7 +234,7 @@ var referentialActions = []string{"no action", "restrict", "cascade", "set null"
 func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
 	columns, to := []Ref{of}, &References{}
 	if p.acceptWords("foreign", "key") {
-		columns, p.i = p.keyColumns(p.i), p.Skip(p.i)
+		columns, p.i = p.keyColumns(p.i), p.skip(p.i)
 	}
 	if columns == nil || !p.accept("references") {
 		return nil, nil
@@ -243,8 +243,8 @@ func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
 	if to.Table, err = p.table(""); err != nil {
 		return nil, nil
 	}
-	if p.i < p.end && p.Kind(p.i) == OpenToken {
-		to.Columns, p.i = p.keyColumns(p.i), p.Skip(p.i)
+	if p.i < p.end && p.kind(p.i) == openToken {
+		to.Columns, p.i = p.keyColumns(p.i), p.skip(p.i)
 		if to.Columns == nil {
 			return nil, nil
 		}
@@ -253,7 +253,7 @@ func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
 		switch {
 		case p.acceptWords("on", "delete"), p.acceptWords("on", "update"):
 			action := &to.OnUpdate
-			if p.Is(p.i-1, "delete") {
+			if p.is(p.i-1, "delete") {
 				action = &to.OnDelete
 			}
 			if i := slices.IndexFunc(referentialActions, p.acceptPhrase); i > 0 {
@@ -274,15 +274,15 @@ func (p *parser) foreignKey(of Ref) (columns []Ref, _ *References) {
 // keyColumns returns the columns in the parentheses that open at token i, or nil if these have
 // anything else.
 func (s *Tokens) keyColumns(i int) (columns []Ref) {
-	for end := s.Mate(i); i < end; {
-		if i++; !s.IsName(i) {
+	for end := s.mate(i); i < end; {
+		if i++; !s.isName(i) {
 			return nil
 		}
-		columns = append(columns, Ref{Name: s.Value(i), Pos: s.Pos(i)})
-		if i++; s.Is(i, "asc", "desc") {
+		columns = append(columns, Ref{Name: s.value(i), Pos: s.Pos(i)})
+		if i++; s.is(i, "asc", "desc") {
 			i++
 		}
-		if i < end && s.Kind(i) != CommaToken {
+		if i < end && s.kind(i) != commaToken {
 			return nil
 		}
 	}
@@ -293,7 +293,7 @@ const tableOptions = "(constraints = true, strict = true, retain = '30 days', re
 
 // tableOptions reads the options in parentheses after WITH, SET or RESET.
 func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err error) {
-	if !p.acceptKind(OpenToken) {
+	if !p.acceptKind(openToken) {
 		return nil, p.expected("options such as "+tableOptions, usage)
 	}
 	err = p.options(usage, func(o option) error {

@@ -12,9 +12,9 @@ const describeUsage = "DESCRIBE t, or DESCRIBE SELECT …"
 // described reads a table, a file or a query after DESCRIBE or SUMMARIZE.
 func (p *parser) described(usage string) (t Ref, q *Query, err error) {
 	switch {
-	case p.i < p.end && (p.startsQuery(p.i) || p.Kind(p.i) == OpenToken):
+	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == openToken):
 		q, err = p.query(usage)
-	case p.i < p.end && p.Kind(p.i) == StringToken:
+	case p.i < p.end && p.kind(p.i) == stringToken:
 		t, err = p.file(usage)
 	default:
 		p.accept("table")
@@ -43,11 +43,11 @@ func (p *parser) summarize() (Statement, error) {
 
 // pragma reads PRAGMA table_info('t'), which is DESCRIBE t.
 func (p *parser) pragma() (Statement, error) {
-	if !p.Is(1, "table_info") || p.Kind(2) != OpenToken || !p.IsName(3) && p.Kind(3) != StringToken || p.Kind(4) != CloseToken {
+	if !p.is(1, "table_info") || p.kind(2) != openToken || !p.isName(3) && p.kind(3) != stringToken || p.kind(4) != closeToken {
 		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, 0, "PRAGMA table_info('t') is DESCRIBE t; SET dialect = 'mysql' is a setting", "this PRAGMA is not supported")
 	}
 	p.i = 5
-	return p.finish(&Describe{Table: Ref{Name: p.Value(3), Pos: p.Pos(3)}}, describeUsage)
+	return p.finish(&Describe{Table: Ref{Name: p.value(3), Pos: p.Pos(3)}}, describeUsage)
 }
 
 const atStart = "memory and threads are given when the engine is opened"

@@ -44,11 +44,11 @@ func (p *queryParser) read(to slot) {
 // signedOperand reads an operand with the operators before it.
 func (p *queryParser) signedOperand() {
 	for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
-		if p.IsOp(p.i, "~") && p.Dialect.Rules().flatBitOperators {
+		if p.isOp(p.i, "~") && p.Dialect.Rules().flatBitOperators {
 			p.complement()
 			return
 		}
-		p.operator(p.Raw(p.i), 1)
+		p.operator(p.raw(p.i), 1)
 	}
 	x := p.operand()
 	p.parts = append(p.parts, part{":n", x.Place().Lo, x})
@@ -58,7 +58,7 @@ func (p *queryParser) signedOperand() {
 func (p *queryParser) complement() {
 	x, lo, start := &ast.Unary{Op: "~"}, p.i, len(p.parts)
 	p.i++
-	for p.signedOperand(); p.i < p.end && p.Kind(p.i) == OpToken && arithmetic[p.Raw(p.i)]; p.signedOperand() {
+	for p.signedOperand(); p.i < p.end && p.kind(p.i) == opToken && arithmetic[p.raw(p.i)]; p.signedOperand() {
 		p.sign()
 	}
 	p.complete(start, slot{one: &x.X})
@@ -80,7 +80,7 @@ func (p *queryParser) operator(text string, n int) {
 // infix reads the operators after an operand, and reports whether another operand must follow.
 func (p *queryParser) infix() bool {
 	for p.i < p.end {
-		if p.Kind(p.i) == OpToken {
+		if p.kind(p.i) == opToken {
 			p.sign()
 			return true
 		}
@@ -90,10 +90,10 @@ func (p *queryParser) infix() bool {
 				p.unexpected("")
 			}
 		}
-		switch next := p.Kind(p.i + 1); {
+		switch next := p.kind(p.i + 1); {
 		case p.peekWord("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
-			p.peekWord("escape") && (next == StringToken || next == DoubleQuotedToken || next == ParamToken || next == WordToken && p.Dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
-			p.operator(p.Raw(p.i), 1)
+			p.peekWord("escape") && (next == stringToken || next == doubleQuotedToken || next == paramToken || next == wordToken && p.Dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
+			p.operator(p.raw(p.i), 1)
 			return true
 		case p.peekWord("ilike"), p.isGlob(p.i):
 			p.operator("like", 1)
@@ -107,18 +107,18 @@ func (p *queryParser) infix() bool {
 			p.parts = append(p.parts, part{"::n", x.Place().Lo, x}) // a list, for sqlparser
 		case p.peekWord("is"):
 			n, text := 1, "is "
-			if p.Is(p.i+1, "not") {
+			if p.is(p.i+1, "not") {
 				n, text = 2, "is not "
 			}
-			if p.Is(p.i+n, "distinct") && p.Is(p.i+n+1, "from") {
+			if p.is(p.i+n, "distinct") && p.is(p.i+n+1, "from") {
 				p.operator("<=>", n+2)
 				return true
 			}
-			if p.Is(p.i+n, "unknown") {
+			if p.is(p.i+n, "unknown") {
 				p.operator(text+"null", n+1)
 				continue
 			}
-			p.operator(text+p.Raw(p.i+n), n)
+			p.operator(text+p.raw(p.i+n), n)
 			if !p.accept("null", "true", "false") {
 				p.unexpected("")
 			}
@@ -134,17 +134,17 @@ var signs = map[string]string{"==": "=", "//": "div", "**": "^", "@>": ">", "<@"
 
 // sign reads an operator that is a symbol.
 func (p *queryParser) sign() {
-	if p.IsOp(p.i, "!") && p.IsOp(p.i+1, "~") {
+	if p.isOp(p.i, "!") && p.isOp(p.i+1, "~") {
 		p.operator("not", 1)
 	}
-	switch sign := p.Raw(p.i); {
+	switch sign := p.raw(p.i); {
 	case sign == "~": // of PostgreSQL. A * after it ignores upper and lower case.
-		if p.IsOp(p.i+1, "~") && p.Token(p.i+1).Pos == p.Token(p.i).End {
+		if p.isOp(p.i+1, "~") && p.token(p.i+1).pos == p.token(p.i).end {
 			p.operator("like", 2)
 		} else {
 			p.operator("regexp", 1)
 		}
-		if p.IsOp(p.i, "*") {
+		if p.isOp(p.i, "*") {
 			p.i++
 		}
 	case sign == "?": // ?| and ?& are two tokens
@@ -161,15 +161,15 @@ func (p *queryParser) sign() {
 // inList reads the right side of IN.
 func (p *queryParser) inList() ast.Expr {
 	switch lo := p.i; {
-	case p.Kind(lo) == ParamToken:
+	case p.kind(lo) == paramToken:
 		x := p.literal()
 		return &ast.Row{Span: x.Span, Items: []ast.Expr{x}}
 	case p.isQuery(lo, false):
 		return p.subquery()
-	case p.Mate(lo)-lo > longList && p.Kind(p.Mate(lo)+1) != BracketToken && p.constants(lo):
-		p.i = p.Mate(lo) + 1
+	case p.mate(lo)-lo > longList && p.kind(p.mate(lo)+1) != bracketToken && p.constants(lo):
+		p.i = p.mate(lo) + 1
 		return &ast.Constants{Span: p.span(lo)}
-	case p.Kind(lo) == OpenToken:
+	case p.kind(lo) == openToken:
 		return p.row()
 	}
 	x := p.operand()
@@ -188,31 +188,31 @@ func (p *queryParser) operand() ast.Expr {
 	x := p.primary()
 	for p.i < p.end {
 		switch at := p.i; {
-		case p.IsOp(at, "::"):
+		case p.isOp(at, "::"):
 			x = &ast.Cast{X: x, Type: p.castType(), At: at + 1, Span: p.span(lo)}
-		case p.IsOp(at, "->"), p.IsOp(at, "->>"):
-			if p.i++; p.IsOp(p.i, "-") && p.Kind(p.i+1) == NumberToken {
+		case p.isOp(at, "->"), p.isOp(at, "->>"):
+			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == numberToken {
 				p.i++
 			}
-			if !p.startsOperand(p.i) || p.Kind(p.i) == OpToken {
-				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.Raw(at))
+			if !p.startsOperand(p.i) || p.kind(p.i) == opToken {
+				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.raw(at))
 			}
-			x = &ast.Binary{Op: p.Raw(at), Symbol: p.Raw(at), FromEnd: p.IsOp(at+1, "-"), Left: x, Right: p.path(),
+			x = &ast.Binary{Op: p.raw(at), Symbol: p.raw(at), FromEnd: p.isOp(at+1, "-"), Left: x, Right: p.path(),
 				Span: p.span(lo)}
-		case p.IsOp(at, "#>"), p.IsOp(at, "#>>"):
+		case p.isOp(at, "#>"), p.isOp(at, "#>>"):
 			p.i++
 			steps := p.primary()
 			typ := p.i + 1
-			if p.IsOp(p.i, "::") {
+			if p.isOp(p.i, "::") {
 				steps = &ast.Cast{X: steps, Type: p.castType(), At: typ, Span: p.span(at + 1)}
 			}
-			x = &ast.Call{Name: p.Raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
-		case p.Kind(at) == DotToken:
+			x = &ast.Call{Name: p.raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
+		case p.kind(at) == dotToken:
 			x = p.member(x, lo)
-		case p.Kind(at) == BracketToken:
+		case p.kind(at) == bracketToken:
 			x = p.subscript(x, lo)
 		case p.acceptWords("at", "time", "zone"):
-			if !p.IsFile(p.i) && !p.IsName(p.i) {
+			if !p.isFile(p.i) && !p.isName(p.i) {
 				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
 			}
 			x = &ast.Binary{Op: "AT TIME ZONE", Left: x, Right: p.primary(), Span: p.span(lo)}
@@ -225,7 +225,7 @@ func (p *queryParser) operand() ast.Expr {
 
 // path reads the right side of -> and ->>.
 func (p *queryParser) path() ast.Expr {
-	if p.IsString(p.i) {
+	if p.isString(p.i) {
 		return p.literal()
 	}
 	return p.primary()
@@ -242,47 +242,47 @@ func (p *queryParser) castType() *ast.Type {
 // primary reads an operand without operators.
 func (p *queryParser) primary() ast.Expr {
 	lo := p.i
-	switch k := p.Kind(lo); {
+	switch k := p.kind(lo); {
 	case lo >= p.end:
 		p.unexpected("")
-	case k == StringToken, k == NumberToken, k == HexToken, k == ParamToken:
+	case k == stringToken, k == numberToken, k == hexToken, k == paramToken:
 		return p.literal()
 	case p.isQuery(lo, false):
 		return p.subquery()
 	case p.startsUnpack(lo):
 		return p.unpack()
-	case p.IsOp(lo, "#") && p.Kind(lo+1) == NumberToken:
+	case p.isOp(lo, "#") && p.kind(lo+1) == numberToken:
 		p.i++
 		return &ast.Position{Number: p.literal(), Span: p.span(lo)}
-	case k == OpenToken:
+	case k == openToken:
 		return p.parens()
-	case k == BracketToken:
+	case k == bracketToken:
 		return p.list(lo)
-	case k == BraceToken:
+	case k == braceToken:
 		return p.braces(lo)
-	case k == WordToken && p.Kind(lo+1) != DotToken:
+	case k == wordToken && p.kind(lo+1) != dotToken:
 		if x := p.keyword(); x != nil {
 			return x
 		}
 	}
-	if p.IsName(lo) && p.Kind(lo+1) == OpenToken {
-		if KeywordIn(p.Value(lo), CastNames...) {
+	if p.isName(lo) && p.kind(lo+1) == openToken {
+		if KeywordIn(p.value(lo), CastNames...) {
 			return p.cast()
 		}
 		return p.call()
 	}
 	n := p.qualified()
-	if p.Kind(p.i) == OpenToken { // x.f()
+	if p.kind(p.i) == openToken { // x.f()
 		p.i -= 2
 		n = n.First(len(n.Qualifiers))
-		n.Spelling = spellings[p.Kind(n.Hi)]
+		n.Spelling = spellings[p.kind(n.Hi)]
 	}
 	return n
 }
 
 // parens reads (x), (x, y), or the () of GROUP BY.
 func (p *queryParser) parens() ast.Expr {
-	lo, end := p.i, p.Mate(p.i)
+	lo, end := p.i, p.mate(p.i)
 	if end == lo+1 {
 		p.i += 2
 		return &ast.Row{Span: p.span(lo)}
@@ -293,15 +293,15 @@ func (p *queryParser) parens() ast.Expr {
 	x := &ast.Paren{Span: ast.Span{Lo: lo, Hi: end}}
 	p.i++
 	p.expr(&x.X)
-	p.acceptKind(CommaToken)
-	p.expectKind(CloseToken)
+	p.acceptKind(commaToken)
+	p.expectKind(closeToken)
 	return x
 }
 
 // hasComma reports whether the parentheses that open at token lo have several elements.
 func (s *Tokens) hasComma(lo int) bool {
-	for i := lo + 1; i < s.Mate(lo)-1; i = s.Skip(i) {
-		if s.Kind(i) == CommaToken {
+	for i := lo + 1; i < s.mate(lo)-1; i = s.skip(i) {
+		if s.kind(i) == commaToken {
 			return true
 		}
 	}
@@ -310,10 +310,10 @@ func (s *Tokens) hasComma(lo int) bool {
 
 // row reads (a, …).
 func (p *queryParser) row() *ast.Row {
-	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.Mate(p.i)}}
-	p.expectKind(OpenToken)
+	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
+	p.expectKind(openToken)
 	p.exprs(&r.Items)
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	return r
 }
 
@@ -325,23 +325,23 @@ func (p *queryParser) subquery() *ast.Subquery {
 // keyword reads an operand that starts with a word. It returns nil if that is the name of a column
 // or function.
 func (p *queryParser) keyword() ast.Expr {
-	lo, next := p.i, p.Kind(p.i+1)
-	w := strings.ToLower(p.Raw(lo))
+	lo, next := p.i, p.kind(p.i+1)
+	w := strings.ToLower(p.raw(lo))
 	switch w {
 	case "null", "true", "false":
 		return p.literal()
 	case "case":
-		if lo+1 < p.end && next != CommaToken && next != CloseToken && !p.Is(lo+1, "from") {
+		if lo+1 < p.end && next != commaToken && next != closeToken && !p.is(lo+1, "from") {
 			return p.caseExpr()
 		}
 	case "interval":
 		return p.interval()
 	case "exists":
-		if next == OpenToken {
+		if next == openToken {
 			return p.subquery()
 		}
 	case "array":
-		if next == BracketToken {
+		if next == bracketToken {
 			p.i++
 			return p.list(lo)
 		}
@@ -350,31 +350,31 @@ func (p *queryParser) keyword() ast.Expr {
 			return &ast.Subquery{Array: true, Query: p.inParens(), Span: p.span(lo)}
 		}
 	case "map":
-		if next == BraceToken {
+		if next == braceToken {
 			p.i++
 			return p.braces(lo)
 		}
 	case "any", "some", "all":
-		if next == OpenToken && (p.Kind(lo-1) == OpToken || p.Is(lo-1, patternWords...)) {
+		if next == openToken && (p.kind(lo-1) == opToken || p.is(lo-1, patternWords...)) {
 			return p.quantified()
 		}
 	case "date", "time", "timestamp", "timestamptz", "datetime":
-		if next == StringToken {
+		if next == stringToken {
 			return p.literalOf(2)
 		}
 	case "grouping":
-		if p.Is(lo+1, "sets") && p.Kind(lo+2) == OpenToken {
+		if p.is(lo+1, "sets") && p.kind(lo+2) == openToken {
 			p.i++
 			c := p.call()
 			c.Lo, c.Name, c.Written = lo, "GROUPING SETS", ""
 			return c
 		}
 	case "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "utc_date", "utc_time", "utc_timestamp":
-		if next != OpenToken {
-			return &ast.Call{Name: p.upper(), Written: p.Value(lo), Span: p.span(lo)}
+		if next != openToken {
+			return &ast.Call{Name: p.upper(), Written: p.value(lo), Span: p.span(lo)}
 		}
 	}
-	if ReservedWords[w] || (w == "order" || w == "group") && p.Is(lo+1, "by") {
+	if ReservedWords[w] || (w == "order" || w == "group") && p.is(lo+1, "by") {
 		p.unexpected("")
 	}
 	if p.Dialect.Rules().keywordOperands {
@@ -407,8 +407,8 @@ func (p *queryParser) caseExpr() *ast.Case {
 func (p *queryParser) interval() ast.Expr {
 	v, lo := &ast.Interval{}, p.i
 	switch {
-	case p.IsString(lo+1) && (hasUnit(p.Value(lo+1)) || strings.Contains(p.Value(lo+1),
-		":") && (p.Kind(lo+2) != WordToken || len(p.Raw(lo+2)) < len("day") || !function.IsUnit(p.Raw(lo+2)))):
+	case p.isString(lo+1) && (hasUnit(p.value(lo+1)) || strings.Contains(p.value(lo+1),
+		":") && (p.kind(lo+2) != wordToken || len(p.raw(lo+2)) < len("day") || !function.IsUnit(p.raw(lo+2)))):
 		p.i += 2
 	case p.startsInterval(lo):
 		p.i++
@@ -420,21 +420,21 @@ func (p *queryParser) interval() ast.Expr {
 	default:
 		return nil
 	}
-	v.Span, v.Text = p.span(lo), p.Value(p.i-1)
+	v.Span, v.Text = p.span(lo), p.value(p.i-1)
 	return v
 }
 
 func (p *queryParser) cast() *ast.Cast {
-	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.Mate(p.i + 1)}}
+	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i + 1)}}
 	name := p.upper()
 	p.i++
 	p.expr(&c.X)
-	if !p.peekWord("as") && (name != "CONVERT" || p.Kind(p.i) != CommaToken) {
+	if !p.peekWord("as") && (name != "CONVERT" || p.kind(p.i) != commaToken) {
 		p.fail(c.Hi, "write CAST(x AS type); "+TypesHint, "%s needs a type", name)
 	}
 	c.Type, c.Try, c.At = p.castType(), name == "TRY_CAST", c.Lo
-	if !p.acceptKind(CloseToken) {
-		p.fail(p.i, TypesHint, "unexpected %s after the type", p.Raw(p.i))
+	if !p.acceptKind(closeToken) {
+		p.fail(p.i, TypesHint, "unexpected %s after the type", p.raw(p.i))
 	}
 	return c
 }
@@ -446,22 +446,22 @@ var patternWords = []string{"like", "ilike", "regexp", "rlike"}
 // x LIKE ANY ('a%', 'b%').
 func (p *queryParser) quantified() *ast.Quantified {
 	lo := p.i
-	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.Mate(lo + 1)}, Word: p.upper()}
-	pattern := p.Is(lo-1, patternWords...) || p.IsOp(lo-1, "~") || p.IsOp(lo-1, "*") && p.IsOp(lo-2, "~")
+	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
+	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
 	// A string is an array in the dialect postgres, or with a cast to one.
-	text := p.Kind(p.i+1) == StringToken && !p.Dialect.Rules().Arrays && !p.castsToList(p.i+2)
+	text := p.kind(p.i+1) == stringToken && !p.Dialect.Rules().Arrays && !p.castsToList(p.i+2)
 	switch query, first := p.isQuery(p.i, true), p.i+1; {
-	case query && Comparisons[p.Raw(lo-1)]:
+	case query && Comparisons[p.raw(lo-1)]:
 		q.X = p.subquery()
-	case query || !pattern && p.hasComma(p.i) || text && (!pattern || strings.HasPrefix(p.Value(first), "{")):
+	case query || !pattern && p.hasComma(p.i) || text && (!pattern || strings.HasPrefix(p.value(first), "{")):
 		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
-	case p.Kind(first) == ParamToken && first+1 == q.Hi, pattern && (text || p.hasComma(p.i)):
+	case p.kind(first) == paramToken && first+1 == q.Hi, pattern && (text || p.hasComma(p.i)):
 		q.X = p.row()
 	default:
 		list := &ast.Elements{Span: ast.Span{Lo: first, Hi: q.Hi - 1}}
 		p.i++
 		p.expr(&list.X)
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 		q.X = elements(list)
 		_, q.Array = q.X.(*ast.Row)
 	}
@@ -475,4 +475,4 @@ var CastNames = []string{"CAST", "TRY_CAST", "CONVERT"}
 const SimilarTo = "SIMILAR TO"
 
 // isSimilarTo reports whether the words SIMILAR TO begin at token i.
-func (s *Tokens) isSimilarTo(i int) bool { return s.Is(i, "similar") && s.Is(i+1, "to") }
+func (s *Tokens) isSimilarTo(i int) bool { return s.is(i, "similar") && s.is(i+1, "to") }

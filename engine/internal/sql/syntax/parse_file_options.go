@@ -122,7 +122,7 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		var with bool
 		if with, err = p.flag(given, ""); with {
 			o.FileColumn = "filename"
-		} else if err != nil && p.IsString(given.of) && given.value != "" {
+		} else if err != nil && p.isString(given.of) && given.value != "" {
 			o.FileColumn, err = given.value, nil
 		}
 	case "on_error":
@@ -165,10 +165,10 @@ func (p *parser) count(o option, least int64) (int64, error) {
 
 // types returns the value of an option that has names of columns and their types.
 func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
-	s, err := Scan("("+o.value+")", Limits{}, p.Dialect, p.escapes)
+	s, err := scan("("+o.value+")", Limits{}, p.Dialect, p.escapes)
 	if err == nil {
 		var columns []sor.Column
-		columns, err = (&parser{Tokens: s, i: 1, end: len(s.List) - 1}).loadColumns(to)
+		columns, err = (&parser{Tokens: s, i: 1, end: len(s.all) - 1}).loadColumns(to)
 		for _, c := range columns {
 			if err == nil && !c.Typed {
 				return nil, p.Errorf(o.of, "", "column %s has no type: %s is a list such as 'zip STRING, n INT'", c.Name, o.name)
@@ -206,19 +206,19 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 			return p.tableOption(&all.SQL.Table, function, given)
 		}
 		if strings.Contains(function, "PARQUET") && !KeywordIn(given.name, "filename", "union_by_name", "hive_partitioning") {
-			return p.Errorf(given.at, parquetOptionsHint, "%s has no option %s", function, p.Value(given.at))
+			return p.Errorf(given.at, parquetOptionsHint, "%s has no option %s", function, p.value(given.at))
 		}
 		t.Options = all.Options
 		known, err := p.fileOption(all, given)
 		if !known {
-			return p.Errorf(given.at, readOptionsHint, "unknown option %s", p.Value(given.at))
+			return p.Errorf(given.at, readOptionsHint, "unknown option %s", p.value(given.at))
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	isList := p.Raw(lo-2) == "]" // what ends before the comma
+	isList := p.raw(lo-2) == "]" // what ends before the comma
 	if isList && all.SQL.UnionByName == readoptions.No {
 		return p.Errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files", "the files of a list always have the columns of all")
 	}

@@ -58,13 +58,13 @@ func (p *parser) duckDBOption(o *readoptions.Options, given option) (known bool,
 // nameList returns the value of an option that is a list of names, such as ['a', 'b'].
 func (p *parser) nameList(o option) (names []string, err error) {
 	wrong := p.Errorf(o.of, "", "%s is a list such as ['id', 'name']", o.name)
-	if p.Kind(o.of) != BracketToken {
+	if p.kind(o.of) != bracketToken {
 		return nil, wrong
 	}
 	seen := map[string]bool{}
-	for i, end := o.of+1, p.Mate(o.of); i < end; i += 2 {
-		name := p.Value(i)
-		if !p.IsString(i) || name == "" || i+1 < end && p.Kind(i+1) != CommaToken {
+	for i, end := o.of+1, p.mate(o.of); i < end; i += 2 {
+		name := p.value(i)
+		if !p.isString(i) || name == "" || i+1 < end && p.kind(i+1) != commaToken {
 			return nil, wrong
 		}
 		if seen[strings.ToLower(name)] {
@@ -83,7 +83,7 @@ func (p *parser) timeFormat(o option) (string, error) {
 	if strings.EqualFold(o.value, "iso") {
 		return "", nil
 	}
-	if !p.IsString(o.of) || !strings.Contains(o.value, "%") {
+	if !p.isString(o.of) || !strings.Contains(o.value, "%") {
 		return "", p.bad(o, "a format such as '%d/%m/%Y'", "")
 	}
 	if err := p.functions.CheckTimeFormat(o.value); err != nil {

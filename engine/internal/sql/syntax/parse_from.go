@@ -15,10 +15,10 @@ import (
 func (p *queryParser) from() ast.Node {
 	lo := p.i
 	if p.startsPath(lo) {
-		p.fail(lo, "the name of a file needs quotes: FROM 'x.csv'", "unexpected %s after FROM", p.Raw(lo))
+		p.fail(lo, "the name of a file needs quotes: FROM 'x.csv'", "unexpected %s after FROM", p.raw(lo))
 	}
 	left := p.joined()
-	for p.acceptKind(CommaToken) {
+	for p.acceptKind(commaToken) {
 		j := p.newJoin(left)
 		j.Right = p.joined()
 		j.Span, left = p.span(lo), j
@@ -57,7 +57,7 @@ func (p *queryParser) joined() ast.Node {
 		case t.needsCondition():
 			p.unexpected("LEFT, RIGHT, FULL, SEMI, ANTI and ASOF JOIN need ON or USING")
 		}
-		if p.Kind(p.i) == WordToken && p.joinWord(p.i) < 0 && !p.startsClause(p.i) {
+		if p.kind(p.i) == wordToken && p.joinWord(p.i) < 0 && !p.startsClause(p.i) {
 			p.check(p.checkAlias(p.i))
 		}
 		j.Span, left = p.span(lo), j
@@ -84,16 +84,16 @@ func (p *queryParser) joinKind() string {
 func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
 	t.Alias = p.prefixAlias()
-	t.Lateral = (p.Kind(lo+1) == OpenToken || p.Kind(lo+1) == WordToken && p.Kind(lo+2) == OpenToken && !p.Is(lo+1,
+	t.Lateral = (p.kind(lo+1) == openToken || p.kind(lo+1) == wordToken && p.kind(lo+2) == openToken && !p.is(lo+1,
 		"as", "on", "using", "where", "join", "pivot", "unpivot")) && p.acceptWords("lateral")
 	switch {
 	case p.i >= p.end || p.isReserved(p.i):
 		p.unexpected("")
 	case p.isQuery(p.i, true):
 		t.Of = p.inParens()
-	case p.acceptKind(OpenToken):
+	case p.acceptKind(openToken):
 		inner := p.from()
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 		switch {
 		case p.isPivot(p.i):
 			t.Of = p.pivotOf(inner)
@@ -102,17 +102,17 @@ func (p *queryParser) table() ast.Node {
 		default:
 			return inner
 		}
-	case p.IsFile(p.i):
-		p.FileSources = append(p.FileSources, p.i)
+	case p.isFile(p.i):
+		p.fileSources = append(p.fileSources, p.i)
 		t.Of = p.anyName()
-	case p.Is(p.i, "values") && p.Kind(p.i+1) == OpenToken:
+	case p.is(p.i, "values") && p.kind(p.i+1) == openToken:
 		t.Of = selectAll(p.bareValues())
-	case p.Kind(p.i+1) == OpenToken && (p.Kind(p.i) == WordToken || strings.Contains(p.Value(p.i), "@")): // macro@node
-		p.FileSources = append(p.FileSources, p.i)
+	case p.kind(p.i+1) == openToken && (p.kind(p.i) == wordToken || strings.Contains(p.value(p.i), "@")): // macro@node
+		p.fileSources = append(p.fileSources, p.i)
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")
 	default:
-		t.Of, p.Sources = p.qualified(), append(p.Sources, t)
+		t.Of, p.sources = p.qualified(), append(p.sources, t)
 	}
 	for p.afterTable(t, lo); p.isPivot(p.i); p.afterTable(t, lo) {
 		t = &ast.Source{Of: p.pivotOf(t), Lateral: t.Lateral}
@@ -124,9 +124,9 @@ func (p *queryParser) table() ast.Node {
 // row belongs to FROM.
 func (p *queryParser) bareValues() *ast.Values {
 	v, lo := &ast.Values{}, p.i
-	for more := true; more; more = p.Kind(p.i) == CommaToken && p.Kind(p.i+1) == OpenToken && !p.isQuery(p.i+1, true) {
+	for more := true; more; more = p.kind(p.i) == commaToken && p.kind(p.i+1) == openToken && !p.isQuery(p.i+1, true) {
 		p.i++
-		p.upTo(p.Skip(p.i), func() { p.appendExpr(&v.Rows) })
+		p.upTo(p.skip(p.i), func() { p.appendExpr(&v.Rows) })
 	}
 	v.Span = p.span(lo)
 	return v
@@ -143,13 +143,13 @@ func (p *queryParser) afterTable(t *ast.Source, lo int) {
 			t.Sample = p.sample(t.Sample)
 			continue
 		}
-		if p.Kind(p.i) == WordToken {
+		if p.kind(p.i) == wordToken {
 			p.check(p.checkAlias(p.i))
 		}
 		if t.Alias != nil {
 			break
 		}
-		if t.Alias = p.alias(); t.Alias == nil && p.Kind(p.i) != OpenToken {
+		if t.Alias = p.alias(); t.Alias == nil && p.kind(p.i) != openToken {
 			break
 		}
 		t.Alias, t.Columns = cmp.Or(t.Alias, &ast.Name{}), p.columnNames()
@@ -160,10 +160,10 @@ func (p *queryParser) afterTable(t *ast.Source, lo int) {
 // tableFunction reads a call in FROM.
 func (p *queryParser) tableFunction(t *ast.Source) {
 	lo := p.i
-	switch name := strings.ToUpper(p.Raw(lo)); {
+	switch name := strings.ToUpper(p.raw(lo)); {
 	case Readers[strings.ToLower(name)]:
 		p.reader(t)
-	case p.Kind(lo+2) == CloseToken && p.functions.IsTable(name): // duckdb_tables()
+	case p.kind(lo+2) == closeToken && p.functions.IsTable(name): // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:
@@ -177,19 +177,19 @@ var Readers = WordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
 func (p *queryParser) reader(t *ast.Source) {
-	end, name := p.Mate(p.i+1), p.upper()
+	end, name := p.mate(p.i+1), p.upper()
 	p.i++
 	if format := tableFormatOf(name); format != "" {
 		t.Options = &sor.Options{}
 		t.Options.SQL.Table.Format = format
 	}
-	files, next := p.IsFile(p.i) || p.Kind(p.i) == BracketToken, p.Skip(p.i)
-	switch more := p.Kind(next) == CommaToken; {
-	case p.Kind(p.i) == WordToken && p.Kind(p.i+1) != DotToken: // a parameter of a macro, or a function
-		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name, Written: p.Value(p.i - 2)}
+	files, next := p.isFile(p.i) || p.kind(p.i) == bracketToken, p.skip(p.i)
+	switch more := p.kind(next) == commaToken; {
+	case p.kind(p.i) == wordToken && p.kind(p.i+1) != dotToken: // a parameter of a macro, or a function
+		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name, Written: p.value(p.i - 2)}
 		p.appendExpr(&c.Args)
 		if p.i != end {
-			p.expectKind(CommaToken)
+			p.expectKind(commaToken)
 			p.check(p.readOptions(t, name, p.i, end))
 		}
 		t.Of, p.i = c, end+1
@@ -199,7 +199,7 @@ func (p *queryParser) reader(t *ast.Source) {
 	case !files || next != end:
 		p.fail(p.i, "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options", "%s takes only the name of a file", name)
 	}
-	if p.acceptKind(BracketToken) {
+	if p.acceptKind(bracketToken) {
 		t.Of = p.files(t)
 	} else {
 		t.Of = p.anyName()
@@ -209,16 +209,16 @@ func (p *queryParser) reader(t *ast.Source) {
 
 // files reads the rest of ['a.csv', 'b.csv'] as the UNION ALL BY NAME of these files.
 func (p *queryParser) files(t *ast.Source) *ast.Query {
-	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.Mate(p.i - 1)}}
+	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.mate(p.i - 1)}}
 	p.each(func() {
-		if !p.IsFile(p.i) {
+		if !p.isFile(p.i) {
 			p.fail(p.i, "", "expected the name of a file in quotes")
 		}
 		name := p.anyName()
 		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode}}
 		all.Rest = append(all.Rest, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows})
 	})
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	all.First, all.Rest = all.Rest[0].Body, all.Rest[1:]
 	return &ast.Query{Span: all.Span, Body: all}
 }
@@ -231,8 +231,8 @@ func (p *queryParser) usingSample() {
 		return
 	}
 	p.current.Sample = p.sample(p.current.Sample)
-	if p.IsName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
-		p.fail(p.i, sampleHint, "unexpected %s", p.Raw(p.i))
+	if p.isName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
+		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
 	}
 }
 
@@ -243,21 +243,21 @@ func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
 		p.fail(p.i-1, "leave out one of them", "the rows have two samples")
 	}
 	s := &ast.Sample{Share: !p.accept("reservoir") && p.accept("bernoulli", "system")}
-	inside := p.acceptKind(OpenToken)
+	inside := p.acceptKind(openToken)
 	var err error
-	if s.Size, err = strconv.ParseFloat(p.Value(p.i), 64); err != nil || !p.acceptKind(NumberToken) {
+	if s.Size, err = strconv.ParseFloat(p.value(p.i), 64); err != nil || !p.acceptKind(numberToken) {
 		p.fail(p.i, sampleHint, "a sample needs a number")
 	}
-	if p.IsOp(p.i, "%") || p.peekWord("percent", "rows") {
+	if p.isOp(p.i, "%") || p.peekWord("percent", "rows") {
 		s.Share = p.upper() != "ROWS"
 	}
 	if s.Share {
 		s.Size /= 100
 	}
-	if inside && !p.acceptKind(CloseToken) {
-		p.fail(p.i, sampleHint, "unexpected %s", p.Raw(p.i))
+	if inside && !p.acceptKind(closeToken) {
+		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
 	}
-	if !inside && p.Kind(p.i) == OpenToken && p.Is(p.i+1, "bernoulli", "system", "reservoir") && p.Kind(p.i+2) == CloseToken {
+	if !inside && p.kind(p.i) == openToken && p.is(p.i+1, "bernoulli", "system", "reservoir") && p.kind(p.i+2) == closeToken {
 		p.i += 3
 	}
 	if p.peekWord("repeatable") {

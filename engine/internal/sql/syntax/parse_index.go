@@ -24,7 +24,7 @@ const indexUsage = "CREATE UNIQUE INDEX [IF NOT EXISTS] name ON t (column, …),
 func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 	p.accept("concurrently")
 	st, a := &AlterTable{}, Alteration{Action: AddIndex, Optional: p.acceptWords("if", "not", "exists"), Name: Ref{Pos: p.Pos(p.i)}}
-	if !p.Is(p.i, "on") && p.IsName(p.i) {
+	if !p.is(p.i, "on") && p.isName(p.i) {
 		a.Name, _ = p.table(indexUsage)
 		a.Name.Name = names.Own(a.Name.Name)
 	}
@@ -37,16 +37,16 @@ func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 	if p.accept("using") {
 		p.i++
 	}
-	if p.i >= p.end || p.Kind(p.i) != OpenToken {
+	if p.i >= p.end || p.kind(p.i) != openToken {
 		return nil, p.expected("columns in parentheses", indexUsage)
 	}
 	a.Index = &Index{Name: a.Name.Name, Dialect: p.Dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
 	if unique {
 		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
 	}
-	p.i = p.Skip(p.i)
-	for p.Is(p.i, "include", "with") && p.Kind(p.i+1) == OpenToken { // they change no answer
-		p.i = p.Skip(p.i + 1)
+	p.i = p.skip(p.i)
+	for p.is(p.i, "include", "with") && p.kind(p.i+1) == openToken { // they change no answer
+		p.i = p.skip(p.i + 1)
 	}
 	if p.accept("where") {
 		a.Index.Where, a.Columns, p.i = p.rest(p.i), nil, p.end
@@ -58,16 +58,16 @@ func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 // indexKeys returns the expressions in the parentheses that open at token i, without their orders
 // and operator classes.
 func (s *Tokens) indexKeys(i int) (keys []string) {
-	for end := s.Mate(i); i < end; {
+	for end := s.mate(i); i < end; {
 		lo := i + 1
-		hi := s.Skip(lo)
-		for hi < end && s.Kind(hi) != CommaToken && (s.Kind(hi) != WordToken || !s.isOperandEnd(hi-1)) {
-			hi = s.Skip(hi)
+		hi := s.skip(lo)
+		for hi < end && s.kind(hi) != commaToken && (s.kind(hi) != wordToken || !s.isOperandEnd(hi-1)) {
+			hi = s.skip(hi)
 		}
-		keys = append(keys, s.Between(lo, min(hi, end)))
+		keys = append(keys, s.between(lo, min(hi, end)))
 		i = hi
-		for i < end && s.Kind(i) != CommaToken {
-			i = s.Skip(i)
+		for i < end && s.kind(i) != commaToken {
+			i = s.skip(i)
 		}
 	}
 	return keys

@@ -15,14 +15,14 @@ func (p *queryParser) insert(c *Change) {
 	in := &ast.Insert{}
 	by := p.i
 	in.ByName = p.byName()
-	if !p.startsQuery(p.i+1) && p.Kind(p.i+1) != OpenToken {
+	if !p.startsQuery(p.i+1) && p.kind(p.i+1) != openToken {
 		in.Columns = p.columnNames()
 	}
 	in.Overriding = p.acceptWords("overriding", "system", "value")
 	switch {
 	case p.accept("values", "value"):
 		in.Rows = p.rows()
-	case p.i < p.end && (p.startsQuery(p.i) || p.Kind(p.i) == OpenToken):
+	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == openToken):
 		p.upTo(p.conflictClause(), func() { in.Query = p.query() })
 	case in.Columns != nil || !p.acceptWords("default", "values"):
 		p.check(p.expected("SELECT", insertUsage))
@@ -32,7 +32,7 @@ func (p *queryParser) insert(c *Change) {
 	}
 	c.Verb, c.Appends, c.constant, c.Body = "inserted", true, in.Query == nil, in
 	p.onConflict(c, in, conflict)
-	if in.Query == nil && p.i < p.end && !p.Is(p.i, "returning") {
+	if in.Query == nil && p.i < p.end && !p.is(p.i, "returning") {
 		p.check(p.expected("the end of the statement", insertUsage))
 	}
 }
@@ -44,14 +44,14 @@ func (p *queryParser) byName() bool {
 
 // rows reads the rows of INSERT … VALUES.
 func (p *queryParser) rows() (rows []ast.InsertedRow) {
-	for more := true; more; more = p.acceptKind(CommaToken) {
-		if p.i >= p.end || p.Kind(p.i) != OpenToken {
+	for more := true; more; more = p.acceptKind(commaToken) {
+		if p.i >= p.end || p.kind(p.i) != openToken {
 			if rows != nil && p.Dialect.Rules().shorthands {
 				break
 			}
 			p.check(p.expected("( before the values of a row", insertUsage))
 		}
-		r, end := ast.InsertedRow{At: p.i}, p.Mate(p.i)
+		r, end := ast.InsertedRow{At: p.i}, p.mate(p.i)
 		if end == p.i+1 || !p.constants(p.i) { // the limits of a query apply to each row
 			parsed, err := parseTokens(p.Tokens, p.i, end+1, (*queryParser).row)
 			p.check(err)

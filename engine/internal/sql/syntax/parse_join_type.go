@@ -37,22 +37,22 @@ func (t JoinType) needsCondition() bool {
 // isCondition reports whether token i, which follows a table in FROM, starts the condition of a
 // join.
 func (s *Tokens) isCondition(i int) bool {
-	return s.Is(i, "on") || s.Is(i, "using") && s.Kind(i+1) == OpenToken
+	return s.is(i, "on") || s.is(i, "using") && s.kind(i+1) == openToken
 }
 
 // joinWord returns the token of JOIN if a join starts at token i, which follows a table or a
 // condition in FROM, or -1.
 func (s *Tokens) joinWord(i int) int {
-	if s.Is(i, "straight_join") {
+	if s.is(i, "straight_join") {
 		return i
 	}
-	if s.Is(i, "positional") && s.Dialect.Rules().positionalJoins {
+	if s.is(i, "positional") && s.Dialect.Rules().positionalJoins {
 		i++
 	}
-	for s.Is(i, "natural", "inner", "cross", "left", "right", "full", "outer", "semi", "anti", "asof") {
+	for s.is(i, "natural", "inner", "cross", "left", "right", "full", "outer", "semi", "anti", "asof") {
 		i++
 	}
-	if !s.Is(i, "join") {
+	if !s.is(i, "join") {
 		return -1
 	}
 	return i

@@ -23,13 +23,13 @@ func (p *parser) load() (Statement, error) {
 	if st.Table, err = p.table(loadUsage); err != nil {
 		return nil, err
 	}
-	if p.acceptKind(OpenToken) {
+	if p.acceptKind(openToken) {
 		if st.Options.Columns, err = p.loadColumns(&st.Options); err != nil {
 			return nil, err
 		}
 	}
 	if p.accept("with") {
-		if !p.acceptKind(OpenToken) {
+		if !p.acceptKind(openToken) {
 			return nil, p.expected("( after WITH", loadUsage)
 		}
 		all := fileOptions{&st.Options, map[string]option{}}
@@ -50,17 +50,17 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 	var cols []sor.Column
 	seen := map[string]bool{}
 	for {
-		if p.i >= p.end || !p.IsName(p.i) {
+		if p.i >= p.end || !p.isName(p.i) {
 			return nil, p.expected("the name of a column", loadUsage)
 		}
-		c := sor.Column{Name: p.Value(p.i)}
+		c := sor.Column{Name: p.value(p.i)}
 		if seen[c.Name] {
 			return nil, p.CodedErrorf(sqlstate.DuplicateColumn, p.i, "", "two columns are called %s", c.Name)
 		}
 		seen[c.Name] = true
 		p.i++
-		if p.i < p.end && p.Kind(p.i) == WordToken {
-			written, err := p.ParseBuiltInType(p.i)
+		if p.i < p.end && p.kind(p.i) == wordToken {
+			written, err := p.parseBuiltInType(p.i)
 			if err != nil {
 				return nil, err
 			}
@@ -81,10 +81,10 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			}
 		}
 		cols = append(cols, c)
-		if p.acceptKind(CloseToken) {
+		if p.acceptKind(closeToken) {
 			return cols, nil
 		}
-		if !p.acceptKind(CommaToken) {
+		if !p.acceptKind(commaToken) {
 			return nil, p.expected(", or ) in the list of columns", loadUsage)
 		}
 	}
@@ -110,7 +110,7 @@ func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
 	case "append":
 		st.Append, err = p.flag(given, "")
 	default:
-		return p.Errorf(given.at, loadOptionsHint, "unknown option %s", p.Value(given.at))
+		return p.Errorf(given.at, loadOptionsHint, "unknown option %s", p.value(given.at))
 	}
 	return err
 }

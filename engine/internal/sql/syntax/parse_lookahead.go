@@ -9,40 +9,40 @@ import (
 
 // startsQuery reports whether a query without parentheses starts at token i.
 func (s *Tokens) startsQuery(i int) bool {
-	return s.Is(i, "select", "with", "from") || s.Is(i,
-		"values") && s.Kind(i+1) == OpenToken || s.startsPivot(i) || s.startsTable(i)
+	return s.is(i, "select", "with", "from") || s.is(i,
+		"values") && s.kind(i+1) == openToken || s.startsPivot(i) || s.startsTable(i)
 }
 
 // startsTable reports whether TABLE t, which is SELECT * FROM t, starts at token i, within a query.
 func (s *Tokens) startsTable(i int) bool {
-	return s.Dialect.Rules().shorthands && s.Is(i, "table") && s.IsName(i+1) && !s.isReserved(i+1) &&
-		(s.Kind(i-1) == OpenToken || s.Kind(i-1) == CloseToken || s.Is(i-1, "union", "all", "except", "intersect"))
+	return s.Dialect.Rules().shorthands && s.is(i, "table") && s.isName(i+1) && !s.isReserved(i+1) &&
+		(s.kind(i-1) == openToken || s.kind(i-1) == closeToken || s.is(i-1, "union", "all", "except", "intersect"))
 }
 
 // startsClause reports whether token i ends a SELECT list or FROM clause.
 func (s *Tokens) startsClause(i int) bool {
 	switch {
-	case s.Is(i, "group", "order"):
-		return s.Is(i+1, "by")
-	case s.Is(i, "using"):
-		return s.Is(i+1, "sample")
-	case s.Is(i, "window"):
-		return s.IsName(i+1) && s.Is(i+2, "as") && s.Kind(i+3) == OpenToken
-	case s.Is(i, "returning"):
-		before, after := s.isOperandEnd(i-1) || s.IsOp(i-1, "*"), s.startsOperand(i+1) || s.IsOp(i+1, "*")
-		return before && after && !s.Is(i+1, "returning", "join", "on") && !s.startsClause(i+1)
-	case s.Is(i, "qualify"):
-		return s.isOperandEnd(i-1) && s.startsOperand(i+1) && !s.Is(i+1, "from")
+	case s.is(i, "group", "order"):
+		return s.is(i+1, "by")
+	case s.is(i, "using"):
+		return s.is(i+1, "sample")
+	case s.is(i, "window"):
+		return s.isName(i+1) && s.is(i+2, "as") && s.kind(i+3) == openToken
+	case s.is(i, "returning"):
+		before, after := s.isOperandEnd(i-1) || s.isOp(i-1, "*"), s.startsOperand(i+1) || s.isOp(i+1, "*")
+		return before && after && !s.is(i+1, "returning", "join", "on") && !s.startsClause(i+1)
+	case s.is(i, "qualify"):
+		return s.isOperandEnd(i-1) && s.startsOperand(i+1) && !s.is(i+1, "from")
 	}
-	return s.Is(i, "from", "where", "having") || s.startsLimit(i) || s.isSetOperator(i) || s.startsLock(i)
+	return s.is(i, "from", "where", "having") || s.startsLimit(i) || s.isSetOperator(i) || s.startsLock(i)
 }
 
 // startsPath reports whether token i starts the name of a file without quotes, such as ./x.csv.
 func (s *Tokens) startsPath(i int) bool {
-	if s.Kind(i) == DotToken {
-		return s.Kind(i+1) == DotToken || s.IsOp(i+1, "/")
+	if s.kind(i) == dotToken {
+		return s.kind(i+1) == dotToken || s.isOp(i+1, "/")
 	}
-	return s.IsOp(i, "/") || s.IsOp(i, "~")
+	return s.isOp(i, "/") || s.isOp(i, "~")
 }
 
 // ReservedWords has the words that are always keywords, except after a dot or AS.
@@ -54,16 +54,16 @@ var ReservedWords = map[string]bool{
 
 // isSetOperator reports whether token i is a UNION, INTERSECT, EXCEPT or MINUS between two queries.
 func (s *Tokens) isSetOperator(i int) bool {
-	if !s.Is(i, "intersect", "except", "minus") {
-		return s.Is(i, "union")
+	if !s.is(i, "intersect", "except", "minus") {
+		return s.is(i, "union")
 	}
-	if s.Is(i+1, "from") {
+	if s.is(i+1, "from") {
 		return s.afterFrom(i) // not in SELECT a except FROM t
 	}
-	if i++; s.Is(i, "all", "distinct") {
+	if i++; s.is(i, "all", "distinct") {
 		i++
 	}
-	for s.Kind(i) == OpenToken {
+	for s.kind(i) == openToken {
 		i++
 	}
 	return s.startsQuery(i)
@@ -71,8 +71,8 @@ func (s *Tokens) isSetOperator(i int) bool {
 
 // afterFrom reports whether a FROM clause has begun between the last SELECT and token i.
 func (s *Tokens) afterFrom(i int) bool {
-	for i--; i >= 0 && !s.Kind(i).opens() && !s.Is(i, "select"); i = min(i, s.Mate(i)) - 1 {
-		if s.Is(i, "from") && !s.Is(i-1, "distinct") {
+	for i--; i >= 0 && !s.kind(i).opens() && !s.is(i, "select"); i = min(i, s.mate(i)) - 1 {
+		if s.is(i, "from") && !s.is(i-1, "distinct") {
 			return true
 		}
 	}
@@ -81,58 +81,58 @@ func (s *Tokens) afterFrom(i int) bool {
 
 // startsOperand reports whether an expression can start at token i.
 func (s *Tokens) startsOperand(i int) bool {
-	switch s.Kind(i) {
-	case WordToken:
-		return !infix[strings.ToLower(s.Raw(i))] && !s.Is(i, "div", "mod")
-	case OpToken:
+	switch s.kind(i) {
+	case wordToken:
+		return !infix[strings.ToLower(s.raw(i))] && !s.is(i, "div", "mod")
+	case opToken:
 		return s.isSign(i)
 	}
-	return !slices.Contains([]TokenKind{CloseToken, CommaToken, ColonToken, AssignToken, DotToken, SemiToken,
-		EOFToken}, s.Kind(i))
+	return !slices.Contains([]tokenKind{closeToken, commaToken, colonToken, assignToken, dotToken, semiToken,
+		eofToken}, s.kind(i))
 }
 
 // startsLimit reports whether token i is the LIMIT, OFFSET or FETCH FIRST at the end of a query.
 func (s *Tokens) startsLimit(i int) bool {
-	if s.Is(i, "fetch") {
-		return s.Is(i+1, "first", "next")
+	if s.is(i, "fetch") {
+		return s.is(i+1, "first", "next")
 	}
-	k := s.Kind(i + 1)
-	negative := s.IsOp(i+1, "-") && s.Kind(i-1) != CommaToken // else it subtracts from a column
-	return s.Is(i, "limit", "offset") && (k == NumberToken || k == ParamToken || k == StringToken || negative || s.Is(i+1, "all", "null") || k == OpenToken && s.Dialect.Rules().LimitExpressions)
+	k := s.kind(i + 1)
+	negative := s.isOp(i+1, "-") && s.kind(i-1) != commaToken // else it subtracts from a column
+	return s.is(i, "limit", "offset") && (k == numberToken || k == paramToken || k == stringToken || negative || s.is(i+1, "all", "null") || k == openToken && s.Dialect.Rules().LimitExpressions)
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
 func (s *Tokens) startsTop(i int) bool {
-	k := s.Kind(i + 2)
-	return s.Is(i, "top") && s.Kind(i+1) == NumberToken && (k == WordToken || k == QuotedToken || k == DoubleQuotedToken || s.IsOp(i+2, "*"))
+	k := s.kind(i + 2)
+	return s.is(i, "top") && s.kind(i+1) == numberToken && (k == wordToken || k == quotedToken || k == doubleQuotedToken || s.isOp(i+2, "*"))
 }
 
 // isStarChange reports whether token i, which follows *, changes its columns.
 func (s *Tokens) isStarChange(i int) bool {
-	if s.Is(i, "replace", "rename") {
-		return s.Kind(i+1) == OpenToken || s.Dialect.Rules().StarExpressions && s.startsOperand(i+1) && !s.startsClause(i+1)
+	if s.is(i, "replace", "rename") {
+		return s.kind(i+1) == openToken || s.Dialect.Rules().StarExpressions && s.startsOperand(i+1) && !s.startsClause(i+1)
 	}
-	return s.Is(i, "exclude", "except") && (s.Kind(i+1) == OpenToken || s.IsName(i+1)) && !s.isSetOperator(i)
+	return s.is(i, "exclude", "except") && (s.kind(i+1) == openToken || s.isName(i+1)) && !s.isSetOperator(i)
 }
 
 // startsInterval reports whether the word INTERVAL at i begins something like INTERVAL 1 DAY.
 func (s *Tokens) startsInterval(i int) bool {
 	j := i + 1
-	for s.IsOp(j, "-") || s.IsOp(j, "+") {
+	for s.isOp(j, "-") || s.isOp(j, "+") {
 		j++
 	}
 	signed := j > i+1
-	switch s.Kind(j) {
-	case OpenToken:
-		return s.startsUnit(s.Mate(j)+1, signed)
-	case NumberToken, StringToken, DoubleQuotedToken, ParamToken:
-		return s.Kind(j+1) == WordToken && (!signed || s.startsUnit(j+1, signed))
-	case WordToken, QuotedToken:
-		if signed || s.followsOperand(j) || s.Is(j, "not") {
+	switch s.kind(j) {
+	case openToken:
+		return s.startsUnit(s.mate(j)+1, signed)
+	case numberToken, stringToken, doubleQuotedToken, paramToken:
+		return s.kind(j+1) == wordToken && (!signed || s.startsUnit(j+1, signed))
+	case wordToken, quotedToken:
+		if signed || s.followsOperand(j) || s.is(j, "not") {
 			return false
 		}
-		next := s.Kind(j + 1) // in SELECT interval n FROM t, n is an alias
-		return next != CommaToken && next != CloseToken && next != SemiToken && next != EOFToken && !s.startsClause(j+1) && !s.Is(j+1, "as")
+		next := s.kind(j + 1) // in SELECT interval n FROM t, n is an alias
+		return next != commaToken && next != closeToken && next != semiToken && next != eofToken && !s.startsClause(j+1) && !s.is(j+1, "as")
 	}
 	return false
 }
@@ -140,42 +140,42 @@ func (s *Tokens) startsInterval(i int) bool {
 // startsUnit reports whether token i is meant as the unit of an INTERVAL. After a number with a
 // sign it must be one, because interval - 1 may also subtract from a column.
 func (s *Tokens) startsUnit(i int, signed bool) bool {
-	return s.IsName(i) && (!signed || function.IsUnit(s.Value(i)))
+	return s.isName(i) && (!signed || function.IsUnit(s.value(i)))
 }
 
 // followsOperand reports whether token i is a word that continues a statement after an operand. So
 // a word before it that is not reserved, such as BINARY or INTERVAL, is the name of a column.
 func (s *Tokens) followsOperand(i int) bool {
 	switch {
-	case s.Kind(i) != WordToken || s.Kind(i+1) == DotToken:
+	case s.kind(i) != wordToken || s.kind(i+1) == dotToken:
 		return false
-	case s.Is(i, "not"):
-		return s.Is(i+1, "in", "like", "ilike", "regexp", "rlike", "between") || s.isSimilarTo(i+1)
+	case s.is(i, "not"):
+		return s.is(i+1, "in", "like", "ilike", "regexp", "rlike", "between") || s.isSimilarTo(i+1)
 	case s.isSimilarTo(i):
 		return true
-	case s.Is(i, "nulls"):
-		return s.Is(i+1, "first", "last")
-	case s.Is(i, "ignore", "respect"):
-		return s.Is(i+1, "nulls")
-	case s.Is(i, "at"):
-		return s.Is(i+1, "time") && s.Is(i+2, "zone")
-	case s.Is(i, "rows", "range", "groups"):
-		return s.Is(i+1, "between", "unbounded", "current", "interval") || s.Kind(i+1) == NumberToken
-	case s.Is(i, "separator", "escape"):
-		return s.Kind(i+1) == StringToken
-	case s.Is(i, "asc", "desc"):
-		return s.Kind(i+1) != OpToken && !function.IsUnit(s.Raw(i+1))
-	case s.Is(i, "end"):
+	case s.is(i, "nulls"):
+		return s.is(i+1, "first", "last")
+	case s.is(i, "ignore", "respect"):
+		return s.is(i+1, "nulls")
+	case s.is(i, "at"):
+		return s.is(i+1, "time") && s.is(i+2, "zone")
+	case s.is(i, "rows", "range", "groups"):
+		return s.is(i+1, "between", "unbounded", "current", "interval") || s.kind(i+1) == numberToken
+	case s.is(i, "separator", "escape"):
+		return s.kind(i+1) == stringToken
+	case s.is(i, "asc", "desc"):
+		return s.kind(i+1) != opToken && !function.IsUnit(s.raw(i+1))
+	case s.is(i, "end"):
 		return s.inCase(i)
 	}
-	return !s.startsOperand(i) || s.startsClause(i) || s.joinWord(i) >= 0 || s.Is(i, "when", "then", "else", "on", "using", "for", "with", "into")
+	return !s.startsOperand(i) || s.startsClause(i) || s.joinWord(i) >= 0 || s.is(i, "when", "then", "else", "on", "using", "for", "with", "into")
 }
 
 // inCase reports whether a THEN or ELSE stands before token i, with no END, comma or open
 // parenthesis between them.
 func (s *Tokens) inCase(i int) bool {
-	for i--; i >= 0 && !s.Kind(i).opens() && s.Kind(i) != CommaToken && !s.Is(i, "end"); i = min(i, s.Mate(i)) - 1 {
-		if s.Is(i, "then", "else") {
+	for i--; i >= 0 && !s.kind(i).opens() && s.kind(i) != commaToken && !s.is(i, "end"); i = min(i, s.mate(i)) - 1 {
+		if s.is(i, "then", "else") {
 			return true
 		}
 	}
@@ -190,17 +190,17 @@ func hasUnit(s string) bool {
 // selectsSeries reports whether the statement is SELECT GENERATE_SERIES(1, 9) without FROM, which
 // returns the rows of SELECT * FROM the call.
 func (p *parser) selectsSeries() bool {
-	if !p.Is(0, "select") || !p.Is(1, "generate_series") || p.Kind(2) != OpenToken || p.Dialect.Rules().seriesIsList {
+	if !p.is(0, "select") || !p.is(1, "generate_series") || p.kind(2) != openToken || p.Dialect.Rules().seriesIsList {
 		return false
 	}
-	end := p.Mate(2) + 1
-	return end == p.end || p.Is(end, "as") && end+2 == p.end
+	end := p.mate(2) + 1
+	return end == p.end || p.is(end, "as") && end+2 == p.end
 }
 
-// Skip returns the token after token i, or after the parentheses that open there.
-func (s *Tokens) Skip(i int) int {
-	if s.Kind(i).opens() {
-		return s.Mate(i) + 1
+// skip returns the token after token i, or after the parentheses that open there.
+func (s *Tokens) skip(i int) int {
+	if s.kind(i).opens() {
+		return s.mate(i) + 1
 	}
 	return i + 1
 }
@@ -208,17 +208,17 @@ func (s *Tokens) Skip(i int) int {
 // next returns the next token from i on that is word, outside of parentheses, before those around
 // token i close. If there is none, it returns the end of the statement.
 func (s *Tokens) next(i int, word string) int {
-	for s.Kind(i) != EOFToken && s.Kind(i) != CloseToken && !s.Is(i, word) {
-		i = s.Skip(i)
+	for s.kind(i) != eofToken && s.kind(i) != closeToken && !s.is(i, word) {
+		i = s.skip(i)
 	}
 	return i
 }
 
 func (s *Tokens) isOperandEnd(i int) bool {
-	switch s.Kind(i) {
-	case WordToken:
-		return !ReservedWords[strings.ToLower(s.Raw(i))] || s.Is(i, "null", "true", "false")
-	case QuotedToken, DoubleQuotedToken, StringToken, NumberToken, HexToken, ParamToken, CloseToken:
+	switch s.kind(i) {
+	case wordToken:
+		return !ReservedWords[strings.ToLower(s.raw(i))] || s.is(i, "null", "true", "false")
+	case quotedToken, doubleQuotedToken, stringToken, numberToken, hexToken, paramToken, closeToken:
 		return true
 	}
 	return false
@@ -226,36 +226,36 @@ func (s *Tokens) isOperandEnd(i int) bool {
 
 // isReserved reports whether token i cannot be a name, unless it follows a dot or AS.
 func (s *Tokens) isReserved(i int) bool {
-	return s.Kind(i) == WordToken && s.Kind(i+1) != DotToken && ReservedWords[strings.ToLower(s.Raw(i))]
+	return s.kind(i) == wordToken && s.kind(i+1) != dotToken && ReservedWords[strings.ToLower(s.raw(i))]
 }
 
 // isSign reports whether token i is an operator that can stand before an operand.
 func (s *Tokens) isSign(i int) bool {
-	return s.Kind(i) == OpToken && strings.Contains("+-~!", s.Raw(i))
+	return s.kind(i) == opToken && strings.Contains("+-~!", s.raw(i))
 }
 
 // startsBinary reports whether token i is the operator of BINARY 'a', and not a column.
 func (s *Tokens) startsBinary(i int) bool {
-	return s.Is(i, "binary") && s.Kind(i+1) != OpToken && s.Kind(i+1) != BracketToken && s.startsOperand(i+1) && !s.followsOperand(i+1)
+	return s.is(i, "binary") && s.kind(i+1) != opToken && s.kind(i+1) != bracketToken && s.startsOperand(i+1) && !s.followsOperand(i+1)
 }
 
 // startsStar reports whether * or t.* begins at token i, where an operand may stand.
 func (s *Tokens) startsStar(i int) bool {
-	for s.IsName(i) && s.Kind(i+1) == DotToken {
+	for s.isName(i) && s.kind(i+1) == dotToken {
 		i += 2
 	}
-	return s.IsOp(i, "*") && !s.startsUnpack(i)
+	return s.isOp(i, "*") && !s.startsUnpack(i)
 }
 
 // isQuery reports whether token i opens the parentheses of a query. In ((SELECT 1) + 2), only the
 // inner ones do. twice says whether both do in ((SELECT 1)).
 func (s *Tokens) isQuery(i int, twice bool) bool {
-	if s.Kind(i) != OpenToken {
+	if s.kind(i) != openToken {
 		return false
 	}
-	if s.Kind(i+1) != OpenToken {
-		return s.startsQuery(i+1) && s.Kind(i+2) != DotToken
+	if s.kind(i+1) != openToken {
+		return s.startsQuery(i+1) && s.kind(i+2) != dotToken
 	}
-	after := s.Mate(i+1) + 1
-	return (twice && s.Kind(after) == CloseToken || s.startsClause(after)) && s.isQuery(i+1, true)
+	after := s.mate(i+1) + 1
+	return (twice && s.kind(after) == closeToken || s.startsClause(after)) && s.isQuery(i+1, true)
 }

@@ -32,16 +32,16 @@ const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expressio
 // createMacro reads what follows MACRO.
 func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{Tokens: p.Tokens, Hi: p.end}
-	if p.Kind(p.i) != WordToken || p.Kind(p.i+1) != OpenToken {
+	if p.kind(p.i) != wordToken || p.kind(p.i+1) != openToken {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}
-	m.Name = Ref{Name: p.Value(p.i), Pos: p.Pos(p.i)}
+	m.Name = Ref{Name: p.value(p.i), Pos: p.Pos(p.i)}
 	if name := p.upper(); !p.functions.IsFreeForMacro(name) {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
 	p.macroOverload(m)
 	counts := map[int]bool{len(m.Params): true}
-	for last := m; p.Dialect.Rules().shorthands && p.Kind(p.i+1) == OpenToken && p.acceptKind(CommaToken); last = last.Next {
+	for last := m; p.Dialect.Rules().shorthands && p.kind(p.i+1) == openToken && p.acceptKind(commaToken); last = last.Next {
 		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{Tokens: p.Tokens, Hi: p.end}}
 		p.macroOverload(o)
 		if counts[len(o.Params)] || (o.Expr == nil) != (m.Expr == nil) {
@@ -66,24 +66,24 @@ func (m *CreateMacro) Overload(n int) *CreateMacro {
 // macroOverload reads parameters and a body.
 func (p *queryParser) macroOverload(m *CreateMacro) {
 	m.Types = map[int]*ast.Type{}
-	for p.i++; !p.acceptKind(CloseToken); {
+	for p.i++; !p.acceptKind(closeToken); {
 		if m.Params != nil {
-			p.expectKind(CommaToken)
+			p.expectKind(commaToken)
 		}
 		name := p.name()
 		if m.Param(name.Name) >= 0 {
 			p.fail(name.Lo, "", "two parameters are called %s", name.Name)
 		}
 		m.Params = append(m.Params, &ast.Named{Name: name.Name})
-		if p.Kind(p.i) == WordToken && p.Dialect.Rules().shorthands {
+		if p.kind(p.i) == wordToken && p.Dialect.Rules().shorthands {
 			p.i-- // castType skips a token
 			m.Types[len(m.Params)-1] = p.castType()
 		}
-		if p.acceptKind(AssignToken) {
+		if p.acceptKind(assignToken) {
 			p.expr(&m.Params[len(m.Params)-1].X)
 		}
 	}
-	if i := slices.IndexFunc(p.List, func(t Token) bool { return t.kind == ParamToken }); i >= 0 {
+	if i := slices.IndexFunc(p.all, func(t token) bool { return t.kind == paramToken }); i >= 0 {
 		p.fail(i, "", "a macro cannot have the parameters of a statement")
 	}
 	p.expectWord("as")
@@ -101,6 +101,6 @@ func (m *CreateMacro) Param(name string) int {
 
 // Usage returns the name and the parameters of m as they were written.
 func (m *CreateMacro) Usage() string {
-	first := slices.IndexFunc(m.Query.List, func(t Token) bool { return t.kind == OpenToken })
-	return m.Query.Between(first-1, m.Query.Mate(first)+1)
+	first := slices.IndexFunc(m.Query.all, func(t token) bool { return t.kind == openToken })
+	return m.Query.between(first-1, m.Query.mate(first)+1)
 }

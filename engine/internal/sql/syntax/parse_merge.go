@@ -11,7 +11,7 @@ func (p *queryParser) merge(c *Change) {
 	p.target(c, mergeUsage)
 	p.require("USING", mergeUsage)
 	m.Source = p.joined()
-	if p.Kind(p.i+1) == OpenToken && p.accept("using") {
+	if p.kind(p.i+1) == openToken && p.accept("using") {
 		m.Using = p.columnNames()
 	} else {
 		p.require("ON", mergeUsage)
@@ -53,14 +53,14 @@ func (p *queryParser) branch() *ast.Branch {
 			break
 		}
 		p.require("VALUES", mergeUsage)
-		p.expectKind(OpenToken)
+		p.expectKind(openToken)
 		p.exprs(&w.Insert.Values)
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	case p.accept("delete"):
 		w.Deletes = true
 	default:
 		p.require("UPDATE", mergeUsage)
-		if p.IsOp(p.i+1, "*") {
+		if p.isOp(p.i+1, "*") {
 			p.accept("set")
 		}
 		w.Set = &ast.Assignments{}

@@ -7,9 +7,9 @@ import "github.com/eau2db/eau2/engine/internal/sql/ast"
 func (p *queryParser) wholeRow(w *ast.Branch) bool {
 	first := p.i
 	w.ByName = p.byName()
-	if p.IsOp(p.i, "*") {
+	if p.isOp(p.i, "*") {
 		p.i++
 	}
-	w.WholeRow = p.i > first || p.i == p.end || p.Is(p.i, "when", "returning")
+	w.WholeRow = p.i > first || p.i == p.end || p.is(p.i, "when", "returning")
 	return w.WholeRow
 }

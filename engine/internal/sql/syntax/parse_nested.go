@@ -15,22 +15,22 @@ var beforeOperand = []string{"case", "when", "then", "else", "div", "mod", "esca
 // colon that is a token of its own. That is so after an operand in brackets or braces, and after
 // the names of a lambda. up is the token that opens what is around it.
 func (s *Tokens) separates(up int, next string, l *lexer) bool {
-	last := len(s.List) - 1
+	last := len(s.all) - 1
 	if next == "::" { // x[1::2], but not x[a::INT]
 		after := *l
-		return s.Kind(up) == BracketToken && after.skip() == nil && !isWordStart(after.at(0))
+		return s.kind(up) == bracketToken && after.skip() == nil && !isWordStart(after.at(0))
 	}
-	switch s.Kind(up) {
-	case BracketToken, BraceToken:
-		key := s.Kind(up) == BraceToken && (last-1 == up || s.Kind(last-1) == CommaToken)
+	switch s.kind(up) {
+	case bracketToken, braceToken:
+		key := s.kind(up) == braceToken && (last-1 == up || s.kind(last-1) == commaToken)
 		call := l.at(0) == '('                                                                     // x[:len(x) - 1]
-		slice := s.Dialect.Rules().shorthands && s.IsOp(last, "-") && s.Kind(last-1) == ColonToken // x[1:-:step]
-		return key || call || slice || s.Kind(last-1) == DotToken || s.isOperandEnd(last) && !s.Is(last, beforeOperand...)
-	case OpenToken:
-		for s.IsName(last) && s.Kind(last-1) == CommaToken {
+		slice := s.Dialect.Rules().shorthands && s.isOp(last, "-") && s.kind(last-1) == colonToken // x[1:-:step]
+		return key || call || slice || s.kind(last-1) == dotToken || s.isOperandEnd(last) && !s.is(last, beforeOperand...)
+	case openToken:
+		for s.isName(last) && s.kind(last-1) == commaToken {
 			last -= 2
 		}
-		return s.Is(last-1, "lambda") && s.IsName(last) && !s.isReserved(last) && !s.Is(last, beforeOperand...)
+		return s.is(last-1, "lambda") && s.isName(last) && !s.isReserved(last) && !s.is(last, beforeOperand...)
 	}
 	return false
 }
@@ -38,9 +38,9 @@ func (s *Tokens) separates(up int, next string, l *lexer) bool {
 // member reads .name, .* or .f(…) after x, which begins at token lo.
 func (p *queryParser) member(x ast.Expr, lo int) ast.Expr {
 	switch p.i++; {
-	case p.IsOp(p.i, "*"):
+	case p.isOp(p.i, "*"):
 		return p.starOf(x, lo)
-	case p.IsName(p.i) && p.Kind(p.i+1) == OpenToken:
+	case p.isName(p.i) && p.kind(p.i+1) == openToken:
 		return &ast.Paren{X: p.call(x), Span: p.span(lo)}
 	}
 	return &ast.Member{X: x, Name: p.name().Name, Span: p.span(lo)}
@@ -48,47 +48,47 @@ func (p *queryParser) member(x ast.Expr, lo int) ast.Expr {
 
 // subscript reads [at] or [from:to:step] after x, which begins at token lo.
 func (p *queryParser) subscript(x ast.Expr, lo int) ast.Expr {
-	span := ast.Span{Lo: lo, Hi: p.Mate(p.i)}
+	span := ast.Span{Lo: lo, Hi: p.mate(p.i)}
 	p.i++
 	i := p.i
-	for i < span.Hi && p.Kind(i) != ColonToken {
-		i = p.Skip(i)
+	for i < span.Hi && p.kind(i) != colonToken {
+		i = p.skip(i)
 	}
 	if i == span.Hi {
 		index := &ast.Index{Span: span, X: x}
 		p.expr(&index.At)
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 		return index
 	}
 	slice := &ast.Slice{Span: span, X: x}
 	for _, part := range []*ast.Expr{&slice.From, &slice.To, &slice.Step} {
-		if p.IsOp(p.i, "-") && p.Kind(p.i+1) == ColonToken { // the open end of x[1:-:2]
+		if p.isOp(p.i, "-") && p.kind(p.i+1) == colonToken { // the open end of x[1:-:2]
 			p.i++
 		}
-		if p.Kind(p.i) != ColonToken && p.Kind(p.i) != CloseToken {
+		if p.kind(p.i) != colonToken && p.kind(p.i) != closeToken {
 			p.expr(part)
 		}
-		if part == &slice.Step || !p.acceptKind(ColonToken) {
+		if part == &slice.Step || !p.acceptKind(colonToken) {
 			break
 		}
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	return slice
 }
 
 // list reads [a, …] or a comprehension. Token lo is the bracket, or ARRAY before it.
 func (p *queryParser) list(lo int) ast.Expr {
-	l := &ast.List{Span: ast.Span{Lo: lo, Hi: p.Mate(p.i)}}
+	l := &ast.List{Span: ast.Span{Lo: lo, Hi: p.mate(p.i)}}
 	p.i++
-	for i := p.i; i < l.Hi && p.Kind(i) != CommaToken; i = p.Skip(i) {
-		if p.Is(i, "for") && p.isOperandEnd(i-1) && p.IsName(i+1) {
+	for i := p.i; i < l.Hi && p.kind(i) != commaToken; i = p.skip(i) {
+		if p.is(i, "for") && p.isOperandEnd(i-1) && p.isName(i+1) {
 			return p.comprehension(l.Span)
 		}
 	}
 	if p.i < l.Hi {
 		p.exprs(&l.Items)
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	return l
 }
 
@@ -112,29 +112,29 @@ func (p *queryParser) comprehension(span ast.Span) ast.Expr {
 		c.Args[0] = &ast.Call{Span: span, Name: "LIST_FILTER", Args: []ast.Expr{from, keep}}
 		p.expr(&keep.Body)
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	return c
 }
 
 // braces reads {'a': x, …}, or the braces of MAP {k: v, …}. Token lo is the brace or MAP.
 func (p *queryParser) braces(lo int) *ast.Struct {
-	s := &ast.Struct{Span: ast.Span{Lo: lo, Hi: p.Mate(p.i)}, Map: lo < p.i}
+	s := &ast.Struct{Span: ast.Span{Lo: lo, Hi: p.mate(p.i)}, Map: lo < p.i}
 	for p.i++; p.i < s.Hi; {
 		switch {
 		case s.Map:
 			p.appendExpr(&s.Keys)
-		case p.Kind(p.i) == StringToken:
+		case p.kind(p.i) == stringToken:
 			s.Keys = append(s.Keys, p.anyName())
 		default:
 			s.Keys = append(s.Keys, p.name())
 		}
-		p.expectKind(ColonToken)
+		p.expectKind(colonToken)
 		p.appendExpr(&s.Values)
-		if !p.acceptKind(CommaToken) {
+		if !p.acceptKind(commaToken) {
 			break
 		}
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	return s
 }
 
@@ -147,19 +147,19 @@ func (p *queryParser) argument(c *ast.Call) {
 	switch {
 	case p.startsStar(lo):
 		c.Args = append(c.Args, p.star())
-	case p.IsName(lo) && p.Kind(lo+1) == AssignToken:
-		n := &ast.Named{Name: p.Value(lo)}
+	case p.isName(lo) && p.kind(lo+1) == assignToken:
+		n := &ast.Named{Name: p.value(lo)}
 		p.i += 2
 		p.expr(&n.X)
 		n.Span, c.Args = p.span(lo), append(c.Args, n)
 	case p.startsLambda(c):
-		f, inside := &ast.Lambda{}, p.acceptKind(OpenToken)
-		if !inside && p.IsName(lo+1) {
+		f, inside := &ast.Lambda{}, p.acceptKind(openToken)
+		if !inside && p.isName(lo+1) {
 			p.i++ // LAMBDA
 		}
 		f.Params = p.lambdaNames()
 		if inside {
-			p.expectKind(CloseToken)
+			p.expectKind(closeToken)
 		}
 		p.i++
 		p.expr(&f.Body)
@@ -171,16 +171,16 @@ func (p *queryParser) argument(c *ast.Call) {
 
 // startsLambda reports whether the next argument of c is a lambda.
 func (p *queryParser) startsLambda(c *ast.Call) bool {
-	if i := p.i + 1; p.Is(p.i, "lambda") && p.IsName(i) {
-		for p.Kind(i+1) == CommaToken && p.IsName(i+2) {
+	if i := p.i + 1; p.is(p.i, "lambda") && p.isName(i) {
+		for p.kind(i+1) == commaToken && p.isName(i+2) {
 			i += 2
 		}
-		return p.Kind(i+1) == ColonToken
+		return p.kind(i+1) == colonToken
 	}
 	if c.Name == "COLUMNS" {
-		return p.IsOp(p.Skip(p.i), "->")
+		return p.isOp(p.skip(p.i), "->")
 	}
-	if len(c.Args) != 1 || !p.IsOp(p.Skip(p.i), "->") || !slices.Contains(lambdaCalls, c.Name) {
+	if len(c.Args) != 1 || !p.isOp(p.skip(p.i), "->") || !slices.Contains(lambdaCalls, c.Name) {
 		return false
 	}
 	f, ok := function.Lookup(c.Name)
@@ -188,7 +188,7 @@ func (p *queryParser) startsLambda(c *ast.Call) bool {
 }
 
 func (p *queryParser) lambdaNames() (names []*ast.Name) {
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		names = append(names, p.name())
 	}
 	return names

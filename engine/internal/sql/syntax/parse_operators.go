@@ -105,8 +105,8 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 		return unaryOf(strings.Replace(strings.ToUpper(strings.TrimSpace(e.Operator)), "!", "NOT", 1), p.convert(e.Expr))
 	case *sqlparser.BinaryExpr:
 		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
-		if at := x.Left.Place().Hi + 1; p.Kind(at) == OpToken {
-			x.Symbol = p.Raw(at)
+		if at := x.Left.Place().Hi + 1; p.kind(at) == opToken {
+			x.Symbol = p.raw(at)
 		}
 		switch sign := x.Symbol; {
 		case sign == "||", bitOperators[sign]:
@@ -143,18 +143,18 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 		x.Op = "<>"
 	}
 	first, last := x.Left.Place().Hi+1, x.Right.Place().Lo-1
-	if p.IsOp(first, "@>") || p.IsOp(first, "<@") || p.IsOp(first, "^@") {
-		x.Op = p.Raw(first)
+	if p.isOp(first, "@>") || p.isOp(first, "<@") || p.isOp(first, "^@") {
+		x.Op = p.raw(first)
 	}
 	if p.isSimilarTo(last - 1) {
 		x.Op = SimilarTo
 	}
 	x.Op = cmp.Or(p.existenceSign(first), x.Op)
-	x.Not = x.Not || p.Is(first, "is") && !p.Is(first+1, "not")
+	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
 	if p.isGlob(last) {
 		x.Op = "GLOB"
 	}
-	x.Fold = p.Is(last, "ilike") || p.IsOp(last, "*")
+	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")
 	if e.Escape != nil {
 		x.Escape = p.convert(e.Escape)
 	}
@@ -176,11 +176,11 @@ func (p *queryParser) logicOf(or bool, l, r ast.Expr) *ast.Logic {
 	if !ok || chain.Or != or {
 		chain = &ast.Logic{Or: or, Args: []ast.Expr{l}}
 	}
-	if at := l.Place().Hi + 1; p.Kind(at) == OpToken {
+	if at := l.Place().Hi + 1; p.kind(at) == opToken {
 		if chain.Symbols == nil {
 			chain.Symbols = map[int]string{}
 		}
-		chain.Symbols[len(chain.Args)-1] = p.Raw(at)
+		chain.Symbols[len(chain.Args)-1] = p.raw(at)
 	}
 	chain.Span, chain.Args = spanOf(l, r), append(chain.Args, r)
 	return chain

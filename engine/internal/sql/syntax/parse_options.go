@@ -22,44 +22,44 @@ var listOptions = WordSet("names", "column_names")
 func (p *parser) options(usage string, set func(option) error) error {
 	seen := map[string]bool{}
 	for {
-		if p.i >= p.end || !p.IsName(p.i) {
+		if p.i >= p.end || !p.isName(p.i) {
 			return p.expected("an option", usage)
 		}
-		o := option{name: strings.ToLower(p.Value(p.i)), value: "true", at: p.i, of: p.i}
+		o := option{name: strings.ToLower(p.value(p.i)), value: "true", at: p.i, of: p.i}
 		if seen[o.name] {
 			return p.Errorf(o.at, "", "option %s is given twice", o.name)
 		}
 		seen[o.name] = true
 		p.i++
-		assigned := p.i < p.end && (p.IsOp(p.i, "=") || p.Kind(p.i) == AssignToken)
+		assigned := p.i < p.end && (p.isOp(p.i, "=") || p.kind(p.i) == assignToken)
 		if assigned {
 			p.i++
 		}
 		switch {
-		case p.i < p.end && (p.IsName(p.i) || p.Kind(p.i) == StringToken || p.Kind(p.i) == NumberToken):
-			o.value, o.of = p.Value(p.i), p.i
+		case p.i < p.end && (p.isName(p.i) || p.kind(p.i) == stringToken || p.kind(p.i) == numberToken):
+			o.value, o.of = p.value(p.i), p.i
 			p.i++
-		case p.i+1 < p.end && p.IsOp(p.i, "-") && p.Kind(p.i+1) == NumberToken:
-			o.value, o.of = "-"+p.Value(p.i+1), p.i
+		case p.i+1 < p.end && p.isOp(p.i, "-") && p.kind(p.i+1) == numberToken:
+			o.value, o.of = "-"+p.value(p.i+1), p.i
 			p.i += 2
-		case p.i < p.end && p.Kind(p.i) == BracketToken && listOptions[o.name]:
+		case p.i < p.end && p.kind(p.i) == bracketToken && listOptions[o.name]:
 			o.value, o.of = "a list", p.i
-			p.i = p.Skip(p.i)
-		case p.i < p.end && p.Kind(p.i) == BracketToken:
+			p.i = p.skip(p.i)
+		case p.i < p.end && p.kind(p.i) == bracketToken:
 			return p.Errorf(p.i, "", "option %s takes no list", o.name)
-		case p.i < p.end && p.Kind(p.i) == BraceToken:
+		case p.i < p.end && p.kind(p.i) == braceToken:
 			o.of = p.i
-			o.value, p.i = p.columnList(p.i), p.Skip(p.i)
+			o.value, p.i = p.columnList(p.i), p.skip(p.i)
 		case assigned:
 			return p.expected("a value of option "+o.name, usage)
 		}
 		if err := set(o); err != nil {
 			return err
 		}
-		if p.acceptKind(CloseToken) {
+		if p.acceptKind(closeToken) {
 			return nil
 		}
-		if !p.acceptKind(CommaToken) {
+		if !p.acceptKind(commaToken) {
 			return p.expected(", or ) in the list of options", usage)
 		}
 	}
@@ -68,15 +68,15 @@ func (p *parser) options(usage string, set func(option) error) error {
 // columnList returns {name: 'TYPE', …}, which opens at token lo, as the text name TYPE, ….
 func (s *Tokens) columnList(lo int) string {
 	var words []string
-	for i := lo + 1; i < s.Mate(lo); i++ {
+	for i := lo + 1; i < s.mate(lo); i++ {
 		switch {
-		case s.Kind(i) == ColonToken, s.Kind(i) == CommaToken && i+1 == s.Mate(lo):
-		case s.Kind(i+1) == ColonToken:
-			words = append(words, sqltext.QuoteName(s.Value(i)))
-		case s.Kind(i-1) == ColonToken && s.IsString(i):
-			words = append(words, s.Value(i))
+		case s.kind(i) == colonToken, s.kind(i) == commaToken && i+1 == s.mate(lo):
+		case s.kind(i+1) == colonToken:
+			words = append(words, sqltext.QuoteName(s.value(i)))
+		case s.kind(i-1) == colonToken && s.isString(i):
+			words = append(words, s.value(i))
 		default:
-			words = append(words, s.Raw(i))
+			words = append(words, s.raw(i))
 		}
 	}
 	return strings.Join(words, " ")

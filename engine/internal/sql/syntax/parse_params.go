@@ -23,12 +23,12 @@ func paramNumber(raw string) int {
 // $1 or :name.
 func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	var marks, numbers, names []int
-	for i := range s.List {
+	for i := range s.all {
 		switch {
-		case s.Kind(i) != ParamToken:
-		case s.Raw(i) == "?":
+		case s.kind(i) != paramToken:
+		case s.raw(i) == "?":
 			marks = append(marks, i)
-		case s.Raw(i)[0] == ':':
+		case s.raw(i)[0] == ':':
 			names = append(names, i)
 		default:
 			numbers = append(numbers, i)
@@ -36,7 +36,7 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	}
 	for _, kinds := range [][2][]int{{marks, names}, {marks, numbers}, {numbers, names}} {
 		if a, b := kinds[0], kinds[1]; len(a) > 0 && len(b) > 0 {
-			return nil, s.Errorf(max(a[0], b[0]), "", "a statement cannot have both %s and %s", kindOfParam(s.Raw(a[0])), kindOfParam(s.Raw(b[0])))
+			return nil, s.Errorf(max(a[0], b[0]), "", "a statement cannot have both %s and %s", kindOfParam(s.raw(a[0])), kindOfParam(s.raw(b[0])))
 		}
 	}
 	if len(names) > 0 {
@@ -50,7 +50,7 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	used := make([]bool, len(args))
 	for n, t := range append(marks, numbers...) {
 		if len(numbers) > 0 {
-			n = paramNumber(s.Raw(t)) - 1
+			n = paramNumber(s.raw(t)) - 1
 			most = max(most, n+1)
 		}
 		switch {
@@ -59,7 +59,7 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 		case n < len(args):
 			of[t], used[n] = args[n].at(n), true
 		case len(numbers) > 0:
-			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for %s: there are %d", s.Raw(t), len(args))
+			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for %s: there are %d", s.raw(t), len(args))
 		}
 	}
 	for i, a := range args {
@@ -107,7 +107,7 @@ func (s *Tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 	}
 	of, used := map[int]Arg{}, map[string]bool{}
 	for _, t := range names {
-		name := s.Raw(t)[1:]
+		name := s.raw(t)[1:]
 		v, ok := named[name]
 		if !ok {
 			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for :%s", name)
@@ -164,16 +164,16 @@ func (d Dialect) Params(statement string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := Scan(statement, Limits{}, d, escapes)
+	s, err := scan(statement, Limits{}, d, escapes)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
-	for i := range s.List {
-		if s.Kind(i) != ParamToken {
+	for i := range s.all {
+		if s.kind(i) != paramToken {
 			continue
 		}
-		switch r := s.Raw(i); {
+		switch r := s.raw(i); {
 		case r == "?":
 			names = append(names, "")
 		case r[0] != ':':

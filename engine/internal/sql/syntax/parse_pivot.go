@@ -13,21 +13,21 @@ const (
 // startsPivot reports whether PIVOT t ON … or UNPIVOT t ON … begins at token i. In (pivot p JOIN t
 // ON …) the word is a table.
 func (s *Tokens) startsPivot(i int) bool {
-	if !s.Is(i, "pivot", "unpivot") {
+	if !s.is(i, "pivot", "unpivot") {
 		return false
 	}
 	on := s.next(i, "on")
-	return i == 0 || s.Is(on, "on") && on < s.next(i, "join")
+	return i == 0 || s.is(on, "on") && on < s.next(i, "join")
 }
 
 // isPivot reports whether token i is the PIVOT of FROM t PIVOT (SUM(x) FOR column IN (…)), or such
 // an UNPIVOT.
 func (s *Tokens) isPivot(i int) bool {
-	if !s.Is(i, "pivot", "unpivot") || !s.isOperandEnd(i-1) {
+	if !s.is(i, "pivot", "unpivot") || !s.isOperandEnd(i-1) {
 		return false
 	}
-	return s.Kind(i+1) == OpenToken && s.Is(s.next(i+2, "for"), "for") || s.Is(i, "unpivot") && s.Is(i+1, "include",
-		"exclude") && s.Is(i+2, "nulls")
+	return s.kind(i+1) == openToken && s.is(s.next(i+2, "for"), "for") || s.is(i, "unpivot") && s.is(i+1, "include",
+		"exclude") && s.is(i+2, "nulls")
 }
 
 // pivot reads what PivotUsage shows.
@@ -39,13 +39,13 @@ func (p *queryParser) pivot() *ast.Pivot {
 	if v.From == nil || !p.acceptWords("on") {
 		p.fail(lo, "the statement is "+PivotUsage, "PIVOT needs a table, and ON")
 	}
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		p.pivotKey(v)
 	}
 	if p.acceptWords("using") {
 		v.Aggregates = p.items()
-	} else if p.i < p.end && p.Kind(p.i) != CloseToken && !p.startsClause(p.i) {
-		p.fail(p.i, "the statement is "+PivotUsage, "expected a comma or USING, not %s", p.Raw(p.i))
+	} else if p.i < p.end && p.kind(p.i) != closeToken && !p.startsClause(p.i) {
+		p.fail(p.i, "the statement is "+PivotUsage, "expected a comma or USING, not %s", p.raw(p.i))
 	}
 	if p.acceptWords("group", "by") {
 		p.exprs(&v.Group)
@@ -63,20 +63,20 @@ func (p *queryParser) pivotOf(table ast.Node) *ast.Query {
 	p.i += 2
 	p.upTo(p.next(p.i, "for"), func() { v.Aggregates = p.items() })
 	p.expectWord("for")
-	for p.pivotKey(v); p.Kind(p.i) != CloseToken && !p.startsClause(p.i); {
+	for p.pivotKey(v); p.kind(p.i) != closeToken && !p.startsClause(p.i); {
 		p.pivotKey(v)
 	}
 	if p.acceptWords("group", "by") {
 		p.exprs(&v.Group)
 	}
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	v.Span = p.span(lo)
 	return &ast.Query{Span: v.Span, Body: v}
 }
 
 // pivotKey reads column [IN (value, …)], or column IN (SELECT …).
 func (p *queryParser) pivotKey(v *ast.Pivot) {
-	if p.i >= p.end || p.Kind(p.i) == CommaToken || p.peekWord("using", "in") {
+	if p.i >= p.end || p.kind(p.i) == commaToken || p.peekWord("using", "in") {
 		p.fail(p.i, "the statement is "+PivotUsage, "PIVOT needs a column here")
 	}
 	k := &ast.PivotKey{}
@@ -89,7 +89,7 @@ func (p *queryParser) pivotKey(v *ast.Pivot) {
 		k.Query = p.inParens()
 		return
 	}
-	if !p.acceptKind(OpenToken) {
+	if !p.acceptKind(openToken) {
 		p.fail(p.i, "the statement is "+PivotUsage, "PIVOT needs a list of values after IN")
 	}
 	p.each(func() {
@@ -100,8 +100,8 @@ func (p *queryParser) pivotKey(v *ast.Pivot) {
 		}
 		k.Values = append(k.Values, it)
 	})
-	if !p.acceptKind(CloseToken) {
-		p.fail(p.i, "a comma stands between two values, and AS before the name of a column", "unexpected %s in the values of PIVOT", p.Raw(p.i))
+	if !p.acceptKind(closeToken) {
+		p.fail(p.i, "a comma stands between two values, and AS before the name of a column", "unexpected %s in the values of PIVOT", p.raw(p.i))
 	}
 }
 
@@ -123,7 +123,7 @@ func (p *queryParser) unpivot() *ast.Unpivot {
 		need(p.accept("value", "values"))
 		v.Values = p.newNames()
 	}
-	need(p.i >= p.end || p.Kind(p.i) == CloseToken || p.startsClause(p.i))
+	need(p.i >= p.end || p.kind(p.i) == closeToken || p.startsClause(p.i))
 	v.Span = p.span(lo)
 	return v
 }
@@ -138,7 +138,7 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	}
 	p.i++
 	v.IncludeNulls = !p.acceptWords("exclude", "nulls") && p.acceptWords("include", "nulls")
-	need(p.acceptKind(OpenToken) && !p.peekWord("for"))
+	need(p.acceptKind(openToken) && !p.peekWord("for"))
 	v.Values = p.newNames()
 	need(p.acceptWords("for"))
 	names := p.newNames()
@@ -146,17 +146,17 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	if len(names) > 1 {
 		p.fail(names[1].Lo, "", "UNPIVOT has only one column for the names")
 	}
-	need(p.acceptWords("in") && p.acceptKind(OpenToken) && p.Kind(p.i) != CloseToken)
+	need(p.acceptWords("in") && p.acceptKind(openToken) && p.kind(p.i) != closeToken)
 	v.Columns = p.items()
-	need(p.acceptKind(CloseToken)) // of IN
-	need(p.acceptKind(CloseToken))
+	need(p.acceptKind(closeToken)) // of IN
+	need(p.acceptKind(closeToken))
 	v.Span = p.span(lo)
 	return &ast.Query{Span: v.Span, Body: v}
 }
 
 // newName reads the name of a new column, which may be a string.
 func (p *queryParser) newName() *ast.Name {
-	if p.i < p.end && p.IsString(p.i) {
+	if p.i < p.end && p.isString(p.i) {
 		return p.anyName()
 	}
 	return p.name()
@@ -164,10 +164,10 @@ func (p *queryParser) newName() *ast.Name {
 
 // newNames reads names of new columns, with or without parentheses around them.
 func (p *queryParser) newNames() (names []*ast.Name) {
-	inside := p.acceptKind(OpenToken)
+	inside := p.acceptKind(openToken)
 	p.each(func() { names = append(names, p.newName()) })
 	if inside {
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	}
 	return names
 }

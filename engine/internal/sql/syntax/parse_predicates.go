@@ -63,11 +63,11 @@ func (g *grouper) nextLevel() level {
 	switch {
 	case KeywordIn(next.text, "and", "or", "&&"):
 		return ofLogic
-	case g.Is(next.tok, "is"):
+	case g.is(next.tok, "is"):
 		return ofIs
-	case isPattern && g.Kind(next.tok) == WordToken:
+	case isPattern && g.kind(next.tok) == wordToken:
 		return ofPattern
-	case KeywordIn(g.Raw(next.tok), "=", "==", "<>", "!=", "<", "<=", ">", ">=", "<=>"):
+	case KeywordIn(g.raw(next.tok), "=", "==", "<>", "!=", "<", "<=", ">", ">=", "<=>"):
 		return ofComparison
 	case isPattern, next.text == "<", next.text == ">":
 		return ofSymbol

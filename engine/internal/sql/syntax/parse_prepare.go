@@ -46,17 +46,17 @@ const (
 func (p *parser) statementName() (name string, list [][2]int, err error) {
 	ref, err := p.plainName("a prepared statement", prepareUsage)
 	name = strings.Clone(ref.Name)
-	if p.Kind(p.i-1) == WordToken {
+	if p.kind(p.i-1) == wordToken {
 		name = strings.ToLower(name)
 	}
-	if err != nil || p.Kind(p.i) != OpenToken {
+	if err != nil || p.kind(p.i) != openToken {
 		return name, nil, err
 	}
-	end := p.Mate(p.i)
-	for p.i++; p.i < end; p.acceptKind(CommaToken) {
+	end := p.mate(p.i)
+	for p.i++; p.i < end; p.acceptKind(commaToken) {
 		lo := p.i
-		for p.i < end && p.Kind(p.i) != CommaToken {
-			p.i = p.Skip(p.i)
+		for p.i < end && p.kind(p.i) != commaToken {
+			p.i = p.skip(p.i)
 		}
 		list = append(list, [2]int{lo, p.i})
 	}
@@ -71,27 +71,27 @@ func (p *parser) prepare() (Statement, error) {
 	}
 	st := &Prepare{Name: name}
 	for _, t := range types {
-		st.types = append(st.types, strings.Clone(p.Between(t[0], t[1])))
+		st.types = append(st.types, strings.Clone(p.between(t[0], t[1])))
 	}
-	if !p.accept("as") || p.i >= p.end || !p.isChange(p.i) && !p.startsQuery(p.i) && p.Kind(p.i) != OpenToken {
+	if !p.accept("as") || p.i >= p.end || !p.isChange(p.i) && !p.startsQuery(p.i) && p.kind(p.i) != openToken {
 		return nil, p.expected("AS and a query, INSERT, UPDATE, DELETE or MERGE", prepareUsage)
 	}
 	from := p.Pos(p.i)
 	for i := p.i; i < p.end; i++ {
-		if p.Kind(i) != ParamToken {
+		if p.kind(i) != paramToken {
 			continue
 		}
 		n := len(st.params)
-		if p.Raw(i) != "?" {
-			n = paramNumber(p.Raw(i)) - 1
+		if p.raw(i) != "?" {
+			n = paramNumber(p.raw(i)) - 1
 		}
 		if n < 0 {
 			return nil, p.Errorf(i, "", "the parameters of PREPARE are $1, $2, … or ?")
 		}
 		st.pieces, st.params = append(st.pieces, strings.Clone(p.Source[from:p.Pos(i)])), append(st.params, n)
-		from = int(p.Token(i).End)
+		from = int(p.token(i).end)
 	}
-	st.pieces = append(st.pieces, strings.Clone(p.Source[from:p.Token(p.end-1).End]))
+	st.pieces = append(st.pieces, strings.Clone(p.Source[from:p.token(p.end-1).end]))
 	if p.isChange(p.i) {
 		_, err = p.change()
 	} else {
@@ -108,7 +108,7 @@ func (p *parser) execute() (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(p.List, func(t Token) bool { return t.kind == ParamToken }); i >= 0 {
+	if i := slices.IndexFunc(p.all, func(t token) bool { return t.kind == paramToken }); i >= 0 {
 		return nil, p.Errorf(i, "run the prepared statement itself with them", "the values of EXECUTE cannot be parameters")
 	}
 	st := &Execute{Name: name, tokens: p.Tokens}
@@ -116,7 +116,7 @@ func (p *parser) execute() (Statement, error) {
 		if err := (&parser{p.Tokens, v[1], v[1]}).checkExpr(v[0]); err != nil {
 			return nil, err
 		}
-		text := p.Between(v[0], v[1])
+		text := p.between(v[0], v[1])
 		if v[1]-v[0] > 1 {
 			text = "(" + text + ")"
 		}

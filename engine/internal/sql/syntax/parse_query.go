@@ -38,10 +38,10 @@ func (p *queryParser) query() *ast.Query {
 
 // withClause reads the queries after WITH.
 func (p *queryParser) withClause() (all []*ast.With) {
-	recursive := p.IsName(p.i+1) && !p.Is(p.i+1, "as") && p.acceptWords("recursive")
+	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.acceptWords("recursive")
 	names := map[string]bool{}
-	for more := true; more; more = p.acceptKind(CommaToken) {
-		if !p.IsName(p.i) {
+	for more := true; more; more = p.acceptKind(commaToken) {
+		if !p.isName(p.i) {
 			p.fail(p.i, "", "WITH needs a name: WITH x AS (SELECT …) SELECT …")
 		}
 		w := &ast.With{Name: p.name(), Columns: p.columnNames(), Recursive: recursive, Before: p.with}
@@ -50,15 +50,15 @@ func (p *queryParser) withClause() (all []*ast.With) {
 		}
 		names[strings.ToLower(w.Name.Name)] = true
 		if p.acceptWords("using", "key") {
-			p.expectKind(OpenToken)
+			p.expectKind(openToken)
 			w.Key = p.items()
-			p.expectKind(CloseToken)
+			p.expectKind(closeToken)
 		}
 		at := p.i
 		as := p.acceptWords("as")
 		for p.accept("not", "materialized") { // this changes no result
 		}
-		if !as || p.Kind(p.i) != OpenToken {
+		if !as || p.kind(p.i) != openToken {
 			p.fail(at, "", "expected AS (SELECT …) after the name %s", w.Name.Name)
 		}
 		if recursive {
@@ -67,7 +67,7 @@ func (p *queryParser) withClause() (all []*ast.With) {
 		w.Query = p.inParens()
 		p.with, all = w, append(all, w)
 	}
-	if !p.startsQuery(p.i) && !p.startsChange(p.i) && p.Kind(p.i) != OpenToken {
+	if !p.startsQuery(p.i) && !p.startsChange(p.i) && p.kind(p.i) != openToken {
 		p.fail(p.i, "", "a SELECT must follow WITH … AS (…)")
 	}
 	return all
@@ -76,9 +76,9 @@ func (p *queryParser) withClause() (all []*ast.With) {
 // inParens reads a query in parentheses.
 func (p *queryParser) inParens() *ast.Query {
 	lo := p.i
-	p.expectKind(OpenToken)
+	p.expectKind(openToken)
 	q := p.query()
-	p.expectKind(CloseToken)
+	p.expectKind(closeToken)
 	q.Span = p.span(lo)
 	return q
 }
@@ -89,7 +89,7 @@ func (p *queryParser) set(intersect bool, term func() ast.Node) ast.Node {
 	lo := p.i
 	first := term()
 	var rest []ast.SetOperand
-	for p.i < p.end && p.isSetOperator(p.i) && p.Is(p.i, "intersect") == intersect {
+	for p.i < p.end && p.isSetOperator(p.i) && p.is(p.i, "intersect") == intersect {
 		o := p.setOperator()
 		o.Body = term()
 		rest = append(rest, o)
@@ -112,19 +112,19 @@ func (p *queryParser) setOperator() (o ast.SetOperand) {
 // term reads an operand of UNION.
 func (p *queryParser) term() ast.Node {
 	switch {
-	case p.i >= p.end || p.Kind(p.i) == CloseToken:
-		if p.Kind(p.i-1) != OpenToken {
+	case p.i >= p.end || p.kind(p.i) == closeToken:
+		if p.kind(p.i-1) != openToken {
 			p.unexpected("")
 		}
 		p.fail(p.i, "", "a SELECT is missing")
-	case p.Kind(p.i) == OpenToken:
+	case p.kind(p.i) == openToken:
 		return p.inParens()
 	case p.peekWord("pivot"):
 		return p.pivot()
 	case p.peekWord("unpivot"):
 		return p.unpivot()
-	case !p.startsQuery(p.i) || p.Is(p.i, "with"):
-		p.fail(p.i, "", "expected SELECT, not %s", p.Raw(p.i))
+	case !p.startsQuery(p.i) || p.is(p.i, "with"):
+		p.fail(p.i, "", "expected SELECT, not %s", p.raw(p.i))
 	}
 	return p.selectBody()
 }
@@ -179,10 +179,10 @@ func (p *queryParser) selectList(s *ast.Select) {
 		p.i++
 		s.Top = p.literal()
 	}
-	if p.Kind(p.i+2) == OpenToken && p.acceptWords("distinct", "on") {
+	if p.kind(p.i+2) == openToken && p.acceptWords("distinct", "on") {
 		p.i++
 		p.exprs(&s.On)
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	} else if !p.acceptWords("all") {
 		s.Distinct = p.acceptWords("distinct")
 	}
@@ -191,16 +191,16 @@ func (p *queryParser) selectList(s *ast.Select) {
 
 func (p *queryParser) groupBy(s *ast.Select) {
 	lo, keys := p.i, &s.Group
-	if k := p.Kind(lo + 1); (p.peekWord("all") || p.IsBareStar(lo)) && (lo+1 == p.end || k == CloseToken || p.startsClause(lo+1)) {
+	if k := p.kind(lo + 1); (p.peekWord("all") || p.isBareStar(lo)) && (lo+1 == p.end || k == closeToken || p.startsClause(lo+1)) {
 		s.GroupAll = true
 		p.i++
 		return
 	}
 	end := lo
-	for end < p.end && p.Kind(end) != CloseToken && !p.startsClause(end) && !p.Is(end, "with") {
-		end = p.Skip(end)
+	for end < p.end && p.kind(end) != closeToken && !p.startsClause(end) && !p.is(end, "with") {
+		end = p.skip(end)
 	}
-	if p.Is(end, "with") && p.Is(end+1, "rollup") {
+	if p.is(end, "with") && p.is(end+1, "rollup") {
 		rollup := &ast.Call{Span: ast.Span{Lo: end + 1, Hi: end + 1}, Name: "ROLLUP"}
 		s.Group, keys = []ast.Expr{rollup}, &rollup.Args
 	}
@@ -233,7 +233,7 @@ func (p *queryParser) items() (all []*ast.Item) {
 			return
 		}
 		if star.Changes != nil && p.alias() != nil {
-			p.fail(p.i-1, "write * RENAME (a AS b)", "%s cannot be the name of several columns", p.Value(p.i-1))
+			p.fail(p.i-1, "write * RENAME (a AS b)", "%s cannot be the name of several columns", p.value(p.i-1))
 		}
 	})
 	return all
@@ -241,7 +241,7 @@ func (p *queryParser) items() (all []*ast.Item) {
 
 // star reads * or t.*, and what changes its columns.
 func (p *queryParser) star() *ast.Star {
-	if lo := p.i; p.IsName(lo) {
+	if lo := p.i; p.isName(lo) {
 		of := p.qualified()
 		p.i++
 		return p.starOf(of, lo)
@@ -257,7 +257,7 @@ func (p *queryParser) starOf(of ast.Expr, lo int) *ast.Star {
 	}
 	for p.i++; p.i < p.end && p.isStarChange(p.i); {
 		op := p.upper()
-		if !p.acceptKind(OpenToken) { // EXCLUDE a
+		if !p.acceptKind(openToken) { // EXCLUDE a
 			it := &ast.Item{}
 			if op == "REPLACE" || op == "RENAME" {
 				p.expr(&it.X)
@@ -271,7 +271,7 @@ func (p *queryParser) starOf(of ast.Expr, lo int) *ast.Star {
 		for _, it := range p.items() {
 			s.Changes = append(s.Changes, ast.Change{Op: op, Item: it})
 		}
-		p.expectKind(CloseToken)
+		p.expectKind(closeToken)
 	}
 	s.Span = p.span(lo)
 	return s
@@ -309,9 +309,9 @@ func (p *queryParser) limit() (l *ast.Limit) {
 			l.Rows = &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)}
 		default:
 			l.Rows = p.rowCount(word)
-			if l.Percent = p.Kind(p.i-1) == NumberToken && (p.IsOp(p.i, "%") || p.peekWord("percent")); l.Percent {
+			if l.Percent = p.kind(p.i-1) == numberToken && (p.isOp(p.i, "%") || p.peekWord("percent")); l.Percent {
 				p.i++
-			} else if p.acceptKind(CommaToken) {
+			} else if p.acceptKind(commaToken) {
 				l.Offset, l.Rows = l.Rows, p.rowCount(word)
 				seen[true] = true
 			}
@@ -327,21 +327,21 @@ func (p *queryParser) limit() (l *ast.Limit) {
 
 // rowCount reads the number after the word of a clause. It returns nil for ALL and NULL.
 func (p *queryParser) rowCount(clause string) ast.Expr {
-	switch k := p.Kind(p.i); {
+	switch k := p.kind(p.i); {
 	case p.i >= p.end:
 		p.unexpected("")
 	case p.accept("all", "null"):
 		return nil
-	case p.Is(p.i, "getvariable") && p.Kind(p.i+1) == OpenToken:
+	case p.is(p.i, "getvariable") && p.kind(p.i+1) == openToken:
 		return p.call()
-	case p.inMacro && k == WordToken:
+	case p.inMacro && k == wordToken:
 		return p.name()
-	case p.Dialect.Rules().LimitExpressions && (k == OpenToken || p.Kind(p.i+1) == OpToken && !p.IsOp(p.i+1, "%")): // LIMIT $1::int
+	case p.Dialect.Rules().LimitExpressions && (k == openToken || p.kind(p.i+1) == opToken && !p.isOp(p.i+1, "%")): // LIMIT $1::int
 		x, lo := &ast.Paren{}, p.i
 		p.expr(&x.X)
 		x.Span = p.span(lo)
 		return x
-	case k != NumberToken && k != ParamToken && k != StringToken, p.Kind(p.i+1) == OpToken && !p.IsOp(p.i+1, "%"):
+	case k != numberToken && k != paramToken && k != stringToken, p.kind(p.i+1) == opToken && !p.isOp(p.i+1, "%"):
 		p.failWith(RowCountCodes[clause], p.i, "", NeedsNumber, clause)
 	}
 	return p.literal()

@@ -19,7 +19,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	if !s.isTypeWord(at) {
 		return nil, s.Errorf(at, TypesHint, "a type is missing")
 	}
-	written := strings.ToUpper(s.Value(at))
+	written := strings.ToUpper(s.value(at))
 	name, next := s.furtherTypeWords(written, at+1)
 	named, ok := collate.Lookup(name, s.Vocabulary())
 	if !ok {
@@ -36,7 +36,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 		}
 	}
 	if s.isSize(next) {
-		n, err := strconv.Atoi(s.Raw(next + 1))
+		n, err := strconv.Atoi(s.raw(next + 1))
 		takesLength := t.Storage == column.String && !t.Of.IsTime()
 		if err != nil || !takesLength || n == 0 {
 			return nil, s.Errorf(next, "", "%s takes no length", written)
@@ -52,7 +52,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 
 // isSize reports whether token i begins a number in parentheses.
 func (s *Tokens) isSize(i int) bool {
-	return s.Kind(i) == OpenToken && s.Kind(i+1) == NumberToken && s.Kind(i+2) == CloseToken
+	return s.kind(i) == openToken && s.kind(i+1) == numberToken && s.kind(i+2) == closeToken
 }
 
 // furtherTypeWords reads what belongs to the first word of a type, from token i on. It returns one
@@ -65,13 +65,13 @@ func (s *Tokens) furtherTypeWords(first string, i int) (name string, next int) {
 	} else if hasFraction && s.isSize(i) {
 		i += 3 // all digits of a fraction are kept
 	}
-	saysZone := s.Is(i, "with", "without") && s.Is(i+1, "time") && s.Is(i+2, "zone")
+	saysZone := s.is(i, "with", "without") && s.is(i+1, "time") && s.is(i+2, "zone")
 	switch {
-	case KeywordIn(first, "SIGNED", "UNSIGNED") && s.Is(i, "integer", "int"), first == "DOUBLE" && s.Is(i, "precision"):
+	case KeywordIn(first, "SIGNED", "UNSIGNED") && s.is(i, "integer", "int"), first == "DOUBLE" && s.is(i, "precision"):
 		return first, i + 1
-	case KeywordIn(first, "CHAR", "CHARACTER") && s.Is(i, "varying"):
+	case KeywordIn(first, "CHAR", "CHARACTER") && s.is(i, "varying"):
 		return "VARCHAR", i + 1
-	case saysZone && first == "TIMESTAMP" && s.Is(i, "with"):
+	case saysZone && first == "TIMESTAMP" && s.is(i, "with"):
 		return "TIMESTAMPTZ", i + 3
 	case saysZone && KeywordIn(first, "TIMESTAMP", "TIME"):
 		return first, i + 3
@@ -84,18 +84,18 @@ func (s *Tokens) furtherTypeWords(first string, i int) (name string, next int) {
 func (s *Tokens) decimalSizes(t *ast.Type, i int) (next int, ok bool) {
 	numbers := []int{10, 0}
 	switch {
-	case s.Kind(i) == OpenToken:
+	case s.kind(i) == openToken:
 		for k := range numbers {
-			n, err := strconv.Atoi(s.Raw(i + 1))
-			if err != nil || n > 65 || s.Kind(i+1) != NumberToken {
+			n, err := strconv.Atoi(s.raw(i + 1))
+			if err != nil || n > 65 || s.kind(i+1) != numberToken {
 				return i + 1, false
 			}
 			numbers[k] = n
-			if i += 2; s.Kind(i) != CommaToken {
+			if i += 2; s.kind(i) != commaToken {
 				break
 			}
 		}
-		if s.Kind(i) != CloseToken || numbers[1] > numbers[0] {
+		if s.kind(i) != closeToken || numbers[1] > numbers[0] {
 			return i, false
 		}
 		i++

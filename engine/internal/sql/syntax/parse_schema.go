@@ -95,11 +95,11 @@ const (
 func (p *parser) comment() (_ Statement, err error) {
 	st, is := &Comment{}, p.next(p.i, "is")
 	switch {
-	case p.accept("column") && p.Kind(is-2) == DotToken && p.IsName(is-1):
+	case p.accept("column") && p.kind(is-2) == dotToken && p.isName(is-1):
 		p.i = is - 3 // the table
-		st.Table, st.Column = p.tableEndingAt(p.i), Ref{Name: p.Value(is - 1), Pos: p.Pos(is - 1)}
+		st.Table, st.Column = p.tableEndingAt(p.i), Ref{Name: p.value(is - 1), Pos: p.Pos(is - 1)}
 		p.i = is
-	case p.Is(p.i-1, "column"):
+	case p.is(p.i-1, "column"):
 		return nil, p.expected("table.column", commentUsage)
 	case p.accept("table", "view"):
 		if st.Table, err = p.table(commentUsage); err != nil {
@@ -108,11 +108,11 @@ func (p *parser) comment() (_ Statement, err error) {
 	default:
 		return &NoOp{What: "COMMENT", Why: "only the comments of tables, views and columns are stored", Warns: true}, nil
 	}
-	if !p.accept("is") || p.i >= p.end || !p.IsString(p.i) && !p.Is(p.i, "null") {
+	if !p.accept("is") || p.i >= p.end || !p.isString(p.i) && !p.is(p.i, "null") {
 		return nil, p.expected("IS and a string or NULL", commentUsage)
 	}
-	if p.IsString(p.i) {
-		st.Text = p.Value(p.i)
+	if p.isString(p.i) {
+		st.Text = p.value(p.i)
 	}
 	if len(st.Text) > maxCommentBytes {
 		return nil, p.Errorf(p.i, "", "a comment can have 65,536 bytes")
@@ -161,19 +161,19 @@ func (p *parser) createType() (_ Statement, err error) {
 		return nil, err
 	}
 	if !p.isUserType(p.i - 1) {
-		return nil, p.Errorf(p.i-1, "give the type another name", "%s is a type or keyword of SQL", p.Raw(p.i-1))
+		return nil, p.Errorf(p.i-1, "give the type another name", "%s is a type or keyword of SQL", p.raw(p.i-1))
 	}
-	if !p.acceptWords("as", "enum") || !p.acceptKind(OpenToken) {
+	if !p.acceptWords("as", "enum") || !p.acceptKind(openToken) {
 		return nil, p.expected("AS ENUM and its labels", typeUsage)
 	}
-	for more := p.Kind(p.i) != CloseToken; more; more = p.acceptKind(CommaToken) {
+	for more := p.kind(p.i) != closeToken; more; more = p.acceptKind(commaToken) {
 		label, err := p.label()
 		if err != nil {
 			return nil, err
 		}
 		st.Labels = append(st.Labels, label)
 	}
-	if !p.acceptKind(CloseToken) {
+	if !p.acceptKind(closeToken) {
 		return nil, p.expected(", or )", typeUsage)
 	}
 	return p.finish(st, typeUsage)
@@ -208,9 +208,9 @@ func (p *parser) alterType() (_ Statement, err error) {
 
 // label reads a label of an enum.
 func (p *parser) label() (string, error) {
-	if p.i >= p.end || !p.IsString(p.i) || !utf8.ValidString(p.Value(p.i)) {
+	if p.i >= p.end || !p.isString(p.i) || !utf8.ValidString(p.value(p.i)) {
 		return "", p.expected("a label in quotes", typeUsage)
 	}
 	p.i++
-	return p.Value(p.i - 1), nil
+	return p.value(p.i - 1), nil
 }

@@ -48,7 +48,7 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 	for p.i < p.end && err == nil {
 		switch {
 		case p.accept("as"):
-			named, _ := collate.Lookup(p.Value(p.i), collate.OfPostgres)
+			named, _ := collate.Lookup(p.value(p.i), collate.OfPostgres)
 			st.Type = cmp.Or(named.Declared, "bigint")
 			if named.Bits == 0 || named.Postgres == "" {
 				return nil, p.expected("SMALLINT, INTEGER or BIGINT", sequenceUsage)
@@ -69,10 +69,10 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 		case p.acceptWords("no", "maxvalue"):
 			st.NoMax = true
 		case p.accept("cycle"), p.acceptWords("no", "cycle"):
-			st.Cycle = new(!p.Is(p.i-2, "no"))
+			st.Cycle = new(!p.is(p.i-2, "no"))
 		case st.Alters && p.accept("restart"):
 			st.Restarts = true
-			if p.Is(p.i, "with") || p.Kind(p.i) == NumberToken || p.isSign(p.i) {
+			if p.is(p.i, "with") || p.kind(p.i) == numberToken || p.isSign(p.i) {
 				st.RestartWith, err = p.sequenceNumber()
 			}
 		case p.acceptWords("owned", "by"):
@@ -92,10 +92,10 @@ func (p *parser) sequenceNumber() (*int64, error) {
 	p.accept("with", "by")
 	sign := ""
 	if p.isSign(p.i) {
-		sign, p.i = p.Raw(p.i), p.i+1
+		sign, p.i = p.raw(p.i), p.i+1
 	}
-	n, err := strconv.ParseInt(sign+p.Value(p.i), 10, 64)
-	if err != nil || !p.acceptKind(NumberToken) {
+	n, err := strconv.ParseInt(sign+p.value(p.i), 10, 64)
+	if err != nil || !p.acceptKind(numberToken) {
 		return nil, p.expected("a whole number of 64 bits", sequenceUsage)
 	}
 	return &n, nil
@@ -104,17 +104,17 @@ func (p *parser) sequenceNumber() (*int64, error) {
 // sequenceOwner reads what follows OWNED BY.
 func (p *parser) sequenceOwner(st *DefineSequence) error {
 	st.Owner = new(Ref)
-	if p.Kind(p.i+1) != DotToken && p.accept("none") {
+	if p.kind(p.i+1) != dotToken && p.accept("none") {
 		return nil
 	}
 	lo := p.i
-	for p.IsName(p.i) && p.Kind(p.i+1) == DotToken {
+	for p.isName(p.i) && p.kind(p.i+1) == dotToken {
 		p.i += 2
 	}
-	if p.i == lo || !p.IsName(p.i) {
+	if p.i == lo || !p.isName(p.i) {
 		return p.expected("table.column", sequenceUsage)
 	}
-	*st.Owner, st.OwnerColumn = p.tableEndingAt(p.i-2), p.Value(p.i)
+	*st.Owner, st.OwnerColumn = p.tableEndingAt(p.i-2), p.value(p.i)
 	p.i++
 	return nil
 }

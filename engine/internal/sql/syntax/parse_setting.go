@@ -203,12 +203,12 @@ func (p *parser) setting() (Setting, error) {
 			return FindSetting(name)
 		}
 	}
-	if p.i >= p.end || !p.IsName(p.i) {
+	if p.i >= p.end || !p.isName(p.i) {
 		return Setting{}, p.expected("the name of a setting", setUsage)
 	}
-	at, name := p.i, p.Value(p.i)
-	for p.i++; p.Dialect.Rules().serverSettings && p.Kind(p.i) == DotToken && p.IsName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
-		name += "." + p.Value(p.i+1)
+	at, name := p.i, p.value(p.i)
+	for p.i++; p.Dialect.Rules().serverSettings && p.kind(p.i) == dotToken && p.isName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
+		name += "." + p.value(p.i+1)
 	}
 	s, err := FindSetting(name)
 	if err == nil {
@@ -235,11 +235,11 @@ func (p *parser) set() (Statement, error) {
 	} else if p.acceptPhrase("session characteristics as transaction") {
 		return p.characteristics()
 	}
-	if p.Is(p.i, "constraints") && p.Is(p.end-1, "deferred", "immediate") {
-		return &SetConstraints{Deferred: p.Is(p.end-1, "deferred")}, nil
+	if p.is(p.i, "constraints") && p.is(p.end-1, "deferred", "immediate") {
+		return &SetConstraints{Deferred: p.is(p.end-1, "deferred")}, nil
 	}
-	local := p.Is(p.i, "local")
-	if !p.Is(p.i+1, "authorization") {
+	local := p.is(p.i, "local")
+	if !p.is(p.i+1, "authorization") {
 		p.accept("session", "global", "local")
 	}
 	if p.accept("transaction") {
@@ -251,20 +251,20 @@ func (p *parser) set() (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.IsOp(p.i, "=") || p.Is(p.i, "to") {
+	if p.isOp(p.i, "=") || p.is(p.i, "to") {
 		p.i++
 	}
-	interval := s.Name == "TimeZone" && p.IsString(p.i+1) && p.accept("interval")
+	interval := s.Name == "TimeZone" && p.isString(p.i+1) && p.accept("interval")
 	a, at := Assignment{Name: s.Name, Reset: true}, p.i
 	if !p.accept("default", "local") {
 		var values []string
-		for more := true; more && p.i < p.end; more = p.acceptKind(CommaToken) {
+		for more := true; more && p.i < p.end; more = p.acceptKind(commaToken) {
 			from := p.i
-			if p.isSign(p.i) && p.Kind(p.i+1) == NumberToken {
+			if p.isSign(p.i) && p.kind(p.i+1) == numberToken {
 				p.i++
 			}
-			value := p.Between(from, p.i) + p.Value(p.i)
-			if s.Name == "search_path" && p.Kind(p.i) != WordToken && p.IsName(p.i) {
+			value := p.between(from, p.i) + p.value(p.i)
+			if s.Name == "search_path" && p.kind(p.i) != wordToken && p.isName(p.i) {
 				value = function.QuoteIdent(value)
 			}
 			if interval {

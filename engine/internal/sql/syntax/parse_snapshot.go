@@ -34,7 +34,7 @@ func (p *parser) tableOption(o *readoptions.Table, function string, given option
 	case function == "DELTA_SCAN" && given.name == "version":
 		return p.setSnapshot(o, given, false)
 	case function == "DELTA_SCAN":
-		return p.Errorf(given.at, deltaOptionsHint, "%s has no option %s", function, p.Value(given.at))
+		return p.Errorf(given.at, deltaOptionsHint, "%s has no option %s", function, p.value(given.at))
 	case given.name == "snapshot_from_id", given.name == "snapshot_from_timestamp":
 		return p.setSnapshot(o, given, given.name == "snapshot_from_timestamp")
 	case given.name == "version":
@@ -46,7 +46,7 @@ func (p *parser) tableOption(o *readoptions.Table, function string, given option
 			err = p.bad(given, "gzip or none", "")
 		}
 	default:
-		err = p.Errorf(given.at, icebergOptionsHint, "%s has no option %s", function, p.Value(given.at))
+		err = p.Errorf(given.at, icebergOptionsHint, "%s has no option %s", function, p.value(given.at))
 	}
 	return err
 }
@@ -57,8 +57,8 @@ func (p *parser) setSnapshot(o *readoptions.Table, given option, byTime bool) er
 	if o.Snapshot != "" || o.Time != "" {
 		return p.Errorf(given.at, "leave out one of them", "the snapshot is chosen twice")
 	}
-	if byTime && p.Is(given.of, "timestamp", "timestamptz", "date") && p.Kind(p.i) == StringToken {
-		given.value, given.of = p.Value(p.i), p.i
+	if byTime && p.is(given.of, "timestamp", "timestamptz", "date") && p.kind(p.i) == stringToken {
+		given.value, given.of = p.value(p.i), p.i
 		p.i++
 	}
 	switch _, isTime := collate.Timestamp.Time(given.value); {
@@ -66,7 +66,7 @@ func (p *parser) setSnapshot(o *readoptions.Table, given option, byTime bool) er
 		return p.bad(given, "a literal such as '2024-01-31 12:00:00'", "")
 	case byTime:
 		o.Time = given.value
-	case given.value == "" || p.Kind(given.of) != NumberToken && !p.IsString(given.of):
+	case given.value == "" || p.kind(given.of) != numberToken && !p.isString(given.of):
 		return p.bad(given, "a number, or the name of a branch or a tag in quotes", "")
 	default:
 		o.Snapshot = given.value
@@ -77,14 +77,14 @@ func (p *parser) setSnapshot(o *readoptions.Table, given option, byTime bool) er
 // isAt reports whether AT (VERSION => …) or AT (TIMESTAMP => …) follows. Without the arrow, AT is
 // an alias with the names of columns.
 func (p *queryParser) isAt() bool {
-	return p.Is(p.i, "at") && p.Kind(p.i+1) == OpenToken && p.Kind(p.i+3) == AssignToken
+	return p.is(p.i, "at") && p.kind(p.i+1) == openToken && p.kind(p.i+3) == assignToken
 }
 
 // atSnapshot reads what isAt has found into the options of t.
 func (p *queryParser) atSnapshot(t *ast.Source) {
-	given := option{name: strings.ToLower(p.Raw(p.i + 2)), at: p.i + 2, of: p.i + 4, value: p.Value(p.i + 4)}
-	if !p.Is(given.at, "version", "timestamp") {
-		p.fail(given.at, atHint, "unexpected %s", p.Raw(given.at))
+	given := option{name: strings.ToLower(p.raw(p.i + 2)), at: p.i + 2, of: p.i + 4, value: p.value(p.i + 4)}
+	if !p.is(given.at, "version", "timestamp") {
+		p.fail(given.at, atHint, "unexpected %s", p.raw(given.at))
 	}
 	if !p.hasSnapshots(t) {
 		p.fail(p.i, "", OnlyLakehouse)
@@ -92,7 +92,7 @@ func (p *queryParser) atSnapshot(t *ast.Source) {
 	t.Options = cmp.Or(t.Options, &sor.Options{})
 	p.i = given.of + 1
 	p.check(p.setSnapshot(&t.Options.SQL.Table, given, given.name == "timestamp"))
-	if !p.acceptKind(CloseToken) {
+	if !p.acceptKind(closeToken) {
 		p.fail(p.i, atHint, "AT takes only a literal")
 	}
 }
@@ -101,7 +101,7 @@ func (p *queryParser) atSnapshot(t *ast.Source) {
 func (p *queryParser) hasSnapshots(t *ast.Source) bool {
 	switch of := t.Of.(type) {
 	case *ast.Name:
-		return !p.Is(of.Hi-2, "information_schema")
+		return !p.is(of.Hi-2, "information_schema")
 	case *ast.Call:
 		return Readers[strings.ToLower(of.Name)]
 	}

@@ -30,11 +30,11 @@ func (p *parser) rewritten() string {
 	if same := p.synonym(); same != "" {
 		return same
 	}
-	if p.Is(0, "table") { // TABLE t is FROM t
+	if p.is(0, "table") { // TABLE t is FROM t
 		return "FROM " + p.rest(1)
 	}
-	if p.end == 2 && p.Is(0, "do") && p.IsString(1) && p.Dialect.Rules().ServerFunctions {
-		if m := guardedType().FindStringSubmatch(p.Value(1)); m != nil {
+	if p.end == 2 && p.is(0, "do") && p.isString(1) && p.Dialect.Rules().ServerFunctions {
+		if m := guardedType().FindStringSubmatch(p.value(1)); m != nil {
 			return "CREATE TYPE IF NOT EXISTS " + m[1]
 		}
 	}
@@ -54,18 +54,18 @@ func (p *parser) synonym() string {
 	}
 	words := make([]string, p.end)
 	for i := range words {
-		words[i] = strings.ToLower(p.Raw(i))
+		words[i] = strings.ToLower(p.raw(i))
 	}
 	return synonyms[strings.Join(words, " ")]
 }
 
 // rest returns the text of the statement from token i on.
-func (p *parser) rest(i int) string { return p.Between(i, p.end) }
+func (p *parser) rest(i int) string { return p.between(i, p.end) }
 
-// Between returns the text from token lo up to, but not including, token hi.
-func (s *Tokens) Between(lo, hi int) string {
+// between returns the text from token lo up to, but not including, token hi.
+func (s *Tokens) between(lo, hi int) string {
 	if lo >= hi {
 		return ""
 	}
-	return s.Source[s.Pos(lo):s.Token(hi-1).End]
+	return s.Source[s.Pos(lo):s.token(hi-1).end]
 }

@@ -67,13 +67,13 @@ func (p *queryParser) unexpected(hint string) {
 
 // peekWord reports whether the next token is one of words. Before a dot, every word is a name.
 func (p *queryParser) peekWord(words ...string) bool {
-	return p.i < p.end && p.Is(p.i, words...) && p.Kind(p.i+1) != DotToken
+	return p.i < p.end && p.is(p.i, words...) && p.kind(p.i+1) != dotToken
 }
 
 // acceptWords skips the next tokens if they are all of words, and reports whether they are.
 func (p *parser) acceptWords(words ...string) bool {
 	for k, w := range words {
-		if p.i+k >= p.end || !p.Is(p.i+k, w) || p.Kind(p.i+k+1) == DotToken {
+		if p.i+k >= p.end || !p.is(p.i+k, w) || p.kind(p.i+k+1) == dotToken {
 			return false
 		}
 	}
@@ -89,7 +89,7 @@ func (p *queryParser) expectWord(word string) {
 }
 
 // expectKind skips the next token, which must be of kind k.
-func (p *queryParser) expectKind(k TokenKind) {
+func (p *queryParser) expectKind(k tokenKind) {
 	if !p.acceptKind(k) {
 		p.unexpected("")
 	}
@@ -98,7 +98,7 @@ func (p *queryParser) expectKind(k TokenKind) {
 // upper skips the next token, and returns it in upper case.
 func (p *queryParser) upper() string {
 	p.i++
-	return strings.ToUpper(p.Value(p.i - 1))
+	return strings.ToUpper(p.value(p.i - 1))
 }
 
 // span returns the tokens from lo to the last one that was read.
@@ -106,14 +106,14 @@ func (p *queryParser) span(lo int) ast.Span { return ast.Span{Lo: lo, Hi: p.i - 
 
 // each calls read for the elements of a list. A comma may follow the last one, too.
 func (p *queryParser) each(read func()) {
-	for read(); p.acceptKind(CommaToken) && p.i < p.end && p.Kind(p.i) != CloseToken && !p.startsClause(p.i); {
+	for read(); p.acceptKind(commaToken) && p.i < p.end && p.kind(p.i) != closeToken && !p.startsClause(p.i); {
 		read()
 	}
 }
 
 // name reads one token as a name.
 func (p *queryParser) name() *ast.Name {
-	if p.i >= p.end || !p.IsName(p.i) {
+	if p.i >= p.end || !p.isName(p.i) {
 		p.unexpected("")
 	}
 	return p.anyName()
@@ -122,21 +122,21 @@ func (p *queryParser) name() *ast.Name {
 // anyName is name for a token of any kind.
 func (p *queryParser) anyName() *ast.Name {
 	p.i++
-	n := &ast.Name{Span: p.span(p.i - 1), Name: p.Value(p.i - 1), Spelling: spellings[p.Kind(p.i-1)]}
+	n := &ast.Name{Span: p.span(p.i - 1), Name: p.value(p.i - 1), Spelling: spellings[p.kind(p.i-1)]}
 	p.NamesCTID = p.NamesCTID || n.Name == "ctid"
 	return n
 }
 
 // spellings has that of a name by the kind of its token.
-var spellings = [SemiToken + 1]ast.Spelling{
-	WordToken: ast.Unquoted, QuotedToken: ast.InBackticks, DoubleQuotedToken: ast.InDoubleQuotes,
-	StringToken: ast.AsString, ParamToken: ast.AsParam, OpToken: ast.AsStar,
+var spellings = [semiToken + 1]ast.Spelling{
+	wordToken: ast.Unquoted, quotedToken: ast.InBackticks, doubleQuotedToken: ast.InDoubleQuotes,
+	stringToken: ast.AsString, paramToken: ast.AsParam, opToken: ast.AsStar,
 }
 
 // qualified reads names with dots between them.
 func (p *queryParser) qualified() *ast.Name {
 	n := p.name()
-	for !p.IsOp(p.i+1, "*") && p.acceptKind(DotToken) {
+	for !p.isOp(p.i+1, "*") && p.acceptKind(dotToken) {
 		last := p.name()
 		n.Qualifiers, n.Name, n.Spelling, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Spelling, last.Hi
 	}
@@ -145,14 +145,14 @@ func (p *queryParser) qualified() *ast.Name {
 
 // columnNames reads (a, b) after the name of a table, if it is there.
 func (p *queryParser) columnNames() (names []*ast.Name) {
-	of := p.Value(p.i - 1)
-	for more := p.acceptKind(OpenToken); more; more = p.acceptKind(CommaToken) && p.Kind(p.i) != CloseToken {
-		if !p.IsName(p.i) {
+	of := p.value(p.i - 1)
+	for more := p.acceptKind(openToken); more; more = p.acceptKind(commaToken) && p.kind(p.i) != closeToken {
+		if !p.isName(p.i) {
 			p.fail(p.i, "", "a column name is missing")
 		}
 		names = append(names, p.name())
 	}
-	if names != nil && !p.acceptKind(CloseToken) {
+	if names != nil && !p.acceptKind(closeToken) {
 		p.fail(p.i, "", "expected , or ) in the column list of %s", of)
 	}
 	return names
@@ -161,12 +161,12 @@ func (p *queryParser) columnNames() (names []*ast.Name) {
 // alias reads [AS] name after an expression or table, or returns nil.
 func (p *queryParser) alias() *ast.Name {
 	if p.acceptWords("as") {
-		if p.Kind(p.i) == StringToken {
+		if p.kind(p.i) == stringToken {
 			return p.anyName()
 		}
 		return p.name()
 	}
-	if p.i >= p.end || !p.IsName(p.i) || p.isReserved(p.i) || p.startsClause(p.i) || p.peekWord("asc", "desc", "limit") {
+	if p.i >= p.end || !p.isName(p.i) || p.isReserved(p.i) || p.startsClause(p.i) || p.peekWord("asc", "desc", "limit") {
 		return nil
 	}
 	p.check(p.unsupported(true))

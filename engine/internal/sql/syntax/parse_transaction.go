@@ -63,7 +63,7 @@ func (p *parser) transaction(first string) (Statement, error) {
 }
 
 func (p *parser) transactionModes(op string) (Statement, error) {
-	for st := (&Transaction{Op: op}); ; p.acceptKind(CommaToken) {
+	for st := (&Transaction{Op: op}); ; p.acceptKind(commaToken) {
 		if only := p.acceptPhrase("read only"); only || p.acceptPhrase("read write") {
 			st.ReadOnly = &only
 		} else if p.acceptPhrase("isolation level") {
@@ -108,7 +108,7 @@ var lockClauses = []string{"for update", "for no key update", "for share", "for 
 
 // startsLock reports whether token i starts one of lockClauses.
 func (s *Tokens) startsLock(i int) bool {
-	return s.Is(i, "for", "lock") && slices.ContainsFunc(lockClauses, (&parser{s, i, len(s.List) - 1}).acceptPhrase)
+	return s.is(i, "for", "lock") && slices.ContainsFunc(lockClauses, (&parser{s, i, len(s.all) - 1}).acceptPhrase)
 }
 
 // lockClause reads FOR UPDATE [OF t, …] [SKIP LOCKED], if it is there. Once the query has the lock
@@ -147,7 +147,7 @@ func (p *parser) lock() (Statement, error) {
 	const usage = "LOCK TABLE t, … [IN EXCLUSIVE MODE]"
 	st := &Lock{}
 	p.accept("table")
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		t, err := p.table(usage)
 		if err != nil {
 			return nil, err

@@ -21,7 +21,7 @@ func (s *Tokens) Vocabulary() collate.Vocabulary { return s.Dialect.Rules().type
 // parseType reads the type that starts at token lo.
 func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 	switch {
-	case s.Is(lo, "struct", "row", "map") && s.Kind(lo+1) == OpenToken:
+	case s.is(lo, "struct", "row", "map") && s.kind(lo+1) == openToken:
 		t, err = s.parseMembers(lo)
 	case s.isUserType(lo):
 		t, err = s.parseEnumType(lo)
@@ -33,13 +33,13 @@ func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 	}
 	for depth := t.Depth(); depth <= collate.MaxDepth; depth++ {
 		next, length := t.Hi+1, -1
-		if s.Is(next, "array") {
+		if s.is(next, "array") {
 			next++
 		}
-		if s.Kind(next) == BracketToken && s.Mate(next) == next+1 {
+		if s.kind(next) == bracketToken && s.mate(next) == next+1 {
 			next += 2
-		} else if s.Kind(next) == BracketToken && s.Kind(next+1) == NumberToken && s.Mate(next) == next+2 {
-			length, _ = strconv.Atoi(s.Raw(next + 1))
+		} else if s.kind(next) == bracketToken && s.kind(next+1) == numberToken && s.mate(next) == next+2 {
+			length, _ = strconv.Atoi(s.raw(next + 1))
 			next += 3
 		}
 		if next == t.Hi+1 {
@@ -55,19 +55,19 @@ func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 
 // ParseType parses a text that is one type without enums.
 func (d Dialect) ParseType(text string) (*ast.Type, error) {
-	s, err := Scan(text, Limits{}, d, false)
+	s, err := scan(text, Limits{}, d, false)
 	if err != nil {
 		return nil, err
 	}
-	t, err := s.ParseBuiltInType(0)
-	if err == nil && s.Kind(t.Hi+1) != EOFToken {
+	t, err := s.parseBuiltInType(0)
+	if err == nil && s.kind(t.Hi+1) != eofToken {
 		return nil, s.unknownType(0)
 	}
 	return t, err
 }
 
-// ParseBuiltInType is parseType where no enum can stand.
-func (s *Tokens) ParseBuiltInType(lo int) (*ast.Type, error) {
+// parseBuiltInType is parseType where no enum can stand.
+func (s *Tokens) parseBuiltInType(lo int) (*ast.Type, error) {
 	t, err := s.parseType(lo)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (s *Tokens) ParseBuiltInType(lo int) (*ast.Type, error) {
 }
 
 func (s *Tokens) unknownType(i int) error {
-	return s.CodedErrorf(sqlstate.UndefinedObject, i, TypesHint, "unknown type %s", s.Raw(i))
+	return s.CodedErrorf(sqlstate.UndefinedObject, i, TypesHint, "unknown type %s", s.raw(i))
 }
 
 // notOnlyInCasts returns an error if no column and no part of a value can have the type t.
@@ -91,42 +91,42 @@ func (s *Tokens) notOnlyInCasts(t *ast.Type) error {
 
 // isUserType reports whether token i begins the name of a type that is not built in.
 func (s *Tokens) isUserType(i int) bool {
-	isFree := s.IsName(i) && !s.isReserved(i)
-	if !isFree || s.isSchema(i, "pg_catalog") || s.Kind(i+1) == OpenToken {
+	isFree := s.isName(i) && !s.isReserved(i)
+	if !isFree || s.isSchema(i, "pg_catalog") || s.kind(i+1) == openToken {
 		return false
 	}
-	_, builtIn := collate.Lookup(s.Value(i), s.Vocabulary())
-	return s.Kind(i+1) == DotToken || !s.isTypeWord(i) || !builtIn
+	_, builtIn := collate.Lookup(s.value(i), s.Vocabulary())
+	return s.kind(i+1) == dotToken || !s.isTypeWord(i) || !builtIn
 }
 
 func (s *Tokens) isTypeWord(i int) bool {
-	return s.Kind(i) == WordToken || s.Kind(i) == DoubleQuotedToken && s.Dialect.Rules().CatalogTypes
+	return s.kind(i) == wordToken || s.kind(i) == doubleQuotedToken && s.Dialect.Rules().CatalogTypes
 }
 
 // parseEnumType reads the name of a type that the binder looks up.
 func (s *Tokens) parseEnumType(lo int) (*ast.Type, error) {
-	p := &parser{s, lo, len(s.List)}
+	p := &parser{s, lo, len(s.all)}
 	ref, err := p.object("a type", "")
 	if err == nil && strings.Contains(ref.Name, "\n") {
 		err = s.unknownType(lo)
 	}
 	name := ast.Name{Span: ast.Span{Lo: lo, Hi: p.i - 1}, Name: ref.Name}
 	enum := collate.EnumOf(names.Type.Of(ref.Name), nil)
-	return &ast.Type{Span: name.Span, Type: enum, Named: &collate.Definition{}, Word: s.Value(name.Hi),
+	return &ast.Type{Span: name.Span, Type: enum, Named: &collate.Definition{}, Word: s.value(name.Hi),
 		Enums: []ast.Name{name}}, err
 }
 
 // parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.
 func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
 	var members []collate.Member
-	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.Mate(lo + 1)}, Named: &collate.Definition{}, Word: s.Value(lo)}
-	isMap, seen := s.Is(lo, "map"), map[string]bool{}
+	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.mate(lo + 1)}, Named: &collate.Definition{}, Word: s.value(lo)}
+	isMap, seen := s.is(lo, "map"), map[string]bool{}
 	for next := lo + 1; next < t.Hi; {
 		name := ""
 		next++
 		if !isMap {
-			name = s.Value(next)
-			if !s.IsName(next) && s.Kind(next) != StringToken {
+			name = s.value(next)
+			if !s.isName(next) && s.kind(next) != stringToken {
 				return nil, s.Errorf(next, "", "a member of a STRUCT needs a name and a type")
 			}
 			if seen[name] {
@@ -143,8 +143,8 @@ func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
 			return nil, err
 		}
 		members, t.Enums = append(members, collate.Member{Name: name, Type: s.ofPart(member)}), append(t.Enums, member.Enums...)
-		if next = member.Hi + 1; next < t.Hi && s.Kind(next) != CommaToken {
-			return nil, s.Errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.Raw(lo)), s.Raw(next))
+		if next = member.Hi + 1; next < t.Hi && s.kind(next) != commaToken {
+			return nil, s.Errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
 		}
 	}
 	switch {
@@ -160,7 +160,7 @@ func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
 
 // castsToList reports whether token i is the :: of a cast to a list.
 func (s *Tokens) castsToList(i int) bool {
-	if !s.IsOp(i, "::") {
+	if !s.isOp(i, "::") {
 		return false
 	}
 	t, err := s.parseType(i + 1)

@@ -13,14 +13,14 @@ const (
 
 // startsChange reports whether token i is the first word of a Change.
 func (s *Tokens) startsChange(i int) bool {
-	return s.Is(i, "insert", "replace", "update", "delete", "merge")
+	return s.is(i, "insert", "replace", "update", "delete", "merge")
 }
 
 // isChange reports whether a Change begins at token i, or after the WITH there.
 func (p *parser) isChange(i int) bool {
-	if p.Is(i, "with") {
-		for i < p.end && (p.Kind(i-1) != CloseToken || p.Kind(i) == CommaToken || p.Is(i, "as")) {
-			i = p.Skip(i)
+	if p.is(i, "with") {
+		for i < p.end && (p.kind(i-1) != closeToken || p.kind(i) == commaToken || p.is(i, "as")) {
+			i = p.skip(i)
 		}
 	}
 	return p.startsChange(i)
@@ -53,7 +53,7 @@ func (p *parser) change() (*Change, error) {
 
 // targetName reads the name of a table that a statement changes.
 func (p *parser) targetName(usage string) (Ref, error) {
-	if p.i < p.end && p.Kind(p.i) == StringToken {
+	if p.i < p.end && p.kind(p.i) == stringToken {
 		return Ref{}, p.Errorf(p.i, "", "a file cannot be changed, only a table")
 	}
 	return p.table(usage)
@@ -65,7 +65,7 @@ func (p *queryParser) target(c *Change, usage string) {
 	c.Table, err = p.targetName(usage)
 	p.check(err)
 	c.At, c.Alias = p.i-1, names.Own(c.Table.Name)
-	if p.Is(p.i, "as") || c.Kind != "INSERT" && !p.Is(p.i, "set", "using", "returning") {
+	if p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
 		if alias := p.alias(); alias != nil {
 			c.Alias = alias.Name
 		}
@@ -119,7 +119,7 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 			columns = []*ast.Name{p.qualified()}
 		}
 		a.Columns = append(a.Columns, columns...)
-		if !p.IsOp(p.i, "=") {
+		if !p.isOp(p.i, "=") {
 			p.check(p.expected("=", usage))
 		}
 		p.i++
@@ -129,9 +129,9 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 		}
 		p.accept("row")
 		at := p.i
-		if !p.isQuery(at, true) && p.acceptKind(OpenToken) {
+		if !p.isQuery(at, true) && p.acceptKind(openToken) {
 			p.exprs(&a.Values)
-			p.expectKind(CloseToken)
+			p.expectKind(closeToken)
 		}
 		if len(a.Values) != len(a.Columns) {
 			p.fail(at, "", "expected %s in parentheses", Count(len(columns), "value"))
@@ -155,15 +155,15 @@ func (*Truncate) Properties() Properties {
 func (p *parser) truncate() (Statement, error) {
 	st := &Truncate{}
 	p.accept("table")
-	for more := true; more; more = p.acceptKind(CommaToken) {
+	for more := true; more; more = p.acceptKind(commaToken) {
 		t, err := p.targetName(truncateUsage)
 		if err != nil {
 			return nil, err
 		}
 		st.Tables = append(st.Tables, t)
 	}
-	if p.Is(p.i, "restart", "continue") && p.Is(p.i+1, "identity") {
-		st.Restart, p.i = p.Is(p.i, "restart"), p.i+2
+	if p.is(p.i, "restart", "continue") && p.is(p.i+1, "identity") {
+		st.Restart, p.i = p.is(p.i, "restart"), p.i+2
 	}
 	st.Cascade = p.cascade()
 	return p.finish(st, truncateUsage)

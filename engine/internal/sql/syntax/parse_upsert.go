@@ -9,8 +9,8 @@ const upsertUsage = "INSERT INTO t … ON CONFLICT [(column, …) | ON CONSTRAIN
 
 // orConflict reads the words before INTO that make an INSERT an upsert, or returns nil.
 func (p *queryParser) orConflict() *ast.Upsert {
-	if p.Is(p.i-1, "replace") || p.acceptWords("or", "replace") || p.acceptWords("or", "ignore") || p.accept("ignore") {
-		return &ast.Upsert{At: p.i - 1, Replaces: p.Is(p.i-1, "replace")}
+	if p.is(p.i-1, "replace") || p.acceptWords("or", "replace") || p.acceptWords("or", "ignore") || p.accept("ignore") {
+		return &ast.Upsert{At: p.i - 1, Replaces: p.is(p.i-1, "replace")}
 	}
 	return nil
 }
@@ -18,8 +18,8 @@ func (p *queryParser) orConflict() *ast.Upsert {
 // conflictClause returns the first token of ON CONFLICT, or the end of the statement.
 func (p *queryParser) conflictClause() int {
 	i := p.i
-	for ; i < p.end; i = p.Skip(i) {
-		if p.Is(i, "on") && (p.Is(i+1, "conflict") && (p.Kind(i+2) == OpenToken || p.Is(i+2, "do", "on")) || p.Is(i+1, "duplicate") && p.Is(i+2, "key")) {
+	for ; i < p.end; i = p.skip(i) {
+		if p.is(i, "on") && (p.is(i+1, "conflict") && (p.kind(i+2) == openToken || p.is(i+2, "do", "on")) || p.is(i+1, "duplicate") && p.is(i+2, "key")) {
 			break
 		}
 	}
@@ -28,7 +28,7 @@ func (p *queryParser) conflictClause() int {
 
 // onConflict reads ON CONFLICT after the rows of in, if it is there. u is what orConflict has read.
 func (p *queryParser) onConflict(c *Change, in *ast.Insert, u *ast.Upsert) {
-	if p.Is(p.i, "on") && p.Is(p.i+1, "duplicate") {
+	if p.is(p.i, "on") && p.is(p.i+1, "duplicate") {
 		p.failWith(sqlstate.FeatureNotSupported, p.i, "the statement is "+upsertUsage, "ON DUPLICATE KEY is not supported")
 	}
 	if u == nil && p.acceptWords("on", "conflict") {

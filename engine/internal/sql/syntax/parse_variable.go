@@ -13,13 +13,13 @@ func (*SetVariable) Properties() Properties { return Properties{Kind: "SET", Acc
 
 func (p *parser) setVariable(reset bool) (Statement, error) {
 	const usage = "SET VARIABLE name = expression, or RESET VARIABLE name"
-	if p.i >= p.end || !p.IsName(p.i) {
+	if p.i >= p.end || !p.isName(p.i) {
 		return nil, p.expected("the name of a variable", usage)
 	}
-	name, value := strings.ToLower(p.Value(p.i)), "NULL"
+	name, value := strings.ToLower(p.value(p.i)), "NULL"
 	p.i++
 	if !reset {
-		if !p.IsOp(p.i, "=") && !p.Is(p.i, "to") && p.Kind(p.i) != AssignToken || p.i+1 >= p.end {
+		if !p.isOp(p.i, "=") && !p.is(p.i, "to") && p.kind(p.i) != assignToken || p.i+1 >= p.end {
 			return nil, p.expected("= and a value", usage)
 		}
 		value, p.i = p.rest(p.i+1), p.end

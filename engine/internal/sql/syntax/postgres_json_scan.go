@@ -13,16 +13,16 @@ var afterParameter = WordSet("then", "when", "else", "end", "asc", "desc", "null
 // findExistence makes operators of the ?, ?| and ?& that stand between two operands. Any other ?
 // stays a parameter, as in the other dialects.
 func (s *Tokens) findExistence() {
-	for i := 1; i < len(s.List); i++ {
-		if s.Kind(i) != ParamToken || s.Raw(i) != "?" || !s.endsLeftOperand(i-1) {
+	for i := 1; i < len(s.all); i++ {
+		if s.kind(i) != paramToken || s.raw(i) != "?" || !s.endsLeftOperand(i-1) {
 			continue
 		}
 		next := i + 1
-		if (s.IsOp(next, "|") || s.IsOp(next, "&")) && s.Pos(next) == int(s.Token(i).End) {
+		if (s.isOp(next, "|") || s.isOp(next, "&")) && s.Pos(next) == int(s.token(i).end) {
 			next++ // see queryParser.sign
 		}
 		if s.startsRightOperand(next) {
-			s.List[i].kind = OpToken
+			s.all[i].kind = opToken
 		}
 	}
 }
@@ -30,33 +30,33 @@ func (s *Tokens) findExistence() {
 // endsLeftOperand reports whether an operator can follow token i.
 func (s *Tokens) endsLeftOperand(i int) bool {
 	switch {
-	case s.Kind(i) == CloseToken:
-		return !s.Is(s.Mate(i)-1, "on") || !s.Is(s.Mate(i)-2, "distinct")
-	case s.Kind(i) != WordToken || s.Kind(i-1) == DotToken:
-		return s.Kind(i) == WordToken || s.isOperandEnd(i)
+	case s.kind(i) == closeToken:
+		return !s.is(s.mate(i)-1, "on") || !s.is(s.mate(i)-2, "distinct")
+	case s.kind(i) != wordToken || s.kind(i-1) == dotToken:
+		return s.kind(i) == wordToken || s.isOperandEnd(i)
 	case i == 0: // the first word of a statement
 		return false
 	}
 	// Such a keyword is the name of a column if an operand is due.
-	isColumn := !s.isOperandEnd(i-1) && s.Kind(i+2) == StringToken
-	return s.isOperandEnd(i) && (isColumn || !beforeParameter[strings.ToLower(s.Raw(i))])
+	isColumn := !s.isOperandEnd(i-1) && s.kind(i+2) == stringToken
+	return s.isOperandEnd(i) && (isColumn || !beforeParameter[strings.ToLower(s.raw(i))])
 }
 
 // startsRightOperand reports whether token i can follow an operator of jsonb.
 func (s *Tokens) startsRightOperand(i int) bool {
-	if s.Kind(i) != WordToken {
-		return s.Kind(i) != OpToken && s.startsOperand(i)
+	if s.kind(i) != wordToken {
+		return s.kind(i) != opToken && s.startsOperand(i)
 	}
-	return s.Is(i, "null") || !s.isReserved(i) && (s.Kind(i+1) == DotToken || !afterParameter[strings.ToLower(s.Raw(i))])
+	return s.is(i, "null") || !s.isReserved(i) && (s.kind(i+1) == dotToken || !afterParameter[strings.ToLower(s.raw(i))])
 }
 
 // existenceSign returns the ?, ?| or ?& that starts at token i, or "".
 func (s *Tokens) existenceSign(i int) string {
 	switch {
-	case !s.IsOp(i, "?"):
+	case !s.isOp(i, "?"):
 		return ""
-	case s.IsOp(i+1, "|"), s.IsOp(i+1, "&"):
-		return "?" + s.Raw(i+1)
+	case s.isOp(i+1, "|"), s.isOp(i+1, "&"):
+		return "?" + s.raw(i+1)
 	}
 	return "?"
 }

@@ -9,22 +9,22 @@ var bareCalls = WordSet("user", "current_user", "session_user", "current_role", 
 
 // postgresOperand is keyword for the spellings of PostgreSQL. w is the word in lower case.
 func (p *queryParser) postgresOperand(w string) ast.Expr {
-	lo, next := p.i, p.Kind(p.i+1)
-	if bareCalls[w] && next != OpenToken && p.Dialect.Rules().ServerFunctions {
+	lo, next := p.i, p.kind(p.i+1)
+	if bareCalls[w] && next != openToken && p.Dialect.Rules().ServerFunctions {
 		c := p.callName()
 		c.Span = p.span(lo)
 		return c
 	}
 	after := lo + 1
-	if next == OpenToken {
-		after = p.Skip(after)
+	if next == openToken {
+		after = p.skip(after)
 	}
-	if p.Kind(after) != StringToken && !p.Is(after, "with", "without", "precision", "varying") {
+	if p.kind(after) != stringToken && !p.is(after, "with", "without", "precision", "varying") {
 		return nil
 	}
 	// A type before a string is a cast.
 	t, err := p.parseScalarType(lo)
-	if err != nil || t.Hi+1 >= p.end || p.Kind(t.Hi+1) != StringToken {
+	if err != nil || t.Hi+1 >= p.end || p.kind(t.Hi+1) != stringToken {
 		return nil
 	}
 	p.i = t.Hi + 1
@@ -33,6 +33,6 @@ func (p *queryParser) postgresOperand(w string) ast.Expr {
 
 // noColumns reports whether the SELECT that was just read is that of EXISTS (SELECT FROM …).
 func (p *queryParser) noColumns() bool {
-	return p.Dialect.Rules().emptySelectList && p.Is(p.i-3,
-		"exists") && p.Kind(p.i-2) == OpenToken && (p.peekWord("from", "where") || p.Kind(p.i) == CloseToken)
+	return p.Dialect.Rules().emptySelectList && p.is(p.i-3,
+		"exists") && p.kind(p.i-2) == openToken && (p.peekWord("from", "where") || p.kind(p.i) == closeToken)
 }

@@ -16,14 +16,14 @@ func dollarTag(text string, i int) string {
 }
 
 // dollarString reads the string that begins with tag.
-func (l *lexer) dollarString(tag string) (Token, *errAt) {
+func (l *lexer) dollarString(tag string) (token, *errAt) {
 	start := l.pos
 	n := strings.Index(l.text[start+len(tag):], tag)
 	if n < 0 {
-		return Token{}, syntaxAt(start, "the quoted string is not closed", "close it with "+tag)
+		return token{}, syntaxAt(start, "the quoted string is not closed", "close it with "+tag)
 	}
 	l.pos += n + 2*len(tag)
-	return l.tok(StringToken, start), nil
+	return l.tok(stringToken, start), nil
 }
 
 // commentEnd returns the index after the */ that ends the comments that are open at byte i, of
@@ -47,35 +47,35 @@ var schemas = []string{"pg_catalog", "information_schema"}
 
 // isSchema reports whether token i is one of names, with or without quotes, before a dot and more.
 func (s *Tokens) isSchema(i int, names ...string) bool {
-	return s.Kind(i+1) == DotToken && s.IsName(i) && KeywordIn(s.Value(i), names...)
+	return s.kind(i+1) == dotToken && s.isName(i) && KeywordIn(s.value(i), names...)
 }
 
 // redundant returns how many tokens from i on are a spelling of PostgreSQL that changes nothing
 // here. The schema of a table is not one of them, because it tells the table from a CTE.
 func (s *Tokens) redundant(i int) int {
 	switch {
-	case s.Kind(i+1) == DotToken:
-		database := s.isSchema(i+2, schemas...) && s.IsName(i)
-		ofType := s.IsOp(i-1, "::") || s.Is(i-1, "as")
-		ofFunction := s.Kind(i+3) == OpenToken || s.Kind(i+2) == OpToken && s.Is(i-2, "operator")
-		if database && s.Kind(i-1) != DotToken || s.isSchema(i, schemas...) && (ofType || ofFunction || s.Kind(i+3) == DotToken) {
+	case s.kind(i+1) == dotToken:
+		database := s.isSchema(i+2, schemas...) && s.isName(i)
+		ofType := s.isOp(i-1, "::") || s.is(i-1, "as")
+		ofFunction := s.kind(i+3) == openToken || s.kind(i+2) == opToken && s.is(i-2, "operator")
+		if database && s.kind(i-1) != dotToken || s.isSchema(i, schemas...) && (ofType || ofFunction || s.kind(i+3) == dotToken) {
 			return 2
 		}
-	case s.Is(i, "collate"):
+	case s.is(i, "collate"):
 		n := 1
 		if s.isSchema(i+1, "pg_catalog") {
 			n = 3
 		}
-		if s.IsName(i+n) && KeywordIn(s.Value(i+n), "default", "C", "POSIX", "ucs_basic", "C.utf8", "C.UTF-8") {
+		if s.isName(i+n) && KeywordIn(s.value(i+n), "default", "C", "POSIX", "ucs_basic", "C.utf8", "C.UTF-8") {
 			return n + 1
 		}
-	case s.Is(i, "only"): // no table inherits from another
-		if s.IsName(i+1) && !s.isReserved(i+1) && s.Is(i-1, "from", "join", "update", "table", "truncate", "on", "exists") {
+	case s.is(i, "only"): // no table inherits from another
+		if s.isName(i+1) && !s.isReserved(i+1) && s.is(i-1, "from", "join", "update", "table", "truncate", "on", "exists") {
 			return 1
 		}
-	case s.Is(i, "operator"): // not arithmetic, which has another precedence in this form
-		last := s.Mate(i+1) - 1
-		if s.Kind(i+1) == OpenToken && s.Kind(last) == OpToken && (strings.ContainsAny(s.Raw(last), "<=>~") || s.IsOp(last-1, "~") || s.IsOp(last, "||")) {
+	case s.is(i, "operator"): // not arithmetic, which has another precedence in this form
+		last := s.mate(i+1) - 1
+		if s.kind(i+1) == openToken && s.kind(last) == opToken && (strings.ContainsAny(s.raw(last), "<=>~") || s.isOp(last-1, "~") || s.isOp(last, "||")) {
 			return 2
 		}
 	}
@@ -85,32 +85,32 @@ func (s *Tokens) redundant(i int) int {
 // dropRedundant removes the tokens that redundant finds, so that no parser has to know them.
 func (s *Tokens) dropRedundant() {
 	var dropped []bool
-	for i := 0; i < len(s.List); i++ {
+	for i := 0; i < len(s.all); i++ {
 		n := s.redundant(i)
 		if n > 0 && dropped == nil {
-			dropped = make([]bool, len(s.List))
+			dropped = make([]bool, len(s.all))
 		}
 		for j := i; j < i+n; j++ {
-			dropped[j], dropped[s.Mate(j)] = true, true
+			dropped[j], dropped[s.mate(j)] = true, true
 		}
 		i += max(n-1, 0)
 	}
 	if dropped == nil {
 		return
 	}
-	kept, up := s.List[:0], int32(-1)
-	for i, t := range s.List {
+	kept, up := s.all[:0], int32(-1)
+	for i, t := range s.all {
 		if dropped[i] {
 			continue
 		}
 		t.up = up
 		if t.kind.opens() {
 			up = int32(len(kept))
-		} else if t.kind == CloseToken {
+		} else if t.kind == closeToken {
 			t.nesting, kept[up].mate = nesting{up, kept[up].up}, int32(len(kept))
 			up = t.up
 		}
 		kept = append(kept, t)
 	}
-	s.List = kept
+	s.all = kept
 }

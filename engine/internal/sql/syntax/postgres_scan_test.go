@@ -14,20 +14,20 @@ func TestStringsAndCommentsOfPostgres(t *testing.T) {
 		`1 /* a /* b; */ c */ 2`:   {"1", "2"},
 		"5--1\n/*! 6 */":           {"5"},
 	} {
-		s, err := Scan(text, Limits{}, Postgres, false)
+		s, err := scan(text, Limits{}, Postgres, false)
 		if err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
 		var got []string
-		for i := range len(s.List) - 1 {
-			got = append(got, s.Value(i))
+		for i := range len(s.all) - 1 {
+			got = append(got, s.value(i))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
 	for _, text := range []string{`$a$ x $b$`, `/* /* */`, `1 # comment`} {
-		if _, err := Scan(text, Limits{}, Postgres, false); err == nil {
+		if _, err := scan(text, Limits{}, Postgres, false); err == nil {
 			t.Errorf("%s: no error", text)
 		}
 	}
@@ -62,17 +62,17 @@ func FuzzPostgres(f *testing.F) {
 		if _, err := (Parser{Dialect: Postgres}).Parse(text); err != nil && strings.Contains(err.Error(), "internal error") {
 			t.Fatal(err)
 		}
-		s, err := Scan(text, Limits{}, Postgres, false)
+		s, err := scan(text, Limits{}, Postgres, false)
 		if err != nil {
 			return
 		}
 		end := 0
-		for i, tok := range s.List {
-			if m := s.Mate(i); s.Mate(m) != i || tok.kind.opens() != (m > i) || s.Token(m).up != tok.up {
+		for i, tok := range s.all {
+			if m := s.mate(i); s.mate(m) != i || tok.kind.opens() != (m > i) || s.token(m).up != tok.up {
 				t.Fatalf("token %d has the mate %d", i, m)
 			}
-			if tok.kind == SemiToken && end == 0 {
-				end = int(tok.End)
+			if tok.kind == semiToken && end == 0 {
+				end = int(tok.end)
 			}
 		}
 		if n := (&Splitter{Dialect: Postgres}).Next(text, true); n != end {

@@ -121,26 +121,26 @@ func probeAfter(text string, pos, depth int) (probe string, suspect int, complet
 			break
 		}
 		t, ok := l.nextOrString()
-		if !ok || t.kind == SemiToken {
+		if !ok || t.kind == semiToken {
 			break
 		}
-		if t.Pos > int32(gap) {
+		if t.pos > int32(gap) {
 			probe += " "
 		}
-		if t.kind == StringToken {
+		if t.kind == stringToken {
 			probe += " '1'"
 		} else {
-			probe += text[t.Pos:t.End]
+			probe += text[t.pos:t.end]
 		}
-		if n == 0 || n == 1 && (t.kind == WordToken || t.kind == StringToken) {
+		if n == 0 || n == 1 && (t.kind == wordToken || t.kind == stringToken) {
 			suspect = len(probe)
 		}
-		if t.kind == StringToken {
+		if t.kind == stringToken {
 			break
 		}
 		if t.kind.opens() {
-			closers = append(closers, ")]}"[strings.IndexByte("([{", text[t.Pos])])
-		} else if t.kind == CloseToken && len(closers) > 0 {
+			closers = append(closers, ")]}"[strings.IndexByte("([{", text[t.pos])])
+		} else if t.kind == closeToken && len(closers) > 0 {
 			closers = closers[:len(closers)-1]
 		}
 	}
@@ -149,9 +149,9 @@ func probeAfter(text string, pos, depth int) (probe string, suspect int, complet
 }
 
 // nextOrString is next after skip, but it does not read a string, which need not be closed yet.
-func (l *lexer) nextOrString() (t Token, ok bool) {
+func (l *lexer) nextOrString() (t token, ok bool) {
 	if l.at(0) == '\'' {
-		return l.tok(StringToken, l.pos), true
+		return l.tok(stringToken, l.pos), true
 	}
 	t, err := l.next()
 	return t, err == nil

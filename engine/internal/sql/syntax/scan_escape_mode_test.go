@@ -40,15 +40,15 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
-		s, err := Scan(text, Limits{}, Standard, escapes)
+		s, err := scan(text, Limits{}, Standard, escapes)
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
 		var strs []string
-		for i := range s.List {
-			if s.IsString(i) {
-				strs = append(strs, s.Raw(i))
+		for i := range s.all {
+			if s.isString(i) {
+				strs = append(strs, s.raw(i))
 			}
 		}
 		if got := fmt.Sprint(strs); got != want {
@@ -110,11 +110,11 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 		}
 		whole := b.String()
 		if escapes, err := usesEscapes(whole, d); err == nil {
-			if s, err := Scan(whole, Limits{}, d, escapes); err == nil {
+			if s, err := scan(whole, Limits{}, d, escapes); err == nil {
 				var strs []string
-				for i := range s.List {
-					if s.Kind(i) == StringToken && s.Raw(i) != "'2020-01-01'" {
-						strs = append(strs, s.Raw(i))
+				for i := range s.all {
+					if s.kind(i) == stringToken && s.raw(i) != "'2020-01-01'" {
+						strs = append(strs, s.raw(i))
 					}
 				}
 				if !slices.Equal(strs, values) {

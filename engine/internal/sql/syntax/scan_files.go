@@ -14,7 +14,7 @@ func (s *Tokens) FileNames(macro *CreateMacro, takesFiles func(name string, inFr
 	for _, file := range s.fileRanges(macro, takesFiles) {
 		var parts []ast.Literal
 		for i := file.start; i < file.end; i++ {
-			if text := s.Value(i); s.Kind(i) == StringToken || strings.Contains(text, "://") {
+			if text := s.value(i); s.kind(i) == stringToken || strings.Contains(text, "://") {
 				parts = append(parts, ast.Literal{Span: ast.Span{Lo: i, Hi: i}, Kind: ast.String, Text: text})
 			}
 		}
@@ -27,19 +27,19 @@ func (s *Tokens) FileNames(macro *CreateMacro, takesFiles func(name string, inFr
 type tokenRange struct{ start, end int }
 
 func (s *Tokens) fileRanges(macro *CreateMacro, takesFiles func(string, bool) bool) (files []tokenRange) {
-	for _, t := range s.Sources {
-		if at := t.Of.Place().Lo; strings.Contains(s.Value(at), "://") {
+	for _, t := range s.sources {
+		if at := t.Of.Place().Lo; strings.Contains(s.value(at), "://") {
 			files = append(files, tokenRange{at, at + 1})
 		}
 	}
-	for i := range s.List {
-		inFrom := slices.Contains(s.FileSources, i)
-		isCall := s.IsName(i) && s.Kind(i+1) == OpenToken
+	for i := range s.all {
+		inFrom := slices.Contains(s.fileSources, i)
+		isCall := s.isName(i) && s.kind(i+1) == openToken
 		isDefined := macro != nil && s.Pos(i) == macro.Name.Pos
 		switch {
-		case inFrom && s.IsFile(i):
+		case inFrom && s.isFile(i):
 			files = append(files, tokenRange{i, i + 1})
-		case isCall && !isDefined && takesFiles(s.Value(i), inFrom):
+		case isCall && !isDefined && takesFiles(s.value(i), inFrom):
 			files = append(files, listElements(s, i+1)...)
 		}
 	}
@@ -55,7 +55,7 @@ func (s *Tokens) fileRanges(macro *CreateMacro, takesFiles func(string, bool) bo
 
 // listElements returns the elements of the list whose parenthesis is token i.
 func listElements(s *Tokens, i int) (all []tokenRange) {
-	for end := s.Mate(i); i < end; i = all[len(all)-1].end {
+	for end := s.mate(i); i < end; i = all[len(all)-1].end {
 		all = append(all, listElement(s, i+1))
 	}
 	return all
@@ -64,8 +64,8 @@ func listElements(s *Tokens, i int) (all []tokenRange) {
 // listElement returns the element of a list that begins at token i.
 func listElement(s *Tokens, i int) tokenRange {
 	end := i
-	for s.Kind(end) != CommaToken && s.Kind(end) != CloseToken && s.Kind(end) != EOFToken {
-		end = s.Skip(end)
+	for s.kind(end) != commaToken && s.kind(end) != closeToken && s.kind(end) != eofToken {
+		end = s.skip(end)
 	}
 	return tokenRange{i, end}
 }
@@ -74,7 +74,7 @@ func listElement(s *Tokens, i int) tokenRange {
 func mentions(s *Tokens, ranges []tokenRange, name string) bool {
 	for _, r := range ranges {
 		for i := r.start; i < r.end; i++ {
-			if s.IsName(i) && strings.EqualFold(s.Value(i), name) {
+			if s.isName(i) && strings.EqualFold(s.value(i), name) {
 				return true
 			}
 		}

@@ -9,37 +9,37 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// TokenKind is the class of a token.
-type TokenKind uint8
+// tokenKind is the class of a token.
+type tokenKind uint8
 
 const (
-	EOFToken          TokenKind = iota
-	WordToken                   // an unquoted name or keyword
-	QuotedToken                 // a name in backticks
-	StringToken                 // a string in '…'
-	DoubleQuotedToken           // "…", which is a name or a string: see Dialect
-	NumberToken                 // 42, 2.5e3, 0x1f
-	HexToken                    // x'4142', a string
-	ParamToken                  // ?, $1, ?1 or :name
-	OpToken                     // + <= || …
-	OpenToken                   // (
-	BracketToken                // [
-	BraceToken                  // {
-	CloseToken                  // ), ] or }
-	ColonToken                  // in slices, structs and lambdas
-	AssignToken                 // := or =>
-	CommaToken
-	DotToken
-	SemiToken
+	eofToken          tokenKind = iota
+	wordToken                   // an unquoted name or keyword
+	quotedToken                 // a name in backticks
+	stringToken                 // a string in '…'
+	doubleQuotedToken           // "…", which is a name or a string: see Dialect
+	numberToken                 // 42, 2.5e3, 0x1f
+	hexToken                    // x'4142', a string
+	paramToken                  // ?, $1, ?1 or :name
+	opToken                     // + <= || …
+	openToken                   // (
+	bracketToken                // [
+	braceToken                  // {
+	closeToken                  // ), ] or }
+	colonToken                  // in slices, structs and lambdas
+	assignToken                 // := or =>
+	commaToken
+	dotToken
+	semiToken
 )
 
 // opens reports whether a token of this kind has a mate that closes it.
-func (k TokenKind) opens() bool { return k == OpenToken || k == BracketToken || k == BraceToken }
+func (k tokenKind) opens() bool { return k == openToken || k == bracketToken || k == braceToken }
 
-// Token is a piece of a statement. Its text goes from byte pos to byte end.
-type Token struct {
-	kind     TokenKind
-	Pos, End int32
+// token is a piece of a statement. Its text goes from byte pos to byte end.
+type token struct {
+	kind     tokenKind
+	pos, end int32
 	nesting  // a fifth field would keep tokens out of registers
 }
 
@@ -69,20 +69,20 @@ func unsupportedAt(pos int, msg, hint string) *errAt {
 }
 
 // next returns the next token. It skips comments and white space.
-func (l *lexer) next() (Token, *errAt) {
+func (l *lexer) next() (token, *errAt) {
 	if err := l.skip(); err != nil {
-		return Token{}, err
+		return token{}, err
 	}
 	start := l.pos
 	if start == len(l.text) {
-		return l.tok(EOFToken, start), nil
+		return l.tok(eofToken, start), nil
 	}
 	c := l.text[start]
 	switch {
 	case c == '$' && start+1 < len(l.text) && IsDigit(l.text[start+1]):
 		l.numbered()
 		if !isWordByte(l.at(0)) {
-			return l.tok(ParamToken, start), nil
+			return l.tok(paramToken, start), nil
 		}
 		l.pos = start // a name such as $1a
 		return l.word()
@@ -93,54 +93,54 @@ func (l *lexer) next() (Token, *errAt) {
 	case IsDigit(c), c == '.' && start+1 < len(l.text) && IsDigit(l.text[start+1]):
 		return l.number()
 	case c == '\'':
-		return l.quote(c, StringToken)
+		return l.quote(c, stringToken)
 	case c == '"':
-		return l.quote(c, DoubleQuotedToken)
+		return l.quote(c, doubleQuotedToken)
 	case c == '`':
-		return l.quote(c, QuotedToken)
+		return l.quote(c, quotedToken)
 	}
 	l.pos++
 	switch c {
 	case '(':
-		return l.tok(OpenToken, start), nil
+		return l.tok(openToken, start), nil
 	case ')', ']', '}':
-		return l.tok(CloseToken, start), nil
+		return l.tok(closeToken, start), nil
 	case ',':
-		return l.tok(CommaToken, start), nil
+		return l.tok(commaToken, start), nil
 	case '.':
-		return l.tok(DotToken, start), nil
+		return l.tok(dotToken, start), nil
 	case ';':
-		return l.tok(SemiToken, start), nil
+		return l.tok(semiToken, start), nil
 	case '?':
 		l.pos = start
 		l.numbered()
-		return l.tok(ParamToken, start), nil
+		return l.tok(paramToken, start), nil
 	case 0:
-		return Token{}, syntaxAt(start, "the statement has a NUL byte", "")
+		return token{}, syntaxAt(start, "the statement has a NUL byte", "")
 	case '[':
-		return l.tok(BracketToken, start), nil
+		return l.tok(bracketToken, start), nil
 	case '{':
-		return l.tok(BraceToken, start), nil
+		return l.tok(braceToken, start), nil
 	case '=':
 		if l.at(0) == '>' {
 			l.pos++
-			return l.tok(AssignToken, start), nil
+			return l.tok(assignToken, start), nil
 		}
 	case '@':
 		if l.at(0) == '>' {
 			break
 		}
-		return Token{}, unsupportedAt(start, "variables (@name) are not supported", "use a parameter, ? or :name")
+		return token{}, unsupportedAt(start, "variables (@name) are not supported", "use a parameter, ? or :name")
 	case ':':
 		return l.colon(start), nil
 	case '#':
 		if l.dialect.Rules().MoreReferences && IsDigit(l.at(0)) {
-			return l.tok(OpToken, start), nil
+			return l.tok(opToken, start), nil
 		}
 	case '^':
 		if l.at(0) == '@' {
 			l.pos++
-			return l.tok(OpToken, start), nil
+			return l.tok(opToken, start), nil
 		}
 	}
 	return l.operator(start)
@@ -152,8 +152,8 @@ func (l *lexer) numbered() {
 	}
 }
 
-func (l *lexer) tok(k TokenKind, start int) Token {
-	return Token{kind: k, Pos: int32(start), End: int32(l.pos), nesting: nesting{-1, -1}}
+func (l *lexer) tok(k tokenKind, start int) token {
+	return token{kind: k, pos: int32(start), end: int32(l.pos), nesting: nesting{-1, -1}}
 }
 
 // at returns the byte i places after the current one, or 0 at the end.
@@ -235,7 +235,7 @@ func isWordStart(c byte) bool {
 }
 func isWordByte(c byte) bool { return isWordStart(c) || IsDigit(c) }
 
-func (l *lexer) word() (Token, *errAt) {
+func (l *lexer) word() (token, *errAt) {
 	start := l.pos
 	for l.pos < len(l.text) && isWordByte(l.text[l.pos]) {
 		if l.text[l.pos] < utf8.RuneSelf {
@@ -248,9 +248,9 @@ func (l *lexer) word() (Token, *errAt) {
 				break
 			}
 			if r == utf8.RuneError && size == 1 {
-				return Token{}, syntaxAt(l.pos, "the statement has a byte that is not UTF-8", "")
+				return token{}, syntaxAt(l.pos, "the statement has a byte that is not UTF-8", "")
 			}
-			return Token{}, syntaxAt(l.pos, "unexpected character "+string(r), "names with such characters go in `backticks`")
+			return token{}, syntaxAt(l.pos, "unexpected character "+string(r), "names with such characters go in `backticks`")
 		}
 		l.pos += size
 	}
@@ -262,39 +262,39 @@ func (l *lexer) word() (Token, *errAt) {
 		if c == '\'' && (strings.EqualFold(w, "e") || strings.EqualFold(w, "n")) { // E'a\n', N'a'
 			defer func(was bool) { l.escapes = was }(l.escapes)
 			l.escapes = l.escapes || len(w) == 1 && w[0]|0x20 == 'e'
-			t, err := l.quote(c, StringToken)
-			t.Pos = int32(start)
+			t, err := l.quote(c, stringToken)
+			t.pos = int32(start)
 			return t, err
 		}
 		if len(w) <= 2 {
-			return Token{}, unsupportedAt(start, w+string(c)+"…"+string(c)+" is not supported",
+			return token{}, unsupportedAt(start, w+string(c)+"…"+string(c)+" is not supported",
 				"plain strings are '…', and those with escapes E'…'")
 		}
 	}
-	return l.tok(WordToken, start), nil
+	return l.tok(wordToken, start), nil
 }
 
-func (l *lexer) hex(start int) (Token, *errAt) {
-	t, err := l.quote(l.text[l.pos], HexToken)
+func (l *lexer) hex(start int) (token, *errAt) {
+	t, err := l.quote(l.text[l.pos], hexToken)
 	if err != nil {
 		return t, err
 	}
-	t.Pos = int32(start)
+	t.pos = int32(start)
 	digits := l.text[start+2 : l.pos-1]
 	for i := range len(digits) {
 		if !isHex(digits[i]) {
-			return Token{}, syntaxAt(start, "x'…' can have only hexadecimal digits", "")
+			return token{}, syntaxAt(start, "x'…' can have only hexadecimal digits", "")
 		}
 	}
 	if len(digits)%2 != 0 {
-		return Token{}, syntaxAt(start, "x'…' needs an even number of digits", "")
+		return token{}, syntaxAt(start, "x'…' needs an even number of digits", "")
 	}
 	return t, nil
 }
 
 func isHex(c byte) bool { return IsDigit(c) || c|0x20 >= 'a' && c|0x20 <= 'f' }
 
-func (l *lexer) number() (Token, *errAt) {
+func (l *lexer) number() (token, *errAt) {
 	start := l.pos
 	digits := func(is func(byte) bool) (n int) {
 		for ; is(l.at(0)) || n > 0 && l.at(0) == '_' && is(l.at(1)); n++ { // 1_000_000
@@ -305,7 +305,7 @@ func (l *lexer) number() (Token, *errAt) {
 	if l.at(0) == '0' && l.at(1)|0x20 == 'x' {
 		l.pos += 2
 		if digits(isHex) == 0 {
-			return Token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], "")
+			return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], "")
 		}
 	} else {
 		digits(IsDigit)
@@ -320,72 +320,72 @@ func (l *lexer) number() (Token, *errAt) {
 			}
 			if digits(IsDigit) == 0 {
 				digits(isWordByte)
-				return Token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
+				return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
 			}
 		}
 	}
 	if isWordByte(l.at(0)) {
 		digits(isWordByte)
-		return Token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
+		return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
 	}
-	return l.tok(NumberToken, start), nil
+	return l.tok(numberToken, start), nil
 }
 
 const nameHint = "names that start with a digit go in `backticks`"
 
 // quote reads a string or quoted name up to its closing delimiter.
-func (l *lexer) quote(delim byte, k TokenKind) (Token, *errAt) {
+func (l *lexer) quote(delim byte, k tokenKind) (token, *errAt) {
 	start := l.pos
-	end, _ := closing(l.text, start+1, delim, l.escapes && k != QuotedToken)
+	end, _ := closing(l.text, start+1, delim, l.escapes && k != quotedToken)
 	if end < 0 {
 		what := "string"
-		if k == QuotedToken {
+		if k == quotedToken {
 			what = "name"
 		}
 		l.pos = len(l.text)
-		return Token{}, syntaxAt(start, "the quoted "+what+" is not closed", "close it with "+string(delim))
+		return token{}, syntaxAt(start, "the quoted "+what+" is not closed", "close it with "+string(delim))
 	}
 	l.pos = end
-	if k == QuotedToken && end == start+2 {
-		return Token{}, syntaxAt(start, "the name is empty", "")
+	if k == quotedToken && end == start+2 {
+		return token{}, syntaxAt(start, "the name is empty", "")
 	}
-	if i := strings.IndexByte(l.text[start:end], 0); i >= 0 && k != StringToken {
-		return Token{}, syntaxAt(start+i, "the name has a NUL byte", "")
+	if i := strings.IndexByte(l.text[start:end], 0); i >= 0 && k != stringToken {
+		return token{}, syntaxAt(start+i, "the name has a NUL byte", "")
 	}
 	return l.tok(k, start), nil
 }
 
 // colon reads what begins with a colon. Whether :name is a parameter depends on the tokens before
 // it: see source.separates.
-func (l *lexer) colon(start int) Token {
+func (l *lexer) colon(start int) token {
 	switch {
 	case l.at(0) == ':':
 		l.pos++
-		return l.tok(OpToken, start)
+		return l.tok(opToken, start)
 	case l.at(0) == '=':
 		l.pos++
-		return l.tok(AssignToken, start)
+		return l.tok(assignToken, start)
 	case !isWordStart(l.at(0)):
-		return l.tok(ColonToken, start)
+		return l.tok(colonToken, start)
 	}
 	for isWordByte(l.at(0)) {
 		l.pos++
 	}
-	return l.tok(ParamToken, start)
+	return l.tok(paramToken, start)
 }
 
 // operators has the longer operators first.
 var operators = strings.Fields("<=> ->> -> #>> #> @> <@ <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
 
-func (l *lexer) operator(start int) (Token, *errAt) {
+func (l *lexer) operator(start int) (token, *errAt) {
 	rest := l.text[start:]
 	for _, sign := range operators {
 		if strings.HasPrefix(rest, sign) {
 			l.pos = start + len(sign)
-			return l.tok(OpToken, start), nil
+			return l.tok(opToken, start), nil
 		}
 	}
-	return Token{}, syntaxAt(start, "unexpected character "+rest[:1], "")
+	return token{}, syntaxAt(start, "unexpected character "+rest[:1], "")
 }
 
 // unquote returns the value of a string token. A backslash stands for itself, except before a quote

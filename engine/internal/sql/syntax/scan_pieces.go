@@ -29,7 +29,7 @@ func firstPiece(text string) (sqltext.Kind, int) {
 	}
 	t, err := l.next()
 	// The statement may be unfinished, so usesEscapes cannot tell. A word after \' does: 'it\'s'.
-	if err == nil && t.kind != QuotedToken && l.pos > 2 && text[l.pos-2] == '\\' && isWordByte(l.at(0)) {
+	if err == nil && t.kind != quotedToken && l.pos > 2 && text[l.pos-2] == '\\' && isWordByte(l.at(0)) {
 		l = lexer{text: text, escapes: true}
 		t, _ = l.next()
 	}
@@ -37,11 +37,11 @@ func firstPiece(text string) (sqltext.Kind, int) {
 	switch {
 	case first == '"' || first == '`':
 		return sqltext.Quoted, length
-	case first == '\'' || t.kind == StringToken || t.kind == HexToken:
+	case first == '\'' || t.kind == stringToken || t.kind == hexToken:
 		return sqltext.String, length
-	case IsDigit(text[0]) || t.kind == NumberToken:
+	case IsDigit(text[0]) || t.kind == numberToken:
 		return sqltext.Number, length
-	case t.kind == WordToken:
+	case t.kind == wordToken:
 		return sqltext.Word, length
 	}
 	return sqltext.Other, length

@@ -12,20 +12,20 @@ import (
 func (s *Tokens) TextOf(e ast.Node) string {
 	lo, hi := e.Place().Lo, e.Place().Hi
 	var text strings.Builder
-	text.WriteString(s.Raw(lo))
+	text.WriteString(s.raw(lo))
 	for i := lo + 1; i <= hi; i++ {
-		gap := s.Source[s.Token(i-1).End:s.Token(i).Pos]
+		gap := s.Source[s.token(i-1).end:s.token(i).pos]
 		if strings.Trim(gap, " ") != "" {
 			gap = " "
 		}
 		text.WriteString(gap)
-		text.WriteString(s.Raw(i))
+		text.WriteString(s.raw(i))
 	}
 	return text.String()
 }
 
 // NameAt returns the name, number or string at token i, without its quotes.
-func (s *Tokens) NameAt(i int) string { return s.Value(i) }
+func (s *Tokens) NameAt(i int) string { return s.value(i) }
 
 // SameArguments reports whether two calls have the same tokens in their parentheses.
 func (s *Tokens) SameArguments(c, d *ast.Call) bool {
@@ -33,7 +33,7 @@ func (s *Tokens) SameArguments(c, d *ast.Call) bool {
 		return false
 	}
 	for i := 1; c.Lo+i < c.Hi; i++ {
-		if s.Raw(c.Lo+i) != s.Raw(d.Lo+i) && !s.Is(c.Lo+i, s.Raw(d.Lo+i)) {
+		if s.raw(c.Lo+i) != s.raw(d.Lo+i) && !s.is(c.Lo+i, s.raw(d.Lo+i)) {
 			return false
 		}
 	}
@@ -41,4 +41,4 @@ func (s *Tokens) SameArguments(c, d *ast.Call) bool {
 }
 
 // Len returns the number of tokens, as a measure of the size of the statement.
-func (s *Tokens) Len() int { return len(s.List) }
+func (s *Tokens) Len() int { return len(s.all) }

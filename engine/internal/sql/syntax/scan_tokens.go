@@ -16,7 +16,7 @@ type Tokens struct {
 	Source    string
 	original  string // the statement as it was written, if text is another way to write it; see parseRewritten
 	rewrites  int    // how often it was written in another way
-	List      []Token
+	all       []token
 	maxJoins  int // see Limits
 	Dialect   Dialect
 	functions FunctionSet
@@ -24,8 +24,8 @@ type Tokens struct {
 	Args      map[int]Arg // of the parameters, by token; nil while they are unknown
 	given     *[]Arg      // the same in their order
 
-	Sources     []*ast.Source // the names in FROM, without files in single quotes
-	FileSources []int         // the first tokens of those files, and of the calls in FROM
+	sources     []*ast.Source // the names in FROM, without files in single quotes
+	fileSources []int         // the first tokens of those files, and of the calls in FROM
 
 	NamesCTID  bool // a name in it is ctid, the hidden column of PostgreSQL
 	locks      bool // it has FOR UPDATE
@@ -75,14 +75,14 @@ type guard struct {
 }
 
 // sign follows the values in a list. One with a sign needs no operator, however long the list is.
-func (g *guard) sign(t Token, s string) {
+func (g *guard) sign(t token, s string) {
 	switch {
-	case t.kind.opens(), t.kind == CommaToken, t.kind == ColonToken, t.kind == CloseToken:
+	case t.kind.opens(), t.kind == commaToken, t.kind == colonToken, t.kind == closeToken:
 		if g.signed == 3 {
 			g.operators--
 		}
 		g.signed = 1
-	case g.signed == 1 && t.kind == OpToken && (s == "-" || s == "+"), g.signed == 2 && t.kind == NumberToken:
+	case g.signed == 1 && t.kind == opToken && (s == "-" || s == "+"), g.signed == 2 && t.kind == numberToken:
 		g.signed++
 	default:
 		g.signed = 0
@@ -90,22 +90,22 @@ func (g *guard) sign(t Token, s string) {
 }
 
 // add counts a token whose text is s. It returns an error if that exceeds a limit.
-func (g *guard) add(t Token, s string) error {
-	if len(s) > longestWord && t.kind != StringToken && t.kind != HexToken && (t.kind != DoubleQuotedToken || !g.dialect.Rules().DoubleQuotedStrings) {
+func (g *guard) add(t token, s string) error {
+	if len(s) > longestWord && t.kind != stringToken && t.kind != hexToken && (t.kind != doubleQuotedToken || !g.dialect.Rules().DoubleQuotedStrings) {
 		return sqlstate.Errorf(sqlstate.SyntaxError, "a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false
 	g.sign(t, s)
 	switch t.kind {
-	case OpToken:
+	case opToken:
 		g.operators++
 		unary = true
-	case OpenToken, BracketToken, BraceToken:
+	case openToken, bracketToken, braceToken:
 		g.parens++
 		unary = g.unary > 0
-	case CloseToken:
+	case closeToken:
 		g.parens--
-	case WordToken:
+	case wordToken:
 		switch {
 		case len(s) > 8:
 		case KeywordIn(s, "not", "binary", "interval"):
@@ -123,7 +123,7 @@ func (g *guard) add(t Token, s string) error {
 	}
 	if !unary {
 		g.unary = 0
-	} else if t.kind != OpenToken {
+	} else if t.kind != openToken {
 		g.unary++
 	}
 	switch {
@@ -155,16 +155,16 @@ const (
 	tokenBytes  = 64      // about what a token takes, with the value that it becomes
 )
 
-// Scan splits text into tokens, and checks the limits. It reads the text once without recursion,
+// scan splits text into tokens, and checks the limits. It reads the text once without recursion,
 // and stops at the first error. escapes says how to read strings.
-func Scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) {
+func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) {
 	limits = limits.orDefaults()
 	if len(text) > limits.Bytes {
 		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
 	s := &Tokens{Source: text, maxJoins: limits.Joins, Dialect: d, functions: limits.functions, escapes: escapes}
-	s.List = make([]Token, 0, min(len(text)/3+2, checked))
+	s.all = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
 	for {
@@ -172,39 +172,39 @@ func Scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 		if err != nil {
 			return nil, NewCodedError(err.code, text, err.pos, err.msg, err.hint, nil)
 		}
-		i := int32(len(s.List))
+		i := int32(len(s.all))
 		if i%checked == checked-1 && limits.check != nil {
 			if err := limits.check(int64(len(text)) + int64(i)*tokenBytes); err != nil {
 				return nil, err
 			}
 		}
-		if text := text[t.Pos:t.End]; (t.kind == ParamToken && text[0] == ':' || text == "::") && s.separates(int(up), text, l) {
-			l.pos = int(t.Pos) + 1
-			t = l.tok(ColonToken, int(t.Pos))
+		if text := text[t.pos:t.end]; (t.kind == paramToken && text[0] == ':' || text == "::") && s.separates(int(up), text, l) {
+			l.pos = int(t.pos) + 1
+			t = l.tok(colonToken, int(t.pos))
 		}
 		t.up = up
-		if err := g.add(t, text[t.Pos:t.End]); err != nil {
-			return nil, NewError(text, int(t.Pos), err.Error(), "", err)
+		if err := g.add(t, text[t.pos:t.end]); err != nil {
+			return nil, NewError(text, int(t.pos), err.Error(), "", err)
 		}
 		switch t.kind {
-		case OpenToken, BracketToken, BraceToken:
+		case openToken, bracketToken, braceToken:
 			up = i
-		case CloseToken:
-			pair := mates[text[t.Pos]]
-			if up < 0 || s.Raw(int(up)) != pair {
-				return nil, NewError(text, int(t.Pos), "this "+text[t.Pos:t.End]+" has no matching "+pair, "", nil)
+		case closeToken:
+			pair := mates[text[t.pos]]
+			if up < 0 || s.raw(int(up)) != pair {
+				return nil, NewError(text, int(t.pos), "this "+text[t.pos:t.end]+" has no matching "+pair, "", nil)
 			}
 			t.mate = up
-			s.List[up].mate = i
-			up = s.List[up].up
+			s.all[up].mate = i
+			up = s.all[up].up
 			t.up = up
 		}
-		s.List = append(s.List, t)
-		if t.kind != EOFToken {
+		s.all = append(s.all, t)
+		if t.kind != eofToken {
 			continue
 		}
 		if up >= 0 {
-			return nil, NewError(text, s.Pos(int(up)), "this "+s.Raw(int(up))+" has no matching "+mates[s.Raw(int(up))[0]], "", nil)
+			return nil, NewError(text, s.Pos(int(up)), "this "+s.raw(int(up))+" has no matching "+mates[s.raw(int(up))[0]], "", nil)
 		}
 		if d.Rules().redundantWords {
 			s.dropRedundant()
@@ -212,7 +212,7 @@ func Scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 		if d.Rules().JsonOperators {
 			s.findExistence()
 		}
-		if s.given = limits.args; s.given != nil && !s.Is(0, "prepare") { // EXECUTE has its values
+		if s.given = limits.args; s.given != nil && !s.is(0, "prepare") { // EXECUTE has its values
 			var err error
 			if s.Args, err = s.Assign(*s.given); err != nil {
 				return nil, err
@@ -224,94 +224,94 @@ func Scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 
 var mates = [...]string{'(': ")", ')': "(", '[': "]", ']': "[", '{': "}", '}': "{"}
 
-// Token returns token i, or an eof without text if there is no such token. All code reads tokens
+// token returns token i, or an eof without text if there is no such token. All code reads tokens
 // through it, because what comes before and after a token is up to the user.
-func (s *Tokens) Token(i int) Token {
+func (s *Tokens) token(i int) token {
 	switch {
 	case i < 0:
-		return Token{nesting: nesting{-1, -1}}
-	case i >= len(s.List):
+		return token{nesting: nesting{-1, -1}}
+	case i >= len(s.all):
 		end := int32(len(s.Source))
-		return Token{Pos: end, End: end, nesting: nesting{-1, -1}}
+		return token{pos: end, end: end, nesting: nesting{-1, -1}}
 	}
-	return s.List[i]
+	return s.all[i]
 }
 
-// Raw returns the text of token i.
-func (s *Tokens) Raw(i int) string {
-	t := s.Token(i)
-	return s.Source[t.Pos:t.End]
+// raw returns the text of token i.
+func (s *Tokens) raw(i int) string {
+	t := s.token(i)
+	return s.Source[t.pos:t.end]
 }
 
-// Kind returns the kind of token i.
-func (s *Tokens) Kind(i int) TokenKind { return s.Token(i).kind }
+// kind returns the kind of token i.
+func (s *Tokens) kind(i int) tokenKind { return s.token(i).kind }
 
 // Pos returns the byte at which token i begins.
-func (s *Tokens) Pos(i int) int { return int(s.Token(i).Pos) }
+func (s *Tokens) Pos(i int) int { return int(s.token(i).pos) }
 
-// Mate returns the parenthesis that matches token i, or i if it is not a parenthesis.
-func (s *Tokens) Mate(i int) int {
-	if m := s.Token(i).mate; m >= 0 {
+// mate returns the parenthesis that matches token i, or i if it is not a parenthesis.
+func (s *Tokens) mate(i int) int {
+	if m := s.token(i).mate; m >= 0 {
 		return int(m)
 	}
 	return i
 }
 
-// Is reports whether token i is one of the words, ignoring case.
-func (s *Tokens) Is(i int, words ...string) bool {
-	return s.Kind(i) == WordToken && KeywordIn(s.Raw(i), words...)
+// is reports whether token i is one of the words, ignoring case.
+func (s *Tokens) is(i int, words ...string) bool {
+	return s.kind(i) == wordToken && KeywordIn(s.raw(i), words...)
 }
 
-// IsOp reports whether token i is the operator sign.
-func (s *Tokens) IsOp(i int, sign string) bool { return s.Kind(i) == OpToken && s.Raw(i) == sign }
+// isOp reports whether token i is the operator sign.
+func (s *Tokens) isOp(i int, sign string) bool { return s.kind(i) == opToken && s.raw(i) == sign }
 
-// Value returns the name, number or string that token i stands for.
-func (s *Tokens) Value(i int) string {
-	switch s.Kind(i) {
-	case WordToken:
+// value returns the name, number or string that token i stands for.
+func (s *Tokens) value(i int) string {
+	switch s.kind(i) {
+	case wordToken:
 		if s.Dialect.Rules().foldsNames {
-			return Folded(s.Raw(i))
+			return Folded(s.raw(i))
 		}
-		return s.Raw(i)
-	case NumberToken:
-		return strings.ReplaceAll(s.Raw(i), "_", "")
-	case QuotedToken:
-		r := s.Raw(i)
+		return s.raw(i)
+	case numberToken:
+		return strings.ReplaceAll(s.raw(i), "_", "")
+	case quotedToken:
+		r := s.raw(i)
 		return strings.ReplaceAll(r[1:len(r)-1], "``", "`")
-	case StringToken, DoubleQuotedToken:
-		return unquote(s.Raw(i), s.escapes, s.Dialect)
-	case ParamToken:
+	case stringToken, doubleQuotedToken:
+		return unquote(s.raw(i), s.escapes, s.Dialect)
+	case paramToken:
 		text, _ := s.ParamString(i)
 		return text
 	}
 	return ""
 }
 
-// IsName reports whether token i can be a name.
-func (s *Tokens) IsName(i int) bool {
-	return s.Kind(i) == WordToken || s.Kind(i) == QuotedToken || s.Kind(i) == DoubleQuotedToken
+// isName reports whether token i can be a name.
+func (s *Tokens) isName(i int) bool {
+	return s.kind(i) == wordToken || s.kind(i) == quotedToken || s.kind(i) == doubleQuotedToken
 }
 
-// IsString reports whether token i can be a string, in a place where no name can stand.
-func (s *Tokens) IsString(i int) bool {
-	if s.Kind(i) == ParamToken {
+// isString reports whether token i can be a string, in a place where no name can stand.
+func (s *Tokens) isString(i int) bool {
+	if s.kind(i) == paramToken {
 		_, ok := s.ParamString(i)
 		return ok
 	}
-	return s.Kind(i) == StringToken || s.Kind(i) == DoubleQuotedToken
+	return s.kind(i) == stringToken || s.kind(i) == doubleQuotedToken
 }
 
-// IsFile reports whether token i, which stands for a table, is the name of a file.
-func (s *Tokens) IsFile(i int) bool { return s.Kind(i) == StringToken || s.Kind(i) == ParamToken }
+// isFile reports whether token i, which stands for a table, is the name of a file.
+func (s *Tokens) isFile(i int) bool { return s.kind(i) == stringToken || s.kind(i) == paramToken }
 
 // Errorf returns an error at token i.
 func (s *Tokens) Errorf(i int, hint, format string, args ...any) *Error {
 	pos := -1
-	if i >= 0 && i < len(s.List) {
+	if i >= 0 && i < len(s.all) {
 		pos = s.Pos(i)
 	}
 	if s.original != "" && pos >= 0 {
-		return NewError(s.original, max(0, strings.Index(s.original, s.Raw(i))), fmt.Sprintf(format, args...), hint, nil)
+		return NewError(s.original, max(0, strings.Index(s.original, s.raw(i))), fmt.Sprintf(format, args...), hint, nil)
 	}
 	return NewError(s.Source, pos, fmt.Sprintf(format, args...), hint, nil)
 }
@@ -321,7 +321,7 @@ func (s *Tokens) errorAfter(i int, hint, format string, args ...any) *Error {
 	if s.original != "" {
 		return s.Errorf(i, hint, format, args...)
 	}
-	return NewError(s.Source, int(s.Token(i).End), fmt.Sprintf(format, args...), hint, nil)
+	return NewError(s.Source, int(s.token(i).end), fmt.Sprintf(format, args...), hint, nil)
 }
 
 // maxRewrites is more than any statement needs. Without it, a statement that is rewritten to itself
@@ -330,7 +330,7 @@ const maxRewrites = 10
 
 // parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
 func (s *Tokens) parseRewritten(text string) (Statement, error) {
-	n, err := Scan(text, Limits{args: s.given, functions: s.functions}, s.Dialect, s.escapes)
+	n, err := scan(text, Limits{args: s.given, functions: s.functions}, s.Dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewCodedError(e.Code, s.Source, 0, e.Msg, e.Hint, nil)
 	}
@@ -341,7 +341,7 @@ func (s *Tokens) parseRewritten(text string) (Statement, error) {
 	return n.statement()
 }
 
-// CodedErrorf is errorf with a code of package sqlstate.
+// CodedErrorf is Errorf with a code of package sqlstate.
 func (s *Tokens) CodedErrorf(code string, i int, hint, format string, args ...any) *Error {
 	e := s.Errorf(i, hint, format, args...)
 	e.Code = code

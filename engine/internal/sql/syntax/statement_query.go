@@ -36,7 +36,7 @@ func parseQuery(s *Tokens, lo, hi int) (*Query, error) {
 }
 
 // Text returns the query as it was written.
-func (q *Query) Text() string { return q.Between(q.Lo, q.Hi) }
+func (q *Query) Text() string { return q.between(q.Lo, q.Hi) }
 
 // selectAll returns the query SELECT * FROM from.
 func selectAll(from ast.Node) *ast.Query {
@@ -58,7 +58,7 @@ func (q *Query) WrittenName(n *ast.Name) string {
 
 // TableSources returns the names in the FROM clauses of q that are not those of CTEs, in order.
 func (q *Query) TableSources() (all []*ast.Source) {
-	for _, t := range q.Sources {
+	for _, t := range q.sources {
 		n, w := t.Of.(*ast.Name), t.With
 		for w != nil && (n.Qualifiers != nil || !strings.EqualFold(w.Name.Name, n.Name)) {
 			w = w.Before
@@ -87,8 +87,8 @@ func (q *Query) ViewText() string { return q.EditedViewText(nil) }
 func (q *Query) EditedViewText(edits []Edit) string {
 	text := q.Edited(edits)
 	if t := q.renamed; t != nil {
-		columns := q.Between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
-		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.Raw(t.Alias.Lo), columns)
+		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
+		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
 	if q.Dialect == Standard {
 		return text

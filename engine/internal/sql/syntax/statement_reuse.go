@@ -10,7 +10,7 @@ type Reusable struct{ st Statement }
 // affected how st was parsed.
 func Reuse(st Statement) (r Reusable, ok bool) {
 	q := queryOf(st)
-	if q == nil || q.parsedArgs || q.original != "" && slices.ContainsFunc(q.List, func(t Token) bool { return t.kind == ParamToken }) {
+	if q == nil || q.parsedArgs || q.original != "" && slices.ContainsFunc(q.all, func(t token) bool { return t.kind == paramToken }) {
 		return r, false
 	}
 	return Reusable{withTokens(st, func(s *Tokens) { s.Args, s.given = nil, nil })}, true
