@@ -2,10 +2,8 @@ package types
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,22 +13,15 @@ import (
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
-var update = flag.Bool("update", false, "write "+failingFile)
-
-// failingFile has a line for each cell that fails, with what it loses.
-const failingFile = "testdata/failing.txt"
-
 // spillingDialect is the only one that spills, which costs more than all other routes together.
 const spillingDialect = "duckdb"
 
 func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }
 
-// With -v the test shows the query and the outcome of each cell that fails.
 func TestValuesKeepTheirTypeTextAndOrder(t *testing.T) {
-	failing := readFailing(t)
 	for d, dialect := range []string{"standard", "postgres", "duckdb"} {
 		t.Run(dialect, func(t *testing.T) {
-			m := newMatrix(t, dialect, failing)
+			m := newMatrix(t, dialect)
 			for i, s := range sampleTypes {
 				if InShare(d+i, 6, 1) {
 					t.Run(s.name, func(t *testing.T) { m.checkType(t, s, fmt.Sprint("t", i)) })
@@ -38,25 +29,19 @@ func TestValuesKeepTheirTypeTextAndOrder(t *testing.T) {
 			}
 		})
 	}
-	if *update {
-		writeFailing(t, failing)
-	} else if t.Failed() {
-		t.Log("go test ./engine/internal/systest/types -update rewrites " + failingFile + ", which should only shrink")
-	}
 }
 
 // matrix has the engines of a dialect.
 type matrix struct {
 	dialect            string
 	roomy, tight, node *Engine
-	failing            map[string]string
 }
 
-func newMatrix(t *testing.T, dialect string, failing map[string]string) *matrix {
+func newMatrix(t *testing.T, dialect string) *matrix {
 	o := Options{Dialect: dialect, Strict: dialect != "standard", Threads: 1}
 	nodes := OpenNodes(t, 3, 1, o)
 	ForcePlans(nodes)
-	m := &matrix{dialect: dialect, roomy: OpenEngine(t, o), node: nodes[0], failing: failing}
+	m := &matrix{dialect: dialect, roomy: OpenEngine(t, o), node: nodes[0]}
 	o.Memory = 1 << 20
 	m.tight = OpenEngine(t, o)
 	m.onAll(t, "CREATE TYPE level AS ENUM ('low', 'mid', 'high')")
@@ -85,15 +70,8 @@ func (m *matrix) checkType(t *testing.T, s sampleType, table string) {
 		}
 		query := m.query(r, table)
 		got := read(t, cmp.Or(engines[r], m.roomy), query)
-		cell, lost := s.name+", "+m.dialect+", "+r.name, got.lostOf(want)
-		details := fmt.Sprintf("%s\n got %+v\nwant %+v", query, got, want)
-		switch {
-		case *update:
-			m.failing[cell] = lost
-		case lost != m.failing[cell]:
-			t.Errorf("%s loses [%s], but is listed with [%s]\n%s", cell, lost, m.failing[cell], details)
-		case lost != "" && testing.Verbose():
-			t.Logf("%s loses [%s]\n%s", cell, lost, details)
+		if lost := got.lostOf(want); lost != "" {
+			t.Errorf("%s loses: %s\n%s\n got %+v\nwant %+v", r.name, lost, query, got, want)
 		}
 	}
 	if m.dialect == spillingDialect && spills.Load() == 0 {
@@ -136,7 +114,10 @@ func read(t *testing.T, e *Engine, query string) outcome {
 	if err := rows.Err(); err != nil {
 		return outcome{failure: err.Error()}
 	}
-	o.warnings = rows.Warnings()
+	// The sample of TEXT has a date among words, and a sort gives advice on that. It reports no loss.
+	o.warnings = slices.DeleteFunc(rows.Warnings(), func(w string) bool {
+		return o.logicalType == "STRING" && strings.Contains(w, "bytes were compared instead of times")
+	})
 	return o
 }
 
@@ -156,29 +137,4 @@ func (o outcome) lostOf(want outcome) string {
 		lost = append(lost, "order")
 	}
 	return strings.Join(lost, " ")
-}
-
-func readFailing(t *testing.T) map[string]string {
-	data, err := os.ReadFile(failingFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	failing := map[string]string{}
-	for line := range strings.Lines(string(data)) {
-		cell, lost, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		failing[cell] = lost
-	}
-	return failing
-}
-
-func writeFailing(t *testing.T, failing map[string]string) {
-	var text []byte
-	for _, cell := range slices.Sorted(maps.Keys(failing)) {
-		if failing[cell] != "" {
-			text = fmt.Appendf(text, "%s: %s\n", cell, failing[cell])
-		}
-	}
-	if err := os.WriteFile(failingFile, text, 0o644); err != nil {
-		t.Fatal(err)
-	}
 }
