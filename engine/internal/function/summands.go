@@ -26,8 +26,9 @@ func (s *Summands) Round(sum float64, n int64) float64 {
 		if s.Largest > 0 { // then it may be a plain sum
 			noise += min(float64(n)*noise, 0.01/p)
 		}
-		// Values that are tiny themselves have bits that no sum of millionths has.
-		if fine := sum * 0x1p72; s.Signed && fine == math.Trunc(fine) {
+		// Values that are tiny themselves have bits that no sum of millionths has. Huge ones have no
+		// such fractions, and say nothing about the error of a group without them.
+		if fine := sum * 0x1p72; s.Signed && fine == math.Trunc(fine) && s.Largest*p < 1e15 {
 			noise += min(float64(n)*s.Largest*0x1p-50, 4e-7)
 		}
 		if short := math.RoundToEven(sum*p) / p; size*p < 1e14 && math.Abs(short-sum) <= noise {
