@@ -1,6 +1,7 @@
 package collate
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -100,6 +101,44 @@ func (k Kind) mapParts(f func(Type) Type) Type {
 		members[i].Type = f(members[i].Type)
 	}
 	return StructOf(members...)
+}
+
+// ZipParts returns t with f in place of each part that has a counterpart in o, as a cast matches
+// them. It descends where both are lists, maps or structs.
+func (t Type) ZipParts(o Type, f func(own, other Type) Type) Type {
+	switch {
+	case t.IsList() && o.IsList():
+		return ListOf(t.Elem().ZipParts(o.Elem(), f))
+	case t.IsMap() && o.IsMap():
+		return MapOf(t.KeyType().ZipParts(o.KeyType(), f), t.Elem().ZipParts(o.Elem(), f))
+	case !t.IsStruct() || !o.IsStruct():
+		return f(t, o)
+	}
+	members, others := t.Members(), NewTree(o)
+	byPosition := NewTree(t).IsRowFor(others)
+	for i, m := range members {
+		at := others.Find(m.Name)
+		if byPosition {
+			at = i
+		}
+		if at >= 0 && at < len(others.Parts) {
+			members[i].Type = m.Type.ZipParts(others.Parts[at].Type, f)
+		}
+	}
+	return StructOf(members...)
+}
+
+// HasScalar reports whether f holds for t, or for one of its parts if it has any.
+func (t Type) HasScalar(f func(Type) bool) bool {
+	switch {
+	case t.IsList():
+		return t.Elem().HasScalar(f)
+	case t.IsMap():
+		return t.KeyType().HasScalar(f) || t.Elem().HasScalar(f)
+	case t.IsStruct():
+		return slices.ContainsFunc(t.Members(), func(m Member) bool { return m.Type.HasScalar(f) })
+	}
+	return f(t)
 }
 
 // HasPart reports whether a part of the nested values may have a subtype.

@@ -7,13 +7,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // The functions that keep values in their collate.Domain.
 var (
 	// InDomains returns an enum or a nested value, unless it is outside the domains of the type in
-	// the second argument. Then it returns NULL if the third one is true, and else an error.
+	// the second argument. Such a part is NULL if the third one is true, and else an error.
 	InDomains = &Func{Name: "IN DOMAINS", Class: ClassStrict, Usage: "IN DOMAINS(s, type, try)", Protocol8: true,
 		Overloads: overloads(Overload{
 			Args: []column.Type{column.String, column.String, column.Bool}, Result: column.String,
@@ -27,21 +28,29 @@ var (
 func init() { hide(InDomains, CutPadding) }
 
 func inDomains(t collate.Type) Kernel {
-	tree := collate.NewTree(t)
+	tree, c := collate.NewTree(t), caster{respell: nullIfOutside}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts, try := args[0].Strings(), args[2].Value(0).Int != 0
-		for i, s := range texts {
-			if out.IsNull(i) {
-				continue
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
+			switch part, of, outside := tree.Outside(texts[i]); {
+			case !outside:
+				return append(dst, texts[i]...), nil
+			case !try:
+				return nil, OutsideDomain(part, of)
+			case t.IsNested():
+				return c.value(dst, texts[i], tree, tree), nil
 			}
-			if part, of, outside := tree.Outside(s); outside && try {
-				out.SetNull(i)
-			} else if outside {
-				return OutsideDomain(part, of)
-			}
-		}
-		return eachString(out, func(dst []byte, i int) ([]byte, error) { return append(dst, texts[i]...), nil })
+			out.SetNull(i)
+			return dst, nil
+		})
 	}
+}
+
+func nullIfOutside(dst []byte, s string, t, _ *collate.Tree) []byte {
+	if _, _, outside := t.Outside(jsontext.Text(s)); outside {
+		s = "null"
+	}
+	return append(dst, s...)
 }
 
 // OutsideDomain returns the error for a value that the domain of t does not have.

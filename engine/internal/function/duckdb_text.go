@@ -75,6 +75,10 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 	case first == '"':
 		s := w.text(jsontext.Text(value))
 		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
+	case w.t.Sub == collate.Float32:
+		if x, ok := ParseFloat(value); ok {
+			return column.AppendFloat(dst, shortDigits(x))
+		}
 	case w.t.Of == column.Decimal && !w.t.AnyScale:
 		if n, _, ok := decimal.Parse(value); ok {
 			return n.AppendFixed(dst, int(w.t.Scale))

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -22,25 +21,7 @@ var (
 	}))
 	// ShortDigits returns the FLOAT with the fewest digits that rounds to a FLOAT32, for output. It
 	// also takes a nested value and its type, and does so for its parts.
-	ShortDigits = withKind("SHORT DIGITS", fn1(shortDigits), Overload{
-		Args: []column.Type{column.String, column.String}, Result: column.String,
-		Prepare: WithType(1, func(t collate.Type) Kernel {
-			c, tree := caster{shortens: true}, collate.NewTree(t)
-			return func(args []*vector.Vec, out *vector.Vec) error {
-				texts := args[0].Strings()
-				return eachString(out, func(dst []byte, i int) ([]byte, error) {
-					c.lost = !jsontext.IsValue(texts[i])
-					if !c.lost {
-						short := c.value(dst, texts[i], tree, tree)
-						if !c.lost {
-							return short, nil
-						}
-					}
-					return append(dst, texts[i]...), nil
-				})
-			}
-		}),
-	})
+	ShortDigits = withKind("SHORT DIGITS", fn1(shortDigits), respelling(1, func() respell { return appendShortDigits }))
 )
 
 func init() {
@@ -65,4 +46,13 @@ func shortDigits(x float64) float64 {
 	}
 	short, _ := strconv.ParseFloat(stringOf(strconv.AppendFloat(make([]byte, 0, 24), x, 'e', -1, 32)), 64)
 	return short
+}
+
+func appendShortDigits(dst []byte, s string, t, _ *collate.Tree) []byte {
+	if t.Sub == collate.Float32 {
+		if x, ok := ParseFloat(jsontext.Text(s)); ok { // a key has quotes
+			return column.AppendFloat(dst, shortDigits(x))
+		}
+	}
+	return append(dst, s...)
 }

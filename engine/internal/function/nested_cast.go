@@ -53,7 +53,7 @@ type caster struct {
 	lost  bool     // a part has become NULL
 	stack []string // the values of the members of the structs that are being converted
 
-	shortens bool // it computes ShortDigits
+	respell respell // if set, it writes the parts that have no parts
 }
 
 func (c *caster) lose(dst []byte) []byte {
@@ -94,12 +94,9 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 	switch {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
-	case c.shortens && to.Sub == collate.Float32:
-		if x, ok := ParseFloat(jsontext.Text(s)); ok { // a key has quotes
-			return column.AppendFloat(dst, shortDigits(x))
-		}
-		return append(dst, s...)
-	case from.Type == to.Type && !(c.shortens && to.HasPart(collate.Float32)), to.IsAnyJSON(), to.IsUnknown():
+	case c.respell != nil && !to.IsNested():
+		return c.respell(dst, s, from, to)
+	case from.Type == to.Type && c.respell == nil, to.IsAnyJSON(), to.IsUnknown():
 		return append(dst, s...)
 	case from == collate.AnyTree && to.Sub != collate.Float32 && isUsualNumber(s, &to.Type):
 		return append(dst, s...)

@@ -95,7 +95,8 @@ var numericFunctions = []*Func{
 		Overloads: overloads(Overload{Result: column.Float, Eval: randomFloats})},
 
 	{Name: "ROUND_EVEN", Aliases: []string{"ROUNDBANKERS"}, Class: classNumeric, Usage: "ROUND_EVEN(x[, digits])", Doc: "ROUND, but a half goes to the even digit",
-		Overloads: roundEven},
+		WidthOfFirst: 1,
+		Overloads:    roundEven},
 	{Name: "WIDTH_BUCKET", Class: classNumeric, Usage: "WIDTH_BUCKET(x, from, to, n)", Doc: "which of n equal ranges has x; 0 before them, and n + 1 after them",
 		Overloads: overloads(widthBuckets)},
 	{Name: "ISNAN", Class: classNumeric, Usage: "ISNAN(x)", Doc: "false for every number: a NaN is read as NULL",

@@ -92,6 +92,10 @@ func (d *directive) append(dst []byte, v *vector.Vec, row int) ([]byte, error) {
 		} else if ok {
 			return d.appendInt(dst, n), nil
 		}
+		huge := string(appendValue(nil, v, row)) // a HUGEINT comes as text
+		if digits := strings.TrimPrefix(huge, "-"); d.verb == 'd' && digits != "" && allDigits(digits) {
+			return d.finishNumber(append(dst, huge...), len(dst)), nil
+		}
 	default:
 		if x, ok := asFloat(v, row); ok && d.unusual {
 			return fmt.Appendf(dst, d.text, x), nil

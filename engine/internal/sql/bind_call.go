@@ -3,6 +3,7 @@ package sql
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -322,6 +323,9 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	}
 	if plan.IsAlwaysNull(x) {
 		return &plan.Cast{X: plan.Convert(x, c.Storage), To: c.Storage}, nil
+	}
+	if try := e.Try || b.trying; try && c.Storage == column.Int && plan.TypeOf(x).Coarse().Is(floatType) {
+		x = within(x, column.FloatValue(-1<<63), column.FloatValue(math.Nextafter(1<<63, 0)), true)
 	}
 	switch from := plan.KindOf(x).Of; {
 	case c.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):

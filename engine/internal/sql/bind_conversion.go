@@ -96,6 +96,7 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	b.uuidLiterals(xs)
 	b.textBesideEnums(xs)
 	b.asFloat32s(xs)
+	b.inCommonParts(xs)
 	b.inOneZone(xs)
 	for i := range xs {
 		if own := xs[i].Type(); own != column.String && !plan.FitsAnyType(xs[i]) && (t == column.String || own > t) {

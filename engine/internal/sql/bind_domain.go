@@ -66,7 +66,7 @@ func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr,
 	rules := b.Dialect.Rules()
 	_, _, narrow := t.Definition().Range()
 	switch {
-	case t.HasEnums():
+	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts(t):
 		return b.checkedDomains(x, t, try)
 	case b.isArg(x): // the plan cache must find it
 		return x, nil
@@ -89,7 +89,14 @@ func mayPassInt(x plan.Expr) bool {
 	return plan.TypeOf(x).IsHuge()
 }
 
-// checkedDomains returns x in the domains of t. A value outside is an error, or with try NULL.
+func hasNarrowParts(t collate.Type) bool {
+	return t.IsNested() && t.HasScalar(func(part collate.Type) bool {
+		_, _, narrow := part.Definition().Range()
+		return narrow
+	})
+}
+
+// checkedDomains returns x in the domains of t. A part outside is an error, or with try NULL.
 func (b *binder) checkedDomains(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
 	checked := plan.CheckDomains(x, t, try)
 	if c, ok := x.(*plan.Const); ok && c.Value.Valid {

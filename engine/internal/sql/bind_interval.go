@@ -182,11 +182,19 @@ func (b *binder) aggregateInstants(g plan.Agg, tok int, sc *scope) (plan.Expr, e
 	if err != nil {
 		return nil, err
 	}
+	call, result := &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: g.Func.Name}, "MAKE_TIMESTAMP(a::INT)"
+	if g.Func != function.Avg && b.zone.exists() { // infinities have a place, and prevail over a neighbour
+		const placed = "IF(ISINF(a), IF(a = 'infinity', 1e300, -1e300), b)"
+		if micros, err = b.formula(placed, call, sc, g.Args[0], micros); err != nil {
+			return nil, err
+		}
+		result = "CASE WHEN a > 1e18 THEN 'infinity' WHEN a < -1e18 THEN '-infinity' ELSE " + result + " END"
+	}
 	g.Args = []plan.Expr{micros}
 	if micros, err = b.addAggregate(g, tok, sc); err != nil {
 		return nil, err
 	}
-	x, err := plan.Apply(function.BuiltIn("MAKE_TIMESTAMP"), plan.Convert(micros, column.Int))
+	x, err := b.formula(result, call, sc, micros)
 	if err != nil {
 		return nil, err
 	}

@@ -183,15 +183,17 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		if asOf && p.isLast {
 			sign = ">="
 		}
-		eq, err := b.compare(sign, left, right, p.tok)
+		eq, err := b.compare(sign, b.asDeclared(left), b.asDeclared(right), p.tok)
 		if err != nil {
 			return err
 		}
 		equal = append(equal, eq)
 		switch {
 		case full:
-			sides := []plan.Expr{left, right}
-			b.asFloat32s(sides)
+			sides := []plan.Expr{b.asDeclared(left), b.asDeclared(right)}
+			if err := b.typeLiterals(p.tok, sides); err != nil {
+				return err
+			}
 			x, err := b.apply(p.tok, "COALESCE", sides...)
 			if err != nil {
 				return err

@@ -61,7 +61,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 	}
-	return plan.NewMap(b.zone.forJSON(lists[0]), b.zone.forJSON(lists[1]), false)
+	return plan.NewMap(b.zone.forJSON(lists[0]), b.forJSON(lists[1]), false)
 }
 
 // firstN binds MIN(x, n), MAX(x, n), ARG_MIN(x, y, n) and ARG_MAX(x, y, n).
@@ -86,7 +86,12 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	}
 	x, key := plan.AsJSON(args[0]), args[f.Args-1]
 	b.warnIfUnclear(key)
-	g := plan.Agg{Func: f.Best, Args: []plan.Expr{x, plan.OrderKeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
+	part := x
+	if plan.SubtypeOf(x) == collate.Blob {
+		part = onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
+	}
+	isJSON := &plan.Const{Value: column.BoolValue(plan.TypeOf(part).IsNested())}
+	g := plan.Agg{Func: f.Best, Args: []plan.Expr{part, plan.OrderKeyOf(key), &plan.Const{Value: n}, isJSON}}
 	list, err := b.addAggregate(g, e.Lo, sc)
 	if err != nil {
 		return nil, err

@@ -97,7 +97,11 @@ func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.Dialect.Rules().Arrays && (lt.IsList() || rt.IsList()) {
 		return b.joinedArrays(at, l, r)
 	} else if lt.IsList() && rt.IsList() {
-		return plan.TypedCall(function.JoinedLists, collate.Merge(lt, rt), l, r), nil
+		lists := []plan.Expr{l, r}
+		b.inCommonParts(lists)
+		b.inOneZone(lists)
+		common := collate.Merge(plan.TypeOf(lists[0]), plan.TypeOf(lists[1]))
+		return plan.TypedCall(function.JoinedLists, common, lists...), nil
 	}
 	return b.apply(at, "CONCAT", l, r)
 }

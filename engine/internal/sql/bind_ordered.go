@@ -249,7 +249,7 @@ func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
 	rules := b.Dialect.Rules()
 	isServerJSON := e.Name == "JSON_AGG" && rules.ServerFunctions && b.isStrict()
 	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.Formulas {
-		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.zone.forJSON(x)))
+		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.forJSON(x)))
 	}
 	return x
 }

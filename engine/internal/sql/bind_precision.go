@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -70,6 +71,11 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 			args[i] = plan.OfDigits(x, intType.In(collate.UHugeInt))
 		}
 	}
+	if f.WidthOfFirst == 1 && strings.HasPrefix(f.Name, "ROUND") && len(args) > 0 { // 255 may become 260
+		if d := plan.TypeOf(args[0]).Definition(); d.Unsigned && d.Bits <= 64 {
+			args[0] = plan.InDomain(args[0], collate.IntegerOf(max(64, d.Bits+1), false).Kind)
+		}
+	}
 	if f.WidthOfFirst == 2 || f.Class == "conditional" && f.Name != "NULLIF" {
 		b.sizeDecimals(args[min(f.Conditions, len(args)):])
 	}
@@ -81,6 +87,9 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) plan.Expr {
 	if b.Dialect.Rules().HugeSums && f.Aggregate == function.Sum.Name && x.Type() == column.Int {
 		return plan.WithKind(x, plan.HugeInt.Kind)
+	}
+	if f.Aggregate == "MEDIAN" {
+		return b.inScaleOf(plan.TypeOf(args[0]).Elem(), x)
 	}
 	if !b.Dialect.Rules().SizedDecimals || len(args) == 0 || !isDecimal(x) {
 		return x

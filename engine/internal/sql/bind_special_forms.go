@@ -126,7 +126,7 @@ func jsonForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 		if i > 0 {
 			parts = append(parts, &plan.Const{Value: column.StringValue(between[(i-1)%len(between)])})
 		}
-		part := plan.ToJSON(b.zone.forJSON(x))
+		part := plan.ToJSON(b.forJSON(x))
 		if compact && plan.TypeOf(x).IsAnyJSON() {
 			if part, err = plan.NewCallOf(function.BuiltIn("JSON"), part); err != nil {
 				return nil, err

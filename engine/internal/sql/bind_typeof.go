@@ -64,7 +64,7 @@ func structInDuckDB(t collate.Type) string {
 	for i, m := range t.Members() {
 		members = append(members, nameInDuckDB(m.Type))
 		if !row {
-			members[i] = strings.ReplaceAll(syntax.Name(m.Name), "`", `"`) + " " + members[i]
+			members[i] = memberInDuckDB(m.Name) + " " + members[i]
 		}
 	}
 	switch {

@@ -176,11 +176,25 @@ func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc 
 	if err != nil {
 		return nil, err
 	}
-	if isEnum(x) { // a default that is a label has its type
-		args[2] = plan.InDomain(args[2], plan.CommonDomain(x, args[2]))
-	}
+	args[2] = b.defaultFor(x, args[2])
 	c := &plan.Case{Whens: []plan.When{{Cond: plan.Or(found, &plan.IsNull{X: args[1]}), Then: x}}, Else: args[2]}
 	return b.unifyCase(c, func(i int) int { return start(e.Args[2*i]) })
+}
+
+// defaultFor returns the default of LAG or LEAD in the type of their value x, where the dialect
+// converts it and nothing is lost.
+func (b *binder) defaultFor(x, fallback plan.Expr) plan.Expr {
+	t := plan.TypeOf(x)
+	switch own, exact := plan.ExactType(fallback); {
+	case isEnum(x):
+		return plan.InDomain(fallback, plan.CommonDomain(x, fallback))
+	case !b.Dialect.Rules().SizedCasts || b.isArg(fallback):
+	case isPlainText(x):
+		return b.canonicalText(fallback)
+	case isDecimal(x) && exact && t.With(own).Is(t):
+		return plan.ToDecimal(fallback, t.Base())
+	}
+	return fallback
 }
 
 // addCall adds a call to a window, and returns its result.

@@ -21,7 +21,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 	switch {
 	case !b.zone.exists() || f.IsUser() || len(args) == 0:
 	case f.Zone == function.WritesOffset:
-		args = append([]plan.Expr{b.zone.forJSON(args[0])}, args[1:]...)
+		args = append([]plan.Expr{b.forJSON(args[0])}, args[1:]...)
 	case f.Zone == function.MakesInstant, f.ReadsZone(textOfConst(args[len(args)-1])):
 		return b.madeInstant(f, at, args)
 	case f.Class == function.ClassList && (f.Params == "lx" || f.Params == "xl") && len(args) == 2:

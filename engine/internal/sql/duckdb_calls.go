@@ -28,7 +28,7 @@ func (t callTable) addVariants(rules *syntax.Rules) {
 	}
 	if rules.CanonicalText {
 		t.arguments(canonicalTexts, "CONCAT")
-		t.arguments(textsWithEscapes, "CONCAT_WS")
+		t.arguments(separatedTexts, "CONCAT_WS")
 		t.arguments(elementTexts, "ARRAY_TO_STRING")
 	}
 	if rules.Formulas {
@@ -68,9 +68,27 @@ func canonicalTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, nil
 }
 
+// separatedTexts is textsWithEscapes for CONCAT_WS, in which a list stands for its elements.
+func separatedTexts(b *binder, at int, args []plan.Expr) ([]plan.Expr, error) {
+	for i := 1; i < len(args); i++ {
+		if !isList(args[i]) {
+			continue
+		}
+		texts, err := elementTexts(b, at, args[i:i+1])
+		if err != nil {
+			return nil, err
+		}
+		args[i], err = plan.Apply(function.BuiltIn("LIST_AGGREGATE"), texts[0], stringConst("string_agg"), args[0])
+		if err != nil {
+			return nil, err
+		}
+	}
+	return textsWithEscapes(b, at, args)
+}
+
 // textsWithEscapes is canonicalTexts for a function whose result is text even for BLOBs.
 func textsWithEscapes(b *binder, at int, args []plan.Expr) ([]plan.Expr, error) {
-	args, _ = escapedBlobs(b, at, args)
+	args, _ = formattedTexts(b, at, args)
 	return canonicalTexts(b, at, args)
 }
 
@@ -268,13 +286,22 @@ func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope)
 
 // scaled returns the result x of g, with the scale of the rule QuantilesKeepScale.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
-	if !b.Dialect.Rules().QuantilesKeepScale || g.Func != function.Quantile {
+	switch {
+	case g.Func == function.Quantile:
+	case g.Func != function.BuiltInAggregate("MAD"), plan.TypeOf(g.Args[0]).IsWide(): // it has only a FLOAT's digits
 		return x
 	}
-	t := plan.TypeOf(g.Args[0])
-	if t.Sub == collate.Float32 {
+	return b.inScaleOf(plan.TypeOf(g.Args[0]), x)
+}
+
+// inScaleOf is scaled for x, a quantile of values of the type t.
+func (b *binder) inScaleOf(t collate.Type, x plan.Expr) plan.Expr {
+	switch {
+	case !b.Dialect.Rules().QuantilesKeepScale:
+		return x
+	case t.Sub == collate.Float32:
 		return toFloat32(x, false)
-	} else if t.Of != column.Decimal || t.AnyScale {
+	case t.Of != column.Decimal || t.AnyScale:
 		return x
 	}
 	// The further digits keep the error of a FLOAT from being cut to the number below.

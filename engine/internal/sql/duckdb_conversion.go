@@ -36,11 +36,12 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return b.converted(x, e)
 	case c.Is(stringType) && b.isInfinite(x):
 		return b.formula("IF(a < 0, '-inf', 'inf')", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
-	case c.Is(collate.ListOf(stringType)) && isList(x) && hasOwnText(plan.TypeOf(x).Elem()):
-		l := plan.NewLambda(plan.TypeOf(x).Elem(), true)
-		if x, err = l.Transform(x, b.canonicalText(l.Element("x"))); err != nil {
-			return nil, b.at(e.Lo, err)
-		}
+	case c.Depth() > 0 && plan.TypeOf(x).Depth() > 0:
+		x = b.partsAsText(x, c.Type)
+	case c.IsAnyJSON() && hasOwnJSON(plan.TypeOf(x)):
+		return plan.WithKind(b.forJSON(x), collate.AnyJSON.Kind), nil
+	case c.IsAnyJSON() && (isEnum(x) || plan.SubtypeOf(x) == collate.UUID):
+		return b.apply(e.At, "TO_JSON", x)
 	case c.Is(stringType):
 		return b.converted(b.canonicalText(x), e)
 	case c.Depth() > 0 && isText(x):
@@ -111,9 +112,6 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	}
 	return y, nil
 }
-
-// hasOwnText reports whether canonicalText of a part differs from its text in JSON.
-func hasOwnText(t collate.Type) bool { return t.Depth() > 0 || t.Of == column.Decimal }
 
 // wideRange returns the test for the range of the type c, if a FLOAT cannot tell it and
 // x may be outside. Otherwise it returns "".
@@ -215,7 +213,6 @@ var timeCasts = map[column.TextKind]string{column.Date: "DATE", column.Timestamp
 
 // canonicalText returns the text of x under the rule of that name.
 func (b *binder) canonicalText(x plan.Expr) plan.Expr {
-	x = withShortDigits(x)
 	switch t := plan.TypeOf(x); {
 	case plan.IsAlwaysNull(x):
 		return x
@@ -228,7 +225,7 @@ func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 	case timeCasts[t.Shown()] != "":
 		return plan.WithKind(b.canonicalTime(x), collate.Kind{})
 	}
-	return plan.Convert(x, column.String)
+	return plan.Convert(withShortDigits(x), column.String)
 }
 
 // asArgument returns x for a function of texts, which under the rule canonicalText sees no other

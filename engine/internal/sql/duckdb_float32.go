@@ -53,12 +53,13 @@ func (b *binder) asFloat32s(xs []plan.Expr) bool {
 	return true
 }
 
-// withFloat32s is asFloat32s for the columns of the two sides of a set operation.
-func (b *binder) withFloat32s(l, r *rel) (*rel, *rel) {
+// withCommonNumbers is asFloat32s and inCommonParts for the two sides of a set operation.
+func (b *binder) withCommonNumbers(l, r *rel) (*rel, *rel) {
 	for i := 0; i < len(l.cols) && b.Dialect.Rules().ShortFloats; i++ {
-		if xs := []plan.Expr{columnOf(l.cols, i), columnOf(r.cols, i)}; b.asFloat32s(xs) {
-			l, r = l.withColumn(i, xs[0]), r.withColumn(i, xs[1])
-		}
+		xs := []plan.Expr{columnOf(l.cols, i), columnOf(r.cols, i)}
+		b.asFloat32s(xs)
+		b.inCommonParts(xs)
+		l, r = l.withColumn(i, xs[0]), r.withColumn(i, xs[1])
 	}
 	return l, r
 }

@@ -26,7 +26,7 @@ func (t callTable) addForms() {
 	t.arguments(regexpFlags(2), "REGEXP_LIKE", "REGEXP_FULL_MATCH")
 	t.arguments(regexpFlags(3), "REGEXP_REPLACE", "REGEXP_EXTRACT_ALL")
 	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
-	t.arguments(escapedBlobs, "FORMAT", "PRINTF")
+	t.arguments(formattedTexts, "FORMAT", "PRINTF")
 	t.result(bucketType, "TIME_BUCKET")
 	t.result(zippedRows, "LIST_ZIP")
 	t.result(allMatches, "REGEXP_EXTRACT_ALL")
@@ -39,7 +39,11 @@ func (t callTable) addForms() {
 	t.early(ifPlain((*binder).lowerTypeOf), "PG_TYPEOF")
 	t.arguments(wholeAsDouble, "FLOOR", "CEIL")
 	t.arguments(ownBits, "BIT_COUNT")
-	t.arguments(decimalAsJSON, "TO_JSON")
+	t.arguments(commonElements, "LIST_CONCAT", "LIST_HAS_ANY", "LIST_HAS_ALL", "LIST_INTERSECT", "MAP_CONCAT")
+	t.arguments(addedElement(1), "LIST_APPEND")
+	t.arguments(addedElement(0), "LIST_PREPEND")
+	t.domain(collate.UBigInt, withAliases("LIST_UNIQUE")...)
+	t.domain(collate.UBigInt, "CARDINALITY")
 	t.domain(collate.TinyInt, "SIGN", "BIT_COUNT")
 	t.domain(collate.Integer, withAliases("ASCII", "UNICODE", "LIST_POSITION")...)
 }
@@ -48,14 +52,6 @@ func (t callTable) addForms() {
 func wholeAsDouble(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if t := plan.TypeOf(args[0]); t.Definition().Bits > 0 {
 		args[0] = asDouble(args[0])
-	}
-	return args, nil
-}
-
-// decimalAsJSON keeps the scale of a DECIMAL that becomes JSON.
-func decimalAsJSON(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
-	if isDecimal(args[0]) {
-		args[0] = plan.WithKind(b.asText(args[0]), collate.AnyJSON.Kind)
 	}
 	return args, nil
 }
@@ -158,9 +154,10 @@ func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	return args, nil
 }
 
-func escapedBlobs(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+// formattedTexts gives BLOBs, lists, structs and maps their canonicalText.
+func formattedTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		if plan.SubtypeOf(x) == collate.Blob {
+		if plan.SubtypeOf(x) == collate.Blob || plan.TypeOf(x).Depth() > 0 {
 			args[i] = b.canonicalText(x)
 		}
 	}

@@ -50,7 +50,7 @@ func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
 // set operation has texts, under the rule TextsAdapt.
 func (b *binder) numbersAsTexts(r, other *rel) *rel {
 	for i := 0; i < len(r.cols) && b.Dialect.Rules().TextsAdapt; i++ {
-		x, areTyped := columnOf(r.cols, i), !r.cols[i].null && !other.cols[i].null
+		x, areTyped := b.asDeclared(columnOf(r.cols, i)), !r.cols[i].null && !other.cols[i].null
 		if areTyped && isNumberOrBool(x) && isPlainText(columnOf(other.cols, i)) {
 			r = r.withColumn(i, b.canonicalText(x))
 		}

@@ -146,7 +146,7 @@ func misfit(name string, t collate.Type) (condition, code string) {
 	switch least, greatest, narrow := t.Definition().Range(); {
 	case t.IsEnum(), t.HasDomains() && t.Domain == collate.NoDomain:
 		checked := "`" + function.InDomains.Name + "`(" + name + ", " + syntax.QuoteString(t.EncodeDomains()) + ", TRUE)"
-		return name + " IS NOT NULL AND " + checked + " IS NULL", sqlstate.InvalidTextRepresentation
+		return checked + " IS DISTINCT FROM " + name, sqlstate.InvalidTextRepresentation
 	case narrow:
 		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, least, greatest), sqlstate.NumericValueOutOfRange
 	case size > 0 && !t.AnyScale:

@@ -77,7 +77,7 @@ type Rules struct {
 	WholeIntervals     bool // INTERVAL 1.5 HOUR is an hour, and '-1h30m' has a sign for each part
 	NestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
 	TextsAdapt         bool // = and IN cast a text beside a number, and UNION casts the number
-	CompactJSON        bool // JSON_OBJECT and JSON_ARRAY write no white space
+	CompactJSON        bool // JSON has no white space, and DuckDB's spellings of numbers
 	EscapedBytes       bool // each \xFF in the text of a BLOB is one byte
 	FiniteResults      bool // 'infinity'::FLOAT may be a bound, but a result of that size is an error
 	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
