@@ -3,7 +3,6 @@ package engine_test
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -14,7 +13,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/statement"
 	. "github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 )
@@ -100,11 +98,7 @@ type processes struct {
 
 func (p *processes) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
 	p.next++
-	rows, err := p.clients[p.next%len(p.clients)].Query(ctx, text, args...)
-	if errors.Is(err, statement.ErrClientFile) {
-		return p.here.Query(ctx, text, args...)
-	}
-	return rows, err
+	return QueryBeside(ctx, p.clients[p.next%len(p.clients)], p.here, text, args...)
 }
 
 func TestSuiteOnProcesses(t *testing.T) { runScripts(t, suiteShare(t, onProcesses), startProcesses) }

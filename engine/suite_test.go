@@ -144,7 +144,7 @@ func runScript(t *testing.T, path string, e Querier) {
 }
 
 // forAllNodes matches the statements that the session of each node must get.
-var forAllNodes = regexp.MustCompile(`^\s*SET (dialect|strict|search_path|TIME ZONE)`)
+var forAllNodes = regexp.MustCompile(`(?i)^\s*(RE)?SET (dialect|strict|search_path|TIME ?ZONE)`)
 
 // suite is a running script.
 type suite struct {

@@ -3,10 +3,10 @@ package enginetest
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
 )
@@ -40,16 +40,32 @@ type besideEngine struct {
 }
 
 func (b besideEngine) Query(ctx context.Context, text string, args ...any) (*engine.Rows, error) {
-	rows, err := b.Client.Query(ctx, text, args...)
-	if err == nil && strings.HasPrefix(strings.TrimSpace(text), "SET dialect") { // also for the files
-		if _, err := b.local.Exec(ctx, text); err != nil {
+	return QueryBeside(ctx, b.Client, b.local, text, args...)
+}
+
+// QueryBeside asks a client. If the statement uses a file as a table, it asks a local engine
+// instead, with the settings that the client has now.
+func QueryBeside(
+	ctx context.Context, c *remote.Client, local *engine.Engine, text string, args ...any,
+) (*engine.Rows, error) {
+	rows, err := c.Query(ctx, text, args...)
+	if !errors.Is(err, statement.ErrClientFile) {
+		return rows, err
+	}
+	session := Core(local).Session()
+	for _, name := range []string{"dialect", "strict", "constraints", "search_path", "TimeZone", "typed", "times"} {
+		a := syntax.Assignment{Name: name}
+		if err := c.QueryRow(ctx, "SHOW "+name).Scan(&a.Value); err != nil {
+			return nil, err
+		}
+		if now, _ := session.Setting(name); now == a.Value { // to set times would turn typed off
+			continue
+		}
+		if _, err := session.Set(&syntax.Set{Kind: "SET", Assignments: []syntax.Assignment{a}}); err != nil {
 			return nil, err
 		}
 	}
-	if errors.Is(err, statement.ErrClientFile) {
-		return b.local.Query(ctx, text, args...)
-	}
-	return rows, err
+	return local.Query(ctx, text, args...)
 }
 
 // turns gives each statement to another node.
