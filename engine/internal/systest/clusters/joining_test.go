@@ -1,8 +1,11 @@
 package clusters
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/eau2db/eau2/cluster"
@@ -49,4 +52,54 @@ func TestReferencesFollowWhenAJoinRenamesObjects(t *testing.T) {
 			}
 		}
 	}
+}
+
+// conflictingNetwork answers two requests for a write lock with a conflict, after its node has
+// logged that a join renamed an object.
+type conflictingNetwork struct {
+	cluster.Network
+	renamed  atomic.Bool
+	requests atomic.Int32
+}
+
+func (n *conflictingNetwork) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "two objects had the same name") {
+		n.renamed.Store(true)
+	}
+	return len(line), nil
+}
+
+func (n *conflictingNetwork) Fetch(ctx context.Context, node, kind string, request []byte, f func([]byte) error) error {
+	locksView := kind == "write lock" && strings.Contains(string(request), "own_rows")
+	if locksView && n.renamed.Load() && n.requests.Add(1) <= 2 {
+		return cluster.ErrConflict
+	}
+	return n.Network.Fetch(ctx, node, kind, request, f)
+}
+
+func TestReferencesFollowAJoinDespiteConflicts(t *testing.T) {
+	create := func(e *engine.Engine, n int) {
+		enginetest.RowsOf(t, e, fmt.Sprintf("CREATE TABLE t AS SELECT %d AS n", n))
+		enginetest.RowsOf(t, e, fmt.Sprintf("CREATE VIEW own_rows%d AS SELECT n FROM t", n))
+	}
+	nodes, mesh := enginetest.OpenMesh(t, 2, 2, engine.Options{Strict: true}) // one of them leads the log
+	enginetest.RowsOf(t, nodes[0], "CREATE TABLE logged (a INT PRIMARY KEY)")
+	create(nodes[0], 1)
+
+	network := &conflictingNetwork{}
+	o := engine.Options{Dir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(network, nil))}
+	e := enginetest.OpenEngine(t, o)
+	create(e, 2)
+	if err := e.Close(); err != nil {
+		t.Fatal(err)
+	}
+	e = enginetest.OpenEngine(t, o)
+	enginetest.JoinMesh(t, e, 2, func(ctx context.Context, self cluster.Local) (_ cluster.Network, err error) {
+		network.Network, err = mesh.Join("late")(ctx, self)
+		return network, err
+	})
+	if n := network.requests.Load(); n < 3 {
+		t.Errorf("%d requests for the lock; want two conflicts and a success", n)
+	}
+	enginetest.Expect(t, e, "FROM own_rows1, own_rows2 => 1 2")
 }
