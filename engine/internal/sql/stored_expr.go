@@ -27,18 +27,23 @@ func parseExpr(d syntax.Dialect, text string) (q *syntax.Query, x ast.Expr, ok b
 // RowExpr is the expression of a CHECK or an index, with the columns that it uses.
 type RowExpr struct {
 	text  string
-	query *syntax.Query // nil if it cannot be parsed
+	query *syntax.Query // nil if it cannot be scanned
 	uses  []columnUse
 }
 
 // ResolveRow binds an expression over the columns of a table, whose name has no schema.
 //
 // An index that is not unique is never computed, and may call functions that do not exist. In an
-// expression that cannot be bound, each name of a column in the syntax tree counts.
+// expression that cannot be bound, each name of a column in the syntax tree counts, and in one that
+// cannot be parsed, each that looks like an operand.
 func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, columns collate.Schema,
 	cat Catalogue) RowExpr {
 	q, x, ok := parseExpr(d, text)
+	var candidates []*ast.Name
 	if !ok {
+		q, candidates = d.GuessColumns(text)
+	}
+	if q == nil {
 		return RowExpr{text: text}
 	}
 	r, b, sc := newResolution(q), newBinder(ctx, q, cat), &scope{clause: inWhere}
@@ -47,12 +52,17 @@ func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, colum
 		stored := &storedColumn{name: f.Name, position: i}
 		sc.cols = append(sc.cols, scopeCol{table: table, name: f.Name, t: columns.Type(i).Seen(), stored: stored})
 	}
-	if _, err := b.expr(x, sc); err != nil {
-		ast.Walk(x, func(n ast.Node) {
-			if name, ok := n.(*ast.Name); ok {
-				_, _ = b.dotted(sc, name) // it notes the column, if it is one
-			}
-		})
+	if ok {
+		if _, err := b.expr(x, sc); err != nil {
+			ast.Walk(x, func(n ast.Node) {
+				if name, ok := n.(*ast.Name); ok {
+					candidates = append(candidates, name)
+				}
+			})
+		}
+	}
+	for _, name := range candidates {
+		_, _ = b.dotted(sc, name) // it notes the column, if it is one
 	}
 	r.sortColumns()
 	return RowExpr{text, q, r.columns}

@@ -1,6 +1,9 @@
 package syntax
 
-import "github.com/eau2db/eau2/internal/names"
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+)
 
 // Index is the definition of an index, with the fields of a cluster.Index.
 type Index struct {
@@ -115,4 +118,31 @@ func (p *parser) renameIndex() (_ Statement, err error) {
 		return nil, err
 	}
 	return p.finish(st, usage)
+}
+
+// GuessColumns returns the names that stand where an operand may, in an expression that cannot be
+// parsed. An index that is not unique may have one. The query has only tokens; it is nil if not
+// even these can be read.
+func (d Dialect) GuessColumns(expr string) (q *Query, columns []*ast.Name) {
+	escapes, _ := usesEscapes(expr, d)
+	s, err := scan(expr, Limits{}, d, escapes)
+	if err != nil {
+		return nil, nil
+	}
+	p := &queryParser{parser: parser{Tokens: s, end: len(s.all) - 1}}
+	for p.i < p.end {
+		isType := s.isOp(p.i-1, "::") || s.is(p.i-1, "as")
+		isDue := !s.isOperandEnd(p.i-1) || s.is(p.i-1, beforeOperand...) || s.is(p.i-1, "to", "for", "symmetric")
+		isName := s.isName(p.i) && !s.isReserved(p.i)
+		n := p.anyName()
+		for isName && s.kind(p.i) == dotToken && s.isName(p.i+1) {
+			p.i++
+			extend(n, p.anyName())
+		}
+		isOperand := isName && isDue && !isType
+		if next := s.kind(p.i); isOperand && next != openToken && next != stringToken {
+			columns = append(columns, n)
+		}
+	}
+	return &Query{Tokens: s, Hi: p.end, IsView: true}, columns
 }

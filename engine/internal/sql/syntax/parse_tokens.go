@@ -137,10 +137,14 @@ var spellings = [semiToken + 1]ast.Spelling{
 func (p *queryParser) qualified() *ast.Name {
 	n := p.name()
 	for !p.isOp(p.i+1, "*") && p.acceptKind(dotToken) {
-		last := p.name()
-		n.Qualifiers, n.Name, n.Spelling, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Spelling, last.Hi
+		extend(n, p.name())
 	}
 	return n
+}
+
+// extend adds the name after a dot to n.
+func extend(n, last *ast.Name) {
+	n.Qualifiers, n.Name, n.Spelling, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Spelling, last.Hi
 }
 
 // columnNames reads (a, b) after the name of a table, if it is there.
