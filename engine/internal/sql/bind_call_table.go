@@ -81,7 +81,6 @@ func newCallTable(rules *syntax.Rules) callTable {
 		t.early(withCatalog((*binder).catalogCall), "CURRENT_DATABASE", "CURRENT_SCHEMA")
 	}
 	if rules.ServerFunctions {
-		t.early((*binder).pathOperator, "#>", "#>>")
 		t.early(ifPlain((*binder).strictResult), slices.Collect(maps.Keys(strictResults))...)
 		t.early(ifPlain((*binder).postgresFunction), "FORMAT", "SUBSTRING", "TRANSLATE")
 		for _, f := range postgresFormulas() {

@@ -305,7 +305,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	case e.Op == "->" || e.Op == "->>":
 		b.want(collate.AnyJSON, e.Left)
 		return
-	case !b.isOpen(e.Left) && !b.isOpen(e.Right):
+	case isPathOperator(e), !b.isOpen(e.Left) && !b.isOpen(e.Right):
 		return
 	}
 	t, ok := b.typeOf(sc, e.Left, e.Right)

@@ -20,7 +20,7 @@ func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, err
 	}
 	if c, ok := path.(*plan.Const); ok && c.Value.Valid && c.Type() == column.Int {
 		path = &plan.Const{Value: column.StringValue("$[" + sign + c.Value.String() + "]")}
-	} else if path.Type() == column.Int && b.hasTyped(e.Right) {
+	} else if path.Type() == column.Int && (b.Dialect.Rules().StrictFunctions || b.hasTyped(e.Right)) {
 		path, _ = b.apply(op, "CONCAT", &plan.Const{Value: column.StringValue("$[" + sign)}, path, &plan.Const{Value: column.StringValue("]")})
 	}
 	name := "JSON_EXTRACT"

@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"encoding/json"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -14,8 +16,13 @@ import (
 
 // binary binds arithmetic, ||, and dates with INTERVAL.
 func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
+	if join := concatBeforeArrows(e); join != nil {
+		return b.pathAfterConcat(e, join, sc)
+	} else if isPathOperator(e) {
+		return b.pathOperator(e, sc)
+	}
 	name := e.Op
-	if zone := name == "AT TIME ZONE"; zone || name == "->" || name == "->>" {
+	if zone := name == "AT TIME ZONE"; zone || isArrow(e) {
 		x, err := b.expr(e.Left, sc)
 		if err != nil {
 			return nil, err
@@ -104,4 +111,51 @@ func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 		return plan.TypedCall(function.JoinedLists, common, lists...), nil
 	}
 	return b.apply(at, "CONCAT", l, r)
+}
+
+func isArrow(e *ast.Binary) bool { return e.Op == "->" || e.Op == "->>" || isPathOperator(e) }
+
+// concatBeforeArrows returns the a || b of a || b -> c ->> d, or nil if e has another form.
+func concatBeforeArrows(e *ast.Binary) *ast.Binary {
+	for e != nil && isArrow(e) {
+		if e, _ = e.Left.(*ast.Binary); e != nil && e.Op == "||" {
+			return e
+		}
+	}
+	return nil
+}
+
+// pathAfterConcat binds arrows that follow join. Where join makes no JSON, as in 'x' || j ->> 'a',
+// PostgreSQL and DuckDB fail. Then the arrows belong to its right side, as in the standard dialect.
+func (b *binder) pathAfterConcat(arrows, join *ast.Binary, sc *scope) (plan.Expr, error) {
+	b.infer(join, sc)
+	xs, err := b.exprs([]ast.Expr{join.Left, join.Right}, sc)
+	if err != nil {
+		return nil, err
+	}
+	follow := func(x plan.Expr) (plan.Expr, error) { return b.expr(arrowsAfter(arrows, &bound{join.Span, x}), sc) }
+	l, r, at := xs[0], xs[1], opAfter(join.Left)
+	end := ast.LiteralOf(join.Right, ast.String)
+	endsDocument := end != nil && !json.Valid([]byte(end.Text)) // '[' || s || ']'
+	if endsDocument || b.concatsJSON(l, r) || b.concatsJSON(r, l) {
+		x, err := b.concat(at, l, r)
+		if err != nil {
+			return nil, err
+		}
+		return follow(x)
+	}
+	if r, err = follow(r); err != nil {
+		return nil, err
+	}
+	return b.concat(at, l, r)
+}
+
+// arrowsAfter returns a chain of arrows with another first operand.
+func arrowsAfter(e *ast.Binary, first ast.Expr) ast.Expr {
+	if !isArrow(e) {
+		return first
+	}
+	arrow := *e
+	arrow.Left = arrowsAfter(e.Left.(*ast.Binary), first)
+	return &arrow
 }

@@ -237,10 +237,12 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 	case *ast.Call:
 		if e.Name == "TRIM" {
 			return cmp.Or(map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim"}[e.Side], "btrim"), false
-		} else if e.Written != "" {
-			return e.Written, false
 		}
-		return cmp.Or(leadingName(e), strings.ToLower(e.Name)), false
+		return cmp.Or(e.Written, strings.ToLower(e.Name)), false
+	case *ast.Binary:
+		if isPathOperator(e) && concatBeforeArrows(e) == nil {
+			return cmp.Or(leadingName(e), e.Op), false
+		}
 	case *ast.Cast:
 		if name, weak = b.resultName(e.X); weak {
 			name = b.typeName(e.Type.Word)

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // postgresFormulas returns what functions mean under the rule ServerFunctions, where that differs.
@@ -82,13 +83,15 @@ func (b *binder) jsonbCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return b.jsonbOperands(jsonbOperators[e.Name], e.Lo, e.Args[0], e.Args[1], sc)
 }
 
-// pathOperator binds json #> path and json #>> path, which the parser writes as calls.
-func (b *binder) pathOperator(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if len(e.Args) != 2 {
-		return nil, nil
+// pathOperator binds json #> path and json #>> path.
+func (b *binder) pathOperator(e *ast.Binary, sc *scope) (plan.Expr, error) {
+	if !b.Dialect.Rules().ServerFunctions {
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, opAfter(e.Left), "", "unknown operator %s", e.Op)
 	}
-	return b.jsonPath(e.Args[0], e.Args[1], e.Name == "#>>", sc)
+	return b.jsonPath(e.Left, e.Right, e.Op == "#>>", sc)
 }
+
+func isPathOperator(e *ast.Binary) bool { return e.Op == "#>" || e.Op == "#>>" }
 
 // extractPath binds JSON_EXTRACT_PATH(json, step, …) and JSON_EXTRACT_PATH_TEXT.
 func (b *binder) extractPath(e *ast.Call, sc *scope) (plan.Expr, error) {

@@ -150,7 +150,7 @@ func (r *renamer) castType(c *ast.Cast) {
 }
 
 func (r *renamer) call(c *ast.Call) {
-	if c.Written == "" || c.Lo == c.Hi { // an operator, or a word such as CURRENT_DATE
+	if c.Written == "" || c.Lo == c.Hi { // implied, or a word such as CURRENT_DATE
 		return
 	}
 	if syntax.KeywordIn(c.Name, "NEXTVAL", "CURRVAL", "SETVAL") && len(c.Args) > 0 {

@@ -100,7 +100,7 @@ type Unary struct {
 	X  Expr
 }
 
-// Binary is arithmetic, ||, ->, ->> or AT TIME ZONE. The operator is the token after Left.
+// Binary is arithmetic, ||, ->, ->>, #>, #>> or AT TIME ZONE. The operator stands after Left.
 type Binary struct {
 	Span
 	Op          string

@@ -39,21 +39,23 @@ type Rules struct {
 	MoreReferences   bool // #1, alias.x, and names of any operand in ORDER BY of a UNION
 	StarExpressions  bool // ORDER BY * or COLUMNS(…), GROUP BY *, * LIKE 'a%' and f(*COLUMNS(…))
 
+	// Precedence; see type level.
+	postgresPrecedence bool // ||, ->, ~ and & have one level, and a IS NULL = b needs no parentheses
+	duckDBLevels       bool // with it, ~, -> and the operators of bits have levels of their own
+
 	// Operators and order.
-	pipesMeanOr      bool // a || b is a OR b, and does not join strings
-	caretIsXor       bool // a ^ b is the exclusive or of bits, and not a power
-	IntegerDivision  bool // 7 / 2 is 3
-	JsonOperators    bool // @>, <@, ?, ?|, ?& and || work on JSON
-	nullsAreLargest  bool // NULLs sort last in ascending order, and first in descending order
-	nullsComeLast    bool // NULLs sort last in both directions
-	nullsComeFirst   bool // NULLs sort first in both directions
-	UsingKeepsPlace  bool // in *, a column of USING stays where the left side has it
-	flatBitOperators bool // |, &, << and >> have one precedence, which is also that of ~x
-	nestedPredicates bool // a IS NULL = b needs no parentheses
-	CheckedShifts    bool // a << n fails unless n is from 0 to 62
-	RowsAreValues    bool // in comparisons of rows, NULL equals NULL and is the largest value
-	LikeHasNoEscape  bool // a backslash in the pattern of LIKE is an ordinary character
-	QuietFloats      bool // 1 / 0 and LN(0) are NULL despite StrictFunctions, and 7.5 // 2 is 3.75
+	pipesMeanOr     bool // a || b is a OR b, and does not join strings
+	caretIsXor      bool // a ^ b is the exclusive or of bits, and not a power
+	IntegerDivision bool // 7 / 2 is 3
+	JsonOperators   bool // @>, <@, ?, ?|, ?& and || work on JSON
+	nullsAreLargest bool // NULLs sort last in ascending order, and first in descending order
+	nullsComeLast   bool // NULLs sort last in both directions
+	nullsComeFirst  bool // NULLs sort first in both directions
+	UsingKeepsPlace bool // in *, a column of USING stays where the left side has it
+	CheckedShifts   bool // a << n fails unless n is from 0 to 62
+	RowsAreValues   bool // in comparisons of rows, NULL equals NULL and is the largest value
+	LikeHasNoEscape bool // a backslash in the pattern of LIKE is an ordinary character
+	QuietFloats     bool // 1 / 0 and LN(0) are NULL despite StrictFunctions, and 7.5 // 2 is 3.75
 
 	SimilarHasWildcards bool // SIMILAR TO has the % and _ of LIKE, and a point is itself
 
@@ -190,11 +192,11 @@ var dialects = [...]Rules{
 		ownersAndGrants:  true,
 		cursors:          true,
 
-		IntegerDivision:  true,
-		flatBitOperators: true,
-		nestedPredicates: true,
-		JsonOperators:    true,
-		nullsAreLargest:  true,
+		postgresPrecedence: true,
+
+		IntegerDivision: true,
+		JsonOperators:   true,
+		nullsAreLargest: true,
 
 		SimilarHasWildcards: true,
 
@@ -257,15 +259,16 @@ func duckDB(name string, nullsFirst bool) Rules {
 		MoreReferences:   true,
 		StarExpressions:  true,
 
-		nullsComeLast:    !nullsFirst,
-		nullsComeFirst:   nullsFirst,
-		UsingKeepsPlace:  true,
-		flatBitOperators: true,
-		nestedPredicates: true,
-		CheckedShifts:    true,
-		RowsAreValues:    true,
-		LikeHasNoEscape:  true,
-		QuietFloats:      true,
+		postgresPrecedence: true,
+		duckDBLevels:       true,
+
+		nullsComeLast:   !nullsFirst,
+		nullsComeFirst:  nullsFirst,
+		UsingKeepsPlace: true,
+		CheckedShifts:   true,
+		RowsAreValues:   true,
+		LikeHasNoEscape: true,
+		QuietFloats:     true,
 
 		SessionZones:        true,
 		CalendarDifferences: true,

@@ -11,7 +11,8 @@
 //     package ast, which know their tokens. Few words are reserved, so it looks ahead
 //     (parse_lookahead.go). For SQL that eau2 does not support, the error says what to use instead
 //     (parse_unsupported.go).
-//   - sqlparser resolves operator precedence (parse_operators.go).
+//   - sqlparser resolves operator precedence (parse_operators.go), with help where a dialect has
+//     another (parse_precedence.go).
 //
 // Errors are *[Error]. They have a line and a column, and [Error.Detail] shows the position with a
 // caret.

@@ -91,6 +91,7 @@ func (p *queryParser) starFilter(star *ast.Star) *ast.Call {
 	for p.infix() {
 		p.signedOperand()
 	}
+	p.groupOperands(first)
 	p.complete(first, slot{one: &keep.Body})
 	keep.Span = p.span(star.Lo)
 	return &ast.Call{Span: keep.Span, Name: "COLUMNS", Args: []ast.Expr{star, keep}}

@@ -35,8 +35,8 @@ func (p *queryParser) read(to slot) {
 	for more := true; more; more = p.infix() {
 		p.signedOperand()
 	}
-	if len(p.parts)-start > 3 && p.Dialect.Rules().nestedPredicates {
-		p.groupPredicates(start)
+	if p.Dialect.Rules().postgresPrecedence {
+		p.groupOperands(start)
 	}
 	p.complete(start, to)
 }
@@ -44,31 +44,16 @@ func (p *queryParser) read(to slot) {
 // signedOperand reads an operand with the operators before it.
 func (p *queryParser) signedOperand() {
 	for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
-		if p.isOp(p.i, "~") && p.Dialect.Rules().flatBitOperators {
-			p.complement()
-			return
-		}
 		p.operator(p.raw(p.i), 1)
 	}
 	x := p.operand()
 	p.parts = append(p.parts, part{":n", x.Place().Lo, x})
 }
 
-// complement reads ~ and all the arithmetic after it as one operand.
-func (p *queryParser) complement() {
-	x, lo, start := &ast.Unary{Op: "~"}, p.i, len(p.parts)
-	p.i++
-	for p.signedOperand(); p.i < p.end && p.kind(p.i) == opToken && arithmetic[p.raw(p.i)]; p.signedOperand() {
-		p.sign()
-	}
-	p.complete(start, slot{one: &x.X})
-	x.Span = p.span(lo)
-	p.parts = append(p.parts, part{":n", lo, x})
-}
-
 var (
-	arithmetic   = WordSet("+", "-", "*", "/", "//", "%", "^", "**")
-	bitOperators = WordSet("&", "<<", ">>")
+	arithmetic = WordSet("+", "-", "*", "/", "//", "%", "^", "**")
+	// likePipes has the signs that sqlparser gets as |, under the rule postgresPrecedence.
+	likePipes = WordSet("&", "<<", ">>", "&&", "->", "->>", "#>", "#>>")
 )
 
 // operator skips the n tokens of an operator, which sqlparser gets as text.
@@ -80,6 +65,12 @@ func (p *queryParser) operator(text string, n int) {
 // infix reads the operators after an operand, and reports whether another operand must follow.
 func (p *queryParser) infix() bool {
 	for p.i < p.end {
+		if p.isOp(p.i, "::") && p.Dialect.Rules().postgresPrecedence { // a IS NULL::int
+			at := p.i
+			p.operator("^", 0)
+			p.parts = append(p.parts, part{":n", at, &ast.Cast{Type: p.castType(), At: at + 1}})
+			continue
+		}
 		if p.kind(p.i) == opToken {
 			p.sign()
 			return true
@@ -100,6 +91,9 @@ func (p *queryParser) infix() bool {
 			return true
 		case p.isSimilarTo(p.i):
 			p.operator("like", 2)
+			return true
+		case p.Dialect.Rules().postgresPrecedence && p.acceptWords("at", "time", "zone"):
+			p.parts = append(p.parts, part{text: "^", tok: p.i - 3})
 			return true
 		case p.peekWord("in"):
 			p.operator("in", 1)
@@ -149,7 +143,7 @@ func (p *queryParser) sign() {
 		}
 	case sign == "?": // ?| and ?& are two tokens
 		p.operator(">", len(p.existenceSign(p.i)))
-	case sign == "||" && !p.Dialect.Rules().pipesMeanOr, bitOperators[sign] && p.Dialect.Rules().flatBitOperators:
+	case sign == "||" && !p.Dialect.Rules().pipesMeanOr, likePipes[sign] && p.Dialect.Rules().postgresPrecedence:
 		p.operator("|", 1)
 	case sign == "::" || sign == "->" || sign == "->>":
 		p.unexpected("")
@@ -186,10 +180,19 @@ func (p *queryParser) operand() ast.Expr {
 	}
 	lo := p.i
 	x := p.primary()
+	if _, ok := x.(*ast.Quantified); ok && p.Dialect.Rules().postgresPrecedence { // a cast is that of the comparison
+		return x
+	}
 	for p.i < p.end {
 		switch at := p.i; {
 		case p.isOp(at, "::"):
 			x = &ast.Cast{X: x, Type: p.castType(), At: at + 1, Span: p.span(lo)}
+		case p.kind(at) == dotToken:
+			x = p.member(x, lo)
+		case p.kind(at) == bracketToken:
+			x = p.subscript(x, lo)
+		case p.Dialect.Rules().postgresPrecedence: // infix reads the others
+			return x
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
 			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == numberToken {
 				p.i++
@@ -199,18 +202,6 @@ func (p *queryParser) operand() ast.Expr {
 			}
 			x = &ast.Binary{Op: p.raw(at), Symbol: p.raw(at), FromEnd: p.isOp(at+1, "-"), Left: x, Right: p.path(),
 				Span: p.span(lo)}
-		case p.isOp(at, "#>"), p.isOp(at, "#>>"):
-			p.i++
-			steps := p.primary()
-			typ := p.i + 1
-			if p.isOp(p.i, "::") {
-				steps = &ast.Cast{X: steps, Type: p.castType(), At: typ, Span: p.span(at + 1)}
-			}
-			x = &ast.Call{Name: p.raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
-		case p.kind(at) == dotToken:
-			x = p.member(x, lo)
-		case p.kind(at) == bracketToken:
-			x = p.subscript(x, lo)
 		case p.acceptWords("at", "time", "zone"):
 			if !p.isFile(p.i) && !p.isName(p.i) {
 				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")

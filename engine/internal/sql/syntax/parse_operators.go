@@ -104,18 +104,7 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 	case *sqlparser.UnaryExpr:
 		return unaryOf(strings.Replace(strings.ToUpper(strings.TrimSpace(e.Operator)), "!", "NOT", 1), p.convert(e.Expr))
 	case *sqlparser.BinaryExpr:
-		x := &ast.Binary{Op: strings.ToUpper(e.Operator), Left: p.convert(e.Left), Right: p.convert(e.Right)}
-		if at := x.Left.Place().Hi + 1; p.kind(at) == opToken {
-			x.Symbol = p.raw(at)
-		}
-		switch sign := x.Symbol; {
-		case sign == "||", bitOperators[sign]:
-			x.Op = sign
-		case sign == "**", sign == "^" && !p.Dialect.Rules().caretIsXor:
-			x.Op = "POWER"
-		}
-		x.Span = spanOf(x.Left, x.Right)
-		return x
+		return p.binary(e)
 	case *sqlparser.ComparisonExpr:
 		return p.comparison(e)
 	case *sqlparser.RangeCond:
@@ -134,7 +123,34 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 
 func (p *queryParser) node(number []byte) ast.Expr {
 	i, _ := strconv.Atoi(string(number))
+	if g, ok := p.nodes[i].(*group); ok { // its slot comes earlier
+		return g.x
+	}
 	return p.nodes[i]
+}
+
+// binary converts an operator of values, which may stand for one that sqlparser lacks.
+func (p *queryParser) binary(e *sqlparser.BinaryExpr) ast.Expr {
+	l, r := p.convert(e.Left), p.convert(e.Right)
+	at, op, sign := l.Place().Hi+1, strings.ToUpper(e.Operator), ""
+	if p.kind(at) == opToken {
+		sign = p.raw(at)
+	}
+	switch {
+	case sign == "&&":
+		return p.logicOf(false, l, r)
+	case sign == "::":
+		cast := r.(*ast.Cast)
+		cast.Span, cast.X = spanOf(l, cast.Type), l
+		return cast
+	case op == "|":
+		op = sign
+	case p.is(at, "at"):
+		op = "AT TIME ZONE"
+	case sign == "**", sign == "^" && !p.Dialect.Rules().caretIsXor:
+		op = "POWER"
+	}
+	return &ast.Binary{Span: spanOf(l, r), Op: op, Symbol: sign, Left: l, Right: r}
 }
 
 func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
