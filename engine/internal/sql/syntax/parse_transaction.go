@@ -143,16 +143,11 @@ func (s *Lock) Properties() Properties {
 	return Properties{Kind: "LOCK TABLE"}
 }
 
-func (p *parser) lock() (Statement, error) {
+func (p *parser) lock() (_ Statement, err error) {
 	const usage = "LOCK TABLE t, … [IN EXCLUSIVE MODE]"
 	st := &Lock{}
-	p.accept("table")
-	for more := true; more; more = p.acceptKind(commaToken) {
-		t, err := p.table(usage)
-		if err != nil {
-			return nil, err
-		}
-		st.Tables = append(st.Tables, t)
+	if st.Tables, err = p.tableList(p.table, usage); err != nil {
+		return nil, err
 	}
 	if p.accept("in") {
 		st.Reads = p.acceptPhrase("access share mode") || p.acceptPhrase("row share mode")

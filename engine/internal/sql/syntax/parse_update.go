@@ -152,19 +152,27 @@ func (*Truncate) Properties() Properties {
 	return Properties{Kind: "TRUNCATE", RetryOnConflict: true}
 }
 
-func (p *parser) truncate() (Statement, error) {
+func (p *parser) truncate() (_ Statement, err error) {
 	st := &Truncate{}
-	p.accept("table")
-	for more := true; more; more = p.acceptKind(commaToken) {
-		t, err := p.targetName(truncateUsage)
-		if err != nil {
-			return nil, err
-		}
-		st.Tables = append(st.Tables, t)
+	if st.Tables, err = p.tableList(p.targetName, truncateUsage); err != nil {
+		return nil, err
 	}
 	if p.is(p.i, "restart", "continue") && p.is(p.i+1, "identity") {
 		st.Restart, p.i = p.is(p.i, "restart"), p.i+2
 	}
 	st.Cascade = p.cascade()
 	return p.finish(st, truncateUsage)
+}
+
+// tableList reads [TABLE] t, …, each name with read.
+func (p *parser) tableList(read func(usage string) (Ref, error), usage string) (tables []Ref, err error) {
+	p.accept("table")
+	for more := true; more; more = p.acceptKind(commaToken) {
+		t, err := read(usage)
+		if err != nil {
+			return nil, err
+		}
+		tables = append(tables, t)
+	}
+	return tables, nil
 }
