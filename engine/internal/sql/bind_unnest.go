@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -158,7 +157,10 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	}
 	items := appendMembers(nil, it, depth, "", slices.ContainsFunc(e.Args, func(arg ast.Expr) bool {
 		named, ok := arg.(*ast.Named)
-		return ok && strings.EqualFold(named.Name, keepParents) && !syntax.KeywordIn(s.TextOf(named.X), "false", "0")
+		if !ok || !strings.EqualFold(named.Name, keepParents) {
+			return false
+		}
+		return ast.LiteralOf(named.X, ast.False) == nil && !ast.IsZero(named.X)
 	}))
 	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {

@@ -116,7 +116,7 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		c := *e
 		if pgcatalog.IsAlias(b.aliasType(e.Left)) && ast.LiteralOf(e.Right, ast.String) != nil && e.Escape == nil {
 			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
-		} else if isRegproc(e.Left) && b.TextOf(e.Right) == "0" {
+		} else if isRegproc(e.Left) && ast.IsZero(e.Right) {
 			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function
 		} else if isRegproc(e.Left) && isNamed(e.Right, "oid") {
 			c.Right = procName(e.Right)

@@ -44,3 +44,9 @@ func LiteralOf(e Expr, kind LiteralKind) *Literal {
 	}
 	return nil
 }
+
+// IsZero reports whether e is the literal 0.
+func IsZero(e Expr) bool {
+	l := LiteralOf(e, Number)
+	return l != nil && l.Text == "0"
+}
