@@ -219,6 +219,10 @@ func (r *reporter) describe(name string) loss.Loss {
 			}
 			break
 		}
+		if e.Func == function.ReadTimes {
+			l.Effect, l.Advice = loss.OfTimeInput(s)
+			break
+		}
 		if e.Func.ReadsNested() {
 			l.Effect, l.Advice = e.Func.DescribeNested(x)
 			break

@@ -1,6 +1,7 @@
 package function
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/times"
@@ -18,7 +19,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case classDecimal:
 		return f != AsWhole
 	case "kind":
-		return f == AmountOf || f == ToUUID || f == SameID || f == OneUnit || f.ReadsNested()
+		return slices.Contains([]*Func{AmountOf, ToUUID, SameID, OneUnit, ReadTimes}, f) || f.ReadsNested()
 	case ClassList, classInterval:
 		return true
 	case ClassWide:

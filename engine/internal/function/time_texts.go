@@ -18,7 +18,7 @@ var (
 	// WriteTimes returns times in ISO form, and an instant as a local time with its offset.
 	WriteTimes = ofTimeTexts("WRITTEN TIME", (*TimeTexts).write)
 	// ReadTimes returns texts as values of the type. An instant without an offset is a local time in
-	// the zone, and the other types ignore an offset.
+	// the zone, and the other types ignore an offset. It reports the rows that lose something.
 	ReadTimes = ofTimeTexts("READ TIME", (*TimeTexts).read)
 )
 
@@ -41,6 +41,7 @@ type TimeTexts struct {
 	instant times.Form // of the last one
 	reader  times.Reader
 	writer  times.Writer
+	dropped bool // read has left out an offset or digits, which were not zero
 }
 
 // NewTimeTexts returns the conversions for a zone. It fails if there is no such zone.
@@ -66,13 +67,18 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 			}
 			texts := args[0].Strings()
 			return eachString(out, func(dst []byte, i int) ([]byte, error) {
+				c.dropped = false
 				if t.IsNested() && jsontext.Valid(texts[i]) {
-					return c.appendParts(dst, texts[i], tree, convert), nil
+					dst = c.appendParts(dst, texts[i], tree, convert)
+				} else if text, changed := convert(c, dst, texts[i], &t.Kind); changed {
+					dst = text
+				} else {
+					dst = append(dst, texts[i]...)
 				}
-				if dst, changed := convert(c, dst, texts[i], &t.Kind); changed {
-					return dst, nil
+				if c.dropped {
+					out.Lost = append(out.Lost, int32(i))
 				}
-				return append(dst, texts[i]...), nil
+				return dst, nil
 			})
 		}
 	}
@@ -213,38 +219,48 @@ func (c *TimeTexts) changesZone(zoned bool, k *collate.Kind) bool {
 	return zoned
 }
 
-// Read is ReadTimes for one value without parts.
-func (c *TimeTexts) Read(s string, k collate.Kind) string {
+// Read is ReadTimes for one value without parts. dropped says that it needs a warning.
+func (c *TimeTexts) Read(s string, k collate.Kind) (_ string, dropped bool) {
+	c.dropped = false
 	if text, changed := c.read(nil, s, &k); changed {
-		return string(text)
+		return string(text), c.dropped
 	}
-	return s
+	return s, false
 }
 
 func (c *TimeTexts) read(dst []byte, s string, k *collate.Kind) (_ []byte, changed bool) {
 	if k.Of == column.Time {
 		if micros, zoned, ok := times.ParseLocalTimeOfDay(s); ok && zoned {
+			inUTC, _ := times.ParseTimeOfDay(s)
+			c.dropped = c.dropped || inUTC != micros
 			return times.AppendTimeOfDay(dst, micros), true
 		}
 	} else if !k.Of.IsTime() {
 		return dst, false
 	}
 	t, ok := c.reader.Read(bytesOf(s))
+	instant := t
 	t.Sec += int64(c.reader.Form.Ahead)
 	zoned := ok && c.reader.Form.HasZone()
 	if !ok {
-		t, zoned, ok = times.ParseLocal(s, k.Order)
+		if t, zoned, ok = times.ParseLocal(s, k.Order); zoned {
+			instant, _ = times.Parse(s, k.Order)
+		}
 	}
 	cuts := t.Nano%1e3 != 0 && c.style&(CutNanos|RoundNanos) != 0 && k.Of == column.Timestamp
 	if !ok || !cuts && !c.changesZone(zoned, k) {
 		return dst, false
 	}
-	if k.IsInstant() && zoned {
-		t, _ = k.Time(s)
-	} else if k.IsInstant() {
+	switch {
+	case k.IsInstant() && zoned:
+		t = instant
+	case k.IsInstant():
 		t, _ = c.zone.FromLocal(t)
+	case zoned && k.Of != column.Date: // the day that is written is what a cast to DATE asks for
+		c.dropped = c.dropped || instant.Sec != t.Sec
 	}
 	if cuts {
+		c.dropped = true
 		micros, _ := times.Micro.Number(t)
 		if c.style&RoundNanos != 0 && t.Nano%1e3 >= 500 {
 			micros = min(micros+1, lastMicro)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
@@ -39,10 +40,22 @@ func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
 	from := to
 	from.Order = cmp.Or(c.from.At(col).Order, n.Orders, to.Order)
 	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
+		lost := loss.Loss{Column: c.Columns[col].Name}
 		for i := range v.Len() {
 			x := v.Value(i)
-			x.Str = texts.Read(x.Str, from)
+			read, dropped := texts.Read(x.Str, from)
+			if dropped {
+				if lost.Rows == 0 {
+					lost.Example = function.Quote(x.Str)
+					lost.Effect, lost.Advice = loss.OfTimeInput(x.Str)
+				}
+				lost.Rows++
+			}
+			x.Str = read
 			b.Append(x)
+		}
+		if lost.Rows > 0 {
+			c.losses.Sum(lost)
 		}
 		return nil
 	})

@@ -46,6 +46,7 @@ type Decoder struct {
 	binary bool
 	elem   *Decoder    // of an array
 	zone   *times.Zone // of a timestamptz without an offset; nil for UTC
+	own    *times.Zone // see checkOffset; nil for UTC
 	clock  times.Writer
 	buf    []byte
 }
@@ -65,6 +66,8 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 func (d *Decoder) InZone(name string) *Decoder {
 	if d.typ.OID == Timestamptz {
 		d.zone = zoneNamed(name)
+	} else if d.typ.OID == Timestamp {
+		d.own = zoneNamed(name)
 	} else if d.elem != nil {
 		d.elem.InZone(name)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
@@ -197,11 +198,23 @@ func (d *Decoder) instant(s string) (column.Value, error) {
 		t, ok = times.Parse(text, order)
 	} else if ok && d.zone != nil {
 		t, ok = d.zone.FromLocal(t)
+	} else if ok && zoned && d.typ.OID == Timestamp {
+		instant, _ := times.Parse(text, order)
+		d.checkOffset(s, instant, t.Sec-instant.Sec)
 	}
 	if !ok && !strings.EqualFold(s, "epoch") {
 		return d.invalid(s)
 	}
 	return d.time(t)
+}
+
+// checkOffset reports the offset of a timestamp, unless it is 0 or that of the session's zone,
+// which JDBC adds to each local time.
+func (d *Decoder) checkOffset(s string, instant times.Time, ahead int64) {
+	isOwn := d.own != nil && d.own.Ahead(instant.Sec*1e6) == ahead*1e6
+	if ahead != 0 && !isOwn {
+		d.lose(loss.OffsetIgnored, s, loss.OffsetAdvice)
+	}
 }
 
 func (d *Decoder) time(t times.Time) (column.Value, error) {

@@ -3,10 +3,12 @@ package sql
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
@@ -38,14 +40,24 @@ func (z sessionZone) exists() bool { return z.name != "" }
 // shifts reports whether local times differ from those in UTC.
 func (z sessionZone) shifts() bool { return z.exists() && z.name != syntax.Utc }
 
-// read returns the constant s as a value of the kind k.
-func (z sessionZone) read(s string, k collate.Kind, style function.TimeStyle) string {
-	texts, err := function.NewTimeTexts(z.name, style)
+// readTime returns the constant s as a value of the kind k. Of the constants that lose something,
+// only the first one gets a warning.
+func (b *binder) readTime(s string, k collate.Kind, style function.TimeStyle) string {
+	texts, err := function.NewTimeTexts(b.zone.name, style)
 	if err != nil { // SET has checked the zone
 		return s
 	}
 	k.Order = cmp.Or(k.Order, times.OrdersOf(s))
-	return texts.Read(s, k)
+	read, dropped := texts.Read(s, k)
+	if !dropped {
+		return read
+	}
+	l := loss.Loss{Column: "a constant", Example: function.Quote(s), Rows: 1, AtLeast: true}
+	l.Effect, l.Advice = loss.OfTimeInput(s)
+	if !slices.ContainsFunc(b.warnings, func(w string) bool { return strings.HasSuffix(w, l.Advice) }) {
+		b.warn(l.String())
+	}
+	return read
 }
 
 // written returns x with its times as the dialect writes them. It keeps its type.
@@ -90,7 +102,7 @@ func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeSty
 		return z.partsInZone(x, to)
 	case !to.HasTimes():
 	case isText(x) && constant:
-		if s := z.read(c.Value.Str, to.Kind, style); s != c.Value.Str {
+		if s := b.readTime(c.Value.Str, to.Kind, style); s != c.Value.Str {
 			return stringConst(s)
 		}
 	case isText(x):
@@ -120,7 +132,12 @@ func (z sessionZone) partsInZone(x plan.Expr, to collate.Type) plan.Expr {
 	case from.HasTimes() && !z.shifts():
 		return x
 	}
-	return plan.ReadTimes(z.withOffsets(x), to, z.name, z.rules.TimeStyle)
+	texts := z.withOffsets(x)
+	read := plan.ReadTimes(texts, to, z.name, z.rules.TimeStyle)
+	if texts != x { // their offsets are those of the zone, so nothing is lost
+		return plan.Try(read, texts)
+	}
+	return read
 }
 
 // isGoTime reports whether x is a time.Time of a program. That is an instant beside instants, and

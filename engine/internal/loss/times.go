@@ -1,0 +1,23 @@
+package loss
+
+import (
+	"regexp"
+	"sync"
+)
+
+// The Effect and the Advice for an offset in the text of a local time.
+const (
+	OffsetIgnored = "the offset was ignored in"
+	OffsetAdvice  = "a TIMESTAMPTZ keeps the instant"
+)
+
+var beyondMicros = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[.,]\d{6}0*[1-9]`) })
+
+// OfTimeInput returns the Effect and the Advice for the text of a time whose type has no place for
+// its offset, or for its last digits.
+func OfTimeInput(text string) (effect, advice string) {
+	if beyondMicros().MatchString(text) {
+		return "only microseconds were kept of", "TEXT keeps all digits"
+	}
+	return OffsetIgnored, OffsetAdvice
+}
