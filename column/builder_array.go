@@ -8,7 +8,7 @@ import (
 // AppendArray adds the rows of a from lo up to hi. a must be of the column's type. Only the strings
 // of these rows get into the dictionary. Their text must be far below 2 GiB: see Full.
 func (b *Builder) AppendArray(a *Array, lo, hi int) {
-	if a.Layout.IsNested() || a.Layout == UUIDs && !b.uuids.on {
+	if a.Layout.IsNested() || a.Layout == UUIDs && !b.uuids.allowed {
 		a, lo, hi = a.Slice(lo, hi-lo).Texts(), 0, hi-lo
 	}
 	first := b.n - lo
@@ -23,6 +23,8 @@ func (b *Builder) AppendArray(a *Array, lo, hi int) {
 		copy(b.ExtendFloats(hi-lo), a.F64[lo:hi])
 	case a.HasNumbers():
 		b.appendTimes(a, lo, hi)
+	case a.Layout == UUIDs && !b.uuids.on:
+		b.appendAsStrings(uuidsIn(a.Data)[lo:hi], a.Valid != nil, func(i int) bool { return a.IsNull(lo + i) })
 	case a.Layout == UUIDs:
 		copy(b.extendUUIDs(hi-lo), uuidsIn(a.Data)[lo:hi])
 		b.n += hi - lo

@@ -7,6 +7,7 @@ type recoder struct {
 	// known has the own code plus one for each code of from, or 0. It is empty until there have been
 	// enough rows to pay for it.
 	known []uint32
+	count int   // of the codes in known
 	seed  *Dict // its codes are the Builder's own; may be nil
 
 	start, end, missing, found []uint32 // scratch for a batch
@@ -17,11 +18,18 @@ type recoder struct {
 // about once.
 func (b *Builder) ExtendCoded(d *Dict, codes []uint32, null []bool) {
 	r := &b.recoder
-	if r.from != d {
-		r.from, r.rows, r.known = d, 0, r.known[:0]
+	b.preferCodes()
+	stringsPerRow := 4
+	if r.from == nil { // the first strings need no look-up at all
+		stringsPerRow = 1 << 10
 	}
-	if r.rows += len(codes); len(r.known) == 0 && 4*r.rows >= d.Len() && !b.plain && d != r.seed {
-		r.known = append(r.known, make([]uint32, d.Len())...)
+	if !d.Extends(r.from) {
+		r.rows, r.known, r.count = 0, r.known[:0], 0
+	}
+	r.from, r.rows = d, r.rows+len(codes)
+	pays := stringsPerRow*r.rows >= d.Len() && !b.plain && d != r.seed
+	if pays || len(r.known) > 0 {
+		r.known = append(r.known, make([]uint32, d.Len()-len(r.known))...)
 	}
 	for lo := 0; lo < len(codes); lo += batchRows {
 		n := min(len(codes)-lo, batchRows)
@@ -79,21 +87,26 @@ func (b *Builder) extendKnown(codes []uint32, null []bool) bool {
 	r.missing = r.missing[:0]
 	for i, c := range codes {
 		if r.known[c] == 0 && (null == nil || !null[i]) {
-			r.missing = append(r.missing, c)
+			r.missing, r.known[c] = append(r.missing, c), NoCode
 		}
 	}
 	if len(r.missing) > 0 {
 		r.found = extend(r.found[:0], len(r.missing))
-		if text := r.locate(r.missing, nil); !b.dictEncoder.codes(r.found, text, r.start, r.end) {
+		if text := r.locate(r.missing, nil); !b.dictEncoder.newCodes(r.found, text, r.start, r.end, r.count) {
+			for _, c := range r.missing {
+				r.known[c] = 0
+			}
 			return false
 		}
+		r.count += len(r.missing)
 		for i, c := range r.missing {
 			r.known[c] = r.found[i] + 1
 		}
 	}
 	b.codes = extend(b.codes, len(codes))
+	own, known := b.codes[b.n:], r.known
 	for i, c := range codes {
-		b.codes[b.n+i] = r.known[c] - 1
+		own[i] = known[c] - 1
 	}
 	b.dictEncoder.rows -= len(r.missing) // their look-up has counted them
 	b.endCodes(len(codes), null)

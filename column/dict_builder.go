@@ -44,8 +44,8 @@ type DictBuilder struct {
 	checkRows int64     // rows when the dictionary had half of nextCheck strings
 	checks    []float64 // limits of the checks to come
 	used      bool      // a chunk has codes
-	unindexed bool      // the slots lack the strings of Seed
-	seedRanks []uint32  // of those strings; may be nil
+	unindexed bool      // the slots are empty: see Seed and dictEncoder.newCodes
+	seedRanks []uint32  // of the strings of Seed; may be nil
 }
 
 // NewDictBuilder returns a DictBuilder that takes up to limit strings, or about a million if limit
@@ -84,18 +84,27 @@ func (d *DictBuilder) code(k *key, b []byte) (code uint32, added, ok bool) {
 	if code, ok = d.table.find(k, b); ok {
 		return code, false, true
 	}
-	n := d.table.size()
-	if len(b) > maxDictString || d.full.Load() {
+	if !d.accepts(b) {
 		return 0, false, false
 	}
-	if n >= d.limit || len(d.table.text)+len(b) > d.textLimit || n == d.nextCheck && !d.pays() || !d.room(len(b)) {
+	return d.table.add(k, b), true, true
+}
+
+// accepts reports whether a new string may be added, which the caller then must do.
+func (d *DictBuilder) accepts(b []byte) bool {
+	n := d.table.size()
+	if len(b) > maxDictString || d.full.Load() {
+		return false
+	}
+	isLarge := n >= d.limit || len(d.table.text)+len(b) > d.textLimit
+	if isLarge || n == d.nextCheck && !d.pays() || !d.room(len(b)) {
 		d.full.Store(true)
-		return 0, false, false
+		return false
 	}
 	if n == d.nextCheck/2 {
 		d.checkRows = d.rows
 	}
-	return d.table.add(k, b), true, true
+	return true
 }
 
 // room reserves the memory that the table needs for one more string of n bytes, and reports
@@ -104,7 +113,10 @@ func (d *DictBuilder) room(n int) bool {
 	if d.grow == nil {
 		return true
 	}
-	more := d.table.growth()
+	more := 0
+	if !d.unindexed {
+		more = d.table.growth()
+	}
 	if c := cap(d.table.text); len(d.table.text)+n > c {
 		more += c + n
 	}

@@ -63,6 +63,27 @@ func (c *dictEncoder) codes(dst []uint32, text []byte, start, end []uint32) bool
 	return len(miss) == 0 || c.resolve(miss, dst, text, start, end)
 }
 
+// newCodes is codes for distinct strings. They also differ from some others, whose codes the caller
+// has. While the dictionary has only these known ones, nothing needs to be hashed or looked up.
+func (c *dictEncoder) newCodes(dst []uint32, text []byte, start, end []uint32, known int) bool {
+	c.lock()
+	d := c.dict
+	if d.table.size() != known || known > 0 && !d.unindexed {
+		c.unlock()
+		return c.codes(dst, text, start, end)
+	}
+	defer c.unlock()
+	d.unindexed, d.rows = true, d.rows+int64(len(dst))
+	for i := range dst {
+		if !d.accepts(text[start[i]:end[i]]) {
+			return false
+		}
+		dst[i] = d.table.addText(text[start[i]:end[i]])
+		c.added++
+	}
+	return true
+}
+
 // resolve finds the codes of the rows in miss, whose strings were not in their first slots. It
 // takes the lock only for strings that it does not find without.
 func (c *dictEncoder) resolve(miss []int32, dst []uint32, text []byte, start, end []uint32) bool {

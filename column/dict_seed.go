@@ -53,7 +53,7 @@ func ranksAmong(d *Dict, codes []uint32, n int) []uint32 {
 	return ranks
 }
 
-// index hashes the strings that Seed has added, and reports whether there is memory for that. The
+// index hashes the strings that have no slots, and reports whether there is memory for that. The
 // caller holds the lock.
 func (d *DictBuilder) index() bool {
 	t := &d.table

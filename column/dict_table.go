@@ -117,16 +117,22 @@ func (t *dictTable) same(code uint32, b []byte) bool {
 
 // add adds the string b, which the table must not hold yet, and returns its code.
 func (t *dictTable) add(k *key, b []byte) (code uint32) {
+	code = t.addText(b)
+	if 2*t.size() > len(t.slots) {
+		t.grow()
+	}
+	t.put(k.lo, k.hi, uint64(code+1)<<32|uint64(k.n))
+	return code
+}
+
+// addText is add without a slot.
+func (t *dictTable) addText(b []byte) (code uint32) {
 	code = uint32(t.size())
 	if need := len(t.text) + len(b); need > cap(t.text) { // append would copy a large text five times
 		t.text = append(MakeHuge[byte](1 << bits.Len(uint(need-1)))[:0], t.text...)
 	}
 	t.text = append(t.text, b...)
 	t.off = append(t.off, int32(len(t.text)))
-	if 2*t.size() > len(t.slots) {
-		t.grow()
-	}
-	t.put(k.lo, k.hi, uint64(code+1)<<32|uint64(k.n))
 	return code
 }
 

@@ -18,6 +18,13 @@ type uuidRows struct {
 	on      bool // Builder.data has the bytes of the rows so far, and Builder.plain is set
 	unique  bool // an earlier chunk got the layout UUIDs
 	repeat  bool // an earlier chunk was better off with the dictionary
+	coder   *uuidCoder
+}
+
+// repeatOften reports whether a chunk with this share of distinct values should have codes. A
+// column near the limit keeps one layout.
+func (u *uuidRows) repeatOften(distinct float64) bool {
+	return distinct <= 0.75 || distinct <= 0.9 && !u.unique
 }
 
 // FindUUIDs makes an empty Builder give a chunk the layout UUIDs, if all its strings are UUIDs in
@@ -84,18 +91,7 @@ func (b *Builder) addsUUIDs(data []byte, start, end []uint32) bool {
 func (b *Builder) uuidsToStrings() {
 	ids := uuidsIn(b.data)[:b.n]
 	b.uuids.on, b.plain, b.data, b.n = false, b.lacksDict(), nil, 0
-	n := min(len(ids), batchRows)
-	text, start, end := make([]byte, n*kernel.UUIDText), make([]uint32, n), make([]uint32, n)
-	for some := range slices.Chunk(ids, batchRows) {
-		for i := range some {
-			start[i], end[i] = uint32(i*kernel.UUIDText), uint32((i+1)*kernel.UUIDText)
-			kernel.FormatUUID((*[kernel.UUIDText]byte)(text[start[i]:]), &some[i])
-			if b.isNull(b.n + i) {
-				start[i], end[i] = 1, 0
-			}
-		}
-		b.extendStrings(text, start[:len(some)], end[:len(some)])
-	}
+	b.appendAsStrings(ids, len(b.null) > 0, b.isNull)
 }
 
 // finishUUIDs makes an Array of the UUIDs, of which first is not NULL. If strings serve better, it
@@ -109,7 +105,7 @@ func (b *Builder) finishUUIDs(a *Array, first int) bool {
 	}
 	fillNulls(ids, b.null, ids[first])
 	least, greatest, distinct := b.describeUUIDs(ids)
-	if distinct <= plainFraction && !b.lacksDict() {
+	if b.uuids.repeatOften(distinct) && !b.lacksDict() {
 		b.uuids.repeat = true
 		b.uuidsToStrings()
 		return false

@@ -1,6 +1,7 @@
 package column
 
 import (
+	"cmp"
 	"crypto/md5"
 	"fmt"
 	"regexp"
@@ -78,6 +79,44 @@ func TestUUIDsThatRepeatGetCodes(t *testing.T) {
 		a.Dict = dict.Dict()
 		if a.Layout != want || a.Value(repeats).Str != nthUUID(1) {
 			t.Errorf("%d rows of each value have the layout %d, want %d", repeats, a.Layout, want)
+		}
+	}
+}
+
+// Whatever the layouts in which the rows come, the dictionary has each of their strings once.
+func TestCopiedUUIDsShareTheirCodes(t *testing.T) {
+	source := func(first, distinct int) (bytes, coded *Array) {
+		texts, valid := make([]string, minPlainRows), make([]bool, minPlainRows)
+		for i := range texts {
+			texts[i], valid[i] = nthUUID(first+i%distinct), i%7 > 0
+		}
+		coded = FromStrings(texts, valid)
+		b := NewBuilder(String, nil).FindUUIDs()
+		b.AppendArray(coded, 0, coded.N)
+		return b.Finish(), coded
+	}
+	bytes, coded := source(0, 3000)
+	moreBytes, moreCoded := source(2000, 2000)
+	for _, limit := range []int{0, 3500} {
+		for i, from := range [][]*Array{{bytes, moreBytes, coded}, {coded, moreCoded, bytes}, {bytes, moreCoded, moreBytes}} {
+			dict := NewDictBuilder(limit)
+			b := NewBuilder(String, dict).FindUUIDs()
+			for k, want := range from {
+				b.AppendArray(want, 0, 100)
+				b.AppendArray(want, 100, want.N)
+				got := b.Finish()
+				if got.Dict = dict.Dict(); k == 0 && !dict.unindexed {
+					t.Errorf("copy %d has hashed the strings of its first chunk", i)
+				}
+				for row := range want.N {
+					if got.Value(row) != want.Value(row) {
+						t.Fatalf("copy %d, chunk %d: row %d is %v, want %v", i, k, row, got.Value(row), want.Value(row))
+					}
+				}
+			}
+			if want := cmp.Or(limit, 4000); dict.Len() != want {
+				t.Errorf("copy %d has %d strings, want %d", i, dict.Len(), want)
+			}
 		}
 	}
 }

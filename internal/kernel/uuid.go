@@ -31,6 +31,34 @@ func FormatUUID(text *[UUIDText]byte, id *[UUIDBytes]byte) {
 	text[8], text[13], text[18], text[23] = '-', '-', '-', '-'
 }
 
+// FormatUUIDs writes the usual texts of ids, one after the other.
+func FormatUUIDs(text []byte, ids [][UUIDBytes]byte) {
+	const atOnce = 32
+	var digits [atOnce][2 * UUIDBytes]byte
+	for ; fast && len(ids) >= atOnce; ids = ids[atOnce:] {
+		hexBlocks(width, atOnce*UUIDBytes, &digits[0][0], &ids[0][0], start(hexDigits))
+		for i := range digits {
+			from, to := &digits[i], (*[UUIDText]byte)(text)
+			*(*[16]byte)(to[20:]) = [16]byte(from[16:])
+			*(*[8]byte)(to[0:]) = [8]byte(from[0:])
+			*(*[4]byte)(to[9:]) = [4]byte(from[8:])
+			*(*[4]byte)(to[14:]) = [4]byte(from[12:])
+			*(*[4]byte)(to[19:]) = [4]byte(from[16:])
+			to[8], to[13], to[18], to[23] = '-', '-', '-', '-'
+			text = text[UUIDText:]
+		}
+	}
+	for i := range ids {
+		FormatUUID((*[UUIDText]byte)(text[i*UUIDText:]), &ids[i])
+	}
+}
+
+// HeadOfUUID returns the first eight bytes of that text, big-endian.
+func HeadOfUUID(id *[UUIDBytes]byte) uint64 {
+	return bits.ReverseBytes64(uint64(hexPairs[id[0]]) | uint64(hexPairs[id[1]])<<16 |
+		uint64(hexPairs[id[2]])<<32 | uint64(hexPairs[id[3]])<<48)
+}
+
 // hexPairs has the two digits of each byte, the first one in its low bits.
 var hexPairs = func() (pairs [256]uint16) {
 	const digits = "0123456789abcdef"

@@ -9,7 +9,7 @@ import (
 )
 
 // stringPair compares two STRING columns with dictionaries, by the ranks of their strings in the
-// order of all strings.
+// order of all strings. It also compares the bytes of UUIDs.
 type stringPair struct {
 	program           *Program
 	x, y              int
@@ -57,6 +57,9 @@ func (p *Program) pairMask(e *plan.Call, negate bool) mask {
 }
 
 func (t *stringPair) ready(b *vector.Batch) bool {
+	if t.hasUUIDs(b) {
+		return true
+	}
 	d := dictPair{b.Col(t.x).Dict, b.Col(t.y).Dict}
 	if d.x == nil || d.y == nil || d.x.Len()+d.y.Len() > maxRanks {
 		return false
@@ -68,6 +71,10 @@ func (t *stringPair) ready(b *vector.Batch) bool {
 }
 
 func (t *stringPair) narrow(b *vector.Batch, m bitmap) {
+	if t.hasUUIDs(b) {
+		t.narrowUUIDs(b, m)
+		return
+	}
 	x, y := b.Col(t.x), b.Col(t.y)
 	atX, atY := t.ranks.x, t.ranks.y
 	for i, old := range m {

@@ -1,8 +1,6 @@
 package eval
 
 import (
-	"slices"
-
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -13,8 +11,9 @@ import (
 type uuidMask struct {
 	mask // for other chunks
 	col  int
-	ids  []kernel.UUIDWords // sorted
-	keep [3]bool            // the rows below the first id, those that equal one, and the others
+	ids  [][kernel.UUIDBytes]byte
+	set  kernel.UUIDSet // of ids, if there are several; made for the first such chunk
+	keep [3]bool        // the rows below the id, those that equal one, and those above
 }
 
 var keptByComparison = map[string][3]bool{
@@ -30,19 +29,18 @@ func withUUIDs(e plan.Expr, negate bool, k mask) mask {
 	if !isColumn || !known {
 		return k
 	}
-	var ids []kernel.UUIDWords
+	var ids [][kernel.UUIDBytes]byte
 	for _, text := range texts {
 		var id [kernel.UUIDBytes]byte
 		if !kernel.ParseUUID(&id, text) {
 			return k
 		}
-		ids = append(ids, kernel.WordsOfUUID(&id))
+		ids = append(ids, id)
 	}
-	slices.SortFunc(ids, kernel.UUIDWords.Compare)
 	for i := range keep {
 		keep[i] = keep[i] != negate
 	}
-	return &uuidMask{k, c.Index, ids, keep}
+	return &uuidMask{mask: k, col: c.Index, ids: ids, keep: keep}
 }
 
 // comparedTexts returns the parts of x op constant, or of x IN (constants) with the op "=".
@@ -72,16 +70,46 @@ func (k *uuidMask) narrow(b *vector.Batch, m bitmap) {
 		k.mask.narrow(b, m)
 		return
 	}
+	if len(k.ids) > 1 && k.set.All == nil {
+		k.set.Grow(min(16*len(k.ids), 1<<15)) // then most rows find an empty slot
+		k.set.Add(make([]uint32, len(k.ids)), k.ids, nil)
+	}
+	only := kernel.WordsOfUUID(&k.ids[0])
 	for i := range b.Len() {
-		row := lo + i
-		if sel != nil {
-			row = lo + int(sel[i])
+		row, place := rowAt(lo, sel, i), 0
+		if id := vector.UUIDAt(a, row); len(k.ids) > 1 {
+			place = int(bit64(k.set.Has(id)))
+		} else {
+			words := kernel.WordsOfUUID(id)
+			place = 1 + only.Below(words) - words.Below(only)
 		}
-		id, at := kernel.WordsOfUUID(vector.UUIDAt(a, row)), 0
-		for n := len(k.ids); n > 1; n -= n / 2 { // without branches, which would be mispredicted
-			at += n / 2 * (1 - id.Below(k.ids[at+n/2]))
-		}
-		dropped := !k.keep[1+k.ids[at].Below(id)-id.Below(k.ids[at])]
-		m[i/64] &^= (bit64(dropped) | bit64(a.IsNull(row))) << (i % 64)
+		m[i/64] &^= (bit64(!k.keep[place]) | bit64(a.IsNull(row))) << (i % 64)
+	}
+}
+
+// rowAt returns the row of an array for row i of a batch.
+func rowAt(lo int, sel []int32, i int) int {
+	if sel != nil {
+		i = int(sel[i])
+	}
+	return lo + i
+}
+
+// hasUUIDs reports whether both columns have the bytes of UUIDs.
+func (t *stringPair) hasUUIDs(b *vector.Batch) bool {
+	_, _, _, x := b.UUIDs(t.x)
+	_, _, _, y := b.UUIDs(t.y)
+	return x && y
+}
+
+// narrowUUIDs is narrow for these.
+func (t *stringPair) narrowUUIDs(b *vector.Batch, m bitmap) {
+	x, xLo, xSel, _ := b.UUIDs(t.x)
+	y, yLo, ySel, _ := b.UUIDs(t.y)
+	xs, ys, drop := vector.UUIDsOf(x), vector.UUIDsOf(y), [3]uint64{^t.less & 1, ^t.equal & 1, ^t.more & 1}
+	for i := range b.Len() {
+		xRow, yRow := rowAt(xLo, xSel, i), rowAt(yLo, ySel, i)
+		p, q := kernel.WordsOfUUID(&xs[xRow]), kernel.WordsOfUUID(&ys[yRow])
+		m[i/64] &^= (drop[1+q.Below(p)-p.Below(q)] | bit64(x.IsNull(xRow) || y.IsNull(yRow))) << (i % 64)
 	}
 }

@@ -50,6 +50,9 @@ func Load(v *Vec, a *column.Array, lo, n int, sel []int32) {
 	case column.UUIDs:
 		loadUUIDs(v.Str, a, lo, sel)
 		v.Borrowed = true
+		v.loadNulls(a, lo, n, sel)
+		ZeroNulls(v.Str, v.Null)
+		return
 	}
 	v.loadNulls(a, lo, n, sel)
 }

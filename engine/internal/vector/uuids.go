@@ -20,22 +20,40 @@ func UUIDAt(a *column.Array, row int) *[kernel.UUIDBytes]byte {
 	return (*[kernel.UUIDBytes]byte)(a.Data[row*kernel.UUIDBytes:])
 }
 
-// loadUUIDs is loadStrings for that layout. The strings share new memory.
-func loadUUIDs(dst []string, a *column.Array, lo int, sel []int32) {
+// UUIDsOf returns all rows of such an array.
+func UUIDsOf(a *column.Array) [][kernel.UUIDBytes]byte {
+	first := (*[kernel.UUIDBytes]byte)(unsafe.Pointer(unsafe.SliceData(a.Data)))
+	return unsafe.Slice(first, len(a.Data)/kernel.UUIDBytes)
+}
+
+// FormatUUIDs sets dst to the texts of ids. They share new memory.
+func FormatUUIDs(dst []string, ids [][kernel.UUIDBytes]byte) {
+	kernel.FormatUUIDs(newUUIDTexts(dst), ids)
+}
+
+// newUUIDTexts returns the memory of new strings in dst, which the caller must fill.
+func newUUIDTexts(dst []string) []byte {
 	size := len(dst) * kernel.UUIDText
-	all := uninit.Buffer(size)[:size]
+	text := uninit.Buffer(size)[:size]
 	for i := range dst {
-		row := lo + i
-		if sel != nil {
-			row = lo + int(sel[i])
-		}
-		if a.IsNull(row) {
-			dst[i] = ""
-			continue
-		}
-		text := (*[kernel.UUIDText]byte)(all[i*kernel.UUIDText:])
-		kernel.FormatUUID(text, UUIDAt(a, row))
-		dst[i] = unsafe.String(&text[0], len(text))
+		dst[i] = unsafe.String(&text[i*kernel.UUIDText], kernel.UUIDText)
+	}
+	return text
+}
+
+// loadUUIDs is loadStrings for that layout, but the string of a NULL is not empty.
+func loadUUIDs(dst []string, a *column.Array, lo int, sel []int32) {
+	ids := UUIDsOf(a)[lo:]
+	if sel == nil {
+		FormatUUIDs(dst, ids[:len(dst)])
+		return
+	}
+	var picked [64][kernel.UUIDBytes]byte
+	text := newUUIDTexts(dst)
+	for rows := range slices.Chunk(sel, len(picked)) {
+		kernel.Gather(picked[:], ids, rows)
+		kernel.FormatUUIDs(text, picked[:len(rows)])
+		text = text[len(rows)*kernel.UUIDText:]
 	}
 }
 
@@ -51,4 +69,58 @@ func (b *Batch) detachUUIDs(i int) *column.Array {
 	a = a.Slice(lo, b.n)
 	a.Data, a.Transient, a.Reused = slices.Clone(a.Data), true, false
 	return a
+}
+
+// GatherUUIDs is Gather for a column of which the first batch has the bytes of UUIDs. It returns nil
+// for others, and if a later string is not the usual text of one.
+func GatherUUIDs(bs []*Batch, i int) *column.Array {
+	n := 0
+	for k, b := range bs {
+		if _, _, _, ok := b.UUIDs(i); k == 0 && !ok {
+			return nil
+		}
+		n += b.n
+	}
+	if n == 0 {
+		return nil
+	}
+	all := &column.Array{Type: column.String, Layout: column.UUIDs, N: n}
+	all.Data = column.MakeHuge[byte](n * kernel.UUIDBytes)
+	all.Stats = column.Stats{Rows: int64(n), Min: column.Null(column.String), Max: column.Null(column.String)}
+	nulls, at := Vec{Null: make([]bool, n)}, 0
+	for _, b := range bs {
+		if !b.copyUUIDs(i, UUIDsOf(all)[at:at+b.n], nulls.Null[at:at+b.n]) {
+			return nil
+		}
+		at += b.n
+	}
+	if all.Stats.Nulls = kernel.Sum(BoolBytes(nulls.Null)); all.Stats.Nulls > 0 {
+		all.Valid = nulls.Valid()
+	}
+	return all
+}
+
+// copyUUIDs sets ids and null, which are zero, to column i. It returns false if that has another
+// string.
+func (b *Batch) copyUUIDs(i int, ids [][kernel.UUIDBytes]byte, null []bool) bool {
+	a, lo, sel, ok := b.UUIDs(i)
+	switch {
+	case !ok:
+		v := b.Col(i)
+		copy(null, v.Null)
+		for row := range ids {
+			if !null[row] && !kernel.ParseUUID(&ids[row], v.Text(row)) {
+				return false
+			}
+		}
+		return true
+	case sel == nil:
+		copy(ids, UUIDsOf(a)[lo:])
+	default:
+		kernel.Gather(ids, UUIDsOf(a)[lo:], sel)
+	}
+	if a.Valid != nil {
+		LoadBits(null, a.Valid, lo, sel, true)
+	}
+	return true
 }

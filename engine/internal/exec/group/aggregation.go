@@ -72,6 +72,9 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 			ph.child.strings[ph.child.keys[i]] = a.strings[k]
 			ph.child.asIDs = append(ph.child.asIDs, a.isText(k) && !slices.Contains(ph.loads, k))
 		}
+		for _, k := range ph.child.keys[len(a.keys):] {
+			ph.child.asIDs = append(ph.child.asIDs, ph.child.isText(k) && ph.onlyCounts())
+		}
 	}
 	for w := range threads {
 		a.workers = append(a.workers, a.newWorker(w))

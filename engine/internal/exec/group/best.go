@@ -187,7 +187,7 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 		slices.Reverse(rows)
 	}
 	value := &w.operands[f.args[0]].All
-	if value.Form == key.Text || value.Form == key.Nested {
+	if value.Form == key.Text || value.Form == key.UUIDs || value.Form == key.Nested {
 		w.strings(f.args[0]).prefetchPlaces(p[len(all):], off, rows)
 	}
 	for _, row := range rows {

@@ -52,6 +52,18 @@ type phase struct {
 	position     int         // column of the child with the position of the first row, or -1
 }
 
+// onlyCounts reports whether the accumulators of ph look at nothing but NULLs.
+func (ph *phase) onlyCounts() bool {
+	for _, f := range ph.accumulators {
+		switch f.(type) {
+		case *countRows, *countValues:
+		default:
+			return false
+		}
+	}
+	return true
+}
+
 func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (*program, error) {
 	p := &program{local: local, input: n.Input, keyExprs: n.Keys, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
 		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}, formatted: map[int]bool{}}

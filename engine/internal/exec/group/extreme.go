@@ -166,8 +166,11 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	if strs.isBaseDict(v.Dict) {
 		return f.updateRanks(v, w, p, off)
 	}
-	text := v.Texts(&w.strBuf)
 	oneGroup := len(off) >= 64 && slices.Equal(off[1:], off[:len(off)-1])
+	if v.Form == key.UUIDs {
+		return f.updateUUIDs(v.IDs[:len(off)], w, p, off, oneGroup)
+	}
+	text := v.Texts(&w.strBuf)
 	w.operands[f.args[0]].KeepsFew = oneGroup
 	if oneGroup {
 		text, off = text[f.best(text[:len(off)]):], off[:1]

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // anyValue has the first value in the order of the input. Its words are the position plus 1, and
@@ -66,6 +67,10 @@ func (w *Worker) replaceWord(old uint64, v *key.Values, operand, i int) (uint64,
 	switch v.Form {
 	case key.Text:
 		return s.replace(old, w.ownString(operand, v.Str[i]))
+	case key.UUIDs:
+		var text [kernel.UUIDText]byte
+		kernel.FormatUUID(&text, &v.IDs[i])
+		return s.replace(old, string(text[:]))
 	case key.Nested:
 		return s.replace(old, s.nested.format(v.Array, v.I32[i]))
 	}
@@ -84,7 +89,7 @@ func (w *Worker) plainWords(v *key.Values, operand int) ([]uint64, error) {
 		for i, f := range v.F64 {
 			w.wordBuf[i] = math.Float64bits(f)
 		}
-	case key.Text, key.Code8, key.Code16, key.Code32:
+	case key.Text, key.UUIDs, key.Code8, key.Code16, key.Code32:
 		return w.strings(operand).handles(v, w, operand)
 	case key.Nested:
 		return w.strings(operand).nestedHandles(v, w)

@@ -135,7 +135,7 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 		return w.wordBuf, nil
 	}
 	texts, copied := v.Texts(&w.strBuf), ""
-	if v.Dict == nil && w.operands[operand].Borrowed {
+	if v.Form == key.Text && w.operands[operand].Borrowed {
 		copied = strings.Join(texts, "")
 		if len(texts) == 1 {
 			copied = strings.Clone(copied)

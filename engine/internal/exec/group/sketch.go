@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // sketch estimates the number of distinct values. Up to 192 values, it has the set of their hashes
@@ -68,6 +69,12 @@ func (w *Worker) hashes(v *key.Values) []uint64 {
 	case v.Form == key.Text:
 		for i, s := range v.Str {
 			h[i] = max(1, xxh3.HashString(s))
+		}
+	case v.Form == key.UUIDs:
+		w.textBuf = key.Resize(w.textBuf, v.N*kernel.UUIDText)
+		kernel.FormatUUIDs(w.textBuf, v.IDs)
+		for i := range h {
+			h[i] = max(1, xxh3.Hash(w.textBuf[i*kernel.UUIDText:][:kernel.UUIDText]))
 		}
 	case v.Form == key.Float64:
 		for i, f := range v.F64 {

@@ -63,6 +63,7 @@ type Worker struct {
 	positionBuf []uint64
 	codeBuf     []uint32
 	strBuf      []string
+	textBuf     []byte
 	hotBuf      []uint64
 	hotInts     []int64
 	hotShorts   []int16

@@ -66,6 +66,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	build, _ := Sides(j.node)
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
+	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && plan.Rows(j.node) >= 3*float64(n) }
 	g, ctx := task.WithContext(ctx)
 	g.SetLimit(j.threads)
 	for i, f := range fields {
@@ -73,9 +74,14 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 			if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
 				return nil
 			}
+			if f.Type == column.String && !wantsCodes() {
+				if arrays[i] = vector.GatherUUIDs(all, i); arrays[i] != nil {
+					return nil
+				}
+			}
 			var err error
 			arrays[i], vecs[i], err = vector.Gather(all, i, f.Type, ctx.Err)
-			if vecs[i] != nil && n > 0 && n <= maxDictRows && vecs[i].TextLen() <= 64*maxDictRows && plan.Rows(j.node) >= 3*float64(n) {
+			if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= 64*maxDictRows {
 				arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
 			}
 			return err

@@ -129,4 +129,9 @@ func (c *Component) strings(codes []uint64, out *vector.Vec) {
 			out.Str[r] = c.ids.value(uint32(code - base))
 		}
 	}
+	for r := 0; c.ids.binary && r < len(codes); r++ {
+		if binary := out.Str[r]; len(binary) >= kernel.UUIDBytes {
+			out.Str[r] = stringOf(appendText(out.Allocate(max(len(binary), kernel.UUIDText))[:0], binary))
+		}
+	}
 }

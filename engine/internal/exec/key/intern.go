@@ -37,6 +37,9 @@ type stringIDs struct {
 	// If complete is true, a string without an id gets unknownID, and is not interned. No worker
 	// may be using the stringIDs when this changes.
 	complete bool
+	// These are set when the table is seeded: see uuids.go.
+	binary      bool
+	binaryCodes []string // for the strings of the base dictionary
 
 	// growing is held for reading while a batch is looked up and inserted, and for writing to
 	// replace slots and pages.
@@ -104,11 +107,14 @@ func prefetch(slots, hashes []uint64) {
 	}
 }
 
-// value returns the string with an id.
+// value returns the string with an id, as the table has it.
 func (s *stringIDs) value(id uint32) string {
 	if id >= s.codes {
 		id -= s.codes
 		return s.pages[id/pageIDs][id%pageIDs]
+	}
+	if s.binary {
+		return s.binaryCodes[id]
 	}
 	return s.latest.Value(id)
 }
@@ -165,9 +171,9 @@ func (s *stringIDs) translation(d *column.Dict, memory *Account) ([]uint32, erro
 }
 
 // seed returns when the table has the strings of the base dictionary. All workers that call it
-// share the work.
-func (s *stringIDs) seed(memory *Account) error {
-	if err := s.beginSeed(memory); err != nil {
+// share the work, and the first one decides whether it is binary.
+func (s *stringIDs) seed(memory *Account, binary bool) error {
+	if err := s.beginSeed(memory, binary); err != nil {
 		return err
 	}
 	for n := int(s.known()); ; {
@@ -181,7 +187,7 @@ func (s *stringIDs) seed(memory *Account) error {
 	}
 }
 
-func (s *stringIDs) beginSeed(memory *Account) error {
+func (s *stringIDs) beginSeed(memory *Account, binary bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.seeded {
@@ -189,6 +195,11 @@ func (s *stringIDs) beginSeed(memory *Account) error {
 	}
 	if err := s.resize(2*int(s.known())+8*pageIDs, memory); err != nil {
 		return err
+	}
+	if binary {
+		if err := s.makeBinary(memory); err != nil {
+			return err
+		}
 	}
 	s.seeded = true
 	s.seeding.Add(int(s.known()))
@@ -201,7 +212,7 @@ func (s *stringIDs) insertCodes(lo, hi int) {
 	for ; lo < hi; lo += probeRows {
 		hashes := buf[:min(probeRows, hi-lo)]
 		for i := range hashes {
-			hashes[i] = hashString(s.latest.Value(uint32(lo + i)))
+			hashes[i] = hashString(s.value(uint32(lo + i)))
 		}
 		prefetch(s.slots, hashes)
 		for i, h := range hashes {

@@ -25,6 +25,10 @@ type internWorker struct {
 
 	whole, subset []uint32 // the ids of a batch, and of some of its rows: see Encoder.Subset
 
+	binary bool     // the strings of the batch are the bytes of UUIDs
+	others []string // see inOtherForm
+	text   []byte
+
 	buf, codes []uint32
 	some       []int32
 	missing    []int32
@@ -36,6 +40,10 @@ type internWorker struct {
 // any id. If copyStrings is true, strings must be copied to keep them.
 func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint32, error) {
 	w.buf, w.some = Resize(w.buf, v.N), Resize(w.some, v.N)
+	w.binary = v.Form == UUIDs
+	if w.binary {
+		return w.numberUUIDs(v.IDs, null, copyStrings)
+	}
 	if v.Dict != nil {
 		return w.translate(v, copyStrings)
 	}
@@ -125,10 +133,13 @@ func gatherIDs(ids, trans, codes []uint32) bool {
 func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
 	s := w.ids
 	if !w.seeded {
-		if err := s.seed(w.memory); err != nil {
+		if err := s.seed(w.memory, w.binary); err != nil {
 			return err
 		}
 		w.seeded = true
+	}
+	if w.binary != s.binary {
+		strs, copyStrings = w.inOtherForm(strs, rows), true
 	}
 	w.rows += len(rows)
 	s.growing.RLock()

@@ -94,11 +94,9 @@ func (o *Operand) Load(b *vector.Batch) error {
 		o.fromVec(b.Nested(o.col))
 		return nil
 	}
-	if a, lo, sel, ok := b.UUIDs(o.col); ok { // with Col, a batch that is kept would keep the strings
-		v := vector.Vec{Str: o.buf[0].str}
-		vector.Load(&v, a, lo, b.Len(), sel)
-		o.fromVec(&v)
-		o.buf[0].str, o.dense = v.Str, true
+	if a, lo, sel, ok := b.UUIDs(o.col); ok {
+		o.Borrowed, o.dense = true, sel == nil && !a.Reused
+		o.fromArray(a, lo, b.Len(), sel)
 		return nil
 	}
 	a, lo, sel, ok := b.Array(o.col)
@@ -160,6 +158,8 @@ func (o *Operand) fromArray(a *column.Array, lo, n int, sel []int32) {
 		v.Form, v.U16 = Code16, window(a.C16, lo, n, sel, &s.u16)
 	case column.Code32:
 		v.Form, v.U32 = Code32, window(a.C32, lo, n, sel, &s.u32)
+	case column.UUIDs:
+		v.Form, v.IDs = UUIDs, window(vector.UUIDsOf(a), lo, n, sel, &s.ids)
 	case column.Plain:
 		v.Form = Text
 		s.str = Resize(s.str, n)

@@ -3,6 +3,8 @@ package key
 import (
 	"encoding/binary"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 const (
@@ -46,12 +48,22 @@ func (w *internWorker) sift(strs []string, rows []int32) []int32 {
 
 func (s *sieve) fill(ids *stringIDs) {
 	s.bits = make([]uint64, 1<<sieveBits/64)
+	var other []byte
 	for id := range ids.span() {
 		if id < ids.known() || id >= uint64(ids.codes) {
-			bit := sieveBit(ids.value(uint32(id)))
-			s.bits[bit/64] |= 1 << (bit % 64)
+			str := ids.value(uint32(id))
+			s.add(str)
+			if ids.binary || len(str) == kernel.UUIDText { // a batch may have either form
+				other = appendOther(other[:0], str, ids.binary)
+				s.add(stringOf(other))
+			}
 		}
 	}
+}
+
+func (s *sieve) add(str string) {
+	bit := sieveBit(str)
+	s.bits[bit/64] |= 1 << (bit % 64)
 }
 
 func sieveBit(s string) uint64 {

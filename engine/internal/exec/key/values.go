@@ -2,6 +2,7 @@ package key
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -21,6 +22,7 @@ const (
 	Code32              // U32, codes of Dict
 	Text                // Str
 	Nested              // I32, rows of Array; see Operand.KeepsNested
+	UUIDs               // IDs
 )
 
 // Values has the values of an operand for the rows of a batch. If possible, they are the memory of
@@ -37,6 +39,7 @@ type Values struct {
 	U16  []uint16
 	U32  []uint32
 	Str  []string
+	IDs  []UUID
 	Dict *column.Dict
 
 	Array *column.Array
@@ -53,6 +56,7 @@ type Buffers struct {
 	u16 []uint16
 	u32 []uint32
 	str []string
+	ids []UUID
 }
 
 // Take returns the given rows of v, in the memory of s.
@@ -77,6 +81,8 @@ func (v *Values) Take(rows []int32, s *Buffers) Values {
 		w.U32 = pick(&s.u32, v.U32, rows)
 	case Text:
 		w.Str = pick(&s.str, v.Str, rows)
+	case UUIDs:
+		w.IDs = pick(&s.ids, v.IDs, rows)
 	}
 	return w
 }
@@ -146,12 +152,16 @@ func (v *Values) Code(i int) uint32 {
 	return v.U32[i]
 }
 
-// Texts returns STRING values as strings. If they are codes, it looks them up and returns buf.
+// Texts returns STRING values as strings. For other forms than Text, it returns buf.
 func (v *Values) Texts(buf *[]string) []string {
 	if v.Form == Text {
 		return v.Str
 	}
 	*buf = Resize(*buf, v.N)
+	if v.Form == UUIDs {
+		vector.FormatUUIDs(*buf, v.IDs)
+		return *buf
+	}
 	for i := range *buf {
 		(*buf)[i] = v.Dict.Value(v.Code(i))
 	}

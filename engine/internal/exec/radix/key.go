@@ -123,11 +123,14 @@ func CommonPrefix(rows []Entry, texts []string, known int) int {
 // wordBytes is the number of bytes of a string in its word.
 const wordBytes = 7
 
+// LongTextWord returns the TextWord of a string whose first eight bytes are head, big-endian.
+func LongTextWord(head uint64) uint64 { return head&^0xff | (wordBytes + 1) }
+
 // TextWord returns a word with the order of s: seven bytes, and then its length, or 8 if there are
 // more.
 func TextWord(s string) uint64 {
 	if len(s) > wordBytes {
-		return binary.BigEndian.Uint64([]byte(s[:8]))&^0xff | (wordBytes + 1)
+		return LongTextWord(binary.BigEndian.Uint64([]byte(s[:8])))
 	}
 	word := uint64(len(s))
 	for i := range len(s) {

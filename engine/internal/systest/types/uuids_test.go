@@ -12,6 +12,9 @@ import (
 // uuidRows are enough for a chunk to store the bytes of u.
 const uuidRows = "(SELECT id, IF(id % 9 = 5, NULL, MD5(id::TEXT)::UUID) AS u FROM RANGE(17000) r(id))"
 
+// otherTexts have strings that look like the bytes of the UUID $first, and like its text.
+const otherTexts = `SELECT UNNEST([$first, UPPER($first), UNHEX(MD5('1'))::TEXT, '', '16 bytes of text', 'a']) AS u`
+
 var uuidQueries = []string{
 	"SELECT * FROM $t WHERE u = $first",
 	"SELECT * FROM $t WHERE id % 1000 = 5 OR u IN ($second, $first, $zero)",
@@ -27,6 +30,12 @@ var uuidQueries = []string{
 	"SELECT MAX(b.u), SUM(b.id) FROM $t a JOIN $t b USING (u) JOIN texts c ON c.u = a.u::TEXT AND c.id = b.id",
 	"SELECT u, [u], {'f': u} FROM RANGE(20) r(i) LEFT JOIN $t ON id = 1000 * i",
 	"SELECT id, u, LAG(u) OVER (ORDER BY id) FROM $t QUALIFY RANK() OVER (ORDER BY u) % 4000 = 7",
+	"SELECT MIN(u), MAX(u), COUNT(DISTINCT u), APPROX_COUNT_DISTINCT(u), MAX(u, 2) FROM $t WHERE id % 7 > 0",
+	"SELECT u, COUNT(*) FROM (SELECT u::TEXT AS u FROM $t UNION ALL " + otherTexts + ") GROUP BY u",
+	"SELECT u, COUNT(*) FROM (" + otherTexts + " UNION ALL SELECT u::TEXT FROM $t) GROUP BY u",
+	"SELECT a.* FROM $t a JOIN (" + otherTexts + ") o ON a.u::TEXT = o.u",
+	"SELECT a.u, b.u FROM texts a FULL JOIN (FROM $t WHERE id % 50 < 2) b ON a.u = b.u::TEXT",
+	"SELECT SUM(a.id) FROM $t a JOIN $t b ON a.id = b.id - b.id % 3 WHERE a.u < b.u OR a.id < 99 AND NOT a.u <> b.u",
 	`WITH RECURSIVE r AS (SELECT * FROM $t WHERE id < 6 UNION ALL SELECT id + 9, u FROM r WHERE id < 9) FROM r`,
 }
 
