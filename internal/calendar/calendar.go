@@ -40,6 +40,23 @@ func Date(days int) (y, m, d int) {
 	return y, m, d
 }
 
+// Month returns the month of a day number, counted from January of the year 0, and the days since
+// its first one. Like FirstOf, it has no branch.
+func Month(days int) (month, since int) {
+	n := 4*uint64(days+daysBefore) + 3
+	product := 2939745 * (n%146097 | 3)
+	monthAndDay := 2141*(uint32(product)/(4*2939745)) + 197913
+	year := 100*(n/146097) + product>>32
+	return int(12*year) + int(monthAndDay>>16) - 1 - 12*yearsBefore, int(monthAndDay & 0xffff / 2141)
+}
+
+// FirstOf returns the day number with which such a month begins.
+func FirstOf(month int) int {
+	sinceMarch := uint32(month - 2 + 12*yearsBefore)
+	year, century := uint64(sinceMarch/12), uint64(sinceMarch/1200)
+	return int(1461*year/4-century+century/4) + int((979*(sinceMarch%12)+18)/32) - daysBefore
+}
+
 // Append appends the date of a day number from First to Last, as YYYY-MM-DD.
 func Append(dst []byte, days int) []byte {
 	y, m, d := Date(days)

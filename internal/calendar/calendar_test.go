@@ -12,5 +12,8 @@ func TestEveryDayIsThatOfGo(t *testing.T) {
 		if y, m, d := Date(days); y != year || m != int(month) || d != day || Day(y, m, d) != days {
 			t.Fatalf("day %d is %d-%d-%d, and that is day %d; want %d-%d-%d", days, y, m, d, Day(y, m, d), year, month, day)
 		}
+		if m, since := Month(days); m != 12*year+int(month)-1 || since != day-1 || FirstOf(m)+since != days {
+			t.Fatalf("day %d is %d after the start of month %d, which is day %d", days, since, m, FirstOf(m))
+		}
 	}
 }

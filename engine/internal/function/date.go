@@ -170,8 +170,23 @@ func dateTrunc(dst []byte, name, s string) ([]byte, error) {
 
 var nativeDateTrunc = withConstants(column.Int, []column.Type{column.String, column.Int}, func(texts []string) (Kernel, error) {
 	u, err := singleUnit(texts[0])
-	if u.months == 0 && u.micros <= day {
-		return mapInstants(1, func(micros int64) int64 { return micros - (micros-firstMicro)%u.micros }), err
+	if u.months > 0 {
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			for i, micros := range args[1].Int[:len(out.Int)] {
+				month, _ := calendar.Month(dayOf(micros))
+				out.Int[i] = int64(calendar.FirstOf(month-int(uint32(month)%uint32(u.months)))) * day
+			}
+			return nil
+		}, err
+	}
+	if u.micros > 1 && u.micros <= day {
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			kernel.DivideDown(out.Int, args[1].Int[:len(out.Int)], firstMicro, lastMicro, u.micros)
+			for i := range out.Int {
+				out.Int[i] *= u.micros
+			}
+			return nil
+		}, err
 	}
 	return mapInstants(1, func(micros int64) int64 { return u.start(ofEpoch(micros)).sinceEpoch() }), err
 })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
@@ -93,6 +94,9 @@ func shiftKernel(time, amount int, u unit, sign int64) Kernel {
 				return nil
 			}
 		}
+		if u.months > 0 && shiftByMonths(out.Int, in, by.Int, sign*u.months) {
+			return nil
+		}
 		return eachInstant(out, func(i int) (int64, bool) {
 			iv, ok := u.times(by.Int[i])
 			return move(in[i], iv, ok)
@@ -115,6 +119,26 @@ func shiftWithinRange(dst, src, counts []int64, step, most int64) bool {
 	}
 	lo, hi := kernel.MinMax(dst)
 	return lo >= firstMicro && hi <= lastMicro
+}
+
+// shiftByMonths is shiftWithinRange for a step of months.
+func shiftByMonths(dst, src, counts []int64, step int64) bool {
+	const shortestMonth = 28
+	src, counts = src[:len(dst)], counts[:len(dst)]
+	for i, micros := range src {
+		days := dayOf(micros)
+		month, since := calendar.Month(days)
+		month += int(counts[i] * step)
+		if uint64(counts[i]+maxMonths) > 2*maxMonths || uint(month) >= maxMonths {
+			return false
+		}
+		moved := calendar.FirstOf(month) + since
+		if since >= shortestMonth {
+			moved = min(moved, calendar.FirstOf(month+1)-1)
+		}
+		dst[i] = micros + int64(moved-days)*day
+	}
+	return true
 }
 
 // shiftEachDay sets dst to the moved times of src, and calls move only once for each day. It

@@ -222,14 +222,12 @@ func (m dateTime) addMicros(n int64) dateTime {
 // addMonths returns m moved by n months. If the new month does not have the day, the result is the
 // last day of this month.
 func (m dateTime) addMonths(n int) dateTime {
-	y, mon, d := calendar.Date(m.days)
-	at := y*12 + mon - 1 + n
-	if at < 0 || at >= 10000*12 {
+	month, since := calendar.Month(m.days)
+	if month += n; month < 0 || month >= maxMonths {
 		m.days = calendar.Last + 1
 		return m
 	}
-	y, mon = at/12, at%12+1
-	m.days = calendar.Day(y, mon, min(d, calendar.DaysInMonth(y, mon)))
+	m.days = min(calendar.FirstOf(month)+since, calendar.FirstOf(month+1)-1)
 	return m
 }
 

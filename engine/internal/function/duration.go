@@ -178,6 +178,18 @@ func partOfLeaves(texts []string) (Kernel, error) {
 	}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		months, days, micros := args[0].Int, args[1].Int, args[2].Int
+		if areSmall(months, 16) && areSmall(days, 16) && areSmall(micros, 56) {
+			switch texts[3] {
+			case MonthsPart:
+				copy(out.Int, months)
+				return nil
+			case FixedPart:
+				for i := range out.Int {
+					out.Int[i] = days[i]*day + micros[i]
+				}
+				return nil
+			}
+		}
 		for i := range out.Int {
 			iv := times.Interval{Months: int32(months[i]), Days: int32(days[i]), Micros: micros[i]}
 			out.Int[i] = part(iv)
@@ -190,6 +202,12 @@ func partOfLeaves(texts []string) (Kernel, error) {
 		}
 		return nil
 	}, nil
+}
+
+// areSmall reports whether all numbers, at least one, have at most some bits beside their sign.
+func areSmall(numbers []int64, bits int) bool {
+	lo, hi := kernel.MinMax(numbers)
+	return max(^lo, hi)>>bits == 0
 }
 
 // partsFit reports whether all intervalParts of iv fit an INT.

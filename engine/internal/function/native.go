@@ -28,6 +28,9 @@ const (
 	lastMicro  = (calendar.Last+1)*day - 1
 )
 
+// dayOf returns the day number of such a microsecond.
+func dayOf(micros int64) int { return int(uint64(micros-firstMicro)/day) + calendar.First }
+
 func init() {
 	for _, f := range all {
 		addNative(f)
