@@ -78,7 +78,8 @@ func formOf(text string) Form {
 
 // formOf returns the code of a form of s that writes t as text, or -1.
 func (s *Scale) formOf(t Time, text string) int {
-	return slices.IndexFunc(s.Forms, func(f Form) bool { return string(f.Append(nil, t)) == text })
+	var b [48]byte
+	return slices.IndexFunc(s.Forms, func(f Form) bool { return string(f.Append(b[:0], t)) == text })
 }
 
 // Find returns the number and the code for which AppendText appends text. ok is false if s lacks

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -152,6 +153,17 @@ func (s *Scale) First() int64 { return s.Lo - int64(len(s.Below)) }
 
 // Last returns the greatest number.
 func (s *Scale) Last() int64 { return s.Hi + int64(len(s.Above)) }
+
+// CodeBits returns the number of bits that the code of a form needs.
+func (s *Scale) CodeBits() int64 { return int64(bits.Len(uint(len(s.Forms) - 1))) }
+
+// Pack returns a number and the code of its form as one number.
+func (s *Scale) Pack(n int64, code int) int64 {
+	if len(s.Forms) == 1 {
+		return n
+	}
+	return (n-s.First())<<s.CodeBits() + int64(code)
+}
 
 // IsShort reports whether s, which may be nil, has so few numbers that a table can list them all.
 func (s *Scale) IsShort() bool { return s != nil && s.Last()-s.First() < 1<<18 }

@@ -21,6 +21,8 @@ type fileCursor struct {
 	decoders map[int]*parquet.Decoder // by column
 	coded    []int                    // see PreferCodes
 	lost     loss.Tally               // of the current read
+
+	intervals parquet.Intervals
 }
 
 // shortString is the mean length up to which strings find their codes in a dictionary with one
@@ -105,7 +107,7 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	d := r.decoders[col]
 	if d == nil {
 		d = parquet.NewDecoder()
-		d.KeepsUUIDs = true
+		d.KeepsUUIDs, d.Intervals = true, &r.intervals
 		r.decoders[col] = d
 	}
 	if col >= r.file.width {
@@ -114,7 +116,7 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	keys := slices.Contains(r.coded, col)
 	d.Shared, d.ShareAll = c.dict, (r.caches || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
-	hasStrings := a != nil && (a.Dict != nil || a.Layout == column.Plain || a.Layout == column.UUIDs)
+	hasStrings := a != nil && (a.Dict != nil || a.Layout == column.Plain || a.Layout == column.UUIDs && keys)
 	if hasStrings && !d.ShareAll && rows == nil && (r.caches || keys && isShort(a)) {
 		isSmall := r.file.rows <= 2*column.ChunkRows && a.Layout != column.UUIDs
 		c.judged.Do(func() { c.repeats.Store(isSmall || repeats(a)) })

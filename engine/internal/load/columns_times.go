@@ -31,16 +31,31 @@ var (
 // formatting and parsing one.
 const maxPassColumns = 16
 
+// AllowsPass reports whether reading a column once more costs less than parsing its times.
+func (f *ColumnFile) AllowsPass(ctx context.Context) bool {
+	fetchesTwice := objstore.Is(f.name) && !CachePolicyOf(ctx).KeepColumns
+	return format.ColumnsPerRead(f.Reader) <= maxPassColumns && !fetchesTwice
+}
+
+// FileOf returns the ColumnFile that t is, also after WithTimes, or else nil.
+func FileOf(t plan.Table) *ColumnFile {
+	if timed, ok := t.(*timedFile); ok {
+		return timed.ColumnFile
+	}
+	f, _ := t.(*ColumnFile)
+	return f
+}
+
 // WithTimes returns f as a table in which those of cols have a times.Scale that lack one only for
-// want of statistics. It reads them once for that, on some threads. It returns nil if there are
-// none, or if that would not pay.
+// want of statistics. It reads the chunks that lack them, on some threads. It returns nil if there
+// are none, or if that would not pay.
 func (f *ColumnFile) WithTimes(ctx context.Context, cols []int, workers int) plan.Table {
 	t := &timedFile{f, map[int][]column.Stats{}}
 	for _, col := range cols {
 		if col >= len(f.Fields()) || f.TimeUnit(col) == 0 || plan.ScaleOf(f, col) != nil {
 			continue
 		}
-		if format.ColumnsPerRead(f.Reader) > maxPassColumns || objstore.Is(f.name) && !CachePolicyOf(ctx).KeepColumns {
+		if !f.AllowsPass(ctx) {
 			return nil
 		}
 		if t.stats[col] = f.timeStats(ctx, col, workers); t.stats[col] == nil || plan.ScaleOf(t, col) == nil {
@@ -79,6 +94,9 @@ func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.S
 			cursor := f.Cursor(ctx)
 			defer cursor.Close()
 			for chunk := int(next.Add(1) - 1); chunk < len(stats); chunk = int(next.Add(1) - 1) {
+				if stats[chunk] = f.ChunkStats(chunk, col); stats[chunk].Times != nil {
+					continue
+				}
 				a, err := cursor.Read(ctx, chunk, f.width+col, nil)
 				if err != nil {
 					return err
@@ -99,8 +117,8 @@ func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.S
 }
 
 // source returns the column of the ColumnFile that t reads for one of its own.
-func (t *timedFile) source(col int) int {
-	if t.stats[col] != nil {
+func (t *timedFile) source(chunk, col int) int {
+	if t.stats[col] != nil && t.ColumnFile.ChunkStats(chunk, col).Times == nil {
 		return t.width + col
 	}
 	return col
@@ -113,10 +131,12 @@ func (t *timedFile) ChunkStats(chunk, col int) column.Stats {
 	return t.ColumnFile.ChunkStats(chunk, col)
 }
 
-func (t *timedFile) Cached(chunk, col int) bool { return t.ColumnFile.Cached(chunk, t.source(col)) }
+func (t *timedFile) Cached(chunk, col int) bool {
+	return t.ColumnFile.Cached(chunk, t.source(chunk, col))
+}
 
 func (t *timedFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
-	return t.ColumnFile.Column(ctx, chunk, t.source(col))
+	return t.ColumnFile.Column(ctx, chunk, t.source(chunk, col))
 }
 
 func (t *timedFile) Cursor(ctx context.Context) column.Cursor {
@@ -130,5 +150,5 @@ type timedCursor struct {
 }
 
 func (c timedCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
-	return c.fileCursor.Read(ctx, chunk, c.table.source(col), rows)
+	return c.fileCursor.Read(ctx, chunk, c.table.source(chunk, col), rows)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
@@ -49,9 +50,8 @@ func (l *Lists) open(v, out *vector.Vec, layout column.Layout) error {
 		l.Keys = l.of.Children[0]
 	}
 	l.Start, l.End = slices.Grow(l.Start[:0], n)[:n], slices.Grow(l.End[:0], n)[:n]
-	for i, row := range l.rows {
-		l.Start[i], l.End[i] = l.of.Off[row], l.of.Off[row+1]
-	}
+	kernel.Gather(l.Start, l.of.Off, l.rows)
+	kernel.Gather(l.End, l.of.Off[1:], l.rows)
 	l.Skip(v.Null)
 	return nil
 }

@@ -27,7 +27,7 @@ func (n *node) convert(v *values) error {
 		}
 	case n.logical == timeOfDay:
 		v.clockMicros(n.unit)
-	case n.logical == interval && n.numbers != 0:
+	case n.isIntervalPart():
 		v.partOfIntervals(n.intervalPart)
 	case n.kind == int96s && n.numbers != 0:
 		return v.countInt96s(n.numbers)

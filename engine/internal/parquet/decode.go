@@ -150,9 +150,11 @@ func (v *values) plain(kind physical, length int, b []byte, skip, n int) bool {
 		return v.strings(b, skip, n)
 	default:
 		v.text = b
-		for i := range n {
-			v.add(i*size, (i+1)*size)
+		start, end := resize(v.start, n), resize(v.end, n)
+		for i := range start {
+			start[i], end[i] = uint32(i*size), uint32((i+1)*size)
 		}
+		v.start, v.end = start, end
 	}
 	return true
 }

@@ -25,6 +25,8 @@ type Decoder struct {
 	ShareAll bool
 	// KeepsUUIDs lets Decode return the layout column.UUIDs, unless ShareAll is set.
 	KeepsUUIDs bool
+	// Intervals, if not nil, is shared by the Decoders of one goroutine.
+	Intervals *Intervals
 	// Sieve and Rows are memory for a caller that leaves out deleted rows.
 	Sieve column.Sieve
 	Rows  []int32
@@ -67,7 +69,7 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 func (d *Decoder) Close() {
 	d.drop()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
-	d.KeepsUUIDs = false
+	d.KeepsUUIDs, d.Intervals = false, nil
 	decoders.Put(d)
 }
 
@@ -77,6 +79,8 @@ func (d *Decoder) Close() {
 func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
 	if n := f.columns[col]; n.isNested() {
 		return f.decodeNested(ctx, d, chunk, n, rows)
+	} else if n.isIntervalPart() && d.Intervals != nil && rows == nil {
+		return f.decodeIntervalPart(ctx, d, chunk, col)
 	} else if n.temporal() {
 		if s := f.ChunkStats(chunk, col); s.Times != nil {
 			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
@@ -147,6 +151,9 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 		if numbers != 0 {
 			n = new(*n)
 			n.numbers = numbers
+		}
+		if numbers == storedBytes {
+			n.numbers, n.logical = 0, 0
 		}
 		d.begin(to, n)
 		d.open(f, n, p.group)

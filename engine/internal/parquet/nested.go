@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -168,6 +169,22 @@ func (r *nestedReader) mostRows(in slots) int {
 
 // values returns a row of a leaf for each of its slots, and notes its levels.
 func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*column.Array, error) {
+	if unit := leaf.storedUnit(); unit != 0 && leaf.kind != int96s {
+		numbers := new(*leaf)
+		numbers.numbers = unit
+		a, err := r.decode(ctx, numbers, in)
+		if err != nil || a.N == 0 {
+			return a, err
+		}
+		if a = typetext.TimeArray(a, unit); a != nil && !a.AllNull() {
+			return a, nil
+		}
+	}
+	return r.decode(ctx, leaf, in)
+}
+
+// decode is values, but the type of leaf decides whether times are strings or INTs.
+func (r *nestedReader) decode(ctx context.Context, leaf *node, in slots) (*column.Array, error) {
 	d := NewDecoder()
 	defer d.Close()
 	d.scratch = r.scratch
@@ -193,7 +210,7 @@ func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*colum
 	}
 	d.dropDefsUnlessNull()
 	d.lost = r.lost
-	a := d.array(false).Owned()
+	a := d.ownArray()
 	r.lost = d.lost
 	a.JSON = a.Type == column.String && n.mayBeWide()
 	if n.leafType().Sub == collate.Blob && !isText(a) {
@@ -202,6 +219,16 @@ func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*colum
 		return nested.BlobChild(&bytes), nil
 	}
 	return a, nil
+}
+
+// ownArray returns the rows of d in memory that d does not use again.
+func (d *Decoder) ownArray() *column.Array {
+	a := d.array(false)
+	if a.Type != column.Int || a.Size() < 6*int64(cap(d.narrow)) { // less than 3/4 of it is used
+		return a.Owned()
+	}
+	a.Valid, a.Reused, d.narrow = slices.Clone(a.Valid), false, nil
+	return a
 }
 
 // isText reports whether all strings of a are their own collate.BlobText.

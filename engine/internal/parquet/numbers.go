@@ -16,9 +16,15 @@ import (
 func (f *File) TimeUnit(col int) times.Unit { return f.columns[col].timeUnit() }
 
 func (n *node) timeUnit() times.Unit {
-	switch {
-	case !n.flat() || n.take != 0:
+	if !n.flat() || n.take != 0 {
 		return 0
+	}
+	return n.storedUnit()
+}
+
+// storedUnit is timeUnit for any leaf.
+func (n *node) storedUnit() times.Unit {
+	switch {
 	case n.kind == int96s:
 		return times.Nano
 	case n.logical == date:

@@ -1,10 +1,12 @@
 package parquet
 
 import (
+	"context"
 	"encoding/binary"
 	"math"
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -54,9 +56,52 @@ func (v *values) clockMicros(digits int) {
 // partOfIntervals makes numbers of intervals: their months, days or microseconds, for the part 0, 1
 // or 2.
 func (v *values) partOfIntervals(part int) {
-	numbers, factor := v.makeInts(len(v.start)), [...]int64{1, 1, 1000}[part]
+	numbers, factor := v.makeInts(len(v.start)), intervalFactors[part]
 	for i, at := range v.start {
 		numbers[i] = factor * int64(binary.LittleEndian.Uint32(v.text[int(at)+4*part:]))
 	}
 	v.start, v.end = v.start[:0], v.end[:0]
+}
+
+// intervalFactors turn the three stored numbers of an interval into those of its leaves.
+var intervalFactors = [...]int64{1, 1, 1000}
+
+func (n *node) isIntervalPart() bool { return n.logical == interval && n.numbers != 0 }
+
+// storedBytes, in the place of a unit, reads the values of a column without converting them.
+const storedBytes times.Unit = -1
+
+// Intervals keeps a chunk of intervals, so that it is uncompressed once for its three leaves.
+type Intervals struct {
+	file        *File
+	chunk, leaf int
+	stored      []byte // of the rows that are not NULL
+	defs        []uint32
+}
+
+// decodeIntervalPart is Decode for all rows of such a leaf.
+func (f *File) decodeIntervalPart(ctx context.Context, d *Decoder, chunk, col int) (*column.Array, error) {
+	n, last := f.columns[col], d.Intervals
+	if last.file != f || last.chunk != chunk || last.leaf != n.leaf {
+		err := f.read(ctx, d, chunk, col, nil, storedBytes, func() {
+			d.expand()
+			*last, d.text = Intervals{f, chunk, n.leaf, d.text, append(last.defs[:0], d.defs...)}, last.stored
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	const size = 4 * len(intervalFactors)
+	rows := f.chunks[chunk].n
+	numbers, factor, at := typed[int64](&d.narrow, rows), intervalFactors[n.intervalPart], 4*n.intervalPart
+	for i := range len(last.stored) / size {
+		numbers[i] = factor * int64(binary.LittleEndian.Uint32(last.stored[i*size+at:]))
+	}
+	var valid []byte
+	if len(last.defs) > 0 {
+		valid = ones(&d.valid, last.defs)
+	}
+	a := column.NarrowInts(spread(numbers, last.defs, 0), valid)
+	a.Transient, a.Reused = true, true
+	return a, nil
 }

@@ -412,6 +412,8 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()
+	case function.TimeAtPath, function.TimesOfElements:
+		return storedTimesString(c)
 	case function.AgePart:
 		return "EXTRACT(" + constAt(c, 2).Str + " FROM AGE(" + list(c.Args[:2]) + "))"
 	case function.IntervalPart, function.PartOfLeaves:

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"math"
-	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -307,14 +306,14 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 	}
 }
 
-// pack returns the number and the code of t in one INT, or nil if they do not fit.
+// pack returns times.Scale.Pack of the number and the code of t, or nil if they do not fit.
 func (t scaled) pack() Expr {
 	if t.code == nil {
 		return t.n
-	} else if t.Last()-t.First() >= math.MaxInt64>>t.codeBits() {
+	} else if t.Last()-t.First() >= math.MaxInt64>>t.CodeBits() {
 		return nil
 	}
-	return implicit("+", implicit("*", implicit("-", t.n, integer(t.First())), integer(1<<t.codeBits())), t.code)
+	return implicit("+", implicit("*", implicit("-", t.n, integer(t.First())), integer(1<<t.CodeBits())), t.code)
 }
 
 // unpack is the inverse of pack, for the scale of t.
@@ -322,11 +321,9 @@ func (t scaled) unpack(x Expr) scaled {
 	if t.code == nil {
 		return scaled{Scale: t.Scale, n: x}
 	}
-	n := implicit("+", implicit(">>", x, integer(t.codeBits())), integer(t.First()))
-	return scaled{Scale: t.Scale, n: n, code: operator("&", x, integer(1<<t.codeBits()-1))}
+	n := implicit("+", implicit(">>", x, integer(t.CodeBits())), integer(t.First()))
+	return scaled{Scale: t.Scale, n: n, code: operator("&", x, integer(1<<t.CodeBits()-1))}
 }
-
-func (t scaled) codeBits() int64 { return int64(bits.Len(uint(len(t.Forms) - 1))) }
 
 // implicit is operator for a step that plans and warnings do not show.
 func implicit(name string, x, y Expr) Expr {

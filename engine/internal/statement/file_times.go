@@ -67,23 +67,25 @@ func eachWholeScan(n plan.Node, limited bool, visit func(*plan.Scan)) {
 }
 
 // muchReadTimes returns the columns of dates and timestamps that a scan of f reads as strings, in
-// at least about an eighth of its rows.
+// many rows.
 func muchReadTimes(f *load.ColumnFile, s *plan.Scan) (cols []int) {
-	const share = 8
 	for i, field := range s.Fields() {
-		if field.Type != column.String || f.TimeUnit(s.Cols[i]) == 0 {
-			continue
-		}
-		rows := plan.Rows(s)
-		if s.Filter != nil && uses(s.Filter, i) {
-			kept, _ := plan.Candidates(s)
-			rows = float64(s.Within(kept).Rows())
-		}
-		if share*rows >= float64(f.Rows()) {
+		if field.Type == column.String && f.TimeUnit(s.Cols[i]) != 0 && isMuchRead(s, i) {
 			cols = append(cols, s.Cols[i])
 		}
 	}
 	return cols
+}
+
+// isMuchRead reports whether s reads its column i in at least about an eighth of the table's rows.
+func isMuchRead(s *plan.Scan, i int) bool {
+	const share = 8
+	rows := plan.Rows(s)
+	if s.Filter != nil && uses(s.Filter, i) {
+		kept, _ := plan.Candidates(s)
+		rows = float64(s.Within(kept).Rows())
+	}
+	return share*rows >= float64(s.Table.Rows())
 }
 
 // uses reports whether an expression has the column with an index.

@@ -167,6 +167,9 @@ func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 	}
 	optimized := plan.OptimizeWith(n, sample)
 	if timed := c.withFileTimes(ctx, n, optimized); timed != nil {
+		n, optimized = timed, plan.OptimizeWith(timed, sample)
+	}
+	if timed := c.withListTimes(ctx, n, optimized); timed != nil {
 		optimized = plan.OptimizeWith(timed, sample)
 	}
 	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
