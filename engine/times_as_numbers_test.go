@@ -55,13 +55,14 @@ func TestRareTimesAreComputedAsNumbers(t *testing.T) {
 func TestTimesInStoredListsAreComputedAsNumbers(t *testing.T) {
 	e, file := OpenEngine(t, Options{Threads: 2}), "'"+filepath.Join(t.TempDir(), "t.parquet")+"'"
 	Core(e).ChunkRows = 0
-	QueryAll(t, e, `CREATE TABLE made AS SELECT i, IF(i % 11 = 0, NULL, [a, b, a][:i % 4]) AS l,
-		[{'at': a, 'n': i, 'days': [DATE(b)]}, NULL, {'at': b, 'n': 0, 'days': []}] AS events, {'at': a, 'all': [b]} AS s
+	QueryAll(t, e, `CREATE TABLE made AS SELECT i, IF(i % 11 = 0, NULL, [a, b, a][1:(i % 4)]) AS l,
+		[{'at': a, 'n': i, 'days': [DATE(b)]}, NULL, {'at': b, 'n': 0, 'days': [DATE(a)]}] AS events,
+		{'at': a, 'all': [b]} AS s
 		FROM (SELECT i, MAKE_TIMESTAMP(1700000000000000 + i * 7919250000) AS a,
 			CASE WHEN i = 6 THEN 'infinity' WHEN i % 7 > 0 THEN a + INTERVAL (i) MINUTE END AS b FROM RANGE(2000) r(i))`)
 	QueryAll(t, e, "COPY made TO "+file+" WITH (typed)")
 	QueryAll(t, e, "CREATE TABLE changed AS FROM made")
-	QueryAll(t, e, `INSERT INTO changed (i, l) VALUES (-1, '[ "1999-01-01T10:00:00+02:00" ]'), (-2, '[]')`)
+	QueryAll(t, e, `INSERT INTO changed (i, l) VALUES (-1, '[ "1999-01-01 10:00:00+02:00" ]'), (-2, '[]')`)
 	QueryAll(t, e, "DELETE FROM changed WHERE i % 100 = 9")
 	for _, q := range []string{
 		"SELECT i, UNNEST(l) AS x FROM $",

@@ -40,8 +40,11 @@ func (s *UUIDSet) Has(id *[UUIDBytes]byte) bool { return *s.slotOf(id, hashOfUUI
 // Add adds ids, and sets numbers to theirs. Those that are null, which may be empty, get 0.
 func (s *UUIDSet) Add(numbers []uint32, ids [][UUIDBytes]byte, null []bool) {
 	s.Grow(len(ids))
-	for i := range ids { // only loads the slots, so that the cache misses overlap
+	for i := range ids { // these two loops only load, so that the cache misses overlap
 		numbers[i] = uint32(s.slots[hashOfUUID(&ids[i])>>(s.shift&63)])
+	}
+	for i, all := 0, s.All[:cap(s.All)]; i < len(ids); i++ {
+		numbers[i] = uint32(all[numbers[i]-min(numbers[i], 1)][0])
 	}
 	for i := range ids {
 		if len(null) > 0 && null[i] {

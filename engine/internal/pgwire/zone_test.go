@@ -38,3 +38,21 @@ func TestTheZoneOfALoginHoldsForParametersResultsAndCopy(t *testing.T) {
 	run("RESET TimeZone", "")
 	run("SHOW TimeZone", "America/Denver")
 }
+
+func TestAForeignOffsetInATimestampParameterGivesAWarning(t *testing.T) {
+	config, err := pgconn.ParseConfig(strictNode(t).url("") + "&TimeZone=America/Denver")
+	must(t, err)
+	notices := 0
+	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) { notices++ }
+	c, err := pgconn.ConnectConfig(t.Context(), config)
+	must(t, err)
+	defer c.Close(t.Context())
+	for offset, want := range map[string]int{"": 0, "Z": 0, "-07": 0, "-06": 1} {
+		notices = 0
+		params := [][]byte{[]byte("2024-01-01 10:00:00" + offset)}
+		must(t, c.ExecParams(t.Context(), "SELECT $1::timestamp", params, nil, nil, nil).Read().Err)
+		if notices != want {
+			t.Errorf("the offset %q gives %d warnings, want %d", offset, notices, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"unsafe"
 	"weak"
 
 	"github.com/eau2db/eau2/column"
@@ -49,16 +50,18 @@ type stringIDs struct {
 	// at its strings.
 	slots []uint64
 	pages []*[pageIDs]string // the strings with the ids from codes on
+	uuids []*[pageIDs]UUID   // in place of the pages that are nil, in a binary table
 	taken atomic.Int64       // pages that workers have taken; changed under mu
 
 	nextCode atomic.Int64   // the first code of latest that no worker has begun to insert
 	seeding  sync.WaitGroup // counts the codes that are not inserted yet
 
-	mu     sync.Mutex    // guards the fields below
-	latest *column.Dict  // baseDict, or a dictionary that extends it
-	seeded bool          // latest does not change any more
-	spare  []string      // memory for more pages
-	trans  []translation // the most recently used last
+	mu         sync.Mutex   // guards the fields below
+	latest     *column.Dict // baseDict, or a dictionary that extends it
+	seeded     bool         // latest does not change any more
+	spare      []string     // memory for more pages
+	spareUUIDs []UUID
+	trans      []translation // the most recently used last
 }
 
 // translation has the id plus 2 for each code of a dictionary, or 0 until a row has that code.
@@ -111,7 +114,10 @@ func prefetch(slots, hashes []uint64) {
 func (s *stringIDs) value(id uint32) string {
 	if id >= s.codes {
 		id -= s.codes
-		return s.pages[id/pageIDs][id%pageIDs]
+		if page := s.pages[id/pageIDs]; page != nil {
+			return page[id%pageIDs]
+		}
+		return unsafe.String(&s.uuids[id/pageIDs][id%pageIDs][0], len(UUID{}))
 	}
 	if s.binary {
 		return s.binaryCodes[id]
@@ -193,13 +199,13 @@ func (s *stringIDs) beginSeed(memory *Account, binary bool) error {
 	if s.seeded {
 		return nil
 	}
-	if err := s.resize(2*int(s.known())+8*pageIDs, memory); err != nil {
-		return err
-	}
 	if binary {
 		if err := s.makeBinary(memory); err != nil {
 			return err
 		}
+	}
+	if err := s.resize(2*int(s.known())+8*pageIDs, memory); err != nil {
+		return err
 	}
 	s.seeded = true
 	s.seeding.Add(int(s.known()))
@@ -228,7 +234,7 @@ func (s *stringIDs) insertCodes(lo, hi int) {
 
 // takePage returns the first of pageIDs ids that no string has, and makes room for them in the
 // table. The caller must not hold growing.
-func (s *stringIDs) takePage(memory *Account) (uint32, error) {
+func (s *stringIDs) takePage(memory *Account, ofUUIDs bool) (uint32, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	first, taken := s.issued(), int(s.taken.Load())
@@ -240,16 +246,31 @@ func (s *stringIDs) takePage(memory *Account) (uint32, error) {
 			return 0, err
 		}
 	}
-	if len(s.spare) == 0 {
-		n := min(taken/2+1, 1<<12) * pageIDs
-		if err := memory.Use(16 * int64(n)); err != nil {
-			return 0, err
-		}
-		s.spare = column.MakeHuge[string](n)
+	var err error
+	if ofUUIDs {
+		s.uuids[taken], err = newPage(&s.spareUUIDs, taken, memory)
+	} else {
+		s.pages[taken], err = newPage(&s.spare, taken, memory)
 	}
-	s.pages[taken], s.spare = (*[pageIDs]string)(s.spare), s.spare[pageIDs:]
+	if err != nil {
+		return 0, err
+	}
 	s.taken.Add(1)
 	return uint32(first), nil
+}
+
+// newPage cuts a page from spare, which it fills according to the number of pages so far.
+func newPage[T string | UUID](spare *[]T, taken int, memory *Account) (*[pageIDs]T, error) {
+	if len(*spare) == 0 {
+		n := min(taken/2+1, 1<<12) * pageIDs
+		if err := memory.Use(16 * int64(n)); err != nil {
+			return nil, err
+		}
+		*spare = column.MakeHuge[T](n)
+	}
+	page := (*[pageIDs]T)(*spare)
+	*spare = (*spare)[pageIDs:]
+	return page, nil
 }
 
 // resize moves the strings to a table of n slots.
@@ -274,5 +295,8 @@ func (s *stringIDs) resize(n int, memory *Account) error {
 	}
 	copy(pages, s.pages)
 	s.slots, s.pages = slots, pages
+	if s.binary {
+		s.uuids = append(s.uuids, make([]*[pageIDs]UUID, len(pages)-len(s.uuids))...)
+	}
 	return nil
 }

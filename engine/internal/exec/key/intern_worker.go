@@ -16,9 +16,11 @@ type internWorker struct {
 	memory    *Account
 	seeded    bool
 	sieve     sieve
-	next, end uint32 // the unused ids of its page
-	arena     []byte // free memory for copies of strings
-	copied    int    // bytes of all copies
+	next, end uint32    // the unused ids of its page
+	inline    bool      // that page has UUIDs
+	other     [2]uint32 // next and end of its page of the other sort
+	arena     []byte    // free memory for copies of strings
+	copied    int       // bytes of all copies
 
 	dict  *column.Dict // of the last batch with codes
 	trans []uint32     // the ids of its translation
@@ -42,7 +44,7 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 	w.buf, w.some = Resize(w.buf, v.N), Resize(w.some, v.N)
 	w.binary = v.Form == UUIDs
 	if w.binary {
-		return w.numberUUIDs(v.IDs, null, copyStrings)
+		return w.numberUUIDs(v.IDs, null)
 	}
 	if v.Dict != nil {
 		return w.translate(v, copyStrings)
@@ -226,6 +228,9 @@ func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []
 // complete.
 func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, error) {
 	s, kept := w.ids, false
+	if s.binary && w.inline != (len(str) == kernel.UUIDBytes) {
+		w.next, w.end, w.other, w.inline = w.other[0], w.other[1], [2]uint32{w.next, w.end}, !w.inline
+	}
 	for at := home(s.slots, h); ; {
 		var slot uint64
 		switch slot, at = probe(s.slots, at, h); {
@@ -260,7 +265,7 @@ func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, e
 func (w *internWorker) takePage() error {
 	w.ids.growing.RUnlock()
 	defer w.ids.growing.RLock()
-	first, err := w.ids.takePage(w.memory)
+	first, err := w.ids.takePage(w.memory, w.inline)
 	if err == nil {
 		w.next, w.end = first, first+pageIDs
 	}
@@ -269,7 +274,11 @@ func (w *internWorker) takePage() error {
 
 // keep makes str, or a copy, the string of the worker's next id.
 func (w *internWorker) keep(str string, copyString bool) error {
+	id := w.next - w.ids.codes
 	switch {
+	case w.inline:
+		w.ids.uuids[id/pageIDs][id%pageIDs] = *uuidIn(str)
+		return nil
 	case !copyString || str == "":
 		if err := w.memory.Use(int64(len(str))); err != nil {
 			return err
@@ -285,7 +294,6 @@ func (w *internWorker) keep(str string, copyString bool) error {
 		n := copy(w.arena, str)
 		str, w.arena, w.copied = unsafe.String(&w.arena[0], n), w.arena[n:], w.copied+n
 	}
-	id := w.next - w.ids.codes
 	w.ids.pages[id/pageIDs][id%pageIDs] = str
 	return nil
 }

@@ -95,7 +95,7 @@ func (o *Operand) Load(b *vector.Batch) error {
 		return nil
 	}
 	if a, lo, sel, ok := b.UUIDs(o.col); ok {
-		o.Borrowed, o.dense = true, sel == nil && !a.Reused
+		o.Borrowed, o.dense = true, false
 		o.fromArray(a, lo, b.Len(), sel)
 		return nil
 	}

@@ -15,6 +15,8 @@ type UUID = [kernel.UUIDBytes]byte
 
 func stringOf(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
+func uuidIn(binary string) *UUID { return (*UUID)(unsafe.Pointer(unsafe.StringData(binary))) }
+
 // appendBinary appends what a binary table has for a text.
 func appendBinary(dst []byte, text string) []byte {
 	var id UUID
@@ -37,7 +39,7 @@ func appendText(dst []byte, binary string) []byte {
 	}
 	at := len(dst)
 	dst = slices.Grow(dst, kernel.UUIDText)[:at+kernel.UUIDText]
-	kernel.FormatUUID((*[kernel.UUIDText]byte)(dst[at:]), (*UUID)(unsafe.Pointer(unsafe.StringData(binary))))
+	kernel.FormatUUID((*[kernel.UUIDText]byte)(dst[at:]), uuidIn(binary))
 	return dst
 }
 
@@ -63,7 +65,7 @@ func (s *stringIDs) makeBinary(memory *Account) error {
 }
 
 // numberUUIDs is numbers for the form UUIDs.
-func (w *internWorker) numberUUIDs(ids []UUID, null []bool, copyStrings bool) ([]uint32, error) {
+func (w *internWorker) numberUUIDs(ids []UUID, null []bool) ([]uint32, error) {
 	w.strs = Resize(w.strs, len(ids))
 	rows, strs := w.some, w.strs
 	for i := range ids {
@@ -73,7 +75,7 @@ func (w *internWorker) numberUUIDs(ids []UUID, null []bool, copyStrings bool) ([
 		rows = NotNull(rows, null)
 		w.some = rows
 	}
-	return w.buf, w.intern(w.buf, strs, w.sift(strs, rows), copyStrings)
+	return w.buf, w.intern(w.buf, strs, w.sift(strs, rows), true)
 }
 
 // inOtherForm returns strs with appendOther of some rows. It is valid until the next call.
