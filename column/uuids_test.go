@@ -105,7 +105,8 @@ func TestCopiedUUIDsShareTheirCodes(t *testing.T) {
 				b.AppendArray(want, 0, 100)
 				b.AppendArray(want, 100, want.N)
 				got := b.Finish()
-				if got.Dict = dict.Dict(); k == 0 && !dict.unindexed {
+				got.Dict = dict.Dict()
+				if k == 0 && !dict.unindexed {
 					t.Errorf("copy %d has hashed the strings of its first chunk", i)
 				}
 				for row := range want.N {

@@ -77,7 +77,8 @@ func (k *uuidMask) narrow(b *vector.Batch, m bitmap) {
 	only := kernel.WordsOfUUID(&k.ids[0])
 	for i := range b.Len() {
 		row, place := rowAt(lo, sel, i), 0
-		if id := vector.UUIDAt(a, row); len(k.ids) > 1 {
+		id := vector.UUIDAt(a, row)
+		if len(k.ids) > 1 {
 			place = int(bit64(k.set.Has(id)))
 		} else {
 			words := kernel.WordsOfUUID(id)
