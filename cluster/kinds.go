@@ -79,6 +79,13 @@ func (t *Table) Declaration(col int) collate.Declaration {
 	if d.Name == "" {
 		return d
 	}
+	if d.IsNested() && t.version != nil {
+		for i, p := range t.pieces() {
+			if at := t.version.positions[i][col]; at >= 0 {
+				d = d.WidenedBy(p.content.manifest.Declaration(at))
+			}
+		}
+	}
 	return d.Widened(t.statsOf(len(t.pieces()), col))
 }
 

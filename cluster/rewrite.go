@@ -53,6 +53,7 @@ func (c *copier) widen(segments *Table) {
 	for _, p := range segments.pieces() {
 		for col, d := range c.w.declared {
 			if own := p.Declaration(col); d.IsNested() && !d.Given && own.IsNested() {
+				c.w.declared[col] = d.WidenedBy(own)
 				c.w.declared[col].Kind = shapes.Widen(d.Type(), own.Type()).Kind
 			}
 		}

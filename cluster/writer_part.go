@@ -25,6 +25,7 @@ type sharedLoad struct {
 	// For Part.Buffer: see the fields of Writer.
 	Appends, First bool
 	Given          []bool
+	DeclaredNames  [][]byte `json:",omitempty"` // since protocol 8
 	Leaves         []shapes.Leaf
 }
 
@@ -71,6 +72,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	}
 	for _, d := range w.tableDeclared {
 		sh.Given = append(sh.Given, d.Given)
+		sh.DeclaredNames = append(sh.DeclaredNames, []byte(d.Name))
 	}
 	return json.Marshal(sh)
 }
@@ -151,8 +153,12 @@ func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq i
 	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}
-	for _, given := range p.share.Given {
-		w.tableDeclared = append(w.tableDeclared, collate.Declaration{Given: given})
+	for col, given := range p.share.Given {
+		d := collate.Declaration{Given: given}
+		if col < len(p.share.DeclaredNames) {
+			d.Name = string(p.share.DeclaredNames[col])
+		}
+		w.tableDeclared = append(w.tableDeclared, d)
 	}
 	return w
 }

@@ -3,7 +3,6 @@ package collate
 import (
 	"cmp"
 	"iter"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/match"
@@ -39,29 +38,11 @@ func (s Schema) OfResult() []Declaration {
 	all := s.Declarations()
 	for i := range all {
 		all[i].Given = !all[i].IsNested()
-		if _, _, narrow := s.Type(i).Definition().Range(); narrow {
+		if s.Type(i).IsNarrow() {
 			all[i].Name += widensMark
 		}
 	}
 	return all
-}
-
-// widensMark ends the Name of an integer that was not declared, but comes from a query.
-const widensMark = "+"
-
-// Widened returns d without a width that a query has given, if one of the chunks exceeds it.
-func (d Declaration) Widened(chunks iter.Seq[column.Stats]) Declaration {
-	if !strings.HasSuffix(d.Name, widensMark) {
-		return d
-	}
-	t := intIn(NoDomain).AsDeclared(d.Name)
-	for s := range chunks {
-		if s.Min.Valid && !(t.Holds(s.Min.Int) && t.Holds(s.Max.Int)) {
-			d.Name = ""
-			break
-		}
-	}
-	return d
 }
 
 // Decide returns the kind of a column. The values at the start of the chunks first decide whether

@@ -256,7 +256,14 @@ func (t Type) EncodeDomains() string {
 // Outside returns a value, or a part of a nested one, that is outside its domain, and its type. ok
 // is false if there is none.
 func (t *Tree) Outside(s string) (part string, of Type, ok bool) {
+	return t.outside(s, func(Type) bool { return true })
+}
+
+// outside is Outside for the scalars whose type counts.
+func (t *Tree) outside(s string, counts func(Type) bool) (part string, of Type, ok bool) {
 	switch {
+	case !t.IsNested() && !counts(t.Type):
+		return "", Type{}, false
 	case t.Domain == Enum:
 		_, isLabel := t.at[s]
 		return s, t.Type, !isLabel
@@ -273,14 +280,14 @@ func (t *Tree) Outside(s string) (part string, of Type, ok bool) {
 		if key != "" {
 			if i := t.Index(jsontext.Text(key)); i >= 0 {
 				inner = t.Parts[i]
-			} else if part, of, ok = t.Key.Outside(jsontext.Text(key)); ok {
+			} else if part, of, ok = t.Key.outside(jsontext.Text(key), counts); ok {
 				break
 			}
 		}
 		if value == "null" {
 			continue
 		}
-		if part, of, ok = inner.Outside(jsontext.Text(value)); ok {
+		if part, of, ok = inner.outside(jsontext.Text(value), counts); ok {
 			break
 		}
 	}

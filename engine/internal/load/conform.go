@@ -36,6 +36,7 @@ type conformer struct {
 
 	mu      sync.Mutex
 	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
+	wider   map[int]bool         // of the same columns: an integer is beyond its width
 	foreign map[int]bool         // by column: some chunk has shown another order of day and month
 	guessed map[int]bool         // some chunk has shown none, and was read in that of the table
 }
@@ -47,6 +48,7 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 		return nil
 	}
 	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
+	c.wider = map[int]bool{}
 	order, _ := times.ParseOrder(dates) // commit reports the error
 	for col, k := range c.Kinds {
 		if k.Of.IsTime() && order != 0 {
@@ -81,11 +83,8 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && !c.respells(t.Kind) || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
 			continue
 		}
-		if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
-			if col >= len(dicts) || dicts[col] == nil { // it comes from the name of a file
-				continue
-			}
-			a.Dict = dicts[col].Partial()
+		if !addDict(&a, col, dicts) {
+			continue
 		}
 		if t.Of == column.Amount && t.Point != 0 && from.Of == column.NoKind && a.Type == column.String {
 			from.Kind = otherSeparator(&a, t.Point)
@@ -127,8 +126,33 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		if c.isFloat32(col) && arrays[col].Type == column.Float {
 			arrays[col], err = c.float32Column(col, arrays[col])
 		}
+		if c.shapes[col] != nil && c.w.Declared(col).Name != "" {
+			c.noteWidths(col, *arrays[col], dicts)
+		}
 	}
 	return arrays, err
+}
+
+// addDict gives a column with codes its dictionary so far. It reports false if there is none, as for
+// values from the name of a file.
+func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
+	if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
+		if col >= len(dicts) || dicts[col] == nil {
+			return false
+		}
+		a.Dict = dicts[col].Partial()
+	}
+	return true
+}
+
+// noteWidths notes if nested values exceed the widths that a query has given their column.
+func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuilder) {
+	declared := collate.NewTree(c.Type(col).AsDeclared(c.w.Declared(col).Name))
+	if addDict(&a, col, dicts) && declared.ExceedsWidths(&a) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.wider[col] = true
+	}
 }
 
 // areRounded reports whether a DECIMAL of this scale has all values as they are.
@@ -329,9 +353,13 @@ func (c *conformer) declare(declared []collate.Declaration, others ...*conformer
 			for _, o := range others {
 				if o != nil && o.shapes[col] != nil {
 					shape.Widen(o.shapes[col].Type())
+					c.wider[col] = c.wider[col] || o.wider[col]
 				}
 			}
 			declared[col].Kind = shape.Type().Kind
+			if c.wider[col] {
+				declared[col].Name = c.w.Declared(col).WithoutWidths().Name
+			}
 		}
 	}
 	return declared, nil
@@ -342,6 +370,7 @@ type conformed struct {
 	Losses           []loss.Loss
 	Shapes           map[int][]byte
 	Foreign, Guessed map[int]bool
+	Wider            map[int]bool `json:",omitempty"`
 }
 
 // result returns what c has found, for add.
@@ -350,6 +379,7 @@ func (c *conformer) result() *conformed {
 		return nil
 	}
 	r := &conformed{Losses: c.losses.Take(), Shapes: map[int][]byte{}, Foreign: c.foreign, Guessed: c.guessed}
+	r.Wider = c.wider
 	for col, shape := range c.shapes {
 		r.Shapes[col] = []byte(shape.Type().Encode())
 	}
@@ -371,6 +401,7 @@ func (c *conformer) add(r *conformed) error {
 			return err
 		}
 		shape.Widen(t)
+		c.wider[col] = c.wider[col] || r.Wider[col]
 	}
 	return nil
 }

@@ -65,8 +65,9 @@ func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Exp
 func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
 	rules := b.Dialect.Rules()
 	_, _, narrow := t.Definition().Range()
+	hasNarrowParts := t.IsNested() && t.HasScalar(collate.Type.IsNarrow)
 	switch {
-	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts(t):
+	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts:
 		return b.checkedDomains(x, t, try)
 	case b.isArg(x): // the plan cache must find it
 		return x, nil
@@ -87,13 +88,6 @@ func mayPassInt(x plan.Expr) bool {
 		return false
 	}
 	return plan.TypeOf(x).IsHuge()
-}
-
-func hasNarrowParts(t collate.Type) bool {
-	return t.IsNested() && t.HasScalar(func(part collate.Type) bool {
-		_, _, narrow := part.Definition().Range()
-		return narrow
-	})
 }
 
 // checkedDomains returns x in the domains of t. A part outside is an error, or with try NULL.

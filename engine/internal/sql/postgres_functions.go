@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -117,7 +118,13 @@ func (b *binder) postgresTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
 	oid, _, _ := pgtype.Declared(t)
 	named, _ := pgtype.ByOID(oid)
 	*b.showsTypes = true
-	return &plan.Const{Value: column.StringValue(named.SQLName)}, nil
+	switch {
+	case t.IsEnum():
+		return stringConst(names.Show(t.EnumName())), nil
+	case t.IsList() && t.Elem().IsEnum():
+		return stringConst(names.Show(t.Elem().EnumName()) + "[]"), nil
+	}
+	return stringConst(named.SQLName), nil
 }
 
 // postgresFunction binds a call of a function that function.OfPostgres has. SUBSTRING(s, from) and
