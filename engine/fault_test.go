@@ -31,7 +31,7 @@ func cutShort(t *testing.T, dir string, part float64) {
 		if err == nil {
 			err = os.Truncate(p, int64(part*float64(info.Size())))
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, os.ErrNotExist) { // that of a dropped table may go at any time
 			t.Fatal(err)
 		}
 	}
