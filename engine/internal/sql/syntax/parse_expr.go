@@ -191,7 +191,7 @@ func (p *queryParser) operand() ast.Expr {
 			x = p.member(x, lo)
 		case p.kind(at) == bracketToken:
 			x = p.subscript(x, lo)
-		case p.Dialect.Rules().postgresPrecedence: // infix reads the others
+		case p.Dialect.Rules().postgresPrecedence && !p.castsResult(at): // infix reads the others
 			return x
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
 			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == numberToken {

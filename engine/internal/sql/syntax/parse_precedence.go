@@ -2,9 +2,12 @@ package syntax
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // sqlparser has the precedence of MySQL, and takes no predicate as an operand, as in a IS NULL = b.
@@ -194,4 +197,27 @@ func (g *grouper) group(start int) {
 	x, first := &group{}, g.parts[start].tok
 	g.complete(start, slot{one: &x.x})
 	g.parts = append(g.parts, part{":n", first, x})
+}
+
+// castsResult reports whether the operators from token at on end in a cast that can only mean their
+// result, as in j -> 'a' ->> 'n'::int or t AT TIME ZONE 'UTC'::date. PostgreSQL casts the string,
+// and fails.
+func (p *queryParser) castsResult(at int) bool {
+	for range collate.MaxDepth {
+		switch {
+		case p.isOp(at, "->"), p.isOp(at, "->>"):
+			at += 2
+		case p.is(at, "at") && p.is(at+1, "time"):
+			at += 4
+		default:
+			return false
+		}
+		if p.isOp(at, "::") && p.isString(at-1) {
+			to, known := collate.Lookup(p.value(at+1), p.Vocabulary())
+			_, notIndex := strconv.Atoi(p.value(at - 1))
+			mayBeOperand := notIndex == nil || to.IsOnly(column.String) || to.Of == column.Interval
+			return known && !mayBeOperand
+		}
+	}
+	return false
 }
