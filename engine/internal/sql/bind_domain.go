@@ -73,21 +73,13 @@ func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr,
 		return x, nil
 	case t.Domain == collate.OtherNumeric && isDecimal(x):
 		t = t.Base()
-	case t.Domain == collate.OtherNumeric && !b.strictCasts() && mayPassInt(x):
+	case t.Domain == collate.OtherNumeric && plan.TypeOf(x).IsHuge(): // see toDecimal
 		return x, nil
 	case rules.SizedCasts, t.Domain == collate.JSONB, t.Definition().Exact:
 	case try, !b.strictCasts(), narrow && t.Definition().Postgres == "", !narrow && !rules.CatalogTypes:
 		t = t.Base()
 	}
 	return plan.InDomain(x, t.Kind), nil
-}
-
-// mayPassInt reports whether x is a huge INT that was not cast from a plain one.
-func mayPassInt(x plan.Expr) bool {
-	if c, ok := x.(*plan.Cast); ok && c.X.Type() == column.Int && !plan.TypeOf(c.X).IsHuge() {
-		return false
-	}
-	return plan.TypeOf(x).IsHuge()
 }
 
 // checkedDomains returns x in the domains of t. A part outside is an error, or with try NULL.

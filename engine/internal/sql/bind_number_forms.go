@@ -20,24 +20,20 @@ func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 		return x
 	}
 	from := plan.TypeOf(x)
+	col, isColumn := x.(*plan.Column)
 	switch to := from.AsNumber(); {
 	case to == from:
 		return x
 	case !to.IsNested():
 		b.hasUBigInts = b.hasUBigInts || to.Domain == collate.UBigInt
 		return plan.OfDigits(x, to)
-	case isColumn(x): // so that its paths still find their leaves
-		c := *x.(*plan.Column)
+	case isColumn: // so that its paths still find their leaves
+		c := *col
 		c.Kind = to.Kind
 		return &c
 	default:
 		return plan.WithKind(x, to.Kind)
 	}
-}
-
-func isColumn(x plan.Expr) bool {
-	_, ok := x.(*plan.Column)
-	return ok
 }
 
 // inOwnForm is the inverse of asDeclared, except for nested values.
@@ -119,6 +115,9 @@ func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
 	cast, t := *e, *e.Type
 	if t.AsNumber().Of == column.Decimal {
 		t.Type, cast.Type = t.AsNumber().Base(), &t
+	}
+	if !b.isStrict() && !b.Dialect.Rules().SizedCasts { // its precision sets no limit
+		t.Size = 0
 	}
 	return &cast
 }
