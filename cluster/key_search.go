@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -78,14 +79,15 @@ func (t *Table) conditionsOn(key UniqueKey, all []contract.KeyCondition) (own []
 	return own
 }
 
-// hasValuesOf reports whether col is the column with a name, or its value leaf.
+// hasValuesOf reports whether col is the column with a name, or a leaf with its whole values.
 func (t *Table) hasValuesOf(col int, name string) bool {
 	fields := t.Fields()
 	if col < len(fields) {
 		return fields[col].Name == name
 	}
 	leaf := t.Leaves()[col-len(fields)]
-	return leaf.IsValue() && fields[leaf.Col].Name == name
+	word, _ := leaf.Word()
+	return leaf.IsValue() && word <= shapes.OnlyWord && fields[leaf.Col].Name == name
 }
 
 // distinct estimates the combinations of values that the columns of some conditions have in the

@@ -50,7 +50,7 @@ func (l *layout) besideRowIDs() *layout {
 		s := &layout{id: l.id, state: l.state, contents: l.contents, chunks: l.chunks, rows: l.rows, shared: l.shared, fields: l.fields, hasRowIDLeaf: true}
 		s.leaves = slices.Concat([]shapes.Leaf{{}}, l.leaves)
 		for i := range s.leaves {
-			s.leaves[i].Unused = s.leaves[i].Unused || !s.leaves[i].IsNumber()
+			s.leaves[i].Unused = s.leaves[i].Unused || !s.leaves[i].IsOfDigits()
 		}
 		s.columns = slices.Insert(slices.Clone(l.columns), at, nil)
 		for _, positions := range l.positions {

@@ -33,13 +33,22 @@ func (t *Table) Leaves() []shapes.Leaf {
 // appendedLeaves returns the leaves that new rows of t get. Their numbers may fit even if those of
 // earlier rows do not.
 func (t *Table) appendedLeaves() []shapes.Leaf {
-	leaves := slices.DeleteFunc(slices.Clone(t.firstLeaves()), shapes.Leaf.IsNumber)
+	leaves := slices.DeleteFunc(slices.Clone(t.firstLeaves()), shapes.Leaf.IsOfDigits)
+	inUse := func(l shapes.Leaf) bool { return slices.Contains(t.Leaves(), l) }
+	var declared collate.Kinds
 	for col := range t.Fields() {
-		if d := t.Declaration(col); d.StoresDigits() {
-			leaves = append(leaves, shapes.NumberLeaf(col, d.Kind))
+		k := t.Declaration(col).Kind
+		declared.Set(col, k)
+		number, units := shapes.NumberLeaf(col, k), shapes.UnitsLeavesOf(col, k)
+		if k.StoresDigits() {
+			leaves = append(leaves, number)
+		}
+		needsUnits := !inUse(number) || slices.ContainsFunc(units, inUse)
+		if needsUnits && t.Rows() > 0 { // else the first chunk decides
+			leaves = append(leaves, units...)
 		}
 	}
-	return leaves
+	return shapes.WithMagnitudes(leaves, declared, false)
 }
 
 // firstLeaves returns the leaves of the first piece of t, or those that it will have.
@@ -136,16 +145,23 @@ func withStored(arrays, stored []*column.Array, nested collate.Kinds, texts func
 func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func(int) *column.Array) *shapes.Splitter {
 	lw := w.leaves
 	lw.once.Do(func() {
-		leaves := w.tableLeaves
+		leaves, isLarge := w.tableLeaves, len(first) > 0 && first[0].N >= manyRows
 		if w.fields == nil {
 			if kinds == nil {
 				kinds = w.Kinds()
 			}
 			leaves = shapes.LeavesOf(kinds)
-			if len(first) > 0 && first[0].N >= manyRows {
+			if isLarge {
 				leaves = shapes.Dense(leaves, kinds, texts)
 			}
-			leaves = append(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts)...)
+			leaves = slices.Concat(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts), w.tableLeaves)
+		}
+		if AnyLacks(w.Members(), feature.FullTypes) { // it would give up all leaves of their columns
+			isNew := func(l shapes.Leaf) bool { return l.IsUnits() || l.IsMagnitude() }
+			leaves = slices.DeleteFunc(slices.Clone(leaves), isNew)
+		} else {
+			all := w.kindsBeside(kinds)
+			leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all, texts), all, isLarge)
 		}
 		nested := w.nestedKinds(kinds, len(first))
 		if leaves == nil && nested == nil || w.skipsLeaves {

@@ -67,6 +67,9 @@ func UsualUUID(s string) (_ string, ok bool) {
 
 // NewBuilder returns a Builder for the chunks of a table's column of the kind k. dict may be nil.
 func (k Kind) NewBuilder(storage column.Type, dict *column.DictBuilder) *column.Builder {
+	if k.RoundsDigits() { // some of them would look like times
+		return column.NewBuilder(storage, dict)
+	}
 	b := column.NewBuilder(storage, dict).FindTimes(k.Of)
 	if k.Sub == UUID {
 		b.FindUUIDs()

@@ -1,6 +1,9 @@
 package decimal
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"math/bits"
+)
 
 var bigEndian = binary.BigEndian
 
@@ -70,6 +73,57 @@ func ofKey(b []byte) Number {
 func (n Number) AppendPacked(dst []byte) []byte {
 	hi, lo, rest := n.Words()
 	return append(bigEndian.AppendUint16(bigEndian.AppendUint64(bigEndian.AppendUint64(dst, hi), lo), uint16(rest)), byte(rest>>16))
+}
+
+// The functions below are shortcuts for the whole numbers that an int64 holds, such as most sums.
+
+// PackInt writes what AppendPacked appends for OfInt(n).
+func PackInt(dst *[PackedSize]byte, n int64) {
+	sign := n >> 63
+	bigEndian.PutUint64(dst[:], 0)
+	bigEndian.PutUint64(dst[8:], uint64((n^sign)-sign))
+	dst[16], dst[17], dst[18] = 0, 0, byte(sign&1)
+}
+
+// UnpackInt is the inverse of PackInt. ok is false for all other strings, and for the least int64.
+func UnpackInt(s string) (n int64, ok bool) {
+	if len(s) != PackedSize {
+		return 0, false
+	}
+	b := []byte(s)
+	size, sign := bigEndian.Uint64(b[8:]), -int64(b[18])
+	return (int64(size) ^ sign) - sign, bigEndian.Uint64(b)|size>>63|uint64(b[16]|b[17]|b[18]>>1) == 0
+}
+
+// KeyOfInt writes the key of n * 10^shift.
+func KeyOfInt(dst *[KeySize]byte, n int64, shift int) {
+	sign := uint64(n >> 63)
+	size := (uint64(n) ^ sign) - sign
+	digits := bits.Len64(size) * 1233 >> 12 // as in uint128.digits, but without a branch
+	_, isBelow := bits.Sub64(size, powers[digits].lo, 0)
+	digits += 1 - int(isBelow)
+	head := uint16(oneHead + digits + shift)
+	if n == 0 {
+		head = zeroHead
+	}
+	bigEndian.PutUint16(dst[:], head^uint16(sign))
+	bigEndian.PutUint64(dst[2:], size*powers[wordDigits-digits].lo^sign)
+	bigEndian.PutUint64(dst[10:], sign)
+}
+
+// IntOfKey returns the number of a key. ok is false unless it is whole, and has 1 to 18 digits.
+func IntOfKey(s string) (n int64, ok bool) {
+	if len(s) != KeySize {
+		return 0, false
+	}
+	b := []byte(s)
+	sign := uint64(b[0]>>7) - 1
+	digits := int(bigEndian.Uint16(b)^uint16(sign)) - oneHead
+	if digits < 1 || digits >= wordDigits || bigEndian.Uint64(b[10:]) != sign {
+		return 0, false
+	}
+	first, unit := bigEndian.Uint64(b[2:])^sign, powers[wordDigits-digits].lo
+	return int64((first/unit ^ sign) - sign), first%unit == 0
 }
 
 // Words returns n as words, which are 0 for the zero Number. rest has 17 bits.

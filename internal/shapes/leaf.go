@@ -24,6 +24,8 @@ func (l Leaf) Field(columns []column.Field) column.Field {
 		name = "length of " + name
 	} else if l.IsOfInterval() {
 		name = l.Path[len(valuePrefix):] + " of " + columns[l.Col].Name
+	} else if w, _ := l.Word(); w != NoWord {
+		name = wordPrefixes[w][len(valuePrefix):] + " of " + columns[l.Col].Name
 	} else if l.IsValue() {
 		name = "value of " + columns[l.Col].Name
 	}

@@ -13,6 +13,9 @@ const numberPath = valuePrefix + "number"
 // IsNumber reports whether l is a number leaf.
 func (l Leaf) IsNumber() bool { return l.Path == numberPath }
 
+// IsOfDigits reports whether l is a number leaf or a units leaf.
+func (l Leaf) IsOfDigits() bool { return l.IsNumber() || l.IsUnits() }
+
 // NumberLeaf returns the leaf of a column whose kind StoresDigits.
 func NumberLeaf(col int, k collate.Kind) Leaf {
 	return Leaf{Col: col, Path: numberPath, Type: collate.Type{Storage: k.SeenAs}}

@@ -135,9 +135,7 @@ func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column
 			continue
 		}
 		if a := texts(col); a == nil || !s.split(textsOf(a), some) {
-			for _, b := range some {
-				b.Unused = true
-			}
+			markUnused(some)
 		}
 	}
 	arrays := make([]*column.Array, len(all))
@@ -165,6 +163,12 @@ func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column
 	return columns, arrays
 }
 
+func markUnused(leaves []*leafBuilder) {
+	for _, b := range leaves {
+		b.Unused = true
+	}
+}
+
 // textsOf returns a with texts in place of children.
 func textsOf(a *column.Array) *column.Array {
 	if a.Layout.IsNested() {
@@ -187,7 +191,7 @@ func (s *Splitter) store(col int, t collate.Type, a *column.Array, leaves []*lea
 		}
 		defer s.putParser(col, p)
 	}
-	to := storer{leaves: leaves}
+	to := storer{leaves: addMagnitude(parsed, leaves)}
 	r := to.stored(parsed, collate.NewTree(t), "$")
 	r.Stats.Min, r.Stats.Max, r.Stats.Distinct = a.Stats.Min, a.Stats.Max, a.Stats.Distinct
 	r.Stats.Loose = a.Stats.Loose
@@ -235,6 +239,19 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 // split adds the parts of the texts in a to some leaves of its column. It returns false if that is
 // not possible for any of them.
 func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
+	if leaves = addMagnitude(a, leaves); len(leaves) == 0 {
+		return true
+	}
+	if leaves[0].IsNumber() { // it fails apart from the units leaves that follow it
+		leaves[0].Unused = !leaves[0].addNumbers(a)
+		if len(leaves) > 1 && !addUnits(a, leaves[1:]) {
+			markUnused(leaves[1:])
+		}
+		return true
+	}
+	if leaves[0].IsUnits() {
+		return addUnits(a, leaves)
+	}
 	if leaves[0].IsOfInterval() {
 		return addIntervals(a, leaves)
 	}

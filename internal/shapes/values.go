@@ -169,9 +169,6 @@ func valueReader(path string) func(s string) (micros int64, ok bool) {
 
 // addValues adds the numbers of the strings in a to a value leaf. It returns false if one has none.
 func (b *leafBuilder) addValues(a *column.Array) bool {
-	if b.IsNumber() {
-		return b.addNumbers(a)
-	}
 	read := valueReader(b.Path)
 	for row := range a.N {
 		if a.IsNull(row) {

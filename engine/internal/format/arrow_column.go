@@ -90,6 +90,11 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 		appendStrings(b, f, a, lo, hi)
 		return
 	}
+	copyNulls(b, from, a, lo, hi)
+}
+
+// copyNulls gives the rows of b that begin at from the NULLs of the rows lo to hi of a.
+func copyNulls(b *column.Builder, from int, a arrow.Array, lo, hi int) {
 	if a.NullN() > 0 {
 		for i := lo; i < hi; i++ {
 			if a.IsNull(i) {

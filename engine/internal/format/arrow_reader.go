@@ -31,6 +31,7 @@ type arrowReader struct {
 	schema  *arrow.Schema
 	fields  []column.Field
 	kinds   collate.Kinds
+	leaves  []shapes.Leaf
 	head    []byte         // the message with the schema
 	dicts   []arrowMessage // messages with dictionaries
 	views   map[any]int    // number of columns of views, by the id of their dictionary or nil
@@ -82,6 +83,7 @@ func (r *arrowReader) widen() error {
 			r.kinds.Set(col, t.Kind)
 		}
 	}
+	r.addUnitsLeaves()
 	return nil
 }
 
@@ -325,10 +327,10 @@ func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 }
 
 func (r *arrowReader) Decode(ctx context.Context, _ *parquet.Decoder, chunk, col int, _ []int32) (*column.Array, error) {
-	f := r.schema.Field(col)
-	if !isNestedArrow(f.Type) {
+	if col >= len(r.fields) || !isNestedArrow(r.schema.Field(col).Type) {
 		return nil, nil
 	}
+	f := r.schema.Field(col)
 	var parts []*column.Array
 	var lost loss.NonFinite
 	weight := int64(0)
@@ -349,11 +351,14 @@ func (r *arrowReader) Decode(ctx context.Context, _ *parquet.Decoder, chunk, col
 
 // ChunkStats returns nothing, because an Arrow file has no statistics.
 func (r *arrowReader) ChunkStats(_, col int) column.Stats {
-	none := column.Null(r.fields[col].Type)
+	none := column.Null(TypeOf(r, col))
 	return column.Stats{Min: none, Max: none}
 }
 
 func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
+	if col >= len(r.fields) {
+		return r.readUnits(ctx, chunk, r.leaves[col-len(r.fields)], b)
+	}
 	return r.readRows(ctx, chunk, col, func(a arrow.Array, lo, hi int) {
 		appendArrow(b, r.schema.Field(col), a, lo, hi)
 		lost := nonFiniteIn(a, lo, hi)

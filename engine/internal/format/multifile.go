@@ -190,7 +190,7 @@ func (t *multiFile) ReadColumn(ctx context.Context, chunk, col int, b *column.Bu
 
 // read appends a column of a file to b, as values of the type of b.
 func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *column.Builder) error {
-	typ := r.Fields()[col].Type
+	typ := TypeOf(r, col)
 	if typ == b.Type() {
 		return r.ReadColumn(ctx, chunk, col, b)
 	}

@@ -51,5 +51,3 @@ func TypeOf(r Reader, col int) column.Type {
 	}
 	return r.Fields()[col].Type
 }
-
-func (r *arrowReader) Leaves() []shapes.Leaf { return nil }

@@ -71,7 +71,12 @@ func (t *multiFile) DecodeTimes(ctx context.Context, d *parquet.Decoder, chunk, 
 	return a, nil
 }
 
-func (r *arrowReader) TimeUnit(col int) times.Unit { return unitOf(r.schema.Field(col).Type) }
+func (r *arrowReader) TimeUnit(col int) times.Unit {
+	if col >= len(r.fields) {
+		return 0
+	}
+	return unitOf(r.schema.Field(col).Type)
+}
 
 func (r *arrowReader) DecodeTimes(ctx context.Context, _ *parquet.Decoder, chunk, col int, _ []int32) (a *column.Array, err error) {
 	err = r.readRows(ctx, chunk, col, func(all arrow.Array, lo, hi int) { a = timesOfArrow(all, lo, hi) })

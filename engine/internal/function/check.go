@@ -23,7 +23,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case ClassList, classInterval:
 		return true
 	case ClassWide:
-		return f != WholeInt
+		return f != WholeInt && f != WideOfUnits
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // ClassWide has the functions that compute with 38 digits; package lower calls them. An
@@ -48,7 +49,7 @@ var (
 
 	// These return x * 10^n, for a constant n, in another form. WideFloat warns of the numbers that
 	// a FLOAT does not hold, and WideNearest does not.
-	WideKey     = wideFunc("KEY", column.String, oneInt, shifting(wideKey))
+	WideKey     = withShortcut(wideFunc("KEY", column.String, oneInt, shifting(wideKey)), keysOfInts)
 	WideFloat   = wideFunc("FLOAT", column.Float, oneInt, shifting(wideFloat))
 	WideNearest = wideFunc("NEAREST", column.Float, oneInt, shifting(wideNearest))
 	WideInt     = wideFunc("INT", column.Int, oneInt, shifting(wideInt))
@@ -57,6 +58,9 @@ var (
 
 	// WideOfText reads a number as CAST to FLOAT does, with all its digits.
 	WideOfText = partial(hiddenWide("OF TEXT", Overload{Args: []column.Type{column.String}, Result: column.String, Prepare: wideOfText}))
+	// WideOfUnits takes the low and the high word of a decimal.Split, and its constant scale.
+	WideOfUnits = hiddenWide("OF WORDS", Overload{
+		Args: []column.Type{column.Int, column.Int, column.Int}, Result: column.String, Eval: wideOfUnits})
 	// WidePad appends zeros to the digits of a number, up to a display scale.
 	WidePad = hiddenWide("PAD", text2(func(dst []byte, digits string, scale int64) ([]byte, error) {
 		return decimal.AppendPadded(dst, digits, int(scale)), nil
@@ -85,6 +89,7 @@ func partial(f *Func) *Func {
 }
 
 func init() {
+	WideOfUnits.Protocol8 = true
 	WideOfText.Strict = hiddenWide("STRICT OF TEXT", failing(WideOfText.Overloads[0], "22P02", "is not a number"))
 }
 
@@ -106,6 +111,49 @@ func wideFunc(name string, result column.Type, others []column.Type, k wideKerne
 		}})
 	}
 	return hiddenWide(name, os...)
+}
+
+// withShortcut makes f try a faster kernel first, which returns false if it does not apply.
+func withShortcut(f *Func, try func(args []*vector.Vec, out *vector.Vec) bool) *Func {
+	for i, o := range f.Overloads {
+		f.Overloads[i].Prepare = func() Kernel {
+			general := o.Prepare()
+			return func(args []*vector.Vec, out *vector.Vec) error {
+				if out.Len() > 0 && try(args, out) {
+					return nil
+				}
+				return general(args, out)
+			}
+		}
+	}
+	return f
+}
+
+// keysOfInts is WideKey for INTs, and for wide numbers that are packed INTs.
+func keysOfInts(args []*vector.Vec, out *vector.Vec) bool {
+	v, shift := args[0], args[1].Int[0]
+	if v.Type == column.Float || uint64(-shift) > decimal.MaxDigits {
+		return false
+	}
+	var packed []string
+	if v.Type == column.String {
+		packed = v.Strings()
+	}
+	var keys []byte
+	for i := range out.Str {
+		n, ok := int64(0), true
+		if packed == nil {
+			n = v.Int[i]
+		} else if n, ok = decimal.UnpackInt(packed[i]); !ok && !out.IsNull(i) {
+			return false
+		}
+		if keys == nil {
+			keys = uninit.Buffer(len(out.Str) * decimal.KeySize)[:len(out.Str)*decimal.KeySize]
+		}
+		decimal.KeyOfInt((*[decimal.KeySize]byte)(keys[i*decimal.KeySize:]), n, int(shift))
+	}
+	setFixed(out, keys, decimal.KeySize)
+	return true
 }
 
 // wideBinary returns a function of two operands. k leaves its results in as.
@@ -315,6 +363,19 @@ func appendAsFloat(dst []byte, n decimal.Number) []byte {
 		return column.AppendFloat(dst, x)
 	}
 	return n.Append(dst)
+}
+
+func wideOfUnits(args []*vector.Vec, out *vector.Vec) error {
+	b := make([]byte, 0, out.Len()*decimal.PackedSize)
+	for i := range out.Len() {
+		x, exact := decimal.Split{High: args[1].Int[i], Low: args[0].Int[i]}.Number(int(uint8(args[2].Int[0])))
+		if !exact && !out.IsNull(i) {
+			return refuse("22003", "a DECIMAL has more than %d digits: %s", decimal.MaxDigits, x)
+		}
+		b = x.AppendPacked(b)
+	}
+	setFixed(out, b, decimal.PackedSize)
+	return nil
 }
 
 func wideOfText() Kernel {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -154,15 +153,16 @@ func (l *lambda) sumNumbers() {
 	args := []*vector.Vec{l.values}
 	small := l.values.Type == column.Int && !mayOverflow(l.values.Int)
 	for _, s := range l.spans {
-		var sum NumberSum
 		if small {
 			var n int64
 			for _, x := range l.values.Int[s.lo:s.hi] {
 				n += x
 			}
-			sum.Sum = decimal.OfInt(n)
+			l.out.SetPackedInt(s.row, n)
+			continue
 		}
-		for i := s.lo; i < s.hi && !small; i++ {
+		var sum NumberSum
+		for i := s.lo; i < s.hi; i++ {
 			_ = sum.Add(args, i) // it never fails
 		}
 		l.out.SetTail(s.row, sum.Append(l.out.Tail()))

@@ -184,10 +184,9 @@ func (c *columnCopy) run(ctx context.Context) error {
 	for i, col := range c.cols {
 		t := c.r.Fields()[col].Type
 		if t == column.String || shared[t] == nil {
-			shared[t] = column.NewBuilder(t, c.dicts[i]).FindTimes(c.kinds[i])
-		}
-		if c.shapes.At(i).Sub == collate.UUID {
-			shared[t].FindUUIDs()
+			k := c.shapes.At(i)
+			k.Of = c.kinds[i]
+			shared[t] = k.NewBuilder(t, c.dicts[i])
 		}
 		builders[i], storesTimes[i] = shared[t], c.r.TimeUnit(col) != 0
 	}

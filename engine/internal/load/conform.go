@@ -200,7 +200,10 @@ func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) c
 
 // rebuild returns the array that f makes of the vectors of a.
 func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.Builder) error) (*column.Array, error) {
-	to, v := column.NewBuilder(t.Storage, nil).FindTimes(t.Of), &vector.Vec{}
+	to, v := column.NewBuilder(t.Storage, nil), &vector.Vec{}
+	if !t.RoundsDigits() {
+		to.FindTimes(t.Of)
+	}
 	a = a.Texts()
 	for lo := 0; lo < a.N; lo += vector.Size {
 		vector.Load(v, a, lo, min(a.N-lo, vector.Size), nil)

@@ -216,6 +216,8 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 		} else if b.storage == column.Int {
 			return a.most
 		}
+	case "&", "|", "^": // no higher bit differs from the sign
+		return once(func() float64 { return 2 * max(a.most(), b.most()) })
 	case "RAND", "SIGN":
 		return func() float64 { return 1 }
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -58,6 +59,18 @@ func StoredScan(n *plan.Scan) *plan.Scan {
 	return &s
 }
 
+// ofStoredUnits returns n as the numbers of digits that have units. plan.UseLeaves later replaces
+// the conversion by the leaves.
+func (n number) ofStoredUnits(digits number) number {
+	u := digits.units
+	n = n.with(mustCall(function.WideOfText, digits.x), 0)
+	n.bound = func() float64 { return u.Most }
+	if u.FitInt() {
+		return n.with(mustCall(function.WideInt, n.x, integer(int64(u.Scale))), -u.Scale)
+	}
+	return n
+}
+
 // tableColumn returns the column of the table that column i of n shows, which may be a number leaf.
 func tableColumn(n *plan.Scan, i int) int {
 	if leaf := n.Cols[i] - len(n.Table.Fields()); leaf >= 0 {
@@ -95,4 +108,16 @@ func ForColumns(n plan.Node, kinds collate.Kinds) plan.Node {
 		p.Exprs = append(p.Exprs, plan.AsStored(x, kinds.At(i).Type()))
 	}
 	return p
+}
+
+// ForEquality returns the kinds for a scan that only looks for equal rows of a table. Digits with a
+// fixed scale are plain strings there, since equal numbers have equal digits.
+func ForEquality(stored collate.Kinds) collate.Kinds {
+	kinds := slices.Clone(stored)
+	for col, k := range kinds {
+		if k.StoresDigits() && !k.AnyScale {
+			kinds[col] = collate.Kind{}
+		}
+	}
+	return kinds
 }

@@ -135,6 +135,8 @@ func (s rowScope) cast(e *plan.Cast) number {
 		return plain(rebuilt(e, x.as(function.WideNearest)))
 	case e.To == column.String || e.To == column.Bool:
 		return s.onNarrow(e, []number{x}, number.nearest)
+	case x.units != nil && (decimalKind || n.isHuge() && x.units.Scale == 0):
+		return n.ofStoredUnits(x)
 	case x.storage == column.String:
 		return castText(e, x.x, n)
 	case e.To == column.Float && x.storage == column.Float && !decimalKind && !e.Try: // see Inexact

@@ -16,7 +16,7 @@ const (
 	bodyTypeArg    = 2
 )
 
-// usualElements is the length of a list up to which its sum surely keeps all digits.
+// usualElements is the length of a list up to which a sum of short DECIMALs keeps all digits.
 // function.OfUnits warns if that of a longer one does not.
 const usualElements = 1000
 
@@ -31,13 +31,16 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	elem, result := typeAt(e, elementTypeArg), plan.TypeOf(e.Body)
 	cols[function.LambdaElement] = parameter(e.Body, function.LambdaElement, args[0].short)
 	cols[function.LambdaElement].bound = declaredBound(elem.Kind)
+	if list := args[0]; list.partBound != nil && (elem.IsWide() || elem.Storage == column.Int) {
+		cols[function.LambdaElement].bound = list.partBound
+	}
 	cols[function.LambdaIndex] = constantNumber(&plan.Const{Value: column.IntValue(math.MaxInt32)})
 	cols[function.LambdaResult] = parameter(e.Body, function.LambdaResult, false)
 	if cols[function.LambdaElement].wide {
 		c.Args[elementTypeArg] = plan.TypeArg(textType)
 	}
 	if e.Func.Name == "LIST_AGGREGATE" {
-		return s.over(cols).ofElements(&c)
+		return s.over(cols).ofElements(&c, args[0])
 	}
 	switch body := s.over(cols).number(e.Body); {
 	case e.Func.Name == "LIST_REDUCE" && result.IsWide():
@@ -82,7 +85,7 @@ func withBody(c *plan.Call, body plan.Expr, t collate.Type, result column.Type) 
 }
 
 // ofElements returns a call of LIST_AGGREGATE, of which all but the body is lowered.
-func (s rowScope) ofElements(c *plan.Call) number {
+func (s rowScope) ofElements(c *plan.Call, list number) number {
 	const name, fraction = function.LambdaParams, function.LambdaParams + 1
 	g := plan.Agg{Func: function.BuiltInAggregate(c.Args[name].(*plan.Const).Value.Str), Args: []plan.Expr{c.Body}, T: c.Type()}
 	g.Param = c.Args[fraction].(*plan.Const).Value.Float
@@ -96,7 +99,14 @@ func (s rowScope) ofElements(c *plan.Call) number {
 		r.Args[name], r.Kind = text(g.Func.Name), collate.Kind{}
 		return r
 	}
-	n := aggregator{s, func() float64 { return usualElements }, add}.result(g)
+	if list.lengthBound != nil {
+		return aggregator{s, list.lengthBound, add}.result(g)
+	}
+	elements := float64(usualElements)
+	if list.partBound != nil || c.Kind.IsHuge() {
+		elements = math.MaxInt32
+	}
+	n := aggregator{s, func() float64 { return elements }, add}.result(g)
 	n.bound = nil
 	return n
 }

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -56,6 +57,31 @@ func staysShort(e plan.Expr, kids []number) bool {
 	})
 }
 
+// ofScannedParts returns n, the nested column i of a scan, with what its leaves tell of its parts.
+func (n number) ofScannedParts(s *plan.Scan, i int) number {
+	k, leaves := kindOf(n.x), plan.LeavesOf(s.Table)
+	magnitude := slices.Index(leaves, shapes.MagnitudeLeaf(s.Cols[i]))
+	if magnitude < 0 || shapes.HasNumberKeys(k) {
+		n.short = hasShortLeaves(s.Table, s.Cols[i], k)
+		return n
+	}
+	n.short, n.partBound = true, once(func() float64 { return math.Pow(10, s.LargestIn(magnitude)) })
+	lengths := shapes.Leaf{Col: s.Cols[i], Path: "$", Type: collate.Type{Storage: column.Int}, Length: true}
+	if at := slices.Index(leaves, lengths); at >= 0 {
+		n.lengthBound = once(func() float64 { return min(s.LargestIn(at), math.MaxInt32) })
+	}
+	return n
+}
+
+// partOf returns n, a value of the type t, with what is known of the parts of a nested value.
+func (n number) partOf(whole number, t collate.Type) number {
+	n.short, n.partBound = whole.short, whole.partBound
+	if t.IsWide() {
+		n.bound = whole.partBound
+	}
+	return n
+}
+
 // hasShortLeaves reports whether a table has a leaf of FLOATs for each wide part of a column.
 func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
 	var covers func(path string, k collate.Kind) bool
@@ -97,10 +123,18 @@ func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 		if t.IsWide() && !args[0].short {
 			return ofDigits(partAsText(f, args[0].x, args[1].narrowed()), t), true
 		}
+		if args[0].partBound != nil {
+			return s.onNarrow(e, args, number.narrowed).partOf(args[0], t), true
+		}
 	case f == function.MakeList || f == function.MakeStruct:
 		isWhole := func(x plan.Expr) bool { return plan.IsLongWhole(plan.TypeOf(x)) }
 		if slices.ContainsFunc(args, number.mayBeLong) || slices.ContainsFunc(e.Args, isWhole) {
 			return literal(e, args[1:]), true
+		}
+		if f == function.MakeList && t.Elem().Storage == column.Int {
+			n := s.onNarrow(e, args, number.narrowed)
+			n.partBound, n.lengthBound = largest(args[1:]), func() float64 { return float64(len(args)) }
+			return n, true
 		}
 	case f == function.BuiltIn("TO_JSON") && args[0].needsDigits(plan.TypeOf(e.Args[0])):
 		return plain(args[0].asJSON(plan.TypeOf(e.Args[0]))), true
@@ -165,17 +199,20 @@ func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 
 // unnest reads the wide parts of the elements as their digits.
 func (w *widener) unnest(n *plan.FlatMap, in relation) relation {
-	short := true
+	lists, count := number{short: true}, 0
 	f := withInputs(plan.MapExprs(n, func(e plan.Expr) plan.Expr {
 		list := w.over(in.cols).number(e)
-		short = short && list.short
+		lists.short, lists.partBound, count = lists.short && list.short, list.partBound, count+1
 		return list.x
 	}), in).(*plan.FlatMap)
+	if count > 1 {
+		lists.partBound = nil
+	}
 	cols := append(in.columns(), unknownColumns(n)[len(in.cols):]...)
 	for i, p := range n.Parts {
 		at := len(in.cols) + i
-		cols[at].short = short
-		if p.Type.IsWide() && !short {
+		cols[at] = cols[at].partOf(lists, p.Type)
+		if p.Type.IsWide() && !lists.short {
 			f = new(*f)
 			f.Parts = slices.Clone(f.Parts)
 			f.Parts[i].Type = textType

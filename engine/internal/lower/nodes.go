@@ -182,7 +182,11 @@ func (s rowScope) sortKey(e plan.Expr) plan.Expr { return s.number(e).comparable
 func scanned(n *plan.Scan) relation {
 	cols := unknownColumns(n)
 	for i, c := range cols {
-		cols[i].short = hasShortLeaves(n.Table, n.Cols[i], kindOf(c.x))
+		if kindOf(c.x).IsNested() {
+			cols[i] = c.ofScannedParts(n, i)
+		} else if c.storage == column.String {
+			cols[i].units = n.UnitsOf(i)
+		}
 		if c.storage != column.Int && c.storage != column.Float {
 			continue
 		}

@@ -24,6 +24,10 @@ type number struct {
 	exact   bool        // it is no approximation: a DECIMAL, a whole number or a literal
 	huge    hugeness
 	short   bool // it is nested, and the storage types of its parts hold all their digits
+	// units is nil, or describes the numbers whose digits the STRING x has.
+	units *plan.Units
+	// These are nil, or the bounds of the exact numbers in a nested value, and of its length.
+	partBound, lengthBound func() float64
 	// source is nil, or the INTs or the digits that the FLOATs of x were converted from.
 	source plan.Expr
 	// asFloat is nil, or the fastest way to the FLOATs that are nearest to wide values.

@@ -1,6 +1,7 @@
 package parquet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -81,6 +83,8 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 		return f.decodeNested(ctx, d, chunk, n, rows)
 	} else if n.isIntervalPart() && d.Intervals != nil && rows == nil {
 		return f.decodeIntervalPart(ctx, d, chunk, col)
+	} else if n.take == magnitude {
+		return n.magnitudes(cmp.Or(len(rows), f.chunks[chunk].n)), nil
 	} else if n.temporal() {
 		if s := f.ChunkStats(chunk, col); s.Times != nil {
 			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
@@ -226,7 +230,7 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 	}
 	var data []byte
 	switch {
-	case shared:
+	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
 		data, err = d.hold(h)
 	case !coded && d.node.kind == byteArrays && picks == nil:
 		// The strings are uncompressed behind those so far, and then moved together.

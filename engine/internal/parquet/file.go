@@ -110,6 +110,8 @@ func (f *File) findFields() {
 	}
 	for col := 0; col < len(f.fields) && !NoLeaves.Load(); col++ {
 		f.addValueLeaves(col)
+		f.addUnitsLeaves(col)
+		f.addMagnitudeLeaf(col)
 	}
 }
 

@@ -22,9 +22,10 @@ type access struct {
 type take uint8
 
 const (
-	each    take = iota + 1 // a row for each of its slots; see nestedReader
-	listed                  // the list with only this leaf of each element
-	lengths                 // of the list, which need only the levels
+	each      take = iota + 1 // a row for each of its slots; see nestedReader
+	listed                    // the list with only this leaf of each element
+	lengths                   // of the list, which need only the levels
+	magnitude                 // nothing: see addMagnitudeLeaf
 )
 
 const maxLeaves = 1 << 11
@@ -33,7 +34,7 @@ const maxLeaves = 1 << 11
 var NoLeaves atomic.Bool
 
 // Leaves returns the parts of nested columns that can be read without their text, and the numbers
-// of times of day and intervals.
+// of times of day, intervals and wide decimals.
 func (f *File) Leaves() []shapes.Leaf { return f.parts }
 
 // addLeaves adds the leaves in p, which is at a path of a column.

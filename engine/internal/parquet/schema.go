@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -24,6 +25,10 @@ type node struct {
 	numbers times.Unit
 	// intervalPart says which of shapes.IntervalLeaves is read, if an interval has numbers.
 	intervalPart int
+	// word says which units leaf of a decimal is read, if any.
+	word shapes.Word
+	// digits is the value of a magnitude leaf.
+	digits int
 
 	isVariant bool
 	bytesAs   bytesForm

@@ -9,6 +9,9 @@ import (
 // whole row group. Rows is 0 if the number of NULLs is not known.
 func (f *File) ChunkStats(chunk, col int) column.Stats {
 	n, p := f.columns[col], f.chunks[chunk]
+	if n.take == magnitude {
+		return n.magnitudeStats(p.n)
+	}
 	t := n.typ()
 	s := column.Stats{Min: column.Null(t), Max: column.Null(t)}
 	if !n.flat() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // errOverflow is the error for a number that the type of its column does not hold.
@@ -62,6 +63,10 @@ func (v *values) uint64s(width typetext.Width) error {
 
 // decimals converts whole numbers of units, which are stored as such or as big-endian bytes.
 func (v *values) decimals(n *node) error {
+	if n.word != shapes.NoWord {
+		v.units(n)
+		return nil
+	}
 	var buf [8]byte
 	count := len(v.ints) + len(v.start)
 	stored := func(i int) []byte {

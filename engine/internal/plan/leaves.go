@@ -41,7 +41,7 @@ func UseLeaves(n Node) Node {
 	if !hasLeaves(n) {
 		return n
 	}
-	m, at, _ := useLeaves(n, nil)
+	m, at, _ := useLeaves(withLateKeys(n), nil)
 	if widthOf(m) == len(at) {
 		return m
 	}
@@ -143,6 +143,7 @@ func passedColumns(n Node) (passed int, ok bool) {
 // overLeaves returns n over inputs that have the wanted parts and its own. The other results are
 // those of useLeaves for its inputs side by side.
 func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
+	units := unitsRewriter{ins: n.Inputs()}
 	for _, e := range Exprs(n) {
 		Walk(e, func(e Expr) bool {
 			if p, ok := partOf(e); ok {
@@ -153,6 +154,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			}
 			wanted = append(wanted, wantedInstants(e)...)
 			wanted = append(wanted, partsOfInterval(e)...)
+			wanted = append(wanted, wantedUnits(e, units.ins)...)
 			return true
 		})
 	}
@@ -175,6 +177,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		}
 		ins[i], width = m, width+widthOf(m)
 	}
+	units.leaves = found
 	var replace func(e Expr) (Expr, error)
 	replace = func(e Expr) (Expr, error) {
 		if c, ok := e.(*Column); ok {
@@ -190,9 +193,10 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			return leaf, nil
 		}
 		replaced, _ := MapChildren(e, replace)
-		return found.useInstants(e, replaced), nil
+		return units.expr(e, found.useInstants(e, replaced)), nil
 	}
-	return MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins), at, found
+	m := MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins)
+	return units.node(n, m), at, found
 }
 
 func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
@@ -214,7 +218,11 @@ func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
 func (n *Project) useLeaves(wanted []part) (*Project, leafColumns) {
 	var above, below []part
 	for _, p := range wanted {
-		if col, path, ok := placeOf(n.Exprs[p.col]); ok && !slices.Contains(above, p) {
+		e := n.Exprs[p.col]
+		if (shapes.Leaf{Path: p.path}).IsUnits() {
+			e = sourceOfNumbers(e)
+		}
+		if col, path, ok := placeOf(e); ok && !slices.Contains(above, p) {
 			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
 		}
 	}

@@ -2,6 +2,7 @@ package vector
 
 import (
 	"math"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -13,11 +14,29 @@ func OfKeys(keys *Vec, t column.Type) *Vec {
 	v := Make(t, keys.Len())
 	v.AddNulls(keys.Null)
 	for i := range keys.Len() {
-		if !keys.IsNull(i) {
-			v.SetNumber(i, decimal.OfKey(keys.Text(i)))
+		if keys.IsNull(i) {
+			continue
+		}
+		key, isInt := keys.Text(i), false
+		if t == column.Int {
+			v.Int[i], isInt = decimal.IntOfKey(key)
+		}
+		if !isInt {
+			v.SetNumber(i, decimal.OfKey(key))
 		}
 	}
 	return v
+}
+
+// SetPackedInt sets row i of wide numbers to n.
+func (v *Vec) SetPackedInt(i int, n int64) {
+	if cap(v.text)-len(v.text) < decimal.PackedSize {
+		v.Tail()
+	}
+	at := len(v.text)
+	v.text = v.text[:at+decimal.PackedSize]
+	decimal.PackInt((*[decimal.PackedSize]byte)(v.text[at:]), n)
+	v.Str[i] = unsafe.String(&v.text[at], decimal.PackedSize)
 }
 
 // SetNumber sets row i of FLOATs or INTs, with Digits if that does not hold n.

@@ -15,11 +15,31 @@ func (p *program) decimalSum(ph int, a *plan.Agg) result {
 			return r
 		}
 	}
+	if c, ok := a.Args[0].(*plan.Call); ok && c.Func == function.WideOfUnits && !a.Distinct {
+		if r := p.sumOfWords(ph, c.Args); r != nil {
+			return r
+		}
+	}
 	o := p.operand(a.Args[0])
 	if a.Args[0].Type() == column.Int {
 		return &decimalSumResult{ints: p.sum(ph, false, o), n: p.count(ph, o)}
 	}
 	return &decimalSumResult{numbers: share(p, ph, &sumNumbers{args: p.need(ph, o)}), n: p.count(ph, o)}
+}
+
+// sumOfWords adds the arguments of function.WideOfUnits as INTs, or returns nil. Both words are
+// NULL in the same rows.
+func (p *program) sumOfWords(ph int, args []plan.Expr) result {
+	scale, ok := args[2].(*plan.Const)
+	if !ok {
+		return nil
+	}
+	low := p.operand(args[0])
+	r := &decimalSumResult{ints: p.sum(ph, false, low), scale: int(uint8(scale.Value.Int)), n: p.count(ph, low)}
+	if c, ok := args[1].(*plan.Const); !ok || c.Value.Int != 0 {
+		r.highs = new(p.sum(ph, false, p.operand(args[1])))
+	}
+	return r
 }
 
 // sumOfUnits adds whole FLOATs as they are, or returns nil if that may not be exact. The rounding
@@ -77,10 +97,16 @@ func (f *sumNumbers) update(w *Worker, state []uint64, off []uint32) error {
 func (f *sumNumbers) updateOne(w *Worker, rec []uint64) {
 	vs, _ := w.args(f.args, nil)
 	s := loadSum(rec[f.at:])
+	var ints [2]uint64
 	for _, x := range vs[0].Texts(&w.strBuf) {
-		s = s.Plus(decimal.OfKey(x), function.IsRoundedSum(x))
+		if n, ok := decimal.UnpackInt(x); ok {
+			addTo128(ints[:], n)
+		} else {
+			s = s.Plus(decimal.OfKey(x), function.IsRoundedSum(x))
+		}
 	}
-	storeSum(rec[f.at:], s)
+	rest, _ := decimal.OfUnits(int64(ints[1]), ints[0], 0)
+	storeSum(rec[f.at:], s.Plus(rest, false))
 }
 
 func (f *sumNumbers) merge(_ *Aggregation, dst, src []uint64) {
@@ -91,6 +117,8 @@ func (f *sumNumbers) merge(_ *Aggregation, dst, src []uint64) {
 // decimalSumResult returns a sum of INTs or whole FLOATs, or else of numbers, as a wide number.
 type decimalSumResult struct {
 	ints    sum
+	highs   *sum // if not nil, ints is that of the low words
+	scale   int  // of INTs
 	numbers *sumNumbers
 	n       *slot
 }
@@ -108,9 +136,18 @@ func (r *decimalSumResult) emit(_ *reader, state []uint64, off []uint32, out *ve
 		case r.ints.kind == floatSum:
 			x, rest := r.ints.float(state, o)
 			s.Sum, _ = decimal.OfWhole(x).Add(decimal.OfWhole(rest))
+		case r.highs != nil:
+			highHi, highLo := r.highs.wide(state, o)
+			lowHi, lowLo := r.ints.wide(state, o)
+			total, exact := decimal.OfSums(highHi, highLo, lowHi, lowLo, r.scale)
+			s = function.NumberSum{Sum: total, Rounded: !exact}
 		default:
 			hi, lo := r.ints.wide(state, o)
-			s.Sum, _ = decimal.OfUnits(hi, lo, 0) // 38 digits would take 2^63 rows
+			if r.scale == 0 && hi == int64(lo)>>63 {
+				out.SetPackedInt(i, int64(lo))
+				continue
+			}
+			s.Sum, _ = decimal.OfUnits(hi, lo, r.scale) // 38 digits would take 2^63 rows
 		}
 		out.SetTail(i, s.Append(out.Tail()))
 	}
