@@ -10,6 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/lower"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -17,15 +19,15 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// StoresDigits reports whether new columns may store the digits of decimals. An older node would
+// storesDigits reports whether new columns may store the digits of decimals. An older node would
 // show them as strings.
-func (l *Loader) StoresDigits() bool {
+func (l *Loader) storesDigits() bool {
 	return !cluster.AnyLacks(l.Runner.Node.Members(), feature.WideDecimals)
 }
 
 // Stored returns the type of a new column that is declared as t.
 func (l *Loader) Stored(t collate.Type) collate.Type {
-	if !t.Stored().StoresDigits() || l.StoresDigits() {
+	if !t.Stored().StoresDigits() || l.storesDigits() {
 		return t.Stored()
 	}
 	return t.Seen().Coarse()
@@ -37,6 +39,30 @@ func (l *Loader) StoredColumns(s collate.Schema) (stored collate.Schema) {
 		stored.Add(f.Name, l.Stored(s.Type(i)))
 	}
 	return stored
+}
+
+// ForTable is lower.ForTable, if all nodes can read such a table.
+func (l *Loader) ForTable(n plan.Node) (plan.Node, collate.Schema) {
+	if !l.storesDigits() {
+		return n, plan.SchemaOf(n)
+	}
+	return lower.ForTable(n)
+}
+
+// WithAllDigits returns the options for a query of a file, so that its DECIMALs are read as a table
+// would store them. o may be nil.
+func WithAllDigits(o *sor.Options) *sor.Options {
+	if o == nil || o.Logical == nil {
+		return o
+	}
+	own := *o
+	own.Logical = maps.Clone(o.Logical)
+	for name, encoded := range o.Logical {
+		if t, err := collate.DecodeType(encoded); err == nil && t.Stored().StoresDigits() {
+			own.Logical[name] = t.Stored().EncodeFull()
+		}
+	}
+	return &own
 }
 
 // keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those

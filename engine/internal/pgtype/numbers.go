@@ -181,13 +181,22 @@ func WithDisplayScale(v column.Value, binary bool, data []byte) column.Value {
 	return v
 }
 
-// Spelled is Value with the display scale of a numeric.
-func (d *Decoder) Spelled(data []byte) (column.Value, error) {
-	v, err := d.Value(data)
-	if err != nil || d.typ.OID != Numeric {
-		return v, err
+// Store is Set for a vector that the writer of a table gets for a column of the type t.
+func (d *Decoder) Store(v *vector.Vec, row int, data []byte, t *collate.Type) error {
+	if !t.StoresDigits() {
+		return d.Set(v, row, data)
 	}
-	return WithDisplayScale(v, d.binary, data), nil
+	x, err := d.Value(data)
+	if err != nil {
+		return err
+	}
+	if t.AnyScale && d.typ.OID == Numeric {
+		x = WithDisplayScale(x, d.binary, data)
+	}
+	if x, err = t.Convert(x); err == nil {
+		v.Set(row, x)
+	}
+	return err
 }
 
 const roundedToFloat = "the nearest double was taken for"

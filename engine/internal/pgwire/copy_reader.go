@@ -168,13 +168,7 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		d = cmp.Or(c.narrow[len(data)], d)
 	}
 	v := r.vecs[col]
-	var err error
-	if c.stored.StoresDigits() {
-		err = c.setDigits(v, row, data)
-	} else {
-		err = d.Set(v, row, data)
-	}
-	if err != nil {
+	if err := d.Store(v, row, data, &c.stored); err != nil {
 		r.column = c.name
 		return err
 	}
@@ -184,22 +178,6 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
 	}
 	return nil
-}
-
-// setDigits is Decoder.Set for a column that stores the digits of its numbers.
-func (c *copyColumn) setDigits(v *vector.Vec, row int, data []byte) error {
-	decode := c.Value
-	if c.stored.AnyScale {
-		decode = c.Spelled
-	}
-	x, err := decode(data)
-	if err == nil {
-		x, err = c.stored.Convert(x)
-	}
-	if err == nil {
-		v.Set(row, x)
-	}
-	return err
 }
 
 // fill appends the data of a message to r.unread, which may move.

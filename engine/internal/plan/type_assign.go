@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -106,6 +107,34 @@ func AsStored(x Expr, t collate.Type) Expr {
 	return WithKind(digitsFor(x, t), t.Kind)
 }
 
+// AsSeen returns the numbers that queries will see if a column of the type t, whose numbers are
+// wide, gets x from Assign.
+func AsSeen(x Expr, t collate.Type) Expr {
+	if t.StoresDigits() {
+		x = OfDigits(WithKind(x, collate.Kind{}), collate.Numeric)
+	}
+	if t.Seen().IsHuge() {
+		return Huge(ToDecimal(x, collate.Decimal(decimal.MaxDigits, 0)))
+	}
+	return ToDecimal(x, t.Seen())
+}
+
+// AssignText returns the text x for a column of wide numbers. number is its conversion to a FLOAT,
+// which says whether it is valid.
+func AssignText(x, number Expr, to collate.Type) Expr {
+	c, constant := x.(*Const)
+	switch {
+	case !to.StoresDigits():
+		return number
+	case !constant:
+		return ifNumber(x, number)
+	}
+	if _, _, ok := to.Fit(c.Value.Str); ok {
+		return x
+	}
+	return number
+}
+
 // digitsFor returns the text of the number x for a column that stores digits.
 func digitsFor(x Expr, t collate.Type) Expr {
 	if t.AnyScale {
@@ -131,16 +160,16 @@ func assignDigits(x Expr, to collate.Type) (Expr, error) {
 	case err != nil:
 		return nil, err
 	case from.Of == column.NoKind && from.Storage == column.String:
-		return IfNumber(x, number), nil
+		return ifNumber(x, number), nil
 	case from.Of == column.Amount:
-		return IfNumber(TypedCall(function.RespellAmount, to.Coarse(), x, TypeArg(from), TypeArg(to)), number), nil
+		return ifNumber(TypedCall(function.RespellAmount, to.Coarse(), x, TypeArg(from), TypeArg(to)), number), nil
 	}
 	return DigitsOf(number), nil
 }
 
-// IfNumber returns the STRING x as LONG_DIGITS in the rows where its conversion to a number is not
+// ifNumber returns the STRING x as LONG_DIGITS in the rows where its conversion to a number is not
 // NULL. The conversion reports the others.
-func IfNumber(x, number Expr) Expr {
+func ifNumber(x, number Expr) Expr {
 	null := &Const{Value: column.Null(column.String)}
 	digits := &Case{Whens: []When{{&IsNull{X: number, Negate: true}, x}}, Else: null, T: column.String}
 	return WithKind(digits, collate.WideNumbers(0, 0).Kind)

@@ -67,7 +67,7 @@ func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, 
 func (b *binder) hasEmpty() bool {
 	for _, t := range b.tables {
 		for i, f := range t.Fields() {
-			if f.Type == column.String && isEmpty(t, i) && !t.Kinds().At(i).StoresDigits() {
+			if collate.NewType(f.Type, t.Kinds().At(i)).Seen().Storage == column.String && isEmpty(t, i) {
 				return true
 			}
 		}

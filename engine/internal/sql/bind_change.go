@@ -147,9 +147,7 @@ func (b *binder) bindChange() (*rel, error) {
 	at := make([]int, len(sources))
 	for k, i := range read {
 		at[i] = k
-		if stored := b.Target.Kinds.At(i); stored.StoresDigits() {
-			c.ReturnedKinds.Set(k, stored)
-		}
+		c.ReturnedKinds.Set(k, b.Target.Kinds.At(i))
 		if i >= c.Width {
 			i = add(sources[i], in.cols[i].name)
 		}
@@ -168,6 +166,15 @@ func (b *binder) bindChange() (*rel, error) {
 		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
 	return &rel{node: p}, nil
+}
+
+// storedRow returns the columns of the table, from index first of cols on, for its writer.
+func (b *binder) storedRow(cols []scopeCol, first int) []plan.Expr {
+	row := make([]plan.Expr, len(b.Target.Columns))
+	for col := range row {
+		row[col] = plan.AsStored(columnOf(cols, first+col), b.Target.Type(col))
+	}
+	return row
 }
 
 // targetRows returns the rows of the table. No name refers to the last column, which has their ids.

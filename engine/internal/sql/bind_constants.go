@@ -149,7 +149,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t co
 	}
 	at, isParam := l.Lo, l.Kind == ast.Param
 	if isParam {
-		b.wantAt(at, t)
+		b.wantAt(at, t.Seen())
 		if d, ok := b.duration(at); ok && t.Of == column.Interval {
 			*v = d
 		} else if b.zone.exists() && t.Of.IsTime() {
@@ -174,7 +174,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t co
 		}
 	}
 	isPlain := l.Kind == ast.Number && l.Prefix == "" || l.Kind == ast.String
-	fits := v.Type == t.Storage && !t.StoresDigits() && !t.Is(uuidType)
+	fits := v.Type == t.Storage && !t.Seen().IsWide() && !t.Is(uuidType)
 	if isPlain && fits {
 		return nil
 	}

@@ -251,8 +251,12 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 func (b *binder) storedInUTC(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	switch {
 	case !b.strictCasts() || plan.IsAlwaysNull(x):
-	case t.StoresDigits():
-		return b.storedDigits(x)
+	case isText(x) && t.Seen().IsWide():
+		number, err := b.fromText(x, column.Float)
+		if err != nil {
+			return nil, err
+		}
+		return plan.AssignText(x, number, t), nil
 	case isText(x) && t.Storage != column.String:
 		return b.fromText(x, t.Storage)
 	case t.Is(intType) && x.Type() == column.Float:

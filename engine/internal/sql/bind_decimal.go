@@ -124,3 +124,12 @@ func (b *binder) hugeLiteral(x plan.Expr, xs []plan.Expr) plan.Expr {
 	}
 	return x
 }
+
+// withWrittenScale returns v, the value of l for a column of the type t. A NUMERIC keeps the zeros
+// that l ends with.
+func withWrittenScale(v column.Value, t collate.Type, l *ast.Literal) column.Value {
+	if t.AnyScale && v.Str != "" && l.Kind == ast.Number {
+		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(l.Value())))
+	}
+	return v
+}

@@ -175,7 +175,7 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	if e.FromNode {
 		open = b.cat.NodeFile
 	}
-	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, withAllDigits(e.Options)) })
+	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
 	if err != nil {
 		return nil, b.Wrap(at, "", err)
 	}

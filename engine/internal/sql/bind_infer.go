@@ -25,8 +25,6 @@ var boolType = collate.Type{Storage: column.Bool}
 // column spells its dates or numbers does not concern a client.
 func paramType(t collate.Type) collate.Type {
 	switch of := t.Shown(); {
-	case t.StoresDigits():
-		return t.Seen()
 	case t.IsUnknown():
 		return stringType
 	case t.IsList() && (!t.Elem().IsNested() || t.Elem().IsUnknown()):

@@ -101,7 +101,7 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 		rows.from.node, shared = k.Shared(rows.from.node)
 		exprs := slices.Clone(k.Exprs)
 		for i, c := range k.Columns {
-			if t := b.Target.Type(c.(*plan.Column).Index); t.StoresDigits() {
+			if plan.TypeOf(c).IsWide() { // a result would round it
 				exprs[i] = plan.DigitsOf(c)
 			}
 		}
@@ -183,8 +183,8 @@ func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	y, err, from := x, error(nil), plan.TypeOf(x)
 	switch {
-	case t.StoresDigits():
-		y = digitsAsStored(x, t)
+	case t.Seen().IsWide():
+		y = plan.AsSeen(x, t)
 	case t.Sub == collate.Float32 && t.Domain == collate.Real:
 		y = toFloat32(x, true)
 	case from.Is(t):

@@ -167,7 +167,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 		return err
 	}
 	kinds, source := d.columns().Kinds, plan.SchemaOf(n).Type(len(d.Columns)+1).Stored().Kind
-	if old := d.old.Kinds().At(col); a.Text == "" && old.StoresDigits() {
+	if old := d.old.Kinds().At(col); a.Text == "" && old.Type().Seen().IsHuge() {
 		source = old
 	}
 	kinds.Set(len(d.Columns), kinds.At(col))

@@ -9,7 +9,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -51,7 +50,7 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 // Save runs a plan into a new table.
 func (c *Core) Save(ctx context.Context, name string, build Build) error {
 	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
-		n, schema := c.forTable(n)
+		n, schema := c.Loader.ForTable(n)
 		n, err := c.optimize(ctx, n, tables)
 		if err == nil {
 			_, err = c.save(ctx, name, n, schema)
@@ -79,7 +78,7 @@ func (s *statement) bindForTable(q *syntax.Query) (n plan.Node, schema collate.S
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
-	n, schema = s.core.forTable(n)
+	n, schema = s.core.Loader.ForTable(n)
 	schema = s.domainsForTable(schema)
 	n, err = s.optimized(n)
 	return n, schema, err
@@ -219,12 +218,4 @@ func (s *statement) replacing(ctx context.Context, ref syntax.Ref, name string) 
 		return nil, err
 	}
 	return r, nil
-}
-
-// forTable is lower.ForTable, if all nodes can read such a table.
-func (c *Core) forTable(n plan.Node) (plan.Node, collate.Schema) {
-	if !c.Loader.StoresDigits() {
-		return n, plan.SchemaOf(n)
-	}
-	return lower.ForTable(n)
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk
@@ -27,12 +27,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 		return nil
 	}
 	kinds := added.Kinds
-	added.Kinds = slices.Clone(kinds)
-	for col, k := range kinds {
-		if k.StoresDigits() && !k.AnyScale { // equal numbers have equal digits
-			added.Kinds[col] = collate.Kind{}
-		}
-	}
+	added.Kinds = lower.ForEquality(kinds)
 	old.Kinds = added.Kinds
 	old.Chunks, added.Chunks = chunks[:firstChunk], chunks[firstChunk:]
 	for _, k := range keys {

@@ -74,11 +74,11 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			continue
 		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
-		least, most := true, true                      // false if the value is not known, for example because strings are long
-		counted := true                                // false if a file does not tell the number of NULLs
-		col, digits := i, scanned.At(i).StoresDigits() // these do not have the order of their numbers
+		least, most := true, true  // false if the value is not known, for example because strings are long
+		counted := true            // false if a file does not tell the number of NULLs
+		col, converted := i, false // true if the statistics are of another type
 		if scan {
-			col = source.Cols[i]
+			col, converted = source.Cols[i], source.Field(i).Type != f.Type
 		}
 		for c := range t.Chunks() {
 			st := t.ChunkStats(c, col)
@@ -95,7 +95,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			}
 		}
 		stored, _ := t.(*cluster.Table)
-		compute := digits || stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
+		compute := converted || stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
 		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
 			scale := plan.ScaleOf(t, i)
 			compute = compute || counted && (scale == nil || !scale.Ordered() || scale.HasOdd())

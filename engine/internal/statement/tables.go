@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
@@ -221,7 +222,7 @@ func (s *Tables) file(ctx context.Context, address objstore.Address, o *sor.Opti
 		return nil, fmt.Errorf("file %s: %w", address, refusal)
 	}
 	s.uncacheable = true
-	t, err := s.files.Table(ctx, address, o)
+	t, err := s.files.Table(ctx, address, load.WithAllDigits(o))
 	if err != nil { // after a cancel, a file that was listed is no longer found
 		return nil, cmp.Or(ctx.Err(), err)
 	}
