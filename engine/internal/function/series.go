@@ -106,10 +106,16 @@ func lastOfSeries(from, to, step int64, open bool) (last uint64, ok bool, err er
 }
 
 func dateSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
+	return pushDates(b, push, datesOf)
+}
+
+// pushDates pushes the values of the function that start returns for each row, in their order.
+func pushDates(b *vector.Batch, push func(rows []int32, values *vector.Vec) error,
+	start func(b *vector.Batch, row int) (func(n int64) (string, bool), error)) error {
 	var nth func(n int64) (string, bool)
 	return forRows(b, push, func(row int, n int64, dst []string) (_ int, more bool, err error) {
 		if n == 0 {
-			nth, err = datesOf(b, row)
+			nth, err = start(b, row)
 		}
 		if nth == nil {
 			return 0, false, err
@@ -149,19 +155,14 @@ func CountDates(row []column.Value) int64 {
 // datesOf returns the function that gives value n of Dates for a row, or false after the last. It
 // is nil if the row has none.
 func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
-	from, ok := parseDateTime(b.Col(0).Text(row))
-	to, ok2 := parseDateTime(b.Col(1).Text(row))
 	step, open := b.Col(2).Int[row], b.Col(3).Bool[row]
 	u, err := findUnit(b.Col(4).Text(row))
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case step == 0:
-		return nil, errNoStep
-	case times.Infinity(b.Col(0).Text(row))+times.Infinity(b.Col(1).Text(row)) != "":
-		return nil, errors.New("a series cannot begin or end with infinity")
-	case !ok || !ok2:
-		return nil, nil
+	}
+	from, to, ok, err := boundsOfDates(b, row, step)
+	if !ok {
+		return nil, err
 	}
 	return func(n int64) (string, bool) {
 		iv, ok := u.times(n * step) // from the start, so that months keep the day
@@ -173,6 +174,19 @@ func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 		var text [32]byte
 		return string(m.append(text[:0])), ok && ok2 && left >= 0 && !(open && left == 0)
 	}, nil
+}
+
+// boundsOfDates returns the first two columns of a row. ok is false if its series has no values.
+func boundsOfDates(b *vector.Batch, row int, step int64) (from, to dateTime, ok bool, err error) {
+	first, last := b.Col(0).Text(row), b.Col(1).Text(row)
+	if step == 0 {
+		return from, to, false, errNoStep
+	} else if times.Infinity(first)+times.Infinity(last) != "" {
+		return from, to, false, errors.New("a series cannot begin or end with infinity")
+	}
+	from, hasFirst := parseDateTime(first)
+	to, hasLast := parseDateTime(last)
+	return from, to, hasFirst && hasLast, nil
 }
 
 // forRows pushes the series of each row without NULLs. fill writes the values of a row from number

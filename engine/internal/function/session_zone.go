@@ -32,12 +32,27 @@ var (
 	// instant, and a zone. They return the format with plain text for the zone and its offset.
 	ZoneInCodes    = zoneInFormat("ZONE IN CODES", appendZoneCodes)
 	ZoneInPatterns = zoneInFormat("ZONE IN PATTERNS", appendZonePatterns)
+
+	// NameOfZone computes ZoneArgument.
+	NameOfZone = withKind("NAME OF ZONE", fn2(ZoneArgument))
 )
 
 func init() {
 	keepInfinity(MoveInZone)
-	hide(MoveInZone)
+	NameOfZone.Protocol8 = true
+	hide(MoveInZone, NameOfZone)
 	addNative(MoveInZone)
+}
+
+// ZoneArgument is times.ZoneNamed for AT TIME ZONE. Where offsets count west, as in PostgreSQL, an
+// abbreviation is a fixed offset.
+func ZoneArgument(name string, countsWest bool) string {
+	if countsWest && !strings.Contains(name, "/") {
+		if ahead, ok := times.OffsetOfAbbreviation(name); ok {
+			return times.Offset(ahead, true)
+		}
+	}
+	return times.ZoneNamed(name, countsWest)
 }
 
 // movedInZone computes MoveInZone. As in PostgreSQL, months and days are two steps, and a step of 0

@@ -4,15 +4,17 @@ import (
 	"cmp"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Zone says how a dialect with time zones reads the times of a text file for declared columns, as
-// function.ReadTimes does. The zero Zone leaves them as they are.
+// Zone says how a dialect with time zones reads the times of a file for declared columns, as a cast
+// does. The zero Zone leaves them as they are.
 type Zone struct {
 	Name  string
 	Style function.TimeStyle
@@ -20,12 +22,36 @@ type Zone struct {
 
 // readsInZone reports whether the Zone applies to a column.
 func (c *conformer) readsInZone(col int) bool {
-	isTextFile := c.zone.Name != "" && !c.casts
-	return isTextFile && c.Kinds.At(col).Of.IsTime() && c.w.Declared(col).Given
+	if c.zone.Name == "" || !c.Kinds.At(col).Of.IsTime() || !c.w.Declared(col).Given {
+		return false
+	}
+	return !c.hasTypedTimes(col) || !times.IsUTC(c.zone.Name) && c.from.At(col).IsInstant() != c.Kinds[col].IsInstant()
+}
+
+// hasTypedTimes reports whether the schema of a file says that a column has times.
+func (c *conformer) hasTypedTimes(col int) bool { return c.casts && c.from.At(col).Of.IsTime() }
+
+// acrossZone is inZone for these: local times become instants, or the reverse.
+func (c *conformer) acrossZone(col int, a *column.Array) (*column.Array, error) {
+	convert, x := plan.LocalTime, plan.NewColumn(0, c.Columns[col].Name, c.from[col].Type())
+	if c.Kinds[col].IsInstant() {
+		convert = plan.InstantOf
+	}
+	ev := eval.New(plan.TypedCall(function.Coalesce, c.Type(col), convert(x, c.zone.Name), x))
+	return rebuild(a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
+		out, err := ev.Eval(vector.NewBatch(v.Len(), []*vector.Vec{v}))
+		if err == nil {
+			out.AppendTo(to, 0, out.Len())
+		}
+		return err
+	})
 }
 
 // inZone returns a column for which readsInZone holds. It is a itself if no value changes.
 func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
+	if c.hasTypedTimes(col) {
+		return c.acrossZone(col, a)
+	}
 	to, n := c.Kinds[col], collate.NotesOf(a.Stats)
 	texts, err := function.NewTimeTexts(c.zone.Name, c.zone.Style)
 	if err != nil || n == nil {

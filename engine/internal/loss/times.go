@@ -1,9 +1,6 @@
 package loss
 
-import (
-	"regexp"
-	"sync"
-)
+import "github.com/eau2db/eau2/internal/match"
 
 // The Effect and the Advice for an offset in the text of a local time.
 const (
@@ -11,7 +8,7 @@ const (
 	OffsetAdvice  = "a TIMESTAMPTZ keeps the instant"
 )
 
-var beyondMicros = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[.,]\d{6}0*[1-9]`) })
+var beyondMicros = match.Regexp(`[.,]\d{6}0*[1-9]`)
 
 // OfTimeInput returns the Effect and the Advice for the text of a time whose type has no place for
 // its offset, or for its last digits.

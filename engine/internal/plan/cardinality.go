@@ -261,7 +261,7 @@ func (s *estimator) estimate(n Node) float64 {
 		if v := constantRows(n.Input); v != nil && n.Func == function.Series {
 			return seriesRows(v)
 		}
-		if n.Func == function.Dates {
+		if n.Func == function.Dates || n.Func == function.StepwiseDates {
 			return s.rows(n.Input) * unknownDistinct
 		}
 	}

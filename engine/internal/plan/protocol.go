@@ -37,7 +37,10 @@ func isTypeWithDetails(e Expr) bool {
 
 // NeedsProtocol8 reports whether n has functions or types that came with that protocol.
 func NeedsProtocol8(n Node) bool {
-	return NeedsExactDecimals(n) || anyNode(n, func(n Node) bool { return anyCall(n, isOfProtocol8) })
+	return NeedsExactDecimals(n) || anyNode(n, func(n Node) bool {
+		m, ok := n.(*FlatMap)
+		return ok && m.Func == function.StepwiseDates || anyCall(n, isOfProtocol8)
+	})
 }
 
 func isOfProtocol8(c *Call) bool {

@@ -408,7 +408,7 @@ func scaledString(c *Call) string {
 	switch c.Func {
 	case function.SameID:
 		return c.Args[1].String()
-	case function.RespellAmount, function.WriteTimes, function.ReadTimes:
+	case function.RespellAmount, function.NameOfZone, function.WriteTimes, function.ReadTimes:
 		return c.Args[0].String()
 	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()

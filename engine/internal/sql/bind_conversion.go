@@ -214,6 +214,8 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		x = asInt(x)
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
 		x = b.asText(x)
+	case c.Is(stringType):
+		x = b.zone.withOffsets(x)
 	}
 	if b.IsBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil

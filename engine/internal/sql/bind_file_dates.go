@@ -46,6 +46,19 @@ func (b *binder) withTimeFormats(r *rel, t plan.Table, o *sor.Options, at int) (
 	return &rel{node: p, cols: cols}, nil
 }
 
+// withTimesInZone returns the rows r of a text file. The columns to which o gives types with times
+// are read as a cast reads texts.
+func (b *binder) withTimesInZone(r *rel, o *sor.Options) *rel {
+	given := slices.Concat(o.Types, o.Columns)
+	for i, col := range r.cols {
+		isIt := func(c sor.Column) bool { return c.Typed && strings.EqualFold(c.Name, col.name) }
+		if b.zone.exists() && col.t.HasTimes() && slices.ContainsFunc(given, isIt) {
+			r = r.withColumn(i, plan.ReadTimes(plan.ColumnsOf(r.node)[i], col.t, b.zone.name, b.zone.rules.TimeStyle))
+		}
+	}
+	return r
+}
+
 // formatOfColumn returns the format in o that a column has, or "". A type that was given to the
 // column decides, and else its first values.
 func (b *binder) formatOfColumn(t plan.Table, col int, o *sor.Options) string {

@@ -187,6 +187,9 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	for i := range r.cols {     // a column without values has no declared type
 		r.cols[i].null = !sample && !t.Traits().Typed && isEmpty(t, i)
 	}
+	if e.Options != nil && !e.Options.SQL.HasFormats() && !t.Traits().Typed {
+		r = b.withTimesInZone(r, e.Options)
+	}
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)
 	}

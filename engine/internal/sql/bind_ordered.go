@@ -251,5 +251,8 @@ func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
 	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.Formulas {
 		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.forJSON(x)))
 	}
+	if e.Name == "JSON_AGG" && plan.TypeOf(x).HasInstants() {
+		return b.zone.forJSON(x)
+	}
 	return x
 }

@@ -166,6 +166,9 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 		}
 		return nil, b.Errorf(tok, "a MAP takes computed keys", "a member of a STRUCT is chosen by a constant name or position")
 	case t.IsMap() && hasOtherTexts(t.KeyType(), key):
+		if t.KeyType().HasInstants() {
+			key = b.inZone(key, t.KeyType())
+		}
 		x, err = plan.ValueAt(x, key)
 		return x, b.at(tok, err)
 	case t.IsMap():

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // series binds GENERATE_SERIES or RANGE in FROM. A row with the arguments becomes one for each
@@ -21,13 +22,12 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 	}
 	row := &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: args, Names: make([]string, len(args))}
 	flat := &plan.FlatMap{Input: row, Func: function.Series, Name: name}
-	if t.Storage == column.String {
+	if isStepwise(args) {
+		flat.Func = function.StepwiseDates
+	} else if t.Storage == column.String {
 		flat.Func = function.Dates
 	}
-	var x plan.Expr = plan.NewColumn(len(args), name, t)
-	if b.countsLocalDays(args, t) {
-		x = plan.InstantOf(x, b.zone.name)
-	}
+	x := plan.NewColumn(len(args), name, t)
 	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{x}, Names: []string{name}}).as(name), nil
 }
 
@@ -37,20 +37,39 @@ func (b *binder) seriesList(f *function.Func, call *ast.Call, sc *scope) (plan.E
 	if err != nil {
 		return nil, err
 	}
+	if isStepwise(args) {
+		f = function.StepwiseList
+	}
 	list, err := plan.NewCallOf(f, args...)
 	if err != nil {
 		return nil, b.callError(call.Lo, err)
 	}
-	if b.countsLocalDays(args, t) {
-		list = plan.ReadTimes(list, collate.ListOf(t), b.zone.name, 0)
-	}
 	return plan.WithKind(list, collate.ListOf(t).Kind), nil
 }
 
-// countsLocalDays reports whether a series of instants is computed in local times, because its step
-// has days or months. It takes the results of seriesArgs.
-func (b *binder) countsLocalDays(args []plan.Expr, values collate.Type) bool {
-	return b.zone.shifts() && values.IsInstant() && !function.IsShortUnit(textOfConst(args[len(args)-1]))
+// isStepwise reports whether the results of seriesArgs are for function.StepwiseDates.
+func isStepwise(args []plan.Expr) bool { return plan.IsLength(args[2]) }
+
+// makeStepwise changes the arguments of function.Dates to those of StepwiseDates, if the dialect
+// computes series in that way and the values may differ. written is the last argument of the call.
+func (b *binder) makeStepwise(args []plan.Expr, values collate.Type, written ast.Expr, sc *scope) {
+	unit, zone := textOfConst(args[4]), syntax.Utc
+	if !b.zone.exists() || !function.IsUnit(unit) {
+		return
+	}
+	if values.IsInstant() {
+		zone = b.zone.name
+	}
+	step := plan.IntervalOf(args[2], unit)
+	parts, _ := times.IntervalUnit(unit)
+	if unit == "MICROSECOND" { // step has counted the days of '1 day 6 hours' in them
+		v, _ := b.constant(written, sc)
+		parts, _ = times.ParseInterval(v.Str)
+		step = &plan.Const{Value: v, Kind: collate.Interval}
+	}
+	if parts.Months != 0 || parts.Days != 0 && zone != syntax.Utc {
+		args[2], args[4] = step, stringConst(zone)
+	}
 }
 
 // seriesBound returns a bound of a series. A date is its midnight beside an instant, and under the
@@ -65,7 +84,8 @@ func (b *binder) seriesBound(x plan.Expr, ofInstants bool) plan.Expr {
 	return x
 }
 
-// seriesArgs returns the columns that function.Series or Dates takes, and the type of its values.
+// seriesArgs returns the columns that function.Series, Dates or StepwiseDates takes, and the type
+// of its values.
 func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values collate.Type, err error) {
 	f, tok := call.Name, call.Lo
 	usage := f + "(from, to[, step])"
@@ -122,9 +142,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 			values.Of = column.Timestamp
 		}
 		values.Kind = values.WithZoneOf(plan.TypeOf(args[0]).Kind)
-	}
-	for i := 0; i < 2 && b.countsLocalDays(args, values); i++ {
-		args[i] = plan.LocalTime(plan.Convert(args[i], t), b.zone.name)
+		b.makeStepwise(args, values, call.Args[len(call.Args)-1], sc)
 	}
 	return args, values, nil
 }

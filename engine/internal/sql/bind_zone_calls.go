@@ -29,14 +29,27 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 		if elem := plan.TypeOf(args[list]).Elem(); elem.HasInstants() {
 			args = slices.Clone(args)
 			args[1-list] = b.besideTimes(args[1-list], elem)
+		} else if x := plan.TypeOf(args[1-list]); elem.HasTimes() && x.HasInstants() {
+			args = slices.Clone(args)
+			args[list] = b.besideTimes(args[list], collate.ListOf(x))
 		}
-	case f.KeepsElements:
+	case joinsElements(f, args):
+		args = append([]plan.Expr{b.zone.withOffsets(args[0])}, args[1:]...)
+	case f.Class == function.ClassList && f.Alike:
 		args = slices.Clone(args)
 		b.inOneZone(args)
 	case f.TakesTimes() && b.zone.shifts() && slices.ContainsFunc(args, plan.IsInstant):
 		return b.appliedToInstants(f, at, slices.Clone(args))
 	}
 	return b.appliedInUTC(f, at, args...)
+}
+
+// joinsElements reports whether a call makes one text of the elements of a list.
+func joinsElements(f *function.Func, args []plan.Expr) bool {
+	if f.Name == "LIST_AGGREGATE" && len(args) > 1 {
+		return function.BuiltInAggregate(textOfConst(args[1])) == function.GroupConcat
+	}
+	return f.Name == "ARRAY_TO_STRING"
 }
 
 // textOfConst returns the string of a constant, and else "".
@@ -137,10 +150,15 @@ func (b *binder) truncatedInZone(f *function.Func, at int, unit, x plan.Expr) (p
 	if err != nil {
 		return nil, err
 	}
-	if function.IsShortUnit(textOfConst(b.revealed(unit))) {
-		return plan.MovedBy(x, local, start, collate.Instant), nil
+	short, long := plan.MovedBy(x, local, start, collate.Instant), plan.InstantOf(start, b.zone.name)
+	switch name := textOfConst(b.revealed(unit)); {
+	case name == "" && unit.Type() == column.String:
+		isShort := plan.Convert(plan.TypedCall(function.UnitHasClock, intType, unit), column.Bool)
+		return plan.TypedCall(function.If, zonedType, isShort, short, long), nil
+	case function.IsShortUnit(name):
+		return short, nil
 	}
-	return plan.InstantOf(start, b.zone.name), nil
+	return long, nil
 }
 
 // putZoneInFormat replaces the format among the arguments of f by one that has the zone and the
@@ -205,17 +223,16 @@ func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
 	return plan.WithKind(y, kind), nil
 }
 
-// zoneArgument returns a constant zone of AT TIME ZONE as package times names it.
+// zoneArgument returns the zone of AT TIME ZONE as package times names it.
 func (b *binder) zoneArgument(zone plan.Expr) plan.Expr {
-	name := textOfConst(b.revealed(zone))
-	if name == "" {
+	name, west := textOfConst(b.revealed(zone)), b.zone.rules.OffsetsCountWest
+	if name == "" && isText(zone) {
+		return plan.TypedCall(function.NameOfZone, stringType, zone, &plan.Const{Value: column.BoolValue(west)})
+	} else if name == "" {
 		return zone
 	}
 	if iv, ok := times.ParseInterval(name); ok && plan.IsLength(zone) && iv == (times.Interval{Micros: iv.Micros}) {
 		return stringConst(times.Offset(int(iv.Micros/1e6), true))
 	}
-	if ahead, ok := times.OffsetOfAbbreviation(name); ok && b.zone.rules.OffsetsCountWest {
-		return stringConst(times.Offset(ahead, true))
-	}
-	return stringConst(b.zone.rules.ZoneNamed(name))
+	return stringConst(function.ZoneArgument(name, west))
 }

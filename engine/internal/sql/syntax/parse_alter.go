@@ -224,7 +224,12 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			a.Text = p.between(lo, p.i)
 			from = "(" + a.Text + ")"
 		}
-		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + names.Quote(table.Name, sqltext.QuoteName))
+		to := a.Type.String()
+		if a.Type.HasInstants() {
+			to = a.Type.FullName()
+		}
+		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + to + "), " + from + " FROM " +
+			names.Quote(table.Name, sqltext.QuoteName))
 		if err != nil {
 			return err
 		}

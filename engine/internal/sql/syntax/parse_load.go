@@ -67,7 +67,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			t := p.ofColumn(written).Seen()
 			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
 			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == collate.Float32
-			if isRounded || t.IsNested() {
+			if isRounded || t.IsNested() || t.IsInstant() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}
 				}

@@ -6,31 +6,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 const Utc = "UTC"
 
-// namedOffset matches an offset after an optional name: +02:00, UTC-3, <+05:30>-05:30.
-var namedOffset = match.Regexp(`^([A-Za-z]{3,}|<[^<>]*>)?([-+]?)(\d\d?(?::\d\d)?)$`)
-
-// ZoneNamed returns the name that package times has for a zone of the dialect. Under the rule
-// OffsetsCountWest, and after a name in angle brackets, an offset has the sign of POSIX.
-func (r *Rules) ZoneNamed(name string) string {
-	m := namedOffset().FindStringSubmatch(name)
-	if m == nil {
-		return name
-	}
-	countsWest := r.OffsetsCountWest || strings.HasPrefix(name, "<")
-	switch {
-	case strings.Trim(m[3], "0:") == "":
-		return Utc
-	case countsWest == (m[2] == "-"):
-		return "+" + m[3]
-	}
-	return "-" + m[3]
-}
+// ZoneNamed returns the name that package times has for a zone of the dialect.
+func (r *Rules) ZoneNamed(name string) string { return times.ZoneNamed(name, r.OffsetsCountWest) }
 
 // Zone returns the zone for a value of the setting TimeZone, as package times names it. It is UTC
 // for "", and without the rule SessionZones.

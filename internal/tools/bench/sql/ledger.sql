@@ -42,6 +42,12 @@ SELECT id FROM ledger WHERE uid = 'c4ca4238-a0b9-2382-0dcc-509a6f75849b';
 -- name: uuid_join
 SELECT COUNT(*) FROM ledger a JOIN ledger b ON a.parent = b.uid;
 
+-- name: uuid_distinct
+SELECT COUNT(DISTINCT parent) FROM ledger;
+
+-- name: uuid_min
+SELECT account, MIN(uid)::TEXT FROM ledger GROUP BY account ORDER BY account;
+
 -- name: uuid_copy
 CREATE OR REPLACE TABLE copied AS SELECT uid, parent FROM ledger;
 SELECT COUNT(DISTINCT parent), MIN(uid)::TEXT FROM copied;
