@@ -84,10 +84,14 @@ func TestTimesInStoredListsAreComputedAsNumbers(t *testing.T) {
 			if got != want || strings.HasPrefix(got, "error") {
 				t.Errorf("%s gives\n%.300s\nwant\n%.300s", numbers, got, want)
 			}
-			if n := convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+numbers+")"); n != 0 {
+			most := 0
+			if from == file && strings.Contains(q, "days") {
+				most = 200 // once for each date of the dictionary
+			}
+			if n := convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+numbers+")"); n > most {
 				t.Errorf("%s parses or formats %d times", numbers, n)
 			}
-			if convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+texts+")") == 0 {
+			if most == 0 && convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+texts+")") == 0 {
 				t.Errorf("%s has no strings to compare with", texts)
 			}
 		}

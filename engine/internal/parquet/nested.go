@@ -169,7 +169,7 @@ func (r *nestedReader) mostRows(in slots) int {
 
 // values returns a row of a leaf for each of its slots, and notes its levels.
 func (r *nestedReader) values(ctx context.Context, leaf *node, in slots) (*column.Array, error) {
-	if unit := leaf.storedUnit(); unit != 0 && leaf.kind != int96s {
+	if unit := leaf.storedUnit(); unit != 0 && leaf.kind == int64s { // dates are better off with a dictionary
 		numbers := new(*leaf)
 		numbers.numbers = unit
 		a, err := r.decode(ctx, numbers, in)

@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -28,15 +29,13 @@ func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.N
 	eachWholeScan(optimized, false, func(s *plan.Scan) {
 		for i, col := range s.Cols {
 			at := tableColumn{s.Table, col}
-			if k := at.kindIn(s); !k.IsNested() || !k.HasTimes() {
+			if k := at.kindIn(s); !k.IsNested() || !mayHaveNumbers(ctx, s.Table, k) || !isMuchRead(s, i) {
 				continue
 			}
 			if scales == nil {
 				scales = map[tableColumn]map[string]*times.Scale{}
 			}
-			if isCheapToRead(ctx, s.Table) && isMuchRead(s, i) {
-				scales[at] = map[string]*times.Scale{}
-			}
+			scales[at] = map[string]*times.Scale{}
 		}
 	})
 	if len(scales) == 0 || len(c.Node.Members()) > 1 {
@@ -53,11 +52,14 @@ func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.N
 	})
 }
 
-func isCheapToRead(ctx context.Context, t plan.Table) bool {
+// mayHaveNumbers reports whether a cheap pass may find the numbers of times in a nested column of
+// the kind k. The dates of a file have a dictionary instead.
+func mayHaveNumbers(ctx context.Context, t plan.Table, k collate.Kind) bool {
 	if f := load.FileOf(t); f != nil {
-		return f.AllowsPass(ctx)
+		isTimestamp := func(part collate.Type) bool { return part.Of == column.Timestamp }
+		return k.Type().HasScalar(isTimestamp) && f.AllowsPass(ctx)
 	}
-	return t.Traits().BaseID != "" && !t.Traits().OnlyTexts
+	return k.HasTimes() && t.Traits().BaseID != "" && !t.Traits().OnlyTexts
 }
 
 // kindIn returns the kind that the column has in a scan of its table.
