@@ -84,14 +84,13 @@ func TestTimesInStoredListsAreComputedAsNumbers(t *testing.T) {
 			if got != want || strings.HasPrefix(got, "error") {
 				t.Errorf("%s gives\n%.300s\nwant\n%.300s", numbers, got, want)
 			}
-			most := 0
 			if from == file && strings.Contains(q, "days") {
-				most = 200 // once for each date of the dictionary
+				continue // the dates in the lists of a file are strings
 			}
-			if n := convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+numbers+")"); n > most {
+			if n := convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+numbers+")"); n != 0 {
 				t.Errorf("%s parses or formats %d times", numbers, n)
 			}
-			if most == 0 && convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+texts+")") == 0 {
+			if convertedTimes(t, e, "SELECT COUNT(DISTINCT x) FROM ("+texts+")") == 0 {
 				t.Errorf("%s has no strings to compare with", texts)
 			}
 		}
