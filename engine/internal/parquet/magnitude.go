@@ -21,7 +21,8 @@ func (f *File) addMagnitudeLeaf(col int) {
 		return
 	}
 	for _, n := range values {
-		if n.width != typetext.Narrow {
+		isInt64 := n.kind == int64s && n.scalar() == column.Int // a DECIMAL beside other files
+		if n.width != typetext.Narrow || isInt64 && f.largest(n) >= 1<<53 {
 			return
 		}
 		if n.scalar() == column.Int || n.logical == decimal {
