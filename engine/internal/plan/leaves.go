@@ -209,6 +209,9 @@ func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
 	for i, l := range LeavesOf(n.Table) {
 		if p := (part{slices.Index(n.Cols, l.Col), l.Path, l.Length}); !l.Unused && slices.Contains(wanted, p) {
 			found[p] = NewColumn(len(s.Cols), l.Field(fields).Name, l.Type)
+			if w, _ := l.Word(); w == shapes.OnlyWord || w == shapes.LowWord { // see namedAs
+				found[p].Name = fields[l.Col].Name
+			}
 			s.Cols = append(s.Cols, len(fields)+i)
 		}
 	}
