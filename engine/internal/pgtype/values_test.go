@@ -156,7 +156,7 @@ func TestValuesThatTheEngineLacks(t *testing.T) {
 		{1022, false, "{1,inf}", "[1.0,null]", "Inf"},
 		{1016, false, "{{1}}", "0A000", ""},
 		{1016, true, "\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x14\x7f\xff\xff\xff\x00\x00\x00\x01", "22P03", ""},
-		{Timestamp, false, "2024-01-05 00:30:00+02", "2024-01-05 00:30:00", ""},
+		{Timestamp, false, "2024-01-05 00:30:00+02", "2024-01-05 00:30:00", "the offset was ignored"},
 		{Timestamp, true, "\x7f\x00\x00\x00\x00\x00\x00\x00", "22008", ""},
 		{Date, false, "2023-02-29", "22007", ""},
 		{Int4, true, "\x00\x01", "22P03", ""},
