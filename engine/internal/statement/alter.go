@@ -172,7 +172,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	}
 	kinds.Set(len(d.Columns), kinds.At(col))
 	kinds.Set(len(d.Columns)+1, source)
-	kinds.Set(col, collate.Kind{}) // the old values are not written
+	kinds.Set(col, d.old.Kinds().At(col)) // the old values are not written, so none is rounded
 	if n, err = s.optimized(lower.ForColumns(n, kinds)); err != nil {
 		return err
 	}
@@ -242,9 +242,10 @@ func isRounded(from, to column.Value, t collate.Type) bool {
 		is, _ := t.Time(to.Str)
 		return ok && was.Sec != is.Sec
 	}
-	if to.Type == column.String && (t.Of == column.Decimal || t.RoundsDigits()) {
+	toDigits := to.Type == column.String && (t.Of == column.Decimal || t.RoundsDigits())
+	if toDigits || from.Type == column.String && to.Type == column.Float {
 		was, _, ok := decimal.Parse(strings.TrimSpace(from.String()))
-		is, _, _ := decimal.Parse(to.Str)
+		is, _, _ := decimal.Parse(to.String())
 		return ok && was.Cmp(is) != 0
 	}
 	if from.Type == column.String {
