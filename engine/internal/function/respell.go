@@ -32,7 +32,8 @@ func (c *caster) respellKernel(from, to *collate.Tree) Kernel {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			c.lost = !jsontext.IsValue(texts[i])
 			if !c.lost {
-				if respelled := c.value(dst, strings.TrimSpace(texts[i]), from, to); !c.lost {
+				respelled := c.value(dst, strings.TrimSpace(texts[i]), from, to)
+				if !c.lost {
 					return respelled, nil
 				}
 			}

@@ -294,7 +294,7 @@ func (r unitsRewriter) node(n, replaced Node) Node {
 			if words, _, form := r.words(k.Expr); words != nil && form != asDigits {
 				var keys []SortKey
 				for _, w := range words {
-					keys = append(keys, SortKey{Expr: w, Desc: k.Desc})
+					keys = append(keys, SortKey{Expr: w, Desc: k.Desc, Tie: k.Tie})
 				}
 				m.Keys = slices.Concat(m.Keys[:i], keys, m.Keys[i+1:])
 			}
