@@ -161,7 +161,8 @@ func (c *Cmd) expire() {
 		state += " with " + c.ProcessState.String()
 	default:
 		state = "had not been seen to end"
-		all := append(descendants(c.Process.Pid), c.Process)
+		// Parents come first, or a script would go on with its next command.
+		all := append([]*os.Process{c.Process}, descendants(c.Process.Pid)...)
 		for _, p := range all {
 			_ = p.Signal(syscall.SIGQUIT) // it may have ended
 		}

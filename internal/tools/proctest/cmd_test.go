@@ -20,7 +20,6 @@ const asChild = "PROCTEST_CHILD"
 func TestMain(m *testing.M) {
 	switch os.Getenv(asChild) {
 	case "hang":
-		fmt.Println("last words")
 		hangForEver()
 	case "fail":
 		fmt.Fprintln(os.Stderr, "last words")
@@ -29,7 +28,10 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-func hangForEver() { time.Sleep(time.Hour) }
+func hangForEver() {
+	fmt.Println("last words")
+	time.Sleep(time.Hour)
+}
 
 // failures counts the errors of a test instead of failing it.
 type failures struct {
