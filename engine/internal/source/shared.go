@@ -81,6 +81,9 @@ const releaseMark = 1
 // valueLeavesMark is the same for the releases that have no value leaves in files.
 const valueLeavesMark = 4
 
+// allMarks are the bits of a version that are not known before the files are open.
+const allMarks = releaseMark | valueLeavesMark
+
 // markOf returns what changes the version of an open table.
 func markOf(t Table) uint64 {
 	if f, ok := t.(*load.ColumnFile); ok && slices.ContainsFunc(f.Leaves(), shapes.Leaf.IsValue) {
@@ -173,7 +176,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	table, err := at.Select(d.Files)
 	if err != nil {
 		return err
-	} else if versionOf(at.Path, table)|releaseMark != d.Version|releaseMark {
+	} else if versionOf(at.Path, table)|allMarks != d.Version|allMarks {
 		return errOtherFiles
 	}
 	var t sharedTable
