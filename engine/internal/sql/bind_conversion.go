@@ -129,6 +129,7 @@ func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error)
 	if b.Dialect.Rules().ShortFloats && comparesFloat32WithNumbers(xs) {
 		return nil
 	}
+	b.besideTextParts(xs)
 	return b.typeQuoted(at, xs)
 }
 

@@ -53,11 +53,12 @@ func (b *binder) asFloat32s(xs []plan.Expr) bool {
 	return true
 }
 
-// withCommonNumbers is asFloat32s and inCommonParts for the two sides of a set operation.
+// withCommonNumbers gives the two sides of a set operation their common FLOAT32s and parts.
 func (b *binder) withCommonNumbers(l, r *rel) (*rel, *rel) {
 	for i := 0; i < len(l.cols) && b.Dialect.Rules().ShortFloats; i++ {
 		xs := []plan.Expr{columnOf(l.cols, i), columnOf(r.cols, i)}
 		b.asFloat32s(xs)
+		b.besideTextParts(xs)
 		b.inCommonParts(xs)
 		l, r = l.withColumn(i, xs[0]), r.withColumn(i, xs[1])
 	}

@@ -14,7 +14,7 @@ import (
 // for scalars.
 
 // inCommonParts converts the numbers within the nested values among xs to their common types, under
-// the rule SizedDecimals. A text within a constant takes the type of its place.
+// the rule SizedDecimals.
 func (b *binder) inCommonParts(xs []plan.Expr) {
 	first := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsNested() })
 	if first < 0 || !b.Dialect.Rules().SizedDecimals {
@@ -29,29 +29,22 @@ func (b *binder) inCommonParts(xs []plan.Expr) {
 	for i := 0; i < len(xs) && differ; i++ {
 		x := b.asDeclared(xs[i])
 		to := plan.TypeOf(x).ZipParts(common, func(own, all collate.Type) collate.Type {
-			widens := isNumberType(own) && all.Storage == column.Float
-			if widens || adaptsTo(own, all) && isConstant(x) {
+			if isNumberType(own) && all.Storage == column.Float {
 				return all
 			}
 			return own
 		})
 		if to.IsNested() && !to.Is(plan.TypeOf(x)) {
-			xs[i], _ = plan.ConvertNested(b.inZone(x, to), to) // scalars always convert
+			xs[i], _ = plan.ConvertNested(x, to) // scalars always convert
 		}
 	}
 }
 
 func isNumberType(t collate.Type) bool { return t.Storage == column.Int || t.Storage == column.Float }
 
-// adaptsTo reports whether own is text, and other a scalar with many spellings for one value.
-func adaptsTo(own, other collate.Type) bool {
-	hasSpellings := isNumberType(other) || timeCasts[other.Of] != "" || other.Sub == collate.UUID
-	return hasSpellings && own.Is(stringType)
-}
-
 // commonPart returns the type that two parts are converted to. For numbers it is that of a CASE.
 func (b *binder) commonPart(first, second collate.Type) collate.Type {
-	if first.IsUnknown() || adaptsTo(first, second) {
+	if first.IsUnknown() {
 		return second
 	} else if !isNumberType(first) || !isNumberType(second) {
 		return first
@@ -103,6 +96,37 @@ func (b *binder) partsAsText(x plan.Expr, to collate.Type) plan.Expr {
 		return x
 	}
 	return plan.TypedCall(function.PartsAsText, texts, b.zone.written(x), plan.TypeArg(from), plan.TypeArg(texts))
+}
+
+// besideTextParts applies partsAsText to values that are compared or united, under the rule
+// CanonicalText. The answer then does not depend on how a source spells a number or a time.
+func (b *binder) besideTextParts(xs []plan.Expr) {
+	if !b.Dialect.Rules().CanonicalText {
+		return
+	}
+	seen := map[collate.Type]bool{}
+	for _, other := range xs {
+		t := plan.TypeOf(other)
+		if !t.IsNested() || seen[t] {
+			continue
+		}
+		seen[t] = true
+		for i, x := range xs {
+			if to := withTextParts(plan.TypeOf(x), t); !to.Is(plan.TypeOf(x)) {
+				xs[i], _ = plan.ConvertNested(b.partsAsText(x, to), to) // scalars always convert
+			}
+		}
+	}
+}
+
+// withTextParts returns t with text for its scalars where the nested type o has plain text.
+func withTextParts(t, o collate.Type) collate.Type {
+	return t.ZipParts(o, func(own, other collate.Type) collate.Type {
+		if other.Is(stringType) && !own.IsNested() && !own.IsEnum() {
+			return stringType
+		}
+		return own
+	})
 }
 
 // hasOwnText reports whether canonicalText of a part may differ from its text in JSON.
