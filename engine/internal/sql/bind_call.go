@@ -263,8 +263,8 @@ func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, erro
 		}
 		return toFloat32(x, try), nil
 	}
-	if unit := e.Type.Named.Unit; unit > 0 {
-		return b.timestampCast(x, e, max(1, unit/1000), try)
+	if e.Type.Unit > 0 {
+		return b.castWithUnit(x, e, try)
 	}
 	if b.Dialect.Rules().SizedCasts {
 		return b.sizedCast(x, e, try)

@@ -315,25 +315,6 @@ func (b *binder) withLengths(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, err
 	return b.formula(body, &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
 }
 
-// timestampCast binds a cast to a timestamp with a unit, in microseconds. It rounds, but refuses
-// to lose nanoseconds.
-func (b *binder) timestampCast(x plan.Expr, e *ast.Cast, unit int64, try bool) (plan.Expr, error) {
-	call, cast := &ast.Call{Span: e.Span, Name: "CAST"}, "TRY_CAST(a AS TIMESTAMP)"
-	if !try {
-		cast = orRefusal(cast, "a::STRING || ' is not a timestamp'")
-	}
-	if unit == 1 {
-		const finer = "REGEXP_LIKE(a::STRING, '[.][0-9]{6}0*[1-9]')"
-		return b.formula("IF(`STRICT REFUSAL`("+finer+", 'a timestamp has no nanoseconds'), NULL, "+cast+")", call, &scope{}, x)
-	}
-	t, err := b.formula(cast, call, &scope{}, x)
-	if err != nil {
-		return nil, err
-	}
-	const rounded = "a + TO_MICROSECONDS(b DIV 2 - (MICROSECOND(a) + b DIV 2) % b)"
-	return b.formula("IF(ISFINITE(a), "+rounded+", a)", call, &scope{}, t, intConst(unit))
-}
-
 // withFiniteFloats returns the rows of n, which fail for a FLOAT that is near the greatest one.
 // That stands for infinity, so such a result was computed from it.
 func withFiniteFloats(n plan.Node) plan.Node {

@@ -12,6 +12,7 @@ type Type struct {
 	Named   *collate.Definition // what its word means; empty for lists, structs, maps and enums
 	Word    string              // that word, or the one of the elements of a list
 	Size    int                 // the n of CHAR(n) or the p of DECIMAL(p, s); 0 if there is no limit
+	Unit    int64               // in nanoseconds, to which a cast rounds a time; 0 for the usual one
 	Lengths []int               // of the lists, the innermost first; -1 where none is written
 	Enums   []Name              // the enum types in it
 }

@@ -25,7 +25,10 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	if !ok {
 		return nil, s.unknownType(at)
 	}
-	t := &ast.Type{Span: ast.Span{Lo: lo}, Type: named.Type, Named: named, Word: name}
+	t := &ast.Type{Span: ast.Span{Lo: lo}, Type: named.Type, Named: named, Word: name, Unit: named.Unit}
+	if (t.Of == column.Timestamp || t.Of == column.Time) && s.isSize(at+1) {
+		t.Unit = s.timeUnit(at + 2)
+	}
 	if s.Dialect.Rules().charIsOneCharacter && (name == "CHAR" || name == "CHARACTER") {
 		t.Size = 1
 	}
@@ -50,6 +53,18 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	return t, nil
 }
 
+// timeUnit returns the ast.Type.Unit for the p of TIMESTAMP(p), which is token i.
+func (s *Tokens) timeUnit(i int) int64 {
+	digits, err := strconv.Atoi(s.raw(i))
+	if s.Dialect.Rules().SizedCasts { // it has only seconds, milliseconds and microseconds
+		digits = (min(digits, 6) + 2) / 3 * 3
+	}
+	if err != nil || digits >= 6 || !s.Dialect.Rules().SessionZones {
+		return 0
+	}
+	return int64(math.Pow10(9 - digits))
+}
+
 // isSize reports whether token i begins a number in parentheses.
 func (s *Tokens) isSize(i int) bool {
 	return s.kind(i) == openToken && s.kind(i+1) == numberToken && s.kind(i+2) == closeToken
@@ -63,7 +78,7 @@ func (s *Tokens) furtherTypeWords(first string, i int) (name string, next int) {
 	if first == "FLOAT" && s.isSize(i) {
 		return "DOUBLE", i + 3
 	} else if hasFraction && s.isSize(i) {
-		i += 3 // all digits of a fraction are kept
+		i += 3
 	}
 	saysZone := s.is(i, "with", "without") && s.is(i+1, "time") && s.is(i+2, "zone")
 	switch {
