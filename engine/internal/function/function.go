@@ -51,6 +51,8 @@ type Func struct {
 	// WidthOfFirst is not 0 if the result has the common width of that number of first arguments,
 	// if these are integers or FLOAT32s.
 	WidthOfFirst int
+	// RoundsUp says that the result may be beyond that width, as 255 becomes 260.
+	RoundsUp bool
 
 	// Slopes is nil unless the function is monotonic. It returns for each argument of a call of o
 	// whether the result rises with it (1), falls (-1) or may do either (0). It returns nil for a

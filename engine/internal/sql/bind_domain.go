@@ -64,7 +64,7 @@ func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Exp
 // those that the cast does not check, since a client could not get the other values.
 func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
 	rules := b.Dialect.Rules()
-	_, _, narrow := t.Definition().Range()
+	narrow := t.IsNarrow()
 	hasNarrowParts := t.IsNested() && t.HasScalar(collate.Type.IsNarrow)
 	switch {
 	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -71,7 +70,7 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 			args[i] = plan.OfDigits(x, intType.In(collate.UHugeInt))
 		}
 	}
-	if f.WidthOfFirst == 1 && strings.HasPrefix(f.Name, "ROUND") && len(args) > 0 { // 255 may become 260
+	if f.RoundsUp && len(args) > 0 {
 		if d := plan.TypeOf(args[0]).Definition(); d.Unsigned && d.Bits <= 64 {
 			args[0] = plan.InDomain(args[0], collate.IntegerOf(max(64, d.Bits+1), false).Kind)
 		}
