@@ -48,7 +48,8 @@ func operatorPairs() (all []string) {
 	return all
 }
 
-// onBooleans returns a script that defines all operators for booleans, so that any nesting has a plan.
+// onBooleans returns a script that defines all operators for booleans, so that any nesting has a
+// plan.
 func onBooleans() string {
 	script := "CREATE DOMAIN flag AS bool; CREATE TABLE t (a bool, b bool, c bool, x bool, y bool, l bool[]);"
 	for _, f := range []string{"one(bool)", "two(bool, bool)", "timezone(bool, bool)", "like_escape(bool, bool)",

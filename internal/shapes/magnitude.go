@@ -25,8 +25,8 @@ func (l Leaf) IsMagnitude() bool { return l.Path == magnitudePath }
 // MagnitudeLeaf returns the magnitude leaf of a column.
 func MagnitudeLeaf(col int) Leaf { return valueLeaf(col, magnitudePath) }
 
-// WithMagnitudes returns leaves with the magnitude leaves that some columns lack. If the first chunk
-// isLarge, lists of INTs get one, too: it shows that their sums need only 64 bits.
+// WithMagnitudes returns leaves with the magnitude leaves that some columns lack. If the first
+// chunk isLarge, lists of INTs get one, too: it shows that their sums need only 64 bits.
 func WithMagnitudes(leaves []Leaf, kinds collate.Kinds, isLarge bool) []Leaf {
 	hasWideElements := func(k collate.Kind) bool { return !k.IsStruct() && k.HasWideParts() }
 	for col, k := range kinds {

@@ -133,8 +133,8 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	return arrays, err
 }
 
-// addDict gives a column with codes its dictionary so far. It reports false if there is none, as for
-// values from the name of a file.
+// addDict gives a column with codes its dictionary so far. It reports false if there is none, as
+// for values from the name of a file.
 func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 	if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
 		if col >= len(dicts) || dicts[col] == nil {

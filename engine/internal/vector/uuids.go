@@ -71,8 +71,8 @@ func (b *Batch) detachUUIDs(i int) *column.Array {
 	return a
 }
 
-// GatherUUIDs is Gather for a column of which the first batch has the bytes of UUIDs. It returns nil
-// for others, and if a later string is not the usual text of one.
+// GatherUUIDs is Gather for a column of which the first batch has the bytes of UUIDs. It returns
+// nil for others, and if a later string is not the usual text of one.
 func GatherUUIDs(bs []*Batch, i int) *column.Array {
 	n := 0
 	for k, b := range bs {

@@ -8,7 +8,8 @@ import (
 )
 
 // If the first strings that a key interns are the bytes of UUIDs, its table is binary: it has these
-// 16 bytes for the usual text of each UUID. Any other string of 16 or more bytes gets a further one.
+// 16 bytes for the usual text of each UUID. Any other string of 16 or more bytes gets a further
+// one.
 
 // UUID is a value of the form UUIDs.
 type UUID = [kernel.UUIDBytes]byte
