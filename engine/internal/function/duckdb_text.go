@@ -2,6 +2,7 @@ package function
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,10 @@ var (
 	// BareText takes a list, struct or map and its type. It returns a text such as [a, 'b,c'], in
 	// which strings have quotes only where they need them.
 	BareText = strict("NESTED TEXT", bareText(true))
+	// FloatText writes a FLOAT with an exponent if it is below 1e-4, or at least 1e16.
+	FloatText = strict("FLOAT TEXT", text1(func(dst []byte, x float64) ([]byte, error) {
+		return appendBareFloat(dst, x), nil
+	}))
 	// EscapeBytes writes the bytes that are not plain ASCII as \xFF.
 	EscapeBytes = strict("ESCAPED BYTES", text1(escapeBytes))
 	// UnescapeBytes is the inverse of EscapeBytes. It returns NULL for a text that this cannot write.
@@ -26,6 +31,7 @@ var (
 
 func init() {
 	strict("BARE TEXT", bareText(false)) // older nodes send this name
+	FloatText.Protocol8 = true
 	UnescapeBytes.Partial = true
 	addFailing(UnescapeBytes, &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`})
 }
@@ -77,20 +83,29 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
 	case w.t.Sub == collate.Float32:
 		if x, ok := ParseFloat(value); ok {
-			return column.AppendFloat(dst, shortDigits(x))
+			return appendBareFloat(dst, shortDigits(x))
 		}
 	case w.t.Of == column.Decimal && !w.t.AnyScale:
 		if n, _, ok := decimal.Parse(value); ok {
 			return n.AppendFixed(dst, int(w.t.Scale))
 		}
-	case w.t.Storage == column.Float && w.t.Of == column.NoKind && strings.Trim(value, "-0123456789") == "":
-		return append(append(dst, value...), ".0"...)
+	case w.t.Storage == column.Float && w.t.Of == column.NoKind:
+		if x, ok := ParseFloat(value); ok {
+			return appendBareFloat(dst, x)
+		}
 	case w.members != nil && first == '{':
 		return w.appendStruct(dst, value)
 	case w.elem != nil && (first == '[' || first == '{'):
 		return w.appendElements(dst, value, first)
 	}
 	return append(dst, value...)
+}
+
+func appendBareFloat(dst []byte, x float64) []byte {
+	if size := math.Abs(x); size != 0 && (size < 1e-4 || size >= 1e16) {
+		return strconv.AppendFloat(dst, x, 'e', -1, 64)
+	}
+	return column.AppendFloat(dst, x)
 }
 
 // text returns the text for a string of JSON.

@@ -131,6 +131,10 @@ func (b *binder) wideRange(c *ast.Type, x plan.Expr, try bool) string {
 		return digitsBetween("0", "340282366920938463463374607431768211455")
 	case c.Domain == collate.HugeInt && isText(x) && try:
 		return digitsBetween("-170141183460469231731687303715884105728", "170141183460469231731687303715884105727")
+	case c.Domain == collate.HugeInt && isDouble(x):
+		return "BETWEEN -1.7014118346046921e38 AND 1.7014118346046921e38"
+	case c.Domain == collate.UHugeInt && isDouble(x):
+		return "BETWEEN 0 AND 3.4028236692093843e38"
 	case c.Domain == collate.UHugeInt:
 		return ">= 0"
 	case c.Domain == collate.HugeInt && isText(x) && !try: // calculations would round a 39th digit
@@ -224,8 +228,10 @@ func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 		return plan.TypedCall(function.BareText, stringType, b.zone.written(x), plan.TypeArg(t))
 	case timeCasts[t.Shown()] != "":
 		return plan.WithKind(b.canonicalTime(x), collate.Kind{})
+	case t.Storage == column.Float && t.Domain != collate.Literal:
+		return plan.TypedCall(function.FloatText, stringType, withShortDigits(x))
 	}
-	return plan.Convert(withShortDigits(x), column.String)
+	return plan.Convert(x, column.String)
 }
 
 // asArgument returns x for a function of texts, which under the rule canonicalText sees no other
