@@ -38,3 +38,23 @@ func OfSums(highHi int64, highLo uint64, lowHi int64, lowLo uint64, scale int) (
 	sum := big.NewInt(top)
 	return ofBig(sum.Lsh(sum, 128).Add(sum, uint128{middle, lowLo}.big()), int32(-scale))
 }
+
+// Below returns 1 if s is less than o, and else 0.
+func (s Split) Below(o Split) int64 {
+	const sign = 1 << 63
+	_, borrow := bits.Sub64(uint64(s.Low)^sign, uint64(o.Low)^sign, 0)
+	_, borrow = bits.Sub64(uint64(s.High)^sign, uint64(o.High)^sign, borrow)
+	return int64(borrow)
+}
+
+// Plus returns s + o, modulo 2^128.
+func (s Split) Plus(o Split) Split {
+	low, carry := bits.Add64(uint64(s.Low), uint64(o.Low), 0)
+	return Split{s.High + o.High + s.Low>>63 + o.Low>>63 + int64(carry+low>>63), int64(low)}
+}
+
+// Times returns s * m, modulo 2^128.
+func (s Split) Times(m int64) Split {
+	high, low := bits.Mul64(uint64(s.Low), uint64(m))
+	return Split{(s.High+s.Low>>63)*m - m>>63&s.Low + int64(high+low>>63), int64(low)}
+}

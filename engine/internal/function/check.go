@@ -23,7 +23,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case ClassList, classInterval:
 		return true
 	case ClassWide:
-		return f != WholeInt && f != WideOfUnits
+		return f != WholeInt && !f.takesWords
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

@@ -58,9 +58,6 @@ var (
 
 	// WideOfText reads a number as CAST to FLOAT does, with all its digits.
 	WideOfText = partial(hiddenWide("OF TEXT", Overload{Args: []column.Type{column.String}, Result: column.String, Prepare: wideOfText}))
-	// WideOfUnits takes the low and the high word of a decimal.Split, and its constant scale.
-	WideOfUnits = hiddenWide("OF WORDS", Overload{
-		Args: []column.Type{column.Int, column.Int, column.Int}, Result: column.String, Eval: wideOfUnits})
 	// WidePad appends zeros to the digits of a number, up to a display scale.
 	WidePad = hiddenWide("PAD", text2(func(dst []byte, digits string, scale int64) ([]byte, error) {
 		return decimal.AppendPadded(dst, digits, int(scale)), nil
@@ -89,7 +86,6 @@ func partial(f *Func) *Func {
 }
 
 func init() {
-	WideOfUnits.Protocol8 = true
 	WideOfText.Strict = hiddenWide("STRICT OF TEXT", failing(WideOfText.Overloads[0], "22P02", "is not a number"))
 }
 
@@ -363,19 +359,6 @@ func appendAsFloat(dst []byte, n decimal.Number) []byte {
 		return column.AppendFloat(dst, x)
 	}
 	return n.Append(dst)
-}
-
-func wideOfUnits(args []*vector.Vec, out *vector.Vec) error {
-	b := make([]byte, 0, out.Len()*decimal.PackedSize)
-	for i := range out.Len() {
-		x, exact := decimal.Split{High: args[1].Int[i], Low: args[0].Int[i]}.Number(int(uint8(args[2].Int[0])))
-		if !exact && !out.IsNull(i) {
-			return refuse("22003", "a DECIMAL has more than %d digits: %s", decimal.MaxDigits, x)
-		}
-		b = x.AppendPacked(b)
-	}
-	setFixed(out, b, decimal.PackedSize)
-	return nil
 }
 
 func wideOfText() Kernel {

@@ -28,6 +28,8 @@ type Func struct {
 	SentAs string
 	// Protocol8 says that nodes before that protocol lack the function.
 	Protocol8 bool
+	// takesWords says that its arguments are words of wide numbers, of which it loses no digit.
+	takesWords bool
 
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 

@@ -18,7 +18,7 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 	switch f {
 	case Largest, Smallest:
 		return nil
-	case Count, Sum, Avg:
+	case Count, Sum, SumLow, SumHigh, Avg:
 		return &sumCount{of: f}
 	case Min, BoolAnd, Max, BoolOr:
 		return &minMax{argExtreme{greatest: f == Max || f == BoolOr}}
@@ -84,7 +84,7 @@ func (s *sumCount) Result(out *vector.Vec, i int) error {
 	case out.Type == column.Float:
 		return SetFinite(out, i, sum)
 	default:
-		out.Int[i], fits = s.ints.Int()
+		out.Int[i], fits = s.ints.As(s.of)
 	}
 	if !fits {
 		return RangeError(column.Int)

@@ -160,21 +160,13 @@ func (a aggregator) total(g plan.Agg, x number) number {
 }
 
 // mayOverflow reports whether the sum of the INTs x, of the kind k, needs more than 64 bits. Where
-// statistics tell nothing, it trusts a declared width, and that a sum has at most 2^31 values. A
-// wrong guess gives an error.
+// statistics tell nothing of their values, it trusts a declared width.
 func (a aggregator) mayOverflow(x number, k collate.Kind) bool {
-	const likelyRows, unlimitedRows = 1 << 31, 1 << 36
-	most, rows := x.most(), a.rows()
-	if x.huge == declaredHuge {
-		return most*rows >= maxIntUnits
-	}
+	most := x.most()
 	if _, greatest, narrow := k.Type().Definition().Range(); narrow && x.bound == nil {
 		most = float64(greatest)
 	}
-	if rows >= unlimitedRows {
-		rows = likelyRows
-	}
-	return most*rows >= maxIntUnits
+	return most*min(a.rows(), float64(plan.MaxJoinRows)) >= maxIntUnits
 }
 
 // mean returns the AVG g of a DECIMAL: the quotient of its exact sum, which is rounded only once.

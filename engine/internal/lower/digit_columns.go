@@ -59,7 +59,7 @@ func StoredScan(n *plan.Scan) *plan.Scan {
 	return &s
 }
 
-// ofStoredUnits returns n as the numbers of digits that have units. plan.UseLeaves later replaces
+// ofStoredUnits returns n as the numbers of digits that have units. The optimizer later replaces
 // the conversion by the leaves.
 func (n number) ofStoredUnits(digits number) number {
 	u := digits.units

@@ -41,7 +41,7 @@ func UseLeaves(n Node) Node {
 	if !hasLeaves(n) {
 		return n
 	}
-	m, at, _ := useLeaves(withLateKeys(n), nil)
+	m, at, _ := useLeaves(n, nil)
 	if widthOf(m) == len(at) {
 		return m
 	}
@@ -143,7 +143,6 @@ func passedColumns(n Node) (passed int, ok bool) {
 // overLeaves returns n over inputs that have the wanted parts and its own. The other results are
 // those of useLeaves for its inputs side by side.
 func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
-	units := unitsRewriter{ins: n.Inputs()}
 	for _, e := range Exprs(n) {
 		Walk(e, func(e Expr) bool {
 			if p, ok := partOf(e); ok {
@@ -154,7 +153,6 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			}
 			wanted = append(wanted, wantedInstants(e)...)
 			wanted = append(wanted, partsOfInterval(e)...)
-			wanted = append(wanted, wantedUnits(e, units.ins)...)
 			return true
 		})
 	}
@@ -177,7 +175,6 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		}
 		ins[i], width = m, width+widthOf(m)
 	}
-	units.leaves = found
 	var replace func(e Expr) (Expr, error)
 	replace = func(e Expr) (Expr, error) {
 		if c, ok := e.(*Column); ok {
@@ -193,10 +190,10 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			return leaf, nil
 		}
 		replaced, _ := MapChildren(e, replace)
-		return units.expr(e, found.useInstants(e, replaced)), nil
+		return found.useInstants(e, replaced), nil
 	}
 	m := MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins)
-	return units.node(n, m), at, found
+	return m, at, found
 }
 
 func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
@@ -209,9 +206,6 @@ func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
 	for i, l := range LeavesOf(n.Table) {
 		if p := (part{slices.Index(n.Cols, l.Col), l.Path, l.Length}); !l.Unused && slices.Contains(wanted, p) {
 			found[p] = NewColumn(len(s.Cols), l.Field(fields).Name, l.Type)
-			if w, _ := l.Word(); w == shapes.OnlyWord || w == shapes.LowWord { // see namedAs
-				found[p].Name = fields[l.Col].Name
-			}
 			s.Cols = append(s.Cols, len(fields)+i)
 		}
 	}
@@ -221,11 +215,7 @@ func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
 func (n *Project) useLeaves(wanted []part) (*Project, leafColumns) {
 	var above, below []part
 	for _, p := range wanted {
-		e := n.Exprs[p.col]
-		if (shapes.Leaf{Path: p.path}).IsUnits() {
-			e = sourceOfNumbers(e)
-		}
-		if col, path, ok := placeOf(e); ok && !slices.Contains(above, p) {
+		if col, path, ok := placeOf(n.Exprs[p.col]); ok && !slices.Contains(above, p) {
 			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
 		}
 	}

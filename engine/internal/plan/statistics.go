@@ -182,15 +182,15 @@ func MaxRows(n Node) int64 {
 		return maxJoined(n)
 	case *FlatMap:
 		if n.Func == nil {
-			return maxJoinRows
+			return MaxJoinRows
 		}
 	}
 	return unknownRows
 }
 
-// maxJoinRows is the largest result of MaxRows for a join. No query runs long enough to see more
+// MaxJoinRows is the largest result of MaxRows for a join. No query runs long enough to see more
 // rows, and sums of small INTs over that many still fit one word.
-const maxJoinRows = int64(1) << 48
+const MaxJoinRows = int64(1) << 48
 
 func maxJoined(n *Join) int64 {
 	left := MaxRows(n.Left)
@@ -198,8 +198,8 @@ func maxJoined(n *Join) int64 {
 		return left
 	}
 	right := MaxRows(n.Right)
-	if right > 0 && left > maxJoinRows/right {
-		return maxJoinRows
+	if right > 0 && left > MaxJoinRows/right {
+		return MaxJoinRows
 	}
 	kept := int64(0)
 	if n.KeepLeft {
@@ -208,7 +208,7 @@ func maxJoined(n *Join) int64 {
 	if n.KeepRight {
 		kept += right
 	}
-	return min(maxJoinRows, max(left*right, kept))
+	return min(MaxJoinRows, max(left*right, kept))
 }
 
 func limited(rows, limit int64) int64 {

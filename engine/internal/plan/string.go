@@ -73,6 +73,8 @@ func wideString(e *Call) string {
 		return "(" + e.Args[0].String() + " " + name + " " + e.Args[1].String() + ")"
 	case e.Func == function.WideRound || e.Func == function.WideAbs:
 		return name + "(" + e.Args[0].String() + ")"
+	case e.Func == function.MulAddLow, e.Func == function.MulAddHigh, e.Func == function.CompareWords:
+		return name + "(" + list(e.Args) + ")"
 	}
 	return e.Args[0].String()
 }

@@ -362,6 +362,10 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	switch a.Func {
 	case function.WideSum:
 		return p.decimalSum(ph, a), nil
+	case function.SumLow, function.SumHigh:
+		return p.sumWord(ph, a), nil
+	case function.MinLow, function.MaxLow:
+		return p.extremeLow(ph, a), nil
 	case function.ArgMin, function.ArgMax, function.Last:
 		return p.best(ph, a, 1).result(), nil
 	case function.Mode:

@@ -40,7 +40,7 @@ func (r *reader) cut(l *layout, recs []uint64) error {
 // mayFail reports whether a result can be out of range, which is an error for any group.
 func mayFail(res result) bool {
 	switch res := res.(type) {
-	case *countResult, *extremeResult, *stringResult, *anyResult:
+	case *countResult, *extremeResult, *stringResult, *anyResult, *sumWordResult:
 		return false
 	case *sumResult:
 		return res.sum.kind != intSum

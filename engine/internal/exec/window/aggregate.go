@@ -17,7 +17,7 @@ func (r *run) aggregate() {
 	c, f := r.call, r.call.Func
 	args := r.arguments()
 	counts := r.counterOf(args...)
-	switch sum := f == function.Sum || f == function.Avg; {
+	switch sum := f.IsSum() || f == function.Avg; {
 	case f == function.Count && c.Distinct, f == function.ApproxCountDistinct:
 		r.countDistinct(args, counts)
 	case f == function.Mode:
@@ -75,7 +75,7 @@ func (r *run) sumInts(v []int64, counts counter) {
 	slide(r, counts, monoid[function.IntSum]{add, function.IntSum.Plus}, func(i int, s function.IntSum, n int32) {
 		if r.call.Func == function.Avg {
 			r.out.Float[i] = s.Float() / float64(n)
-		} else if x, fits := s.Int(); fits {
+		} else if x, fits := s.As(r.call.Func); fits {
 			r.out.Int[i] = x
 		} else {
 			r.fail(function.RangeError(column.Int))
@@ -105,7 +105,7 @@ func (r *run) sumSmallInts(v []int64, counts counter) {
 		} else if r.call.Func == function.Avg {
 			r.out.Float[i] = float64(sum) / float64(n)
 		} else {
-			r.out.Int[i] = sum
+			r.out.Int[i], _ = function.IntSumOf(sum).As(r.call.Func)
 		}
 	}
 }

@@ -212,7 +212,7 @@ func (r *Reader) Read(s Stretch, push func(*vector.Batch) error) error {
 				v.Fill(column.FloatValue(1), n)
 			case function.FirstValue:
 				v.Fill(r.p.firsts[i], n)
-			case function.Count, function.Sum, function.Avg:
+			case function.Count, function.Sum, function.SumLow, function.SumHigh, function.Avg:
 				total, values := piece.args[i].before, piece.args[i].rows(&r.buffer, 0, n)
 				if err := total.add(c, &r.p.summands[i], values, n, v); err != nil {
 					return fmt.Errorf("%s: %w", r.p.written[i].Agg, err)

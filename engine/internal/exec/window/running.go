@@ -11,7 +11,7 @@ import (
 func isRunningTotal(c *plan.WindowCall) bool {
 	running := plan.Frame{Unit: plan.ByRows, From: plan.DefaultFrame.From}
 	return c.Frame == running && !c.Distinct && len(c.Args) <= 1 && len(c.OrderBy) == 0 &&
-		(c.Func == function.Count || c.Func == function.Sum || c.Func == function.Avg)
+		(c.Func == function.Count || c.Func.IsSum() || c.Func == function.Avg)
 }
 
 // runningTotal is the state of such a call after some rows.
@@ -39,22 +39,22 @@ func (t *runningTotal) add(c *plan.WindowCall, of *function.Summands, v *vector.
 		}
 		return nil
 	case v.Type == column.Int:
-		return t.addInts(v, c.Func == function.Avg, out)
+		return t.addInts(v, c.Func, out)
 	}
 	return t.addFloats(v, of, c.Func == function.Avg, out)
 }
 
-func (t *runningTotal) addInts(v *vector.Vec, mean bool, out *vector.Vec) error {
+func (t *runningTotal) addInts(v *vector.Vec, f *function.Aggregate, out *vector.Vec) error {
 	sum, count := t.ints, t.count
 	for i, x := range v.Int {
 		if !v.IsNull(i) {
 			sum, count = sum.Plus(function.IntSumOf(x)), count+1
 		}
-		switch total, fits := sum.Int(); {
+		switch total, fits := sum.As(f); {
 		case out == nil:
 		case count == 0:
 			out.SetNull(i)
-		case mean:
+		case f == function.Avg:
 			out.Float[i] = sum.Float() / float64(count)
 		case fits:
 			out.Int[i] = total

@@ -1,0 +1,240 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// wordSource says where a rule finds words for wide numbers. The rule carries them upwards as
+// further columns, and lets the operators calculate, compare and sort with them. PruneColumns then
+// removes the STRINGs that nothing needs any more.
+type wordSource uint8
+
+const (
+	// unitsLeaves are used before filters move, so that these can skip chunks.
+	unitsLeaves wordSource = iota
+	// intSums are split after the rules that rewrite aggregates, which know only whole sums.
+	intSums
+)
+
+// wordColumns is what an operator has become.
+type wordColumns struct {
+	node   Node           // nil for the inputs of a join side by side
+	at     []int          // the new index of each column
+	words  map[int]*words // by the old index
+	joined bool           // a comparison of two columns may become the condition of a join
+}
+
+func withoutWords(n Node) wordColumns {
+	return wordColumns{node: n, at: identity(widthOf(n)), words: map[int]*words{}}
+}
+
+// useWords is the rule.
+func (s wordSource) useWords(n Node) Node {
+	if !s.isIn(n) {
+		return n
+	}
+	r := s.rewrite(n)
+	if widthOf(r.node) == len(r.at) {
+		return r.node
+	}
+	p := r.project(ColumnsOf(n), NamesOf(n)).node.(*Project)
+	p.Exprs, p.Names = slices.Clip(p.Exprs[:len(r.at)]), slices.Clip(p.Names[:len(r.at)])
+	return p
+}
+
+// isIn reports whether the rule may find words in n.
+func (s wordSource) isIn(n Node) bool {
+	if scan, ok := n.(*Scan); ok {
+		return s == unitsLeaves && scan.hasUnits()
+	}
+	isSum := func(g Agg) bool { return g.Func == function.WideSum }
+	return s == intSums && anyAggregate(n, isSum) || slices.ContainsFunc(n.Inputs(), s.isIn)
+}
+
+func (s wordSource) rewrite(n Node) wordColumns {
+	switch n := n.(type) {
+	case *Scan:
+		if s == unitsLeaves {
+			return n.withWords()
+		}
+	case *Project:
+		return s.rewrite(n.Input).project(n.Exprs, n.Names)
+	case *Aggregate:
+		return s.aggregate(n, s.rewrite(n.Input))
+	}
+	passed, ok := passedColumns(n)
+	if !ok {
+		return withoutWords(mapInputs(n, s.useWords))
+	}
+	r, ins := s.inputs(n)
+	m := MapExprs(n, r.rewritten).WithInputs(ins)
+	if sort, ok := m.(*Sort); ok {
+		sort.Keys = r.sortKeys(n.(*Sort).Keys)
+	}
+	now, _ := passedColumns(m)
+	r.node, r.at = m, r.at[:passed]
+	for i := range widthOf(n) - passed {
+		r.at = append(r.at, now+i)
+	}
+	maps.DeleteFunc(r.words, func(col int, _ *words) bool { return col >= passed })
+	if w, ok := m.(*Window); ok && s == intSums {
+		r.splitWindowSums(w, passed)
+	}
+	return r
+}
+
+// inputs rewrites the inputs of n, and returns their columns side by side.
+func (s wordSource) inputs(n Node) (wordColumns, []Node) {
+	r := s.rewrite(n.Inputs()[0])
+	j, ok := n.(*Join)
+	if !ok {
+		return r, []Node{r.node}
+	}
+	left, right := r.node, s.rewrite(j.Right)
+	width := widthOf(left)
+	for col, w := range right.words {
+		r.words[len(r.at)+col] = w.mapped(func(x Expr) Expr { return shift(x, width) })
+	}
+	for _, to := range right.at {
+		r.at = append(r.at, width+to)
+	}
+	r.node, r.joined = nil, true
+	return r, []Node{left, right.node}
+}
+
+// project returns a projection over in, with the words of its expressions.
+func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
+	p := &Project{Input: in.node, Exprs: slices.Clone(exprs), Names: slices.Clone(names)}
+	r := wordColumns{node: p, at: identity(len(exprs)), words: map[int]*words{}, joined: in.joined}
+	for i, e := range exprs {
+		var w *words
+		if p.Exprs[i], w = in.expr(e); w == nil {
+			continue
+		}
+		if w.has(asWide) && callOf(function.WideOfUnits, p.Exprs[i]) == nil {
+			p.Exprs[i] = w.key() // as late as possible, for the rows that remain
+		}
+		r.words[i] = w.mapped(func(x Expr) Expr {
+			name := names[i]
+			if c, ok := x.(*Column); ok && x == w.high {
+				name = c.Name
+			}
+			p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, name)
+			return NewColumn(len(p.Exprs)-1, name, intType)
+		})
+	}
+	return r
+}
+
+func (in wordColumns) sortKeys(keys []SortKey) (all []SortKey) {
+	for _, k := range keys {
+		var w *words
+		if k.Expr, w = in.expr(k.Expr); w == nil || w.form == asDigits {
+			all = append(all, k)
+			continue
+		}
+		for _, x := range w.sortKeys() {
+			all = append(all, SortKey{Expr: x, Desc: k.Desc, Tie: k.Tie})
+		}
+	}
+	return all
+}
+
+// wordAdder adds an aggregate of INTs to an operator, and returns its column.
+type wordAdder func(f *function.Aggregate, args ...Expr) Expr
+
+// aggregate returns n over in. Words replace the results that they can compute.
+func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
+	a := MapExprs(n, in.rewritten).WithInputs([]Node{in.node}).(*Aggregate)
+	a.Aggs, a.Names = slices.Clone(a.Aggs), slices.Clone(a.Names)
+	r := withoutWords(a)
+	for i, g := range n.Aggs {
+		if g.Distinct || len(g.Args) != 1 {
+			continue
+		}
+		col, replaced := len(n.Keys)+i, false
+		add := func(f *function.Aggregate, args ...Expr) Expr {
+			word := Agg{Func: f, Args: args, T: column.Int}
+			if !replaced {
+				a.Aggs[i], replaced = word, true
+				return NewColumn(col, a.Names[col], intType)
+			}
+			a.Aggs, a.Names = append(a.Aggs, word), append(a.Names, word.String())
+			return NewColumn(len(a.Names)-1, word.String(), intType)
+		}
+		x, w := in.expr(g.Args[0])
+		splits := g.Func == function.WideSum && s == intSums && len(n.Keys) > 0
+		switch {
+		case splits && isIntSummand(x):
+			r.words[col] = in.ints(x).sum(MaxRows(n.Input), add)
+		case g.Func == function.Count && w != nil:
+			a.Aggs[i].Args = []Expr{w.low}
+		case !w.has(asWide):
+		case splits && w.most*float64(MaxRows(n.Input)) < maxWordUnits:
+			r.words[col] = w.sum(MaxRows(n.Input), add)
+		case g.Func == function.WideSum:
+			a.Aggs[i].Args = []Expr{w.as(function.WideOfUnits)}
+		case g.Func == function.Min:
+			r.words[col] = w.extreme(g.Func, function.MinLow, add)
+		case g.Func == function.Max:
+			r.words[col] = w.extreme(g.Func, function.MaxLow, add)
+		}
+	}
+	if len(r.words) == 0 {
+		return r
+	}
+	return r.project(ColumnsOf(n), NamesOf(n))
+}
+
+// isIntSummand reports whether two aggregates can add x. Whole FLOATs are added faster as they are.
+func isIntSummand(x Expr) bool {
+	isRepeatable := !VariesPerRow(x) && !CallsUser(x)
+	return x.Type() == column.Int && unwhole(x) == x && isRepeatable
+}
+
+// splitWindowSums adds calls for the words of sums to n, the operator of r. Its calls had the
+// columns from first on.
+func (r *wordColumns) splitWindowSums(n *Window, first int) {
+	cols, names := ColumnsOf(n), NamesOf(n)
+	p := &Project{Input: n, Exprs: cols, Names: names}
+	for i, c := range n.Calls {
+		isSum := c.Func == function.WideSum && !c.Distinct
+		if !isSum || c.Args[0].Type() != column.Int || isUnrepeatable(c.Args[0]) {
+			continue
+		}
+		add := func(f *function.Aggregate, args ...Expr) Expr {
+			c.Func, c.Args, c.T = f, args, column.Int
+			n.Calls = append(slices.Clip(n.Calls), c)
+			word := n.Result(len(n.Calls) - 1)
+			p.Exprs, p.Names = append(p.Exprs, word), append(p.Names, word.String())
+			return word
+		}
+		w := wordColumns{node: n.Input}.ints(c.Args[0]).sum(MaxRows(n.Input), add)
+		r.node, r.words[first+i], p.Exprs[r.at[first+i]] = p, w, w.key()
+	}
+}
+
+// sum returns the SUM of w over at most some rows. It must have 38 digits.
+func (w *words) sum(rows int64, add wordAdder) *words {
+	r := &words{scale: w.scale, most: w.most * float64(max(rows, 1)), ofSum: true}
+	r.low, r.high = add(function.SumLow, w.low), add(function.SumHigh, w.low)
+	if w.high != nil {
+		r.high = operator("+", r.high, add(function.SumLow, w.high))
+	}
+	return r
+}
+
+// extreme returns f of w, which is MIN or MAX. ofLow is the same for the low word.
+func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
+	r := *w
+	if w.high == nil {
+		r.low = add(f, w.low)
+	} else {
+		r.low, r.high = add(ofLow, w.low, w.high), add(f, w.high)
+	}
+	return &r
+}
