@@ -32,7 +32,8 @@ type conformer struct {
 	fromFile bool // LOAD reads the rows
 	zone     Zone
 
-	unchanged map[int]bool // see Writer.Unchanged
+	unchanged map[int]bool          // see Writer.Unchanged
+	widths    map[int]*collate.Tree // the full types of the nested columns that a query has made
 
 	mu      sync.Mutex
 	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
@@ -48,13 +49,16 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 		return nil
 	}
 	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
-	c.wider = map[int]bool{}
+	c.wider, c.widths = map[int]bool{}, map[int]*collate.Tree{}
 	order, _ := times.ParseOrder(dates) // commit reports the error
 	for col, k := range c.Kinds {
 		if k.Of.IsTime() && order != 0 {
 			c.from.Set(col, collate.Kind{Of: k.Of, Order: order})
 		} else if k.IsNested() && !w.Declared(col).Given {
 			c.shapes[col] = &shapes.Tree{}
+			if name := w.Declared(col).Name; name != "" {
+				c.widths[col] = collate.NewTree(c.Type(col).AsDeclared(name))
+			}
 		}
 	}
 	return c
@@ -108,12 +112,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t.IsAnyJSON():
-			own := shapeOf(&a, from, t, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
-			c.mu.Lock()
-			if c.shapes[col] != nil {
-				c.shapes[col].Widen(own)
-			}
-			c.mu.Unlock()
+			changed, err = c.openColumn(col, &a, from)
 		case t.Of == column.Decimal && a.Type == column.Float && areRounded(a.F64, int(t.Scale)):
 		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
 			changed, err = c.converted(col, &a, from)
@@ -126,7 +125,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		if c.isFloat32(col) && arrays[col].Type == column.Float {
 			arrays[col], err = c.float32Column(col, arrays[col])
 		}
-		if c.shapes[col] != nil && c.w.Declared(col).Name != "" {
+		if c.widths[col] != nil {
 			c.noteWidths(col, *arrays[col], dicts)
 		}
 	}
@@ -145,10 +144,34 @@ func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 	return true
 }
 
+// openColumn notes the shape of nested values for a column that declares none. It returns nil if
+// they can stay. Texts in the place of DECIMALs cannot, since these parts do not widen.
+func (c *conformer) openColumn(col int, a *column.Array, from collate.Type) (*column.Array, error) {
+	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
+	if c.shapes[col] == nil {
+		return nil, nil
+	}
+	to := own.ZipParts(c.Type(col), func(part, stored collate.Type) collate.Type {
+		if part.IsOnly(column.String) && stored.Of == column.Decimal {
+			return stored
+		}
+		return part
+	})
+	c.mu.Lock()
+	c.shapes[col].Widen(own)
+	c.mu.Unlock()
+	if to.Is(own) {
+		return nil, nil
+	}
+	return c.convertedTo(col, a, own, to)
+}
+
 // noteWidths notes if nested values exceed the widths that a query has given their column.
 func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuilder) {
-	declared := collate.NewTree(c.Type(col).AsDeclared(c.w.Declared(col).Name))
-	if addDict(&a, col, dicts) && declared.ExceedsWidths(&a) {
+	c.mu.Lock()
+	known := c.wider[col]
+	c.mu.Unlock()
+	if !known && addDict(&a, col, dicts) && c.widths[col].ExceedsWidths(&a) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.wider[col] = true
@@ -200,10 +223,7 @@ func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) c
 
 // rebuild returns the array that f makes of the vectors of a.
 func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.Builder) error) (*column.Array, error) {
-	to, v := column.NewBuilder(t.Storage, nil), &vector.Vec{}
-	if !t.RoundsDigits() {
-		to.FindTimes(t.Of)
-	}
+	to, v := t.NewBuilder(t.Storage, nil), &vector.Vec{}
 	a = a.Texts()
 	for lo := 0; lo < a.N; lo += vector.Size {
 		vector.Load(v, a, lo, min(a.N-lo, vector.Size), nil)
@@ -231,8 +251,13 @@ func typeName(t collate.Type) string {
 }
 
 // converted returns a column of the type from in that of the table.
-func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *column.Array, err error) {
-	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
+func (c *conformer) converted(col int, a *column.Array, from collate.Type) (*column.Array, error) {
+	return c.convertedTo(col, a, from, c.Type(col))
+}
+
+// convertedTo is converted for the type t.
+func (c *conformer) convertedTo(col int, a *column.Array, from, t collate.Type) (_ *column.Array, err error) {
+	x := plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
 	switch {
 	case t.Of == column.Decimal:
 		x = plan.ToDecimal(plan.CodeAsNumber(x), t)

@@ -243,29 +243,11 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 
 // stored returns x as the dialect converts it for a column of the type t.
 func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
-	x, err := b.storedInUTC(b.withDecimalParts(x, t), t)
+	x, err := b.storedInUTC(x, t)
 	if err != nil {
 		return nil, err
 	}
 	return b.inZone(x, t), nil
-}
-
-// withDecimalParts converts the texts within x that are DECIMALs in the nested type t. A column
-// that a query has made would store them as they are, and could not read them.
-func (b *binder) withDecimalParts(x plan.Expr, t collate.Type) plan.Expr {
-	if !t.IsNested() || !b.strictCasts() {
-		return x
-	}
-	to := plan.TypeOf(x).ZipParts(t, func(own, stored collate.Type) collate.Type {
-		if own.Is(stringType) && stored.Of == column.Decimal {
-			return stored
-		}
-		return own
-	})
-	if !to.Is(plan.TypeOf(x)) {
-		x, _ = plan.ConvertNested(x, to) // scalars always convert
-	}
-	return x
 }
 
 // storedInUTC is stored without regard to zones.

@@ -102,8 +102,7 @@ func (b *binder) sumIsHuge(x plan.Expr) bool {
 	if x = plan.AsNumber(x); x.Type() > column.Int || !b.Dialect.Rules().NumericSums {
 		return x.Type() <= column.Int && b.Dialect.Rules().HugeSums
 	}
-	_, _, narrow := plan.TypeOf(x).Definition().Range()
-	return !isSmall(x) && !(narrow && b.isStrict())
+	return !isSmall(x) && !(plan.TypeOf(x).IsNarrow() && b.isStrict())
 }
 
 // hugeLiteral returns x in the type of a huge INT among xs, if it is a whole number in quotes.
