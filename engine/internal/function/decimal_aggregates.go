@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // These aggregates take the keys of wide numbers.
@@ -13,6 +15,9 @@ var (
 	// WideQuantile is QUANTILE. Its result is a key, too.
 	WideQuantile = &Aggregate{Name: "DECIMAL QUANTILE", Usage: Quantile.Usage, Args: 1, Types: textual,
 		Param: Fraction, Grows: true, New: func() PortableState { return &discrete{interpolates: true} }}
+	// WideMad is MAD, with a key as its result.
+	WideMad = &Aggregate{Name: "DECIMAL MAD", Usage: Mad.Usage, Args: 1, Types: textual,
+		Grows: true, New: func() PortableState { return new(wideDeviation) }}
 	// WideHistogram is HISTOGRAM.
 	WideHistogram = &Aggregate{Name: "DECIMAL HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
 		Grows: true, New: newFrequencies(wideHistogram)}
@@ -23,6 +28,7 @@ var (
 
 func init() {
 	aggregateByName[WideQuantile.Name] = WideQuantile
+	aggregateByName[WideMad.Name] = WideMad
 	aggregateByName[WideHistogram.Name] = WideHistogram
 	aggregateByName[HugeHistogram.Name] = HugeHistogram
 }
@@ -55,6 +61,31 @@ func between(lo, hi, part decimal.Number) decimal.Number {
 	r.Sub(r, rat(lo)).Mul(r, rat(part)).Add(r, rat(lo)).Mul(r, rat(decimal.OfInt(1).Shift(scale)))
 	x, _, _ = decimal.Parse(new(big.Int).Quo(r.Num(), r.Denom()).String())
 	return x.Shift(-scale)
+}
+
+// wideDeviation is the state of WideMad.
+type wideDeviation struct{ keys discrete }
+
+func (s *wideDeviation) Add(args []*vector.Vec, i int) error   { return s.keys.Add(args, i) }
+func (s *wideDeviation) Merge(other State)                     { s.keys.Merge(&other.(*wideDeviation).keys) }
+func (s *wideDeviation) AppendBinary(b []byte) ([]byte, error) { return s.keys.AppendBinary(b) }
+func (s *wideDeviation) UnmarshalBinary(b []byte) error        { return s.keys.UnmarshalBinary(b) }
+
+// Grown implements GrowingState. Each value will have a distance.
+func (s *wideDeviation) Grown() int64 { return 2 * s.keys.Grown() }
+
+func (s *wideDeviation) Result(out *vector.Vec, i int) error {
+	median := func(keys []string) string {
+		return WideQuantileOf(0.5, len(keys), func(k int) string { return kernel.SelectNth(keys, k) })
+	}
+	middle, distances := decimal.OfKey(median(s.keys.texts)), make([]string, len(s.keys.texts))
+	var buf [decimal.KeySize]byte
+	for k, key := range s.keys.texts {
+		distance, _ := decimal.OfKey(key).Sub(middle)
+		distances[k] = string(distance.Abs().AppendKey(buf[:0]))
+	}
+	out.Str[i] = median(distances)
+	return nil
 }
 
 func wideHistogram(s *frequencies) (column.Value, error) {

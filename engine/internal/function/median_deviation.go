@@ -10,7 +10,9 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-var mad = &Aggregate{Name: "MAD", Usage: "MAD(x)", Doc: "median absolute deviation: the median of the distances from the median",
+// Mad is MAD.
+var Mad = &Aggregate{Name: "MAD", Usage: "MAD(x)",
+	Doc:  "median absolute deviation: the median of the distances from the median",
 	Args: 1, Types: ofFloats, Grows: true, New: func() PortableState { return new(medianDeviation) }}
 
 // medianDeviation is the state of MAD.

@@ -31,7 +31,7 @@ func regression(name, doc string) *Aggregate {
 
 // withStatistical returns the sorted aggregates with the statistical and bitwise ones among them.
 func withStatistical(sorted []*Aggregate) []*Aggregate {
-	for _, a := range slices.Concat(bitwiseAggregates, higherMomentAggregates, []*Aggregate{ApproxTopK, Entropy, GeoMean, mad, WeightedAvg,
+	for _, a := range slices.Concat(bitwiseAggregates, higherMomentAggregates, []*Aggregate{ApproxTopK, Entropy, GeoMean, Mad, WeightedAvg,
 		RegrAvgX, RegrAvgY, RegrCount, RegrIntercept, RegrR2, RegrSlope, RegrSXX, RegrSXY, RegrSYY}) {
 		at := slices.IndexFunc(sorted, func(b *Aggregate) bool { return b.Name > a.Name })
 		if at < 0 {

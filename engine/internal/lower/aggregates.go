@@ -82,7 +82,7 @@ func (a aggregator) result(g plan.Agg) number {
 		return n.with(a.of(g, function.WideBitwise[f.Name], args[0].key()), 0)
 	case f == function.Avg && (hasScale(kindOf(g.Args[0])) || args[0].wide && args[0].isHuge()):
 		return a.mean(g, args[0])
-	case f == function.Quantile && g.Kind().Of == column.Decimal:
+	case (f == function.Quantile || f == function.Mad) && g.Kind().Of == column.Decimal:
 		return a.quantile(g, args[0])
 	case f == function.Avg || f == function.Quantile:
 		n.bound = args[0].most
@@ -184,7 +184,7 @@ func (a aggregator) mean(g plan.Agg, x number) number {
 	return n
 }
 
-// quantile returns the QUANTILE g of a DECIMAL, if it is a DECIMAL, too.
+// quantile returns the QUANTILE or MAD g of a DECIMAL, if it is a DECIMAL, too.
 func (a aggregator) quantile(g plan.Agg, x number) number {
 	const guardDigits = 4 // the error of an interpolation stays below these
 	k, n := kindOf(g.Args[0]), x.narrow(nil)
@@ -194,13 +194,17 @@ func (a aggregator) quantile(g plan.Agg, x number) number {
 	}
 	switch {
 	case k.AnyScale:
-	case g.Param == 0.5 && x.fitsFloat(scale+1):
+	case (g.Param == 0.5 || g.Func == function.Mad) && x.fitsFloat(scale+1):
 		return n.narrow(ofUnits(operator("*", a.of(g, g.Func, unitsOf(x.x, scale)), integer(10)), scale+1))
 	case x.fitsFloat(scale + guardDigits):
 		return n.narrow(a.of(g, g.Func, x.x))
 	}
+	wide := function.WideQuantile
+	if g.Func == function.Mad {
+		wide = function.WideMad
+	}
 	n = n.keyColumn()
-	n.x = a.of(g, function.WideQuantile, x.key())
+	n.x = a.of(g, wide, x.key())
 	return n
 }
 

@@ -312,7 +312,8 @@ func (a Agg) decimalKind() collate.Kind {
 	if function.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
 		return kindOf(a.Args[0])
 	}
-	isMedian := a.Func == function.Quantile && a.Param == 0.5
+	isWideMad := a.Func == function.Mad && kindOf(a.Args[0]).IsWide()
+	isMedian := isWideMad || a.Func == function.Quantile && a.Param == 0.5
 	if a.Func != function.Sum && !isMedian {
 		return collate.Kind{}
 	}
@@ -336,7 +337,7 @@ func ExactArgument(f *function.Aggregate, x Expr) Expr {
 		return asInteger(x)
 	}
 	k := KindOf(x)
-	interpolates := f == function.Avg || f == function.Quantile
+	interpolates := f == function.Avg || f == function.Quantile || f == function.Mad
 	if k.Of == column.LongDigits && f == function.Sum || k.RoundsDigits() && interpolates {
 		t, _ := decimalOf(x, TypeOf(x))
 		return OfDigits(x, t)

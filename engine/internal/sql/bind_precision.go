@@ -87,7 +87,7 @@ func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) 
 	if b.Dialect.Rules().HugeSums && f.Aggregate == function.Sum.Name && x.Type() == column.Int {
 		return plan.WithKind(x, plan.HugeInt.Kind)
 	}
-	if f.Aggregate == "MEDIAN" {
+	if f.Aggregate == "MEDIAN" || f.Aggregate == function.Mad.Name {
 		return b.inScaleOf(plan.TypeOf(args[0]).Elem(), x)
 	}
 	if !b.Dialect.Rules().SizedDecimals || len(args) == 0 || !isDecimal(x) {

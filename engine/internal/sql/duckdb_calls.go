@@ -286,9 +286,7 @@ func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope)
 
 // scaled returns the result x of g, with the scale of the rule QuantilesKeepScale.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
-	switch {
-	case g.Func == function.Quantile:
-	case g.Func != function.BuiltInAggregate("MAD"), plan.TypeOf(g.Args[0]).IsWide(): // it has only a FLOAT's digits
+	if g.Func != function.Quantile && g.Func != function.Mad {
 		return x
 	}
 	return b.inScaleOf(plan.TypeOf(g.Args[0]), x)
