@@ -163,6 +163,8 @@ func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
 // asText returns x as the text that PostgreSQL makes of it.
 func (b *binder) asText(x plan.Expr) plan.Expr {
 	switch t := plan.TypeOf(x); {
+	case b.hasHexText(x):
+		return plan.TypedCall(function.ByteaText, stringType, x)
 	case t.Of == column.Decimal && t.AnyScale:
 		return plan.Spelled(x)
 	case t.Of == column.Decimal:
@@ -213,7 +215,8 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 		}
 	case c.Is(intType) && x.Type() == column.Float && !c.IsExact():
 		x = asInt(x)
-	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
+	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp),
+		c.Is(stringType) && b.hasHexText(x) && !b.isParam(start(e.X)): // programs pass texts as bytes
 		x = b.asText(x)
 	case c.Is(stringType):
 		x = b.zone.withOffsets(x)
@@ -221,7 +224,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	if b.IsBareNumeric(c) && (x.Type() != column.String || plan.KindOf(x).Of == column.LongDigits) {
 		return asNumeric(x), nil
 	}
-	y, err := b.converted(x, e)
+	y, err := b.converted(b.serverParts(x, c.Type), e)
 	switch least, most, narrow := c.Named.Range(); {
 	case err != nil:
 	case timeCasts[c.Of] != "" && text:

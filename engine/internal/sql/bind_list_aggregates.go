@@ -61,7 +61,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 	}
-	return plan.NewMap(b.zone.forJSON(lists[0]), b.forJSON(lists[1]), false)
+	return plan.NewMap(b.serverParts(b.zone.forJSON(lists[0]), stringType), b.forJSON(lists[1]), false)
 }
 
 // firstN binds MIN(x, n), MAX(x, n), ARG_MIN(x, y, n) and ARG_MAX(x, y, n).
@@ -102,6 +102,9 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 // collected binds LIST(x), whose arguments have the scope inner. A window joins the texts of the
 // elements, as it does for GROUP_CONCAT.
 func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) (list plan.Expr, err error) {
+	if e.Name == "JSON_AGG" && b.Dialect.Rules().TextsOfServer {
+		x = b.serverJSON(x)
+	}
 	g := plan.Collected(x, function.CollectedComma)
 	if sc.over != nil {
 		g.Func, g.Args = function.GroupConcat, []plan.Expr{plan.ToJSON(x)}
@@ -133,4 +136,13 @@ func (b *binder) array(e *ast.Subquery, q *plan.Subquery) (plan.Expr, error) {
 		return nil, err
 	}
 	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+}
+
+// listMad binds LIST_MAD. A formula would not give it the scale of the dialect.
+func (b *binder) listMad(e *ast.Call, sc *scope) (plan.Expr, error) {
+	list, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.applyFunc(function.BuiltIn("LIST_AGGREGATE"), e.Lo, []plan.Expr{list, stringConst(function.Mad.Name)})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -84,10 +85,14 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 // withPrecision returns x, which is f of args. Rounding keeps the precision, and a product keeps
 // that of 64 bits.
 func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) plan.Expr {
-	if b.Dialect.Rules().HugeSums && f.Aggregate == function.Sum.Name && x.Type() == column.Int {
+	aggregate := f.Aggregate
+	if f.Name == "LIST_AGGREGATE" && !f.IsUser() && len(args) > 1 {
+		aggregate = strings.ToUpper(textOfConst(args[1]))
+	}
+	if b.Dialect.Rules().HugeSums && aggregate == function.Sum.Name && x.Type() == column.Int {
 		return plan.WithKind(x, plan.HugeInt.Kind)
 	}
-	if f.Aggregate == "MEDIAN" || f.Aggregate == function.Mad.Name {
+	if aggregate == "MEDIAN" || aggregate == function.Mad.Name {
 		return b.inScaleOf(plan.TypeOf(args[0]).Elem(), x)
 	}
 	if !b.Dialect.Rules().SizedDecimals || len(args) == 0 || !isDecimal(x) {

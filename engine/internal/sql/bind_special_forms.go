@@ -121,6 +121,9 @@ func jsonForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 		if marks == "{}" && i%2 == 0 {
+			if b.Dialect.Rules().TextsOfServer {
+				x = b.serverJSON(x)
+			}
 			x = plan.WithKind(plan.Convert(x, column.String), collate.Kind{})
 		}
 		if i > 0 {

@@ -34,7 +34,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 			args[list] = b.besideTimes(args[list], collate.ListOf(x))
 		}
 	case joinsElements(f, args):
-		args = append([]plan.Expr{b.zone.withOffsets(args[0])}, args[1:]...)
+		args = append([]plan.Expr{b.serverElements(b.zone.withOffsets(args[0]))}, args[1:]...)
 	case f.Class == function.ClassList && f.Alike:
 		args = slices.Clone(args)
 		b.inOneZone(args)

@@ -143,6 +143,8 @@ func (b *binder) forJSON(x plan.Expr) plan.Expr {
 	x = b.zone.forJSON(x)
 	t, to := plan.TypeOf(x), collate.AnyJSON
 	switch {
+	case b.Dialect.Rules().TextsOfServer:
+		return b.serverJSON(x)
 	case !b.Dialect.Rules().CompactJSON || plan.IsAlwaysNull(x) || !hasOwnJSON(t):
 		return x
 	case t.IsList():

@@ -231,9 +231,10 @@ func (d *definer) addList() {
 		"ARRAY_SLICE")
 	d.add("LIST_VALUE(a, …)", "[a, …]", withArgs(0, maxSize, (*binder).listValue), "ARRAY_VALUE")
 	for _, name := range []string{"APPROX_COUNT_DISTINCT", "BIT_AND", "BIT_OR", "BIT_XOR", "HISTOGRAM", "KURTOSIS",
-		"MAD", "SKEWNESS", "STDDEV_POP", "VAR_POP", "VAR_SAMP"} {
+		"SKEWNESS", "STDDEV_POP", "VAR_POP", "VAR_SAMP"} {
 		d.sql("LIST_"+name+"(l)", "the "+name+" of the elements", "LIST_AGGREGATE(l, '"+name+"')")
 	}
+	d.add("LIST_MAD(l)", "the MAD of the elements", withArgs(1, 1, (*binder).listMad))
 }
 
 func (d *definer) addStruct() {

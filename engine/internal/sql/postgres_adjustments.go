@@ -50,7 +50,9 @@ func padLength(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 // castTexts casts all arguments to text as PostgreSQL does.
 func castTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		args[i] = b.asText(x)
+		if !b.hasHexText(x) { // || joins bytes
+			args[i] = b.asText(x)
+		}
 	}
 	return args, nil
 }

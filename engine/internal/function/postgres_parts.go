@@ -1,0 +1,37 @@
+package function
+
+import (
+	"encoding/hex"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// These conversions give values the spellings of PostgreSQL. Only plans name them.
+var (
+	// ByteaText returns \x and the hexadecimal digits of some bytes.
+	ByteaText = strict("BYTEA TEXT", text1(func(dst []byte, s string) ([]byte, error) {
+		return hex.AppendEncode(append(dst, `\x`...), []byte(s)), nil
+	}))
+	// ServerParts takes a nested value, its type, and a type that differs for some BLOBs and DECIMALs.
+	// These get their ByteaText, or all digits of their scale.
+	ServerParts = strict("SERVER PARTS", respelling(2, func() respell { return appendServerPart }))
+)
+
+func init() { ByteaText.Protocol8, ServerParts.Protocol8 = true, true }
+
+func appendServerPart(dst []byte, s string, from, to *collate.Tree) []byte {
+	switch {
+	case from.Type == to.Type:
+	case from.Sub == collate.Blob:
+		bytes := collate.BlobOfText(jsontext.Text(s))
+		return append(hex.AppendEncode(append(dst, `"\\x`...), []byte(bytes)), '"')
+	case from.Of == column.Decimal:
+		if n, _, ok := decimal.Parse(jsontext.Text(s)); ok { // a key has quotes
+			return n.AppendFixed(dst, int(from.Scale))
+		}
+	}
+	return append(dst, s...)
+}
