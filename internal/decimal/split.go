@@ -1,6 +1,7 @@
 package decimal
 
 import (
+	"math"
 	"math/big"
 	"math/bits"
 )
@@ -37,6 +38,14 @@ func OfSums(highHi int64, highLo uint64, lowHi int64, lowLo uint64, scale int) (
 	}
 	sum := big.NewInt(top)
 	return ofBig(sum.Lsh(sum, 128).Add(sum, uint128{middle, lowLo}.big()), int32(-scale))
+}
+
+// Clamped returns the int64 that is nearest to s.
+func (s Split) Clamped() int64 {
+	if s.High == 0 {
+		return s.Low
+	}
+	return math.MaxInt64 ^ s.High>>63
 }
 
 // Below returns 1 if s is less than o, and else 0.

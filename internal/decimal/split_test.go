@@ -68,3 +68,29 @@ func TestShortcutsForIntsAgreeWithNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitsCalculateAsNumbers(t *testing.T) {
+	ends := []int64{0, 1, -1, 7, math.MaxInt64, math.MinInt64}
+	var all []Split
+	for _, low := range ends {
+		all = append(all, Split{0, low}, Split{-1, low}, Split{3, low})
+	}
+	number := func(s Split) Number {
+		n, _ := s.Number(0)
+		return n
+	}
+	for _, a := range all {
+		for _, b := range all {
+			if want, _ := number(a).Add(number(b)); number(a.Plus(b)).Cmp(want) != 0 {
+				t.Errorf("%v + %v = %v", a, b, a.Plus(b))
+			}
+			if got := b.Below(a) - a.Below(b); int(got) != number(a).Cmp(number(b)) {
+				t.Errorf("%v against %v: %d", a, b, got)
+			}
+			want, _ := number(a).Mul(OfInt(b.Low))
+			if want.Magnitude() <= MaxDigits && number(a.Times(b.Low)).Cmp(want) != 0 {
+				t.Errorf("%v * %d = %v", a, b.Low, a.Times(b.Low))
+			}
+		}
+	}
+}

@@ -1,8 +1,6 @@
 package function
 
 import (
-	"math"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -35,6 +33,8 @@ var (
 var (
 	// SumLow and SumHigh are SUM of INTs.
 	SumLow, SumHigh = wordAggregate("SUM_LOW", 1), wordAggregate("SUM_HIGH", 1)
+	// SumClamped is ClampWords of these two. Windows lack it.
+	SumClamped = wordAggregate("SUM_CLAMPED", 1)
 	// MinLow and MaxLow take both words. The high word of their result is MIN or MAX of the high ones.
 	MinLow, MaxLow = wordAggregate("MIN_LOW", 2), wordAggregate("MAX_LOW", 2)
 )
@@ -56,7 +56,7 @@ func wordAggregate(name string, args int) *Aggregate {
 
 func init() {
 	MinLow.Idempotent, MaxLow.Idempotent = true, true
-	for _, f := range []*Aggregate{SumLow, SumHigh, MinLow, MaxLow} {
+	for _, f := range []*Aggregate{SumLow, SumHigh, SumClamped, MinLow, MaxLow} {
 		aggregateByName[f.Name] = f
 	}
 }
@@ -64,13 +64,16 @@ func init() {
 // IsSum reports whether f is SUM, or a word of it.
 func (f *Aggregate) IsSum() bool { return f == Sum || f == SumLow || f == SumHigh }
 
-// As returns the result of f, which IsSum. ok is false if that is no INT.
+// As returns the result of f, which IsSum or is SumClamped. ok is false if that is no INT.
 func (a IntSum) As(f *Aggregate) (_ int64, ok bool) {
-	high := a.high + int64(a.low>>63)
-	if f == SumHigh {
-		return high, true
+	switch s := decimal.SplitOf(a.high, a.low); f {
+	case SumHigh:
+		return s.High, true
+	case SumClamped:
+		return s.Clamped(), true
+	default:
+		return s.Low, s.High == 0 || f == SumLow
 	}
-	return int64(a.low), high == 0 || f == SumLow
 }
 
 // unitsIn returns the arguments of WideOfUnits.
@@ -163,11 +166,9 @@ func intOfWords(args []*vector.Vec, out *vector.Vec) error {
 }
 
 func clampWords(args []*vector.Vec, out *vector.Vec) error {
-	copy(out.Int, args[0].Int)
-	for i, high := range args[1].Int {
-		if high != 0 {
-			out.Int[i] = math.MaxInt64 ^ high>>63
-		}
+	low, high := args[0].Int, args[1].Int
+	for i := range out.Int {
+		out.Int[i] = decimal.Split{High: high[i], Low: low[i]}.Clamped()
 	}
 	return nil
 }

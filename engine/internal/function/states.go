@@ -18,7 +18,7 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 	switch f {
 	case Largest, Smallest:
 		return nil
-	case Count, Sum, SumLow, SumHigh, Avg:
+	case Count, Sum, SumLow, SumHigh, SumClamped, Avg:
 		return &sumCount{of: f}
 	case Min, BoolAnd, Max, BoolOr:
 		return &minMax{argExtreme{greatest: f == Max || f == BoolOr}}

@@ -49,6 +49,14 @@ func (l *Loader) ForTable(n plan.Node) (plan.Node, collate.Schema) {
 	return lower.ForTable(n)
 }
 
+// ForTableOfInts is lower.ForTableOfInts, but the plan is nil if no table can have digits anyway.
+func (l *Loader) ForTableOfInts(n plan.Node) (plan.Node, collate.Schema) {
+	if !l.storesDigits() {
+		return nil, collate.Schema{}
+	}
+	return lower.ForTableOfInts(n)
+}
+
 // WithAllDigits returns the options for a query of a file, so that its DECIMALs are read as a table
 // would store them. o may be nil.
 func WithAllDigits(o *sor.Options) *sor.Options {

@@ -82,12 +82,50 @@ func tableColumn(n *plan.Scan, i int) int {
 // ForTable returns a bound plan for a new table of the rows of n, and the columns of that. A
 // DECIMAL or a HUGEINT stores its digits as a declared one does, since later rows may need them,
 // and also if these rows may exceed its storage type.
-func ForTable(n plan.Node) (_ plan.Node, stored collate.Schema) {
-	seen := plan.SchemaOf(n)
-	forms := make([]number, len(seen.Columns))
-	if hasDecimals(n) {
-		forms = newWidener().node(useDisplayScales(n)).cols
+func ForTable(n plan.Node) (_ plan.Node, stored collate.Schema) { return forTable(n, formsOf(n)) }
+
+// manyRows is the size of a table from which it matters that digits are slower to write than INTs.
+const manyRows = 1 << 13
+
+// ForTableOfInts is ForTable with INTs for the sums that may pass 64 bits, as they rarely do. The
+// plan fails if one does, and the caller must start again with ForTable. It is nil if that is not
+// possible, or if nothing is gained.
+func ForTableOfInts(n plan.Node) (_ plan.Node, stored collate.Schema) {
+	forms, gains := slices.Clone(formsOf(n)), false
+	for i, x := range forms {
+		if x.wide && x.storage == column.Int && x.huge == derivedHuge {
+			forms[i].wide, gains = false, true
+		}
 	}
+	if !gains || plan.MaxRows(n) < manyRows || anyBound(n, map[plan.Node]bool{}, runsOnce, hasEffects) {
+		return nil, stored
+	}
+	return forTable(n, forms)
+}
+
+// runsOnce reports whether n may consume its source, or call a function of a program.
+func runsOnce(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Read:
+		return true
+	case *plan.FlatMap:
+		return n.Func != nil && n.Func != function.Series
+	}
+	return false
+}
+
+func hasEffects(e plan.Expr) bool { return plan.VariesPerRow(e) || plan.CallsUser(e) }
+
+// formsOf returns the forms that the columns of a bound plan will have.
+func formsOf(n plan.Node) []number {
+	if !hasDecimals(n) {
+		return make([]number, widthOf(n))
+	}
+	return newWidener().node(useDisplayScales(n)).cols
+}
+
+func forTable(n plan.Node, forms []number) (_ plan.Node, stored collate.Schema) {
+	seen := plan.SchemaOf(n)
 	for i, x := range forms {
 		t := seen.Type(i)
 		if x.huge == declaredHuge || x.wide && x.keepsDigits(t.Kind) {

@@ -90,6 +90,13 @@ func (n number) fitsFloat(scale int) bool { return !n.wide && n.unitsAt(scale) <
 // mayBeLong reports whether n may have digits that its FLOATs lack.
 func (n number) mayBeLong() bool { return n.wide || n.source != nil && n.most() >= 1<<53 }
 
+// isFarBeyond reports whether n is a constant whose last digits do not matter beside the FLOATs o,
+// as the limit of a type mostly is.
+func (n number) isFarBeyond(o number) bool {
+	c, constant := n.asFloat.(*plan.Const)
+	return constant && !o.wide && math.Abs(c.Value.Float) > 2*o.most()
+}
+
 // once returns a bound that calls f only once.
 func once(f func() float64) func() float64 {
 	most := -1.0

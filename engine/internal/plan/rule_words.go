@@ -120,7 +120,7 @@ func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
 		}
 		r.words[i] = w.mapped(func(x Expr) Expr {
 			name := names[i]
-			if c, ok := x.(*Column); ok && x == w.high {
+			if c, ok := x.(*Column); ok && x != w.low {
 				name = c.Name
 			}
 			p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, name)
@@ -171,8 +171,9 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 		switch {
 		case splits && isIntSummand(x):
 			r.words[col] = in.ints(x).sum(MaxRows(n.Input), add)
+			r.words[col].clamped = add(function.SumClamped, x)
 		case g.Func == function.Count && w != nil:
-			a.Aggs[i].Args = []Expr{w.low}
+			a.Aggs[i].Args = []Expr{w.forNulls()}
 		case !w.has(asWide):
 		case splits && w.most*float64(MaxRows(n.Input)) < maxWordUnits:
 			r.words[col] = w.sum(MaxRows(n.Input), add)
@@ -231,10 +232,31 @@ func (w *words) sum(rows int64, add wordAdder) *words {
 // extreme returns f of w, which is MIN or MAX. ofLow is the same for the low word.
 func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
 	r := *w
+	r.clamped = nil
 	if w.high == nil {
 		r.low = add(f, w.low)
 	} else {
 		r.low, r.high = add(ofLow, w.low, w.high), add(f, w.high)
 	}
 	return &r
+}
+
+// WithWordColumns returns an optimized plan with the low words in place of the keys that it makes of
+// whole numbers at its end, for the columns that are wanted. highs has the further column with the
+// high word of each.
+func WithWordColumns(n Node, wanted func(col int) bool) (_ Node, highs map[int]int) {
+	top, ok := n.(*Project)
+	if !ok {
+		return n, nil
+	}
+	p, highs := *top, map[int]int{}
+	p.Exprs, p.Names = slices.Clone(p.Exprs), slices.Clip(p.Names)
+	for i, e := range top.Exprs {
+		args := callOf(function.OfWords[function.WideKey], e)
+		if args != nil && constAt(e.(*Call), 2).Int == 0 && wanted(i) {
+			p.Exprs[i], highs[i] = args[0], len(p.Exprs)
+			p.Exprs, p.Names = append(p.Exprs, args[1]), append(p.Names, args[1].String())
+		}
+	}
+	return &p, highs
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 // Both are NULL in the same rows. The methods return nil for what words cannot compute.
 type words struct {
 	low, high Expr // high is nil if it is 0
+	clamped   Expr // nil, or a column with function.ClampWords of them, by which a top-k can skip groups
 	scale     int
 	most      float64    // a limit for the absolute units
 	form      numberForm // of the STRING
@@ -81,8 +83,14 @@ func (w *words) mapped(f func(Expr) Expr) *words {
 	if w.high != nil {
 		r.high = f(w.high)
 	}
+	if w.clamped != nil {
+		r.clamped = f(w.clamped)
+	}
 	return &r
 }
+
+// forNulls returns an INT that is NULL in the same rows.
+func (w *words) forNulls() Expr { return cmp.Or(w.clamped, w.low) }
 
 func (w *words) highOrZero() Expr {
 	if w.high == nil {
@@ -104,6 +112,8 @@ func (w *words) sortKeys() []Expr {
 	switch {
 	case w.high == nil:
 		return []Expr{w.low}
+	case w.clamped != nil:
+		return []Expr{w.clamped, w.high, w.low}
 	case w.ofSum:
 		return []Expr{mustCall(function.ClampWords, w.low, w.high), w.high, w.low}
 	}
@@ -183,7 +193,7 @@ func (w *words) orElse(n decimal.Number) *words {
 		return nil
 	}
 	r := *w
-	r.low, r.most = operator("COALESCE", w.low, c.low), max(w.most, c.most)
+	r.low, r.clamped, r.most = operator("COALESCE", w.low, c.low), nil, max(w.most, c.most)
 	if w.high != nil {
 		r.high = operator("COALESCE", w.high, c.highOrZero())
 	}

@@ -23,7 +23,7 @@ func (in wordColumns) expr(e Expr) (Expr, *words) {
 	switch e := e.(type) {
 	case *IsNull:
 		if args[0] != nil {
-			return &IsNull{X: args[0].low, Negate: e.Negate}, nil
+			return &IsNull{X: args[0].forNulls(), Negate: e.Negate}, nil
 		}
 	case *Call:
 		if e.Func.IsComparison() && len(args) == 2 {

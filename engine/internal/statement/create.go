@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // createTable makes a table of the rows of a query.
@@ -24,14 +25,7 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
-	var n int64
-	if st.Replace {
-		name, n, err = s.replaceTable(st, ref)
-	} else if rows, schema, failed := s.bindForTable(st.Query); failed != nil {
-		return nil, failed
-	} else {
-		n, err = s.core.save(s.ctx, name, rows, schema)
-	}
+	name, n, err := s.fillTable(st, ref, name)
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
 			return done("%s exists already", name), nil
@@ -45,6 +39,38 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 	r.Affected, r.Warnings = n, s.underReplicated(name)
 	s.warnNotTemporary("table", name, st.Temporary)
 	return r, nil
+}
+
+// tableForms returns a bound plan for a new table of the rows of another, and the columns of that.
+type tableForms func(plan.Node) (plan.Node, collate.Schema)
+
+// fillTable writes and commits the table of st, and returns its name and the number of its rows.
+// It tries to store sums as INTs first.
+func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name string) (string, int64, error) {
+	try := func(forms tableForms) (string, int64, error) {
+		if st.Replace {
+			return s.replaceTable(st, ref, forms)
+		}
+		rows, schema, err := s.bindForTable(st.Query, forms)
+		if err != nil {
+			return name, 0, err
+		}
+		n, err := s.core.save(s.ctx, name, rows, schema)
+		return name, n, err
+	}
+	triedInts, warnings := false, s.warnings
+	made, n, err := try(func(n plan.Node) (plan.Node, collate.Schema) {
+		if rows, schema := s.core.Loader.ForTableOfInts(n); rows != nil {
+			triedInts = true
+			return rows, schema
+		}
+		return s.core.Loader.ForTable(n)
+	})
+	if triedInts && sqlstate.Of(err) == sqlstate.NumericValueOutOfRange {
+		s.warnings = warnings
+		return try(s.core.Loader.ForTable)
+	}
+	return made, n, err
 }
 
 // Save runs a plan into a new table.
@@ -74,11 +100,11 @@ func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collat
 }
 
 // bindForTable returns the optimized plan of a query, and its columns.
-func (s *statement) bindForTable(q *syntax.Query) (n plan.Node, schema collate.Schema, err error) {
+func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node, schema collate.Schema, err error) {
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
-	n, schema = s.core.Loader.ForTable(n)
+	n, schema = forms(n)
 	schema = s.domainsForTable(schema)
 	n, err = s.optimized(n)
 	return n, schema, err
@@ -116,7 +142,9 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If
 // the query reads that one, the rows that others append meanwhile stay, as if they came afterwards.
-func (s *statement) replaceTable(st *syntax.CreateTableAs, ref syntax.Ref) (name string, n int64, err error) {
+func (s *statement) replaceTable(
+	st *syntax.CreateTableAs, ref syntax.Ref, forms tableForms,
+) (name string, n int64, err error) {
 	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
@@ -130,7 +158,7 @@ func (s *statement) replaceTable(st *syntax.CreateTableAs, ref syntax.Ref) (name
 			return "", 0, err
 		}
 	}
-	rows, schema, err := s.bindForTable(st.Query)
+	rows, schema, err := s.bindForTable(st.Query, forms)
 	if err != nil {
 		return "", 0, err
 	}

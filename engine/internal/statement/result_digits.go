@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -17,6 +18,7 @@ type resultPlan struct {
 	root   plan.Node
 	schema collate.Schema // as users see it
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
+	highs  map[int]int    // for those that it has as words instead: see plan.WithWordColumns
 	// numerics are the columns whose display scales root has as further columns.
 	numerics []int
 }
@@ -31,6 +33,8 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 	for i, f := range bound.Fields() {
 		p.schema.Columns[i].Type = f.Type
 	}
+	isInt := func(col int) bool { return wide[col] && p.schema.Columns[col].Type == column.Int }
+	p.root, p.highs = plan.WithWordColumns(root, isInt)
 	return p
 }
 
@@ -53,7 +57,7 @@ func (s *statement) withDisplayScales(bound plan.Node, optimize func(plan.Node) 
 // result returns a Result with the rows that p.root has computed.
 func (p resultPlan) result(rows Batches) *Result {
 	if p.wide != nil || p.numerics != nil {
-		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide, numerics: p.numerics}
+		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide, highs: p.highs, numerics: p.numerics}
 	}
 	return &Result{Schema: collate.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
 }
@@ -63,6 +67,7 @@ type wideBatches struct {
 	Batches
 	columns  []column.Field
 	wide     []bool
+	highs    map[int]int
 	numerics []int
 }
 
@@ -76,7 +81,11 @@ func (w *wideBatches) Next() (*vector.Batch, error) {
 	err = task.Read(func() error {
 		for i := range cols {
 			cols[i] = b.Native(i)
-			if w.wide != nil && w.wide[i] {
+			if high, ok := w.highs[i]; ok {
+				if cols[i], ok = vector.OfWords(cols[i], b.Col(high)); !ok {
+					return function.RangeError(column.Int)
+				}
+			} else if w.wide != nil && w.wide[i] {
 				cols[i] = vector.OfKeys(cols[i], w.columns[i].Type)
 			}
 		}

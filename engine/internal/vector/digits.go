@@ -28,6 +28,27 @@ func OfKeys(keys *Vec, t column.Type) *Vec {
 	return v
 }
 
+// OfWords is OfKeys for the words of whole numbers: see decimal.Split. It may return low. ok is false
+// if a number has more than 38 digits.
+func OfWords(low, high *Vec) (v *Vec, ok bool) {
+	v = low
+	for i, word := range high.Int {
+		if word == 0 || low.IsNull(i) {
+			continue
+		}
+		if v == low {
+			v = low.Clone()
+			v.Const = false
+		}
+		n, exact := decimal.Split{High: word, Low: low.Int[i]}.Number(0)
+		if !exact {
+			return nil, false
+		}
+		v.SetNumber(i, n)
+	}
+	return v, true
+}
+
 // SetPackedInt sets row i of wide numbers to n.
 func (v *Vec) SetPackedInt(i int, n int64) {
 	if cap(v.text)-len(v.text) < decimal.PackedSize {

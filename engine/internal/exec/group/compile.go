@@ -362,7 +362,7 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	switch a.Func {
 	case function.WideSum:
 		return p.decimalSum(ph, a), nil
-	case function.SumLow, function.SumHigh:
+	case function.SumLow, function.SumHigh, function.SumClamped:
 		return p.sumWord(ph, a), nil
 	case function.MinLow, function.MaxLow:
 		return p.extremeLow(ph, a), nil

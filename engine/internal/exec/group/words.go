@@ -5,35 +5,45 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
 )
 
 // The aggregates of this file return one word of a number of 128 bits: see decimal.Split.
 
-// sumWord adds the accumulators of function.SumLow or function.SumHigh, which share them.
+// sumWord adds the accumulators of function.SumLow, SumHigh or SumClamped, which share them.
 func (p *program) sumWord(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
-	return &sumWordResult{sum: p.sum(ph, false, o), n: p.count(ph, o), high: a.Func == function.SumHigh}
+	return &sumWordResult{sum: p.sum(ph, false, o), n: p.count(ph, o), of: a.Func}
 }
 
 type sumWordResult struct {
-	sum  sum
-	n    *slot
-	high bool
+	sum sum
+	n   *slot
+	of  *function.Aggregate
 }
 
 func (s *sumWordResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
 	out.Reset(column.Int, len(off))
 	p, n, words := state[s.sum.at:], state[s.n.at:], out.Int[:len(off)]
-	for i, o := range off {
-		switch {
-		case n[o] == 0:
-			setNull(out, i)
-		case !s.high:
+	switch isWide := s.sum.kind == wideSum; {
+	case s.of == function.SumHigh && !isWide:
+		clear(words)
+	case s.of == function.SumHigh:
+		for i, o := range off {
+			words[i] = decimal.SplitOf(int64(p[o+1]), p[o]).High
+		}
+	case s.of == function.SumClamped && isWide:
+		for i, o := range off {
+			words[i] = decimal.SplitOf(int64(p[o+1]), p[o]).Clamped()
+		}
+	default:
+		for i, o := range off {
 			words[i] = int64(p[o])
-		case s.sum.kind == wideSum:
-			words[i] = int64(p[o+1] + p[o]>>63)
-		default:
-			words[i] = 0
+		}
+	}
+	for i, o := range off {
+		if n[o] == 0 {
+			out.SetNull(i)
 		}
 	}
 	return nil

@@ -31,6 +31,9 @@ var unitsQueries = []string{
 	"SELECT id % 3, SUM(x), AVG(x), COUNT(x), SUM(DISTINCT x), SUM(x) FILTER (WHERE id > 2) FROM $t GROUP BY 1",
 	"SELECT SUM(x), MIN(x) + 0, MAX(x) + 0, COUNT(DISTINCT x) FROM $t WHERE id > 1",
 	"SELECT id, x + x, x * 3, ROUND(x, 1), COALESCE(x, 7) + 0, SUM(x) OVER (ORDER BY x) FROM $t",
+	"SELECT id, x - 1.5, 0.00001 + x, 0 - x, x * id, x + id > x, x + x = x * 2, x - $v < 0 FROM $t",
+	"SELECT id % 4, MAX(x + 0) - MIN(x + 0), MIN(id - x), SUM(x + x) FROM $t GROUP BY 1",
+	"SELECT MIN(x + 0), MAX(x + 0) FROM $t WHERE id < 1",
 	"SELECT id, LAG(x, 1, 0.123456) OVER (ORDER BY id) + 0 > 0.1234 FROM $t",
 	"SELECT id, x + 0 FROM (FROM $t ORDER BY x DESC LIMIT 3)",
 	"SELECT i, SUM(x), COUNT_IF(x > $v) FROM RANGE(20) r(i) LEFT JOIN $t ON id = i GROUP BY i",
@@ -57,7 +60,7 @@ func sameWithoutLeaves(t *testing.T, e *Engine, table, typ, value string) {
 
 func readsUnits(t *testing.T, e *Engine, table, value string) bool {
 	t.Helper()
-	p := Text(t, e, "EXPLAIN SELECT id FROM "+table+" WHERE x >= "+value, false)
+	p := Text(t, e, "EXPLAIN SELECT id FROM "+table+" WHERE id % 2 = 0 OR x >= "+value, false)
 	return strings.Contains(p, "units of x") || strings.Contains(p, "low of x")
 }
 
@@ -102,7 +105,7 @@ func TestLongNumberAmongManyShortOnes(t *testing.T) {
 		change, sum string
 		hasUnits    bool
 	}{
-		{"UPDATE t SET x = " + long + " WHERE id = 0", "12345691398734.5678", false},
+		{"UPDATE t SET x = " + long + " WHERE id = 0", "12345691398734.5678", true},
 		{"VACUUM t", "12345691398734.5678", true},
 		{"INSERT INTO t SELECT i, 1 FROM RANGE(5000) r(i)", "12345691403734.5678", true},
 		{"DELETE FROM t WHERE x < 1.00001", "12345691398733.5678", true},
@@ -112,6 +115,24 @@ func TestLongNumberAmongManyShortOnes(t *testing.T) {
 		got, hasUnits := Text(t, e, "SELECT SUM(x) AS s FROM t", false), readsUnits(t, e, "t", long)
 		if got != "s FLOAT\n"+step.sum+"\n" || hasUnits != step.hasUnits {
 			t.Errorf("after %s: %s(units: %t), want %s", step.change, got, hasUnits, step.sum)
+		}
+	}
+}
+
+func TestAddedColumnGetsUnits(t *testing.T) {
+	for _, c := range unitsColumns {
+		e, long := OpenEngine(t, Options{Dialect: "duckdb"}), strings.Fields(c.values)[0]
+		for _, fill := range []string{"NULL", "'-" + long + "'"} {
+			for table, typ := range map[string]string{"texts": "TEXT", "numbers": c.typ} {
+				QueryAll(t, e, "CREATE OR REPLACE TABLE "+table+" AS FROM RANGE(3) r(id)")
+				QueryAll(t, e, "ALTER TABLE "+table+" ADD x "+typ+" DEFAULT "+fill)
+				QueryAll(t, e, "INSERT INTO "+table+" VALUES (3, '-20'), (4, NULL), (5, '123456789')")
+				QueryAll(t, e, "UPDATE "+table+" SET x = '"+long+"' WHERE id = 1")
+			}
+			if !readsUnits(t, e, "numbers", long) {
+				t.Errorf("a filter on %s DEFAULT %s reads no units", c.typ, fill)
+			}
+			sameWithoutLeaves(t, e, "numbers", c.typ, long)
 		}
 	}
 }
