@@ -145,14 +145,14 @@ func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 }
 
 // openColumn notes the shape of nested values for a column that declares none. It returns nil if
-// they can stay. Texts in the place of DECIMALs cannot, since these parts do not widen.
+// they can stay. Quoted numbers in the place of DECIMALs cannot, since these parts do not widen.
 func (c *conformer) openColumn(col int, a *column.Array, from collate.Type) (*column.Array, error) {
 	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
 	if c.shapes[col] == nil {
 		return nil, nil
 	}
 	to := own.ZipParts(c.Type(col), func(part, stored collate.Type) collate.Type {
-		if part.IsOnly(column.String) && stored.Of == column.Decimal {
+		if (part.IsOnly(column.String) || part.IsAnyJSON()) && stored.Of == column.Decimal {
 			return stored
 		}
 		return part
@@ -163,7 +163,8 @@ func (c *conformer) openColumn(col int, a *column.Array, from collate.Type) (*co
 	if to.Is(own) {
 		return nil, nil
 	}
-	return c.convertedTo(col, a, own, to)
+	x := plan.NewColumn(0, c.Columns[col].Name, own)
+	return c.computed(col, a, plan.TypedCall(function.DecimalParts, to, x, plan.TypeArg(own), plan.TypeArg(to)))
 }
 
 // noteWidths notes if nested values exceed the widths that a query has given their column.
@@ -251,13 +252,8 @@ func typeName(t collate.Type) string {
 }
 
 // converted returns a column of the type from in that of the table.
-func (c *conformer) converted(col int, a *column.Array, from collate.Type) (*column.Array, error) {
-	return c.convertedTo(col, a, from, c.Type(col))
-}
-
-// convertedTo is converted for the type t.
-func (c *conformer) convertedTo(col int, a *column.Array, from, t collate.Type) (_ *column.Array, err error) {
-	x := plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
+func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *column.Array, err error) {
+	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
 	switch {
 	case t.Of == column.Decimal:
 		x = plan.ToDecimal(plan.CodeAsNumber(x), t)
@@ -273,7 +269,12 @@ func (c *conformer) convertedTo(col int, a *column.Array, from, t collate.Type) 
 	if err != nil {
 		return nil, fmt.Errorf("column %s: %w", c.Columns[col].Name, err)
 	}
-	ev := eval.New(x)
+	return c.computed(col, a, x)
+}
+
+// computed returns a column of the table with the values of x, an expression over a.
+func (c *conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Array, error) {
+	t, ev := c.Type(col), eval.New(x)
 	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
 		b := vector.NewBatch(v.Len(), []*vector.Vec{v})
 		b.Losses = &c.losses
