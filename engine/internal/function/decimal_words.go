@@ -35,7 +35,7 @@ var (
 	SumLow, SumHigh = wordAggregate("SUM_LOW", 1), wordAggregate("SUM_HIGH", 1)
 	// SumClamped is ClampWords of these two. Windows lack it.
 	SumClamped = wordAggregate("SUM_CLAMPED", 1)
-	// MinLow and MaxLow take both words. The high word of their result is MIN or MAX of the high ones.
+	// MinLow and MaxLow take both words. MIN or MAX of the high ones gives the high word.
 	MinLow, MaxLow = wordAggregate("MIN_LOW", 2), wordAggregate("MAX_LOW", 2)
 )
 

@@ -15,7 +15,7 @@ var (
 	ByteaText = strict("BYTEA TEXT", text1(func(dst []byte, s string) ([]byte, error) {
 		return hex.AppendEncode(append(dst, `\x`...), []byte(s)), nil
 	}))
-	// ServerParts takes a nested value, its type, and a type that differs for some BLOBs and DECIMALs.
+	// ServerParts takes a nested value, its type, and one that differs for some BLOBs and DECIMALs.
 	// These get their ByteaText, or all digits of their scale.
 	ServerParts = strict("SERVER PARTS", respelling(2, func() respell { return appendServerPart }))
 )

@@ -241,9 +241,9 @@ func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
 	return &r
 }
 
-// WithWordColumns returns an optimized plan with the low words in place of the keys that it makes of
-// whole numbers at its end, for the columns that are wanted. highs has the further column with the
-// high word of each.
+// WithWordColumns returns an optimized plan with the low words in place of the keys that it makes
+// of whole numbers at its end, for the columns that are wanted. highs has the further column with
+// the high word of each.
 func WithWordColumns(n Node, wanted func(col int) bool) (_ Node, highs map[int]int) {
 	top, ok := n.(*Project)
 	if !ok {

@@ -28,8 +28,8 @@ func OfKeys(keys *Vec, t column.Type) *Vec {
 	return v
 }
 
-// OfWords is OfKeys for the words of whole numbers: see decimal.Split. It may return low. ok is false
-// if a number has more than 38 digits.
+// OfWords is OfKeys for the words of whole numbers: see decimal.Split. It may return low. ok is
+// false if a number has more than 38 digits.
 func OfWords(low, high *Vec) (v *Vec, ok bool) {
 	v = low
 	for i, word := range high.Int {
