@@ -216,7 +216,6 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 		if i == 0 {
 			l.leaves = leavesAt(c.manifest, at)
 			l.addNumberLeaves()
-			l.addUnitsLeaves(at)
 		}
 		for k, leaf := range l.leaves {
 			leaf.Col = at[leaf.Col]

@@ -23,30 +23,15 @@ func (l *layout) addNumberLeaves() {
 	}
 }
 
-// addUnitsLeaves adds those of the columns that have no position in the first piece. It waits until
-// some piece has units, because older nodes know neither.
-func (l *layout) addUnitsLeaves(positions []int) {
-	hasUnits := func(c *content) bool { return slices.ContainsFunc(c.manifest.Leaves, shapes.Leaf.IsUnits) }
-	for col, at := range positions {
-		if at < 0 && slices.ContainsFunc(l.contents, hasUnits) {
-			l.leaves = append(l.leaves, shapes.UnitsLeavesOf(col, l.state.Schema.Columns[col].Declared.Kind)...)
-		}
-	}
-}
-
 // leafFill returns what a leaf shows in the pieces that lack its column. ok is false if it cannot
 // have that value.
 func (l *layout) leafFill(leaf shapes.Leaf) (v column.Value, ok bool) {
-	if l.state == nil || !leaf.IsOfDigits() {
+	if l.state == nil || !leaf.IsNumber() {
 		return v, false
 	}
 	c := l.state.Schema.Columns[leaf.Col]
 	if !c.Fill.Valid {
 		return column.Null(leaf.Type.Storage), true
-	}
-	if leaf.IsUnits() {
-		word, ok := leaf.WordOf(c.Fill.Str)
-		return column.IntValue(word), ok
 	}
 	if v, ok = c.Declared.NumberOf(c.Fill.Str); !ok {
 		return column.Value{}, false

@@ -34,14 +34,19 @@ func (t *Table) Leaves() []shapes.Leaf {
 // earlier rows do not.
 func (t *Table) appendedLeaves() []shapes.Leaf {
 	leaves := slices.DeleteFunc(slices.Clone(t.firstLeaves()), shapes.Leaf.IsOfDigits)
+	inUse := func(l shapes.Leaf) bool { return slices.Contains(t.Leaves(), l) }
 	var declared collate.Kinds
 	for col := range t.Fields() {
 		k := t.Declaration(col).Kind
 		declared.Set(col, k)
+		number, units := shapes.NumberLeaf(col, k), shapes.UnitsLeavesOf(col, k)
 		if k.StoresDigits() {
-			leaves = append(leaves, shapes.NumberLeaf(col, k))
+			leaves = append(leaves, number)
 		}
-		leaves = append(leaves, shapes.UnitsLeavesOf(col, k)...)
+		needsUnits := !inUse(number) || slices.ContainsFunc(units, inUse)
+		if needsUnits && t.Rows() > 0 { // else the first chunk decides
+			leaves = append(leaves, units...)
+		}
 	}
 	return shapes.WithMagnitudes(leaves, declared, false)
 }
@@ -149,14 +154,14 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			if isLarge {
 				leaves = shapes.Dense(leaves, kinds, texts)
 			}
-			leaves = slices.Concat(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts))
+			leaves = slices.Concat(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts), w.tableLeaves)
 		}
 		if AnyLacks(w.Members(), feature.FullTypes) { // it would give up all leaves of their columns
 			isNew := func(l shapes.Leaf) bool { return l.IsUnits() || l.IsMagnitude() }
 			leaves = slices.DeleteFunc(slices.Clone(leaves), isNew)
 		} else {
 			all := w.kindsBeside(kinds)
-			leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all), all, isLarge)
+			leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all, texts), all, isLarge)
 		}
 		nested := w.nestedKinds(kinds, len(first))
 		if leaves == nil && nested == nil || w.skipsLeaves {

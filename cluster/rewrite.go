@@ -35,6 +35,9 @@ func newCopier(w *Writer, t *Table) *copier {
 	}
 	s, kinds := t.Schema(), t.Kinds()
 	w.Define(s)
+	if w.fields == nil { // its first chunk may not show that it needs them
+		w.tableLeaves = slices.DeleteFunc(t.appendedLeaves(), func(l shapes.Leaf) bool { return !l.IsUnits() })
+	}
 	w.declared = make([]collate.Declaration, len(c.fields))
 	for col, f := range c.fields {
 		var strings *column.DictBuilder

@@ -30,7 +30,7 @@ type Writer struct {
 	tableDeclared  []collate.Declaration // likewise
 	first          bool                  // that table has no rows
 	size           *segmentSize          // of a merged segment
-	tableLeaves    []shapes.Leaf         // of the table to which it appends
+	tableLeaves    []shapes.Leaf         // of the table to which it appends; for a new one, further ones
 	skipsLeaves    bool
 	keepsText      bool // of nested columns, for older nodes
 	asksForUUIDs   sync.Once

@@ -21,44 +21,25 @@ func NumberLeaf(col int, k collate.Kind) Leaf {
 	return Leaf{Col: col, Path: numberPath, Type: collate.Type{Storage: k.SeenAs}}
 }
 
-// addNumbers is addValues for a number leaf. It returns the new rows if they are FLOATs.
-func (b *leafBuilder) addNumbers(a *column.Array) (floats []float64, ok bool) {
+// addNumbers is addValues for a number leaf.
+func (b *leafBuilder) addNumbers(a *column.Array) bool {
 	k := collate.Kind{SeenAs: b.Leaf.Type.Storage}
-	if k.SeenAs == column.Float {
-		return b.addFloats(a, k)
-	}
 	b.Reserve(a.N)
 	for row := range a.N {
 		if a.IsNull(row) {
 			b.AppendNull()
 			continue
 		}
-		v, fits := k.NumberOf(textOf(a, row))
-		if !fits {
-			return nil, false
-		}
-		b.Append(v)
-	}
-	return nil, true
-}
-
-func (b *leafBuilder) addFloats(a *column.Array, k collate.Kind) (floats []float64, ok bool) {
-	floats = b.ExtendFloats(a.N)
-	for row := range floats {
-		if a.IsNull(row) {
-			floats[row] = 0
-			b.SetNull(row)
-			continue
-		}
 		digits := textOf(a, row)
-		if floats[row], ok = collate.ShortFloat(digits); ok {
+		if x, ok := collate.ShortFloat(digits); ok && k.SeenAs == column.Float {
+			b.AppendFloat(x)
 			continue
 		}
 		v, fits := k.NumberOf(digits)
 		if !fits {
-			return nil, false
+			return false
 		}
-		floats[row] = v.Float
+		b.Append(v)
 	}
-	return floats, true
+	return true
 }

@@ -243,15 +243,14 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 		return true
 	}
 	if leaves[0].IsNumber() { // it fails apart from the units leaves that follow it
-		floats, fits := leaves[0].addNumbers(a)
-		leaves[0].Unused = !fits
-		if len(leaves) > 1 && !addUnits(a, leaves[1:], floats) {
+		leaves[0].Unused = !leaves[0].addNumbers(a)
+		if len(leaves) > 1 && !addUnits(a, leaves[1:]) {
 			markUnused(leaves[1:])
 		}
 		return true
 	}
 	if leaves[0].IsUnits() {
-		return addUnits(a, leaves, nil)
+		return addUnits(a, leaves)
 	}
 	if leaves[0].IsOfInterval() {
 		return addIntervals(a, leaves)

@@ -1,7 +1,6 @@
 package shapes
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,9 +23,6 @@ const (
 	HighWord
 	LowWord
 )
-
-// wordDigits is the number of digits that one word surely holds.
-const wordDigits = 18
 
 // wordPrefixes has the path of each Word, which the scale follows.
 var wordPrefixes = [...]string{"", valuePrefix + "units", valuePrefix + "high", valuePrefix + "low"}
@@ -68,63 +64,45 @@ func (l Leaf) IsUnits() bool {
 
 // UnitsLeavesOf returns the UnitsLeaves for a table's column of any kind, or nil.
 func UnitsLeavesOf(col int, k collate.Kind) []Leaf {
+	const wordDigits = 18
 	if !k.RoundsDigits() || k.AnyScale || k.Precision > decimal.MaxDigits {
 		return nil
 	}
 	return UnitsLeaves(col, int(k.Scale), k.Precision <= wordDigits)
 }
 
-// WithUnits returns leaves with the units leaves that some columns lack.
-func WithUnits(leaves []Leaf, kinds collate.Kinds) []Leaf {
+// WithUnits returns leaves with the units leaves that some columns lack. A column gets none if its
+// first chunk is large and suggests that the number leaf will do. For first, see ValueLeaves.
+func WithUnits(leaves []Leaf, kinds collate.Kinds, first func(col int) *column.Array) []Leaf {
 	for col, k := range kinds {
-		if own := UnitsLeavesOf(col, k); own != nil && !slices.Contains(leaves, own[0]) {
+		own := UnitsLeavesOf(col, k)
+		if own == nil || slices.Contains(leaves, own[0]) {
+			continue
+		}
+		if first == nil || !hasManyShortNumbers(first(col), k) {
 			leaves = slices.Concat(leaves, own)
 		}
 	}
 	return leaves
 }
 
-// WordOf returns what the units leaf l has for some digits. ok is false if it cannot have them.
-func (l Leaf) WordOf(digits string) (_ int64, ok bool) {
-	w, scale := l.Word()
-	units, ok := parseUnits(digits, scale)
-	return w.Of(units), ok && w.holds(units)
-}
-
-func (w Word) holds(units decimal.Split) bool { return w != OnlyWord || units.High == 0 }
-
-// parseUnits returns the units of digits. ok is false unless they are whole.
-func parseUnits(digits string, scale int) (_ decimal.Split, ok bool) {
-	n, exact, _ := decimal.Parse(digits)
-	units, fits := n.Split(scale)
-	return units, exact && fits
-}
-
-// unitsOfFloats sets the words to the units of FLOATs that hold all digits of their numbers, which
-// is much faster than to parse these again. It returns false unless 15 digits at one scale do.
-func unitsOfFloats(high, low []int64, xs []float64, w Word, scale int) bool {
-	own, most := min(scale, wordDigits), largest(xs)
-	for own >= 0 && most*math.Pow10(own) >= 1e15 {
-		own--
-	}
-	if own < 0 || scale-own > wordDigits {
+// hasManyShortNumbers reports whether a, which may be nil, has many values, of which a sample fits
+// the number leaf.
+func hasManyShortNumbers(a *column.Array, k collate.Kind) bool {
+	if a == nil || !k.StoresDigits() || a.N-int(a.Stats.Nulls) < manyValues {
 		return false
 	}
-	unit, factor := math.Pow10(own), int64(math.Pow10(scale-own))
-	for row, x := range xs {
-		whole := math.RoundToEven(x * unit)
-		units := decimal.Split{Low: int64(whole)}.Times(factor)
-		if whole/unit != x || !w.holds(units) {
+	for row := 0; row < a.N; row += a.N / manyValues {
+		if _, fits := k.NumberOf(textOf(a, row)); !fits && !a.IsNull(row) {
 			return false
 		}
-		high[row], low[row] = units.High, units.Low
 	}
 	return true
 }
 
 // addUnits adds the digits in a to the units leaves of its column. It returns false if these cannot
-// have one of its values. floats is nil, or has the same numbers.
-func addUnits(a *column.Array, leaves []*leafBuilder, floats []float64) bool {
+// have one of its values.
+func addUnits(a *column.Array, leaves []*leafBuilder) bool {
 	w, scale := leaves[0].Word()
 	same := func(b *leafBuilder, l Leaf) bool { return b.Leaf == l }
 	if w == NoWord || !slices.EqualFunc(leaves, UnitsLeaves(leaves[0].Col, scale, w == OnlyWord), same) {
@@ -135,19 +113,22 @@ func addUnits(a *column.Array, leaves []*leafBuilder, floats []float64) bool {
 	if w == HighWord {
 		high = leaves[0].ExtendInts(a.N)
 	}
-	done := floats != nil && unitsOfFloats(high, low, floats, w, scale)
 	for row := range a.N {
 		if a.IsNull(row) {
 			for _, b := range leaves {
 				b.SetNull(row)
 			}
-		} else if !done {
-			units, ok := parseUnits(textOf(a, row), scale)
-			if !ok || !w.holds(units) {
-				return false
-			}
-			high[row], low[row] = units.High, units.Low
+			continue
 		}
+		n, exact, _ := decimal.Parse(textOf(a, row))
+		units, fits := n.Split(scale)
+		if !exact || !fits {
+			return false
+		}
+		if w == OnlyWord && units.High != 0 {
+			return false
+		}
+		high[row], low[row] = units.High, units.Low
 	}
 	return true
 }

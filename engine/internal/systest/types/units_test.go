@@ -105,7 +105,7 @@ func TestLongNumberAmongManyShortOnes(t *testing.T) {
 		change, sum string
 		hasUnits    bool
 	}{
-		{"UPDATE t SET x = " + long + " WHERE id = 0", "12345691398734.5678", true},
+		{"UPDATE t SET x = " + long + " WHERE id = 0", "12345691398734.5678", false},
 		{"VACUUM t", "12345691398734.5678", true},
 		{"INSERT INTO t SELECT i, 1 FROM RANGE(5000) r(i)", "12345691403734.5678", true},
 		{"DELETE FROM t WHERE x < 1.00001", "12345691398733.5678", true},
@@ -119,7 +119,7 @@ func TestLongNumberAmongManyShortOnes(t *testing.T) {
 	}
 }
 
-func TestAddedColumnGetsUnits(t *testing.T) {
+func TestAddedColumnKeepsItsDigits(t *testing.T) {
 	for _, c := range unitsColumns {
 		e, long := OpenEngine(t, Options{Dialect: "duckdb"}), strings.Fields(c.values)[0]
 		for _, fill := range []string{"NULL", "'-" + long + "'"} {
@@ -128,9 +128,6 @@ func TestAddedColumnGetsUnits(t *testing.T) {
 				QueryAll(t, e, "ALTER TABLE "+table+" ADD x "+typ+" DEFAULT "+fill)
 				QueryAll(t, e, "INSERT INTO "+table+" VALUES (3, '-20'), (4, NULL), (5, '123456789')")
 				QueryAll(t, e, "UPDATE "+table+" SET x = '"+long+"' WHERE id = 1")
-			}
-			if !readsUnits(t, e, "numbers", long) {
-				t.Errorf("a filter on %s DEFAULT %s reads no units", c.typ, fill)
 			}
 			sameWithoutLeaves(t, e, "numbers", c.typ, long)
 		}
