@@ -72,6 +72,11 @@ func Finish(rows *Rows, err error) (Result, error) {
 	return Result{rows.Affected(), rows.Message(), rows.Warnings(), rows.inside().LastInsertID}, nil
 }
 
+// Querier runs statements. Engine, Conn, Tx and remote.Client are Queriers.
+type Querier interface {
+	Query(ctx context.Context, text string, args ...any) (*Rows, error)
+}
+
 // DB is what an Engine and a client of one in another process (see package remote) have in common.
 type DB interface {
 	Query(ctx context.Context, text string, args ...any) (*Rows, error)

@@ -125,7 +125,7 @@ func (c *catalog) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 // asker is the function of that name, and also looks for secrets.
-func (c *catalog) asker(t *testing.T, e Querier) func(statement, want string) {
+func (c *catalog) asker(t *testing.T, e engine.Querier) func(statement, want string) {
 	return func(statement, want string) {
 		t.Helper()
 		if got := Text(t, e, strings.ReplaceAll(statement, "@", c.url), false); !strings.Contains(got, want) || strings.Contains(got, "hush") {

@@ -61,7 +61,7 @@ func TestNoWayOutShowsASecret(t *testing.T) {
 	for _, name := range []string{"a.csv", "large.csv", "a.parquet", "bad.parquet", "missing", "moved.csv", "loop.csv", "lost.csv"} {
 		addresses = append(addresses, root+"/"+name+"?signature=x/hush")
 	}
-	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{Files: []string{root}})} {
+	for _, q := range []engine.Querier{e, ServeTo(t, e, remote.ServeOptions{Files: []string{root}})} {
 		for _, address := range addresses {
 			for _, statement := range []string{
 				"SELECT SUM(k) FROM @", "SELECT x.k FROM @", "FROM @, @", "EXPLAIN FROM @ a JOIN @ b USING (k)", "EXPLAIN SELECT * FROM @, RANGE(2)", "EXPLAIN ANALYZE FROM @", "DESCRIBE @",

@@ -68,7 +68,7 @@ func table() (rows, sum, count string) {
 }
 
 // asker returns a function that runs a statement, with root in place of @, and checks its output.
-func asker(t *testing.T, e Querier, root string) func(statement, want string) {
+func asker(t *testing.T, e engine.Querier, root string) func(statement, want string) {
 	return func(statement, want string) {
 		t.Helper()
 		if got := Text(t, e, strings.ReplaceAll(statement, "@", root), false); !strings.Contains(got, want) {

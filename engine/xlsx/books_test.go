@@ -119,7 +119,7 @@ func open(t *testing.T) *engine.Engine {
 }
 
 // ask returns the names and rows of a statement in the notation of grid, and its warnings.
-func ask(t *testing.T, e Querier, statement string, args ...any) (result string, warnings []string) {
+func ask(t *testing.T, e engine.Querier, statement string, args ...any) (result string, warnings []string) {
 	t.Helper()
 	rows, err := e.Query(t.Context(), statement, args...)
 	if err != nil {
@@ -150,7 +150,7 @@ func ask(t *testing.T, e Querier, statement string, args ...any) (result string,
 }
 
 // check checks the result of a statement, or a part of its error, and a part of each warning.
-func check(t *testing.T, e Querier, statement, want string, warnings ...string) {
+func check(t *testing.T, e engine.Querier, statement, want string, warnings ...string) {
 	t.Helper()
 	got, warned := ask(t, e, statement)
 	part, fails := strings.CutPrefix(want, "error: ")

@@ -301,7 +301,7 @@ func TestEveryWayToAFile(t *testing.T) {
 	check(t, client, "FROM read_xlsx('"+dir+"/a.xlsx', sheet = 1, from_node = true)", "v;1")
 	check(t, client, "LOAD '"+dir+"/a.xlsx' INTO spread WITH (sheet = 1, from_all = true)", "", "read by one node")
 	for _, to := range []interface {
-		Querier
+		engine.Querier
 		Load(ctx context.Context, name, path string, o engine.LoadOptions) (*engine.LoadReport, error)
 	}{e, client} {
 		if _, err := to.Load(t.Context(), "t", "a.xlsx", engine.LoadOptions{Format: engine.XLSX, Sheet: "S2", Range: "A2:B", AllText: true}); err != nil {

@@ -11,7 +11,7 @@ import (
 
 // Expect runs a statement for each line of a script. After " => " a line has the rows, with blanks
 // between values and "; " between rows, or "error: " or "warning: " and a part of that.
-func Expect(t testing.TB, q Querier, script string) {
+func Expect(t testing.TB, q engine.Querier, script string) {
 	t.Helper()
 	for line := range strings.Lines(strings.TrimSpace(script)) {
 		text, want, checks := strings.Cut(strings.TrimSpace(line), " => ")
@@ -28,7 +28,7 @@ func Expect(t testing.TB, q Querier, script string) {
 	}
 }
 
-func inOneLine(t testing.TB, q Querier, text string) (result, warnings string, err error) {
+func inOneLine(t testing.TB, q engine.Querier, text string) (result, warnings string, err error) {
 	rows, err := q.Query(t.Context(), text)
 	if err != nil {
 		return "", "", err

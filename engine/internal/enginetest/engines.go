@@ -15,18 +15,20 @@ import (
 // one needs a name and how to open it.
 var SuiteEngines = []struct {
 	Name string
-	Open func(t *testing.T) Querier
+	Open func(t *testing.T) engine.Querier
 }{
-	{"memory, 1 thread", func(t *testing.T) Querier { return OpenEngine(t, engine.Options{Threads: 1}) }},
-	{"3 nodes", func(t *testing.T) Querier { return &turns{nodes: OpenNodes(t, 3, 2, engine.Options{Threads: 2})} }},
-	{"memory, 3 threads", func(t *testing.T) Querier { return OpenEngine(t, engine.Options{Threads: 3}) }},
-	{"directory, 2 threads", func(t *testing.T) Querier { return OpenEngine(t, engine.Options{Threads: 2, Dir: t.TempDir()}) }},
-	{"3 nodes that shuffle", func(t *testing.T) Querier {
+	{"memory, 1 thread", func(t *testing.T) engine.Querier { return OpenEngine(t, engine.Options{Threads: 1}) }},
+	{"3 nodes", func(t *testing.T) engine.Querier {
+		return &turns{nodes: OpenNodes(t, 3, 2, engine.Options{Threads: 2})}
+	}},
+	{"memory, 3 threads", func(t *testing.T) engine.Querier { return OpenEngine(t, engine.Options{Threads: 3}) }},
+	{"directory, 2 threads", func(t *testing.T) engine.Querier { return OpenEngine(t, engine.Options{Threads: 2, Dir: t.TempDir()}) }},
+	{"3 nodes that shuffle", func(t *testing.T) engine.Querier {
 		nodes := OpenNodes(t, 3, 2, engine.Options{Threads: 2})
 		ForcePlans(nodes)
 		return &turns{nodes: nodes}
 	}},
-	{"over a connection", func(t *testing.T) Querier {
+	{"over a connection", func(t *testing.T) engine.Querier {
 		e := OpenEngine(t, engine.Options{Threads: 2})
 		return besideEngine{ServeTo(t, e, remote.ServeOptions{}), e}
 	}},

@@ -38,7 +38,7 @@ func WithTies(t *testing.T, rows int, o engine.Options) *engine.Engine {
 }
 
 // Grow makes a table of pieces: the first by CREATE TABLE or LOAD, the others by INSERT or LOAD.
-func Grow(t *testing.T, q Querier, r *rand.Rand, name string, table Table, pieces int) {
+func Grow(t *testing.T, q engine.Querier, r *rand.Rand, name string, table Table, pieces int) {
 	t.Helper()
 	var columns []string
 	for _, c := range table.Columns {

@@ -173,13 +173,8 @@ func ServeTo(t testing.TB, e *engine.Engine, o remote.ServeOptions) *remote.Clie
 	return c
 }
 
-// Querier runs statements. An Engine and a Client are Queriers.
-type Querier interface {
-	Query(ctx context.Context, text string, args ...any) (*engine.Rows, error)
-}
-
 // RowsOf returns all rows of a statement.
-func RowsOf(t testing.TB, q Querier, text string, args ...any) [][]engine.Value {
+func RowsOf(t testing.TB, q engine.Querier, text string, args ...any) [][]engine.Value {
 	t.Helper()
 	rows, err := q.Query(t.Context(), text, args...)
 	_, all := ReadAll(t, rows, err)

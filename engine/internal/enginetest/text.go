@@ -20,7 +20,7 @@ var someRow = regexp.MustCompile(`overflow: -?\d+( .*)?`)
 
 // Text runs a statement and returns its result as text: a line with names and types, a line for
 // each row, and then the message and the warnings.
-func Text(t testing.TB, e Querier, stmt string, rowsort bool, args ...any) string {
+func Text(t testing.TB, e engine.Querier, stmt string, rowsort bool, args ...any) string {
 	t.Helper()
 	rows, err := e.Query(t.Context(), stmt, args...)
 	if err != nil {

@@ -24,7 +24,7 @@ func put(t *testing.T, path, text string) {
 	}
 }
 
-func contains(t *testing.T, q Querier, text, want string) {
+func contains(t *testing.T, q engine.Querier, text, want string) {
 	t.Helper()
 	if got := Text(t, q, text, false); !strings.Contains(got, want) {
 		t.Errorf("%s: %.600s\nwant %s", text, got, want)
