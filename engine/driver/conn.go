@@ -49,7 +49,7 @@ func (c *conn) ExecContext(ctx context.Context, text string, args []driver.Named
 		return c.exec(ctx, text, values(args))
 	}
 	var last driver.Result = result{}
-	for cut := (engine.Splitter{Dialect: cmp.Or(c.from.source.dialect, c.from.source.engine.Dialect)}); text != ""; {
+	for cut := (engine.Splitter{Dialect: c.from.source.engine.Dialect}); text != ""; {
 		n := cmp.Or(cut.Next(text, true), len(text))
 		if whole, rest := engine.Split(text[:n]); len(whole) > 0 || rest != "" {
 			var err error

@@ -3,6 +3,7 @@
 //	import _ "github.com/eau2db/eau2/engine/driver"
 //
 //	db, err := sql.Open("eau2", "")                                // tables in memory
+//	db, err := sql.Open("eau2", ":memory:?sessions=true")          // the same, with an option
 //	db, err := sql.Open("eau2", "dir=tables")                      // tables in a directory
 //	db, err := sql.Open("eau2", "dir=tables&memory=4GB&threads=2") // with limits
 //	db, err := sql.Open("eau2", "dir=tables&read-only=true")       // beside a process that writes
@@ -16,7 +17,9 @@
 // runs a script.
 //
 // All connections to memory or to a directory share one engine, which sql.Open opens and DB.Close
-// closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector].
+// closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector] or
+// [OpenConnector]. The connections also share one session, so that SET holds for all of them. With
+// sessions=true, each has its own settings, variables and TEMPORARY tables: see engine.NewSession.
 //
 // A program that connects to nodes must import engine/remote too, if only for its side effect:
 //

@@ -1,14 +1,12 @@
 package driver
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine"
@@ -60,6 +58,24 @@ func (eau2) OpenConnector(name string) (driver.Connector, error) {
 // or a *remote.Client. Closing the sql.DB leaves db open.
 func NewConnector(db engine.DB) driver.Connector { return &connector{db: db} }
 
+// OpenConnector is NewConnector with options as in a data source name, such as
+// "sessions=true&typed=true". It takes sessions, multi-statements, times and typed. With
+// sessions=true it also takes the settings dialect, constraints=true and strict=true.
+func OpenConnector(db engine.DB, options string) (driver.Connector, error) {
+	if db == nil {
+		return nil, errors.New("connect to an engine: OpenConnector was given none")
+	}
+	c := &connector{db: db}
+	err := c.source.parse(options, nil)
+	if set := c.source.assignments(); err == nil && set != nil && !c.source.sessions {
+		err = fmt.Errorf("%s needs sessions=true, or it would hold for all users of the engine", set[0])
+	}
+	if err != nil {
+		return nil, fmt.Errorf("options %q: %w", options, err)
+	}
+	return c, nil
+}
+
 // NewTimesConnector is NewConnector with the option times=true.
 func NewTimesConnector(db engine.DB) driver.Connector {
 	return &connector{db: db, source: source{times: true}}
@@ -82,28 +98,42 @@ type connector struct {
 
 // Connect returns a new connection.
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	losses := c.losses.Load()
+	made := &conn{from: c, losses: c.losses.Load()}
+	var err error
+	if made.db, made.own, err = c.open(ctx); err != nil {
+		return nil, err
+	}
+	if c.own != nil { // the engine was opened with the settings
+		return made, nil
+	}
+	for _, assignment := range c.source.assignments() {
+		if _, err := made.db.Exec(statement.Trusted(ctx), "SET "+assignment); err != nil {
+			return nil, errors.Join(err, made.Close())
+		}
+	}
+	return made, nil
+}
+
+// open returns what runs the statements of a connection. own is nil, or must be closed with it.
+func (c *connector) open(ctx context.Context) (_ *engine.Conn, own io.Closer, err error) {
+	db := c.db
 	if c.source.nodes != "" {
 		client, err := statement.Remote.Connect(ctx, c.source.nodes, c.source.tokenFile, c.source.caFile)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		db := client.(engine.DB)
-		settings := []string{"dialect = " + cmp.Or(c.source.dialect, "standard"), "constraints = " + strconv.FormatBool(c.source.engine.Constraints)}
-		if c.source.engine.Strict {
-			settings = append(settings, "strict = true")
-		}
-		for _, set := range settings {
-			if _, err := db.Exec(statement.Trusted(ctx), "SET "+set); err != nil {
-				return nil, errors.Join(err, db.Close())
-			}
-		}
-		return &conn{from: c, losses: losses, db: engine.NewConn(db), own: db}, nil
+		db = client.(engine.DB)
+		own = db
 	}
-	if c.db == nil {
-		return nil, errors.New("connect to an engine: NewConnector was given none")
+	if db == nil {
+		return nil, nil, errors.New("connect to an engine: NewConnector was given none")
 	}
-	return &conn{from: c, losses: losses, db: engine.NewConn(c.db)}, nil
+	if !c.source.sessions {
+		return engine.NewConn(db), own, nil
+	}
+	defer closeOwn(own) // the session has a client of its own
+	session, err := engine.NewSession(ctx, db)
+	return session, nil, err
 }
 
 // Driver returns the driver.

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,41 +16,58 @@ import (
 
 // source is a data source, read from its name.
 type source struct {
-	engine            engine.Options // with nodes, only Constraints and Strict are set
+	engine            engine.Options // see assignments, too
 	nodes             string         // HOST:PORT,…
 	times, typed      bool           // see format.TypingOf
 	scripts           bool           // Exec takes several statements
-	dialect           string         // for nodes; may be ""
+	sessions          bool           // each connection has its own
 	tokenFile, caFile string         // for nodes
 }
 
 // setters are functions by the names of options. Each one stores the value of its option.
 type setters map[string]func(value string) error
 
+// inMemory is the name that SQLite and DuckDB have for the data source "".
+const inMemory = ":memory:"
+
 // parseSource reads a data source name, as sql.Open takes it.
 func parseSource(name string) (s source, err error) {
-	defer func() { s.typed = s.typed || s.engine.Strict }()
-	if node, ok := strings.CutPrefix(name, "eau2://"); ok {
-		var options string
-		s.nodes, options, _ = strings.Cut(node, "?")
-		for addr := range strings.SplitSeq(s.nodes, ",") {
-			if u, err := url.Parse("eau2://" + addr); err != nil || u.Host != addr || u.Hostname() == "" || u.Port() == "" {
-				return s, fmt.Errorf("%q is not the HOST:PORT of a node", addr)
-			}
+	place, options, _ := strings.Cut(name, "?")
+	nodes, isRemote := strings.CutPrefix(place, "eau2://")
+	switch {
+	case isRemote:
+		s.nodes = nodes
+		own := setters{"token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile)}
+		err = cmp.Or(checkNodes(nodes), s.parse(options, own))
+	case place == inMemory:
+		own := s.engineSetters()
+		delete(own, "dir")
+		err = s.parse(options, own)
+	case name == "" || strings.Contains(name, "="):
+		err = s.parse(name, s.engineSetters())
+	default:
+		err = errors.New(`it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`)
+	}
+	return s, err
+}
+
+func checkNodes(nodes string) error {
+	for addr := range strings.SplitSeq(nodes, ",") {
+		u, err := url.Parse("eau2://" + addr)
+		isHost := err == nil && u.Host == addr
+		if !isHost || u.Hostname() == "" || u.Port() == "" {
+			return fmt.Errorf("%q is not the HOST:PORT of a node", addr)
 		}
-		err = setters{
-			"constraints": flag(&s.engine.Constraints), "dialect": dialect(&s.dialect), "multi-statements": flag(&s.scripts),
-			"strict": flag(&s.engine.Strict), "times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile),
-		}.parse(options)
-		return s, err
 	}
-	if name != "" && !strings.Contains(name, "=") {
-		return s, errors.New(`it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`)
-	}
-	err = setters{
-		"dialect":    dialect(&s.engine.Dialect),
+	return nil
+}
+
+// engineSetters returns the options of an engine that the driver opens.
+func (s *source) engineSetters() setters {
+	return setters{
 		"dir":        text(&s.engine.Dir),
-		"temp-dir":   func(v string) error { s.engine.TempDir = v; return nil },
+		"read-only":  flag(&s.engine.ReadOnly),
+		"temp-dir":   text(&s.engine.TempDir),
 		"temp-limit": func(v string) (err error) { s.engine.TempLimit, err = engine.ParseSize(v); return err },
 		"memory":     func(v string) (err error) { s.engine.Memory, err = engine.ParseSize(v); return err },
 		"threads": func(v string) (err error) {
@@ -58,14 +76,38 @@ func parseSource(name string) (s source, err error) {
 			}
 			return nil
 		},
+	}
+}
+
+// parse reads the options that all data sources have, and those of own.
+func (s *source) parse(options string, own setters) error {
+	all := setters{
 		"constraints":      flag(&s.engine.Constraints),
+		"dialect":          dialect(&s.engine.Dialect),
 		"multi-statements": flag(&s.scripts),
-		"read-only":        flag(&s.engine.ReadOnly),
+		"sessions":         flag(&s.sessions),
 		"strict":           flag(&s.engine.Strict),
 		"times":            flag(&s.times),
 		"typed":            flag(&s.typed),
-	}.parse(name)
-	return s, err
+	}
+	maps.Copy(all, own)
+	err := all.parse(options)
+	s.typed = s.typed || s.engine.Strict
+	return err
+}
+
+// assignments returns what SET must change in a session, unless the driver opens the engine.
+func (s *source) assignments() (all []string) {
+	if s.engine.Dialect != "" {
+		all = append(all, "dialect = "+s.engine.Dialect)
+	}
+	if s.engine.Constraints || s.nodes != "" {
+		all = append(all, "constraints = "+strconv.FormatBool(s.engine.Constraints))
+	}
+	if s.engine.Strict {
+		all = append(all, "strict = true")
+	}
+	return all
 }
 
 func text(to *string) func(string) error {

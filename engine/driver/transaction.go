@@ -38,7 +38,12 @@ func (t tx) Commit() error {
 }
 
 // Rollback undoes the changes.
-func (t tx) Rollback() error { return t.db.Close() }
+func (t tx) Rollback() error {
+	if t.db.InTransaction() {
+		_, _ = t.db.Exec(context.Background(), "ROLLBACK") // if it fails, IsValid has the connection closed
+	}
+	return nil
+}
 
 // IsValid reports whether the connection may go back to the pool. With an open transaction, it
 // would take in the statements of others. Package sql closes it instead, which rolls back.

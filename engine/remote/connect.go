@@ -61,6 +61,12 @@ func init() {
 		}
 		return Connect(ctx, nodes, o)
 	}
+	statement.Remote.Fork = func(ctx context.Context, client any) (any, error) {
+		if c, ok := client.(*Client); ok {
+			return c.fork(ctx)
+		}
+		return nil, nil
+	}
 }
 
 // Client uses an engine in another process. Any number of goroutines may use it. Its statements do
@@ -69,6 +75,8 @@ func init() {
 type Client struct {
 	conn    *wire.Conn
 	session *statement.Session // has the settings; SET runs here, not on the node
+	addr    string             // of the node that has answered
+	options ConnectOptions
 
 	mu        sync.Mutex
 	functions []engine.FunctionInfo // of the node; nil before the first call
@@ -89,7 +97,7 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 	for i, a := range addrs {
 		conn, err := dialShare(ctx, a, len(addrs)-i, o)
 		if err == nil {
-			return &Client{conn: conn, session: statement.NewSession(nil)}, nil
+			return &Client{conn: conn, session: statement.NewSession(nil), addr: a, options: o}, nil
 		}
 		late := errors.Is(err, context.DeadlineExceeded) && i+1 < len(addrs)
 		if ctx.Err() != nil || !errors.Is(err, wire.ErrUnavailable) && !errors.Is(err, ErrEnding) && !late {
@@ -101,6 +109,19 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 		dialErrs = joinDialErrors(dialErrs, err)
 	}
 	return nil, dialErrs
+}
+
+// fork returns a client with a private session. A node has one session for each connection.
+func (c *Client) fork(ctx context.Context) (*Client, error) {
+	if c == nil || c.conn == nil {
+		return nil, errNoClient
+	}
+	own, err := Connect(ctx, c.addr, c.options)
+	if err != nil {
+		return nil, err
+	}
+	own.session = c.session.Fork()
+	return own, nil
 }
 
 func joinDialErrors(dialErrs, err error) error {
@@ -230,7 +251,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	dialect := settings.Dialect
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == syntax.MySQL,
 		Constraints: settings.Constraints, Digits: true}
-	q.session = session
+	q.session, q.Private = session, session.Private
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
 	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict

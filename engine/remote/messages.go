@@ -48,6 +48,7 @@ type query struct {
 	SearchPath  string `json:"search_path,omitempty"` // likewise
 	ReadOnly    bool   `json:"read_only,omitempty"`   // the node must not let the statement write
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
+	Private     bool   `json:"private,omitempty"`     // see statement.Session; older nodes warn of TEMPORARY
 	suffix      string // of the name of the call; see Client.forward
 
 	session *statement.Session // of the client, with the settings of its transaction

@@ -37,6 +37,7 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 		return q, nil, nil, release, err
 	}
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
+	session.Private = q.Private
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
 	if q.MySQL {

@@ -147,7 +147,9 @@ func (c *Core) Close() error {
 	for t := range c.transactions.Range {
 		t.(*Transaction).Abort(distribute.ErrClosed)
 	}
-	c.local.DropTemporary()
+	for schema := range c.temporary.Range {
+		c.dropTemporary(schema.(string))
+	}
 	c.closeSequences()
 	for _, name := range c.attached.names() {
 		c.attached.remove(name)
@@ -189,12 +191,15 @@ var Inside struct {
 	Arg     func(arg any) any // returns the inner value of an *engine.Set or engine.Value
 }
 
-// Remote connects engine/driver to nodes. Package engine/remote sets it, so that programs without
-// that package do not link gRPC.
+// Remote connects engine and engine/driver to nodes. Package engine/remote sets it, so that
+// programs without that package do not link gRPC.
 var Remote struct {
 	// Connect returns a *remote.Client of the first node that answers. nodes is HOST:PORT,…;
 	// tokenFile and caFile may be "".
 	Connect func(ctx context.Context, nodes, tokenFile, caFile string) (client any, err error)
+	// Fork returns a second *remote.Client of the same node, with a Fork of the session. It returns
+	// nil if client is something else.
+	Fork func(ctx context.Context, client any) (any, error)
 
 	Unavailable error // is remote.ErrUnavailable
 }

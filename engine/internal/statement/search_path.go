@@ -108,7 +108,8 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 		return "", ref, s.at(ref, errAttached(database, own))
 	}
 	path := []string{schema}
-	if schema == names.Temp || temporary && schema == "" && s.tables.strict {
+	temporary = temporary && (s.tables.strict || s.session.Private)
+	if schema == names.Temp || temporary && schema == "" {
 		return s.temporaryName(kind, ref)
 	} else if schema == "" {
 		path = s.session.creationPath()

@@ -46,6 +46,7 @@ type Session struct {
 	Memory   *exec.Memory        // budget of all its statements together
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
 	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
+	Private  bool                // it comes from Fork, and has TEMPORARY objects also unless it is strict
 
 	core  *Core
 	set   *overrides
@@ -66,6 +67,14 @@ type overrides struct {
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
 func NewSession(c *Core) *Session { return &Session{core: c, set: new(overrides)} }
+
+// Fork returns a private session that begins with the settings of s, and shares nothing with it.
+func (s *Session) Fork() *Session {
+	own := *s
+	own.set, own.Private = new(overrides), true
+	own.set.values.Store(s.set.values.Load())
+	return &own
+}
 
 // Session returns the session of the statements that come from this process. c may be nil.
 func (c *Core) Session() *Session {

@@ -13,9 +13,10 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// The temporary objects of a strict session are in a schema of its own, whose name begins with
-// tempPrefix. They are stored as all others are, and dropped when the session ends. What a crash
-// has left is dropped when the node opens, or in a cluster when its next such session ends.
+// The temporary objects of a strict or private session are in a schema of its own, whose name
+// begins with tempPrefix. They are stored as all others are, and dropped when the session ends.
+// What a crash has left is dropped when the node opens, or in a cluster when its next such session
+// ends.
 
 // tempPrefix returns the beginning of the temporary schemas of this node's sessions.
 func (c *Core) tempPrefix() string { return names.Temp + "_" + c.Node.ID() + "_" }
@@ -40,8 +41,14 @@ func (s *statement) warnNotTemporary(what, stored string, temporary bool) {
 // DropTemporary drops the temporary objects of s, which must have no open transaction.
 func (s *Session) DropTemporary() {
 	if schema := s.set.temp.Swap(nil); schema != nil {
-		s.core.temporary.Delete(*schema)
-		s.core.dropAbandoned()
+		s.core.dropTemporary(*schema)
+	}
+}
+
+// dropTemporary drops the objects of a temporary schema, unless Close has done so.
+func (c *Core) dropTemporary(schema string) {
+	if _, live := c.temporary.LoadAndDelete(schema); live {
+		c.dropAbandoned()
 	}
 }
 

@@ -26,6 +26,8 @@ var ErrTxDone = sqlstate.New(sqlstate.NoActiveTransaction, "the transaction has 
 // open and refuses all statements until the session ends it, so that none takes effect on its own.
 type Transaction struct {
 	Single bool // there is no next one: after the end, statements fail with ErrTxDone
+	// Session is nil, or takes the place of the engine's own session: see Detach.
+	Session *Session
 
 	mu         sync.Mutex
 	open       atomic.Bool

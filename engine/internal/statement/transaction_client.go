@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -22,14 +23,14 @@ func (t *Transaction) Attach(ctx context.Context) context.Context {
 	return context.WithValue(ctx, transactionKey{}, t)
 }
 
-// Detach returns s, or a copy with the Transaction that is attached to ctx. The context that it
+// Detach returns s, or a session with the Transaction that is attached to ctx. The context that it
 // returns has none, so that the statements of hooks do not join it.
 func (s *Session) Detach(ctx context.Context) (context.Context, *Session) {
 	t, _ := ctx.Value(transactionKey{}).(*Transaction)
 	if t == nil {
 		return ctx, s
 	}
-	own := *s
+	own := *cmp.Or(t.Session, s)
 	own.Tx = t
 	return context.WithValue(ctx, transactionKey{}, nil), &own
 }
