@@ -1,0 +1,309 @@
+package govalue
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// form says what a Datum holds. The numbers travel in messages.
+type form uint8
+
+const (
+	plainForm    form = iota // value is all of it, and may be NULL
+	float32Form              // a FLOAT
+	durationForm             // an INT of nanoseconds
+	timeForm                 // an INT of seconds since 1970, with nanos and offset
+	digitsForm               // a STRING with a decimal number
+	bytesForm                // a STRING
+	uuidForm                 // a STRING of 16 bytes
+	jsonForm                 // a STRING
+	listForm                 // parts
+	mapForm                  // parts: each key before its value, in the order of the keys
+	structForm               // parts and fields
+	forms
+)
+
+// Datum is a copy of a Go value with all that any SQL type may need of it. The zero Datum is NULL.
+type Datum struct {
+	form    form
+	hasText bool
+	nanos   int32
+	offset  int32 // of a time from UTC, in seconds
+	value   column.Value
+	text    string // from MarshalText, for the targets that cannot take the value itself
+	parts   []Datum
+	fields  []Field
+}
+
+func (d *Datum) isNested() bool { return d.form >= listForm }
+
+func (d *Datum) isNull() bool { return !d.value.Valid && !d.isNested() }
+
+// set makes d a value without parts. It keeps their memory.
+func (d *Datum) set(f form, v column.Value) {
+	d.form, d.value, d.hasText, d.parts = f, v, false, d.parts[:0]
+}
+
+// setNested makes d a value with n parts, which the caller must set.
+func (d *Datum) setNested(f form, n int) {
+	d.set(f, column.Value{})
+	d.parts = slices.Grow(d.parts, n)[:n]
+}
+
+func (d *Datum) setString(f form, s string) error {
+	d.set(f, column.StringValue(s))
+	return column.CheckString(len(s))
+}
+
+func (d *Datum) setFloat(f form, x float64) error {
+	v, err := column.CheckedFloat(x)
+	d.set(f, v)
+	return err
+}
+
+func (d *Datum) setTime(t time.Time) {
+	_, offset := t.Zone()
+	d.set(timeForm, column.IntValue(t.Unix()))
+	d.nanos, d.offset = int32(t.Nanosecond()), int32(offset)
+}
+
+func (d *Datum) setValue(v column.Value) error {
+	isNumber := v.Type == column.Int || v.Type == column.Float
+	switch {
+	case v.Type > column.String:
+		return errors.New("a Value of no type")
+	case v.Valid && isNumber && v.Str != "":
+		return d.setString(digitsForm, v.Str)
+	case v.Valid && v.Type == column.Float:
+		return d.setFloat(plainForm, v.Float)
+	}
+	d.set(plainForm, v)
+	return column.CheckString(len(v.Str))
+}
+
+// reader copies Go values into Datums.
+type reader struct {
+	nilAsNull bool
+	borrows   bool // the Datum may share bytes with the value, because it is used at once
+}
+
+// readAny sets d to x, which is within depth lists, maps and structs.
+func (r reader) readAny(d *Datum, x any, depth int) error {
+	switch x := x.(type) {
+	case nil:
+		d.set(plainForm, column.Value{})
+	case int:
+		d.set(plainForm, column.IntValue(int64(x)))
+	case int64:
+		d.set(plainForm, column.IntValue(x))
+	case time.Time:
+		d.setTime(x)
+	case float64:
+		return d.setFloat(plainForm, x)
+	case string:
+		return d.setString(plainForm, x)
+	case column.Value:
+		return d.setValue(x)
+	default:
+		return r.read(d, goTypeOf(reflect.TypeOf(x)), reflect.ValueOf(x), depth)
+	}
+	return nil
+}
+
+// read sets d to v, which has the type g. A v that is not valid is NULL.
+func (r reader) read(d *Datum, g *goType, v reflect.Value, depth int) error {
+	for range collate.MaxDepth { // a pointer may point to itself
+		switch {
+		case !v.IsValid() || r.isNull(g, v):
+			return r.readAny(d, nil, depth)
+		case g.valuer:
+			x, err := callValue(v)
+			if err != nil {
+				return err
+			}
+			g, v = dynamic(reflect.ValueOf(x))
+		case g.class == anyClass:
+			g, v = dynamic(v.Elem())
+		case g.class == pointerClass:
+			g, v = g.elem(), v.Elem()
+		case g.class == nullableClass:
+			g, v = g.elem(), v.Field(0)
+		case g.marshaler:
+			return r.readMarshaler(d, g, v, depth)
+		default:
+			return r.readByClass(d, g, v, depth)
+		}
+	}
+	return errTooDeep
+}
+
+// dynamic returns what an interface holds, with its type.
+func dynamic(v reflect.Value) (*goType, reflect.Value) {
+	if !v.IsValid() {
+		return nil, v
+	}
+	return goTypeOf(v.Type()), v
+}
+
+func (r reader) isNull(g *goType, v reflect.Value) bool {
+	switch g.class {
+	case pointerClass:
+		return v.IsNil()
+	case nullableClass:
+		return !v.Field(1).Bool()
+	}
+	nilIsNull := r.nilAsNull && !g.valuer
+	return nilIsNull && g.canBeNil() && v.IsNil()
+}
+
+// readMarshaler sets d to both a value and its text, or to the one that it has.
+func (r reader) readMarshaler(d *Datum, g *goType, v reflect.Value, depth int) error {
+	text, err := callMarshalText(v)
+	if g.class != otherClass && r.readByClass(d, g, v, depth) == nil {
+		d.text, d.hasText = text, err == nil
+		return nil
+	}
+	return cmp.Or(err, d.setString(plainForm, text))
+}
+
+func (r reader) readByClass(d *Datum, g *goType, v reflect.Value, depth int) error {
+	switch g.class {
+	case boolClass:
+		d.set(plainForm, column.BoolValue(v.Bool()))
+	case intClass:
+		d.set(plainForm, column.IntValue(v.Int()))
+	case durationClass:
+		d.set(durationForm, column.IntValue(v.Int()))
+	case timeClass:
+		d.setTime(*pointerTo[time.Time](v))
+	case uintClass:
+		if v.Uint() > math.MaxInt64 {
+			return d.setString(digitsForm, strconv.FormatUint(v.Uint(), 10))
+		}
+		d.set(plainForm, column.IntValue(int64(v.Uint())))
+	case floatClass:
+		if v.Kind() == reflect.Float32 {
+			return d.setFloat(float32Form, v.Float())
+		}
+		return d.setFloat(plainForm, v.Float())
+	case stringClass:
+		return d.setString(plainForm, v.String())
+	case bytesClass:
+		return r.readBytes(d, bytesForm, v)
+	case jsonClass:
+		return r.readBytes(d, jsonForm, v)
+	case byteArrayClass:
+		if v.Len() == collate.UUIDBytes {
+			return r.readBytes(d, uuidForm, addressable(v))
+		}
+		return r.readBytes(d, bytesForm, addressable(v))
+	case bigIntClass:
+		return d.setBigInt(pointerTo[big.Int](v))
+	case bigRatClass:
+		return d.setBigRat(pointerTo[big.Rat](v))
+	case valueClass:
+		return d.setValue(*pointerTo[column.Value](v))
+	case listClass, mapClass, structClass:
+		return r.readNested(d, g, v, depth+1)
+	default:
+		return fmt.Errorf("a %s is no BOOL, INT, FLOAT or STRING", g)
+	}
+	return nil
+}
+
+func (r reader) readBytes(d *Datum, f form, v reflect.Value) error {
+	if r.borrows {
+		return d.setString(f, view(v.Bytes()))
+	}
+	return d.setString(f, string(v.Bytes()))
+}
+
+// view returns b as a string, which is valid until b changes.
+func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+func (d *Datum) setBigInt(n *big.Int) error {
+	if n.IsInt64() {
+		return d.setValue(column.IntValue(n.Int64()))
+	}
+	return d.setString(digitsForm, n.String())
+}
+
+func (d *Datum) setBigRat(x *big.Rat) error {
+	scale, finite := x.FloatPrec()
+	if !finite {
+		return fmt.Errorf("%.100s has no end as a decimal: round it, as FloatString does", x)
+	}
+	return d.setString(digitsForm, x.FloatString(scale))
+}
+
+func (r reader) readNested(d *Datum, g *goType, v reflect.Value, depth int) error {
+	switch {
+	case depth > collate.MaxDepth:
+		return errTooDeep
+	case g.class == mapClass:
+		return r.readMap(d, g, v, depth)
+	case g.class == structClass:
+		d.setNested(structForm, len(g.members))
+		d.fields = g.members
+		for i := range g.members {
+			f := &g.members[i]
+			if err := r.read(&d.parts[i], f.goType(), f.get(v), depth); err != nil {
+				return inPart(f.GoName, err)
+			}
+		}
+		return nil
+	}
+	d.setNested(listForm, v.Len())
+	for i := range d.parts {
+		if err := r.read(&d.parts[i], g.elem(), v.Index(i), depth); err != nil {
+			return inPart(i+1, err)
+		}
+	}
+	return nil
+}
+
+func (r reader) readMap(d *Datum, g *goType, v reflect.Value, depth int) error {
+	d.setNested(mapForm, 2*v.Len())
+	entries, keyType := d.entries(), goTypeOf(g.Key())
+	for i, it := 0, v.MapRange(); i < len(entries) && it.Next(); i++ {
+		key := &entries[i].key
+		if err := r.read(key, keyType, it.Key(), depth); err != nil {
+			return err
+		}
+		if key.isNested() && key.hasText {
+			key.set(plainForm, column.StringValue(key.text))
+		}
+		if !key.value.Valid || keyType.class == anyClass && key.value.Type != entries[0].key.value.Type {
+			return fmt.Errorf("the keys of a %s are not all strings or all numbers", g)
+		}
+		if err := r.read(&entries[i].value, g.elem(), it.Value(), depth); err != nil {
+			return inPart(key.value, err)
+		}
+	}
+	slices.SortFunc(entries, func(a, b entry) int {
+		x, y := a.key.value, b.key.value
+		return cmp.Or(cmp.Compare(x.Type, y.Type), x.Compare(y), cmp.Compare(a.key.nanos, b.key.nanos))
+	})
+	return nil
+}
+
+type entry struct{ key, value Datum }
+
+// entries returns the parts of a map in pairs.
+func (d *Datum) entries() []entry {
+	if len(d.parts) < 2 {
+		return nil
+	}
+	return unsafe.Slice((*entry)(unsafe.Pointer(&d.parts[0])), len(d.parts)/2)
+}

@@ -1,0 +1,142 @@
+package govalue
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+const daySeconds = 24 * 60 * 60
+
+// scalar returns d in the form that suits the type to, and the kind of that form. It need not be a
+// value of that type. A string is valid until the next call.
+func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind, error) {
+	v, f := d.value, d.form
+	if d.usesText(to) {
+		v, f = column.StringValue(d.text), plainForm
+	}
+	switch {
+	case f == timeForm:
+		v, k := w.timeValue(d, to)
+		return v, k, nil
+	case f == durationForm && (to.Of == column.Interval || to.Of == column.Time):
+		return w.spelled(times.AppendTimeOfDay(w.scratch[:0], v.Int/1000)), collate.Kind{Of: to.Of}, nil
+	case f == digitsForm:
+		return digitsValue(v.Str, to)
+	case f == float32Form && (to.Of == column.Decimal || to.Of.IsNumber()): // 0.1, and not 0.10000000149
+		w.scratch = strconv.AppendFloat(w.scratch[:0], v.Float, 'e', -1, 32)
+		v.Float, _ = strconv.ParseFloat(view(w.scratch), 64)
+	case f == uuidForm && to.Sub != collate.Blob:
+		v = w.spelled(collate.AppendUUID(w.scratch[:0], []byte(v.Str)))
+	case f == jsonForm && isJSON(to) && v.Str == "":
+		v = column.Null(column.String)
+	}
+	return v, collate.Kind{}, nil
+}
+
+// spelled returns the string in b, which the caller has appended to the empty scratch buffer.
+func (w *writer) spelled(b []byte) column.Value {
+	w.scratch = b
+	return column.StringValue(view(b))
+}
+
+func isJSON(t *collate.Type) bool { return t.IsNested() || t.Of == column.JSON }
+
+// usesText reports whether the type to gets the text from MarshalText in place of the value.
+func (d *Datum) usesText(to *collate.Type) bool {
+	switch {
+	case !d.hasText || to.Sub == collate.Blob:
+		return false
+	case d.form == uuidForm:
+		return to.Sub != collate.UUID
+	case to.IsZero() || isJSON(to):
+		return false
+	case d.isNested(), d.form == bytesForm: // plain text holds their JSON or bytes
+		return !to.IsOnly(column.String) || slices.Contains(textDomains, to.Domain)
+	}
+	return to.Storage == column.String && !to.Of.IsNumber()
+}
+
+// textDomains are those that only certain texts are in.
+var textDomains = []collate.Domain{collate.Enum, collate.Inet, collate.Cidr}
+
+// timeValue returns a time in UTC. For a DATE, midnight is its day. For a TIME, a time without a
+// date, as time.Parse and drivers make it, is its time of day.
+func (w *writer) timeValue(d *Datum, to *collate.Type) (column.Value, collate.Kind) {
+	t := time.Unix(d.value.Int, int64(d.nanos)).UTC()
+	layout, kind := time.DateTime+".999999999", collate.Timestamp
+	switch day, isMidnight := dayOf(d.value.Int, int(d.nanos), int(d.offset)); {
+	case to.Of == column.Date && isMidnight:
+		t, layout, kind = time.Unix(day*daySeconds, 0).UTC(), time.DateOnly, collate.Date
+	case to.Of == column.Time && t.Year() <= 1:
+		layout, kind = time.TimeOnly+".999999", collate.TimeOfDay
+	}
+	return w.spelled(t.AppendFormat(w.scratch[:0], layout)), kind
+}
+
+// dayOf returns the days since 1970, if a time is midnight in its own zone or in UTC.
+func dayOf(seconds int64, nanos, offset int) (day int64, isMidnight bool) {
+	if local := seconds + int64(offset); local%daySeconds == 0 {
+		seconds = local
+	}
+	return seconds / daySeconds, seconds%daySeconds == 0 && nanos == 0
+}
+
+// digitsValue returns a number as a DECIMAL. Only LONG_DIGITS take one that is too long for that.
+func digitsValue(digits string, to *collate.Type) (column.Value, collate.Kind, error) {
+	if v, ok := nested.ParseDecimal(digits); ok {
+		return v, collate.Numeric.Kind, nil
+	}
+	if to.Of == column.LongDigits {
+		return column.StringValue(digits), digitsType.Kind, nil
+	}
+	const message = "%.100s is no DECIMAL of up to %d digits: pass it as a string for LONG_DIGITS"
+	return column.Value{}, collate.Kind{}, fmt.Errorf(message, digits, decimal.MaxDigits)
+}
+
+// convert returns v as a value of the type to. A wide number may have its digits in Str.
+func convert(v column.Value, to *collate.Type) (column.Value, error) {
+	isNumberOrBool := v.Valid && v.Type != column.String
+	switch {
+	case isNumberOrBool && to.IsAnyJSON():
+		return column.StringValue(v.String()), nil
+	case v.Valid && to.IsWide():
+		if n, ok := exactNumber(v); ok && (to.Storage == column.Float || n.Scale() == 0) {
+			return nested.NumberValue(n, to.Storage), nil
+		}
+	case isNumberOrBool && v.Str != "" && to.Storage == column.Int: // its FLOAT may be a whole number
+		n, ok := wholeNumber(v)
+		if !ok {
+			return v, fmt.Errorf("%s %s is not %s", v.Type, v, to.Storage)
+		}
+		return column.IntValue(n), nil
+	}
+	return to.Convert(v)
+}
+
+// exactNumber returns the digits of a number, or of a string that spells one.
+func exactNumber(v column.Value) (n decimal.Number, ok bool) {
+	switch {
+	case v.Str != "":
+		n, exact, ok := decimal.Parse(v.Str)
+		return n, ok && exact && !math.IsInf(n.Nearest(), 0)
+	case v.Type == column.Float:
+		return decimal.OfFloat(v.Float), true
+	}
+	return decimal.OfInt(v.Int), v.Type == column.Int
+}
+
+// wholeNumber returns v as an int64, if that is its exactNumber.
+func wholeNumber(v column.Value) (int64, bool) {
+	n, ok := exactNumber(v)
+	whole, fits := n.Int64()
+	return whole, ok && fits && n.Scale() == 0
+}

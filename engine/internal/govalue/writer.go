@@ -1,0 +1,249 @@
+package govalue
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// writer makes SQL values of Datums. Nested values become JSON text: see package nested.
+type writer struct {
+	typed  bool // it finds the types of nested values, which allocates
+	strict bool // a part that does not fit its type is an error, and not left to a later cast
+
+	text, scratch []byte
+	matches       matchCache
+}
+
+// noTarget stands for the type of a place that says nothing about its value.
+var noTarget = &collate.Tree{}
+
+// treeOf is collate.NewTree, and cheaper for a type without parts.
+func treeOf(t collate.Type) *collate.Tree {
+	if !t.IsNested() {
+		return &collate.Tree{Type: t, Inner: collate.AnyTree, Key: collate.AnyTree.Key}
+	}
+	return collate.NewTree(t)
+}
+
+// value is scalar for any Datum.
+func (w *writer) value(d *Datum, to *collate.Tree) (column.Value, collate.Kind, error) {
+	if !d.isNested() || d.usesText(&to.Type) {
+		return w.scalar(d, &to.Type)
+	}
+	return w.document(d, to)
+}
+
+// document returns the JSON text of d, which is valid until the next call.
+func (w *writer) document(d *Datum, to *collate.Tree) (column.Value, collate.Kind, error) {
+	w.text = w.text[:0]
+	t, err := w.part(d, to)
+	return column.StringValue(view(w.text)), t.Kind, cmp.Or(err, column.CheckString(len(w.text)))
+}
+
+// owned returns v with a string that outlasts the next call.
+func (w *writer) owned(v column.Value) column.Value {
+	if data := unsafe.StringData(v.Str); data == unsafe.SliceData(w.text) || data == unsafe.SliceData(w.scratch) {
+		v.Str = strings.Clone(v.Str)
+	}
+	return v
+}
+
+// part appends d, and returns its type.
+func (w *writer) part(d *Datum, to *collate.Tree) (collate.Type, error) {
+	if !d.isNested() || d.usesText(&to.Type) {
+		return w.leaf(d, to)
+	}
+	if hasShape(to) && to.IsList() == (d.form == listForm) || to.IsAnyJSON() {
+		return w.parts(d, to)
+	}
+	if w.checks(to) && !to.IsOnly(column.String) {
+		name := map[form]string{listForm: "list", mapForm: "map", structForm: "struct"}[d.form]
+		return collate.Type{}, fmt.Errorf("a %s is not %s", name, to.FullName())
+	}
+	return w.parts(d, noTarget)
+}
+
+func hasShape(t *collate.Tree) bool { return t.IsNested() && !t.IsAnyJSON() && !t.IsUnknown() }
+
+// checks reports whether a part must fit the type to.
+func (w *writer) checks(to *collate.Tree) bool {
+	takesAll := to == noTarget || isJSON(&to.Type) && !hasShape(to)
+	return w.strict && !takesAll
+}
+
+func (w *writer) parts(d *Datum, to *collate.Tree) (collate.Type, error) {
+	switch {
+	case d.form == listForm:
+		return w.list(d, cmp.Or(to.Inner, noTarget))
+	case d.form == structForm || to.IsStruct():
+		return w.members(d, to)
+	case to.IsMap():
+		return w.entries(d, to.Key, to.Inner)
+	}
+	return w.entries(d, noTarget, cmp.Or(to.Inner, noTarget))
+}
+
+func (w *writer) comma(i int) {
+	if i > 0 {
+		w.text = append(w.text, ',')
+	}
+}
+
+// key appends the start of member i of an object.
+func (w *writer) key(i int, name string) {
+	w.comma(i)
+	w.text = append(jsontext.AppendBytes(w.text, name), ':')
+}
+
+func (w *writer) merge(all *collate.Type, t collate.Type) {
+	if w.typed {
+		*all = collate.Merge(*all, t)
+	}
+}
+
+func (w *writer) list(d *Datum, elem *collate.Tree) (collate.Type, error) {
+	all := collate.Unknown
+	w.text = append(w.text, '[')
+	for i := range d.parts {
+		w.comma(i)
+		t, err := w.part(&d.parts[i], elem)
+		if err != nil {
+			return t, inPart(i+1, err)
+		}
+		w.merge(&all, t)
+	}
+	w.text = append(w.text, ']')
+	if !w.typed {
+		return collate.Unknown, nil
+	}
+	return collate.ListOf(all), nil
+}
+
+func (w *writer) entries(d *Datum, keys, values *collate.Tree) (collate.Type, error) {
+	allKeys, allValues := collate.Unknown, collate.Unknown
+	w.text = append(w.text, '{')
+	entries := d.entries()
+	for i := range entries {
+		key, t, err := w.leafValue(&entries[i].key, keys)
+		if err != nil {
+			return t, err
+		}
+		w.merge(&allKeys, t)
+		w.key(i, key.String())
+		if t, err = w.part(&entries[i].value, values); err != nil {
+			return t, inPart(entries[i].key.value, err)
+		}
+		w.merge(&allValues, t)
+	}
+	w.text = append(w.text, '}')
+	switch {
+	case !w.typed:
+		return collate.Unknown, nil
+	case len(entries) == 0 && keys == noTarget:
+		allKeys = textType
+	case len(entries) == 0:
+		allKeys = keys.Type
+	}
+	return collate.MapOf(allKeys, allValues), nil
+}
+
+// members appends a struct, or a map for a STRUCT, with the names that the type to has.
+func (w *writer) members(d *Datum, to *collate.Tree) (collate.Type, error) {
+	fields, parts := d.fields, d.parts
+	var found []int
+	if d.form == mapForm {
+		fields, parts = d.asStruct()
+		found = Match(fields, to.Names)
+	} else if to.IsStruct() {
+		found = w.matches.match(fields, to)
+	}
+	var members []collate.Member
+	w.text = append(w.text, '{')
+	for i := range fields {
+		name, target := fields[i].Name, cmp.Or(to.Inner, noTarget)
+		if at := slices.Index(found, i); at >= 0 {
+			name, target = to.Names[at], to.Parts[at]
+		} else if w.strict && to.IsStruct() {
+			return collate.Type{}, fmt.Errorf("%s has no member for %s", to.FullName(), fields[i].GoName)
+		}
+		w.key(i, name)
+		t, err := w.part(&parts[i], target)
+		if err != nil {
+			return t, inPart(fields[i].GoName, err)
+		}
+		if w.typed {
+			members = append(members, collate.Member{Name: name, Type: t})
+		}
+	}
+	w.text = append(w.text, '}')
+	if !w.typed {
+		return collate.Unknown, nil
+	}
+	return collate.StructOf(members...), nil
+}
+
+// asStruct returns a field for each key of a map, and the values.
+func (d *Datum) asStruct() (fields []Field, values []Datum) {
+	for _, e := range d.entries() {
+		name := e.key.value.String()
+		fields, values = append(fields, Field{Name: name, GoName: name}), append(values, e.value)
+	}
+	return fields, values
+}
+
+func (w *writer) leaf(d *Datum, to *collate.Tree) (collate.Type, error) {
+	v, t, err := w.leafValue(d, to)
+	switch {
+	case err != nil:
+	case !v.Valid:
+		w.text, t = append(w.text, "null"...), collate.Unknown
+	case d.form == jsonForm && to.IsNested():
+		if !jsontext.Valid(v.Str) {
+			return t, fmt.Errorf("%.100q is not JSON", v.Str)
+		}
+		w.text, t = append(w.text, jsontext.Trim(v.Str)...), collate.AnyJSON
+	case hasShape(to) && w.strict:
+		err = fmt.Errorf("%s %.100s is not %s", v.Type, v, to.FullName())
+	case v.Type == column.String:
+		w.text = jsontext.AppendBytes(w.text, v.Str)
+	default:
+		w.text = v.Append(w.text)
+	}
+	return t, err
+}
+
+// leafValue is scalar for a part of a nested value. No cast follows that would read a string as a
+// number, so it converts to the type to what it can.
+func (w *writer) leafValue(d *Datum, to *collate.Tree) (column.Value, collate.Type, error) {
+	v, k, err := w.scalar(d, &to.Type)
+	own := collate.Type{Storage: v.Type, Kind: k}
+	hasType := to != noTarget && !to.IsNested()
+	if err != nil || !v.Valid || !hasType {
+		return v, own, err
+	}
+	converted, err := convert(v, &to.Type)
+	switch {
+	case err != nil && w.strict:
+		return v, own, err
+	case err != nil:
+		return v, own, nil
+	case to.Sub == collate.Blob:
+		return column.StringValue(collate.BlobText(v.Str)), to.Type, nil
+	case to.Of == column.Decimal && w.typed: // it is not rounded yet
+		if n, _ := exactNumber(converted); n.Scale() > int(to.Scale) {
+			return converted, collate.Numeric, nil
+		}
+		return converted, to.Type, nil
+	case to.Of == column.Decimal, to.Of.IsNumber(), to.IsHuge(), to.Sub == collate.UUID,
+		d.form == float32Form && to.Sub == collate.Float32, d.form == timeForm && to.IsInstant():
+		return converted, to.Type, nil
+	}
+	return v, own, nil
+}
