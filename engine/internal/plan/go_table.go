@@ -1,0 +1,49 @@
+package plan
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// GoRows passes all rows of a table to emit, in their order and with all columns. It may reuse the
+// memory of a batch when emit has returned. It is called once for each scan, perhaps concurrently.
+type GoRows func(ctx context.Context, emit func(*vector.Batch) error) error
+
+// NewGoTable returns a table whose rows Go code makes while a plan reads them, in this process.
+// Read it with AllOf. The schema has the types as a table stores them.
+func NewGoTable(name string, schema collate.Schema, estimate int64, rows GoRows) Table {
+	return &goTable{Pending{Title: name, Schema: schema.Columns, Estimate: max(estimate, 1)}, schema.Kinds, rows}
+}
+
+type goTable struct {
+	Pending
+	kinds collate.Kinds
+	rows  GoRows
+}
+
+var _ Foreign = (*goTable)(nil)
+
+func (t *goTable) Kinds() collate.Kinds            { return t.kinds }
+func (t *goTable) Push(*Scan, Expr, int64) Foreign { return t }
+func (t *goTable) Pushed() string                  { return "" }
+
+func (t *goTable) Stream(ctx context.Context, s *Scan, emit func(number, rows int, _ []*column.Array) error) error {
+	number := -1
+	return t.rows(ctx, func(b *vector.Batch) (err error) {
+		arrays := make([]*column.Array, len(s.Cols))
+		for i, col := range s.Cols {
+			values := column.NewBuilder(t.Schema[col].Type, nil)
+			b.Col(col).AppendTo(values, 0, b.Len())
+			a := values.Finish()
+			a.Transient = true
+			if arrays[i], err = s.Viewed(i, a); err != nil {
+				return err
+			}
+		}
+		number++
+		return emit(number, b.Len(), arrays)
+	})
+}
