@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -111,7 +112,7 @@ func (b Batch) Times(i int) []time.Time {
 			continue
 		}
 		var err error
-		if all[row], err = timeOf(s, b.use.Kinds.At(i)); err != nil {
+		if all[row], err = govalue.ParseTime(s, b.use.Kinds.At(i)); err != nil {
 			b.use.err = fmt.Errorf("column %s: %w", b.use.Columns[i].Name, err)
 		}
 	}

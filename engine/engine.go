@@ -115,7 +115,11 @@ func init() {
 	statement.Inside.Core = func(e any) *statement.Core { return e.(*Engine).inside() }
 	statement.Inside.Rows = func(r *statement.Result) any { return &Rows{result: r} }
 	statement.Inside.Result = func(rows any) *statement.Result { return rows.(*Rows).inside() }
-	statement.Inside.Assign = func(dest, v any, k collate.Kind) error { return assign(dest, v.(Value), k) }
+	statement.Inside.Scan = func(rows any, col int, dest any) error {
+		rows.(*Rows).source(col).KeepDigits = true
+		_, err := rows.(*Rows).scan(col, dest)
+		return err
+	}
 	statement.Inside.Instant = func(rows any, col int) (time.Time, bool) {
 		t, form := rows.(*Rows).instant(col)
 		return t, form != nil

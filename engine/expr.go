@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -69,8 +70,11 @@ func indexOf(name string, fields []plan.Column) (int, error) {
 // struct of these.
 func Lit(v any) Expr {
 	return Expr{name: fmt.Sprint(v), bind: func([]plan.Column) (plan.Expr, error) {
-		c, k, err := nested.ValueOf(v, inner)
-		return &plan.Const{Value: c, Kind: k}, err
+		a, err := govalue.ArgumentOf(v)
+		if a.List != nil {
+			a.Value, a.Kind = nested.ListOf(a.List, a.Kind)
+		}
+		return &plan.Const{Value: a.Value, Kind: a.Kind}, err
 	}}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -26,6 +27,7 @@ type Rows struct {
 	batch  *vector.Batch
 	row    int // the current one of batch: -1 before the first, Len after the last
 
+	sources  []*govalue.Source // by column, as far as Scan has needed them
 	narrower *format.Converter // see narrow; nil before its first call
 }
 
@@ -82,7 +84,7 @@ func (r *Rows) Time(i int) (time.Time, error) {
 	if t, form := r.instant(i); form != nil {
 		return t, nil
 	}
-	return timeOf(r.Value(i).String(), r.inside().Kinds.At(i))
+	return govalue.ParseTime(r.Value(i).String(), r.inside().Kinds.At(i))
 }
 
 // instant returns column i of the current row and its form, if the result has it as the number of
@@ -160,14 +162,16 @@ func (r *Rows) Value(i int) Value {
 	}
 	v := column.StringValue("")
 	if err := task.Read(func() error { v.Str = strings.Clone(col.Text(r.row)); return nil }); err != nil {
-		r.inside().Fail(err)
-		r.batch, v = nil, column.Null(String)
+		r.fail(err)
+		return NullValue(String)
 	}
-	if k := r.inside().Kinds.At(i); k.Of.IsNumber() && v.Str != "" {
-		n := numberOf(Value(v), k)
-		v.Int, v.Float = n.Int, n.Float
-	}
-	return Value(v)
+	return Value(govalue.WithNumber(v, r.inside().Kinds.At(i)))
+}
+
+// fail ends the rows, because their memory cannot be read.
+func (r *Rows) fail(err error) {
+	r.inside().Fail(err)
+	r.batch = nil
 }
 
 // atRow reports whether there is a current row.

@@ -7,14 +7,12 @@ import (
 	"fmt"
 	"iter"
 	"sync"
-	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
@@ -29,12 +27,13 @@ type TableWriter struct {
 	end     func(rows int64, err error) // the engine need not wait for it any more
 	ended   func() bool                 // cancels the abort at the end of ctx
 
-	mu   sync.Mutex
-	w    load.Sink
-	row  []column.Value // the next
-	rows int64
-	err  error // the first, which is that of Commit, too
-	done bool
+	mu      sync.Mutex
+	w       load.Sink
+	row     []column.Value    // the next
+	targets []*govalue.Target // by column, from the first call of Row on
+	rows    int64
+	err     error // the first, which is that of Commit, too
+	done    bool
 }
 
 // Create starts a new table with these columns. The end of ctx, or of the engine, aborts it. Create
@@ -127,14 +126,11 @@ func (w *TableWriter) Row(values ...any) error {
 			return fmt.Errorf("%d values for %d columns", len(values), len(w.row))
 		}
 		for i, v := range values {
-			if d, ok := v.(time.Duration); ok && (w.kinds.At(i).Of == Interval || w.kinds.At(i).Of == TimeOfDay) {
-				v = string(times.AppendTimeOfDay(nil, d.Microseconds()))
+			if i == len(w.targets) {
+				w.targets = append(w.targets, govalue.NewTarget(w.storedType(i)))
 			}
-			x, _, err := nested.ValueOf(v, inner)
-			if err == nil {
-				w.row[i], err = w.storedType(i).Convert(x)
-			}
-			if err != nil {
+			var err error
+			if w.row[i], err = w.targets[i].Convert(inner(v)); err != nil {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)
 			}
 		}

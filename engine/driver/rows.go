@@ -15,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // rows are the result of a statement.
@@ -86,23 +85,21 @@ func (r *rows) value(i int) (_ driver.Value, err error) {
 		}
 		whole, fraction, _ := strings.Cut(digits, ".")
 		return strings.TrimSuffix(whole+"."+fraction+strings.Repeat("0", max(0, int(k.Scale)-len(fraction))), "."), nil
-	case k.Of == engine.TimeOfDay:
-		if micros, ok := times.ParseTimeOfDay(v.Str); ok {
-			return time.Time{}.Add(time.Duration(micros) * time.Microsecond), nil
-		}
-		return nil, fmt.Errorf("%q is not a time of day", v.Str)
 	default:
 		dest := reflect.New(scanType(k))
-		if err = statement.Inside.Assign(dest.Interface(), v, k); err == nil || k.Of != engine.Interval { // months stay text
+		err = statement.Inside.Scan(r.from, i, dest.Interface())
+		if err == nil || k.Of != engine.Interval { // months stay text
 			return dest.Elem().Interface(), err
 		}
 	}
 	return v.Any(), nil
 }
 
-// scanType returns the type for the values of an interval, list, struct or map.
+// scanType returns the type for the values of a time of day, interval, list, struct or map.
 func scanType(k collate.Kind) reflect.Type {
 	switch {
+	case k.Of == engine.TimeOfDay:
+		return reflect.TypeFor[time.Time]()
 	case k.IsList():
 		return reflect.TypeFor[[]any]()
 	case k.IsNested():

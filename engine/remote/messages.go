@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -89,6 +90,7 @@ type param struct {
 	Str     []byte      `json:"str,omitempty"`
 	Set     []byte      `json:"set,omitempty"`  // instead of a value
 	List    []param     `json:"list,omitempty"` // the values of a parameter of type listType
+	Go      []byte      `json:"go,omitempty"`   // an encoded govalue.Datum; older nodes ignore it
 }
 
 // note is a message of a node about a statement, besides its rows.
@@ -156,6 +158,7 @@ func encodeParams(args []syntax.Arg) (ps []param, err error) {
 		}
 		if a.List != nil {
 			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str, Details: a.Kind.Details(), List: make([]param, len(a.List))}
+			p.Go = a.Go.Encode()
 			for i, v := range a.List {
 				p.List[i] = encodeValue(v)
 			}
@@ -163,6 +166,7 @@ func encodeParams(args []syntax.Arg) (ps []param, err error) {
 			continue
 		}
 		p := encodeValue(a.Value)
+		p.Go = a.Go.Encode()
 		p.Name, p.Kind, p.Logical, p.Details = a.Name, a.Kind.Byte(), a.Kind.Arg().Str, a.Kind.Details()
 		ps = append(ps, p)
 	}
@@ -176,6 +180,9 @@ func decodeParams(ps []param) (args []syntax.Arg, err error) {
 			a.Kind = collate.OfArg(column.StringValue(p.Logical))
 		}
 		a.Kind = a.Kind.WithDetails(p.Details)
+		if a.Go, err = govalue.DecodeDatum(p.Go); err != nil {
+			return nil, err
+		}
 		switch {
 		case p.Set != nil:
 			a.Set = &set.Set{}

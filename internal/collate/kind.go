@@ -2,9 +2,6 @@ package collate
 
 import (
 	"cmp"
-	"database/sql/driver"
-	"reflect"
-	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/times"
@@ -198,21 +195,4 @@ func (ks *Kinds) Set(i int, k Kind) {
 		*ks = append(*ks, Kind{})
 	}
 	(*ks)[i] = k
-}
-
-// OfGo returns the kind of what column.ValueOf makes of a Go value.
-func OfGo(v any) Kind {
-	switch v := v.(type) {
-	case time.Time, *time.Time:
-		return Timestamp
-	case time.Duration: // an INT, which is an interval only next to times
-		return Interval
-	case driver.Valuer:
-		if r := reflect.ValueOf(v); r.Kind() != reflect.Pointer || !r.IsNil() {
-			if x, _ := v.Value(); reflect.TypeOf(x) == reflect.TypeFor[time.Time]() {
-				return Timestamp
-			}
-		}
-	}
-	return Kind{}
 }

@@ -1,6 +1,9 @@
 package govalue
 
 import (
+	"errors"
+	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -55,4 +58,52 @@ func (d *Decoder) Decode(rows Slice, v *vector.Vec) error {
 func (d *Decoder) canLoop(v *vector.Vec) bool {
 	nullsFit := d.takesNull || d.SkipNulls || !slices.Contains(v.Null, true)
 	return d.loop != nil && v.Digits == nil && nullsFit
+}
+
+// RowDecoders returns a Decoder for each column, for rows of type t. A struct or a pointer to one
+// needs a field for each. Any other type takes the only column, and so does a struct that has no
+// field for a nested column.
+func RowDecoders(t reflect.Type, s collate.Schema) ([]*Decoder, error) {
+	names := make([]string, len(s.Columns))
+	for i, c := range s.Columns {
+		names[i] = c.Name
+	}
+	g := goTypeOf(t).pointee()
+	found := Match(g.fields, names)
+	if len(names) == 1 && takesColumn(t, s.Type(0), found[0] >= 0) {
+		return []*Decoder{NewDecoder(Whole(t), names[0], s.Type(0))}, nil
+	}
+	decoders := make([]*Decoder, len(names))
+	for i, at := range found {
+		switch {
+		case !g.isRow():
+			return nil, ErrOneColumn
+		case at < 0:
+			return nil, fmt.Errorf("%s has no field for column %s", t, names[i])
+		}
+		decoders[i] = NewDecoder(g.fields[at], names[i], s.Type(i))
+	}
+	return decoders, nil
+}
+
+// ErrOneColumn is the error of RowDecoders for several columns and a type that takes only one.
+var ErrOneColumn = errors.New("the type takes one column")
+
+// isRow reports whether the fields of g can take columns.
+func (g *goType) isRow() bool {
+	isOpaque := g.class == otherClass && g.Kind() == reflect.Struct && !g.unmarshaler
+	return !g.scanner && (g.class == structClass || isOpaque)
+}
+
+// takesColumn reports whether a row of type t is the value of the only column.
+func takesColumn(t reflect.Type, from collate.Type, hasField bool) bool {
+	g, isPointer := goTypeOf(t).pointee(), t.Kind() == reflect.Pointer
+	isObject := isJSON(&from) && !from.IsList()
+	switch {
+	case !g.isRow():
+		return true
+	case hasField:
+		return isPointer && isObject
+	}
+	return isObject || isPointer || g.unmarshaler
 }

@@ -18,6 +18,8 @@ type Source struct {
 	// Narrow is called before a number of the given storage type loses digits in a float64 or an
 	// int64, and may refuse that. If it is nil, only an INT is refused.
 	Narrow func(storage column.Type, digits string) error
+	// KeepDigits gives an any within a nested value the string of a DECIMAL that no float64 holds.
+	KeepDigits bool
 
 	tree    *collate.Tree
 	last    *goType // of the last destination of Scan

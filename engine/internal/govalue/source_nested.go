@@ -195,7 +195,8 @@ func (s *Source) assignLeaf(g *goType, d reflect.Value, part string, t *collate.
 		return fmt.Errorf("%.100s is no %s", part, t.Type)
 	}
 	v := s.part.Value(0)
-	if v.Type == column.Int && hasDigits(v) && g.class == anyClass {
+	asString := v.Type == column.Int || s.KeepDigits
+	if asString && hasDigits(v) && g.class == anyClass {
 		v = column.StringValue(v.Str)
 	}
 	return s.assign(g, d, v, t)

@@ -111,7 +111,8 @@ func newBinder(ctx context.Context, q *syntax.Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
 		zone: zoneOf(q.Dialect, cat),
 		once: map[*function.Func]plan.Expr{}, params: map[int]syntax.Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
-		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{}}
+		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{},
+		settledArgs: map[*plan.Const]bool{}}
 }
 
 // unique checks that all columns have distinct names, as a new table requires.
@@ -152,6 +153,7 @@ type binder struct {
 	varies      *bool                        // see Bound
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
+	settledArgs map[*plan.Const]bool         // those of them that have been converted for a type
 	warnings    []string
 	ctes        map[*ast.With]boundCTE // bound CTEs
 	cteScopes   map[*ast.With]*scope   // the enclosing scope of each WITH in a subquery

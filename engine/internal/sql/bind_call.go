@@ -134,7 +134,7 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 			return x, nil
 		}
 	}
-	x, err := b.applied(f, tok, b.withDurations(args)...)
+	x, err := b.applied(f, tok, b.argsOfCall(f, args)...)
 	if err != nil && b.otherForms(args) != nil {
 		return b.applyFunc(f, tok, b.otherForms(args))
 	}
@@ -245,7 +245,7 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	try := b.trying || e.Try
-	if x, err = b.castToBase(x, e, try); err != nil {
+	if x, err = b.castToBase(b.castArg(x, t), e, try); err != nil {
 		return nil, err
 	}
 	x, err = b.inCastDomain(x, t, try)

@@ -253,15 +253,13 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	}
 	b.want(t, e)
 	written, literal := ast.Bare(e).(*ast.Literal)
-	if d, ok := b.duration(start(e)); ok && literal && t.Of == column.Interval {
-		return &plan.Const{Value: d}, nil
-	}
 	b.longNumbers = literal && t.Of.IsNumber()
 	x, err = b.expr(e, sc)
 	b.longNumbers = false
 	if err != nil {
 		return nil, err
 	}
+	x = b.argAs(x, t)
 	if c, ok := x.(*plan.Const); ok && literal && t.AnyScale && plan.TypeOf(c).Is(floatType) {
 		v, err := t.Convert(c.Value) // outside the dialect postgres, the constant has no scale
 		return &plan.Const{Value: withWrittenScale(v, t, written), Kind: t.Kind}, err

@@ -349,7 +349,7 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if s := b.set(items); s != nil {
 		return b.inSet(x, s, at)
 	}
-	switch list, toks, err := b.inConstants(items); {
+	switch list, toks, err := b.inConstants(x, items); {
 	case err != nil:
 		return nil, err
 	case len(list) > 0:

@@ -54,11 +54,12 @@ func (b *binder) stringOf(l *ast.Literal) (text string, ok bool) {
 type constantList struct {
 	consts []plan.Const
 	toks   []int
+	left   collate.Type // that of the left side
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
 // list or a parameter with several values.
-func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, err error) {
+func (b *binder) inConstants(left plan.Expr, right []ast.Expr) (list []plan.Expr, toks []int, err error) {
 	several, size := false, 0
 	for _, e := range right {
 		switch e := e.(type) {
@@ -74,7 +75,7 @@ func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, er
 	if !several {
 		return nil, nil, nil
 	}
-	all := constantList{make([]plan.Const, 0, size), make([]int, 0, size)}
+	all := constantList{make([]plan.Const, 0, size), make([]int, 0, size), plan.TypeOf(left)}
 	for _, e := range right {
 		if err := b.addConstants(&all, e); err != nil {
 			return nil, nil, err
@@ -111,10 +112,14 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 	} else if values[0], err = b.valueOf(l); err != nil {
 		return err
 	}
-	for _, v := range values {
+	arg := b.params[l.Lo].Argument()
+	for i, v := range values {
 		c := plan.Const{Value: v}
 		if v.Type == column.String {
 			c.Kind = b.kindOf(l)
+		}
+		if converted, k, ok := arg.Element(i).As(to.left); ok {
+			c = plan.Const{Value: converted, Kind: k}
 		}
 		to.consts, to.toks = append(to.consts, c), append(to.toks, l.Lo)
 	}
@@ -150,8 +155,8 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t co
 	at, isParam := l.Lo, l.Kind == ast.Param
 	if isParam {
 		b.wantAt(at, t.Seen())
-		if d, ok := b.duration(at); ok && t.Of == column.Interval {
-			*v = d
+		if converted, _, ok := b.params[at].Argument().As(t); ok {
+			*v = converted
 		} else if b.zone.exists() && t.Of.IsTime() {
 			*v = b.paramInZone(at, t)
 		}

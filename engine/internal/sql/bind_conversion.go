@@ -77,6 +77,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 // typeLiterals gives the literals in quotes among xs the type of the others. Errors refer to token
 // at.
 func (b *binder) typeLiterals(at int, xs []plan.Expr) error {
+	b.argsAlike(xs)
 	b.sizeDecimals(xs)
 	return b.typeQuoted(at, xs)
 }
@@ -114,6 +115,7 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 
 // comparable is typeLiterals for the operands of a comparison. With readsTimes, also for times.
 func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error) {
+	b.argsAlike(xs)
 	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)

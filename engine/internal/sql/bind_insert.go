@@ -85,6 +85,7 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 		}
 		values[of[i]] = x
 		if in.Query != nil {
+			x = b.selectedArgAs(x, r.node, i, b.Target.Type(of[i]))
 			if values[of[i]], err = b.assignable(x, of[i], b.Change.At); err != nil {
 				return nil, err
 			}

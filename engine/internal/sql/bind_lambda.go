@@ -259,6 +259,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 	if err != nil {
 		return nil, err
 	}
+	xs[1], xs[0] = b.argsOfList(xs[1], xs[0])
 	if xs[1], err = b.arrayLiteral(xs[1], collate.ListOf(plan.PartType(xs[0]))); err != nil {
 		return nil, b.Wrap(elements.Lo, "", err)
 	}

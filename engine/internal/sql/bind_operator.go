@@ -42,6 +42,11 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	if name != "||" {
+		b.argsBesideTimes(args)
+	} else if isList(args[0]) && isList(args[1]) {
+		b.argsAlike(args)
+	}
 	l, r := args[0], args[1]
 	if b.isInfinite(l) && (name == "%" || b.isInfinite(r)) {
 		return nil, b.CodedErrorf(sqlstate.NumericValueOutOfRange, opAfter(e.Left), "", "the result is infinite or not a number, which a FLOAT cannot be")

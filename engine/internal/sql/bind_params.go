@@ -2,12 +2,14 @@ package sql
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // bindParams assigns the values to the parameters of the query.
@@ -31,28 +33,114 @@ func (b *binder) isSlice(x plan.Expr) bool {
 	return ok && b.params[tok].List != nil
 }
 
-// duration returns the interval of token i, if that is a parameter whose value is a time.Duration.
-func (b *binder) duration(i int) (_ column.Value, ok bool) {
-	a := b.params[i]
-	if a.Kind.Of != column.Interval || a.Value.Type != column.Int {
-		return column.Value{}, false
+// openArg returns the Go value for which x stands, unless it has been converted for a type.
+func (b *binder) openArg(x plan.Expr) (_ govalue.Argument, ok bool) {
+	c, _ := x.(*plan.Const)
+	tok, ok := b.fromArgs[c]
+	if !ok || b.settledArgs[c] || b.isTyped(tok) {
+		return govalue.Argument{}, false
 	}
-	return column.StringValue(times.Interval{Micros: a.Value.Int / 1000}.String()), true
+	return b.params[tok].Argument(), true
 }
 
-// withDurations returns args with an interval for each time.Duration, if they have a time.
-// Elsewhere a time.Duration is its nanoseconds.
-func (b *binder) withDurations(args []plan.Expr) []plan.Expr {
-	for i, x := range args {
-		c, _ := x.(*plan.Const)
-		if tok, ok := b.fromArgs[c]; ok {
-			if v, ok := b.duration(tok); ok && slices.ContainsFunc(args, isTimeOrLength) {
-				args = slices.Clone(args)
-				args[i] = &plan.Const{Value: v, Kind: collate.Interval}
-			}
+func (b *binder) isOpenArg(x plan.Expr) bool {
+	_, ok := b.openArg(x)
+	return ok
+}
+
+// argAs returns x in the form that suits the type t if it is a Go value, and else as it is.
+func (b *binder) argAs(x plan.Expr, t collate.Type) plan.Expr {
+	a, ok := b.openArg(x)
+	if !ok {
+		return x
+	}
+	if a.Datum != nil && t.Of != column.NoKind { // another value might change, even if this one does not
+		*b.varies = true
+	}
+	v, k, ok := a.As(t)
+	if !ok {
+		return x
+	}
+	c := &plan.Const{Value: v, Kind: k}
+	b.fromArgs[c], b.settledArgs[c] = b.fromArgs[x.(*plan.Const)], true
+	return c
+}
+
+// castArg is argAs for the operand of a cast, which no later place converts again.
+func (b *binder) castArg(x plan.Expr, t collate.Type) plan.Expr {
+	x = b.argAs(x, t)
+	if b.isOpenArg(x) {
+		b.settledArgs[x.(*plan.Const)] = true
+	}
+	return x
+}
+
+// argsAlike converts the Go values among xs, which need one type, for that of the others.
+func (b *binder) argsAlike(xs []plan.Expr) {
+	if len(b.fromArgs) == 0 {
+		return
+	}
+	at := slices.IndexFunc(xs, func(x plan.Expr) bool { return !b.isOpenArg(x) && !plan.IsAlwaysNull(x) })
+	for i := 0; at >= 0 && i < len(xs); i++ {
+		if b.isOpenArg(xs[i]) {
+			xs[i] = b.argAs(xs[i], plan.TypeOf(xs[at]))
 		}
 	}
+}
+
+// argsOfCall returns the arguments of f with the Go values converted for their places.
+func (b *binder) argsOfCall(f *function.Func, args []plan.Expr) []plan.Expr {
+	if !slices.ContainsFunc(args, b.isOpenArg) {
+		return args
+	}
+	args = slices.Clone(args)
+	switch takesElement := f.Params == "lx" || f.Params == "xl"; {
+	case takesElement && len(args) == 2:
+		list := strings.IndexByte(f.Params, 'l')
+		args[list], args[1-list] = b.argsOfList(args[list], args[1-list])
+	case f.Alike:
+		b.argsAlike(args[min(f.Conditions, len(args)):])
+	}
+	b.argsBesideTimes(args)
 	return args
+}
+
+// argsOfList converts a list or a value like its elements for the other, if it is a Go value.
+func (b *binder) argsOfList(list, elem plan.Expr) (_, _ plan.Expr) {
+	switch {
+	case !isList(list):
+	case !b.isOpenArg(list):
+		elem = b.argAs(elem, plan.TypeOf(list).Elem())
+	case !b.isOpenArg(elem):
+		list = b.argAs(list, collate.ListOf(plan.TypeOf(elem).WithoutLiteral()))
+	}
+	return list, elem
+}
+
+// argsBesideTimes makes each time.Duration among xs an interval, if another of xs is a time.
+func (b *binder) argsBesideTimes(xs []plan.Expr) {
+	for i, x := range xs {
+		if a, ok := b.openArg(x); ok && a.IsDuration() && slices.ContainsFunc(xs, isTimeOrLength) {
+			xs[i] = b.argAs(x, collate.Interval.Type())
+		}
+	}
+}
+
+// selectedArgAs returns column i of n for a column of the type t. That is x, unless n selects a Go
+// value there which t takes in another form.
+func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) plan.Expr {
+	switch n := n.(type) {
+	case *plan.Limit, *plan.Sort, *plan.Filter:
+		return b.selectedArgAs(x, n.Inputs()[0], i, t)
+	case *plan.Project:
+		if c, ok := n.Exprs[i].(*plan.Column); ok {
+			return b.selectedArgAs(x, n.Inputs()[0], c.Index, t)
+		}
+		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] {
+			return arg
+		}
+	}
+	return x
 }
 
 func isTimeOrLength(x plan.Expr) bool {

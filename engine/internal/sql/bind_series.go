@@ -108,6 +108,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	if err != nil {
 		return nil, values, err
 	}
+	b.argsBesideTimes(args)
 	b.inOneZone(args)
 	ofInstants := slices.ContainsFunc(args, plan.IsInstant)
 	for i, x := range plan.InISO(args) {

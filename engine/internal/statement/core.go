@@ -19,7 +19,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -184,8 +183,8 @@ var Inside struct {
 	Error  func(err error) error    // returns err as an *engine.Error
 	// Writer returns an *engine.TableWriter for the Sink that open returns.
 	Writer func(ctx context.Context, name string, columns []column.Field, open func([]column.Field) (load.Sink, error)) (any, error)
-	// Assign is Rows.Scan for one engine.Value.
-	Assign func(dest, value any, k collate.Kind) error
+	// Scan is Rows.Scan for one column. The parts of nested values keep all their digits.
+	Scan func(rows any, col int, dest any) error
 	// Instant is Rows.Time, if the result has the time as a number.
 	Instant func(rows any, col int) (t time.Time, ok bool)
 	Arg     func(arg any) any // returns the inner value of an *engine.Set or engine.Value

@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"context"
 	stdsql "database/sql"
-	"database/sql/driver"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -110,30 +107,13 @@ func Args(args []any) ([]syntax.Arg, error) {
 			as[i].Set = s
 			continue
 		}
-		var err error
-		if list := reflect.ValueOf(a); isList(list) {
-			as[i].List = make([]column.Value, list.Len())
-			for j := range as[i].List {
-				var k collate.Kind
-				if as[i].List[j], k, err = nested.ValueOf(list.Index(j).Interface(), Inside.Arg); err != nil {
-					break
-				}
-				as[i].Kind = as[i].Kind.With(k)
-			}
-		} else {
-			as[i].Value, as[i].Kind, err = nested.ValueOf(a, Inside.Arg)
-		}
+		v, err := govalue.ArgumentOf(a)
 		if err != nil {
 			return nil, asError(fmt.Errorf("argument %d: %w", i+1, err))
 		}
+		as[i].Value, as[i].List, as[i].Kind, as[i].Go = v.Value, v.List, v.Kind, v.Datum
 	}
 	return as, nil
-}
-
-// isList reports whether an argument is a slice, which IN takes as several values. A []byte is a
-// single value, and so is a driver.Valuer.
-func isList(a reflect.Value) bool {
-	return a.Kind() == reflect.Slice && a.Type().Elem().Kind() != reflect.Uint8 && !a.Type().Implements(reflect.TypeFor[driver.Valuer]())
 }
 
 // statement is a running statement.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -198,12 +199,18 @@ type Arg struct {
 	Kind  collate.Kind   // of Value, or of the values of List
 	Set   *set.Set       // the right side of IN; used instead of Value
 	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
+	Go    *govalue.Datum // the Go value, if Value or List does not say all of it
 
 	// Typed means that the value has exactly the type of Value and Kind, even if it is NULL, and that
 	// the statement need not use it.
 	Typed bool
 
 	Index int // among the values of the statement
+}
+
+// Argument returns a as the value of a Go program.
+func (a Arg) Argument() govalue.Argument {
+	return govalue.Argument{Value: a.Value, List: a.List, Kind: a.Kind, Datum: a.Go}
 }
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.

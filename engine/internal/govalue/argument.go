@@ -1,0 +1,154 @@
+package govalue
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Argument is a Go value for a parameter of a statement. Value or List is what it means where no
+// type is asked for, and all that nodes before protocol 8 read.
+type Argument struct {
+	Value column.Value
+	List  []column.Value // of a slice, which IN takes as several values; nil for all else
+	Kind  collate.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
+	Datum *Datum         // nil if the other fields say all
+}
+
+// ArgumentOf copies x.
+func ArgumentOf(x any) (Argument, error) {
+	switch x := x.(type) { // these need no allocation
+	case int:
+		return Argument{Value: column.IntValue(int64(x))}, nil
+	case int64:
+		return Argument{Value: column.IntValue(x)}, nil
+	case string:
+		return Argument{Value: column.StringValue(x)}, column.CheckString(len(x))
+	}
+	if g, v := dynamic(reflect.ValueOf(x)); v.Kind() == reflect.Slice && g.class == listClass && !g.valuer {
+		return listArgument(g.elem(), v)
+	}
+	d := new(Datum)
+	err := reader{}.readAny(d, x, 0)
+	if err != nil {
+		return Argument{}, err
+	}
+	var a Argument
+	if !d.isSimple() {
+		a.Datum = d
+	}
+	a.Value, a.Kind, err = d.natural()
+	return a, err
+}
+
+// listArgument keeps no Datums for a slice of simple values, which may be long.
+func listArgument(elem *goType, slice reflect.Value) (Argument, error) {
+	a := Argument{List: make([]column.Value, slice.Len())}
+	var d Datum
+	for i := range a.List {
+		d = Datum{}
+		var k collate.Kind
+		err := reader{}.read(&d, elem, slice.Index(i), 1)
+		if err == nil {
+			a.List[i], k, err = d.natural()
+		}
+		if err != nil {
+			return a, inPart(i+1, err)
+		}
+		if a.Datum == nil && !d.isSimple() {
+			a.Datum = a.datum()
+		}
+		if a.Datum != nil {
+			a.Datum.parts[i] = d
+		}
+		a.Kind = a.Kind.With(k)
+	}
+	return a, nil
+}
+
+// isSimple reports whether simpleDatum makes d again from its natural value, as far as any type
+// can tell.
+func (d *Datum) isSimple() bool {
+	return !d.hasText && slices.Contains([]form{plainForm, bytesForm, durationForm}, d.form)
+}
+
+func simpleDatum(v column.Value, k collate.Kind) Datum {
+	if k.Of == column.Interval && v.Type == column.Int && v.Valid {
+		return Datum{form: durationForm, value: v}
+	}
+	return Datum{value: v}
+}
+
+// natural returns d without a target.
+func (d *Datum) natural() (column.Value, collate.Kind, error) {
+	if d.form == durationForm {
+		return d.value, collate.Interval, nil
+	}
+	return d.as(noTarget)
+}
+
+func (d *Datum) as(to *collate.Tree) (column.Value, collate.Kind, error) {
+	w := writer{typed: true}
+	return w.value(d, to)
+}
+
+func (a Argument) datum() *Datum {
+	if a.Datum != nil {
+		return a.Datum
+	}
+	if a.List == nil {
+		return new(simpleDatum(a.Value, a.Kind))
+	}
+	d := new(Datum)
+	d.setNested(listForm, len(a.List))
+	for i, v := range a.List {
+		d.parts[i] = simpleDatum(v, a.Kind)
+	}
+	return d
+}
+
+// Element returns element i of a List, and any other a itself.
+func (a Argument) Element(i int) Argument {
+	if a.List == nil {
+		return a
+	}
+	e := Argument{Value: a.List[i], Kind: a.Kind}
+	if a.Datum != nil && i < len(a.Datum.parts) {
+		e.Datum = &a.Datum.parts[i]
+	}
+	return e
+}
+
+// IsDuration reports whether a is a time.Duration.
+func (a Argument) IsDuration() bool {
+	return a.Kind.Of == column.Interval && a.Value.Type == column.Int
+}
+
+// As returns a in the form that suits a place of type t, and the kind of that form. SQL's own rules
+// then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
+func (a Argument) As(t collate.Type) (_ column.Value, _ collate.Kind, ok bool) {
+	adapts := a.Datum != nil || a.IsDuration()
+	if a.List != nil {
+		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
+		adapts = t.IsNested() && (adapts || isSimple)
+	}
+	if !adapts {
+		return column.Value{}, collate.Kind{}, false
+	}
+	v, k, err := a.datum().as(treeOf(t))
+	differs := v != a.Value || k.IsNested() && k != a.Kind
+	return v, k, err == nil && differs
+}
+
+// Form is the same for Datums without parts that the same types take in another form. d may be nil.
+func (d *Datum) Form() int {
+	switch {
+	case d == nil:
+		return 0
+	case d.hasText:
+		return int(forms + d.form)
+	}
+	return int(d.form)
+}
