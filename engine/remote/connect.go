@@ -67,6 +67,7 @@ func init() {
 		}
 		return nil, nil
 	}
+	statement.Remote.Destination = destinationOf
 }
 
 // Client uses an engine in another process. Any number of goroutines may use it. Its statements do
@@ -246,10 +247,37 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
+	q, err := c.newQuery(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	q.Params = params
+	st, _, err := statement.Parse(ctx, nil, q.session.Settings().Dialect, text, as)
+	if err == nil {
+		err = statement.CheckReadOnly(ctx, st)
+	} else if !statement.IsReadOnly(ctx) {
+		err = nil // the node reports errors of the statement
+	}
+	if err != nil {
+		return nil, err
+	}
+	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
+		if _, err := c.submit(ctx, st, q); err != nil {
+			return nil, err
+		}
+	}
+	if r, err := q.session.Set(st); r != nil || err != nil {
+		return r, err
+	}
+	return c.submit(ctx, st, q)
+}
+
+// newQuery returns a statement with the settings of the session.
+func (c *Client) newQuery(ctx context.Context, text string) (q query, err error) {
 	_, session := c.session.Detach(ctx)
 	settings := session.Settings()
 	dialect := settings.Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == syntax.MySQL,
+	q = query{Text: []byte(text), Progress: exec.WantsProgress(ctx), MySQL: dialect == syntax.MySQL,
 		Constraints: settings.Constraints, Digits: true}
 	q.session, q.Private = session, session.Private
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
@@ -266,27 +294,8 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if settings.Zone() != "UTC" {
 		q.Postgres, q.Dialect = nil, dialect.String()+zoneMark+settings.TimeZone
 	}
-	if q.Variables, err = encodeParams(settings.Variables); err != nil {
-		return nil, err
-	}
-	st, _, err := statement.Parse(ctx, nil, dialect, text, as)
-	if err == nil {
-		err = statement.CheckReadOnly(ctx, st)
-	} else if !statement.IsReadOnly(ctx) {
-		err = nil // the node reports errors of the statement
-	}
-	if err != nil {
-		return nil, err
-	}
-	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
-		if _, err := c.submit(ctx, st, q); err != nil {
-			return nil, err
-		}
-	}
-	if r, err := session.Set(st); r != nil || err != nil {
-		return r, err
-	}
-	return c.submit(ctx, st, q)
+	q.Variables, err = encodeParams(settings.Variables)
+	return q, err
 }
 
 // submit runs a statement on the node.

@@ -81,9 +81,14 @@ func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) e
 	if err != nil && reading.Err() == nil {
 		return nil, at(err)
 	}
+	return c.finishUpload(ctx, put, string(q.Text))
+}
+
+// finishUpload ends the upload of a statement, and returns its outcome.
+func (c *Client) finishUpload(ctx context.Context, put *wire.Put, text string) (*statement.Result, error) {
 	b, err := put.Finish()
 	if err != nil {
-		return nil, sent(err, c.refine(ctx, err, string(q.Text)))
+		return nil, sent(err, c.refine(ctx, err, text))
 	}
 	var o outcome
 	if err := cluster.Decode(b, &o); err != nil {

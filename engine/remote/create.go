@@ -57,8 +57,8 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 			return nil, errNoClient
 		}
 		s := &tableSender{client: c, kinds: kinds}
+		t.Columns = newColumns(columns)
 		for _, f := range columns {
-			t.Columns = append(t.Columns, newColumn{[]byte(f.Name), f.Type})
 			s.builders = append(s.builders, column.NewBuilder(f.Type, nil))
 		}
 		var err error
@@ -170,6 +170,15 @@ func (s *tableSender) Abort() error {
 	return nil
 }
 
+// newColumns returns columns as they go over a connection.
+func newColumns(fields []column.Field) []newColumn {
+	columns := make([]newColumn, len(fields))
+	for i, f := range fields {
+		columns[i] = newColumn{[]byte(f.Name), f.Type}
+	}
+	return columns
+}
+
 // columnsOf returns columns that came over a connection.
 func columnsOf(columns []newColumn) ([]column.Field, error) {
 	fields := make([]column.Field, len(columns))
@@ -257,16 +266,24 @@ func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []colum
 	}
 	rows := exec.WindowRun(0, arrays, 0, arrays[0].N)
 	return rows.Read(func(b *vector.Batch) error {
-		for i, t := range types {
-			if t != column.Float {
-				continue
-			}
-			for row, f := range b.Col(i).Float {
-				if (math.IsNaN(f) || math.IsInf(f, 0)) && !b.Col(i).IsNull(row) {
-					return fmt.Errorf("%w: %v is not a value", cluster.ErrGarbled, f)
-				}
-			}
+		if err := checkFinite(b, types); err != nil {
+			return err
 		}
 		return w.Batch(ctx, b)
 	})
+}
+
+// checkFinite returns an error if a client has sent a FLOAT that no table can hold.
+func checkFinite(b *vector.Batch, types []column.Type) error {
+	for i, t := range types {
+		if t != column.Float {
+			continue
+		}
+		for row, f := range b.Col(i).Float {
+			if (math.IsNaN(f) || math.IsInf(f, 0)) && !b.Col(i).IsNull(row) {
+				return fmt.Errorf("%w: %v is not a value", cluster.ErrGarbled, f)
+			}
+		}
+	}
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
@@ -16,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // DoPutCommandStatementIngest makes a table of the rows of a client, or appends them to the columns
@@ -40,16 +38,16 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 				return rows.Next, nil
 			},
 		}
-		names, types := make([]string, len(rows.Columns)), make([]collate.Type, len(rows.Columns))
+		types := make([]collate.Type, len(rows.Columns))
 		for i, col := range rows.Columns {
-			names[i], types[i] = sqltext.QuoteName(col.Name), rows.Type(i)
+			types[i] = rows.Type(i)
 			if types[i].IsUnknown() {
 				st.New.Add(col.Name, collate.Type{Storage: col.Type})
 			} else {
 				st.New.Add(col.Name, types[i])
 			}
 		}
-		text := "COPY " + sqltext.QuoteName(in.GetTable()) + " (" + strings.Join(names, ", ") + ") FROM STDIN"
+		text := statement.CopyFromText(in.GetTable(), rows.Columns)
 		if st.CopyStream, err = syntax.Standard.ParseCopy(text, nil); err == nil {
 			st.Types = types
 			n, err = change(ctx, c, st, text, nil)

@@ -22,12 +22,14 @@ const (
 	nameQuery     = "sql/query"     // stream: receives a query, sends its rows
 	nameCreate    = "sql/create"    // put: receives the columns of a table, then new rows
 	nameLoad      = "sql/load"      // put: receives a LOAD and its file, returns the outcome
+	nameTarget    = "sql/target"    // call: receives an appendRequest, returns an appendTarget
+	nameAppend    = "sql/append"    // put: receives an appendRequest and its rows, returns the outcome
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
 	nameSnapshot  = "sql/snapshot"  // stream: sends a list of all tables, and then each as nameStored does
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
 
-	inTransaction = "/transaction" // after nameQuery and nameLoad
+	inTransaction = "/transaction" // after nameQuery, nameLoad and nameAppend
 )
 
 // query is a statement as it is sent to a node.

@@ -141,10 +141,12 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	for _, suffix := range []string{"", inTransaction} {
 		s.HandleStream(nameQuery+suffix, sv.query)
 		s.HandlePut(nameLoad+suffix, sv.load)
+		s.HandlePut(nameAppend+suffix, sv.appendRows)
 	}
 	s.HandleStream(nameStored, sv.stored)
 	s.HandleStream(nameSnapshot, sv.snapshot)
 	s.HandlePut(nameCreate, sv.create)
+	s.HandleCall(nameTarget, sv.appendTarget)
 	s.HandleCall(nameTables, sv.tables)
 	s.HandleCall(nameFunctions, sv.functions)
 	s.HandleFlight(newFlightSQL(sv), flightStatus)

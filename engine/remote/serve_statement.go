@@ -33,8 +33,20 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if params, err = decodeParams(q.Params); err != nil {
 		return q, nil, nil, release, err
 	}
-	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
+	if err = q.configure(session); err != nil {
 		return q, nil, nil, release, err
+	}
+	st, release, err = session.Parse(ctx, string(q.Text), params)
+	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // the client keeps its search path
+		set.Assignments = nil
+	}
+	return q, st, params, release, err
+}
+
+// configure gives a session the settings of q, and moves the statement to q.Text.
+func (q *query) configure(session *statement.Session) (err error) {
+	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
+		return err
 	}
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
 	session.Private = q.Private
@@ -47,11 +59,7 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	} else if d, ok := syntax.ParseDialect(q.Dialect); ok {
 		session.Defaults.Dialect, q.Text = d, q.InDialect
 	}
-	st, release, err = session.Parse(ctx, string(q.Text), params)
-	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // the client keeps its search path
-		set.Assignments = nil
-	}
-	return q, st, params, release, err
+	return nil
 }
 
 // query runs a statement and sends its rows.

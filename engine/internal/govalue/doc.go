@@ -17,5 +17,7 @@
 //	enc, err := govalue.NewEncoder(field, "price", priceType, govalue.Options{})
 //	err = enc.Encode(&prices, govalue.SliceOf(sales))
 //
+// A [Batcher] uses Encoders for rows that come one by one.
+//
 // A panic in a method of the program, such as Value or Scan, is an error.
 package govalue

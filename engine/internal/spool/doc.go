@@ -5,5 +5,5 @@
 // [Spool] is a File whose blocks belong to numbered partitions, and each worker adds rows with its
 // own [Writer].
 //
-// An [FS] stores a whole table in temporary files.
+// An [FS] stores a whole table in temporary files, and a [Queue] the rows of an appender.
 package spool

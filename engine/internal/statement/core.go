@@ -199,6 +199,8 @@ var Remote struct {
 	// Fork returns a second *remote.Client of the same node, with a Fork of the session. It returns
 	// nil if client is something else.
 	Fork func(ctx context.Context, client any) (any, error)
+	// Destination returns that of a *remote.Client, or nil.
+	Destination func(client any) Destination
 
 	Unavailable error // is remote.ErrUnavailable
 }

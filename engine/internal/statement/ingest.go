@@ -107,7 +107,9 @@ func (st *Ingest) append(m *modifier, n plan.Node) error {
 	}
 	return st.each(m.statement, columns, func(b *vector.Batch) (err error) {
 		for i, value := range values {
-			if cols[i], err = value.Eval(b); err != nil {
+			if given, ok := p.Exprs[i].(*plan.Column); ok {
+				cols[i] = b.Native(given.Index) // times may stay numbers
+			} else if cols[i], err = value.Eval(b); err != nil {
 				return err
 			}
 		}

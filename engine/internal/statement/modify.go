@@ -135,10 +135,14 @@ func (s *Tables) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, e
 	}
 	s.hold(t)
 	if t.View() != "" {
-		return nil, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", name)
+		return nil, errViewChanged(name)
 	}
 	warnOfRecovered(ctx, s.snapshot(), name)
 	return t, nil
+}
+
+func errViewChanged(name string) error {
+	return sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", name)
 }
 
 // targetOf returns a table as the target of a syntax.Change.

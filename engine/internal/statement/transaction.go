@@ -31,7 +31,8 @@ type Transaction struct {
 
 	mu         sync.Mutex
 	open       atomic.Bool
-	failed     error // of all further statements
+	begun      atomic.Int64 // see Number
+	failed     error        // of all further statements
 	core       *Core
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
@@ -57,6 +58,14 @@ const maxSavepoints = 10_000
 
 // Open reports whether a transaction is open. t may be nil.
 func (t *Transaction) Open() bool { return t != nil && t.open.Load() }
+
+// Number tells the open transaction from earlier and later ones of t. It is 0 if none is open.
+func (t *Transaction) Number() int64 {
+	if !t.Open() {
+		return 0
+	}
+	return t.begun.Load()
+}
 
 // Abort makes an open transaction fail with err, after its running statement.
 func (t *Transaction) Abort(err error) {
@@ -84,6 +93,7 @@ func (t *Transaction) begin(s *Session, st *syntax.Transaction) {
 		t.isolation.Store(new(cmp.Or(st.Isolation, level)))
 	}
 	t.settings.Store(&none)
+	t.begun.Add(1)
 	t.open.Store(true)
 }
 

@@ -1,0 +1,148 @@
+package govalue
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A Batcher begins with batches of firstRows, and then aims at vector.Size rows or batchText bytes.
+const firstRows, batchText = 64, 1 << 20
+
+// Batcher makes batches of Go values that come a few at a time. A nil slice or map is NULL, and
+// times may be numbers. It is for one goroutine, and cannot be used after an error.
+type Batcher[T any] struct {
+	// Fields that refer to memory, which the caller may change, are converted by Add. The others
+	// wait in rows until Take.
+	eager, lazy []batchColumn
+	rows        []T
+	converted   vector.Vec
+
+	ring  [][]*vector.Vec // the columns of the last batches
+	turn  int             // the index of the current one
+	limit int             // of its rows
+	taken int64           // rows of earlier batches
+}
+
+type batchColumn struct {
+	*Encoder
+	index int
+}
+
+// NewBatcher returns a Batcher that converts each field to the column with its index. It reuses
+// the memory of a batch after that number of batches.
+func NewBatcher[T any](fields []Field, columns collate.Schema, batches int) (*Batcher[T], error) {
+	b := &Batcher[T]{ring: make([][]*vector.Vec, batches), limit: firstRows}
+	isPointer := reflect.TypeFor[T]().Kind() == reflect.Pointer
+	for i, f := range fields {
+		waits := !isPointer && !f.indirect && isSelfContained(f.Type)
+		e, err := NewEncoder(f, columns.Columns[i].Name, columns.Type(i), Options{NilAsNull: true, TimeNumbers: waits})
+		if err != nil {
+			return nil, err
+		}
+		if waits {
+			b.lazy = append(b.lazy, batchColumn{e, i})
+		} else {
+			b.eager = append(b.eager, batchColumn{e, i})
+		}
+		for k := range b.ring {
+			b.ring[k] = append(b.ring[k], new(vector.Vec))
+		}
+	}
+	return b, nil
+}
+
+// isSelfContained reports whether nothing can change a copy of a value of type t.
+func isSelfContained(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Array:
+		return isSelfContained(t.Elem())
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if !isSelfContained(f.Type) {
+				return classOf(t) == timeClass
+			}
+		}
+		return true
+	}
+	return t.Kind() <= reflect.Complex128 || t.Kind() == reflect.String
+}
+
+// Add adds as many of rows as the batch has room for, and returns their number.
+func (b *Batcher[T]) Add(rows []T) (int, error) {
+	at := len(b.rows)
+	if len(rows) == 1 { // without a call of memmove
+		b.rows = append(b.rows, rows[0])
+	} else {
+		b.rows = append(b.rows, rows[:min(len(rows), b.limit-at)]...)
+	}
+	for _, c := range b.eager {
+		if err := c.Encode(&b.converted, SliceOf(b.rows[at:])); err != nil {
+			return 0, b.inRow(at, err)
+		}
+		to := b.ring[b.turn][c.index]
+		if at == 0 {
+			to.Reset(b.converted.Type, b.limit)
+		}
+		setRows(to, at, &b.converted)
+	}
+	return len(b.rows) - at, nil
+}
+
+// setRows copies all rows of from into to, from row at on.
+func setRows(to *vector.Vec, at int, from *vector.Vec) {
+	if from.Null != nil {
+		copy(to.Nulls()[at:], from.Null)
+	}
+	switch to.Type {
+	case column.Bool:
+		copy(to.Bool[at:], from.Bool)
+	case column.Int:
+		copy(to.Int[at:], from.Int)
+	case column.Float:
+		copy(to.Float[at:], from.Float)
+	default:
+		copy(to.Str[at:], from.Str)
+	}
+}
+
+// Full reports whether Take must come before the next Add.
+func (b *Batcher[T]) Full() bool { return len(b.rows) == b.limit }
+
+// Take returns the rows since the last call, or nil if there are none.
+func (b *Batcher[T]) Take() (*vector.Batch, error) {
+	n, cols := len(b.rows), b.ring[b.turn]
+	if n == 0 {
+		return nil, nil
+	}
+	for _, c := range b.lazy {
+		if err := c.Encode(cols[c.index], SliceOf(b.rows)); err != nil {
+			return nil, b.inRow(0, err)
+		}
+	}
+	for _, c := range b.eager {
+		if v := cols[c.index]; n < v.Len() {
+			cols[c.index] = new(vector.Vec)
+			cols[c.index].Slice(v, 0, n)
+		}
+	}
+	text := int64(1)
+	for _, v := range cols {
+		text += v.TextLen()
+	}
+	b.limit = int(min(1+int64(n)*batchText/text, vector.Size))
+	b.rows, b.taken, b.turn = b.rows[:0], b.taken+int64(n), (b.turn+1)%len(b.ring)
+	return vector.NewBatch(n, cols), nil
+}
+
+// inRow adds the number of its row to the error of an Encoder that began with row at of the batch.
+func (b *Batcher[T]) inRow(at int, err error) error {
+	if e, ok := errors.AsType[*Error](err); ok {
+		at += e.Row
+	}
+	return fmt.Errorf("row %d: %w", b.taken+int64(at)+1, err)
+}

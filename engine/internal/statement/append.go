@@ -1,0 +1,122 @@
+package statement
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tempfile"
+)
+
+// Destination takes the rows of an engine.Appender: a Session, or a client of one. Its methods use
+// the Transaction that is attached to their context.
+type Destination interface {
+	// AppendTarget describes a table. A transaction does not come to depend on its rows.
+	AppendTarget(ctx context.Context, table string) (AppendTarget, error)
+	// Append adds rows to some columns of a table, in one statement.
+	Append(ctx context.Context, table string, columns []column.Field, next NextRows) (*Result, error)
+	// TempSpace returns the space for rows that wait.
+	TempSpace() *tempfile.Space
+}
+
+// NextRows returns rows in the storage types of their columns, or io.EOF. They are valid until the
+// next call. ctx is that of the statement.
+type NextRows func(ctx context.Context) (*vector.Batch, error)
+
+// AppendTarget is a table as an appender needs to know it.
+type AppendTarget struct {
+	collate.Schema      // as it is stored
+	Generated      int  // the column that is GENERATED ALWAYS, or -1
+	Locks          bool // other writers wait for an append
+}
+
+// TempSpace implements Destination.
+func (s *Session) TempSpace() *tempfile.Space { return s.core.temp }
+
+// AppendTarget implements Destination.
+func (s *Session) AppendTarget(ctx context.Context, table string) (target AppendTarget, err error) {
+	ctx, s = s.Detach(ctx)
+	ctx, end, err := s.core.Begin(ctx)
+	if err != nil {
+		return target, err
+	}
+	defer end()
+	s.core.Node.CheckStale(ctx)
+	err = s.Tx.Do(ctx, func(ctx context.Context) error {
+		if err := s.checkWrite(ctx, "an append"); err != nil {
+			return err
+		}
+		st := &statement{core: s.core, ctx: ctx, session: s, tables: s.newTables(ctx)}
+		defer st.tables.release()
+		if target, err = st.appendTarget(table); err != nil {
+			return st.noTable(syntax.Ref{Name: table, Pos: -1}, err)
+		}
+		return nil
+	})
+	return target, err
+}
+
+func (s *statement) appendTarget(table string) (AppendTarget, error) {
+	name, err := s.nameOf(table)
+	if err != nil {
+		return AppendTarget{}, err
+	}
+	t, err := s.peek(name)
+	if err != nil {
+		return AppendTarget{}, err
+	}
+	defer t.Release()
+	if t.View() != "" {
+		return AppendTarget{}, errViewChanged(name)
+	}
+	schema := t.Schema()
+	isGenerated := func(c cluster.Column) bool { return c.Identity == cluster.IdentityAlways }
+	return AppendTarget{
+		Schema:    collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()},
+		Generated: slices.IndexFunc(schema.Columns, isGenerated),
+		Locks:     schema.Enforced || t.AppendsNeedTx(),
+	}, nil
+}
+
+// Append implements Destination.
+func (s *Session) Append(ctx context.Context, table string, columns []column.Field, next NextRows) (*Result, error) {
+	ctx, s = s.Detach(ctx)
+	st, text, err := s.ParseAppend(table, columns, next)
+	if err != nil {
+		return nil, err
+	}
+	return s.Run(ctx, st, text, nil)
+}
+
+// ParseAppend returns the statement that Append runs, and its text.
+func (s *Session) ParseAppend(table string, columns []column.Field, next NextRows) (*Ingest, string, error) {
+	text := CopyFromText(table, columns)
+	parsed, err := s.Settings().Dialect.ParseCopy(text, nil)
+	if err != nil {
+		return nil, "", err
+	}
+	parsed.Into.Verb = "appended"
+	open := func(ctx context.Context, now collate.Schema) (func() (*vector.Batch, error), error) {
+		if !slices.Equal(now.Columns, columns) {
+			return nil, fmt.Errorf("the columns of %s have changed since the appender was made", table)
+		}
+		return func() (*vector.Batch, error) { return next(ctx) }, nil
+	}
+	return &Ingest{CopyStream: parsed, Append: true, Open: open}, text, nil
+}
+
+// CopyFromText returns the text of an Ingest into some columns of a table.
+func CopyFromText(table string, columns []column.Field) string {
+	quoted := make([]string, len(columns))
+	for i, c := range columns {
+		quoted[i] = sqltext.QuoteName(c.Name)
+	}
+	return "COPY " + sqltext.QuoteName(table) + " (" + strings.Join(quoted, ", ") + ") FROM STDIN"
+}

@@ -1,0 +1,202 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/tempfile"
+)
+
+// appendRequest is about the table of an engine.Appender. Its rows follow as a stream of package
+// spool.
+type appendRequest struct {
+	Query   query       `json:"query"` // has the settings, and the name of the table as its text
+	Columns []newColumn `json:"columns,omitempty"`
+}
+
+// appendTarget is a statement.AppendTarget.
+type appendTarget struct {
+	Columns   []newColumn `json:"columns"`
+	Kinds     []byte      `json:"kinds,omitempty"`
+	Generated int         `json:"generated"`
+	Locks     bool        `json:"locks,omitempty"`
+}
+
+// nodeDestination is the statement.Destination of a client.
+type nodeDestination struct{ c *Client }
+
+func destinationOf(client any) statement.Destination {
+	if c, _ := client.(*Client); c != nil && c.conn != nil {
+		return nodeDestination{c}
+	}
+	return nil
+}
+
+func (nodeDestination) TempSpace() *tempfile.Space { return &tempfile.Space{Limit: math.MaxInt64} }
+
+func (d nodeDestination) AppendTarget(ctx context.Context, table string) (t statement.AppendTarget, err error) {
+	q, err := d.c.newQuery(ctx, table)
+	if err != nil {
+		return t, err
+	}
+	var reply appendTarget
+	_, err = d.c.forward(ctx, nil, func(ctx context.Context, _ string) (*statement.Result, error) {
+		return nil, d.c.call(ctx, nameTarget, &reply, cluster.Encode(appendRequest{Query: q})...)
+	})
+	if errors.Is(err, wire.ErrNoHandler) {
+		return t, fmt.Errorf("the node is too old for an Appender, but takes Client.Append: %w", wire.ErrNoHandler)
+	} else if err != nil {
+		return t, err
+	}
+	t.Kinds, t.Generated, t.Locks = collate.OfBytes(reply.Kinds), reply.Generated, reply.Locks
+	t.Columns, err = columnsOf(reply.Columns)
+	return t, err
+}
+
+func (d nodeDestination) Append(
+	ctx context.Context, table string, columns []column.Field, next statement.NextRows,
+) (*statement.Result, error) {
+	q, err := d.c.newQuery(ctx, table)
+	if err != nil {
+		return nil, err
+	}
+	request, text := cluster.Encode(appendRequest{q, newColumns(columns)}), statement.CopyFromText(table, columns)
+	return d.c.forward(ctx, new(statement.Ingest), func(ctx context.Context, suffix string) (*statement.Result, error) {
+		put, err := d.c.conn.Put(ctx, nameAppend+suffix, request, func([]byte) {})
+		if err != nil {
+			return nil, d.c.refine(ctx, err, text)
+		}
+		defer put.Abort()
+		if err := sendBatches(ctx, put, next); err != nil {
+			return nil, d.c.refine(ctx, err, text)
+		}
+		return d.c.finishUpload(ctx, put, text)
+	})
+}
+
+func sendBatches(ctx context.Context, put *wire.Put, next statement.NextRows) error {
+	send := func(block []byte) error {
+		for part := range slices.Chunk(block, sendBytes) {
+			if err := put.Block(part, nil); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	for {
+		b, err := next(ctx)
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if err := spool.WriteStream(b, send); err != nil {
+			return err
+		}
+	}
+}
+
+// readAppendRequest returns a request, and gives a session its settings.
+func readAppendRequest(session *statement.Session, request []byte) (table string, columns []column.Field, err error) {
+	var r appendRequest
+	if err := cluster.Decode(request, &r); err != nil {
+		return "", nil, err
+	}
+	if err := r.Query.configure(session); err != nil {
+		return "", nil, err
+	}
+	columns, err = columnsOf(r.Columns)
+	return string(r.Query.Text), columns, err
+}
+
+// appendTarget describes the table of a client's appender.
+func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, err error) {
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { end(err) }()
+	table, _, err := readAppendRequest(&c.Session, request)
+	if err != nil {
+		return nil, err
+	}
+	t, err := c.AppendTarget(ctx, table)
+	if err != nil {
+		return nil, err
+	}
+	return cluster.Encode(appendTarget{newColumns(t.Columns), t.Kinds.Bytes(), t.Generated, t.Locks}), nil
+}
+
+// appendRows adds the rows of a client's appender to a table.
+func (s *service) appendRows(
+	ctx context.Context, request []byte, in *wire.Receiver, _ func([]byte) error,
+) (_ []byte, err error) {
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { end(err) }()
+	table, columns, err := readAppendRequest(&c.Session, request)
+	if err != nil {
+		return nil, err
+	}
+	rows := &receivedRows{service: s, in: in, memory: c.Memory}
+	defer func() { c.Memory.Shrink(rows.held) }()
+	for _, f := range columns {
+		rows.types = append(rows.types, f.Type)
+	}
+	st, text, err := c.ParseAppend(table, columns, rows.next)
+	if err != nil {
+		return nil, err
+	}
+	r, err := c.Run(ctx, st, text, nil)
+	if err != nil {
+		return nil, err
+	}
+	return cluster.Encode(outcomeOf(r)), r.Close()
+}
+
+// receivedRows reads the rows that a client's appender sends.
+type receivedRows struct {
+	service *service
+	in      *wire.Receiver
+	stream  *spool.StreamReader // nil before the first rows
+	types   []column.Type
+	memory  *exec.Memory
+	held    int64 // for the current block
+}
+
+func (r *receivedRows) next(ctx context.Context) (*vector.Batch, error) {
+	if r.stream == nil {
+		r.stream = &spool.StreamReader{From: r.service.file(ctx, r.in), Types: r.types, Reserve: r.reserve}
+	}
+	b, err := r.stream.Next()
+	if err != nil {
+		return nil, err
+	}
+	return b, checkFinite(b, r.types)
+}
+
+func (r *receivedRows) reserve(bytes int64) error {
+	r.memory.Shrink(r.held)
+	r.held = 0
+	if err := r.memory.Grow(bytes, "the rows of a client"); err != nil {
+		return err
+	}
+	r.held = bytes
+	return nil
+}
