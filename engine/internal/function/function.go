@@ -31,6 +31,9 @@ type Func struct {
 	// takesWords says that its arguments are words of wide numbers, of which it loses no digit.
 	takesWords bool
 
+	// Signature is nil unless a user-defined function converts its arguments itself.
+	Signature *Signature
+
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 
 	// Returns is the kind of a STRING result. If that depends on the arguments, kindOf computes it

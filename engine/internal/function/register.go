@@ -1,6 +1,7 @@
 package function
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -94,6 +95,36 @@ func Register(f *Func) error {
 	}
 	if !registered.Add(strings.ToUpper(f.Name), f) {
 		return fmt.Errorf("a function called %s is registered already", f.Name)
+	}
+	return nil
+}
+
+// Signature has the SQL types that correspond to the Go types of a user-defined function. It takes
+// arguments of other types, too. Their kinds come before them, as a string of collate.Kinds.Bytes.
+type Signature struct {
+	Params []collate.Type
+	Result collate.Type
+}
+
+// Table is a user-defined function for FROM.
+type Table struct {
+	Name, Usage string
+	Params      []collate.Type // as in a Signature
+	Columns     collate.Schema
+	// Rows passes the rows of a call to emit. Each argument has one row.
+	Rows func(ctx context.Context, args []*vector.Vec, kinds collate.Kinds, emit func(*vector.Batch) error) error
+}
+
+// Tables has the registered Tables, by their names in upper case.
+var Tables Registry[*Table]
+
+// RegisterTable adds a user-defined function for FROM. It fails if another one has the name.
+func RegisterTable(f *Table) error {
+	if err := checkName(f.Name); err != nil {
+		return err
+	}
+	if !Tables.Add(strings.ToUpper(f.Name), f) {
+		return fmt.Errorf("a table function called %s is registered already", f.Name)
 	}
 	return nil
 }

@@ -45,6 +45,9 @@ func (e *Call) String() string {
 	if e.Func == function.AsDecimal {
 		return "ROUND(" + list(e.Args[:2]) + ")"
 	}
+	if e.Func.Signature != nil {
+		return e.Func.Name + "(" + list(e.Args[1:]) + ")"
+	}
 	if e.Body != nil {
 		return lambdaString(e)
 	}

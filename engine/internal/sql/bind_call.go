@@ -129,6 +129,9 @@ func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
 // value instead.
 func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
 	*b.varies = *b.varies || f.Varies != function.Never || f.IsUser()
+	if f.Signature != nil {
+		return b.userCall(f, tok, args)
+	}
 	if f.Varies == function.PerStatement && len(args) == 0 {
 		if x, ok := b.once[f]; ok {
 			return x, nil

@@ -26,6 +26,8 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 	switch name := aliasOf(e, f); {
 	case !isTableFunction(writtenName(call)) && b.hasMacro(writtenName(call), true):
 		r, err = b.macroTable(call, outer)
+	case userTable(call) != nil:
+		r, err = b.userTableCall(userTable(call), call, outer)
 	case catalogViews[call.Name] != "":
 		return b.catalogViewCall(e, call)
 	case call.Name == "PG_GET_KEYWORDS":

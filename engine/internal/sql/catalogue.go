@@ -66,6 +66,8 @@ type Session interface {
 	Sequence(ctx context.Context, name string) (Sequence, error)
 	// Generator returns the random numbers of SETSEED. It is nil until a call asks to create it.
 	Generator(create bool) *function.Generator
+	// CheckTableFunc returns an error unless the statement may call a user-defined table function.
+	CheckTableFunc(ctx context.Context) error
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64
 	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.

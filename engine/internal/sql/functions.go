@@ -59,6 +59,9 @@ func Functions() []FunctionInfo {
 		}
 		fs = append(fs, FunctionInfo{f.name, f.class, f.usage, f.doc})
 	}
+	for _, f := range function.Tables.Sorted() {
+		fs = append(fs, FunctionInfo{f.Name, function.User, "FROM " + f.Usage, "a table function of the program"})
+	}
 	slices.SortStableFunc(fs, func(a, b FunctionInfo) int {
 		if a.Class != b.Class || a.Class == "operator" {
 			return cmp.Compare(a.Class, b.Class)

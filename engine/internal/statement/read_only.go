@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 )
 
 type readOnlyKey struct{}
@@ -26,6 +27,17 @@ func CheckReadOnly(ctx context.Context, st syntax.Statement) error {
 		return nil
 	}
 	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Properties().Kind))
+}
+
+// CheckTableFunc implements sql.Session. Such a function may read anything, like a file of the node.
+func (s *Tables) CheckTableFunc(ctx context.Context) error {
+	switch {
+	case IsReadOnly(ctx):
+		return errors.New("a table function is not allowed here: statements can only read tables")
+	case !s.session.MayWrite:
+		return fmt.Errorf("%w: a table function needs a token that may write", access.ErrDenied)
+	}
+	return nil
 }
 
 // IsReadOnly reports whether ReadOnly has made ctx.

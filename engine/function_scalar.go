@@ -1,0 +1,163 @@
+package engine
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// RegisterFunc registers f as a scalar function for SQL, and returns it for DataFrames. If A is a
+// struct, its exported fields are the arguments, in their order; otherwise A is the only one. They
+// are converted as Scan converts, and the result as an Appender does.
+//
+// A pointer, slice, map or sql.Null takes a NULL, and returns one. For a NULL in any other argument
+// f is not called, and the result is NULL. An error or a panic in f ends the statement.
+//
+// Several goroutines call f, which must be deterministic: it may be called once for equal
+// arguments. In a cluster it runs on the nodes that have the rows, which must run the same program.
+// Call RegisterFunc when the program starts. It panics if the name is taken or is not an
+// identifier, or if SQL has no type for A or R.
+func RegisterFunc[A, R any](name string, f func(A) (R, error)) func(...Expr) Expr {
+	s := newScalarFunc(name, func(args []A, results []R) (err error) {
+		for i := 0; i < len(args) && err == nil; i++ {
+			results[i], err = f(args[i])
+		}
+		return err
+	})
+	fn := mustRegister(s.ofAnyTypes())
+	return func(xs ...Expr) Expr { return Call(fn.Name, xs...) }
+}
+
+// mustRegister makes a function known to the program.
+func mustRegister(fn *function.Func) *function.Func {
+	checkRegistration(fn.Name, sql.FreeName(fn.Name))
+	checkRegistration(fn.Name, function.Register(fn))
+	return fn
+}
+
+func checkRegistration(name string, err error) {
+	if err != nil {
+		panic(fmt.Sprintf("engine: register function %s: %v", name, err))
+	}
+}
+
+// scalarFunc is a scalar function in Go.
+type scalarFunc[A, R any] struct {
+	name   string // may be ""
+	title  string // in errors
+	params *params[A]
+	result collate.Type
+	apply  func(args []A, results []R) error
+}
+
+func newScalarFunc[A, R any](name string, apply func([]A, []R) error) *scalarFunc[A, R] {
+	params, err := paramsOf[A]()
+	checkRegistration(name, err)
+	result, err := govalue.TypeOf(reflect.TypeFor[R]())
+	checkRegistration(name, err)
+	return &scalarFunc[A, R]{name, "function " + name, params, result, apply}
+}
+
+// ofDeclaredTypes returns f for arguments that the binder converts to the types of A.
+func (f *scalarFunc[A, R]) ofDeclaredTypes() *function.Func {
+	o := function.Overload{Result: f.result.Storage}
+	for _, t := range f.params.types {
+		o.Args = append(o.Args, t.Storage)
+	}
+	o.Prepare = func() function.Kernel { return (&scalarKernel[A, R]{scalarFunc: f}).eval }
+	return f.withOverload(o)
+}
+
+// ofAnyTypes returns f with a function.Signature.
+func (f *scalarFunc[A, R]) ofAnyTypes() *function.Func {
+	o := function.Overload{Args: []column.Type{column.String}, Mixed: true, Result: f.result.Storage}
+	o.NullSafe = slices.Contains(f.params.takesNull, true)
+	o.Prepare = func() function.Kernel {
+		k := &scalarKernel[A, R]{scalarFunc: f}
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			if k.reader == nil && out.Len() > 0 {
+				k.kinds = collate.OfBytes([]byte(args[0].Text(0)))
+			}
+			return k.eval(args[1:], out)
+		}
+	}
+	fn := f.withOverload(o)
+	fn.Partial, fn.Signature = true, &function.Signature{Params: f.params.types, Result: f.result}
+	return fn
+}
+
+func (f *scalarFunc[A, R]) withOverload(o function.Overload) *function.Func {
+	return &function.Func{
+		Name: f.name, Class: function.User, Usage: f.params.usage(f.name), Overloads: []function.Overload{o},
+		Doc: "a function of the program, " + f.result.FullName(),
+	}
+}
+
+// scalarKernel computes a scalarFunc, for one goroutine.
+type scalarKernel[A, R any] struct {
+	*scalarFunc[A, R]
+	kinds   collate.Kinds      // of the arguments
+	reader  *argumentReader[A] // nil before the first rows
+	encoder *govalue.Encoder   // likewise
+	results []R
+	encoded vector.Vec
+	sources []int32 // the row of encoded for each row of the call
+}
+
+func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err error) {
+	defer function.Recover(&err, k.title, vector.Place{})
+	if out.Len() == 0 {
+		return nil
+	}
+	if k.reader == nil {
+		whole := govalue.Whole(reflect.TypeFor[R]())
+		if k.encoder, err = govalue.NewEncoder(whole, "", k.result, govalue.Options{NilAsNull: true}); err != nil {
+			return err
+		}
+		k.reader = k.params.newReader(args, k.kinds)
+	}
+	in, err := k.reader.read(args, out.Len())
+	if err == nil {
+		k.results = slices.Grow(k.results[:0], len(in))[:len(in)]
+		err = function.InBatches(len(in), out.Stop, func(lo, hi int) error {
+			return k.apply(in[lo:hi], k.results[lo:hi])
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", k.title, err)
+	}
+	if err := k.writeResults(out); err != nil {
+		return fmt.Errorf("the result of %s: %w", k.title, err)
+	}
+	return nil
+}
+
+// writeResults sets the rows of out for which the function was called, and makes the others NULL.
+func (k *scalarKernel[A, R]) writeResults(out *vector.Vec) error {
+	n, results := out.Len(), govalue.SliceOf(k.results)
+	switch len(k.results) {
+	case n:
+		return k.encoder.Encode(out, results)
+	case 0:
+		out.Fill(column.Null(out.Type), n)
+		return nil
+	}
+	if err := k.encoder.Encode(&k.encoded, results); err != nil {
+		return err
+	}
+	k.sources = slices.Grow(k.sources[:0], n)[:n]
+	clear(k.sources)
+	for i, row := range k.reader.called {
+		k.sources[row] = int32(i)
+	}
+	out.Gather(&k.encoded, k.sources)
+	out.AddNulls(k.reader.skipped.Null)
+	return nil
+}
