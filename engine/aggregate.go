@@ -1,99 +1,87 @@
 package engine
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // Agg is an aggregate for Grouped.Agg and DataFrame.Over. Name its column with As.
-type Agg struct {
-	name        string
-	ignoreNulls bool
-	bind        func(fields []plan.Column) (plan.Agg, error)
-}
+type Agg struct{ call frame.Agg }
 
-// to returns a as an aggregate over columns.
-func (a Agg) to(fields []plan.Column) (plan.Agg, error) {
-	if a.bind == nil {
-		return plan.Agg{}, errors.New("an empty Agg: make one with Count, Sum and their like")
+func unwrapAggs(aggs []Agg) []frame.Agg {
+	calls := make([]frame.Agg, len(aggs))
+	for i, a := range aggs {
+		calls[i] = a.call
 	}
-	return a.bind(fields)
+	return calls
 }
 
 // As names the aggregate's column.
-func (a Agg) As(name string) Agg { a.name = name; return a }
+func (a Agg) As(name string) Agg { a.call.Name = name; return a }
 
-// aggregate is the aggregate kind over es, finished off by set.
-func aggregate(kind *function.Aggregate, name string, set func(*plan.Agg), es ...Expr) Agg {
-	return Agg{name: name, bind: func(fields []plan.Column) (plan.Agg, error) {
-		bound, err := bindAll(es, fields)
-		if err != nil {
-			return plan.Agg{}, err
-		}
-		a := plan.Agg{Func: kind, Args: bound}
-		if set != nil {
-			set(&a)
-		}
-		return plan.NewAgg(a)
-	}}
+// CallAgg applies an aggregate or window function of SQL by its name, which its column has in lower
+// case: CallAgg("ARG_MAX", Col("name"), Col("age")).
+func CallAgg(name string, args ...Expr) Agg {
+	return Agg{frame.Agg{Name: strings.ToLower(name), Func: name, Args: unwrap(args)}}
 }
 
 // Count is COUNT(*): the number of rows.
-func Count() Agg { return aggregate(function.Count, "count", nil) }
+func Count() Agg { return CallAgg("COUNT") }
 
 // CountOf is COUNT(e): the number of rows where e is not NULL.
-func CountOf(e Expr) Agg { return aggregate(function.Count, "count", nil, e) }
+func CountOf(e Expr) Agg { return CallAgg("COUNT", e) }
 
 // CountDistinct is COUNT(DISTINCT e), exact.
 func CountDistinct(e Expr) Agg {
-	return aggregate(function.Count, "count", func(a *plan.Agg) { a.Distinct = true }, e)
+	a := CountOf(e)
+	a.call.Distinct = true
+	return a
 }
 
 // Sum is SUM(e): INT for BOOL and INT, FLOAT for FLOAT.
-func Sum(e Expr) Agg { return aggregate(function.Sum, "sum", nil, e) }
+func Sum(e Expr) Agg { return CallAgg("SUM", e) }
 
 // Avg is AVG(e), a FLOAT.
-func Avg(e Expr) Agg { return aggregate(function.Avg, "avg", nil, e) }
+func Avg(e Expr) Agg { return CallAgg("AVG", e) }
 
 // Min is MIN(e), of any type.
-func Min(e Expr) Agg { return aggregate(function.Min, "min", nil, e) }
+func Min(e Expr) Agg { return CallAgg("MIN", e) }
 
 // Max is MAX(e), of any type.
-func Max(e Expr) Agg { return aggregate(function.Max, "max", nil, e) }
+func Max(e Expr) Agg { return CallAgg("MAX", e) }
 
 // Stddev is the sample standard deviation of e.
-func Stddev(e Expr) Agg { return aggregate(function.StddevSamp, "stddev", nil, e) }
+func Stddev(e Expr) Agg { return CallAgg("STDDEV", e) }
 
 // Quantile is the p-quantile of e, 0 <= p <= 1, interpolated linearly.
 func Quantile(e Expr, p float64) Agg {
-	return aggregate(function.Quantile, "quantile", func(a *plan.Agg) { a.Param = p }, e)
+	at := operand(p)
+	if !(p >= 0 && p <= 1) {
+		at.x = frame.Invalid(fmt.Errorf("the p of QUANTILE must be a number from 0 to 1, not %v", p))
+	}
+	return CallAgg("QUANTILE_CONT", e, at).As("quantile")
 }
 
 // Median is Quantile(e, 0.5).
 func Median(e Expr) Agg { return Quantile(e, 0.5).As("median") }
 
 // Corr is Pearson's correlation of x and y.
-func Corr(x, y Expr) Agg { return aggregate(function.Corr, "corr", nil, x, y) }
+func Corr(x, y Expr) Agg { return CallAgg("CORR", x, y) }
 
 // AnyValue is some value of e.
-func AnyValue(e Expr) Agg { return aggregate(function.AnyValue, "any_value", nil, e) }
+func AnyValue(e Expr) Agg { return CallAgg("ANY_VALUE", e) }
 
 // Largest gives the k largest values of e, a row each, largest first.
-func Largest(e Expr, k int) Agg {
-	return aggregate(function.Largest, "largest", func(a *plan.Agg) { a.K = k }, e)
-}
+func Largest(e Expr, k int) Agg { return CallAgg("LARGEST", e, Lit(k)) }
 
 // Smallest gives the k smallest values of e, a row each, smallest first.
-func Smallest(e Expr, k int) Agg {
-	return aggregate(function.Smallest, "smallest", func(a *plan.Agg) { a.K = k }, e)
-}
+func Smallest(e Expr, k int) Agg { return CallAgg("SMALLEST", e, Lit(k)) }
 
 // Aggregate computes a value of type R from the values of a group, which have type A, with Go
 // functions. S is its intermediate state. Several goroutines call the functions, each with an S of
@@ -136,7 +124,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 	if err != nil {
 		panic("engine: register an aggregate: " + err.Error())
 	}
-	return func(x Expr) Agg { return aggregate(f, strings.ToLower(name), nil, x) }
+	return func(x Expr) Agg { return CallAgg(name, x) }
 }
 
 // userState is the state of an Aggregate for one group. It implements function.State.

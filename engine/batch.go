@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
@@ -236,9 +237,9 @@ func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error
 // Reduce returns T's zero value and an error.
 func Reduce[T any](ctx context.Context, d *DataFrame, start func() T, step func(T, Batch) (T, error), merge func(a, b T) T) (total T, err error) {
 	fold := &foldRunner[T]{Fold: Fold[T]{Start: start, Step: step, Merge: func(a, b T) (T, error) { return merge(a, b), nil }}, in: "Reduce"}
-	err = d.run(ctx, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
+	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds collate.Kinds) error {
 		fold.kinds = kinds
-		total, err = fold.rows(ctx, n, d.engine.core.Runner.Options(ctx))
+		total, err = fold.rows(ctx, n, core.Runner.Options(ctx))
 		return err
 	})
 	if err != nil {

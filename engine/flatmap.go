@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -37,9 +36,7 @@ func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v
 		panic(fmt.Sprintf("engine: a FlatMap called %q is registered already", name))
 	}
 	return func(d *DataFrame, column string) *DataFrame {
-		return d.then(func(in plan.Node) (plan.Node, error) {
-			return &plan.FlatMap{Input: in, Func: fn, Name: column, Kinds: plan.Kinds(in)}, nil
-		})
+		return d.then(d.step().FlatMap(fn, column))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -85,7 +86,7 @@ func RegisterFold[A, T any](name string, make func(arg A) (Fold[T], error)) Regi
 // error that names it. After a panic the error names the node, the table's chunk and the first of
 // the rows that Step was called for.
 func (f RegisteredFold[A, T]) Run(ctx context.Context, d *DataFrame, arg A) (T, error) {
-	total, err := f.run(ctx, d, arg)
+	total, err := f.run(ctx, d, func(plan.Node) (A, error) { return arg, nil })
 	if err != nil {
 		var zero T
 		return zero, err
@@ -93,16 +94,22 @@ func (f RegisteredFold[A, T]) Run(ctx context.Context, d *DataFrame, arg A) (T, 
 	return total, nil
 }
 
-func (f *namedFolding[A, T]) run(ctx context.Context, d *DataFrame, arg A) (total T, err error) {
+// run is Run with an argument that depends on the optimized plan.
+func (f *namedFolding[A, T]) run(
+	ctx context.Context, d *DataFrame, argFor func(plan.Node) (A, error),
+) (total T, err error) {
 	if f == nil {
 		return total, asError(errors.New("an empty Folding: RegisterFold makes one"))
 	}
-	err = d.run(ctx, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
+	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds collate.Kinds) error {
+		arg, err := argFor(n)
+		if err != nil {
+			return err
+		}
 		fold, err := f.of(arg, kinds)
 		if err != nil {
 			return err
 		}
-		core := d.engine.core
 		if core.Runner.Streams(n) {
 			total, err = f.runAtData(ctx, core, n, fold, arg)
 		} else {

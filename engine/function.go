@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -51,13 +51,11 @@ func nativeSlice[T Native](v *vector.Vec) []T {
 // stays NULL, without a call. Several goroutines call f, which must be deterministic: it may be
 // called once for equal values. A panic in f ends the statement with an error. In a cluster the
 // rows are sent to the coordinator; RegisterFunc1 lets a function run where the rows are.
-func Func1[A, R Native](f func(A) R, x Expr) Expr {
-	return userCall(&function.Func{Name: "func", Class: function.Closure, Usage: "func", Overloads: kernel1("a Go function", f)}, x)
-}
+func Func1[A, R Native](f func(A) R, x Expr) Expr { return unnamedCall(kernel1("a Go function", f), x) }
 
 // Func2 is Func1 for a function of two arguments.
 func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
-	return userCall(&function.Func{Name: "func", Class: function.Closure, Usage: "func", Overloads: kernel2("a Go function", f)}, x, y)
+	return unnamedCall(kernel2("a Go function", f), x, y)
 }
 
 // RegisterFunc1 registers f under name, for SQL, for Call, and through the function it returns:
@@ -71,13 +69,13 @@ func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
 // if the name is taken or is not an identifier.
 func RegisterFunc1[A, R Native](name string, f func(A) R) func(x Expr) Expr {
 	fn := register(name, []column.Type{nativeType[A]()}, kernel1("function "+name, f))
-	return func(x Expr) Expr { return userCall(fn, x) }
+	return func(x Expr) Expr { return Call(fn.Name, x) }
 }
 
 // RegisterFunc2 is RegisterFunc1 for a function of two arguments.
 func RegisterFunc2[A, B, R Native](name string, f func(A, B) R) func(x, y Expr) Expr {
 	fn := register(name, []column.Type{nativeType[A](), nativeType[B]()}, kernel2("function "+name, f))
-	return func(x, y Expr) Expr { return userCall(fn, x, y) }
+	return func(x, y Expr) Expr { return Call(fn.Name, x, y) }
 }
 
 // register makes a function known to the program.
@@ -156,12 +154,8 @@ func checkReturned(in string, made *vector.Vec) error {
 	return nil
 }
 
-func userCall(fn *function.Func, xs ...Expr) Expr {
-	return Expr{name: fn.Name, bind: func(fields []plan.Column) (plan.Expr, error) {
-		bound, err := bindAll(xs, fields)
-		if err != nil {
-			return nil, err
-		}
-		return plan.Apply(fn, bound...)
-	}}
+// unnamedCall is a call of a function that is not registered.
+func unnamedCall(overloads []function.Overload, args ...Expr) Expr {
+	f := &function.Func{Name: "func", Class: function.Closure, Usage: "func", Overloads: overloads}
+	return Expr{frame.GoCall(f, unwrap(args)...)}
 }

@@ -1,15 +1,14 @@
 package engine
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
 func FuzzFoldRequest(f *testing.F) {
@@ -58,5 +57,5 @@ func SetRecordText(r array.RecordReader, text int) { r.(*arrowReader).text = tex
 
 // Broken returns a pipeline that panics when it is bound.
 func Broken(e *Engine) *DataFrame {
-	return &DataFrame{engine: e, build: func(context.Context, *statement.Tables) (plan.Node, error) { panic("broken") }}
+	return &DataFrame{last: frame.GoRows(e, "Broken", func() (plan.Table, error) { panic("broken") })}
 }

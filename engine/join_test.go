@@ -140,7 +140,7 @@ func TestMistakesInJoinsAreReported(t *testing.T) {
 		{d.Join(o, 7), "not int"},
 		{d.Join(o, "s"), `Join: no column "s"`},
 		{d.SemiJoin(o, "y"), `SemiJoin: no column "y"`},
-		{d.Join(o, "x"), "x is INT, x_right is STRING: no INT = STRING"},
+		{d.Join(o, "x"), "Join: cannot compare INT with STRING (at x, x_right)"},
 		{d.Join(d, Col("x").Eq(Col("x"))), `Join: the condition uses no column of the right side; they are called ["x_right" "s_right"] here`},
 		{d.LeftJoin(o, Col("y").Gt(1)), `no column of the left side; they are called ["x" "s"]`},
 		{d.Join(o, Col("x")), `x is INT, not a condition; to join on a column that both sides have, give its name: "x"`},

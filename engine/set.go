@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // Set is a set of INTs, of any size: millions of members are a compressed bitmap. It is the right
@@ -58,34 +59,24 @@ func (s *Set) UnmarshalBinary(b []byte) error { return s.set().UnmarshalBinary(b
 
 // InSet is e IN s, for an INT or BOOL e; NULL where e is.
 func (e Expr) InSet(s *Set) Expr {
-	return Expr{name: e.name + " IN", bind: func(fields []plan.Column) (plan.Expr, error) {
-		if s == nil {
-			return nil, errors.New("InSet: there is no set")
-		}
-		x, err := e.to(fields)
-		if err != nil {
-			return nil, err
-		}
-		return plan.InSet(x, s.set())
-	}}
+	if s == nil {
+		return Expr{frame.Invalid(errors.New("InSet: there is no set"))}
+	}
+	return e.In(s)
 }
 
 // CollectSet runs the pipeline and returns the distinct values of an INT or BOOL column, without
 // NULL. Like a Fold it runs on the nodes that have the data.
 func (d *DataFrame) CollectSet(ctx context.Context, name string) (*Set, error) {
-	var at bounds
-	d = d.Select(Col(name)).then(func(in plan.Node) (plan.Node, error) {
-		switch t := in.Fields()[0].Type; t {
-		case column.Int:
-		case column.Bool:
-			in = &plan.Project{Input: in, Exprs: []plan.Expr{plan.Convert(plan.ColumnsOf(in)[0], column.Int)}, Names: plan.NamesOf(in)}
-		default:
+	c, err := collectSets.run(ctx, d.Select(Col(name)), func(n plan.Node) (*bounds, error) {
+		at := &bounds{0, 1}
+		if t := n.Fields()[0].Type; t == Int {
+			at.Lo, at.Hi = exec.IntBounds(n)
+		} else if t != Bool {
 			return nil, fmt.Errorf("CollectSet: %s is %s, and a set is of INTs", name, t)
 		}
-		at.Lo, at.Hi = exec.IntBounds(in)
-		return in, nil
+		return at, nil
 	})
-	c, err := collectSets.Run(ctx, d, &at)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +98,11 @@ var collectSets = RegisterFold("engine.CollectSet", func(at *bounds) (Fold[*coll
 			return &collected{collectors: []*set.Collector{set.NewCollector(at.Lo, at.Hi)}}
 		},
 		Step: func(c *collected, rows Batch) (*collected, error) {
-			exec.CollectInts(c.collectors[0], rows.rows, 0)
+			ints := rows.rows
+			if rows.use.Columns[0].Type == Bool {
+				ints = vector.NewBatch(rows.Len(), []*vector.Vec{rows.column(0, Int)})
+			}
+			exec.CollectInts(c.collectors[0], ints, 0)
 			return c, nil
 		},
 		Merge: func(a, b *collected) (*collected, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -150,6 +151,10 @@ const listType = column.Type(255)
 
 func encodeParams(args []syntax.Arg) (ps []param, err error) {
 	for _, a := range args {
+		if a.Code != nil {
+			return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported,
+				"%s needs an engine in this process: a client sends only SQL and its arguments", a.Code.What)
+		}
 		if a.Set != nil {
 			b, err := a.Set.MarshalBinary()
 			if err != nil {

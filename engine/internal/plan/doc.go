@@ -1,5 +1,5 @@
 // Package plan holds the typed logical plan: expressions ([Expr]) and operators ([Node]) as trees.
-// The binder makes plans from SQL, and the DataFrame methods make them from Go. Rules optimize
+// The binder makes plans from SQL, which DataFrames write too. Rules optimize
 // them, and package exec runs them.
 //
 // Except for [Read], which streams a file, a plan is plain data, with no goroutines, files or

@@ -10,9 +10,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// TypeOf returns the logical type of an expression. Kinds are for the binder and DataFrames, which
-// write into the plan what follows from them: see type_collate.go. Rules neither keep nor need
-// them.
+// TypeOf returns the logical type of an expression. Kinds are for the binder, which writes into the
+// plan what follows from them: see type_collate.go. Rules neither keep nor need them.
 func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
 
 // KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.

@@ -46,6 +46,7 @@ func Bind(ctx context.Context, q *syntax.Query, cat Catalogue, args []syntax.Arg
 type purpose struct {
 	resolution *Resolution // nil unless the binder reports what it resolves
 	noValues   bool        // see BindTypes
+	steps      *Steps      // nil unless the query is that of a DataFrame
 	inference  *inference  // nil unless it finds the types of the parameters
 }
 
@@ -83,6 +84,8 @@ func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 	bind := func() (*rel, error) { return b.query(q.Body, nil) }
 	if q.Change != nil {
 		bind = b.bindChange
+	} else if b.steps != nil {
+		bind = b.bindSteps
 	}
 	r, err := bind()
 	if err != nil {

@@ -32,6 +32,8 @@ func (b *binder) callOfBase(e *ast.Call, sc *scope) (plan.Expr, error) {
 	tok, name := e.Lo, e.Name
 	if name == "COLUMNS" && e.Over == nil { // syntax, and no function
 		return b.columnsCall(e)
+	} else if b.goCode(e) != nil {
+		return b.goCall(e, sc)
 	}
 	entry := b.lookup(e)
 	if entry.exists() && b.callsMacro(e) {

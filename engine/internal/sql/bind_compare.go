@@ -352,6 +352,7 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	switch list, toks, err := b.inConstants(x, items); {
 	case err != nil:
 		return nil, err
+	case slices.ContainsFunc(items, func(e ast.Expr) bool { return b.isListLike(e, x) }):
 	case len(list) > 0:
 		if isDecimal(x) {
 			b.decimalsInList(list, toks)
@@ -365,6 +366,18 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	return b.inList(x, list, func(i int) int { return start(items[i]) }, at)
+}
+
+// isListLike reports whether e is a slice that compares with the list x as a whole, because its
+// elements cannot.
+func (b *binder) isListLike(e ast.Expr, x plan.Expr) bool {
+	a := b.params[start(e)]
+	if len(a.List) == 0 || !plan.KindOf(x).IsList() {
+		return false
+	} else if a.Kind.IsNested() {
+		return a.Kind.Depth() < plan.KindOf(x).Depth()
+	}
+	return !slices.ContainsFunc(a.List, func(v column.Value) bool { return strings.HasPrefix(v.Str, "[") })
 }
 
 // set returns the set if the list is a single parameter with a set as its value, or else nil.

@@ -24,6 +24,8 @@ func isTableFunction(name string) bool {
 func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *rel, err error) {
 	f := strings.ToLower(call.Name)
 	switch name := aliasOf(e, f); {
+	case b.goCode(call) != nil:
+		r, err = b.goTable(e, call, outer)
 	case !isTableFunction(writtenName(call)) && b.hasMacro(writtenName(call), true):
 		r, err = b.macroTable(call, outer)
 	case userTable(call) != nil:

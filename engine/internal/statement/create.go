@@ -73,18 +73,6 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 	return made, n, err
 }
 
-// Save runs a plan into a new table.
-func (c *Core) Save(ctx context.Context, name string, build Build) error {
-	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
-		n, schema := c.Loader.ForTable(n)
-		n, err := c.optimize(ctx, n, tables)
-		if err == nil {
-			_, err = c.save(ctx, name, n, schema)
-		}
-		return err
-	})
-}
-
 // save makes a new table of the rows of an optimized plan, and returns their number.
 func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema) (int64, error) {
 	w, err := c.Loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)

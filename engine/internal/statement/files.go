@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -39,7 +40,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 		Restarts:       s.restarts,
 	}
 	if !s.restarts && !s.planOnly {
-		run.Materialize = s.materializeResult
+		run.Materialize = func(n plan.Node) (plan.Node, error) { return s.tables.materializeResult(s.ctx, n) }
 	}
 	n, err := s.tables.files.Bind(s.ctx, func() (_ source.Binding, err error) {
 		if b, err = bind(); err != nil {
@@ -96,19 +97,21 @@ func (r materializedResult) Kinds() collate.Kinds { return r.kinds }
 
 // materializeResult runs n as a step, and returns a scan of its rows. If it fails, EXPLAIN does not
 // show its steps.
-func (s *statement) materializeResult(n plan.Node) (_ plan.Node, err error) {
-	steps := s.tables.steps
+func (s *Tables) materializeResult(ctx context.Context, n plan.Node) (_ plan.Node, err error) {
+	steps := s.steps
 	defer func() {
 		if err != nil {
-			s.tables.steps = steps
+			s.steps = steps
 		}
 	}()
 	n, stored := lower.ForTable(n) // so that it keeps all digits
-	st, err := s.core.newStep(s.ctx, lower.Plan(n), s.tables)
+	st, err := s.core.newStep(ctx, lower.Plan(n), s)
 	if err != nil {
 		return nil, err
+	} else if s.planOnly {
+		return plan.RowsOf(st.pending(), stored.Kinds), nil
 	}
-	t, err := s.core.fill(s.ctx, st, s.tables)
+	t, err := s.core.fill(ctx, st, s)
 	if err != nil {
 		return nil, err
 	}

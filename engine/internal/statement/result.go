@@ -74,6 +74,15 @@ func (r *Result) Next() *vector.Batch {
 	return nil
 }
 
+// MapErrors makes f the last step of Refine.
+func (r *Result) MapErrors(f func(error) error) {
+	refine := r.Refine
+	r.Refine = f
+	if refine != nil {
+		r.Refine = func(err error) error { return f(refine(err)) }
+	}
+}
+
 // computeNow computes all rows, and keeps them for Next.
 func (r *Result) computeNow() error {
 	var all batchList

@@ -18,95 +18,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
-
-// Build makes a plan. It gets the tables when the plan runs.
-type Build func(ctx context.Context, tables *Tables) (plan.Node, error)
-
-// plan returns the plan that build makes.
-func (s *Tables) plan(ctx context.Context, build Build) (n plan.Node, err error) {
-	err = s.lookUp(func() error {
-		n, err = build(ctx, s)
-		return err
-	})
-	return n, err
-}
-
-// dataFrame is what SHOW QUERIES shows for a plan that does not come from SQL.
-const dataFrame, dataFrameKind = "a DataFrame", "DataFrame"
-
-// Collect runs a plan and returns its rows.
-func (c *Core) Collect(ctx context.Context, build Build) (*Result, error) {
-	return c.watched(ctx, dataFrameKind, dataFrame, func(ctx context.Context) (*Result, error) { return c.collect(ctx, build) })
-}
-
-func (c *Core) collect(ctx context.Context, build Build) (result *Result, err error) {
-	ctx, end, err := c.begin(ctx, dataFrame, nil)
-	if err != nil {
-		return nil, err
-	}
-	tables := c.newTables()
-	defer func() {
-		if result == nil { // also after a panic
-			tables.release()
-			end()
-		}
-	}()
-	late := new(warnings)
-	ctx = late.attach(ctx)
-	c.Node.CheckStale(ctx)
-	var p resultPlan
-	err = task.Run(func() error {
-		n, err := tables.plan(ctx, build)
-		if err == nil {
-			p, err = c.optimizeResult(ctx, n, tables)
-		}
-		return err
-	})
-	if err != nil {
-		return nil, c.refine(ctx, err)
-	}
-	result = c.start(ctx, p, tables, end)
-	result.Typing = c.local.Settings().Typing
-	result.Warnings = append(result.Warnings, late.all()...)
-	result.warnOf(&late.losses)
-	return result, nil
-}
-
-// Do calls f with an optimized plan.
-func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) error {
-	return c.doBound(ctx, build, func(ctx context.Context, n plan.Node, tables *Tables) error {
-		optimized, err := c.optimize(ctx, n, tables)
-		if err != nil {
-			return err
-		}
-		return f(ctx, optimized, plan.Kinds(n))
-	})
-}
-
-// doBound calls f with a plan that is not optimized yet.
-func (c *Core) doBound(ctx context.Context, build Build, f func(context.Context, plan.Node, *Tables) error) (err error) {
-	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
-	defer func() { ended(0, err) }()
-	ctx, end, err := c.begin(ctx, dataFrame, nil)
-	if err != nil {
-		return err
-	}
-	defer end()
-	tables := c.newTables()
-	defer tables.release()
-	err = task.Run(func() error {
-		n, err := tables.plan(ctx, build)
-		if err != nil {
-			return err
-		}
-		return f(ctx, n, tables)
-	})
-	return c.refine(ctx, err)
-}
 
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
 // when the Result is closed.

@@ -51,6 +51,8 @@ type Session struct {
 	core  *Core
 	set   *overrides
 	given *cluster.Table // see givenTable; may be nil
+
+	standard bool // see Standard
 }
 
 // overrides are what SET, the login and other statements have changed.

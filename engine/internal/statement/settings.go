@@ -65,6 +65,9 @@ func (s *Session) Settings() Settings {
 	if zone, ok := s.changed("TimeZone"); ok {
 		now.TimeZone = zone
 	}
+	if s.standard {
+		now.Dialect = syntax.Standard
+	}
 	if !now.Dialect.Rules().SessionZones {
 		now.TimeZone = ""
 	}

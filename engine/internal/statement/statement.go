@@ -99,21 +99,29 @@ func mayUseTables(st syntax.Statement) bool {
 func Args(args []any) ([]syntax.Arg, error) {
 	as := make([]syntax.Arg, len(args))
 	for i, a := range args {
-		if n, ok := a.(stdsql.NamedArg); ok {
-			as[i].Name, a = n.Name, n.Value
+		named, ok := a.(stdsql.NamedArg)
+		if ok {
+			a = named.Value
 		}
-		a = Inside.Arg(a)
-		if s, ok := a.(*set.Set); ok && s != nil {
-			as[i].Set = s
-			continue
-		}
-		v, err := govalue.ArgumentOf(a)
-		if err != nil {
+		var err error
+		if as[i], err = Arg(a); err != nil {
 			return nil, asError(fmt.Errorf("argument %d: %w", i+1, err))
 		}
-		as[i].Value, as[i].List, as[i].Kind, as[i].Go = v.Value, v.List, v.Kind, v.Datum
+		as[i].Name = named.Name
 	}
 	return as, nil
+}
+
+// Arg is Args for one argument without a name.
+func Arg(a any) (syntax.Arg, error) {
+	a = Inside.Arg(a)
+	if code, ok := a.(*syntax.GoCode); ok {
+		return syntax.Arg{Code: code}, nil
+	} else if s, ok := a.(*set.Set); ok && s != nil {
+		return syntax.Arg{Set: s}, nil
+	}
+	v, err := govalue.ArgumentOf(a)
+	return syntax.Arg{Value: v.Value, List: v.List, Kind: v.Kind, Go: v.Datum}, err
 }
 
 // statement is a running statement.
@@ -212,6 +220,10 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.modify(st)
 	case *Ingest:
 		return s.ingest(st)
+	case *Fold:
+		return s.runFold(st)
+	case *Columns:
+		return s.columnsOf(st)
 	case *Repeated:
 		return s.repeat(st)
 	case *syntax.Truncate:

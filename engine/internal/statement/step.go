@@ -47,6 +47,11 @@ func (s *Tables) addStep(n plan.Node) *step {
 	return st
 }
 
+// pending returns the table that stands for the rows of a step that does not run.
+func (s *step) pending() plan.Table {
+	return &plan.Pending{Title: s.name, Schema: s.plan.Fields(), Estimate: int64(min(plan.Rows(s.plan), 1e15))}
+}
+
 // runStep passes the rows of a step to push, one batch at a time.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
 	o := c.Runner.Options(ctx)
@@ -68,10 +73,13 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 	})
 }
 
+// errProvisional makes bindTables bind the query again, to all rows of its files.
+var errProvisional = errors.New("the files have not been read")
+
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if s.files.Provisional() { // bindTables then binds the query to all rows
-		return nil, errors.New("the files have not been read")
+	if s.files.Provisional() {
+		return nil, errProvisional
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)
 	s.planOnly = false
@@ -138,7 +146,7 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, exact, readBySteps 
 		s := tables.addStep(n)
 		s.exact = exact
 		if tables.planOnly {
-			t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
+			t = s.pending()
 		} else if t, err = c.fill(ctx, s, tables); err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ type Tables struct {
 	memory    *exec.Memory
 }
 
-var _ sql.Catalogue = (*Tables)(nil)
+var _ sql.Runner = (*Tables)(nil)
 
 // askedTable is a table of the engine, with the name that the statement has for it.
 type askedTable struct {
@@ -180,7 +180,12 @@ func (s *Tables) lookUp(f func() error) error {
 func (s *Tables) bind(ctx context.Context, q *syntax.Query, args []syntax.Arg) (b *sql.Bound, err error) {
 	err = s.lookUp(func() error {
 		s.catalog = nil
-		if b, err = sql.Bind(ctx, q, s, args); err == nil && s.catalog != nil {
+		if q.Frame != nil {
+			b, err = s.bindFrame(ctx, q)
+		} else {
+			b, err = sql.Bind(ctx, q, s, args)
+		}
+		if err == nil && s.catalog != nil {
 			s.catalog.Narrow(b.Plan)
 		}
 		return err

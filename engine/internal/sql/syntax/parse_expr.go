@@ -170,12 +170,9 @@ func (p *queryParser) inList() ast.Expr {
 	return elements(&ast.Elements{Span: x.Place(), X: x})
 }
 
-// maxOperands is the largest number of operands in a query. Long lists of constants count once.
-const maxOperands = 1 << 18
-
 // operand reads a name, literal, call or the like, and the operators after it that bind tightest.
 func (p *queryParser) operand() ast.Expr {
-	if p.operands++; p.operands > maxOperands {
+	if p.operands++; p.operands > p.maxOperands {
 		p.failWith(sqlstate.ProgramLimitExceeded, 0, "load long lists of values as a table", "the statement is too long")
 	}
 	lo := p.i

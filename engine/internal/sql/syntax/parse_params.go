@@ -205,12 +205,20 @@ type Arg struct {
 	// the statement need not use it.
 	Typed bool
 
+	Code *GoCode // used instead of Value; may be nil
+
 	Index int // among the values of the statement
 }
 
 // Argument returns a as the value of a Go program.
 func (a Arg) Argument() govalue.Argument {
 	return govalue.Argument{Value: a.Value, List: a.List, Kind: a.Kind, Datum: a.Go}
+}
+
+// GoCode is an argument that cannot leave its process: Go code, or rows in Go.
+type GoCode struct {
+	What  string // for errors
+	Value any    // see sql.GoCall
 }
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.

@@ -13,16 +13,17 @@ import (
 // Tokens is the text of a statement and its tokens. The last token is eof. Other code refers to a
 // position in the text by the index of its token.
 type Tokens struct {
-	Source    string
-	original  string // the statement as it was written, if text is another way to write it; see parseRewritten
-	rewrites  int    // how often it was written in another way
-	all       []token
-	maxJoins  int // see Limits
-	Dialect   Dialect
-	functions FunctionSet
-	escapes   bool        // how strings are read; see escapeMode
-	Args      map[int]Arg // of the parameters, by token; nil while they are unknown
-	given     *[]Arg      // the same in their order
+	Source      string
+	original    string // the statement as it was written, if text is another way to write it; see parseRewritten
+	rewrites    int    // how often it was written in another way
+	all         []token
+	maxJoins    int // see Limits
+	maxOperands int
+	Dialect     Dialect
+	functions   FunctionSet
+	escapes     bool        // how strings are read; see escapeMode
+	Args        map[int]Arg // of the parameters, by token; nil while they are unknown
+	given       *[]Arg      // the same in their order
 
 	sources     []*ast.Source // the names in FROM, without files in single quotes
 	fileSources []int         // the first tokens of those files, and of the calls in FROM
@@ -40,6 +41,7 @@ type Limits struct {
 	Depth     int // nesting of parentheses and CASE; 100
 	Unary     int // signs and NOTs in a row; 50
 	Operators int // number of operators; 10,000
+	Operands  int // number of operands, where a long list of constants counts once; 262,144
 	Selects   int // number of SELECTs, including those of UNIONs; 500
 	Joins     int // number of joins, including commas in FROM; 200
 
@@ -58,6 +60,7 @@ func (l Limits) orDefaults() Limits {
 	def(&l.Depth, 100)
 	def(&l.Unary, 50)
 	def(&l.Operators, 10_000)
+	def(&l.Operands, 1<<18)
 	def(&l.Selects, 500)
 	def(&l.Joins, 200)
 	if l.functions == nil {
@@ -163,7 +166,8 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
-	s := &Tokens{Source: text, maxJoins: limits.Joins, Dialect: d, functions: limits.functions, escapes: escapes}
+	s := &Tokens{Source: text, Dialect: d, functions: limits.functions, escapes: escapes}
+	s.maxJoins, s.maxOperands = limits.Joins, limits.Operands
 	s.all = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)

@@ -27,6 +27,8 @@ type Query struct {
 
 	Change *Change // if it is set, the query has no body: see Change.For
 	Target *Target
+
+	Frame any // if it is set, the query has no text: see RunFrame of package statement
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.

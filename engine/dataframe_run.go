@@ -1,0 +1,186 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Collect runs the pipeline and returns its rows. Close them.
+func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
+	return d.run(ctx, action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }})
+}
+
+// ColumnInfo describes a column of a DataFrame.
+type ColumnInfo struct {
+	Name    string
+	SQLType string // as Rows.LogicalType returns it
+}
+
+// Schema returns the columns of d without running it, or its mistake. Those of a large text file
+// come from its first rows.
+func (d *DataFrame) Schema(ctx context.Context) ([]ColumnInfo, error) {
+	rows, err := d.run(ctx, action{"", " LIMIT 0", func(q *syntax.Query) syntax.Statement {
+		return &statement.Columns{Query: q}
+	}})
+	if err != nil {
+		return nil, err
+	}
+	columns := make([]ColumnInfo, len(rows.Columns()))
+	for i, c := range rows.Columns() {
+		columns[i] = ColumnInfo{c.Name, rows.LogicalType(i)}
+	}
+	_, err = Finish(rows, nil)
+	return columns, err
+}
+
+// Explain returns the optimized plan of d as EXPLAIN shows it, with a line for each operator.
+func (d *DataFrame) Explain(ctx context.Context) (string, error) {
+	lines, err := Collect[string](d.run(ctx, action{"EXPLAIN ", "", func(q *syntax.Query) syntax.Statement {
+		return &syntax.Explain{Query: q}
+	}}))
+	return strings.Join(lines, "\n"), err
+}
+
+// Save runs the pipeline and stores its rows as a new table, which it returns.
+func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
+	create := action{"CREATE TABLE " + frame.TableName(name) + " AS ", "", func(q *syntax.Query) syntax.Statement {
+		q.UniqueNames = true
+		return &syntax.CreateTableAs{Name: syntax.Ref{Name: name, Pos: -1}, Query: q}
+	}}
+	if _, err := Finish(d.run(ctx, create)); err != nil {
+		return nil, err
+	}
+	return d.then(frame.Table(d.last.Owner(), name)), nil
+}
+
+// WriteFile runs the pipeline and writes its rows to a file, as COPY does: the ending of the path
+// chooses the format and the compression. A client writes its own file.
+func (d *DataFrame) WriteFile(ctx context.Context, path string) (Result, error) {
+	to := " TO " + syntax.QuoteString(path)
+	parsed, err := sql.Parse("COPY t" + to)
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
+		return Result{}, &Error{Pos: -1, Msg: "WriteFile: " + e.Msg, Hint: e.Hint, Err: e.Err, Code: e.Code}
+	}
+	return Finish(d.run(ctx, action{"COPY (", ")" + to, func(q *syntax.Query) syntax.Statement {
+		st := parsed.(*syntax.Copy)
+		st.Table, st.Query, st.Path.Pos = syntax.Ref{}, q, -1
+		return st
+	}}))
+}
+
+// fold calls f with the pipeline's optimized plan, which is not yet split into fragments.
+func (d *DataFrame) fold(
+	ctx context.Context, f func(context.Context, *statement.Core, plan.Node, collate.Kinds) error,
+) error {
+	if _, session, err := d.session(ctx); session == nil && err == nil {
+		return asError(errors.New("a fold, Reduce or CollectSet needs an engine in this process: use ForEachBatch"))
+	}
+	_, err := d.run(ctx, action{around: func(q *syntax.Query) syntax.Statement {
+		return &statement.Fold{Query: q, Run: f}
+	}})
+	return err
+}
+
+// action is a statement around the query of a DataFrame.
+type action struct {
+	before, after string                               // as text
+	around        func(*syntax.Query) syntax.Statement // for an engine in this process
+}
+
+// run runs an action. An engine in this process writes the query within the statement, and so with
+// the columns that the tables have in its snapshot.
+func (d *DataFrame) run(ctx context.Context, a action) (*Rows, error) {
+	ctx, session, err := d.session(ctx)
+	if err != nil {
+		return nil, asError(err)
+	} else if session == nil {
+		return d.send(ctx, a)
+	}
+	if d.standard {
+		session = session.Standard()
+	}
+	r, err := session.RunFrame(ctx, d.last, a.around)
+	if err != nil {
+		return nil, asError(err)
+	}
+	return &Rows{result: r}, nil
+}
+
+// session returns the session in which d runs, or nil if its Querier takes only text.
+func (d *DataFrame) session(ctx context.Context) (_ context.Context, s *statement.Session, err error) {
+	q, within := d.step().Owner(), ctx
+	if tx, ok := q.(*Tx); q == nil || ok && tx == nil {
+		return ctx, nil, frame.ErrEmpty
+	} else if ok {
+		q = tx.Conn
+	}
+	if c, ok := q.(*Conn); ok {
+		if err := c.check(); err != nil {
+			return ctx, nil, err
+		}
+		q, within = c.db, c.tx.Attach(ctx)
+	}
+	if e, ok := q.(*Engine); ok {
+		ctx, s = e.inside().Session().Detach(within)
+	}
+	return ctx, s, nil
+}
+
+// send runs an action as text.
+func (d *DataFrame) send(ctx context.Context, a action) (*Rows, error) {
+	q := d.last.Owner().(Querier)
+	target, err := targetOf(ctx, q)
+	if err != nil {
+		return nil, asError(err)
+	}
+	query, err := frame.Generate(d.last, target)
+	if err != nil {
+		return nil, asError(err)
+	}
+	rows, err := q.Query(ctx, a.before+query.Text+a.after, query.Values...)
+	if err != nil {
+		return nil, asError(query.Locate(innerError(err)))
+	}
+	rows.inside().MapErrors(query.Locate)
+	return rows, nil
+}
+
+// targetOf returns the target that asks q with statements.
+func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
+	var name string
+	if err := FirstRow(q.Query(ctx, "SHOW dialect")).Scan(&name); err != nil {
+		return frame.Target{}, err
+	}
+	dialect, ok := syntax.ParseDialect(name)
+	if !ok {
+		return frame.Target{}, fmt.Errorf("the session has the unknown dialect %q", name)
+	}
+	columns := func(source *frame.Query) (names []string, err error) {
+		rows, err := q.Query(ctx, "DESCRIBE "+source.Text, source.Values...)
+		if err != nil {
+			return nil, innerError(err)
+		}
+		for rows.Next() {
+			names = append(names, rows.Value(0).Str)
+		}
+		return names, innerError(rows.Close())
+	}
+	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns}, nil
+}
+
+// innerError undoes asError.
+func innerError(err error) error {
+	if e, ok := err.(*Error); ok {
+		return (*syntax.Error)(e)
+	}
+	return err
+}

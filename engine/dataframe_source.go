@@ -1,0 +1,111 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Table is like FromTable, but a pipeline over such tables alone is always in the standard dialect.
+func (e *Engine) Table(name string) *DataFrame {
+	return &DataFrame{last: frame.Table(e, name), standard: true}
+}
+
+// FromTable returns the rows of a table or view; see Name for one in a schema. Whether it exists is
+// checked when the DataFrame runs. That is on q, with its transaction, dialect and other settings.
+func FromTable(q Querier, name string) *DataFrame { return &DataFrame{last: frame.Table(q, name)} }
+
+// FromFile returns the rows of a file, directory, pattern or URL, as SELECT * FROM 'path' does.
+// columns, if there are any, are new names for its first columns. For options, use FromSQL with
+// read_csv and its like. A client cannot run it.
+func FromFile(q Querier, path string, columns ...string) *DataFrame {
+	return &DataFrame{last: frame.File(q, path, slices.Clone(columns))}
+}
+
+// FromSQL returns the rows of a query. Its arguments are those of Query, or DataFrames of q, which
+// stand for subqueries:
+//
+//	engine.FromSQL(eng, "SELECT * FROM ? t ASOF JOIN ? p USING (symbol, at)", trades, prices)
+func FromSQL(q Querier, text string, args ...any) *DataFrame {
+	return &DataFrame{last: frame.SQL(q, SQLExpr(text, args...).x)}
+}
+
+// FromStructs returns a row for each struct, or pointer to one. Each exported field is a column,
+// with the name in its tag db or json, or else its own. A nil pointer, slice or map is NULL. The
+// rows are not copied, and must not change while the DataFrame runs. A client cannot run it.
+func FromStructs[T any](q Querier, rows []T) *DataFrame {
+	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (plan.Table, error) {
+		fields, schema, err := structColumns(reflect.TypeFor[T]())
+		scan := func(_ context.Context, emit func(*vector.Batch) error) error {
+			return encodeStructs(rows, fields, schema, emit)
+		}
+		return plan.NewGoTable("structs", schema, int64(len(rows)), scan), err
+	})}
+}
+
+// structColumns returns the fields of a struct that are columns, and these columns.
+func structColumns(t reflect.Type) (fields []govalue.Field, schema collate.Schema, err error) {
+	for _, f := range govalue.Fields(t) {
+		if f.Hidden {
+			continue
+		}
+		typ, err := govalue.TypeOf(f.Type)
+		if err != nil {
+			return nil, schema, fmt.Errorf("field %s: %w", f.GoName, err)
+		}
+		fields = append(fields, f)
+		schema.Add(f.Name, typ)
+	}
+	if fields == nil {
+		return nil, schema, fmt.Errorf("%s is no struct with exported fields", t)
+	}
+	return fields, schema, nil
+}
+
+// encodeStructs passes rows to emit, a batch at a time.
+func encodeStructs[T any](
+	rows []T, fields []govalue.Field, schema collate.Schema, emit func(*vector.Batch) error,
+) (err error) {
+	encoders, vecs := make([]*govalue.Encoder, len(fields)), make([]*vector.Vec, len(fields))
+	for i, f := range fields {
+		vecs[i] = new(vector.Vec)
+		if encoders[i], err = govalue.NewEncoder(f, f.Name, schema.Type(i), govalue.Options{NilAsNull: true}); err != nil {
+			return fmt.Errorf("FromStructs: %w", err)
+		}
+	}
+	for some := range slices.Chunk(rows, vector.Size) {
+		for i, encoder := range encoders {
+			if err := encoder.Encode(vecs[i], govalue.SliceOf(some)); err != nil {
+				return fmt.Errorf("FromStructs: %w", err)
+			}
+		}
+		if err := emit(vector.NewBatch(len(some), slices.Clone(vecs))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// FromArrow returns the rows of batches that all have a schema, with the types that they would have
+// in an Arrow file. The batches are neither copied nor retained: release them only after the last
+// run of the DataFrame. A client cannot run it.
+func FromArrow(q Querier, schema *arrow.Schema, batches ...arrow.RecordBatch) *DataFrame {
+	batches = slices.Clone(batches)
+	return &DataFrame{last: frame.GoRows(q, "FromArrow", func() (plan.Table, error) {
+		all, err := format.NewArrowBatches(schema, batches)
+		if err != nil {
+			return nil, err
+		}
+		return plan.NewGoTable("Arrow", all.Schema, all.Rows, all.Scan), nil
+	})}
+}

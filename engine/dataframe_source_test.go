@@ -1,0 +1,315 @@
+package engine_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+)
+
+// querierFunc is a Querier of the user's own, which == cannot compare.
+type querierFunc func(context.Context, string, ...any) (*Rows, error)
+
+func (f querierFunc) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
+	return f(ctx, text, args...)
+}
+
+// eachQuerier calls f for each sort of Querier, with the table t. isClient says that it refuses Go
+// code and files.
+func eachQuerier(t *testing.T, f func(t *testing.T, q Querier, isClient bool)) {
+	open := func(t *testing.T) *Engine { return OpenEngine(t, Options{Threads: 2}) }
+	client := func(t *testing.T) *remote.Client { return ServeTo(t, open(t), remote.ServeOptions{}) }
+	nodes := func(t *testing.T) *Engine { return OpenNodes(t, 3, 2, Options{Threads: 2})[1] }
+	for name, open := range map[string]func(t *testing.T) Querier{
+		"engine":        func(t *testing.T) Querier { return open(t) },
+		"session":       func(t *testing.T) Querier { return must(NewSession(t.Context(), open(t))) },
+		"transaction":   func(t *testing.T) Querier { return must(open(t).Begin(t.Context())) },
+		"wrapper":       func(t *testing.T) Querier { return querierFunc(open(t).Query) },
+		"3 nodes":       func(t *testing.T) Querier { return nodes(t) },
+		"client":        func(t *testing.T) Querier { return client(t) },
+		"client's Conn": func(t *testing.T) Querier { return must(client(t).Begin(t.Context())).Conn },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			q := open(t)
+			runAll(t, q, recordedTable)
+			f(t, q, strings.HasPrefix(name, "client"))
+		})
+	}
+}
+
+func wantFrame(t *testing.T, d *DataFrame, want string) {
+	t.Helper()
+	if got := frameText(t, d); got != want {
+		t.Errorf("\n got %s\nwant %s", Head(got), want)
+	}
+}
+
+func wantFrameError(t *testing.T, d *DataFrame, want string) {
+	t.Helper()
+	if got := frameText(t, d); !strings.HasPrefix(got, "error: ") || !strings.Contains(got, want) {
+		t.Errorf("got %s, want an error with %s", Head(got), want)
+	}
+}
+
+// framesWithSQL returns frames over t by the queries that say the same.
+func framesWithSQL(q Querier) map[string]*DataFrame {
+	all, i, k, l := FromTable(q, "t"), Col("i"), Col("k"), Col("l")
+	d, pair := all.Select(i, k), SQLExpr("{a: i, `b c`: k}").As("x")
+	most := d.GroupBy().Agg(Max(i))
+	return map[string]*DataFrame{
+		"SELECT * FROM t":                       all,
+		"SELECT k AS `K 2` FROM t":              d.Drop("i").Rename("k", "K 2"),
+		"SELECT UNNEST(l) AS l, i FROM t":       all.Select(l, i).Explode("l"),
+		"SELECT k, i AS a, k AS `b c` FROM t":   d.Select(k, pair).Explode("x"),
+		"SELECT k AS `b c`, l[2] AS l FROM t":   all.With(pair).Select(Col("x").Field("b c"), l.Index(2)),
+		"SELECT i::DECIMAL(5, 1) AS i FROM t":   d.Select(i.Cast("decimal(5, 1) -- exact")),
+		"SELECT (i + 1) * k AS x FROM t":        d.Select(SQLExpr("i + :n -- one", sql.Named("n", 1)).Mul(k).As("x")),
+		"SELECT i, k FROM t WHERE i = 7":        d.Filter(i.Eq(most)).Filter(k.In(d.Select(k))).Filter(Call("EXISTS", Lit(d))),
+		"SELECT i, k FROM t WHERE i IN (3, 4)":  d.Filter(i.In([]int{3, 4})).Filter(Call("between", i, k, Lit(5))),
+		"SELECT i, 5 AS n FROM t WHERE k = 2":   FromSQL(q, "SELECT i, $2 AS n FROM t WHERE k=$1;", 2, 5).Filter(i.Gt(0)),
+		"SELECT i, k FROM t WHERE i < 7":        FromSQL(q, "WITH step1 AS (FROM ?) FROM step1 WHERE i < ? LIMIT?", d, most, 5),
+		"SELECT ARG_MAX(s, i) `arg_max` FROM t": all.GroupBy().Agg(CallAgg("ARG_MAX", Col("s"), i)),
+		"SELECT '21' AS `string_agg`":           d.GroupBy().Agg(CallAgg("string_agg", SQLExpr("DISTINCT k, '' ORDER BY k DESC"))),
+
+		"SELECT CASE WHEN i > 5 THEN k WHEN b THEN 0 END `case` FROM t": all.Select(When(i.Gt(5), k, When(Col("b"), 0, nil))),
+		"SELECT LIST_FILTER(l, x -> x > k * 5) AS l FROM t":             all.Select(Call("LIST_FILTER", l, SQLExpr("x -> x > ?", k.Mul(5))).As("l")),
+		"PIVOT t ON s USING SUM(i) GROUP BY k ORDER BY k":               all.GroupBy("k").Pivot("s", Sum(i)).OrderBy(Asc(k)),
+		"PIVOT (SELECT k FROM t) ON k USING COUNT(*)":                   all.GroupBy().Pivot("k", Count()),
+		"PIVOT t ON i IN (7, NULL, 4 AS x) USING SUM(k) GROUP BY u":     all.GroupBy("u").Pivot("i", Sum(k), 7, nil, Lit(4).As("x")),
+		"SELECT i, k, k AS k_right FROM t WHERE k = 2 ORDER BY i":       d.Join(d, "i", SQLExpr("k = k_right")).OrderBy(Asc(i)),
+	}
+}
+
+func TestFramesEqualTheirSQLOnEveryQuerier(t *testing.T) {
+	t.Parallel()
+	eachQuerier(t, func(t *testing.T, q Querier, _ bool) {
+		for query, d := range framesWithSQL(q) {
+			want := rowsInOneLine(q.Query(t.Context(), query))
+			wantFrame(t, d, want)
+			columns, err := d.Schema(t.Context())
+			var head []string
+			for _, c := range columns {
+				head = append(head, c.Name+" "+c.SQLType)
+			}
+			if err != nil || !strings.HasPrefix(want, strings.Join(head, ", ")+";") {
+				t.Errorf("%s has the schema %v, %v", query, columns, err)
+			}
+		}
+		d := FromTable(q, "t").Filter(Col("k").Eq(2)).Select(Col("i"), Col("s"))
+		wantFrame(t, must(d.Save(t.Context(), "Step1")).Join(FromTable(q, "STEP1"), "i", "s").OrderBy(Asc(Col("i"))), frameText(t, d))
+		if plan, err := d.Explain(t.Context()); !strings.Contains(plan, "k = 2") {
+			t.Errorf("the plan is %s, %v", plan, err)
+		}
+		path := filepath.Join(t.TempDir(), `it\'s.csv`)
+		if r, err := d.WriteFile(t.Context(), path); r.Rows != 2 || string(must(os.ReadFile(path))) != "i,s\n3,b a\n7,A_\n" {
+			t.Errorf("WriteFile: %+v, %v", r, err)
+		}
+		var shown strings.Builder
+		err := d.With(Lit("日本\n").As("x"), Col("s").Cast("INT")).Show(t.Context(), &shown, 1)
+		if want := "  i     s  x\nINT   INT  STRING\n---  ----  ------\n  3  NULL  日本\\n\n…\nwarning: "; !strings.HasPrefix(shown.String(), want) {
+			t.Errorf("Show: %v\n%s", err, &shown)
+		}
+	})
+}
+
+func TestFramesFollowTheDialectOfTheirSession(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	runAll(t, e, recordedTable)
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		for dialect, half := range map[string]string{"postgres": "3", "duckdb": "3.5", "mysql": "3.5"} {
+			runAll(t, q, "SET dialect = '"+dialect+"'")
+			for query, d := range framesWithSQL(q) {
+				_, want, _ := strings.Cut(rowsInOneLine(q.Query(t.Context(), query)), ";")
+				if got := frameText(t, d); want == "" || !strings.HasSuffix(got, ";"+want) {
+					t.Errorf("%s in %s: %s, want %s", query, dialect, got, want)
+				}
+			}
+			i := Col("i")
+			d := FromTable(q, "t").Over(Window{}, Quantile(i, 0.25)).OrderBy(Asc(i)).
+				Select(i.Div(2).As(""), Col("s").Like(`_\_`), Col("quantile"), Call("/", Lit(7), Lit(2)))
+			want := strings.ReplaceAll("; NULL, NULL, 4.0, #; 1.5, false, 4.0, #; 3.5, true, 4.0, #", "#", half)
+			if got := frameText(t, d); !strings.HasSuffix(got, want) {
+				t.Errorf("%s: %s", dialect, got)
+			}
+		}
+	}
+}
+
+func arrowBatch(t *testing.T, schema *arrow.Schema, rows string) arrow.RecordBatch {
+	b, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(rows))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(b.Release)
+	return b
+}
+
+func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
+	t.Parallel()
+	type visit struct {
+		K      int `db:"k"`
+		At     time.Time
+		Tags   []string
+		Size   *uint64
+		Secret string `json:"-"`
+	}
+	visits := []visit{{K: 1, At: time.Unix(1e9, 0), Tags: []string{"a"}, Size: new(uint64(1 << 63))}, {K: 5, At: time.Unix(0, 0)}}
+	schema := arrow.NewSchema([]arrow.Field{{Name: "n", Type: arrow.PrimitiveTypes.Uint64}, {Name: "d", Type: arrow.FixedWidthTypes.Date32},
+		{Name: "l", Type: arrow.ListOf(arrow.PrimitiveTypes.Int8)}}, nil)
+	narrow, wide := arrowBatch(t, schema, `[{"n": 1, "d": "2024-01-02", "l": [1, 2]}]`), arrowBatch(t, schema, `[{"n": "18446744073709551615"}]`)
+	file := WriteFile(t, "it's.sor", "<5> <a>\n<6> <b>\n")
+	eachQuerier(t, func(t *testing.T, q Querier, isClient bool) {
+		k, structs := FromTable(q, "t").Select(Col("k")), FromStructs(q, visits)
+		for want, d := range map[string]*DataFrame{
+			`k INT, At TIMESTAMP, Tags STRING[], Size LONG_DIGITS; 1, '2001-09-09 01:46:40', '["a"]', '9223372036854775808'; ` +
+				`5, '1970-01-01 00:00:00', NULL, NULL`: structs,
+			"n LONG_DIGITS, d DATE, l INT[]; '1', '2024-01-02', '[1,2]'; '18446744073709551615', NULL, NULL": FromArrow(q, schema, narrow, wide),
+
+			"year INT; 2001":                  k.Join(structs, "k").SemiJoin(structs, "k").Select(Call("year", Col("At"))),
+			"count INT, sum INT; 5000, 25000": FromStructs(q, slices.Repeat([]*visit{&visits[1]}, 5000)).GroupBy().Agg(Count(), Sum(Col("k"))),
+			"count INT; 0":                    FromStructs(q, visits[:0]).GroupBy().Agg(Count()),
+			"n INT, d DATE, l INT[]":          FromArrow(q, schema),
+			"n INT, c1 STRING; 6, 'b'":        FromFile(q, file, "n").Filter(Col("n").Gt(5)),
+			"func INT; -2; -1; -2":            k.Select(Func1(func(x int64) int64 { return -x }, Col("k"))),
+			"func INT; 0; 0; 0":               k.Select(Func1(func(int64) int64 { return 0 }, Col("k"))),
+			"k INT, x INT; 2, 0; 2, 1":        eachTwice(k.Limit(1), "x"),
+			"k INT":                           k.Local().Limit(0),
+		} {
+			if !isClient {
+				wantFrame(t, d, want)
+			} else if strings.Contains(want, "c1") {
+				wantFrameError(t, d, "FromFile: file")
+			} else {
+				wantFrameError(t, d, "needs an engine in this process")
+			}
+		}
+		_, onlyText := q.(querierFunc)
+		if n, err := countRows.Run(t.Context(), k.Union(structs.Select(Col("k"))), struct{}{}); (n == 5) == (isClient || onlyText) {
+			t.Errorf("a fold counts %d rows, %v", n, err)
+		}
+	})
+}
+
+func TestFramesSeeTheChangesOfTheirTransaction(t *testing.T) {
+	t.Parallel()
+	e := OpenNodes(t, 3, 1, Options{Threads: 2})[0]
+	Core(e).ChunkRows = 10
+	runAll(t, e, "CREATE TABLE t AS FROM RANGE(100) r(i)")
+	tx := must(e.Begin(t.Context()))
+	d := FromTable(tx, "t")
+	runAll(t, tx, "DELETE FROM t WHERE i % 2 = 0", "INSERT INTO t VALUES (-1)", "ALTER TABLE t RENAME i TO j")
+	if set, err := d.CollectSet(t.Context(), "j"); err != nil || set.Len() != 51 {
+		t.Errorf("%v, %v", set, err)
+	}
+	must(d.Save(t.Context(), "u"))
+	wantFrameError(t, d.Union(e.Table("t")), "Union: the DataFrames are of two engines, connections or transactions")
+	tx.Rollback()
+	wantFrameError(t, d, ErrTxDone.Error())
+	wantFrameError(t, e.Table("u"), "unknown table u")
+}
+
+func TestErrorsOfFramesNameTheirStep(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	runAll(t, e, recordedTable)
+	cyclic := map[string]any{}
+	cyclic["self"] = cyclic
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		d, i := FromTable(q, "t"), Col("i")
+		for want, d := range map[string]*DataFrame{
+			"error: Filter: cannot compare STRING with INT (at s, i)": d.Filter(Col("s").Gt(i)),
+			"error: With: a subquery used as a value":                 d.With(Lit(d.Select(i))),
+			"error: line 2, column 5: FromSQL: unknown column zz":     FromSQL(q, "SELECT ?,\n ?, zz FROM t", 1, 2),
+			"error: line 1, column 5: With: unknown column zz":        d.With(SQLExpr("? + zz", i)),
+			"FromSQL: more than one statement":                        FromSQL(q, "FROM t; DROP TABLE t"),
+			"FromSQL: the statement has 1 parameter":                  FromSQL(q, "SELECT ?"),
+			"FromSQL: the SQL text is empty":                          FromSQL(q, "-- nothing"),
+			"FromSQL:":                                                FromSQL(q, "DELETE FROM t RETURNING i"),
+			"Filter: this ) has no matching (":                        d.Filter(SQLExpr("b) OR (TRUE")),
+			"Select: unexpected , after a type":                       d.Select(i.Cast("INT, 1")),
+			"Select: unknown function":                                d.Select(Call("ABS(1), `ABS", i)),
+			"error: Select:":                                          d.Select(Lit(cyclic)),
+			`Drop: no column "I"`:                                     d.Drop("I"),
+			`Rename: there is a column "k" already`:                   d.Rename("i", "k"),
+			"error: Explode:":                                         d.Explode("i"),
+			`Pivot: no column "x"`:                                    d.GroupBy().Pivot("x", Count()),
+			"FromStructs: int is no struct":                           FromStructs(q, []int{1}),
+			"FromStructs: field C":                                    FromStructs(q, []struct{ C chan int }{}),
+			"FromArrow: the rows have no columns":                     FromArrow(q, nil),
+			"an empty DataFrame":                                      d.Union(FromTable(nil, "t")),
+		} {
+			wantFrameError(t, d.Limit(5), want)
+		}
+		_, err := FromTable(q, "tt").Schema(t.Context())
+		if e := new(Error); !errors.Is(err, ErrNoTable) || !errors.As(err, &e) || e.SQLState() != "42P01" || e.Hint == "" {
+			t.Errorf("an unknown table: %#v", err)
+		}
+		if _, err := d.Save(ReadOnly(t.Context()), "u"); err == nil {
+			t.Error("Save ignores ReadOnly")
+		}
+		if _, err := d.WriteFile(t.Context(), filepath.Join(t.TempDir(), "x.what")); !strings.Contains(fmt.Sprint(err), "known format") {
+			t.Errorf("WriteFile: %v", err)
+		}
+	}
+	for _, q := range []Querier{nil, (*Engine)(nil), (*Conn)(nil), (*Tx)(nil), new(Tx), new(remote.Client)} {
+		wantFrameError(t, FromTable(q, "t"), "empty")
+	}
+	wantFrameError(t, FromFile(e, WriteFile(t, "x.sor", "<5>\n"), "a", "b"), "FromFile: 2 names for 1 column")
+	wantFrameError(t, FromStructs(e, []struct{ F float64 }{{math.NaN()}}), "field F")
+	if _, err := FromFile(e, filepath.Join(t.TempDir(), "x.csv")).Collect(t.Context()); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("a missing file: %v", err)
+	}
+}
+
+func TestAwkwardNamesAndTextsStayAsTheyAre(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	names := []string{"a", "A", "", "column", "a:1", "`", `"`, `\'`, `\`, "a.b", "*", "all", "select", "current_date", "$1", "--", "\n", "ſ", "right", "w", "1"}
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		var columns []Expr
+		var keys []any
+		var order []Order
+		for _, name := range names {
+			columns, keys, order = append(columns, Lit(name).As(name)), append(keys, name), append(order, Desc(Col(name)))
+		}
+		d := FromSQL(q, `SELECT 'it\'s' AS x, 1 AS x`).Filter(Col("x").Eq("it's")).Filter(SQLExpr(`'\' = ?`, `\`)).Select(slices.Concat(columns, columns)...)
+		rows, err := d.Join(d, keys...).Over(PartitionBy(keys...), Count()).GroupBy(keys...).Agg().OrderBy(order...).Collect(t.Context())
+		fields, got := ReadAll(t, rows, err)
+		for i, name := range names {
+			if fields[i].Name != name || got[0][i].Str != name {
+				t.Errorf("column %q is called %q, and has %q", name, fields[i].Name, got[0][i].Str)
+			}
+		}
+	}
+}
+
+func TestATraceSeesOneStatementForAFrame(t *testing.T) {
+	t.Parallel()
+	var seen []string
+	e := OpenEngine(t, Options{Trace: func(ctx context.Context, s StatementInfo) (context.Context, func(StatementInfo)) {
+		seen = append(seen, s.Kind)
+		return ctx, nil
+	}})
+	wantFrame(t, FromSQL(NewConn(e), "SELECT [7] AS l").Explode("l").GroupBy().Pivot("l", Count()), "7 INT; 1")
+	if fmt.Sprint(seen) != "[DataFrame]" {
+		t.Errorf("the trace has %v", seen)
+	}
+}

@@ -1,0 +1,147 @@
+package frame
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// arithmetic has the operators between two operands that give no BOOL. Not among them is ^, which
+// is the exclusive or in a call, and mostly the power between operands.
+var arithmetic = map[string]form{
+	"+": isSum, "-": isSum, "*": isProduct, "/": isProduct, "%": isProduct, "DIV": isOperation,
+	"&": isOperation, "|": isOperation, "<<": isOperation, ">>": isOperation, "||": isOperation,
+}
+
+var comparisons = []string{"=", "<>", "!=", "<", "<=", ">", ">=", "<=>", "LIKE", "ILIKE", "REGEXP", "SIMILAR TO"}
+
+// takesUnit has the functions that would take a column as the word for their unit.
+var takesUnit = []string{"TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF", "DATE_DIFF", "DATEADD"}
+
+// Call is a call of a function or an operator.
+func Call(name string, args ...Expr) Expr {
+	args = slices.Clone(args)
+	upper := strings.ToUpper(name)
+	if e := operator(upper, args); e.write != nil {
+		return e.As(name)
+	}
+	if len(args) > 0 && args[0].form == isColumn && slices.Contains(takesUnit, upper) {
+		args[0] = sequence("(", args[0], ")")
+	}
+	return operation(isClosed, quote(name)+"(", args, ")").As(name)
+}
+
+// operator returns the call of an operator, or the zero Expr if none takes so many arguments.
+func operator(op string, args []Expr) Expr {
+	switch n := len(args); {
+	case n > 0 && op == "IN":
+		return In(args[0], args[1:])
+	case n > 1 && (op == "AND" || op == "OR"):
+		return logic(op, args)
+	case n == 1:
+		return unary(op, args[0])
+	case n == 2:
+		return binary(op, args[0], args[1])
+	case n == 3 && op == "BETWEEN":
+		return predicate(isOperation, args[0].operand(), " BETWEEN ", args[1].operand(), " AND ", args[2].operand())
+	case n == 3 && (op == "LIKE" || op == "ILIKE"):
+		return predicate(isOperation, binary(op, args[0], args[1]), " ESCAPE ", args[2].operand())
+	}
+	return Expr{}
+}
+
+func unary(op string, x Expr) Expr {
+	switch op {
+	case "-", "~":
+		return operation(isOperation, op, x.operand())
+	case "NOT":
+		return predicate(isOperation, "NOT ", x.condition("").operand())
+	case "EXISTS":
+		return predicate(isOperation, "EXISTS ", x.operand())
+	}
+	return Expr{}
+}
+
+func binary(op string, x, y Expr) Expr {
+	if op == "IS" {
+		op = "<=>"
+	}
+	if chain, ok := arithmetic[op]; ok {
+		return operation(chain, x.operandIn(chain), " "+op+" ", y.operand())
+	} else if slices.Contains(comparisons, op) {
+		return predicate(isOperation, x.operand(), " "+op+" ", y.operand())
+	}
+	return Expr{}
+}
+
+// logic joins conditions with AND or OR.
+func logic(op string, args []Expr) Expr {
+	chain := isAnd
+	if op == "OR" {
+		chain = isOr
+	}
+	var parts []any
+	for _, x := range args {
+		parts = append(parts, " "+op+" ", x.condition("").operandIn(chain))
+	}
+	return predicate(chain, parts[1:]...)
+}
+
+// Divide is x / y with its fraction, in any dialect.
+func Divide(x, y Expr) Expr {
+	return Call("/", x, Expr{write: func(w *writer) {
+		if w.Dialect.Rules().IntegerDivision {
+			w.print(Cast(y, "DOUBLE PRECISION"))
+		} else {
+			w.print(y.operand())
+		}
+	}})
+}
+
+// IsNull is x IS NULL.
+func IsNull(x Expr) Expr { return predicate(isOperation, x.operand(), " IS NULL") }
+
+// In is x IN (list).
+func In(x Expr, list []Expr) Expr {
+	if len(list) == 0 {
+		list = []Expr{Value([]int64{})}
+	} else if len(list) == 1 && list[0].form == isSubquery {
+		return predicate(isOperation, x.operand(), " IN ", list[0])
+	}
+	return predicate(isOperation, x.operand(), " IN (", list, ")")
+}
+
+// When is a CASE. If otherwise is another, they become one.
+func When(cond, then, otherwise Expr) Expr {
+	rest := sequence(" ELSE ", otherwise.whole())
+	if otherwise.whens != nil {
+		rest = *otherwise.whens
+	}
+	whens := sequence(" WHEN ", cond.condition("").whole(), " THEN ", then.whole(), rest)
+	e := operation(isClosed, "CASE", whens, " END")
+	e.whens = &whens
+	return e
+}
+
+// Cast is x as the type that a text names.
+func Cast(x Expr, to string) Expr {
+	checked := Expr{write: func(w *writer) {
+		name, err := w.Dialect.EmbedType(to)
+		w.fail(err)
+		w.print(name)
+	}}
+	return operation(isClosed, "CAST(", x.whole(), " AS ", checked, ")")
+}
+
+// Field is a member of a struct.
+func Field(x Expr, name string) Expr { return operation(isClosed, "(", x, ")."+quote(name)) }
+
+// Index is x[i].
+func Index(x, i Expr) Expr { return operation(isClosed, "(", x, ")[", i.whole(), "]") }
+
+// GoCall is a call of a function that is not registered.
+func GoCall(f *function.Func, args ...Expr) Expr {
+	return operation(isClosed, sql.GoCall+"(", code("a Go function without a name", f), ", ", args, ")").As(f.Name)
+}

@@ -1,0 +1,17 @@
+// Package frame writes the SQL of a DataFrame, so that the one binder makes its plan.
+//
+// A [Step] is a source, or an operation on other steps, with [Expr] and [Agg] as its arguments. All
+// three are immutable, and report their mistakes only to [Generate]. That makes a CTE of each step,
+// however often it is used, and a parameter of each value:
+//
+//	WITH step1 AS (SELECT * FROM `sales`),
+//	step2 AS (SELECT * FROM step1 WHERE `units` > $1)
+//	SELECT `day`, `units` FROM step2
+//
+// The package knows the names of columns, and nothing of their types. It asks the [Target] for the
+// names of each source, and derives those of most other steps. A name that is repeated, or that SQL
+// cannot spell, has another identifier until the last SELECT. The binder keeps the order of a CTE.
+//
+// Go code and Go rows are parameters too, of GO_CALL and GO_TABLE, which only an engine in this
+// process can bind. [Query.Locate] turns the position of an error into the method that caused it.
+package frame

@@ -1,0 +1,178 @@
+package frame
+
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+)
+
+// Expr is an expression over the columns of a step. The zero Expr is a mistake.
+type Expr struct {
+	Name string // of its column
+
+	write  func(*writer)
+	form   form
+	isBool bool  // whatever its operands are
+	whens  *Expr // of a CASE: all between CASE and END
+}
+
+// form says where an expression needs parentheses.
+type form uint8
+
+const (
+	isClosed form = iota // nowhere, such as a call
+	isColumn
+	isSubquery
+
+	// These need them as operands, except in a chain of their own form.
+	isOr
+	isAnd
+	isSum
+	isProduct
+
+	isOperation // as an operand
+	isText      // also as a whole expression, but not as an argument, which may be a lambda
+)
+
+// As returns e with a name.
+func (e Expr) As(name string) Expr {
+	e.Name = name
+	return e
+}
+
+func namesOf(es []Expr) []string {
+	names := make([]string, len(es))
+	for i, e := range es {
+		names[i] = e.Name
+	}
+	return names
+}
+
+// sequence returns the expression that writer.print writes for some parts.
+func sequence(parts ...any) Expr { return Expr{write: func(w *writer) { w.print(parts...) }} }
+
+// operation is a sequence whose errors name the columns among its parts.
+func operation(f form, parts ...any) Expr {
+	return Expr{form: f, write: func(w *writer) {
+		outer := w.operands
+		w.operands = new([]string)
+		w.operations++
+		w.print(parts...)
+		w.operands = outer
+	}}
+}
+
+// predicate is an operation whose result is a BOOL.
+func predicate(f form, parts ...any) Expr {
+	e := operation(f, parts...)
+	e.isBool = true
+	return e
+}
+
+// operand returns e as it can stand beside any operator.
+func (e Expr) operand() Expr {
+	if e.form <= isSubquery {
+		return e
+	}
+	return sequence("(", e, ")")
+}
+
+// operandIn is operand in a chain such as a + b - c, which stays flat however long it is.
+func (e Expr) operandIn(chain form) Expr {
+	if e.form == chain && chain < isOperation {
+		return e
+	}
+	return e.operand()
+}
+
+// whole returns e as it can stand between keywords and commas.
+func (e Expr) whole() Expr {
+	if e.form == isText {
+		return e.operand()
+	}
+	return e
+}
+
+// condition returns e with a check that it is a BOOL, since SQL also takes a number. The hint may
+// be "".
+func (e Expr) condition(hint string) Expr {
+	if e.isBool || e.form == isText {
+		return e
+	}
+	return Expr{write: func(w *writer) {
+		if !w.Local {
+			w.print(e.operand())
+			return
+		}
+		outer := w.operands
+		w.operands = nil // the message names it
+		w.print(sql.GoCall+"(", code("", sql.Condition{Hint: hint}), ", ", e, ")")
+		w.operands = outer
+	}}
+}
+
+// Invalid is an expression that fails with err.
+func Invalid(err error) Expr { return Expr{write: func(w *writer) { w.fail(err) }} }
+
+// Column is the first column with exactly a name.
+func Column(name string) Expr {
+	return Expr{Name: name, form: isColumn, write: func(w *writer) {
+		if i, ok := w.find(name); ok {
+			w.column(i)
+		}
+	}}
+}
+
+func columnAt(i int) Expr { return Expr{form: isColumn, write: func(w *writer) { w.column(i) }} }
+
+// Value is a parameter with a Go value.
+func Value(v any) Expr {
+	return Expr{write: func(w *writer) {
+		arg, err := w.Arg(v)
+		w.fail(err)
+		w.add(piece{param: &param{v, arg}})
+	}}
+}
+
+// code is a parameter that only this process can bind. what names it in errors, if the method of
+// the step does not.
+func code(what string, v any) Expr {
+	return Expr{write: func(w *writer) { w.print(Value(&syntax.GoCode{What: cmp.Or(what, w.method), Value: v})) }}
+}
+
+// number is an integer where SQL takes no expression.
+func number(n int64) string { return strconv.FormatInt(n, 10) }
+
+// Subquery is the only value of a step, or its rows where SQL takes rows.
+func Subquery(s *Step) Expr {
+	return Expr{form: isSubquery, write: func(w *writer) { w.print("(SELECT * FROM ", w.input(s), ")") }}
+}
+
+// Argument is what a parameter of the user's SQL stands for.
+type Argument struct {
+	Name string // of :name, or ""
+	Expr Expr
+}
+
+// Text is the user's SQL, with its parameters replaced.
+func Text(text string, args []Argument) Expr {
+	names := make([]string, len(args))
+	for i, a := range args {
+		names[i] = a.Name
+	}
+	return Expr{Name: text, form: isText, write: func(w *writer) {
+		parts, err := w.Dialect.Embed(text, names)
+		w.fail(err)
+		w.hasSQL = true
+		w.operations++
+		for _, p := range parts {
+			if p.Arg >= 0 {
+				w.print(args[p.Arg].Expr.operand())
+			} else {
+				w.add(piece{text: p.Text, source: text, offset: p.Pos})
+			}
+		}
+	}}
+}

@@ -1,0 +1,113 @@
+package frame
+
+import (
+	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// Query is the SQL of a DataFrame.
+type Query struct {
+	Text   string
+	Values []any        // of its parameters
+	Args   []syntax.Arg // the same, converted
+	Steps  sql.Steps
+
+	places []place // in the order of Text
+}
+
+// place says where a piece is in the text of a query.
+type place struct {
+	*piece
+	pos    int
+	method string
+}
+
+// render returns the text of a query, with the CTEs that it needs.
+func render(last *cte) (*Query, error) {
+	r := renderer{graph: graph{nodes: map[*cte]*node{}}}
+	r.visit(last)
+	if err := r.chooseMaterialized(); err != nil {
+		return nil, err
+	}
+	r.prefix = r.freePrefix()
+	before := "WITH "
+	for _, c := range r.order[:len(r.order)-1] {
+		r.text.WriteString(before + r.nameOf(c))
+		if c.renames {
+			r.text.WriteString(idList(c.ids))
+		}
+		r.text.WriteString(" AS (")
+		r.body(c)
+		r.Steps.Materialized, before = append(r.Steps.Materialized, r.nodes[c].materialized), "),\n"
+	}
+	r.text.WriteString(")\n")
+	r.body(last)
+	r.Text = r.text.String()
+	return &r.Query, nil
+}
+
+type renderer struct {
+	Query
+	graph
+	text   strings.Builder
+	prefix string // of the names of CTEs
+}
+
+func (r *renderer) nameOf(c *cte) string { return r.prefix + strconv.Itoa(r.nodes[c].number) }
+
+// freePrefix returns a word that is nowhere in the text, so that the CTEs hide no table.
+func (r *renderer) freePrefix() string {
+	prefix, folded := "step", names.Fold("step")
+	for _, c := range r.order {
+		for _, p := range c.body {
+			for len(p.text) > len(prefix) && strings.Contains(names.Fold(p.text), folded) {
+				prefix, folded = prefix+"_", folded+"_"
+			}
+		}
+	}
+	return prefix
+}
+
+func (r *renderer) body(c *cte) {
+	for i, p := range c.body {
+		r.places = append(r.places, place{&c.body[i], r.text.Len(), c.method})
+		switch {
+		case p.input != nil:
+			r.text.WriteString(r.nameOf(p.input))
+		case p.param != nil:
+			r.Values, r.Args = append(r.Values, p.param.value), append(r.Args, p.param.arg)
+			r.text.WriteString("$" + strconv.Itoa(len(r.Args)))
+		default:
+			r.text.WriteString(p.text)
+		}
+	}
+}
+
+// Locate returns an error of a statement that has the text of q, with the method and the columns
+// that caused it in place of its position. It keeps a position only within the user's own SQL.
+func (q *Query) Locate(err error) error {
+	e, ok := err.(*syntax.Error)
+	if !ok || e.Pos < 0 {
+		return err
+	}
+	pos := e.Pos - strings.Index(e.Statement, q.Text)
+	if pos > e.Pos { // another statement
+		return err
+	}
+	i := sort.Search(len(q.places), func(i int) bool { return q.places[i].pos > pos })
+	if i == 0 {
+		return syntax.NewCodedError(e.Code, "", -1, e.Msg, e.Hint, e.Err)
+	}
+	at, msg, inSource := q.places[i-1], e.Msg, -1
+	if at.source != "" {
+		inSource = at.offset + min(pos-at.pos, len(at.text))
+	} else if at.operands != nil && *at.operands != nil {
+		msg += " (at " + strings.Join(*at.operands, ", ") + ")"
+	}
+	return inMethod(at.method, syntax.NewCodedError(e.Code, at.source, inSource, msg, e.Hint, e.Err))
+}

@@ -1,0 +1,275 @@
+package frame
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// Target is where a query will run.
+type Target struct {
+	Dialect syntax.Dialect
+	// Local means that sql.BindSteps will bind the query, and apply its Steps.
+	Local bool
+	// Arg converts a Go value.
+	Arg func(v any) (syntax.Arg, error)
+	// Columns returns the names of the columns of a query.
+	Columns func(*Query) ([]string, error)
+}
+
+// Generate returns the query for the rows of a step.
+func Generate(last *Step, t Target) (*Query, error) {
+	w := &writer{generator: &generator{Target: t, owner: last.Owner(), done: map[*Step]*cte{}}, cte: new(cte)}
+	in := w.read(last)
+	out := in.columns
+	if !t.Local {
+		out.ids = nil
+		if len(out.names) == 0 {
+			w.fail(errors.New("a DataFrame without columns needs an engine in this process"))
+		}
+		for _, name := range out.names {
+			out.ids = append(out.ids, quote(name))
+		}
+	}
+	w.selectAs(in.all(), out)
+	w.print(" FROM ", in)
+	if w.err != nil {
+		return nil, w.err
+	}
+	q, err := render(w.cte)
+	if err != nil {
+		return nil, err
+	}
+	q.Steps.Renames, q.Steps.Names = true, in.names
+	return q, nil
+}
+
+// Limits that keep the stack and the memory of the planner within bounds.
+const (
+	maxDepth      = 10_000  // of steps, and of operations, each of which nests up to three Exprs
+	maxOperations = 1 << 17 // of one step, counting each use of an expression
+)
+
+// generator is what the writers of a query share.
+type generator struct {
+	Target
+	owner any
+	done  map[*Step]*cte
+	depth int   // of steps
+	err   error // the first one; nothing is written after it
+}
+
+// cte is the query of a step.
+type cte struct {
+	columns
+	method  string // for errors
+	body    []piece
+	renames bool // it needs a list of its ids
+	isLocal bool // it is a Local, and so must see the scans of its input
+}
+
+// piece is a part of a query: a text, a parameter or the name of a CTE.
+type piece struct {
+	text  string
+	param *param
+	input *cte
+
+	operands *[]string // the columns among the operands of the call that it belongs to; may be nil
+	source   string    // the user's SQL that has the text, or ""
+	offset   int       // in source
+}
+
+// param is the value of a parameter.
+type param struct {
+	value any
+	arg   syntax.Arg
+}
+
+// writer writes the query of one step.
+type writer struct {
+	*generator
+	*cte
+	scope      columns   // that expressions can use
+	used       []int     // those that they have used
+	hasSQL     bool      // they may have used others, in SQL text
+	operands   *[]string // see piece
+	nesting    int       // of expressions
+	operations int
+}
+
+// fail notes an error of the step, unless it is nil or there is one already.
+func (w *writer) fail(err error) {
+	if err != nil && w.err == nil {
+		w.err = inMethod(w.method, err)
+	}
+}
+
+// ErrEmpty is the error of a Step that is nil or has no owner.
+var ErrEmpty = errors.New("an empty DataFrame: FromTable and its like make one of a Querier")
+
+// input returns the query of another step. After an error it has no columns.
+func (w *writer) input(s *Step) *cte {
+	switch {
+	case s.Owner() == nil:
+		w.fail(ErrEmpty)
+	case !sameOwner(s.owner, w.owner):
+		w.fail(errors.New("the DataFrames are of two engines, connections or transactions; " +
+			"FromRows copies the rows of one into a table of the other"))
+	case w.depth > maxDepth:
+		w.fail(sqlstate.Errorf(sqlstate.StatementTooComplex, "more than %d steps in a row: Save a part", maxDepth))
+	}
+	if w.err == nil && w.done[s] == nil {
+		own := &writer{generator: w.generator, cte: &cte{method: s.method}}
+		w.depth++
+		s.write(own)
+		w.depth--
+		w.done[s] = own.cte
+	}
+	if w.err != nil {
+		return new(cte)
+	}
+	return w.done[s]
+}
+
+// sameOwner is a == b, also for types on which that panics.
+func sameOwner(a, b any) bool {
+	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
+	if x.Comparable() {
+		return a == b
+	}
+	return x == y || reflect.DeepEqual(a, b)
+}
+
+// read is input for the step whose columns the expressions use.
+func (w *writer) read(s *Step) *cte {
+	in := w.input(s)
+	w.scope = in.columns
+	return in
+}
+
+// subquery ends the query that w has written, and begins one that reads it.
+func (w *writer) subquery() *cte {
+	in := w.cte
+	w.cte, w.scope = &cte{method: in.method}, in.columns
+	return in
+}
+
+// describe asks the target for the columns of what w has written.
+func (w *writer) describe() (names []string) {
+	if w.err != nil {
+		return nil
+	}
+	q, err := render(&cte{body: []piece{{text: "SELECT * FROM "}, {input: w.cte}}})
+	if err == nil {
+		names, err = w.Columns(q)
+		err = q.Locate(err)
+	}
+	w.err = err
+	return names
+}
+
+// rename gives names to the columns of what w has written, by their positions.
+func (w *writer) rename(names []string) { w.columns, w.renames = columnsCalled(names), true }
+
+// print writes strings of SQL, expressions, lists of them, and the names of CTEs.
+func (w *writer) print(parts ...any) {
+	for _, part := range parts {
+		switch part := part.(type) {
+		case string:
+			w.add(piece{text: part})
+		case *cte:
+			w.add(piece{input: part})
+		case Expr:
+			w.expr(part)
+		case []Expr:
+			for i, e := range part {
+				w.print(comma(i), e)
+			}
+		default:
+			panic(fmt.Sprintf("frame: cannot print %T", part))
+		}
+	}
+}
+
+// comma returns what stands before element i of a list.
+func comma(i int) string {
+	if i == 0 {
+		return ""
+	}
+	return ", "
+}
+
+func (w *writer) add(p piece) {
+	p.operands = w.operands
+	w.body = append(w.body, p)
+}
+
+func (w *writer) expr(e Expr) {
+	switch {
+	case w.err != nil:
+	case e.write == nil:
+		w.fail(errors.New("an empty Expr: make one with Col, Lit or Call"))
+	case w.nesting > 3*maxDepth || w.operations > maxOperations:
+		w.fail(sqlstate.New(sqlstate.StatementTooComplex, "an expression is too large: name its parts in With"))
+	default:
+		w.nesting++
+		e.write(w)
+		w.nesting--
+	}
+}
+
+// column writes column i of the scope.
+func (w *writer) column(i int) {
+	w.used = append(w.used, i)
+	if name := w.scope.names[i]; w.operands != nil && !slices.Contains(*w.operands, name) {
+		*w.operands = append(*w.operands, name)
+	}
+	w.print(w.scope.ids[i])
+}
+
+// find returns the index of a column of the scope. If there is none, the step fails.
+func (w *writer) find(name string) (i int, ok bool) {
+	i, err := w.scope.find(name)
+	w.fail(err)
+	return i, err == nil
+}
+
+// project writes a SELECT of some expressions, which become the columns of the step.
+func (w *writer) project(items []Expr, from *cte) {
+	w.selectAs(items, columnsCalled(namesOf(items)))
+	w.print(" FROM ", from)
+}
+
+// selectAs writes a SELECT list for some columns. For none it has one that no step refers to.
+func (w *writer) selectAs(items []Expr, as columns) {
+	w.columns = as
+	w.print("SELECT ")
+	for i, e := range items {
+		w.print(comma(i), e.whole())
+		if w.body[len(w.body)-1].text != as.ids[i] || e.form != isColumn {
+			w.print(" AS " + as.ids[i])
+		}
+	}
+	if len(items) == 0 {
+		w.print("0 AS " + noColumn)
+	}
+}
+
+const noColumn = "`no column`"
+
+// inMethod returns an error with the name of a method before its message.
+func inMethod(method string, err error) error {
+	e, ok := err.(*syntax.Error)
+	if !ok {
+		e = &syntax.Error{Pos: -1, Msg: err.Error(), Err: err}
+	}
+	named := *e
+	if method != "" {
+		named.Msg = method + ": " + e.Msg
+	}
+	return &named
+}

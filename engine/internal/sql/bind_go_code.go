@@ -1,0 +1,86 @@
+package sql
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// The calls through which a DataFrame has Go code in its SQL. Their first argument is a parameter
+// with a syntax.GoCode, which no text and no client can give. So the names are not reserved.
+const (
+	// GoCall takes a *function.Func and its arguments, or a Condition and one.
+	GoCall = "GO_CALL"
+	// GoTable stands in FROM. It takes a plan.Table, or a FlatMap or Local and the name of a CTE.
+	GoTable = "GO_TABLE"
+)
+
+// Condition returns its argument, which must be a BOOL.
+type Condition struct {
+	Hint string // may be ""
+}
+
+// FlatMap adds a column with the values that Func makes of each row.
+type FlatMap struct {
+	Func    *function.Flat
+	Columns []string // of its input
+	Name    string
+}
+
+// Local keeps the rows from the chunks of this node.
+type Local struct{}
+
+// goCode returns the Go code that is the first argument of e, or nil.
+func (b *binder) goCode(e *ast.Call) any {
+	if e.Name != GoCall && e.Name != GoTable || len(e.Args) == 0 {
+		return nil
+	}
+	if code := b.params[start(e.Args[0])].Code; code != nil {
+		return code.Value
+	}
+	return nil
+}
+
+// goCall binds a GoCall.
+func (b *binder) goCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs(e.Args[1:], sc)
+	if err != nil {
+		return nil, err
+	}
+	if f, ok := b.goCode(e).(*function.Func); ok {
+		*b.varies = true
+		return b.applyFunc(f, e.Lo, args)
+	}
+	x := args[0]
+	if x.Type() == column.Bool || plan.IsAlwaysNull(x) {
+		return x, nil
+	}
+	what := x.String()
+	if name, ok := e.Args[1].(*ast.Name); ok {
+		what = name.Name
+	}
+	why := strings.TrimSuffix("not a condition; "+b.goCode(e).(Condition).Hint, "; ")
+	return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, e.Lo, "", "%s is %s, %s", what, x.Type(), why)
+}
+
+// goTable binds a GoTable.
+func (b *binder) goTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
+	*b.varies = true
+	if t, ok := b.goCode(call).(plan.Table); ok {
+		return relOf(plan.AllOf(t)), nil
+	}
+	in, err := b.with(e.With, call.Args[1].(*ast.Name), outer)
+	if err != nil {
+		return nil, err
+	}
+	if f, ok := b.goCode(call).(FlatMap); ok {
+		rows := renamed(in.node, f.Columns)
+		return relOf(&plan.FlatMap{Input: rows, Func: f.Func, Name: f.Name, Kinds: plan.SchemaOf(rows).Base().Kinds}), nil
+	}
+	n, err := b.cat.(Runner).Local(b.ctx, in.node)
+	return &rel{node: n, cols: in.cols}, err
+}

@@ -1,0 +1,81 @@
+package sql
+
+import (
+	"context"
+	"math"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+)
+
+// Steps has what SQL cannot say about the query of a DataFrame, which has a CTE for each step.
+type Steps struct {
+	Materialized []bool // by CTE: it runs while the query is bound
+
+	// If Renames is set, the result has columns with exactly these Names, which may be none.
+	Renames bool
+	Names   []string
+}
+
+// Runner is a Catalogue that knows how plans run.
+type Runner interface {
+	Catalogue
+	// Materialize runs a bound plan, and returns a scan of its rows.
+	Materialize(ctx context.Context, n plan.Node) (plan.Node, error)
+	// Local restricts a bound plan to the chunks of this node.
+	Local(ctx context.Context, n plan.Node) (plan.Node, error)
+}
+
+// StepParser returns the parser for the query of a DataFrame. Package frame limits its size.
+func StepParser(d syntax.Dialect) syntax.Parser {
+	const all = math.MaxInt32
+	p := ParserOf(d)
+	p.Limits = syntax.Limits{Depth: all, Unary: all, Operators: all, Operands: all, Selects: all, Joins: all}
+	return p
+}
+
+// BindSteps is Bind for the query of a DataFrame. The limit on the size of a plan holds for each
+// step, and not for all together.
+func BindSteps(ctx context.Context, q *syntax.Query, cat Runner, steps Steps) (*Bound, error) {
+	return purpose{steps: &steps}.bindQuery(ctx, q, cat, nil)
+}
+
+// maxStepDepth takes the place of maxDepth in a DataFrame, where a loop may build an expression.
+const maxStepDepth = 50_000
+
+// bindSteps binds the CTEs of the query in their order, and then its body.
+func (b *binder) bindSteps() (*rel, error) {
+	b.depth = maxDepth - maxStepDepth
+	for i, w := range b.Body.With {
+		step, err := b.bindWith(w)
+		if err == nil && b.steps.Materialized[i] {
+			step.rel, err = b.materialized(step.rel)
+		}
+		if err != nil {
+			return nil, err
+		}
+		b.ctes[w], b.budget = boundCTE{rel: step.rel}, maxSize
+	}
+	r, err := b.query(b.Body, nil)
+	if err != nil || !b.steps.Renames {
+		return r, err
+	}
+	return relOf(renamed(r.node, b.steps.Names)), nil
+}
+
+func (b *binder) materialized(r *rel) (*rel, error) {
+	n, err := b.cat.(Runner).Materialize(b.ctx, r.node)
+	if err != nil {
+		return nil, err
+	}
+	rows := relOf(n)
+	for i, c := range r.cols {
+		rows.cols[i].name, rows.cols[i].null = c.name, c.null
+	}
+	return rows, nil
+}
+
+// renamed returns the first columns of n, one for each name.
+func renamed(n plan.Node, names []string) plan.Node {
+	return &plan.Project{Input: n, Exprs: plan.ColumnsOf(n)[:len(names)], Names: names}
+}

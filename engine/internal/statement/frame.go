@@ -1,0 +1,139 @@
+package statement
+
+import (
+	"context"
+	"math"
+
+	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// What SHOW QUERIES and the Watcher show for a DataFrame.
+const frameText, frameKind = "a DataFrame", "DataFrame"
+
+// Standard returns s in the standard dialect, whatever SET has chosen.
+func (s *Session) Standard() *Session {
+	own := *s
+	own.standard = true
+	return &own
+}
+
+// frameQuery is the Frame of a syntax.Query.
+type frameQuery struct {
+	last      *frame.Step
+	generated *frame.Query // when it was last bound; may be nil
+}
+
+func (f *frameQuery) locate(err error) error {
+	if f.generated == nil {
+		return err
+	}
+	return f.generated.Locate(err)
+}
+
+// RunFrame runs the statement that around makes of the query of a DataFrame.
+func (s *Session) RunFrame(
+	ctx context.Context, last *frame.Step, around func(*syntax.Query) syntax.Statement,
+) (*Result, error) {
+	f := &frameQuery{last: last}
+	st := around(&syntax.Query{Tokens: new(syntax.Tokens), Frame: f})
+	return s.core.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
+		r, err := s.core.run(ctx, s, st, frameText, nil)
+		if err != nil {
+			return nil, f.locate(err)
+		}
+		r.MapErrors(f.locate)
+		return r, nil
+	})
+}
+
+// bindFrame writes the SQL of a DataFrame and binds it, both with the same tables. That is repeated
+// for the whole of a file, which may have more columns than its sample.
+func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
+	columns := func(source *frame.Query) ([]string, error) {
+		b, err := s.bindSteps(ctx, source, false)
+		if err != nil {
+			return nil, err
+		}
+		return plan.NamesOf(b.Plan), nil
+	}
+	f := q.Frame.(*frameQuery)
+	target := frame.Target{Dialect: s.session.Settings().Dialect, Local: true, Arg: Arg, Columns: columns}
+	if f.generated, err = frame.Generate(f.last, target); err != nil {
+		return nil, err
+	}
+	return s.bindSteps(ctx, f.generated, q.UniqueNames)
+}
+
+func (s *Tables) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
+	st, release, err := parseWithin(ctx, s.memory, func(check func(int64) error) (syntax.Statement, error) {
+		return sql.StepParser(s.session.Settings().Dialect).ParseWithin(generated.Text, generated.Args, check)
+	})
+	defer release()
+	if err != nil {
+		return nil, err
+	}
+	q, ok := st.(*syntax.Select)
+	if !ok || q.Locks() {
+		return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "a DataFrame cannot have %s", st.Properties().Kind)
+	}
+	q.Query.UniqueNames, q.Query.ExtraColumns = uniqueNames, math.MaxInt16
+	return sql.BindSteps(ctx, q.Query, s, generated.Steps)
+}
+
+// Local implements sql.Runner.
+func (s *Tables) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
+	return s.core.Runner.Local(ctx, n)
+}
+
+// Materialize implements sql.Runner.
+func (s *Tables) Materialize(ctx context.Context, n plan.Node) (plan.Node, error) {
+	if s.files.Provisional() {
+		return nil, errProvisional
+	}
+	return s.materializeResult(ctx, n)
+}
+
+// Fold is a statement that leaves the optimized plan of a query to Go code.
+type Fold struct {
+	Query *syntax.Query
+	Run   func(ctx context.Context, c *Core, n plan.Node, kinds collate.Kinds) error
+}
+
+// Properties implements syntax.Statement.
+func (*Fold) Properties() syntax.Properties { return new(syntax.Select).Properties() }
+
+func (s *statement) runFold(st *Fold) (*Result, error) {
+	bound, err := s.boundPlan(st.Query)
+	if err != nil {
+		return nil, err
+	}
+	n, err := s.optimized(bound)
+	if err != nil {
+		return nil, err
+	}
+	return orError(new(Result), st.Run(s.ctx, s.core, n, plan.SchemaOf(bound).Base().Kinds))
+}
+
+// Columns is a statement whose result has the columns of a query, which does not run.
+type Columns struct{ Query *syntax.Query }
+
+// Properties implements syntax.Statement.
+func (*Columns) Properties() syntax.Properties { return new(syntax.Select).Properties() }
+
+func (s *statement) columnsOf(st *Columns) (*Result, error) {
+	s.tables.dry, s.tables.planOnly = true, true
+	var b *sql.Bound
+	_, err := s.tables.files.Describe(func() (err error) {
+		b, err = s.tables.bind(s.ctx, st.Query, nil)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &Result{Schema: plan.SchemaOf(b.Plan)}, nil
+}
