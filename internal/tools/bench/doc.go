@@ -11,6 +11,7 @@
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
+//	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
 //	go run . -changes -results FILE           the changes, as the last section of that file

@@ -44,20 +44,22 @@ type querier interface {
 // runOn runs a statement and reads its result in chunks, as the engine has them. Columns that only
 // refer to those of a table are made when they are asked for, so it asks for all.
 func runOn(ctx context.Context, name string, q querier, text string) error {
-	rows, err := q.Query(ctx, text)
-	if err == nil {
-		defer rows.Close()
-		for b := range rows.Batches() {
-			for i := range rows.Columns() {
-				b.Nulls(i)
-			}
-		}
-		err = rows.Close()
-	}
-	if err != nil {
+	if err := drain(q.Query(ctx, text)); err != nil {
 		return fmt.Errorf("%s: %s: %w", name, text, err)
 	}
 	return nil
+}
+
+func drain(rows *engine.Rows, err error) error {
+	if err != nil {
+		return err
+	}
+	for b := range rows.Batches() {
+		for i := range rows.Columns() {
+			b.Nulls(i)
+		}
+	}
+	return rows.Close()
 }
 
 func rowsOf(ctx context.Context, name string, q querier, text string, row func([]any) error) error {

@@ -26,7 +26,7 @@ func (o options) heavy() time.Duration { return time.Duration(o.scale * float64(
 func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 	var (
 		small     = math.Round(o.scale*3e5) / 1e6
-		decisions = tpchQueries(o.scale, parametersOf(o.parameters))
+		decisions = o.tpchQueries(o.scale)
 		x         = source{name: fmt.Sprint("h2o_", o.rows), tables: h2oTables}
 		xFromCSV  = source{tables: h2oFromCSV}
 		beyond    = computed("beyond", cmp.Or(o.beyondRows, 2*o.rows), 0, beyondTables...)
@@ -39,7 +39,7 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		{"tpch", scale("TPC-H", o.scale), o.tpch(), decisions, ceilings, 0},
 		{"crowded", scale("One node beside the busy cluster, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).crowded, 0},
 		{"shuffled", scale("TPC-H", small) + " with rows in random order", inParquet("shuffled", small, tpchTables),
-			tpchQueries(small, parametersOf(o.parameters)), ceilings, o.heavy() * 3 / 10},
+			o.tpchQueries(small), ceilings, o.heavy() * 3 / 10},
 		{"tpcds", scale("TPC-DS", small), inParquet("dsdgen", small, tpcdsTables), tpcds, ceilings, o.heavy()},
 		{"groups", rows("Large groupings"), x, largeGroupings, ceilings, 0},
 		{"windows", rows("Partitioned windows"), x, partitionedWindows, ceilings, 0},

@@ -82,7 +82,7 @@ func (o options) suites() []suite {
 
 		views, nested = queriesIn("pageviews", o.rows*3/10), queriesIn("events", 0)
 		swept, small  = sweep(max(o.rows/10, 10_000))
-		decisions     = tpchQueries(o.scale, parametersOf(o.parameters))
+		decisions     = o.tpchQueries(o.scale)
 	)
 	return []suite{
 		{"load", "Loads", inMemory, source{}, []query{

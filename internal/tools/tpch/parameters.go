@@ -1,4 +1,4 @@
-package main
+package tpch
 
 import (
 	"slices"
@@ -9,22 +9,14 @@ import (
 
 // parameters choose the values in the queries of TPC-H: those for which the specification gives
 // the answers, or other valid ones.
-type parameters struct{ random *random } // nil: the specification's
-
-// parametersOf returns the specification's parameters for 0, and others for each other number.
-func parametersOf(seed int) parameters {
-	if seed == 0 {
-		return parameters{}
-	}
-	return parameters{new(random(seed))}
-}
+type parameters struct{ random func(n int) int } // see Queries
 
 // between returns standard, or a number from lo to hi.
 func (p parameters) between(standard, lo, hi int) int {
 	if p.random == nil {
 		return standard
 	}
-	return lo + p.random.below(hi-lo+1)
+	return lo + p.random(hi-lo+1)
 }
 
 // number is between as text.
