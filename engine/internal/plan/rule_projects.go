@@ -10,7 +10,7 @@ func mergeProjects(n Node, names bool) Node {
 	switch n := n.(type) {
 	case *Project:
 		p := &Project{Input: mergeProjects(n.Input, false), Exprs: n.Exprs, Names: n.Names}
-		if in, ok := p.Input.(*Project); ok && mergeable(in, p.Exprs) {
+		if in, ok := p.Input.(*Project); ok && mergeable(in, p.Exprs) && !deeperThan(maxMergedDepth, in.Exprs) {
 			exprs := make([]Expr, len(p.Exprs))
 			for i, e := range p.Exprs {
 				exprs[i] = Simplify(substitute(e, in.Exprs))
@@ -38,6 +38,19 @@ func mergeProjects(n Node, names bool) Node {
 		return u
 	}
 	return mapInputs(n, func(in Node) Node { return mergeProjects(in, names) })
+}
+
+// maxMergedDepth is the depth from which the expressions of a projection grow no further. Each
+// merge copies them, so a long pipeline would take quadratic time.
+const maxMergedDepth = 64
+
+func deeperThan(depth int, exprs []Expr) bool {
+	for _, e := range exprs {
+		if depth == 0 || deeperThan(depth-1, Children(e)) {
+			return true
+		}
+	}
+	return false
 }
 
 // mergeable reports whether the expressions of p can replace the columns in exprs. Each must be a

@@ -126,7 +126,8 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 	if f, ok := n.(*plan.Filter); ok && len(plan.Subqueries(f)) > 0 {
 		n = plan.JoinSubqueries(f, func(n plan.Node) plan.Node { return fold(ctx, n) })
 	}
-	needless := len(done) == 1 && plan.MaxRows(done[0]) == 0 // no row will ask for the results
+	// Without rows, nothing asks for the results.
+	needless := func() bool { return len(done) == 1 && plan.MaxRows(done[0]) == 0 }
 	var failed error
 	n = plan.MapExprs(n, func(x plan.Expr) plan.Expr {
 		y, err := plan.Map(x, func(x plan.Expr) (plan.Expr, error) {
@@ -134,7 +135,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 			if !ok || q.Step != "" {
 				return x, nil
 			}
-			if !q.Nested() && needless {
+			if !q.Nested() && needless() {
 				return &plan.Const{Value: column.Null(q.T)}, nil
 			}
 			if !q.Nested() {
