@@ -33,7 +33,8 @@ func tiny(t *testing.T, only string) options {
 // everyNth matches every nth query of each suite, and all that is no suite. The modes of a suite
 // get different queries.
 func everyNth(suites []suite, n int) *regexp.Regexp {
-	names := []string{"(small|" + strings.Join([]string{changesName, postgresName, attachName, framesName, lakehouseName}, "|") + ")/.*"}
+	others := []string{"small", changesName, postgresName, attachName, framesName, lakehouseName, goAPIName}
+	names := []string{"(" + strings.Join(others, "|") + ")/.*"}
 	for i, s := range suites {
 		for k := i % min(n, len(s.queries)); k < len(s.queries); k += n {
 			names = append(names, regexp.QuoteMeta(s.name+"/"+s.mode.name+"/"+s.queries[k].Name))

@@ -12,6 +12,7 @@
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
+//	go run . -only ^go/                       the Go API, beside duckdb-go
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
 //	go run . -changes -results FILE           the changes, as the last section of that file
@@ -100,6 +101,14 @@
 // all rows with one name. The same process then runs the queries. Its memory is what is resident
 // after these and a garbage collection. For comparison, a new process has the same rows in a new
 // table, in the order of their ids.
+//
+// # The Go API
+//
+// The suite go/memory runs in this process, one system after the other. It appends -n structs with
+// an integer, a float, one of 1,024 strings and a time, one call each, to a table without a key.
+// duckdb-go uses its Appender, Rows.Scan, and a function with a ChunkContextExecutor. Both systems
+// run the point query through database/sql, DuckDB with an index that it gets after the other
+// cases. Each answer must be the one that Go computes.
 //
 // # PostgreSQL's protocol
 //
