@@ -24,6 +24,8 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no programs:", err)
 	}
+	examples, _ := filepath.Glob("../engine/example_*_test.go") // the pattern is valid
+	files = append(files, examples...)
 	for _, path := range append(files, "../internal/tools/systest/clients/trace_test.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -31,7 +33,7 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 		}
 		programs += unindent(string(text))
 	}
-	for _, page := range []string{"../README.md", "embedding.md", "applications.md"} {
+	for _, page := range []string{"../README.md", "embedding.md", "go-functions.md", "applications.md"} {
 		_, all := blocks(t, page)
 		found := 0
 		for _, b := range all {
