@@ -58,6 +58,12 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	if err != nil {
 		return nil, refine(ctx, fmt.Errorf("append to %s: %w", table, err))
 	}
+	into := statement.AppendColumns{Table: table, Columns: columns.Columns}
+	for i, f := range fields {
+		if f.IsString() && columns.Type(i).IsInstant() {
+			into.LocalTimes = append(into.LocalTimes, i)
+		}
+	}
 	tx := &conn.tx
 	if a.tx == 0 { // the statement must not join a later transaction
 		tx = &statement.Transaction{Session: tx.Session}
@@ -65,7 +71,7 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.ctx, a.cancel = context.WithCancelCause(ctx)
-	a.feed = statement.NewFeed(tx.Attach(a.ctx), to, table, columns.Columns, a.tx != 0 || target.Locks)
+	a.feed = statement.NewFeed(tx.Attach(a.ctx), to, into, a.tx != 0 || target.Locks)
 	a.stop = context.AfterFunc(ctx, func() { a.abort(context.Cause(ctx)) })
 	return a, nil
 }

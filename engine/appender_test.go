@@ -95,6 +95,19 @@ func TestAppendedValuesComeBack(t *testing.T) {
 	})
 }
 
+func TestAppendedStringsAreInTheZoneOfTheSession(t *testing.T) {
+	type row struct {
+		Local   *string
+		Instant time.Time
+	}
+	hereAndThere(t, func(t *testing.T, db DB) {
+		converse(t, db, "SET dialect = postgres", "SET TimeZone = 'Europe/Berlin'",
+			`CREATE TABLE t ("local" TIMESTAMPTZ, instant TIMESTAMPTZ)`)
+		mustCommit(t, openAppender(t, db, "t", row{new("1970-01-01 01:00:00"), time.Unix(0, 0)}))
+		converse(t, db, "SELECT * FROM t => '1970-01-01 01:00:00+01' | '1970-01-01 01:00:00+01'")
+	})
+}
+
 func TestAppendKeepsNothingThatTheCallerCanChange(t *testing.T) {
 	type row struct {
 		N    int
@@ -165,6 +178,17 @@ func TestAppendedRowsBelongToTheirTransaction(t *testing.T) {
 		converse(t, c, "BEGIN")
 		if _, err := early.Commit(t.Context()); err == nil {
 			t.Error("an appender commits beside a later transaction")
+		}
+		tx, err := db.(interface {
+			Begin(context.Context) (*Tx, error)
+		}).Begin(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		mustCommit(t, openAppender(t, tx, "t", rows...))
+		tx.Rollback()
+		if err := appendError(t.Context(), tx, "t", 1); !errors.Is(err, ErrTxDone) {
+			t.Errorf("an appender after Rollback: %v", err)
 		}
 		a := openAppender(t, c, "t", 1)
 		converse(t, db, "INSERT INTO t VALUES (1)") // is no conflict

@@ -89,6 +89,11 @@ func TestScalarFunctionsInGo(t *testing.T) {
 				t.Errorf("%s: got %v, want %s", call, err, want)
 			}
 		}
+		later := RowsOf(t, db, "SELECT go_later(?, ?)", time.Unix(0, 0), time.Hour)[0][0]
+		if later.Str != "1970-01-01 01:00:00" {
+			t.Errorf("with parameters, the result is %v", later)
+		}
+		converse(t, db, "SET dialect = postgres", "SELECT go_half('4') => /2/")
 	})
 }
 
@@ -114,7 +119,7 @@ func TestFunctionsThatSQLCannotCallAreNotRegistered(t *testing.T) {
 		"a func() has no SQL type": func() { RegisterFunc[int, func()]("go_bad", nil) },
 		"column C":                 func() { RegisterTableFunc[int, struct{ C chan int }]("go_bad", nil) },
 		"is a function of SQL":     func() { RegisterTableFunc[int, int]("read_csv", nil) },
-		"registered already":       func() { RegisterTableFunc[int, int]("GO_COUNT", nil) },
+		"registered already":       func() { RegisterTableFunc[int, int]("GO_UP_TO", nil) },
 	} {
 		func() {
 			defer func() {

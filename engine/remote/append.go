@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,9 @@ import (
 // appendRequest is about the table of an engine.Appender. Its rows follow as a stream of package
 // spool.
 type appendRequest struct {
-	Query   query       `json:"query"` // has the settings, and the name of the table as its text
-	Columns []newColumn `json:"columns,omitempty"`
+	Query      query       `json:"query"` // has the settings, and the name of the table as its text
+	Columns    []newColumn `json:"columns,omitempty"`
+	LocalTimes []int       `json:"local_times,omitempty"`
 }
 
 // appendTarget is a statement.AppendTarget.
@@ -66,13 +68,14 @@ func (d nodeDestination) AppendTarget(ctx context.Context, table string) (t stat
 }
 
 func (d nodeDestination) Append(
-	ctx context.Context, table string, columns []column.Field, next statement.NextRows,
+	ctx context.Context, into statement.AppendColumns, next statement.NextRows,
 ) (*statement.Result, error) {
-	q, err := d.c.newQuery(ctx, table)
+	q, err := d.c.newQuery(ctx, into.Table)
 	if err != nil {
 		return nil, err
 	}
-	request, text := cluster.Encode(appendRequest{q, newColumns(columns)}), statement.CopyFromText(table, columns)
+	request := cluster.Encode(appendRequest{q, newColumns(into.Columns), into.LocalTimes})
+	text := statement.CopyFromText(into.Table, into.Columns)
 	return d.c.forward(ctx, new(statement.Ingest), func(ctx context.Context, suffix string) (*statement.Result, error) {
 		put, err := d.c.conn.Put(ctx, nameAppend+suffix, request, func([]byte) {})
 		if err != nil {
@@ -109,16 +112,17 @@ func sendBatches(ctx context.Context, put *wire.Put, next statement.NextRows) er
 }
 
 // readAppendRequest returns a request, and gives a session its settings.
-func readAppendRequest(session *statement.Session, request []byte) (table string, columns []column.Field, err error) {
+func readAppendRequest(session *statement.Session, request []byte) (into statement.AppendColumns, err error) {
 	var r appendRequest
 	if err := cluster.Decode(request, &r); err != nil {
-		return "", nil, err
+		return into, err
 	}
 	if err := r.Query.configure(session); err != nil {
-		return "", nil, err
+		return into, err
 	}
-	columns, err = columnsOf(r.Columns)
-	return string(r.Query.Text), columns, err
+	into.Table, into.LocalTimes = string(r.Query.Text), r.LocalTimes
+	into.Columns, err = columnsOf(r.Columns)
+	return into, err
 }
 
 // appendTarget describes the table of a client's appender.
@@ -129,11 +133,11 @@ func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, e
 		return nil, err
 	}
 	defer func() { end(err) }()
-	table, _, err := readAppendRequest(&c.Session, request)
+	into, err := readAppendRequest(&c.Session, request)
 	if err != nil {
 		return nil, err
 	}
-	t, err := c.AppendTarget(ctx, table)
+	t, err := c.AppendTarget(ctx, into.Table)
 	if err != nil {
 		return nil, err
 	}
@@ -150,16 +154,13 @@ func (s *service) appendRows(
 		return nil, err
 	}
 	defer func() { end(err) }()
-	table, columns, err := readAppendRequest(&c.Session, request)
+	into, err := readAppendRequest(&c.Session, request)
 	if err != nil {
 		return nil, err
 	}
-	rows := &receivedRows{service: s, in: in, memory: c.Memory}
+	rows := &receivedRows{service: s, in: in, types: into.Types(), memory: c.Memory}
 	defer func() { c.Memory.Shrink(rows.held) }()
-	for _, f := range columns {
-		rows.types = append(rows.types, f.Type)
-	}
-	st, text, err := c.ParseAppend(table, columns, rows.next)
+	st, text, err := c.ParseAppend(into, rows.next)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +187,7 @@ func (r *receivedRows) next(ctx context.Context) (*vector.Batch, error) {
 	}
 	b, err := r.stream.Next()
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(ctx.Err(), err)
 	}
 	return b, checkFinite(b, r.types)
 }

@@ -33,6 +33,15 @@ func Fields(t reflect.Type) []Field { return goTypeOf(t).pointee().fields }
 // Whole returns a Field that stands for a value of type t itself.
 func Whole(t reflect.Type) Field { return Field{Type: t, goType: lazyGoType(t)} }
 
+// IsString reports whether f is a string, which may be behind pointers or in a sql.Null.
+func (f Field) IsString() bool {
+	g := f.goType().pointee()
+	if g.class == nullableClass {
+		g = g.elem()
+	}
+	return g.class == stringClass && !g.valuer
+}
+
 func findFields(t reflect.Type) (fields []Field) {
 	for _, sf := range reflect.VisibleFields(t) {
 		if !sf.IsExported() || isFlattened(sf) {

@@ -326,6 +326,9 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 
 func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 	args := e.Args
+	if f := b.lookup(e).function; f != nil && f.Signature != nil {
+		b.wantParams(f.Signature.Params, args)
+	}
 	if !slices.ContainsFunc(args, b.isOpen) || alike(e) != nil {
 		return
 	}

@@ -170,6 +170,8 @@ func (b *binder) copyIn(st *syntax.CopyStream) (*changedRows, error) {
 			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
 		} else if st.Types != nil {
 			values[of[i]], err = b.assignable(values[of[i]], of[i], b.Change.At)
+		} else if slices.Contains(st.LocalTimes, i) {
+			values[of[i]] = b.inZone(values[of[i]], b.Target.Type(of[i]))
 		} else {
 			values[of[i]] = b.withoutPadding(values[of[i]], of[i])
 		}

@@ -33,6 +33,9 @@ func (b *binder) userCall(f *function.Func, tok int, args []plan.Expr) (plan.Exp
 func (b *binder) userArgs(given []plan.Expr, params []collate.Type) (args []plan.Expr, kinds collate.Kinds) {
 	for i, x := range given {
 		x = b.argAs(x, params[i])
+		if typed, err := b.literalAs(x, params[i].Storage); err == nil { // else the function refuses it
+			x = typed
+		}
 		k := plan.TypeOf(x).Kind
 		wantsDigits := x.Type() == column.Int && params[i].Of == column.LongDigits // a sum may pass 64 bits
 		if wantsDigits || k.IsWide() && params[i].Storage != column.Float {
@@ -42,6 +45,13 @@ func (b *binder) userArgs(given []plan.Expr, params []collate.Type) (args []plan
 		kinds.Set(i, k)
 	}
 	return args, kinds
+}
+
+// wantParams gives the open arguments of a Go function the types of its parameters.
+func (b *binder) wantParams(params []collate.Type, args []ast.Expr) {
+	for i := range min(len(params), len(args)) {
+		b.want(params[i], args[i])
+	}
 }
 
 // userTable returns the user-defined table function that e calls, or nil.
@@ -65,6 +75,7 @@ func (b *binder) userTableCall(f *function.Table, call *ast.Call, outer *scope) 
 	if err := b.wantArgs(call.Lo, len(f.Params), len(f.Params), call.Args, f.Usage); err != nil {
 		return nil, err
 	}
+	b.wantParams(f.Params, call.Args)
 	args, err := b.exprs(call.Args, &scope{outer: outer, clause: inFrom})
 	if err != nil {
 		return nil, err

@@ -21,9 +21,25 @@ type Destination interface {
 	// AppendTarget describes a table. A transaction does not come to depend on its rows.
 	AppendTarget(ctx context.Context, table string) (AppendTarget, error)
 	// Append adds rows to some columns of a table, in one statement.
-	Append(ctx context.Context, table string, columns []column.Field, next NextRows) (*Result, error)
+	Append(ctx context.Context, into AppendColumns, next NextRows) (*Result, error)
 	// TempSpace returns the space for rows that wait.
 	TempSpace() *tempfile.Space
+}
+
+// AppendColumns are the columns that an appender fills.
+type AppendColumns struct {
+	Table      string
+	Columns    []column.Field
+	LocalTimes []int // see syntax.CopyStream
+}
+
+// Types returns the storage types of the columns.
+func (a AppendColumns) Types() []column.Type {
+	types := make([]column.Type, len(a.Columns))
+	for i, c := range a.Columns {
+		types[i] = c.Type
+	}
+	return types
 }
 
 // NextRows returns rows in the storage types of their columns, or io.EOF. They are valid until the
@@ -86,9 +102,9 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 }
 
 // Append implements Destination.
-func (s *Session) Append(ctx context.Context, table string, columns []column.Field, next NextRows) (*Result, error) {
+func (s *Session) Append(ctx context.Context, into AppendColumns, next NextRows) (*Result, error) {
 	ctx, s = s.Detach(ctx)
-	st, text, err := s.ParseAppend(table, columns, next)
+	st, text, err := s.ParseAppend(into, next)
 	if err != nil {
 		return nil, err
 	}
@@ -96,16 +112,17 @@ func (s *Session) Append(ctx context.Context, table string, columns []column.Fie
 }
 
 // ParseAppend returns the statement that Append runs, and its text.
-func (s *Session) ParseAppend(table string, columns []column.Field, next NextRows) (*Ingest, string, error) {
-	text := CopyFromText(table, columns)
+func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, string, error) {
+	text := CopyFromText(into.Table, into.Columns)
 	parsed, err := s.Settings().Dialect.ParseCopy(text, nil)
 	if err != nil {
 		return nil, "", err
 	}
-	parsed.Into.Verb = "appended"
+	parsed.Into.Verb, parsed.LocalTimes = "appended", into.LocalTimes
+	parsed.Into.Table.Pos = -1 // the user has not written the text
 	open := func(ctx context.Context, now collate.Schema) (func() (*vector.Batch, error), error) {
-		if !slices.Equal(now.Columns, columns) {
-			return nil, fmt.Errorf("the columns of %s have changed since the appender was made", table)
+		if !slices.Equal(now.Columns, into.Columns) {
+			return nil, fmt.Errorf("the columns of %s have changed since the appender was made", into.Table)
 		}
 		return func() (*vector.Batch, error) { return next(ctx) }, nil
 	}

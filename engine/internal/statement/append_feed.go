@@ -5,7 +5,6 @@ import (
 	"io"
 	"sync"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -26,16 +25,12 @@ const FeedDepth = 8
 
 // NewFeed returns a Feed for some columns of a table. If its statement would block others, it
 // spools the rows, and runs only during Commit.
-func NewFeed(ctx context.Context, to Destination, table string, columns []column.Field, blocks bool) Feed {
-	run := func(next NextRows) (*Result, error) { return to.Append(ctx, table, columns, next) }
+func NewFeed(ctx context.Context, to Destination, into AppendColumns, blocks bool) Feed {
+	run := func(next NextRows) (*Result, error) { return to.Append(ctx, into, next) }
 	if !blocks {
 		return &streamingFeed{run: run, batches: make(chan *vector.Batch, FeedDepth-1), ended: make(chan struct{})}
 	}
-	f := &spoolingFeed{run: run, Queue: spool.Queue{Space: to.TempSpace()}}
-	for _, c := range columns {
-		f.Types = append(f.Types, c.Type)
-	}
-	return f
+	return &spoolingFeed{run: run, Queue: spool.Queue{Space: to.TempSpace(), Types: into.Types()}}
 }
 
 type spoolingFeed struct {

@@ -21,6 +21,9 @@ type CopyStream struct {
 	// Types is nil, or has the types of these columns. Without it they have the storage types of the
 	// table, whose writer gives them their meaning. collate.Unknown has only NULLs.
 	Types []collate.Type
+	// LocalTimes has the indexes of those columns without Types whose texts are times in the zone of
+	// the session, unless they have an offset.
+	LocalTimes []int
 
 	CSV, Binary              bool // otherwise the format is text
 	Delimiter, Quote, Escape byte
