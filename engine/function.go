@@ -3,12 +3,10 @@ package engine
 import (
 	"fmt"
 	"math"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -51,11 +49,11 @@ func nativeSlice[T Native](v *vector.Vec) []T {
 // stays NULL, without a call. Several goroutines call f, which must be deterministic: it may be
 // called once for equal values. A panic in f ends the statement with an error. In a cluster the
 // rows are sent to the coordinator; RegisterFunc1 lets a function run where the rows are.
-func Func1[A, R Native](f func(A) R, x Expr) Expr { return unnamedCall(kernel1("a Go function", f), x) }
+func Func1[A, R Native](f func(A) R, x Expr) Expr { return unnamedCall(unaryFunc("", f), x) }
 
 // Func2 is Func1 for a function of two arguments.
 func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
-	return unnamedCall(kernel2("a Go function", f), x, y)
+	return unnamedCall(binaryFunc("", f), x, y)
 }
 
 // RegisterFunc1 registers f under name, for SQL, for Call, and through the function it returns:
@@ -66,73 +64,40 @@ func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
 //
 // It works as Func1 does, but in a cluster it runs on the nodes that have the rows. They must run
 // the same program, or the statement fails. Call RegisterFunc1 when the program starts. It panics
-// if the name is taken or is not an identifier.
+// if the name is taken or is not an identifier. RegisterFunc takes other types, NULLs and errors.
 func RegisterFunc1[A, R Native](name string, f func(A) R) func(x Expr) Expr {
-	fn := register(name, []column.Type{nativeType[A]()}, kernel1("function "+name, f))
+	fn := mustRegister(unaryFunc(name, f))
 	return func(x Expr) Expr { return Call(fn.Name, x) }
 }
 
 // RegisterFunc2 is RegisterFunc1 for a function of two arguments.
 func RegisterFunc2[A, B, R Native](name string, f func(A, B) R) func(x, y Expr) Expr {
-	fn := register(name, []column.Type{nativeType[A](), nativeType[B]()}, kernel2("function "+name, f))
+	fn := mustRegister(binaryFunc(name, f))
 	return func(x, y Expr) Expr { return Call(fn.Name, x, y) }
 }
 
-// register makes a function known to the program.
-func register(name string, args []column.Type, overloads []function.Overload) *function.Func {
-	var types []string
-	for _, t := range args {
-		types = append(types, t.String())
-	}
-	usage := name + "(" + strings.Join(types, ", ") + ")"
-	fn := &function.Func{Name: name, Class: function.User, Usage: usage, Doc: "a function of the program, " + overloads[0].Result.String(), Overloads: overloads}
-	err := sql.FreeName(name)
-	if err == nil {
-		err = function.Register(fn)
-	}
-	if err != nil {
-		panic("engine: register a function: " + err.Error())
-	}
-	return fn
-}
-
-func kernel1[A, R Native](in string, f func(A) R) []function.Overload {
-	return kernel[R](in, []column.Type{nativeType[A]()}, func(args []*vector.Vec, out *vector.Vec) error {
-		a, r := nativeSlice[A](args[0].Owned()), nativeSlice[R](out)
-		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
-			for i, v := range a[lo:hi] {
-				if i += lo; out.Null == nil || !out.Null[i] {
-					r[i] = f(v)
-				}
-			}
-			return nil
-		})
-	})
-}
-
-func kernel2[A, B, R Native](in string, f func(A, B) R) []function.Overload {
-	return kernel[R](in, []column.Type{nativeType[A](), nativeType[B]()}, func(args []*vector.Vec, out *vector.Vec) error {
-		a, b, r := nativeSlice[A](args[0].Owned()), nativeSlice[B](args[1].Owned()), nativeSlice[R](out)
-		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
-			for i, v := range a[lo:hi] {
-				if i += lo; out.Null == nil || !out.Null[i] {
-					r[i] = f(v, b[i])
-				}
-			}
-			return nil
-		})
-	})
-}
-
-// kernel returns the overload that runs the user's function over vectors.
-func kernel[R Native](in string, args []column.Type, run func(args []*vector.Vec, out *vector.Vec) error) []function.Overload {
-	return []function.Overload{{Args: args, Result: nativeType[R](), Eval: func(args []*vector.Vec, out *vector.Vec) (err error) {
-		defer function.Recover(&err, in, vector.Place{})
-		if err := run(args, out); err != nil {
-			return err
+// unaryFunc returns f as a function of SQL. name is "" if it is not registered.
+func unaryFunc[A, R Native](name string, f func(A) R) *function.Func {
+	return newScalarFunc(name, func(args []A, results []R) error {
+		for i, x := range args {
+			results[i] = f(x)
 		}
-		return checkReturned(in, out)
-	}}}
+		return nil
+	}).ofDeclaredTypes()
+}
+
+// binaryFunc is unaryFunc for two arguments.
+func binaryFunc[A, B, R Native](name string, f func(A, B) R) *function.Func {
+	type pair struct {
+		X A
+		Y B
+	}
+	return newScalarFunc(name, func(args []pair, results []R) error {
+		for i, p := range args {
+			results[i] = f(p.X, p.Y)
+		}
+		return nil
+	}).ofDeclaredTypes()
 }
 
 // checkReturned returns an error if the user's code has made a value that no table can hold.
@@ -155,7 +120,7 @@ func checkReturned(in string, made *vector.Vec) error {
 }
 
 // unnamedCall is a call of a function that is not registered.
-func unnamedCall(overloads []function.Overload, args ...Expr) Expr {
-	f := &function.Func{Name: "func", Class: function.Closure, Usage: "func", Overloads: overloads}
+func unnamedCall(f *function.Func, args ...Expr) Expr {
+	f.Name, f.Class, f.Usage = "func", function.Closure, "func"
 	return Expr{frame.GoCall(f, unwrap(args)...)}
 }

@@ -62,7 +62,11 @@ func newScalarFunc[A, R any](name string, apply func([]A, []R) error) *scalarFun
 	checkRegistration(name, err)
 	result, err := govalue.TypeOf(reflect.TypeFor[R]())
 	checkRegistration(name, err)
-	return &scalarFunc[A, R]{name, "function " + name, params, result, apply}
+	title := "function " + name
+	if name == "" {
+		title = "a Go function"
+	}
+	return &scalarFunc[A, R]{name, title, params, result, apply}
 }
 
 // ofDeclaredTypes returns f for arguments that the binder converts to the types of A.

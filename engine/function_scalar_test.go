@@ -89,6 +89,10 @@ func TestScalarFunctionsInGo(t *testing.T) {
 				t.Errorf("%s: got %v, want %s", call, err, want)
 			}
 		}
+		frame := FromTable(db, "t").Filter(Col("i").Eq(8)).Select(goHalf(Col("i")))
+		if got := rowsOf(t, frame); got != "[4]\n" {
+			t.Errorf("a DataFrame gives %s", got)
+		}
 		later := RowsOf(t, db, "SELECT go_later(?, ?)", time.Unix(0, 0), time.Hour)[0][0]
 		if later.Str != "1970-01-01 01:00:00" {
 			t.Errorf("with parameters, the result is %v", later)
@@ -117,7 +121,7 @@ func TestFunctionsThatSQLCannotCallAreNotRegistered(t *testing.T) {
 			}, int]("go_bad", nil)
 		},
 		"a func() has no SQL type": func() { RegisterFunc[int, func()]("go_bad", nil) },
-		"column C":                 func() { RegisterTableFunc[int, struct{ C chan int }]("go_bad", nil) },
+		"field C":                  func() { RegisterTableFunc[int, struct{ C chan int }]("go_bad", nil) },
 		"is a function of SQL":     func() { RegisterTableFunc[int, int]("read_csv", nil) },
 		"registered already":       func() { RegisterTableFunc[int, int]("GO_UP_TO", nil) },
 	} {

@@ -45,25 +45,16 @@ type tableFunc[A, T any] struct {
 	columns collate.Schema
 }
 
-func (t *tableFunc[A, T]) findColumns() error {
+func (t *tableFunc[A, T]) findColumns() (err error) {
 	row := reflect.TypeFor[T]()
-	all := []govalue.Field{govalue.Whole(row)}
 	if hasColumns(row) {
-		all = govalue.Fields(row)
+		t.fields, t.columns, err = structColumns(row)
+		return err
 	}
-	for _, f := range all {
-		if f.Hidden {
-			continue
-		}
-		name := cmp.Or(f.Name, t.name)
-		sqlType, err := govalue.TypeOf(f.Type)
-		if err != nil {
-			return fmt.Errorf("column %s: %w", name, err)
-		}
-		t.fields = append(t.fields, f)
-		t.columns.Add(name, sqlType)
-	}
-	return checkColumns(t.columns.Columns)
+	sqlType, err := govalue.TypeOf(row)
+	t.fields = []govalue.Field{govalue.Whole(row)}
+	t.columns.Add(t.name, sqlType)
+	return err
 }
 
 // rows is function.Table.Rows.
