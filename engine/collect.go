@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
@@ -8,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -20,18 +22,41 @@ import (
 // must have a field. Any other T takes the only column, as Scan does, and so does a struct if that
 // is one, too.
 func Collect[T any](rows *Rows, err error) ([]T, error) {
-	var parts [][]T // one slice that grew would be copied many times
-	err = decodeRows(rows, err, func(n int) []T { return make([]T, n) }, func(part []T) bool {
-		parts = append(parts, part)
-		return true
-	})
-	switch {
-	case err != nil:
+	if err != nil || rows == nil {
 		return nil, err
-	case len(parts) == 1:
-		return parts[0], nil
 	}
-	return slices.Concat(parts...), nil
+	defer rows.Close()
+	defer rows.inside().Hold()()
+	d, err := newRowDecoder(rows, reflect.TypeFor[T]())
+	if err != nil || !rows.nextBatch() {
+		return nil, cmp.Or(err, rows.Err())
+	}
+	all := make([]T, rows.batch.Len()) // most errors show in the first rows
+	if _, err := d.decode(govalue.SliceOf(all), rows.batch); err != nil {
+		return nil, err
+	}
+	// The others wait as columns until their number is known. A slice that grew would be copied,
+	// and scanned by the garbage collector, many times.
+	batches, n := rows.remainingBatches()
+	if n > 0 {
+		all = append(make([]T, 0, len(all)+n), all...)
+	}
+	for i, b := range batches {
+		start := len(all)
+		all, batches[i] = all[:start+b.Len()], nil
+		if _, err := d.decode(govalue.SliceOf(all[start:]), b); err != nil {
+			return nil, err
+		}
+	}
+	return all, rows.Err()
+}
+
+// remainingBatches reads r to its end, and also returns the number of rows.
+func (r *Rows) remainingBatches() (batches []*vector.Batch, rows int) {
+	for r.nextBatch() {
+		batches, rows = append(batches, r.batch), rows+r.batch.Len()
+	}
+	return batches, rows
 }
 
 // Stream is Collect for a loop, and needs the same memory for any number of rows:
@@ -42,20 +67,9 @@ func Collect[T any](rows *Rows, err error) ([]T, error) {
 // the loop closes the result, also after a break, so range over the sequence exactly once.
 func Stream[T any](rows *Rows, err error) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		var buffer []T
-		reuse := func(n int) []T {
-			buffer = slices.Grow(buffer[:0], n)[:n]
-			clear(buffer)
-			return buffer
+		if err == nil && rows != nil {
+			err = streamRows(rows, yield)
 		}
-		err := decodeRows(rows, err, reuse, func(part []T) bool {
-			for i := range part {
-				if !yield(part[i], nil) {
-					return false
-				}
-			}
-			return true
-		})
 		if err != nil {
 			var zero T
 			yield(zero, err)
@@ -63,54 +77,65 @@ func Stream[T any](rows *Rows, err error) iter.Seq2[T, error] {
 	}
 }
 
-// decodeRows passes the remaining rows to take, a batch at a time, in the zero values that buffer
-// returns. It closes rows, and returns nil if take returns false.
-func decodeRows[T any](rows *Rows, err error, buffer func(n int) []T, take func([]T) bool) error {
-	if err != nil || rows == nil {
-		return err
-	}
+// streamRows yields the rows before the first error. It returns nil if yield returns false.
+func streamRows[T any](rows *Rows, yield func(T, error) bool) error {
 	defer rows.Close()
-	decoders, err := govalue.RowDecoders(reflect.TypeFor[T](), rows.inside().Schema)
-	if errors.Is(err, govalue.ErrOneColumn) {
-		if !rows.More() {
-			return rows.Close()
-		}
-		err = fmt.Errorf("1 destinations for %d columns", len(rows.Columns()))
-	}
-	if err != nil {
-		return asError(fmt.Errorf("collect rows: %w", err))
-	}
-	for i, d := range decoders {
-		d.Narrow = rows.narrowIn(i)
-	}
-	for done := 0; rows.nextBatch(); {
-		part := buffer(rows.batch.Len())
-		n, err := rows.decode(decoders, govalue.SliceOf(part))
-		if !take(part[:n]) {
-			return nil
-		}
-		done += n
-		if err != nil {
-			return asError(fmt.Errorf("collect row %d: %w", done+1, err))
+	d, err := newRowDecoder(rows, reflect.TypeFor[T]())
+	var buffer []T
+	for err == nil && rows.nextBatch() {
+		n := rows.batch.Len()
+		buffer = slices.Grow(buffer[:0], n)[:n]
+		clear(buffer)
+		n, err = d.decode(govalue.SliceOf(buffer), rows.batch)
+		for i := range buffer[:n] {
+			if !yield(buffer[i], nil) {
+				return nil
+			}
 		}
 	}
-	return rows.Close()
+	return cmp.Or(err, rows.Err())
 }
 
-// decode converts the current batch. It returns the number of rows before the first error.
-func (r *Rows) decode(decoders []*govalue.Decoder, to govalue.Slice) (n int, first error) {
-	n = r.batch.Len()
+// rowDecoder converts the batches of a result to Go values.
+type rowDecoder struct {
+	rows    *Rows
+	columns []*govalue.Decoder
+	done    int // rows
+}
+
+func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
+	columns, err := govalue.RowDecoders(t, rows.inside().Schema)
+	if errors.Is(err, govalue.ErrOneColumn) && !rows.More() {
+		err = nil // any type serves a statement without rows
+	}
+	if err != nil {
+		return nil, asError(fmt.Errorf("collect rows: %w", err))
+	}
+	for i, d := range columns {
+		d.Narrow = rows.narrowIn(i)
+	}
+	return &rowDecoder{rows: rows, columns: columns}, nil
+}
+
+// decode sets zero values to the rows of b. It returns the number of those before the first error.
+func (d *rowDecoder) decode(to govalue.Slice, b *vector.Batch) (int, error) {
+	var first error
+	n := b.Len()
 	fault := task.Read(func() error {
-		for i, d := range decoders {
-			if err, ok := errors.AsType[*govalue.Error](d.Decode(to, r.batch.Native(i))); ok && err.Row < n {
+		for i, c := range d.columns {
+			if err, ok := errors.AsType[*govalue.Error](c.Decode(to, b.Native(i))); ok && err.Row < n {
 				n, first = err.Row, err
 			}
 		}
 		return nil
 	})
 	if fault != nil {
-		r.fail(fault)
-		return 0, fault
+		d.rows.fail(fault)
+		n, first = 0, fault
 	}
-	return n, first
+	d.done += n
+	if first != nil {
+		return n, asError(fmt.Errorf("collect row %d: %w", d.done+1, first))
+	}
+	return n, nil
 }

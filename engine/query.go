@@ -15,8 +15,8 @@ import (
 // rows are read, so Close them. A statement without rows has done its work when Query returns; see
 // Rows.Message.
 //
-// args are bound to each ? in the statement, in order, or of $1, $2 and so on: nil, a bool, a
-// number, a string, a Value, or a pointer to one of these; a slice or a *Set for IN ?. Arguments
+// args are bound to each ? in the statement, in order, or of $1, $2 and so on: nil, a Value or
+// any Go value that docs/go-values.md lists; a slice or a *Set for IN ?. Arguments
 // made with database/sql's Named are bound to :name. A parameter can also be the name of a file:
 // LOAD ? INTO t, SELECT * FROM ?.
 func (e *Engine) Query(ctx context.Context, text string, args ...any) (*Rows, error) {

@@ -48,13 +48,26 @@ func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, 
 	if err := rows.Close(); err != nil {
 		return nil, err
 	}
-	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), statement.Inside.Result(rows).Kinds)
+	// Only the stored kinds tell which columns take digits. An older node does not send them, and
+	// any other error comes again with the rows.
+	kinds := statement.Inside.Result(rows).Kinds
+	stored, err := nodeDestination{c}.AppendTarget(ctx, name)
+	if err == nil && slices.Equal(stored.Seen().Columns, rows.Columns()) {
+		kinds = stored.Kinds
+	}
+	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), kinds)
 }
 
 func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column, kinds collate.Kinds) (*engine.TableWriter, error) {
 	w, err := statement.Inside.Writer(ctx, string(t.Name), columns, func(columns []column.Field) (load.Sink, error) {
 		if c.conn == nil {
 			return nil, errNoClient
+		}
+		columns = slices.Clone(columns)
+		for i := range columns {
+			if kinds.At(i).StoresDigits() {
+				columns[i].Type = column.String
+			}
 		}
 		s := &tableSender{client: c, kinds: kinds}
 		t.Columns = newColumns(columns)
@@ -76,6 +89,7 @@ type tableSender struct {
 	client   *Client
 	kinds    collate.Kinds
 	warnings []string
+	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
 	builders []*column.Builder // of the buffered rows
 }
@@ -93,6 +107,9 @@ func (s *tableSender) Kinds() collate.Kinds { return s.kinds }
 func (s *tableSender) Row(ctx context.Context, row []column.Value) error {
 	for i, b := range s.builders {
 		b.Append(row[i])
+		if row[i].Type == column.Float && row[i].Str != "" {
+			s.rounded = row[i].Str
+		}
 	}
 	return s.added(ctx)
 }
@@ -152,7 +169,12 @@ func (s *tableSender) finish(ctx context.Context) error {
 }
 
 // Warnings implements load.Sink.
-func (s *tableSender) Warnings() []string { return s.warnings }
+func (s *tableSender) Warnings() []string {
+	if s.rounded == "" {
+		return s.warnings
+	}
+	return append(slices.Clip(s.warnings), "decimals were rounded to the nearest double, such as "+s.rounded)
+}
 
 // Commit implements load.Sink.
 func (s *tableSender) Commit(ctx context.Context) error {
@@ -252,7 +274,7 @@ func (s *service) writer(ctx context.Context, t newTable, fields []column.Field)
 		return s.Core.Loader.NewWriter(ctx, string(t.Name), "", fields)
 	}
 	w, err := s.Core.Loader.Append(ctx, string(t.Name))
-	if err == nil && !slices.Equal(w.Seen(), fields) { // the table was replaced meanwhile
+	if err == nil && !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // it was replaced
 		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
 	}
 	return w, err

@@ -293,6 +293,8 @@ func appendTimeAs(dst []byte, s string, from collate.Kind, to column.TextKind) (
 	case to == column.Time:
 		_, clock, ok := strings.Cut(string(times.Computed.Append(nil, t)), " ")
 		return append(dst, clock...), ok
+	case from.IsAnyJSON() && t.Nano%1000 != 0: // a table keeps them, as it does outside nested values
+		return times.Full.Append(dst, t), true
 	}
 	return times.Computed.Append(dst, t), true
 }

@@ -14,7 +14,7 @@ type Argument struct {
 	Value column.Value
 	List  []column.Value // of a slice, which IN takes as several values; nil for all else
 	Kind  collate.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
-	Datum *Datum         // nil if the other fields say all
+	Datum *Datum         // nil if the other fields say all; it does not repeat the bytes in Value
 }
 
 // ArgumentOf copies x.
@@ -36,10 +36,12 @@ func ArgumentOf(x any) (Argument, error) {
 		return Argument{}, err
 	}
 	var a Argument
-	if !d.isSimple() {
+	a.Value, a.Kind, err = d.natural()
+	if d.isBytes() {
+		a.Datum, d.value.Str = d, ""
+	} else if !d.isSimple() {
 		a.Datum = d
 	}
-	a.Value, a.Kind, err = d.natural()
 	return a, err
 }
 
@@ -68,6 +70,8 @@ func listArgument(elem *goType, slice reflect.Value) (Argument, error) {
 	return a, nil
 }
 
+func (d *Datum) isBytes() bool { return d.form == bytesForm || d.form == jsonForm }
+
 // isSimple reports whether simpleDatum makes d again from its natural value, as far as any type
 // can tell.
 func (d *Datum) isSimple() bool {
@@ -95,6 +99,11 @@ func (d *Datum) as(to *collate.Tree) (column.Value, collate.Kind, error) {
 }
 
 func (a Argument) datum() *Datum {
+	if a.Datum != nil && a.Datum.isBytes() {
+		d := *a.Datum
+		d.value.Str = a.Value.Str
+		return &d
+	}
 	if a.Datum != nil {
 		return a.Datum
 	}
@@ -121,6 +130,11 @@ func (a Argument) Element(i int) Argument {
 	return e
 }
 
+// IsBytes reports whether a is a slice or array of bytes.
+func (a Argument) IsBytes() bool {
+	return a.Datum != nil && (a.Datum.isBytes() || a.Datum.form == uuidForm)
+}
+
 // IsDuration reports whether a is a time.Duration.
 func (a Argument) IsDuration() bool {
 	return a.Kind.Of == column.Interval && a.Value.Type == column.Int
@@ -137,7 +151,11 @@ func (a Argument) As(t collate.Type) (_ column.Value, _ collate.Kind, ok bool) {
 	if !adapts {
 		return column.Value{}, collate.Kind{}, false
 	}
-	v, k, err := a.datum().as(treeOf(t))
+	to := treeOf(t)
+	v, k, err := a.datum().as(to)
+	if hasShape(to) && t.HasTimes() && collate.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
+		k = t.Kind.Base()
+	}
 	differs := v != a.Value || k.IsNested() && k != a.Kind
 	return v, k, err == nil && differs
 }

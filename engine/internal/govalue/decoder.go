@@ -77,7 +77,7 @@ func RowDecoders(t reflect.Type, s collate.Schema) ([]*Decoder, error) {
 	for i, at := range found {
 		switch {
 		case !g.isRow():
-			return nil, ErrOneColumn
+			return nil, fmt.Errorf("1 destinations for %d columns: a %s %w", len(names), t, ErrOneColumn)
 		case at < 0:
 			return nil, fmt.Errorf("%s has no field for column %s", t, names[i])
 		}
@@ -87,7 +87,7 @@ func RowDecoders(t reflect.Type, s collate.Schema) ([]*Decoder, error) {
 }
 
 // ErrOneColumn is the error of RowDecoders for several columns and a type that takes only one.
-var ErrOneColumn = errors.New("the type takes one column")
+var ErrOneColumn = errors.New("takes one column")
 
 // isRow reports whether the fields of g can take columns.
 func (g *goType) isRow() bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -38,6 +39,10 @@ func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind,
 		v = w.spelled(collate.AppendUUID(w.scratch[:0], []byte(v.Str)))
 	case f == jsonForm && isJSON(to) && v.Str == "":
 		v = column.Null(column.String)
+	case f == jsonForm && w.typed && to.IsAnyJSON():
+		if jsontext.Valid(v.Str) {
+			return v, collate.AnyJSON.Kind, nil
+		}
 	}
 	return v, collate.Kind{}, nil
 }

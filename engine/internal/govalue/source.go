@@ -24,6 +24,7 @@ type Source struct {
 	tree    *collate.Tree
 	last    *goType // of the last destination of Scan
 	matches matchCache
+	texts   block
 	part    *vector.Vec // holds one part of a nested value
 }
 
@@ -83,8 +84,8 @@ func (s *Source) assignRow(g *goType, d reflect.Value, v *vector.Vec, row int) (
 	}
 	if v.Times == nil {
 		x := v.Value(row)
-		if g.keepsText() {
-			x.Str = strings.Clone(x.Str)
+		if x.Type == column.String && g.keepsText() {
+			x.Str = view(s.texts.copyRow(v, row, v.Len()))
 		}
 		return s.assign(g, d, x, s.tree)
 	}

@@ -112,18 +112,33 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 	} else if values[0], err = b.valueOf(l); err != nil {
 		return err
 	}
-	arg := b.params[l.Lo].Argument()
+	arg := b.params[l.Lo]
 	for i, v := range values {
 		c := plan.Const{Value: v}
 		if v.Type == column.String {
 			c.Kind = b.kindOf(l)
 		}
-		if converted, k, ok := arg.Element(i).As(to.left); ok {
-			c = plan.Const{Value: converted, Kind: k}
+		if l.Kind == ast.Param {
+			convertInList(&c, arg, i, to.left)
 		}
 		to.consts, to.toks = append(to.consts, c), append(to.toks, l.Lo)
 	}
 	return nil
+}
+
+// convertInList converts c, value i of a parameter, for the left side of IN. A list may be long, so
+// its constants are not in fromArgs, and later count as literals.
+func convertInList(c *plan.Const, a syntax.Arg, i int, left collate.Type) {
+	if v, k, ok := a.Argument().Element(i).As(left); ok {
+		*c = plan.Const{Value: v, Kind: k}
+	}
+	switch {
+	case c.Value.Type != column.String:
+	case left.Sub == collate.Blob: // it has no escapes
+		c.Kind = blobType.Kind
+	case left.IsInstant() && isGoTime(a):
+		c.Kind = collate.Instant
+	}
 }
 
 // row sets values to a row of constants, which opens at token i, for the given columns.

@@ -91,6 +91,9 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	if key.Type() == column.String {
 		b.want(kindType(column.Interval), bound.X)
 	}
+	if isTimeOrLength(key) {
+		bound.X = b.asInterval(bound.X)
+	}
 	b.want(plan.TypeOf(key), bound.X)
 	by, err := b.expr(bound.X, sc)
 	_, interval := bound.X.(*ast.Interval)

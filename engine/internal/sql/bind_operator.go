@@ -39,12 +39,13 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return b.shiftDate(shifts[name], e.Right, iv, opAfter(e.Left), sc)
 	}
 	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
+	if err == nil && name != "||" {
+		err = b.operandsBesideTimes(args, sc, e.Left, e.Right)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if name != "||" {
-		b.argsBesideTimes(args)
-	} else if isList(args[0]) && isList(args[1]) {
+	if isList(args[0]) && isList(args[1]) {
 		b.argsAlike(args)
 	}
 	l, r := args[0], args[1]

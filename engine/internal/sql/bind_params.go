@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -68,7 +69,11 @@ func (b *binder) argAs(x plan.Expr, t collate.Type) plan.Expr {
 
 // castArg is argAs for the operand of a cast, which no later place converts again.
 func (b *binder) castArg(x plan.Expr, t collate.Type) plan.Expr {
+	a, _ := b.openArg(x)
 	x = b.argAs(x, t)
+	if a.IsBytes() && t.Is(blobType) { // they have no escapes
+		return plan.WithKind(x, blobType.Kind)
+	}
 	if b.isOpenArg(x) {
 		b.settledArgs[x.(*plan.Const)] = true
 	}
@@ -110,7 +115,11 @@ func (b *binder) argsOfList(list, elem plan.Expr) (_, _ plan.Expr) {
 	switch {
 	case !isList(list):
 	case !b.isOpenArg(list):
-		elem = b.argAs(elem, plan.TypeOf(list).Elem())
+		t := plan.TypeOf(list).Elem()
+		elem = b.argAs(elem, t)
+		if t.Of == column.Decimal && b.isOpenArg(elem) {
+			elem = parsedDecimal(elem.(*plan.Const))
+		}
 	case !b.isOpenArg(elem):
 		list = b.argAs(list, collate.ListOf(plan.TypeOf(elem).WithoutLiteral()))
 	}
@@ -126,6 +135,47 @@ func (b *binder) argsBesideTimes(xs []plan.Expr) {
 	}
 }
 
+// asInterval returns e for a place that takes an interval. If e is a time.Duration, or a sum or
+// multiple of such, they become intervals. A quotient stays a number: it may convert nanoseconds.
+func (b *binder) asInterval(e ast.Expr) ast.Expr {
+	switch x := ast.Bare(e).(type) {
+	case *ast.Literal:
+		if b.params[x.Lo].Argument().IsDuration() {
+			c, _ := b.literal(x) // only a set fails
+			return &bound{x.Span, b.argAs(c, collate.Interval.Type())}
+		}
+	case *ast.Unary:
+		if operand := b.asInterval(x.X); operand != x.X {
+			with := *x
+			with.X = operand
+			return &with
+		}
+	case *ast.Binary:
+		with := *x
+		if x.Op == "*" || shifts[x.Op] != "" {
+			with.Left, with.Right = b.asInterval(x.Left), b.asInterval(x.Right)
+		}
+		if with.Left != x.Left || with.Right != x.Right {
+			return &with
+		}
+	}
+	return e
+}
+
+// operandsBesideTimes binds one of two operands xs again asInterval, if the other is a time.
+func (b *binder) operandsBesideTimes(xs []plan.Expr, sc *scope, written ...ast.Expr) (err error) {
+	for i, e := range written {
+		if xs[i].Type() == column.String || !isTimeOrLength(xs[1-i]) {
+			continue
+		}
+		if interval := b.asInterval(e); interval != e {
+			xs[i], err = b.expr(interval, sc)
+			break
+		}
+	}
+	return err
+}
+
 // selectedArgAs returns column i of n for a column of the type t. That is x, unless n selects a Go
 // value there which t takes in another form.
 func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) plan.Expr {
@@ -136,7 +186,7 @@ func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) 
 		if c, ok := n.Exprs[i].(*plan.Column); ok {
 			return b.selectedArgAs(x, n.Inputs()[0], c.Index, t)
 		}
-		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] {
+		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || b.isGoTime(arg) {
 			return arg
 		}
 	}

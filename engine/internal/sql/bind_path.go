@@ -156,6 +156,9 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 	}
 	x, key, tok := plan.AsJSON(xs[0]), xs[1], start(e.At)
 	t := plan.TypeOf(x)
+	if t.IsMap() {
+		key = b.argAs(key, t.KeyType())
+	}
 	c, constant := key.(*plan.Const)
 	switch {
 	case t.IsStruct() && constant && c.Value.Valid && c.Type() == column.String:

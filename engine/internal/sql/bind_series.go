@@ -97,6 +97,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		return nil, values, err
 	}
 	b.inferSeries(written, sc)
+	written = b.withIntervalStep(written, sc)
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
 	step, unit, err := b.step(written, sc)
 	if err != nil {
@@ -108,7 +109,6 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	if err != nil {
 		return nil, values, err
 	}
-	b.argsBesideTimes(args)
 	b.inOneZone(args)
 	ofInstants := slices.ContainsFunc(args, plan.IsInstant)
 	for i, x := range plan.InISO(args) {
@@ -146,4 +146,15 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		b.makeStepwise(args, values, call.Args[len(call.Args)-1], sc)
 	}
 	return args, values, nil
+}
+
+// withIntervalStep returns the arguments of a series of times with the step asInterval.
+func (b *binder) withIntervalStep(args []ast.Expr, sc *scope) []ast.Expr {
+	if len(args) < 3 || b.asInterval(args[2]) == args[2] {
+		return args
+	}
+	if t, _ := b.typeOf(sc, args[0]); t.Storage != column.String {
+		return args
+	}
+	return []ast.Expr{args[0], args[1], b.asInterval(args[2])}
 }

@@ -145,7 +145,7 @@ func (z sessionZone) partsInZone(x plan.Expr, to collate.Type) plan.Expr {
 func (b *binder) isGoTime(x plan.Expr) bool {
 	c, _ := x.(*plan.Const)
 	at, isArg := b.fromArgs[c]
-	return isArg && isGoTime(b.params[at])
+	return isArg && c.Kind.Of == column.Timestamp && isGoTime(b.params[at])
 }
 
 func isGoTime(a syntax.Arg) bool {
