@@ -27,8 +27,8 @@ type Rows struct {
 	batch  *vector.Batch
 	row    int // the current one of batch: -1 before the first, Len after the last
 
-	sources  []*govalue.Source // by column, as far as Scan has needed them
-	narrower *format.Converter // see narrow; nil before its first call
+	sources  *[]*govalue.Source // by column, as Scan needs them; a pointer keeps Rows comparable
+	narrower *format.Converter  // see narrow; nil before its first call
 }
 
 // NewRows returns rows that the program has made itself: for Write, and to test code that takes

@@ -62,13 +62,14 @@ func (r *Rows) scan(first int, dest ...any) (col int, err error) {
 // source returns the conversion of column i.
 func (r *Rows) source(i int) *govalue.Source {
 	if r.sources == nil {
-		r.sources = make([]*govalue.Source, len(r.Columns()))
+		r.sources = new(make([]*govalue.Source, len(r.Columns())))
 	}
-	if r.sources[i] == nil {
-		r.sources[i] = govalue.NewSource(r.inside().Type(i))
-		r.sources[i].Narrow = r.narrowIn(i)
+	sources := *r.sources
+	if sources[i] == nil {
+		sources[i] = govalue.NewSource(r.inside().Type(i))
+		sources[i].Narrow = r.narrowIn(i)
 	}
-	return r.sources[i]
+	return sources[i]
 }
 
 // narrowIn returns a function that reports that the program takes a number in column i as a float64

@@ -65,7 +65,9 @@ func listArgument(elem *goType, slice reflect.Value) (Argument, error) {
 		if a.Datum != nil {
 			a.Datum.parts[i] = d
 		}
-		a.Kind = a.Kind.With(k)
+		if k != a.Kind {
+			a.Kind = a.Kind.With(k)
+		}
 	}
 	return a, nil
 }
@@ -87,7 +89,10 @@ func simpleDatum(v column.Value, k collate.Kind) Datum {
 
 // natural returns d without a target.
 func (d *Datum) natural() (column.Value, collate.Kind, error) {
-	if d.form == durationForm {
+	switch d.form {
+	case plainForm:
+		return d.value, collate.Kind{}, nil
+	case durationForm:
 		return d.value, collate.Interval, nil
 	}
 	return d.as(noTarget)

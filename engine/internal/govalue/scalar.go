@@ -3,7 +3,6 @@ package govalue
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"time"
 
@@ -65,13 +64,10 @@ func (d *Datum) usesText(to *collate.Type) bool {
 	case to.IsZero() || isJSON(to):
 		return false
 	case d.isNested(), d.form == bytesForm: // plain text holds their JSON or bytes
-		return !to.IsOnly(column.String) || slices.Contains(textDomains, to.Domain)
+		return !to.IsOnly(column.String)
 	}
 	return to.Storage == column.String && !to.Of.IsNumber()
 }
-
-// textDomains are those that only certain texts are in.
-var textDomains = []collate.Domain{collate.Enum, collate.Inet, collate.Cidr}
 
 // timeValue returns a time in UTC. For a DATE, midnight is its day. For a TIME, a time without a
 // date, as time.Parse and drivers make it, is its time of day.

@@ -118,7 +118,7 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 		if v.Type == column.String {
 			c.Kind = b.kindOf(l)
 		}
-		if l.Kind == ast.Param {
+		if isOpen := arg.Go != nil || to.left.Storage == column.String; isOpen && l.Kind == ast.Param {
 			convertInList(&c, arg, i, to.left)
 		}
 		to.consts, to.toks = append(to.consts, c), append(to.toks, l.Lo)

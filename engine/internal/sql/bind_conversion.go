@@ -115,7 +115,7 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 
 // comparable is typeLiterals for the operands of a comparison. With readsTimes, also for times.
 func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error) {
-	b.argsAlike(xs)
+	b.argsCompared(xs)
 	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)

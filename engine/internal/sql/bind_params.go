@@ -80,14 +80,22 @@ func (b *binder) castArg(x plan.Expr, t collate.Type) plan.Expr {
 	return x
 }
 
-// argsAlike converts the Go values among xs, which need one type, for that of the others.
+// argsCompared converts the Go values among the operands of a comparison for the others.
+func (b *binder) argsCompared(xs []plan.Expr) { b.argsAsOthers(xs, b.isOpenArg) }
+
+// argsAlike is argsCompared for values whose common type is that of a result. A time.Time stays a
+// TIMESTAMP there, also at midnight.
 func (b *binder) argsAlike(xs []plan.Expr) {
+	b.argsAsOthers(xs, func(x plan.Expr) bool { return b.isOpenArg(x) && !b.isGoTime(x) })
+}
+
+func (b *binder) argsAsOthers(xs []plan.Expr, converts func(plan.Expr) bool) {
 	if len(b.fromArgs) == 0 {
 		return
 	}
 	at := slices.IndexFunc(xs, func(x plan.Expr) bool { return !b.isOpenArg(x) && !plan.IsAlwaysNull(x) })
 	for i := 0; at >= 0 && i < len(xs); i++ {
-		if b.isOpenArg(xs[i]) {
+		if converts(xs[i]) {
 			xs[i] = b.argAs(xs[i], plan.TypeOf(xs[at]))
 		}
 	}

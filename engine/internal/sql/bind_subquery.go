@@ -129,7 +129,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	}
 	if len(xs) == 1 && name == "=" && !not {
 		sides := []plan.Expr{xs[0], cols[0]}
-		b.argsAlike(sides)
+		b.argsCompared(sides)
 		b.stringsAsNumbers(sides)
 		b.inOneZone(sides)
 		t, _, ok := plan.Unify(sides...)

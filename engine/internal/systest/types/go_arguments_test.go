@@ -36,6 +36,7 @@ func TestArgumentsTakeTheFormOfTheirPlace(t *testing.T) {
 		{"(SELECT COUNT(*) FROM GENERATE_SERIES(TIMESTAMP '2024-01-01', TIMESTAMP '2024-01-02', ?)) = 25", time.Hour},
 		{"(SELECT COUNT(*) OVER (ORDER BY ts RANGE ? PRECEDING) FROM t) = 1", time.Hour},
 		{"d = ?", midnight},
+		{"CAST(COALESCE(?, d) AS TEXT) = '2024-04-30 22:00:00'", midnight},
 		{"d IN (?)", []time.Time{midnight}},
 		{"CAST(? AS DATE) = d", midnight},
 		{"HEX(CAST(? AS BLOB)) = 'FF5C'", []byte{255, '\\'}},
@@ -51,7 +52,8 @@ func TestArgumentsTakeTheFormOfTheirPlace(t *testing.T) {
 		}
 		for _, c := range cases {
 			var n int
-			if err := db.QueryRow(t.Context(), "SELECT COUNT(*) FROM t WHERE "+c.condition, c.arg).Scan(&n); n != 1 {
+			err := db.QueryRow(t.Context(), "SELECT COUNT(*) FROM t WHERE "+c.condition, c.arg).Scan(&n)
+			if n != 1 {
 				t.Errorf("%s: %s is not true for %v: error %v", mode.name, c.condition, c.arg, err)
 			}
 		}
