@@ -169,8 +169,16 @@ func (r reader) isNull(g *goType, v reflect.Value) bool {
 
 // readMarshaler sets d to both a value and its text, or to the one that it has.
 func (r reader) readMarshaler(d *Datum, g *goType, v reflect.Value, depth int) error {
+	hasValue := false
+	if g.class != otherClass {
+		err := r.readByClass(d, g, v, depth)
+		if errors.Is(err, errTooDeep) { // else each branch of a cyclic value would be followed
+			return err
+		}
+		hasValue = err == nil
+	}
 	text, err := callMarshalText(v)
-	if g.class != otherClass && r.readByClass(d, g, v, depth) == nil {
+	if hasValue {
 		d.text, d.hasText = text, err == nil
 		return nil
 	}

@@ -99,6 +99,10 @@ func TestCodersAllocateNothingForARow(t *testing.T) {
 	}
 }
 
+type fork struct{ Left, Right *fork }
+
+func (fork) MarshalText() ([]byte, error) { return nil, nil }
+
 type panicking struct{}
 
 func (panicking) Value() (driver.Value, error) { panic("broken") }
@@ -107,6 +111,8 @@ func TestErrorsOfEncodersNameFieldAndColumn(t *testing.T) {
 	type row struct{ Count any }
 	var itself any
 	itself = &itself
+	cycle := new(fork)
+	cycle.Left, cycle.Right = cycle, cycle
 	ints := collate.Type{Storage: column.Int}
 	record := collate.StructOf(collate.Member{Name: "a", Type: ints})
 	for _, c := range []struct {
@@ -122,6 +128,7 @@ func TestErrorsOfEncodersNameFieldAndColumn(t *testing.T) {
 		{struct{ A, B int }{}, record, "has no member for B"},
 		{[]json.RawMessage{[]byte("1,2")}, collate.AnyJSON, "is not JSON"},
 		{panicking{}, ints, "panic in the method Value"},
+		{cycle, ints, "nested more than 64 deep"},
 		{itself, ints, "nested more than 64 deep"},
 	} {
 		enc, _ := NewEncoder(Fields(reflect.TypeFor[row]())[0], "n", c.to, Options{})

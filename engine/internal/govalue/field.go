@@ -44,7 +44,8 @@ func (f Field) IsString() bool {
 
 func findFields(t reflect.Type) (fields []Field) {
 	for _, sf := range reflect.VisibleFields(t) {
-		if !sf.IsExported() || isFlattened(sf) {
+		isOwnTime := classOf(sf.Type) == timeClass && t.NumField() > 1 // else t only wraps a time
+		if !sf.IsExported() || isFlattened(sf) && !isOwnTime {
 			continue
 		}
 		db, json := tagName(sf, "db"), tagName(sf, "json")

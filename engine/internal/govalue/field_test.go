@@ -17,6 +17,7 @@ func TestFieldsMatchNames(t *testing.T) {
 		*inner
 		left `db:"-"`
 		sync.Mutex
+		time.Time
 		UnitPrice int
 		Tagged    int `db:"other_name,omitempty" json:"ignored"`
 		Name      int `json:"title"`
@@ -32,7 +33,7 @@ func TestFieldsMatchNames(t *testing.T) {
 		"tagged ignored skipped - out":    "? ? ? ? ?",
 		"name title":                      "Name Title",
 		"title subtitle":                  "Name Title",
-		"Ab AB":                           "Ab AB",
+		"Ab AB time":                      "Ab AB Time",
 	} {
 		var got []string
 		for _, at := range Match(fields, strings.Fields(names)) {

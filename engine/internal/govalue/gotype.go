@@ -16,7 +16,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// class says how the values of a Go type are converted, apart from their methods.
+// class says how the values of a Go type are converted, apart from their methods. database/sql
+// knows those from boolClass to anyClass, and those from listClass on are nested.
 type class uint8
 
 const (
