@@ -41,57 +41,41 @@ func FromSQL(q Querier, text string, args ...any) *DataFrame {
 }
 
 // FromStructs returns a row for each struct, or pointer to one. Each exported field is a column,
-// with the name in its tag db or json, or else its own. A nil pointer, slice or map is NULL. The
-// rows are not copied, and must not change while the DataFrame runs. A client cannot run it.
+// with the name in its tag db or json, or else its own. Any other T is one column, called value. A
+// nil pointer, slice or map is NULL. The rows are not copied, and must not change while the
+// DataFrame runs. A client cannot run it.
 func FromStructs[T any](q Querier, rows []T) *DataFrame {
 	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (plan.Table, error) {
-		fields, schema, err := structColumns(reflect.TypeFor[T]())
+		fields, schema, err := rowColumns(reflect.TypeFor[T](), "value")
 		scan := func(_ context.Context, emit func(*vector.Batch) error) error {
-			return encodeStructs(rows, fields, schema, emit)
+			if err := emitRows(rows, fields, schema, emit); err != nil {
+				return fmt.Errorf("FromStructs: %w", err)
+			}
+			return nil
 		}
 		return plan.NewGoTable("structs", schema, int64(len(rows)), scan), err
 	})}
 }
 
-// structColumns returns the fields of a struct that are columns, and these columns.
-func structColumns(t reflect.Type) (fields []govalue.Field, schema collate.Schema, err error) {
-	for _, f := range govalue.Fields(t) {
-		if f.Hidden {
-			continue
-		}
-		typ, err := govalue.TypeOf(f.Type)
+// emitRows passes rows to emit, a batch at a time.
+func emitRows[T any](rows []T, fields []govalue.Field, schema collate.Schema, emit func(*vector.Batch) error) error {
+	batcher, err := govalue.NewBatcher[T](fields, schema, 1)
+	if err != nil {
+		return err
+	}
+	for len(rows) > 0 {
+		n, err := batcher.Add(rows)
 		if err != nil {
-			return nil, schema, fmt.Errorf("field %s: %w", f.GoName, err)
-		}
-		fields = append(fields, f)
-		schema.Add(f.Name, typ)
-	}
-	if fields == nil {
-		return nil, schema, fmt.Errorf("%s is no struct with exported fields", t)
-	}
-	return fields, schema, nil
-}
-
-// encodeStructs passes rows to emit, a batch at a time.
-func encodeStructs[T any](
-	rows []T, fields []govalue.Field, schema collate.Schema, emit func(*vector.Batch) error,
-) (err error) {
-	encoders, vecs := make([]*govalue.Encoder, len(fields)), make([]*vector.Vec, len(fields))
-	for i, f := range fields {
-		vecs[i] = new(vector.Vec)
-		if encoders[i], err = govalue.NewEncoder(f, f.Name, schema.Type(i), govalue.Options{NilAsNull: true}); err != nil {
-			return fmt.Errorf("FromStructs: %w", err)
-		}
-	}
-	for some := range slices.Chunk(rows, vector.Size) {
-		for i, encoder := range encoders {
-			if err := encoder.Encode(vecs[i], govalue.SliceOf(some)); err != nil {
-				return fmt.Errorf("FromStructs: %w", err)
-			}
-		}
-		if err := emit(vector.NewBatch(len(some), slices.Clone(vecs))); err != nil {
 			return err
 		}
+		b, err := batcher.Take()
+		if err == nil {
+			err = emit(b)
+		}
+		if err != nil {
+			return err
+		}
+		rows = rows[n:]
 	}
 	return nil
 }

@@ -185,6 +185,7 @@ func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
 
 			"year INT; 2001":                  k.Join(structs, "k").SemiJoin(structs, "k").Select(Call("year", Col("At"))),
 			"count INT, sum INT; 5000, 25000": FromStructs(q, slices.Repeat([]*visit{&visits[1]}, 5000)).GroupBy().Agg(Count(), Sum(Col("k"))),
+			"value INT; 4; NULL":              FromStructs(q, []*int{new(4), nil}),
 			"count INT; 0":                    FromStructs(q, visits[:0]).GroupBy().Agg(Count()),
 			"n INT, d DATE, l INT[]":          FromArrow(q, schema),
 			"n INT, c1 STRING; 6, 'b'":        FromFile(q, file, "n").Filter(Col("n").Gt(5)),
@@ -251,8 +252,8 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 			`Rename: there is a column "k" already`:                   d.Rename("i", "k"),
 			"error: Explode:":                                         d.Explode("i"),
 			`Pivot: no column "x"`:                                    d.GroupBy().Pivot("x", Count()),
-			"FromStructs: int is no struct":                           FromStructs(q, []int{1}),
-			"FromStructs: field C":                                    FromStructs(q, []struct{ C chan int }{}),
+			"error: FromStructs:":                                     FromStructs(q, []struct{ hidden int }{{1}}),
+			"FromStructs: column C":                                   FromStructs(q, []struct{ C chan int }{}),
 			"FromArrow: the rows have no columns":                     FromArrow(q, nil),
 			"an empty DataFrame":                                      d.Union(FromTable(nil, "t")),
 		} {
@@ -273,7 +274,7 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 		wantFrameError(t, FromTable(q, "t"), "empty")
 	}
 	wantFrameError(t, FromFile(e, WriteFile(t, "x.sor", "<5>\n"), "a", "b"), "FromFile: 2 names for 1 column")
-	wantFrameError(t, FromStructs(e, []struct{ F float64 }{{math.NaN()}}), "field F")
+	wantFrameError(t, FromStructs(e, []struct{ F float64 }{{math.NaN()}}), "row 1: field F")
 	if _, err := FromFile(e, filepath.Join(t.TempDir(), "x.csv")).Collect(t.Context()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a missing file: %v", err)
 	}

@@ -46,15 +46,30 @@ type tableFunc[A, T any] struct {
 }
 
 func (t *tableFunc[A, T]) findColumns() (err error) {
-	row := reflect.TypeFor[T]()
-	if hasColumns(row) {
-		t.fields, t.columns, err = structColumns(row)
-		return err
-	}
-	sqlType, err := govalue.TypeOf(row)
-	t.fields = []govalue.Field{govalue.Whole(row)}
-	t.columns.Add(t.name, sqlType)
+	t.fields, t.columns, err = rowColumns(reflect.TypeFor[T](), t.name)
 	return err
+}
+
+// rowColumns returns the columns of rows of a Go type, and their fields. A type that is no struct
+// has one, with the name whole.
+func rowColumns(row reflect.Type, whole string) (fields []govalue.Field, columns collate.Schema, err error) {
+	all := []govalue.Field{govalue.Whole(row)}
+	if hasColumns(row) {
+		all = govalue.Fields(row)
+	}
+	for _, f := range all {
+		if f.Hidden {
+			continue
+		}
+		name := cmp.Or(f.Name, whole)
+		sqlType, err := govalue.TypeOf(f.Type)
+		if err != nil {
+			return nil, columns, fmt.Errorf("column %s: %w", name, err)
+		}
+		fields = append(fields, f)
+		columns.Add(name, sqlType)
+	}
+	return fields, columns, checkColumns(columns.Columns)
 }
 
 // rows is function.Table.Rows.
