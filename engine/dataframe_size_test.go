@@ -68,3 +68,36 @@ func TestTheWorkForAFrameIsLinearInItsSteps(t *testing.T) {
 		t.Errorf("%.0f allocations for 250 steps, and %.0f for 1,000", short, long)
 	}
 }
+
+func TestARepeatedFrameReusesOnlyAPlanThatIsStillRight(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 1})
+	runAll(t, e, "CREATE TABLE t AS FROM RANGE(3) r(i)", "CREATE MACRO f(x) AS x")
+	d, i, least, set := FromTable(e, "t"), Col("i"), new(1), SetOf(1)
+	sum := d.Join(d, "i").Filter(i.Ge(least)).GroupBy().Agg(Sum(Call("f", i)))
+	run := func() { must(Finish(d.Join(d, "i").Filter(i.Ge(least)).Collect(t.Context()))) }
+	if second, fourth := testing.AllocsPerRun(1, run), testing.AllocsPerRun(1, run); fourth > second*2/3 {
+		t.Errorf("%.0f allocations in the second run, and %.0f in the fourth", second, fourth)
+	}
+	thrice := func(d *DataFrame, want string) {
+		t.Helper()
+		for range 3 {
+			wantFrame(t, d, want)
+		}
+	}
+	*least = 2
+	thrice(sum, "sum INT; 2")
+	runAll(t, e, "INSERT INTO t VALUES (5)")
+	thrice(sum, "sum INT; 7")
+	runAll(t, e, "CREATE OR REPLACE MACRO f(x) AS -x")
+	thrice(sum, "sum INT; -7")
+	thrice(d.Filter(i.InSet(set)), "i INT; 1")
+	set.Add(5)
+	thrice(d.Filter(i.InSet(set)), "i INT; 1; 5")
+	for n, name := range []string{"", "column"} {
+		want := fmt.Sprint(" INT; ", n)
+		thrice(d.Limit(1).Select(i.As(name)), name+" INT; 0")
+		thrice(d.Filter(i.In([]int{n})), "i"+want)
+		thrice(d.Limit(1).Select(Func1(func(int64) int64 { return int64(n) }, i)), "func"+want)
+		thrice(FromStructs(e, []int{n}), "value"+want)
+	}
+}

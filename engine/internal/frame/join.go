@@ -35,7 +35,12 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, keys []string, conds 
 			w.fail(err)
 			return
 		}
-		w.project(items, left)
+		if len(keys) == 0 && min(width, len(right.names)) > 0 { // so a long chain has a short text
+			w.print("SELECT * FROM ", left)
+			w.columns = columnsCalled(namesOf(items))
+		} else {
+			w.project(items, left)
+		}
 		w.used = nil
 		w.print(" "+string(kind)+" JOIN ", right, " AS `right`"+idList(w.scope.ids[width:]), " ON ", logic("AND", on))
 		if err := w.checkSides(width); err != nil {

@@ -1,12 +1,15 @@
 package frame
 
 import (
+	"fmt"
 	"sort"
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -86,6 +89,31 @@ func (r *renderer) body(c *cte) {
 			r.text.WriteString(p.text)
 		}
 	}
+}
+
+// Key returns a text that is the same only for queries with the same text, names and values. It is
+// "" if it would have more than limit bytes, and if the query has a set, Go code or Go rows.
+func (q *Query) Key(limit int) string {
+	key := fmt.Appendf(codec.AppendText(nil, q.Text), "%q", q.Steps.Names)
+	for _, a := range q.Args {
+		if a.Code != nil {
+			if _, onlyChecks := a.Code.Value.(sql.Condition); !onlyChecks {
+				return ""
+			}
+		}
+		if a.Set != nil || len(key)+len(a.List)+len(a.Value.Str) > limit {
+			return ""
+		}
+		key = fmt.Appendf(key, ";%t %d %q %q %q", a.List != nil, a.Kind.Byte(), a.Kind.Arg().Str, a.Kind.Details(),
+			a.Go.Encode())
+		for _, v := range append([]column.Value{a.Value}, a.List...) {
+			key = fmt.Appendf(key, ",%d %t %d %b %q", v.Type, v.Valid, v.Int, v.Float, v.Str)
+		}
+	}
+	if len(key) > limit {
+		return ""
+	}
+	return string(key)
 }
 
 // Locate returns an error of a statement that has the text of q, with the method and the columns

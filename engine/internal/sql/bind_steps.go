@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -43,7 +44,7 @@ func BindSteps(ctx context.Context, q *syntax.Query, cat Runner, steps Steps) (*
 // maxStepDepth takes the place of maxDepth in a DataFrame, where a loop may build an expression.
 const maxStepDepth = 50_000
 
-// bindSteps binds the CTEs of the query in their order, and then its body.
+// bindSteps binds the CTEs of the query in their order, and then its body, which reads the last.
 func (b *binder) bindSteps() (*rel, error) {
 	b.depth = maxDepth - maxStepDepth
 	for i, w := range b.Body.With {
@@ -55,6 +56,10 @@ func (b *binder) bindSteps() (*rel, error) {
 			return nil, err
 		}
 		b.ctes[w], b.budget = boundCTE{rel: step.rel}, maxSize
+	}
+	last := b.ctes[b.Body.With[len(b.Body.With)-1]].rel
+	if b.steps.Renames && slices.Equal(plan.NamesOf(last.node), b.steps.Names) {
+		return last, nil
 	}
 	r, err := b.query(b.Body, nil)
 	if err != nil || !b.steps.Renames {

@@ -41,7 +41,7 @@ func (d *Description) Arg(i int, v column.Value) syntax.Arg { return sql.TypedAr
 
 // Prepare parses a statement for Describe, without values. To run it, call Parse with them.
 func (s *Session) Prepare(ctx context.Context, text string) (st syntax.Statement, release func(), err error) {
-	key := statementKey{s.Settings().Dialect, text}
+	key := statementKey{dialect: s.Settings().Dialect, text: text}
 	if k := s.core.plans.find(key); k != nil {
 		return k.Statement(), func() {}, nil
 	}
@@ -63,7 +63,7 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 		return new(Description), nil
 	}
 	dialect := s.Settings().Dialect
-	cached := s.core.plans.find(statementKey{dialect, text})
+	cached := s.core.plans.find(statementKey{dialect: dialect, text: text})
 	err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
 		if cached != nil {
 			if d = cached.description.Load(); d != nil && d.strict == tables.strict && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables) != nil {

@@ -26,6 +26,8 @@ func (s *Session) Standard() *Session {
 type frameQuery struct {
 	last      *frame.Step
 	generated *frame.Query // when it was last bound; may be nil
+	// hasPlan reports whether generated need not be bound. It may be nil.
+	hasPlan func() bool
 }
 
 func (f *frameQuery) locate(err error) error {
@@ -51,6 +53,49 @@ func (s *Session) RunFrame(
 	})
 }
 
+// collectFrame runs the query of a DataFrame. To the plan cache, its values are part of its text.
+func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
+	var cached *cachedStatement
+	var t *template
+	var tables []plan.Table // of t, if that is up to date
+	f := q.Frame.(*frameQuery)
+	f.hasPlan = func() bool {
+		cached, tables = s.cachedFrame(f.generated), nil
+		if cached != nil {
+			if t = cached.template.Load(); t != nil {
+				tables = s.tablesOf(t)
+			}
+		}
+		s.tables.asked = nil
+		return tables != nil
+	}
+	b, err := s.bindWithWarnings(q)
+	switch {
+	case err != nil:
+		return nil, err
+	case tables != nil:
+		return s.runTemplate(t, tables)
+	case cached == nil:
+		return s.rowsOf(b.Plan, s.end)
+	}
+	b.Args = map[*plan.Const]int{}
+	return s.runAndCache(cached, b)
+}
+
+// cachedFrame returns the entry of the plan cache for a query. If there is none, it adds one for
+// the next time, where that is possible.
+func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
+	key := statementKey{s.session.Settings().Dialect, q.Key(maxCachedText), true}
+	if key.text == "" || s.tables.uncacheable || s.tables.catalog != nil {
+		return nil
+	}
+	cached := s.core.plans.find(key)
+	if cached == nil {
+		s.core.plans.store(key, new(cachedStatement))
+	}
+	return cached
+}
+
 // bindFrame writes the SQL of a DataFrame and binds it, both with the same tables. That is repeated
 // for the whole of a file, which may have more columns than its sample.
 func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
@@ -65,6 +110,9 @@ func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, 
 	target := frame.Target{Dialect: s.session.Settings().Dialect, Local: true, Arg: Arg, Columns: columns}
 	if f.generated, err = frame.Generate(f.last, target); err != nil {
 		return nil, err
+	}
+	if f.hasPlan != nil && f.hasPlan() {
+		return new(sql.Bound), nil
 	}
 	return s.bindSteps(ctx, f.generated, q.UniqueNames)
 }

@@ -41,6 +41,7 @@ type planCache struct {
 type statementKey struct {
 	dialect syntax.Dialect
 	text    string
+	isFrame bool // text is the Key of a frame.Query
 }
 
 func (k statementKey) bytes() int { return max(len(k.text), minCachedText) }
@@ -58,7 +59,7 @@ func (k *planCache) find(key statementKey) *cachedStatement {
 	return k.all[key]
 }
 
-// add caches a statement if that is possible and may pay. It evicts others at random.
+// add caches a statement if that is possible and may pay.
 func (k *planCache) add(key statementKey, st syntax.Statement, hasParams bool) {
 	if _, changes := st.(*syntax.Change); len(key.text) > maxCachedText || changes && !hasParams {
 		return
@@ -67,6 +68,15 @@ func (k *planCache) add(key statementKey, st syntax.Statement, hasParams bool) {
 	if !ok {
 		return
 	}
+	cached := &cachedStatement{Reusable: r}
+	if q := r.Select(); q != nil {
+		q.Cached = cached
+	}
+	k.store(key, cached)
+}
+
+// store adds an entry unless its key has one. It evicts others at random.
+func (k *planCache) store(key statementKey, cached *cachedStatement) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.all[key] != nil {
@@ -83,10 +93,7 @@ func (k *planCache) add(key statementKey, st syntax.Statement, hasParams bool) {
 		k.bytes -= old.bytes()
 		delete(k.all, old)
 	}
-	k.all[key] = &cachedStatement{Reusable: r}
-	if q := r.Select(); q != nil {
-		q.Cached = k.all[key]
-	}
+	k.all[key] = cached
 }
 
 // template is the plan of a query for some versions of its tables.
@@ -156,6 +163,11 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	return s.runAndCache(k, b)
+}
+
+// runAndCache runs a bound query, and stores its plan in k if that can be reused.
+func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, err error) {
 	var p resultPlan
 	switch _, whole := b.Plan.(*plan.Scan); {
 	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.core.Optimize != nil:

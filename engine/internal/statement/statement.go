@@ -147,6 +147,8 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 	if q, ok := st.(*syntax.Select); ok {
 		if k, ok := q.Cached.(*cachedStatement); ok {
 			return s.runCached(k)
+		} else if q.Query.Frame != nil {
+			return s.collectFrame(q.Query)
 		}
 		n, err := s.boundPlan(q.Query)
 		if err != nil {

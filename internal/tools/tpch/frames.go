@@ -111,10 +111,13 @@ func q10(t tables, v []string) *engine.DataFrame {
 }
 
 func q11(t tables, v []string) *engine.DataFrame {
-	stock := t.partsupp.Join(t.suppliersIn(v[0]), equal("ps_suppkey", "s_suppkey")).
-		GroupBy("ps_partkey").Agg(engine.Sum(col("ps_supplycost").Mul(col("ps_availqty"))).As("value"))
-	total := stock.GroupBy().Agg(engine.Sum(col("value")))
-	return stock.Filter(col("value").Gt(engine.Lit(total).Mul(value(v[1])))).OrderBy(desc("value"))
+	stock := func() *engine.DataFrame {
+		return t.partsupp.Join(t.suppliersIn(v[0]), equal("ps_suppkey", "s_suppkey"))
+	}
+	worth := engine.Sum(col("ps_supplycost").Mul(col("ps_availqty"))).As("value")
+	return stock().GroupBy("ps_partkey").Agg(worth).
+		Filter(col("value").Gt(engine.Lit(stock().GroupBy().Agg(worth)).Mul(value(v[1])))).
+		OrderBy(desc("value"))
 }
 
 func q12(t tables, v []string) *engine.DataFrame {
