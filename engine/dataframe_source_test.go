@@ -250,6 +250,7 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 			"error: Select:":                                          d.Select(Lit(cyclic)),
 			`Drop: no column "I"`:                                     d.Drop("I"),
 			`Rename: there is a column "k" already`:                   d.Rename("i", "k"),
+			"ABS is no aggregate":                                     d.GroupBy().Agg(CallAgg("abs", i)),
 			"error: Explode:":                                         d.Explode("i"),
 			`Pivot: no column "x"`:                                    d.GroupBy().Pivot("x", Count()),
 			"error: FromStructs:":                                     FromStructs(q, []struct{ hidden int }{{1}}),
@@ -262,6 +263,11 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 		_, err := FromTable(q, "tt").Schema(t.Context())
 		if e := new(Error); !errors.Is(err, ErrNoTable) || !errors.As(err, &e) || e.SQLState() != "42P01" || e.Hint == "" {
 			t.Errorf("an unknown table: %#v", err)
+		}
+		_, errSave := d.Select().Save(t.Context(), "u")
+		_, errWrite := d.Select().WriteFile(t.Context(), filepath.Join(t.TempDir(), "x.parquet"))
+		if err := errors.Join(errSave, errWrite); strings.Count(fmt.Sprint(err), "without columns") != 2 {
+			t.Errorf("no columns: %v", err)
 		}
 		if _, err := d.Save(ReadOnly(t.Context()), "u"); err == nil {
 			t.Error("Save ignores ReadOnly")
@@ -312,5 +318,28 @@ func TestATraceSeesOneStatementForAFrame(t *testing.T) {
 	wantFrame(t, FromSQL(NewConn(e), "SELECT [7] AS l").Explode("l").GroupBy().Pivot("l", Count()), "7 INT; 1")
 	if fmt.Sprint(seen) != "[DataFrame]" {
 		t.Errorf("the trace has %v", seen)
+	}
+}
+
+func TestEveryFunctionCanBeCalledInAFrame(t *testing.T) {
+	t.Parallel()
+	d, x := FromSQL(OpenEngine(t, Options{}), "SELECT 1 AS x"), Col("x")
+	syntax := map[string]Expr{"CASE": When(x.Eq(1), x, x), "CAST": x.Cast("TEXT"), "TRY_CAST": SQLExpr("TRY_CAST(x AS TEXT)"),
+		"INTERVAL": SQLExpr("INTERVAL (?) DAY", x), "FILTER": SQLExpr("SUM(x) FILTER (WHERE TRUE)"), "EXISTS": Call("EXISTS", Lit(d))}
+	for _, f := range must(new(Engine).Functions(t.Context())) {
+		isKnown := func(args []Expr) bool {
+			call := d.Select(Call(f.Name, args...))
+			if e, ok := syntax[f.Name]; ok {
+				call = d.Select(e)
+			} else if f.Class == "aggregate" || f.Class == "window" {
+				call = d.Over(Window{}, CallAgg(f.Name, args...))
+			}
+			_, err := call.Schema(t.Context())
+			e, failed := errors.AsType[*Error](err)
+			return !failed || e.SQLState() != "42601" && !strings.Contains(e.Msg, "unknown function") && e.Stack() == ""
+		}
+		if !strings.HasPrefix(f.Usage, "FROM ") && !slices.ContainsFunc([][]Expr{{x}, {x, x}, {x, x, x}}, isKnown) {
+			t.Errorf("a frame cannot call %s", f.Usage)
+		}
 	}
 }

@@ -39,8 +39,14 @@ func (a Agg) call(clauses ...any) Expr {
 // ofGroups is call where there is no window.
 func (a Agg) ofGroups(clauses ...any) Expr {
 	name := strings.ToUpper(a.Func)
-	if _, ok := function.LookupAggregate(name); !ok && function.LookupWindow(name) != nil {
+	_, isAggregate := function.LookupAggregate(name)
+	_, isScalar := function.Lookup(name)
+	switch {
+	case isAggregate:
+	case function.LookupWindow(name) != nil:
 		return Invalid(fmt.Errorf("%s is a window function: use Over", name))
+	case isScalar:
+		return Invalid(fmt.Errorf("%s is no aggregate: use Call", name))
 	}
 	return a.call(clauses...)
 }

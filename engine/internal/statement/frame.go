@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"errors"
 	"math"
 
 	"github.com/eau2db/eau2/engine/internal/frame"
@@ -25,6 +26,7 @@ func (s *Session) Standard() *Session {
 // frameQuery is the Frame of a syntax.Query.
 type frameQuery struct {
 	last      *frame.Step
+	stores    bool         // its rows go to a table or a file
 	generated *frame.Query // when it was last bound; may be nil
 	// hasPlan reports whether generated need not be bound. It may be nil.
 	hasPlan func() bool
@@ -43,6 +45,7 @@ func (s *Session) RunFrame(
 ) (*Result, error) {
 	f := &frameQuery{last: last}
 	st := around(&syntax.Query{Tokens: new(syntax.Tokens), Frame: f})
+	f.stores = st.Properties().Access != syntax.ReadsTables
 	return s.core.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
 		r, err := s.core.run(ctx, s, st, frameText, nil)
 		if err != nil {
@@ -110,6 +113,9 @@ func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, 
 	target := frame.Target{Dialect: s.session.Settings().Dialect, Local: true, Arg: Arg, Columns: columns}
 	if f.generated, err = frame.Generate(f.last, target); err != nil {
 		return nil, err
+	}
+	if f.stores && len(f.generated.Steps.Names) == 0 {
+		return nil, errors.New("a DataFrame without columns cannot become a table or a file")
 	}
 	if f.hasPlan != nil && f.hasPlan() {
 		return new(sql.Bound), nil
