@@ -22,7 +22,7 @@ func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
 // ColumnInfo describes a column of a DataFrame.
 type ColumnInfo struct {
 	Name    string
-	SQLType string // as Rows.LogicalType returns it
+	SQLType string // as Cast takes it; widths and enums only in a strict session of an Engine
 }
 
 // Schema returns the columns of d without running it, or its mistake. Those of a large text file
@@ -36,11 +36,14 @@ func (d *DataFrame) Schema(ctx context.Context) ([]ColumnInfo, error) {
 	}
 	columns := make([]ColumnInfo, len(rows.Columns()))
 	for i, c := range rows.Columns() {
-		columns[i] = ColumnInfo{c.Name, rows.LogicalType(i)}
+		columns[i] = ColumnInfo{c.Name, rows.declaredType(i)}
 	}
 	_, err = Finish(rows, nil)
 	return columns, err
 }
+
+// declaredType is LogicalType with all that SQL can declare, such as UUID in place of STRING.
+func (r *Rows) declaredType(i int) string { return r.inside().Type(i).DeclaredText(syntax.Name) }
 
 // Explain returns the optimized plan of d as EXPLAIN shows it, with a line for each operator.
 func (d *DataFrame) Explain(ctx context.Context) (string, error) {

@@ -30,7 +30,7 @@ func (d *DataFrame) Show(ctx context.Context, w io.Writer, rows int) error {
 	}
 	t := textTable{columns: r.Columns(), widths: make([]int, len(r.Columns()))}
 	t.addLine(func(i int) string { return t.columns[i].Name })
-	t.addLine(r.LogicalType)
+	t.addLine(r.declaredType)
 	footer := ""
 	for n := 0; r.Next(); n++ {
 		if n < rows {

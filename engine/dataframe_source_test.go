@@ -343,3 +343,22 @@ func TestEveryFunctionCanBeCalledInAFrame(t *testing.T) {
 		}
 	}
 }
+
+func TestFramesKnowDeclaredTypes(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Strict: true})
+	runAll(t, e, "CREATE TYPE fit AS ENUM ('small', 'medium', 'large')",
+		"CREATE TABLE t (s fit, n SMALLINT, u UUID[], b BLOB, z TIMESTAMPTZ, w DECIMAL(30, 2))",
+		"INSERT INTO t (s) VALUES ('large'), ('small'), ('medium')")
+	for first, d := range map[string]*DataFrame{
+		"{s fit} {n SMALLINT}": e.Table("t"),
+		"{s STRING} {n INT}":   FromTable(ServeTo(t, e, remote.ServeOptions{}), "t"), // results travel without domains
+	} {
+		s := Col("s")
+		wantFrame(t, d.Filter(s.Gt("small")).OrderBy(Asc(s)).Select(s), "s STRING; 'medium'; 'large'")
+		want := "[" + first + " {u UUID[]} {b BLOB} {z TIMESTAMPTZ} {w DECIMAL(30, 2)}]"
+		if got := fmt.Sprint(must(d.Schema(t.Context()))); got != want {
+			t.Errorf("the schema is %s", got)
+		}
+	}
+}
