@@ -47,23 +47,44 @@ func FromSQL(q Querier, text string, args ...any) *DataFrame {
 func FromStructs[T any](q Querier, rows []T) *DataFrame {
 	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (plan.Table, error) {
 		fields, schema, err := rowColumns(reflect.TypeFor[T](), "value")
-		scan := func(_ context.Context, emit func(*vector.Batch) error) error {
-			if err := emitRows(rows, fields, schema, emit); err != nil {
-				return fmt.Errorf("FromStructs: %w", err)
-			}
-			return nil
-		}
-		return plan.NewGoTable("structs", schema, int64(len(rows)), scan), err
+		return plan.NewGoTable("structs", schema, int64(len(rows)), structRows[T]{rows, fields, schema}.scan), err
 	})}
 }
 
-// emitRows passes rows to emit, a batch at a time.
-func emitRows[T any](rows []T, fields []govalue.Field, schema collate.Schema, emit func(*vector.Batch) error) error {
-	batcher, err := govalue.NewBatcher[T](fields, schema, 1)
+// structRows are the rows of FromStructs, with a field for each column.
+type structRows[T any] struct {
+	rows   []T
+	fields []govalue.Field
+	schema collate.Schema
+}
+
+// scan is a plan.GoRows.
+func (s structRows[T]) scan(_ context.Context, needed []int, emit func(*vector.Batch) error) error {
+	some := structRows[T]{rows: s.rows}
+	for _, col := range needed {
+		some.fields = append(some.fields, s.fields[col])
+		some.schema.Add(s.schema.Columns[col].Name, s.schema.Type(col))
+	}
+	err := some.convert(func(b *vector.Batch) error {
+		all := make([]*vector.Vec, len(s.fields))
+		for i, col := range needed {
+			all[col] = b.Native(i)
+		}
+		return emit(vector.NewBatch(b.Len(), all))
+	})
+	if err != nil {
+		return fmt.Errorf("FromStructs: %w", err)
+	}
+	return nil
+}
+
+// convert passes the rows to emit, a batch at a time.
+func (s structRows[T]) convert(emit func(*vector.Batch) error) error {
+	batcher, err := govalue.NewBatcher[T](s.fields, s.schema, 1)
 	if err != nil {
 		return err
 	}
-	for len(rows) > 0 {
+	for rows := s.rows; len(rows) > 0; {
 		n, err := batcher.Add(rows)
 		if err != nil {
 			return err

@@ -186,6 +186,7 @@ func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
 			"year INT; 2001":                  k.Join(structs, "k").SemiJoin(structs, "k").Select(Call("year", Col("At"))),
 			"count INT, sum INT; 5000, 25000": FromStructs(q, slices.Repeat([]*visit{&visits[1]}, 5000)).GroupBy().Agg(Count(), Sum(Col("k"))),
 			"value INT; 4; NULL":              FromStructs(q, []*int{new(4), nil}),
+			"count INT; 2":                    structs.GroupBy().Agg(Count()),
 			"count INT; 0":                    FromStructs(q, visits[:0]).GroupBy().Agg(Count()),
 			"n INT, d DATE, l INT[]":          FromArrow(q, schema),
 			"n INT, c1 STRING; 6, 'b'":        FromFile(q, file, "n").Filter(Col("n").Gt(5)),

@@ -51,8 +51,8 @@ func NewArrowBatches(schema *arrow.Schema, batches []arrow.RecordBatch) (*ArrowB
 	})
 }
 
-// Scan passes all rows to emit.
-func (a *ArrowBatches) Scan(ctx context.Context, emit func(*vector.Batch) error) error {
+// Scan passes all rows to emit, with all columns. It is a plan.GoRows.
+func (a *ArrowBatches) Scan(ctx context.Context, _ []int, emit func(*vector.Batch) error) error {
 	records, err := array.NewRecordReader(a.schema, a.batches)
 	if err != nil {
 		return err

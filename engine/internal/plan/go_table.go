@@ -8,9 +8,10 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// GoRows passes all rows of a table to emit, in their order and with all columns. It may reuse the
-// memory of a batch when emit has returned. It is called once for each scan, perhaps concurrently.
-type GoRows func(ctx context.Context, emit func(*vector.Batch) error) error
+// GoRows passes all rows of a table to emit, in their order. Columns that are not among the needed
+// may be nil. It may reuse the memory of a batch when emit has returned. It is called once for each
+// scan, perhaps concurrently.
+type GoRows func(ctx context.Context, needed []int, emit func(*vector.Batch) error) error
 
 // NewGoTable returns a table whose rows Go code makes while a plan reads them, in this process.
 // Read it with AllOf. The schema has the types as a table stores them.
@@ -32,7 +33,7 @@ func (t *goTable) Pushed() string                  { return "" }
 
 func (t *goTable) Stream(ctx context.Context, s *Scan, emit func(number, rows int, _ []*column.Array) error) error {
 	number := -1
-	return t.rows(ctx, func(b *vector.Batch) (err error) {
+	return t.rows(ctx, s.Cols, func(b *vector.Batch) (err error) {
 		arrays := make([]*column.Array, len(s.Cols))
 		for i, col := range s.Cols {
 			values := column.NewBuilder(t.Schema[col].Type, nil)

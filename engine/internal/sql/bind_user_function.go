@@ -93,7 +93,9 @@ func (b *binder) userTableCall(f *function.Table, call *ast.Call, outer *scope) 
 		values[i] = new(vector.Vec)
 		values[i].Fill(v, 1)
 	}
-	rows := func(ctx context.Context, emit func(*vector.Batch) error) error { return f.Rows(ctx, values, kinds, emit) }
+	rows := func(ctx context.Context, _ []int, emit func(*vector.Batch) error) error {
+		return f.Rows(ctx, values, kinds, emit)
+	}
 	return relOf(plan.AllOf(plan.NewGoTable(f.Name, f.Columns, userTableRows, rows))), nil
 }
 
