@@ -93,7 +93,7 @@ func (s *Step) pivotOnAll(keys []Expr, on string, a Agg) *Step {
 		groups = []Expr{sequence("0")}
 	}
 	return s.then("GroupBy.Pivot", func(w *writer, in *cte) {
-		w.project(append(in.all(), groups...), in)
+		w.extend(groups, in)
 		withKeys := w.subquery()
 		w.scope = in.columns
 		w.print("PIVOT ", withKeys, " ON ", Column(on), " USING ", a.ofGroups(),

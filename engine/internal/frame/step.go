@@ -43,9 +43,14 @@ func (s *Step) Select(items []Expr) *Step {
 // With adds columns, or replaces the last one of the same name.
 func (s *Step) With(added []Expr) *Step {
 	return s.then("With", func(w *writer, in *cte) {
-		items, last := in.all(), map[string]int{}
-		for i, name := range in.names {
-			last[name] = i
+		var items []Expr
+		write := w.extend
+		if slices.ContainsFunc(namesOf(added), in.has) {
+			items, write = in.all(), w.project
+		}
+		last := map[string]int{}
+		for i, e := range items {
+			last[e.Name] = i
 		}
 		for _, e := range added {
 			if i, ok := last[e.Name]; ok {
@@ -55,7 +60,7 @@ func (s *Step) With(added []Expr) *Step {
 				items = append(items, e)
 			}
 		}
-		w.project(items, in)
+		write(items, in)
 	})
 }
 

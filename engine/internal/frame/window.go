@@ -19,11 +19,11 @@ const unbounded = math.MaxInt64
 // Over adds a column for each call.
 func (s *Step) Over(window Window, calls []Agg) *Step {
 	return s.then("Over", func(w *writer, in *cte) {
-		items := in.all()
+		var items []Expr
 		for _, a := range calls {
 			items = append(items, a.call(" OVER w"))
 		}
-		w.project(items, in)
+		w.extend(items, in)
 		w.print(" WINDOW w AS (")
 		if len(window.Partition) > 0 {
 			w.print("PARTITION BY ")

@@ -244,6 +244,22 @@ func (w *writer) project(items []Expr, from *cte) {
 	w.print(" FROM ", from)
 }
 
+// extend is project for all columns of the scope, which from has, and then some expressions. Its
+// text does not grow with the number of those columns.
+func (w *writer) extend(added []Expr, from *cte) {
+	width := len(w.scope.names)
+	if width == 0 {
+		w.project(added, from)
+		return
+	}
+	w.columns = columnsCalled(slices.Concat(w.scope.names, namesOf(added)))
+	w.print("SELECT *")
+	for i, e := range added {
+		w.print(", ", e.whole(), " AS "+w.ids[width+i])
+	}
+	w.print(" FROM ", from)
+}
+
 // selectAs writes a SELECT list for some columns. For none it has one that no step refers to.
 func (w *writer) selectAs(items []Expr, as columns) {
 	w.columns = as
