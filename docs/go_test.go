@@ -33,7 +33,7 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 		}
 		programs += unindent(string(text))
 	}
-	for _, page := range []string{"../README.md", "embedding.md", "go-functions.md", "applications.md"} {
+	for _, page := range []string{"../README.md", "embedding.md", "dataframes.md", "go-functions.md", "applications.md"} {
 		_, all := blocks(t, page)
 		found := 0
 		for _, b := range all {
