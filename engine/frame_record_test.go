@@ -123,7 +123,7 @@ func TestFramesAnswerAsRecorded(t *testing.T) {
 	record := string(must(os.ReadFile(frameRecord)))
 	rewrite := flag.Lookup("rewrite").Value.String() == "true"
 	var updated strings.Builder
-	for _, dialect := range []string{"postgres", "duckdb", "mysql", "standard"}[:testsize.Of(1, 4, 4)] {
+	for _, dialect := range []string{"postgres", "duckdb", "mysql", "standard"}[:testsize.Of(1, 1, 4)] {
 		QueryAll(t, e, "SET dialect = '"+dialect+"'")
 		updated.Reset()
 		for line := range strings.Lines(record) {
