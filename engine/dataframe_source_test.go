@@ -255,7 +255,7 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 			"error: Explode:":                                         d.Explode("i"),
 			`Pivot: no column "x"`:                                    d.GroupBy().Pivot("x", Count()),
 			"error: FromStructs:":                                     FromStructs(q, []struct{ hidden int }{{1}}),
-			"FromStructs: column C":                                   FromStructs(q, []struct{ C chan int }{}),
+			"FromStructs: field C":                                   FromStructs(q, []struct{ C chan int }{}),
 			"FromArrow: the rows have no columns":                     FromArrow(q, nil),
 			"an empty DataFrame":                                      d.Union(FromTable(nil, "t")),
 		} {

@@ -64,7 +64,7 @@ func rowColumns(row reflect.Type, whole string) (fields []govalue.Field, columns
 		name := cmp.Or(f.Name, whole)
 		sqlType, err := govalue.TypeOf(f.Type)
 		if err != nil {
-			return nil, columns, fmt.Errorf("column %s: %w", name, err)
+			return nil, columns, fmt.Errorf("field %s: %w", cmp.Or(f.GoName, name), err)
 		}
 		fields = append(fields, f)
 		columns.Add(name, sqlType)
