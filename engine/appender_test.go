@@ -113,13 +113,14 @@ func TestAppendKeepsNothingThatTheCallerCanChange(t *testing.T) {
 		N    int
 		P    *int
 		List []int
+		At   *time.Time
 	}
 	e := OpenEngine(t, Options{})
-	converse(t, e, "CREATE TABLE t (n INT, p INT, list INT[])")
+	converse(t, e, `CREATE TABLE t (n INT, p INT, list INT[], "at" TIMESTAMP)`)
 	values, pointers := openAppender[row](t, e, "t"), openAppender[*row](t, e, "t")
-	r := row{List: make([]int, 1)}
+	r := row{List: make([]int, 1), At: new(time.Time)}
 	for i := range 21_000 {
-		r.N, r.P, r.List[0] = i, &r.N, i
+		r.N, r.P, r.List[0], *r.At = i, &r.N, i, time.Unix(int64(i), 0)
 		if i%7 == 0 {
 			r.P = nil
 		}
@@ -129,7 +130,8 @@ func TestAppendKeepsNothingThatTheCallerCanChange(t *testing.T) {
 	}
 	mustCommit(t, values)
 	mustCommit(t, pointers)
-	converse(t, e, "SELECT count(DISTINCT n), count_if(n = p), count_if(n = list[1]) FROM t => 21000 | 36000 | 42000")
+	converse(t, e, "SELECT count(DISTINCT n), count_if(n = p), count_if(n = list[1]) FROM t => 21000 | 36000 | 42000",
+		`SELECT count_if(n = epoch("at")) FROM t => /42000/`)
 }
 
 func TestAppenderFollowsTheDefinitionOfItsTable(t *testing.T) {

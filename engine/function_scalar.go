@@ -121,8 +121,8 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 		return nil
 	}
 	if k.reader == nil {
-		whole := govalue.Whole(reflect.TypeFor[R]())
-		if k.encoder, err = govalue.NewEncoder(whole, "", k.result, govalue.Options{NilAsNull: true}); err != nil {
+		whole, o := govalue.Whole(reflect.TypeFor[R]()), govalue.Options{NilAsNull: true, TimeNumbers: true}
+		if k.encoder, err = govalue.NewEncoder(whole, "", k.result, o); err != nil {
 			return err
 		}
 		k.reader = k.params.newReader(args, k.kinds)
@@ -145,15 +145,15 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 
 // writeResults sets the rows of out for which the function was called, and makes the others NULL.
 func (k *scalarKernel[A, R]) writeResults(out *vector.Vec) error {
-	n, results := out.Len(), govalue.SliceOf(k.results)
+	n := out.Len()
 	switch len(k.results) {
 	case n:
-		return k.encoder.Encode(out, results)
+		return k.encode(out)
 	case 0:
 		out.Fill(column.Null(out.Type), n)
 		return nil
 	}
-	if err := k.encoder.Encode(&k.encoded, results); err != nil {
+	if err := k.encode(&k.encoded); err != nil {
 		return err
 	}
 	k.sources = slices.Grow(k.sources[:0], n)[:n]
@@ -164,4 +164,14 @@ func (k *scalarKernel[A, R]) writeResults(out *vector.Vec) error {
 	out.Gather(&k.encoded, k.sources)
 	out.AddNulls(k.reader.skipped.Null)
 	return nil
+}
+
+// encode makes out the results. Times are formatted from their numbers, which is fastest.
+func (k *scalarKernel[A, R]) encode(out *vector.Vec) error {
+	err := k.encoder.Encode(out, govalue.SliceOf(k.results))
+	if err == nil && out.Times != nil {
+		texts := vector.NewBatch(out.Len(), []*vector.Vec{out}).Col(0)
+		out.Gather(texts, vector.Range(0, texts.Len()))
+	}
+	return err
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -20,6 +22,7 @@ type Batcher[T any] struct {
 	// wait in rows until Take.
 	eager, lazy []batchColumn
 	rows        []T
+	pointers    []copiedPointer
 	converted   vector.Vec
 
 	ring  [][]*vector.Vec // the columns of the last batches
@@ -39,7 +42,7 @@ func NewBatcher[T any](fields []Field, columns collate.Schema, batches int) (*Ba
 	b := &Batcher[T]{ring: make([][]*vector.Vec, batches), limit: firstRows}
 	isPointer := reflect.TypeFor[T]().Kind() == reflect.Pointer
 	for i, f := range fields {
-		waits := !isPointer && !f.indirect && isSelfContained(f.Type)
+		waits := !isPointer && !f.indirect && b.canWait(f)
 		e, err := NewEncoder(f, columns.Columns[i].Name, columns.Type(i), Options{NilAsNull: true, TimeNumbers: waits})
 		if err != nil {
 			return nil, err
@@ -54,6 +57,53 @@ func NewBatcher[T any](fields []Field, columns collate.Schema, batches int) (*Ba
 		}
 	}
 	return b, nil
+}
+
+// canWait reports whether the copy of a row can keep the value of f, and arranges for that.
+func (b *Batcher[T]) canWait(f Field) bool {
+	if f.Type.Kind() != reflect.Pointer {
+		return isSelfContained(f.Type)
+	}
+	copier := copierOf(f.Type.Elem())
+	if copier != nil {
+		b.pointers = append(b.pointers, copiedPointer{f.offset, copier})
+	}
+	return copier != nil
+}
+
+// copiedPointer is a field that points to a simple value, which Add replaces by a copy.
+type copiedPointer struct {
+	offset uintptr
+	copy   copier
+}
+
+// copier returns a copy of what p points to. It is valid until the next call for the same row.
+type copier func(p unsafe.Pointer, row int) unsafe.Pointer
+
+// copierOf returns a new copier of values of type t, or nil.
+func copierOf(t reflect.Type) copier {
+	isNumber := t.Kind() <= reflect.Float64
+	switch {
+	case classOf(t) == timeClass:
+		return newCopier[time.Time]()
+	case t.Kind() == reflect.String:
+		return newCopier[string]()
+	case isNumber && t.Size() == 8:
+		return newCopier[uint64]()
+	case isNumber && t.Size() == 4:
+		return newCopier[uint32]()
+	case isNumber && t.Size() == 1:
+		return newCopier[uint8]()
+	}
+	return nil
+}
+
+func newCopier[V any]() copier {
+	copies := make([]V, vector.Size)
+	return func(p unsafe.Pointer, row int) unsafe.Pointer {
+		copies[row] = *(*V)(p)
+		return unsafe.Pointer(&copies[row])
+	}
 }
 
 // isSelfContained reports whether nothing can change a copy of a value of type t.
@@ -79,6 +129,13 @@ func (b *Batcher[T]) Add(rows []T) (int, error) {
 		b.rows = append(b.rows, rows[0])
 	} else {
 		b.rows = append(b.rows, rows[:min(len(rows), b.limit-at)]...)
+	}
+	for _, f := range b.pointers {
+		for row := at; row < len(b.rows); row++ {
+			if p := (*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(&b.rows[row]), f.offset)); *p != nil {
+				*p = f.copy(*p, row)
+			}
+		}
 	}
 	for _, c := range b.eager {
 		if err := c.Encode(&b.converted, SliceOf(b.rows[at:])); err != nil {
@@ -133,6 +190,7 @@ func (b *Batcher[T]) Take() (*vector.Batch, error) {
 	text := int64(1)
 	for _, v := range cols {
 		text += v.TextLen()
+		v.Borrowed = v.Type == column.String // they may be parts of longer strings of the program
 	}
 	b.limit = int(min(1+int64(n)*batchText/text, vector.Size))
 	b.rows, b.taken, b.turn = b.rows[:0], b.taken+int64(n), (b.turn+1)%len(b.ring)
