@@ -48,9 +48,8 @@ func (e *Encoder) Encode(out *vector.Vec, rows Slice) error {
 		}
 	}
 	out.Reset(storage, rows.n)
-	values := rows.values()
 	for i := range rows.n {
-		v, err := e.value(e.field.get(values.Index(i)))
+		v, err := e.value(e.field.get(rows.row(i)))
 		if err != nil {
 			return &Error{i, e.field.GoName, e.column, err}
 		}

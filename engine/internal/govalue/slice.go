@@ -20,6 +20,11 @@ func SliceOf[T any](rows []T) Slice {
 // values returns s for reflection.
 func (s Slice) values() reflect.Value { return reflect.SliceAt(s.elem, s.first, s.n) }
 
+// row returns row i for reflection. Unlike values, it allocates nothing.
+func (s Slice) row(i int) reflect.Value {
+	return reflect.NewAt(s.elem, unsafe.Add(s.first, uintptr(i)*s.stride)).Elem()
+}
+
 // field returns f of each row. ok is false if there is none, or if a pointer leads to it.
 func (s Slice) field(f *Field) (_ cells, ok bool) {
 	behindPointer := f.indirect || f.index != nil && s.elem.Kind() == reflect.Pointer
