@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -32,6 +33,7 @@ type Appender[T any] struct {
 	mu      sync.Mutex
 	feed    statement.Feed // nil after the end
 	batcher *govalue.Batcher[T]
+	losses  *loss.Tally
 	err     error // of all further calls
 }
 
@@ -58,6 +60,8 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	if err != nil {
 		return nil, refine(ctx, fmt.Errorf("append to %s: %w", table, err))
 	}
+	a.losses = new(loss.Tally)
+	a.batcher.Losses = a.losses
 	into := statement.AppendColumns{Table: table, Columns: columns.Columns}
 	for i, f := range fields {
 		if f.IsString() && columns.Type(i).IsInstant() {
@@ -193,6 +197,7 @@ func (a *Appender[T]) Commit(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, a.err
 	}
+	r.Warnings = append(r.Warnings, a.losses.Warnings()...)
 	return Finish(&Rows{result: r}, nil)
 }
 

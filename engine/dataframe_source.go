@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -59,13 +60,13 @@ type structRows[T any] struct {
 }
 
 // scan is a plan.GoRows.
-func (s structRows[T]) scan(_ context.Context, needed []int, emit func(*vector.Batch) error) error {
+func (s structRows[T]) scan(ctx context.Context, needed []int, emit func(*vector.Batch) error) error {
 	some := structRows[T]{rows: s.rows}
 	for _, col := range needed {
 		some.fields = append(some.fields, s.fields[col])
 		some.schema.Add(s.schema.Columns[col].Name, s.schema.Type(col))
 	}
-	err := some.convert(func(b *vector.Batch) error {
+	err := some.convert(ctx, func(b *vector.Batch) error {
 		all := make([]*vector.Vec, len(s.fields))
 		for i, col := range needed {
 			all[col] = b.Native(i)
@@ -79,11 +80,12 @@ func (s structRows[T]) scan(_ context.Context, needed []int, emit func(*vector.B
 }
 
 // convert passes the rows to emit, a batch at a time.
-func (s structRows[T]) convert(emit func(*vector.Batch) error) error {
+func (s structRows[T]) convert(ctx context.Context, emit func(*vector.Batch) error) error {
 	batcher, err := govalue.NewBatcher[T](s.fields, s.schema, 1)
 	if err != nil {
 		return err
 	}
+	batcher.Losses = loss.From(ctx)
 	for rows := s.rows; len(rows) > 0; {
 		n, err := batcher.Add(rows)
 		if err != nil {

@@ -140,6 +140,7 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 	if err := k.writeResults(out); err != nil {
 		return fmt.Errorf("the result of %s: %w", k.title, err)
 	}
+	k.encoder.Report(out.Losses, k.title)
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -92,6 +93,7 @@ func (t *tableFunc[A, T]) stream(ctx context.Context, arg A, emit func(*vector.B
 	if err != nil {
 		return err
 	}
+	batcher.Losses = loss.From(ctx)
 	out := &rowEmitter[T]{batcher: batcher, emit: emit}
 	ctx, cancel := context.WithCancelCause(ctx)
 	var flushing sync.WaitGroup

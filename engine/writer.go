@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -31,6 +33,7 @@ type TableWriter struct {
 	w       load.Sink
 	row     []column.Value    // the next
 	targets []*govalue.Target // by column, from the first call of Row on
+	lost    []string          // the warnings of targets, after Commit
 	rows    int64
 	err     error // the first, which is that of Commit, too
 	done    bool
@@ -211,6 +214,11 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	if err == nil {
 		err = refine(ctx, w.w.Commit(ctx))
 	}
+	var losses loss.Tally
+	for i, t := range w.targets {
+		t.Report(&losses, w.columns[i].Name)
+	}
+	w.lost = losses.Warnings()
 	return errors.Join(err, w.finish(errWritten, err))
 }
 
@@ -222,7 +230,7 @@ func (w *TableWriter) Warnings() []string {
 	if w.w == nil {
 		return nil
 	}
-	return w.w.Warnings()
+	return slices.Concat(w.w.Warnings(), w.lost)
 }
 
 // Abort removes all that was written. After Commit it does nothing.

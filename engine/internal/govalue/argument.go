@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -95,12 +96,8 @@ func (d *Datum) natural() (column.Value, collate.Kind, error) {
 	case durationForm:
 		return d.value, collate.Interval, nil
 	}
-	return d.as(noTarget)
-}
-
-func (d *Datum) as(to *collate.Tree) (column.Value, collate.Kind, error) {
 	w := writer{typed: true}
-	return w.value(d, to)
+	return w.value(d, noTarget)
 }
 
 func (a Argument) datum() *Datum {
@@ -147,7 +144,8 @@ func (a Argument) IsDuration() bool {
 
 // As returns a in the form that suits a place of type t, and the kind of that form. SQL's own rules
 // then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
-func (a Argument) As(t collate.Type) (_ column.Value, _ collate.Kind, ok bool) {
+// warn is called if the form loses something.
+func (a Argument) As(t collate.Type, warn func(string)) (_ column.Value, _ collate.Kind, ok bool) {
 	adapts := a.Datum != nil || a.IsDuration()
 	if a.List != nil {
 		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
@@ -156,8 +154,13 @@ func (a Argument) As(t collate.Type) (_ column.Value, _ collate.Kind, ok bool) {
 	if !adapts {
 		return column.Value{}, collate.Kind{}, false
 	}
-	to := treeOf(t)
-	v, k, err := a.datum().as(to)
+	to, w := treeOf(t), writer{typed: true}
+	v, k, err := w.value(a.datum(), to)
+	var losses loss.Tally
+	w.report(&losses, "an argument")
+	for _, text := range losses.Warnings() {
+		warn(text)
+	}
 	if hasShape(to) && t.HasTimes() && collate.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
 		k = t.Kind.Base()
 	}

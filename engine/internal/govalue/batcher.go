@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -18,6 +19,8 @@ const firstRows, batchText = 64, 1 << 20
 // Batcher makes batches of Go values that come a few at a time. A nil slice or map is NULL, and
 // times may be numbers. It is for one goroutine, and cannot be used after an error.
 type Batcher[T any] struct {
+	Losses *loss.Tally // gets those of each batch; may be nil
+
 	// Fields that refer to memory, which the caller may change, are converted by Add. The others
 	// wait in rows until Take.
 	eager, lazy []batchColumn
@@ -141,6 +144,7 @@ func (b *Batcher[T]) Add(rows []T) (int, error) {
 		if err := c.Encode(&b.converted, SliceOf(b.rows[at:])); err != nil {
 			return 0, b.inRow(at, err)
 		}
+		c.Report(b.Losses, c.column)
 		to := b.ring[b.turn][c.index]
 		if at == 0 {
 			to.Reset(b.converted.Type, b.limit)
@@ -180,6 +184,7 @@ func (b *Batcher[T]) Take() (*vector.Batch, error) {
 		if err := c.Encode(cols[c.index], SliceOf(b.rows)); err != nil {
 			return nil, b.inRow(0, err)
 		}
+		c.Report(b.Losses, c.column)
 	}
 	for _, c := range b.eager {
 		if v := cols[c.index]; n < v.Len() {

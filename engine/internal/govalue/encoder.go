@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -65,6 +66,9 @@ func (e *Encoder) Encode(out *vector.Vec, rows Slice) error {
 	}
 	return nil
 }
+
+// Report is Target.Report.
+func (e *Encoder) Report(to *loss.Tally, name string) { e.target.Report(to, name) }
 
 // value converts the field of one row. The result is valid until the next call.
 func (e *Encoder) value(field reflect.Value) (column.Value, error) {

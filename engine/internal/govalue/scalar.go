@@ -1,6 +1,7 @@
 package govalue
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -28,6 +29,9 @@ func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind,
 		v, k := w.timeValue(d, to)
 		return v, k, nil
 	case f == durationForm && (to.Of == column.Interval || to.Of == column.Time):
+		if v.Int%1000 != 0 {
+			w.cut = cmp.Or(w.cut, time.Duration(v.Int))
+		}
 		return w.spelled(times.AppendTimeOfDay(w.scratch[:0], v.Int/1000)), collate.Kind{Of: to.Of}, nil
 	case f == digitsForm:
 		return digitsValue(v.Str, to)

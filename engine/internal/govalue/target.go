@@ -2,6 +2,7 @@ package govalue
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -25,6 +26,9 @@ func (t *Target) Convert(x any) (column.Value, error) {
 	v, err := t.converted()
 	return t.writer.owned(v), err
 }
+
+// Report adds what the values since the last call have lost to a Tally, under a name.
+func (t *Target) Report(to *loss.Tally, name string) { t.writer.report(to, name) }
 
 // converted returns the value for the Datum that was read. It is valid until the next call.
 func (t *Target) converted() (column.Value, error) {

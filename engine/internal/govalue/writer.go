@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
@@ -19,6 +21,18 @@ type writer struct {
 
 	text, scratch []byte
 	matches       matchCache
+	cut           time.Duration // the first that has lost nanoseconds, or 0
+}
+
+// report adds what w has lost since the last call to a Tally, under a name.
+func (w *writer) report(to *loss.Tally, name string) {
+	if w.cut != 0 {
+		to.Merge(loss.Loss{
+			Column: name, Effect: "only microseconds were kept of", Example: w.cut.String(), Rows: 1, AtLeast: true,
+			Advice: "call Round(time.Microsecond) first, or keep the nanoseconds in an INT",
+		})
+		w.cut = 0
+	}
 }
 
 // noTarget stands for the type of a place that says nothing about its value.

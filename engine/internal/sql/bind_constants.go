@@ -119,7 +119,7 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 			c.Kind = b.kindOf(l)
 		}
 		if isOpen := arg.Go != nil || to.left.Storage == column.String; isOpen && l.Kind == ast.Param {
-			convertInList(&c, arg, i, to.left)
+			b.convertInList(&c, arg, i, to.left)
 		}
 		to.consts, to.toks = append(to.consts, c), append(to.toks, l.Lo)
 	}
@@ -128,8 +128,8 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 
 // convertInList converts c, value i of a parameter, for the left side of IN. A list may be long, so
 // its constants are not in fromArgs, and later count as literals.
-func convertInList(c *plan.Const, a syntax.Arg, i int, left collate.Type) {
-	if v, k, ok := a.Argument().Element(i).As(left); ok {
+func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left collate.Type) {
+	if v, k, ok := a.Argument().Element(i).As(left, b.warnOfArg); ok {
 		*c = plan.Const{Value: v, Kind: k}
 	}
 	switch {
@@ -170,7 +170,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t co
 	at, isParam := l.Lo, l.Kind == ast.Param
 	if isParam {
 		b.wantAt(at, t.Seen())
-		if converted, _, ok := b.params[at].Argument().As(t); ok {
+		if converted, _, ok := b.params[at].Argument().As(t, b.warnOfArg); ok {
 			*v = converted
 		} else if b.zone.exists() && t.Of.IsTime() {
 			*v = b.paramInZone(at, t)

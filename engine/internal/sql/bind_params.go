@@ -58,13 +58,21 @@ func (b *binder) argAs(x plan.Expr, t collate.Type) plan.Expr {
 	if a.Datum != nil && t.Of != column.NoKind { // another value might change, even if this one does not
 		*b.varies = true
 	}
-	v, k, ok := a.As(t)
+	v, k, ok := a.As(t, b.warnOfArg)
 	if !ok {
 		return x
 	}
 	c := &plan.Const{Value: v, Kind: k}
 	b.fromArgs[c], b.settledArgs[c] = b.fromArgs[x.(*plan.Const)], true
 	return c
+}
+
+// warnOfArg adds a warning of what an argument has lost, unless another has had the same advice.
+func (b *binder) warnOfArg(text string) {
+	_, advice, _ := strings.Cut(text, "; ")
+	if !slices.ContainsFunc(b.warnings, func(w string) bool { return strings.HasSuffix(w, advice) }) {
+		b.warn(text)
+	}
 }
 
 // castArg is argAs for the operand of a cast, which no later place converts again.

@@ -200,7 +200,7 @@ func (v *Vec) Take(n int) error {
 
 // For prepares v to be computed for b from args.
 func (v *Vec) For(b *Batch, args ...*Vec) {
-	v.Stop, v.room = b.Stop, b.room
+	v.Stop, v.Losses, v.room = b.Stop, b.Losses, b.room
 	for _, a := range args {
 		v.made += a.made // the strings may be substrings of the arguments' strings
 		v.Borrowed = v.Borrowed || a.Borrowed && v.Type == column.String

@@ -2,6 +2,7 @@ package vector
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -39,7 +40,8 @@ type Vec struct {
 	// them would keep all of it from being freed, so whoever keeps some must copy them.
 	Borrowed bool
 
-	Stop func() error // from the batch for which a function computes this vector
+	Stop   func() error // from the batch for which a function computes this vector
+	Losses *loss.Tally  // likewise, for what is lost in a result, and not in an argument
 
 	room *Room // for strings
 	// made is the number of bytes that functions allocated for the strings. The strings may be

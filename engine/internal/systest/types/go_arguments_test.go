@@ -1,6 +1,9 @@
 package types
 
 import (
+	"cmp"
+	"context"
+	"iter"
 	"strings"
 	"testing"
 	"time"
@@ -74,4 +77,48 @@ func TestACachedPlanServesOtherGoTypes(t *testing.T) {
 			}
 		}
 	}
+}
+
+type lap struct{ Took time.Duration }
+
+func init() {
+	engine.RegisterFunc("nanoseconds", func(n int64) (time.Duration, error) { return time.Duration(n), nil })
+	engine.RegisterTableFunc("laps", func(_ context.Context, n int64) iter.Seq2[lap, error] {
+		return func(yield func(lap, error) bool) { yield(lap{time.Duration(n)}, nil) }
+	})
+}
+
+func TestADurationThatLosesNanosecondsWarns(t *testing.T) {
+	const took = 1500 * time.Nanosecond
+	e, ctx := enginetest.OpenEngine(t, engine.Options{}), t.Context()
+	check := func(way string, warnings []string, err error) {
+		if len(warnings) != 1 || !strings.Contains(warnings[0], "only microseconds were kept of at least 1 value, 1.5") {
+			t.Errorf("%s: warnings %q, error %v", way, warnings, err)
+		}
+	}
+	enginetest.RowsOf(t, e, "CREATE TABLE t (took INTERVAL)")
+	for text, arg := range map[string]any{
+		"INSERT INTO t VALUES (?)":     took,
+		"UPDATE t SET took = ?":        took,
+		"FROM t WHERE took IN (?)":     []time.Duration{took, took + 1},
+		"SELECT CAST(? AS INTERVAL[])": []time.Duration{took},
+		"SELECT nanoseconds(?)":        1500,
+		"FROM laps(?)":                 1500,
+		"SELECT nanoseconds(i) FROM GENERATE_SERIES(1500, ?) s(i)": 1510,
+	} {
+		done, err := e.Exec(ctx, text, arg)
+		check(text, done.Warnings, err)
+	}
+	done, err := engine.Finish(engine.FromStructs(e, []lap{{took}}).Collect(ctx))
+	check("FromStructs", done.Warnings, err)
+
+	w, writerErr := e.Append(ctx, "t")
+	a, err := engine.NewAppender[lap](ctx, e, "t")
+	if err := cmp.Or(writerErr, err); err != nil {
+		t.Fatal(err)
+	}
+	err = cmp.Or(w.Row(took), w.Commit(ctx), a.Append(lap{took}))
+	check("TableWriter", w.Warnings(), err)
+	done, err = a.Commit(ctx)
+	check("Appender", done.Warnings, err)
 }
