@@ -16,7 +16,7 @@ func regions(ctx context.Context, out io.Writer, file string) error {
 		return err
 	}
 	defer db.Close()
-	if _, err := db.ExecContext(ctx, "LOAD '"+file+"' INTO sales (day, region, product, units)"); err != nil {
+	if _, err := db.ExecContext(ctx, "LOAD ? INTO sales (day, region, product, units)", file); err != nil {
 		return err
 	}
 	var units int

@@ -44,7 +44,7 @@ func run(ctx context.Context, out io.Writer, file string) error {
 
 // load loads a file into table sales, and prints what happened to its rows.
 func load(ctx context.Context, out io.Writer, eng *engine.Engine, file string) error {
-	done, err := eng.Exec(ctx, "LOAD '"+file+"' INTO sales (day, region, product, units, price, returned)")
+	done, err := eng.Exec(ctx, "LOAD ? INTO sales (day, region, product, units, price, returned)", file)
 	if err != nil {
 		return err
 	}
