@@ -363,3 +363,15 @@ func TestFramesKnowDeclaredTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestFromArrowWarnsOfWhatItLoses(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	schema := arrow.NewSchema([]arrow.Field{{Name: "f", Type: arrow.PrimitiveTypes.Float64}, {Name: "n", Type: arrow.Null}}, nil)
+	b := arrowBatch(t, schema, `[{"f": "NaN"}, {"f": 1}]`)
+	if r, err := Finish(FromArrow(e, schema, b).Collect(t.Context())); len(r.Warnings) != 1 {
+		t.Errorf("the warnings are %q, %v", r.Warnings, err)
+	}
+	wantFrameError(t, FromArrow(e, schema, b, nil), "batch 2 is nil")
+	wantFrameError(t, FromArrow(e, arrow.NewSchema(schema.Fields()[:1], nil), b), "batch 1 has another schema")
+}
