@@ -90,6 +90,8 @@ func framesWithSQL(q Querier) map[string]*DataFrame {
 
 		"SELECT CASE WHEN i > 5 THEN k WHEN b THEN 0 END `case` FROM t": all.Select(When(i.Gt(5), k, When(Col("b"), 0, nil))),
 		"SELECT LIST_FILTER(l, x -> x > k * 5) AS l FROM t":             all.Select(Call("LIST_FILTER", l, SQLExpr("x -> x > ?", k.Mul(5))).As("l")),
+		"SELECT QUANTILE_CONT(i, [0.25, 0.5]) AS q FROM t":              d.GroupBy().Agg(CallAgg("quantile_cont", i, Lit([]float64{0.25, 0.5})).As("q")),
+		"SELECT REGEXP_EXTRACT(u, '(.)(.)', ['x', 'y']) AS x FROM t":    all.Select(Call("regexp_extract", Col("u"), Lit("(.)(.)"), Lit([]string{"x", "y"})).As("x")),
 		"PIVOT t ON s USING SUM(i) GROUP BY k ORDER BY k":               all.GroupBy("k").Pivot("s", Sum(i)).OrderBy(Asc(k)),
 		"PIVOT (SELECT k FROM t) ON k USING COUNT(*)":                   all.GroupBy().Pivot("k", Count()),
 		"PIVOT t ON i IN (7, NULL, 4 AS x) USING SUM(k) GROUP BY u":     all.GroupBy("u").Pivot("i", Sum(k), 7, nil, Lit(4).As("x")),
@@ -255,7 +257,7 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 			"error: Explode:":                                         d.Explode("i"),
 			`Pivot: no column "x"`:                                    d.GroupBy().Pivot("x", Count()),
 			"error: FromStructs:":                                     FromStructs(q, []struct{ hidden int }{{1}}),
-			"FromStructs: field C":                                   FromStructs(q, []struct{ C chan int }{}),
+			"FromStructs: field C":                                    FromStructs(q, []struct{ C chan int }{}),
 			"FromArrow: the rows have no columns":                     FromArrow(q, nil),
 			"an empty DataFrame":                                      d.Union(FromTable(nil, "t")),
 		} {

@@ -40,7 +40,7 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 	if len(e.Args) < 3 || len(e.Args) > 4 {
 		return nil, nil
 	}
-	names, ok := e.Args[2].(*ast.List)
+	names, ok := b.writtenList(e.Args[2])
 	if !ok || len(names.Items) == 0 {
 		return nil, nil
 	}

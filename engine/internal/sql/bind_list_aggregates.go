@@ -24,7 +24,7 @@ func (b *binder) listAggregate(f *function.Aggregate, e *ast.Call, sc *scope) (p
 	if f.Param != function.Fraction || last < 0 {
 		return nil, nil
 	}
-	fractions, ok := ast.Bare(e.Args[last]).(*ast.List)
+	fractions, ok := b.writtenList(e.Args[last])
 	if !ok || len(fractions.Items) == 0 {
 		return nil, nil
 	}

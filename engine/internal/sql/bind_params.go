@@ -27,6 +27,22 @@ func (b *binder) isParam(i int) bool {
 	return ok
 }
 
+// writtenList returns e if it is a list in brackets, or a parameter with a slice as such a list.
+func (b *binder) writtenList(e ast.Expr) (*ast.List, bool) {
+	e = ast.Bare(e)
+	values := b.params[start(e)].List
+	if values == nil || ast.LiteralOf(e, ast.Param) == nil {
+		list, ok := e.(*ast.List)
+		return list, ok
+	}
+	*b.varies = true
+	list := &ast.List{Span: e.Place()}
+	for _, v := range values {
+		list.Items = append(list.Items, &ast.Value{Span: list.Span, Value: v})
+	}
+	return list, true
+}
+
 // isSlice reports whether x is a parameter whose value is a slice.
 func (b *binder) isSlice(x plan.Expr) bool {
 	c, _ := x.(*plan.Const)
