@@ -66,10 +66,15 @@ func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
 }
 
 // WriteFile runs the pipeline and writes its rows to a file, as COPY does: the ending of the path
-// chooses the format and the compression. A client writes its own file.
+// chooses the format and the compression. Parquet and Arrow files get the types of times, decimals
+// and nested values, as with the option TYPED. A client writes its own file.
 func (d *DataFrame) WriteFile(ctx context.Context, path string) (Result, error) {
 	to := " TO " + syntax.QuoteString(path)
 	parsed, err := sql.Parse("COPY t" + to)
+	if err == nil && parsed.(*syntax.Copy).Format.Open != nil { // it has types
+		to += " (TYPED true)"
+		parsed, err = sql.Parse("COPY t" + to)
+	}
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return Result{}, &Error{Pos: -1, Msg: "WriteFile: " + e.Msg, Hint: e.Hint, Err: e.Err, Code: e.Code}
 	}

@@ -3,14 +3,18 @@ package engine
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/mattn/go-runewidth"
+
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // maxShownWidth is the width at which Show cuts a value.
@@ -34,7 +38,7 @@ func (d *DataFrame) Show(ctx context.Context, w io.Writer, rows int) error {
 	footer := ""
 	for n := 0; r.Next(); n++ {
 		if n < rows {
-			t.addLine(func(i int) string { return r.Value(i).String() })
+			t.addLine(r.shown)
 		} else {
 			footer = "…\n"
 		}
@@ -47,6 +51,15 @@ func (d *DataFrame) Show(ctx context.Context, w io.Writer, rows int) error {
 	}
 	_, err = io.WriteString(w, t.String()+footer)
 	return err
+}
+
+// shown returns the text of column i of the current row.
+func (r *Rows) shown(i int) string {
+	v := r.Value(i)
+	if v.Valid && r.inside().Kinds.At(i).Sub == collate.Blob {
+		return collate.BlobText(v.Str)
+	}
+	return v.String()
 }
 
 // textTable has two lines of headings, and then rows.
@@ -84,11 +97,13 @@ func (t *textTable) String() string {
 	return text.String()
 }
 
-// printable returns s with escapes for the characters that a terminal would obey.
+// printable escapes invalid UTF-8, and the characters that a terminal would obey.
 func printable(s string) string {
 	var text strings.Builder
-	for _, r := range s {
-		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+	for i, r := range s {
+		if r == utf8.RuneError && !strings.HasPrefix(s[i:], string(r)) {
+			fmt.Fprintf(&text, `\x%02x`, s[i])
+		} else if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
 			text.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
 		} else {
 			text.WriteRune(r)

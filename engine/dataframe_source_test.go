@@ -377,3 +377,19 @@ func TestFromArrowWarnsOfWhatItLoses(t *testing.T) {
 	wantFrameError(t, FromArrow(e, schema, b, nil), "batch 2 is nil")
 	wantFrameError(t, FromArrow(e, arrow.NewSchema(schema.Fields()[:1], nil), b), "batch 1 has another schema")
 }
+
+func TestFramesWriteAndShowValuesWithTheirTypes(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		d, path := FromSQL(q, "SELECT DATE '2024-01-02' AS d, FROM_HEX('00ff') AS b, ? AS s", "a\xff"), filepath.Join(t.TempDir(), "x.parquet")
+		if r, err := d.WriteFile(t.Context(), path); err != nil || r.Warnings != nil {
+			t.Errorf("WriteFile: %+v, %v", r, err)
+		}
+		wantFrame(t, FromSQL(e, "SELECT type FROM parquet_metadata(?) LIMIT 1", path), "type STRING; 'INT32'")
+		var shown strings.Builder
+		if err := d.Show(t.Context(), &shown, 1); err != nil || !strings.HasSuffix(shown.String(), "2024-01-02  \\x00ff  a\\xff\n") {
+			t.Errorf("Show: %v\n%s", err, &shown)
+		}
+	}
+}
