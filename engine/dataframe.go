@@ -12,6 +12,11 @@ import (
 // other methods return a new DataFrame and leave it as it is, so that DataFrames can be shared and
 // built upon. A mistake, such as a column that does not exist or types that do not fit, is reported
 // when the pipeline runs.
+//
+// As an argument of a statement of its Engine, a DataFrame stands for a table, and runs in the
+// session of that statement:
+//
+//	eng.Exec(ctx, "INSERT INTO archive FROM ?", old)
 type DataFrame struct {
 	last     *frame.Step // its owner is a Querier
 	standard bool        // it comes from Engine.Table alone, and ignores the dialect of the session

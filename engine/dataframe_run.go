@@ -185,6 +185,17 @@ func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
 	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns}, nil
 }
 
+// innerArgument is inner for an argument of a statement, which may also be a DataFrame.
+func innerArgument(v any) any {
+	d, ok := v.(*DataFrame)
+	if !ok {
+		return inner(v)
+	}
+	_, session, _ := d.session(context.Background()) // the statement refuses one without a session
+	a := statement.FrameArgument{Last: d.step(), Standard: d.isStandard(), Session: session}
+	return &syntax.GoCode{What: "a DataFrame as an argument", Value: a, IsFrame: true}
+}
+
 // innerError undoes asError.
 func innerError(err error) error {
 	if e, ok := err.(*Error); ok {

@@ -33,7 +33,7 @@ func FromFile(q Querier, path string, columns ...string) *DataFrame {
 	return &DataFrame{last: frame.File(q, path, slices.Clone(columns))}
 }
 
-// FromSQL returns the rows of a query. Its arguments are those of Query, or DataFrames of q, which
+// FromSQL returns the rows of a SELECT. Its arguments are those of Query, or DataFrames of q, which
 // stand for subqueries:
 //
 //	engine.FromSQL(eng, "SELECT * FROM ? t ASOF JOIN ? p USING (symbol, at)", trades, prices)

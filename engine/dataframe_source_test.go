@@ -393,3 +393,38 @@ func TestFramesWriteAndShowValuesWithTheirTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestAFrameIsATableInAnyStatementOfItsEngine(t *testing.T) {
+	t.Parallel()
+	e := OpenNodes(t, 3, 1, Options{Threads: 2})[0]
+	runAll(t, e, "CREATE TABLE t (i INT)", "SET dialect = 'postgres'")
+	tx, path := must(e.Begin(t.Context())), filepath.Join(t.TempDir(), "x.csv")
+	defer tx.Rollback()
+	d, i := e.Table("t"), Col("i")
+	must(tx.Exec(t.Context(), "INSERT INTO t FROM ?", FromStructs(e, []int{1, 2})))
+	must(tx.Exec(t.Context(), "INSERT INTO t FROM ?", FromFile(e, WriteFile(t, "x.sor", "<3>\n"))))
+	must(tx.Exec(t.Context(), "MERGE INTO t USING ? AS s ON t.i = s.i WHEN NOT MATCHED THEN INSERT VALUES (s.i)", d.With(i.Add(1).As("i"))))
+	must(tx.Exec(t.Context(), "DELETE FROM t WHERE i IN (FROM ?)", d.Filter(i.Lt(3))))
+	must(tx.Exec(t.Context(), "SUMMARIZE FROM ?", d))
+	must(tx.Exec(t.Context(), "COPY (FROM $1) TO $2 (DELIMITER ';')", d.With(Call("/", i, Lit(2))), path))
+	if got := string(must(os.ReadFile(path))); got != "i;/\n3;1.5\n4;2.0\n" {
+		t.Errorf("the file has %q", got)
+	}
+	for _, c := range []struct {
+		q           Querier
+		query, want string
+		frame       *DataFrame
+	}{
+		{e, "SELECT $1", "can only stand for a table", d},
+		{e, "INSERT INTO t VALUES ($1)", "can only stand for a table", d},
+		{e, "CREATE VIEW v AS FROM $1", "parameter", d},
+		{e, "FROM $1", "Select: unknown function", d.Select(Call("nope"))},
+		{e, "FROM $1", "not one of this engine", nil},
+		{OpenEngine(t, Options{}), "FROM $1", "not one of this engine", d},
+		{ServeTo(t, e, remote.ServeOptions{}), "FROM $1", "needs an engine in this process", d},
+	} {
+		if got := rowsInOneLine(c.q.Query(t.Context(), c.query, c.frame)); !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s, want %s", c.query, got, c.want)
+		}
+	}
+}

@@ -130,7 +130,7 @@ func init() {
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}
-	statement.Inside.Arg = inner
+	statement.Inside.Arg = innerArgument
 	statement.BeginTx = func(ctx context.Context, db any) (any, error) { return begin(ctx, db.(DB)) }
 }
 

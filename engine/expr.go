@@ -31,7 +31,7 @@ func Col(name string) Expr { return Expr{frame.Column(name)} }
 // and at most one row, it is that value.
 func Lit(v any) Expr {
 	name := "value"
-	if _, err := statement.Arg(v); err == nil { // a cyclic one cannot be printed
+	if arg, err := statement.Arg(v); err == nil && arg.Code == nil { // a cyclic one cannot be printed
 		name = fmt.Sprint(v)
 	}
 	return operand(v).As(name)

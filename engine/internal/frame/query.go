@@ -15,10 +15,11 @@ import (
 
 // Query is the SQL of a DataFrame.
 type Query struct {
-	Text   string
-	Values []any        // of its parameters
-	Args   []syntax.Arg // the same, converted
-	Steps  sql.Steps
+	Dialect syntax.Dialect
+	Text    string
+	Values  []any        // of its parameters
+	Args    []syntax.Arg // the same, converted
+	Steps   sql.Steps
 
 	places []place // in the order of Text
 }
@@ -31,8 +32,8 @@ type place struct {
 }
 
 // render returns the text of a query, with the CTEs that it needs.
-func render(last *cte) (*Query, error) {
-	r := renderer{graph: graph{nodes: map[*cte]*node{}}}
+func render(last *cte, d syntax.Dialect) (*Query, error) {
+	r := renderer{Query: Query{Dialect: d}, graph: graph{nodes: map[*cte]*node{}}}
 	r.visit(last)
 	if err := r.chooseMaterialized(); err != nil {
 		return nil, err

@@ -40,7 +40,7 @@ func Generate(last *Step, t Target) (*Query, error) {
 	if w.err != nil {
 		return nil, w.err
 	}
-	q, err := render(w.cte)
+	q, err := render(w.cte, t.Dialect)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +163,7 @@ func (w *writer) describe() (names []string) {
 	if w.err != nil {
 		return nil
 	}
-	q, err := render(&cte{body: []piece{{text: "SELECT * FROM "}, {input: w.cte}}})
+	q, err := render(&cte{body: []piece{{text: "SELECT * FROM "}, {input: w.cte}}}, w.Dialect)
 	if err == nil {
 		names, err = w.Columns(q)
 		err = q.Locate(err)

@@ -96,7 +96,8 @@ func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 			return nil, err
 		}
 	}
-	if b.zone.exists() && q.Change == nil && !q.UniqueNames {
+	isPart := q.Change != nil || b.steps != nil && b.steps.IsArgument
+	if b.zone.exists() && !isPart && !q.UniqueNames {
 		r.node = b.withShownValues(r.node)
 		if b.infinite {
 			r.node = withFiniteFloats(r.node)

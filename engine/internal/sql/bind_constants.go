@@ -22,6 +22,8 @@ func (b *binder) valueOf(l *ast.Literal) (column.Value, error) {
 		a := b.params[l.Lo]
 		if a.Set != nil {
 			return column.Value{}, b.Errorf(l.Lo, "", "a set can only be the right side of IN: x IN ?")
+		} else if a.Code != nil {
+			return column.Value{}, b.Errorf(l.Lo, "", "a DataFrame can only stand for a table: (FROM ?)")
 		} else if a.List != nil {
 			a.Value, _ = nested.ListOf(a.List, a.Kind)
 		}

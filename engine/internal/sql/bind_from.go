@@ -117,6 +117,9 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 	}
 	if n.Spelling == ast.AsParam {
+		if b.params[at].Code != nil {
+			return b.frameArgument(e, at)
+		}
 		if _, ok := b.ParamString(at); !ok {
 			return nil, b.Errorf(at, "", "the name of a file is a STRING, not %s", b.Args[at].Value.Type)
 		}

@@ -39,7 +39,7 @@ func (b *binder) goCode(e *ast.Call) any {
 	if e.Name != GoCall && e.Name != GoTable || len(e.Args) == 0 {
 		return nil
 	}
-	if code := b.params[start(e.Args[0])].Code; code != nil {
+	if code := b.params[start(e.Args[0])].Code; code != nil && !code.IsFrame {
 		return code.Value
 	}
 	return nil
@@ -83,4 +83,23 @@ func (b *binder) goTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, err
 	}
 	n, err := b.cat.(Runner).Local(b.ctx, in.node)
 	return &rel{node: n, cols: in.cols}, err
+}
+
+// frameArgument binds the DataFrame that is the value of the parameter at token at, in FROM.
+func (b *binder) frameArgument(e *ast.Source, at int) (*rel, error) {
+	runner, ok := b.cat.(Runner)
+	if !ok || e.Options != nil {
+		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, at, "", "a DataFrame is not possible here")
+	}
+	rows, err := runner.BindFrame(b.ctx, b.params[at].Code.Value)
+	if err != nil {
+		return nil, err
+	}
+	*b.varies, b.warnings = true, append(b.warnings, rows.Warnings...)
+	*b.showsTypes, *b.allMembers = *b.showsTypes || rows.ShowsTypes, *b.allMembers || rows.AllMembers
+	r := relOf(rows.Plan)
+	for i, isNull := range rows.Nulls {
+		r.cols[i].null = isNull
+	}
+	return r.as(aliasOf(e, "")), nil
 }

@@ -16,11 +16,15 @@ type Steps struct {
 	// If Renames is set, the result has columns with exactly these Names, which may be none.
 	Renames bool
 	Names   []string
+
+	IsArgument bool // its rows go to another statement, and are no result
 }
 
 // Runner is a Catalogue that knows how plans run.
 type Runner interface {
 	Catalogue
+	// BindFrame binds the Value of the syntax.GoCode that a DataFrame is as an argument.
+	BindFrame(ctx context.Context, frame any) (*Bound, error)
 	// Materialize runs a bound plan, and returns a scan of its rows.
 	Materialize(ctx context.Context, n plan.Node) (plan.Node, error)
 	// Local restricts a bound plan to the chunks of this node.

@@ -88,7 +88,7 @@ func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
 // cachedFrame returns the entry of the plan cache for a query. If there is none, it adds one for
 // the next time, where that is possible.
 func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
-	key := statementKey{s.session.Settings().Dialect, q.Key(maxCachedText), true}
+	key := statementKey{q.Dialect, q.Key(maxCachedText), true}
 	if key.text == "" || s.tables.uncacheable || s.tables.catalog != nil {
 		return nil
 	}
@@ -102,16 +102,8 @@ func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
 // bindFrame writes the SQL of a DataFrame and binds it, both with the same tables. That is repeated
 // for the whole of a file, which may have more columns than its sample.
 func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
-	columns := func(source *frame.Query) ([]string, error) {
-		b, err := s.bindSteps(ctx, source, false)
-		if err != nil {
-			return nil, err
-		}
-		return plan.NamesOf(b.Plan), nil
-	}
 	f := q.Frame.(*frameQuery)
-	target := frame.Target{Dialect: s.session.Settings().Dialect, Local: true, Arg: Arg, Columns: columns}
-	if f.generated, err = frame.Generate(f.last, target); err != nil {
+	if f.generated, err = s.generate(ctx, f.last, s.session.Settings().Dialect); err != nil {
 		return nil, err
 	}
 	if f.stores && len(f.generated.Steps.Names) == 0 {
@@ -123,9 +115,44 @@ func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, 
 	return s.bindSteps(ctx, f.generated, q.UniqueNames)
 }
 
+// FrameArgument is a DataFrame as an argument of a statement, in whose session it then runs.
+type FrameArgument struct {
+	Last     *frame.Step
+	Standard bool     // see Session.Standard
+	Session  *Session // its own; nil if that is not in this process
+}
+
+// BindFrame implements sql.Runner.
+func (s *Tables) BindFrame(ctx context.Context, argument any) (*sql.Bound, error) {
+	a, dialect := argument.(FrameArgument), s.session.Settings().Dialect
+	if a.Session == nil || a.Session.core != s.core {
+		return nil, errors.New("the DataFrame in the arguments is not one of this engine")
+	} else if a.Standard {
+		dialect = syntax.Standard
+	}
+	generated, err := s.generate(ctx, a.Last, dialect)
+	if err != nil {
+		return nil, err
+	}
+	generated.Steps.IsArgument = true
+	b, err := s.bindSteps(ctx, generated, false)
+	return b, generated.Locate(err)
+}
+
+func (s *Tables) generate(ctx context.Context, last *frame.Step, d syntax.Dialect) (*frame.Query, error) {
+	columns := func(source *frame.Query) ([]string, error) {
+		b, err := s.bindSteps(ctx, source, false)
+		if err != nil {
+			return nil, err
+		}
+		return plan.NamesOf(b.Plan), nil
+	}
+	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns})
+}
+
 func (s *Tables) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
 	st, release, err := parseWithin(ctx, s.memory, func(check func(int64) error) (syntax.Statement, error) {
-		return sql.StepParser(s.session.Settings().Dialect).ParseWithin(generated.Text, generated.Args, check)
+		return sql.StepParser(generated.Dialect).ParseWithin(generated.Text, generated.Args, check)
 	})
 	defer release()
 	if err != nil {

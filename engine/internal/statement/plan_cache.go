@@ -128,6 +128,7 @@ type argType struct {
 	plain bool // it is one value without a kind, and not NULL
 	exact bool // it is a decimal number that a FLOAT holds
 
+	isCode    bool
 	goForm    int // see govalue.Datum.Form
 	sub       collate.Subtype
 	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
@@ -137,7 +138,7 @@ func typeOf(a syntax.Arg) argType {
 	usual, _ := collate.UsualUUID(a.Value.Str)
 	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
 	return argType{
-		name: a.Name, typ: a.Value.Type, typed: a.Typed, goForm: a.Go.Form(),
+		name: a.Name, typ: a.Value.Type, typed: a.Typed, goForm: a.Go.Form(), isCode: a.Code != nil,
 		plain: one && a.Kind.Is(collate.Kind{Sub: a.Kind.Sub}),
 		exact: one && a.Kind.Is(collate.Numeric.Kind),
 		sub:   a.Kind.Sub, otherUUID: usual != a.Value.Str,

@@ -217,8 +217,9 @@ func (a Arg) Argument() govalue.Argument {
 
 // GoCode is an argument that cannot leave its process: Go code, or rows in Go.
 type GoCode struct {
-	What  string // for errors
-	Value any    // see sql.GoCall
+	What    string // for errors
+	Value   any    // see sql.GoCall
+	IsFrame bool   // it is a whole DataFrame, which stands for a table
 }
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
