@@ -78,12 +78,17 @@ func RegisterFunc2[A, B, R Native](name string, f func(A, B) R) func(x, y Expr) 
 
 // unaryFunc returns f as a function of SQL. name is "" if it is not registered.
 func unaryFunc[A, R Native](name string, f func(A) R) *function.Func {
-	return newScalarFunc(name, func(args []A, results []R) error {
-		for i, x := range args {
-			results[i] = f(x)
-		}
-		return nil
-	}).ofDeclaredTypes()
+	return nativeFunc[A, R](name, func(args []*vector.Vec, out *vector.Vec) error {
+		a, r := nativeSlice[A](args[0].Owned()), nativeSlice[R](out)
+		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
+			for i := lo; i < hi; i++ {
+				if !out.IsNull(i) {
+					r[i] = f(a[i])
+				}
+			}
+			return nil
+		})
+	})
 }
 
 // binaryFunc is unaryFunc for two arguments.
@@ -92,12 +97,35 @@ func binaryFunc[A, B, R Native](name string, f func(A, B) R) *function.Func {
 		X A
 		Y B
 	}
-	return newScalarFunc(name, func(args []pair, results []R) error {
-		for i, p := range args {
-			results[i] = f(p.X, p.Y)
+	return nativeFunc[pair, R](name, func(args []*vector.Vec, out *vector.Vec) error {
+		a, b, r := nativeSlice[A](args[0].Owned()), nativeSlice[B](args[1].Owned()), nativeSlice[R](out)
+		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
+			for i := lo; i < hi; i++ {
+				if !out.IsNull(i) {
+					r[i] = f(a[i], b[i])
+				}
+			}
+			return nil
+		})
+	})
+}
+
+// nativeFunc returns a function whose arguments the binder converts to the types of A. Vectors hold
+// these as they are, so run needs none of the copies of a scalarKernel.
+func nativeFunc[A any, R Native](name string, run function.Kernel) *function.Func {
+	f := newScalarFunc[A, R](name)
+	o := function.Overload{Result: f.result.Storage}
+	for _, t := range f.params.types {
+		o.Args = append(o.Args, t.Storage)
+	}
+	o.Eval = func(args []*vector.Vec, out *vector.Vec) (err error) {
+		defer function.Recover(&err, f.title, vector.Place{})
+		if err := run(args, out); err != nil {
+			return err
 		}
-		return nil
-	}).ofDeclaredTypes()
+		return checkReturned(f.title, out)
+	}
+	return f.withOverload(o)
 }
 
 // checkReturned returns an error if the user's code has made a value that no table can hold.

@@ -25,13 +25,7 @@ import (
 // Call RegisterFunc when the program starts. It panics if the name is taken or is not an
 // identifier, or if SQL has no type for A or R.
 func RegisterFunc[A, R any](name string, f func(A) (R, error)) func(...Expr) Expr {
-	s := newScalarFunc(name, func(args []A, results []R) (err error) {
-		for i := 0; i < len(args) && err == nil; i++ {
-			results[i], err = f(args[i])
-		}
-		return err
-	})
-	fn := mustRegister(s.ofAnyTypes())
+	fn := mustRegister(newScalarFunc[A, R](name).ofAnyTypes(f))
 	return func(xs ...Expr) Expr { return Call(fn.Name, xs...) }
 }
 
@@ -48,16 +42,15 @@ func checkRegistration(name string, err error) {
 	}
 }
 
-// scalarFunc is a scalar function in Go.
+// scalarFunc has the types of a scalar function in Go.
 type scalarFunc[A, R any] struct {
 	name   string // may be ""
 	title  string // in errors
 	params *params[A]
 	result collate.Type
-	apply  func(args []A, results []R) error
 }
 
-func newScalarFunc[A, R any](name string, apply func([]A, []R) error) *scalarFunc[A, R] {
+func newScalarFunc[A, R any](name string) *scalarFunc[A, R] {
 	params, err := paramsOf[A]()
 	checkRegistration(name, err)
 	result, err := govalue.TypeOf(reflect.TypeFor[R]())
@@ -66,25 +59,15 @@ func newScalarFunc[A, R any](name string, apply func([]A, []R) error) *scalarFun
 	if name == "" {
 		title = "a Go function"
 	}
-	return &scalarFunc[A, R]{name, title, params, result, apply}
-}
-
-// ofDeclaredTypes returns f for arguments that the binder converts to the types of A.
-func (f *scalarFunc[A, R]) ofDeclaredTypes() *function.Func {
-	o := function.Overload{Result: f.result.Storage}
-	for _, t := range f.params.types {
-		o.Args = append(o.Args, t.Storage)
-	}
-	o.Prepare = func() function.Kernel { return (&scalarKernel[A, R]{scalarFunc: f}).eval }
-	return f.withOverload(o)
+	return &scalarFunc[A, R]{name, title, params, result}
 }
 
 // ofAnyTypes returns f with a function.Signature.
-func (f *scalarFunc[A, R]) ofAnyTypes() *function.Func {
+func (f *scalarFunc[A, R]) ofAnyTypes(call func(A) (R, error)) *function.Func {
 	o := function.Overload{Args: []column.Type{column.String}, Mixed: true, Result: f.result.Storage}
 	o.NullSafe = slices.Contains(f.params.takesNull, true)
 	o.Prepare = func() function.Kernel {
-		k := &scalarKernel[A, R]{scalarFunc: f}
+		k := &scalarKernel[A, R]{scalarFunc: f, call: call}
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if k.reader == nil && out.Len() > 0 {
 				k.kinds = collate.OfBytes([]byte(args[0].Text(0)))
@@ -107,6 +90,7 @@ func (f *scalarFunc[A, R]) withOverload(o function.Overload) *function.Func {
 // scalarKernel computes a scalarFunc, for one goroutine.
 type scalarKernel[A, R any] struct {
 	*scalarFunc[A, R]
+	call    func(A) (R, error)
 	kinds   collate.Kinds      // of the arguments
 	reader  *argumentReader[A] // nil before the first rows
 	encoder *govalue.Encoder   // likewise
@@ -142,6 +126,13 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 	}
 	k.encoder.Report(out.Losses, k.title)
 	return nil
+}
+
+func (k *scalarKernel[A, R]) apply(args []A, results []R) (err error) {
+	for i := 0; i < len(args) && err == nil; i++ {
+		results[i], err = k.call(args[i])
+	}
+	return err
 }
 
 // writeResults sets the rows of out for which the function was called, and makes the others NULL.
