@@ -68,3 +68,12 @@ func TestSessionsEndWithTheirEngine(t *testing.T) {
 		}
 	}
 }
+
+func TestAClosedDBHasNoNewSession(t *testing.T) {
+	hereAndThere(t, func(t *testing.T, db DB) {
+		db.Close()
+		if _, err := NewSession(t.Context(), db); !errors.Is(err, ErrClosed) {
+			t.Errorf("got %v", err)
+		}
+	})
+}

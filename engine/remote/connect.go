@@ -10,6 +10,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -78,6 +79,7 @@ type Client struct {
 	session *statement.Session // has the settings; SET runs here, not on the node
 	addr    string             // of the node that has answered
 	options ConnectOptions
+	closed  atomic.Bool
 
 	mu        sync.Mutex
 	functions []engine.FunctionInfo // of the node; nil before the first call
@@ -116,6 +118,9 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 func (c *Client) fork(ctx context.Context) (*Client, error) {
 	if c == nil || c.conn == nil {
 		return nil, errNoClient
+	}
+	if c.closed.Load() {
+		return nil, engine.ErrClosed
 	}
 	own, err := Connect(ctx, c.addr, c.options)
 	if err != nil {
@@ -156,6 +161,7 @@ func (c *Client) Close() error {
 	if c.conn == nil {
 		return nil
 	}
+	c.closed.Store(true)
 	return c.conn.Close()
 }
 
