@@ -42,7 +42,8 @@ type Appender[T any] struct {
 //
 // If q has an open transaction, the rows become part of it at the Appender's Commit. Then, and if
 // the table enforces constraints or has an identity column, they wait in a temporary file, so that
-// other statements need not wait. Otherwise they stream into the table, and ALTER TABLE waits.
+// other statements need not wait. Otherwise they stream into the table. If the table is dropped or
+// altered meanwhile, Commit may fail.
 func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender[T], error) {
 	conn, to, err := destinationOf(q)
 	if err != nil {
@@ -62,7 +63,7 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	}
 	a.losses = new(loss.Tally)
 	a.batcher.Losses = a.losses
-	into := statement.AppendColumns{Table: table, Columns: columns.Columns}
+	into := statement.AppendColumns{Table: table, Absolute: target.Absolute, Columns: columns.Columns}
 	for i, f := range fields {
 		if f.IsString() && columns.Type(i).IsInstant() {
 			into.LocalTimes = append(into.LocalTimes, i)

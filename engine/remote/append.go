@@ -24,12 +24,15 @@ import (
 // spool.
 type appendRequest struct {
 	Query      query       `json:"query"` // has the settings, and the name of the table as its text
+	Absolute   []byte      `json:"absolute,omitempty"`
 	Columns    []newColumn `json:"columns,omitempty"`
 	LocalTimes []int       `json:"local_times,omitempty"`
+	Yields     bool        `json:"yields,omitempty"`
 }
 
 // appendTarget is a statement.AppendTarget.
 type appendTarget struct {
+	Absolute  []byte      `json:"absolute"`
 	Columns   []newColumn `json:"columns"`
 	Kinds     []byte      `json:"kinds,omitempty"`
 	Generated int         `json:"generated"`
@@ -63,6 +66,7 @@ func (d nodeDestination) AppendTarget(ctx context.Context, table string) (t stat
 		return t, err
 	}
 	t.Kinds, t.Generated, t.Locks = collate.OfBytes(reply.Kinds), reply.Generated, reply.Locks
+	t.Absolute = string(reply.Absolute)
 	t.Columns, err = columnsOf(reply.Columns)
 	return t, err
 }
@@ -74,10 +78,10 @@ func (d nodeDestination) Append(
 	if err != nil {
 		return nil, err
 	}
-	request := cluster.Encode(appendRequest{q, newColumns(into.Columns), into.LocalTimes})
+	request := appendRequest{q, []byte(into.Absolute), newColumns(into.Columns), into.LocalTimes, into.Yields}
 	text := statement.CopyFromText(into.Table, into.Columns)
 	return d.c.forward(ctx, new(statement.Ingest), func(ctx context.Context, suffix string) (*statement.Result, error) {
-		put, err := d.c.conn.Put(ctx, nameAppend+suffix, request, func([]byte) {})
+		put, err := d.c.conn.Put(ctx, nameAppend+suffix, cluster.Encode(request), func([]byte) {})
 		if err != nil {
 			return nil, d.c.refine(ctx, err, text)
 		}
@@ -120,7 +124,8 @@ func readAppendRequest(session *statement.Session, request []byte) (into stateme
 	if err := r.Query.configure(session); err != nil {
 		return into, err
 	}
-	into.Table, into.LocalTimes = string(r.Query.Text), r.LocalTimes
+	into.Table, into.Absolute = string(r.Query.Text), string(r.Absolute)
+	into.LocalTimes, into.Yields = r.LocalTimes, r.Yields
 	into.Columns, err = columnsOf(r.Columns)
 	return into, err
 }
@@ -141,7 +146,8 @@ func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, e
 	if err != nil {
 		return nil, err
 	}
-	return cluster.Encode(appendTarget{newColumns(t.Columns), t.Kinds.Bytes(), t.Generated, t.Locks}), nil
+	reply := appendTarget{[]byte(t.Absolute), newColumns(t.Columns), t.Kinds.Bytes(), t.Generated, t.Locks}
+	return cluster.Encode(reply), nil
 }
 
 // appendRows adds the rows of a client's appender to a table.

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -28,9 +29,11 @@ type Destination interface {
 
 // AppendColumns are the columns that an appender fills.
 type AppendColumns struct {
-	Table      string
+	Table      string // as the user has written it
+	Absolute   string // see AppendTarget
 	Columns    []column.Field
 	LocalTimes []int // see syntax.CopyStream
+	Yields     bool  // see Ingest
 }
 
 // Types returns the storage types of the columns.
@@ -48,9 +51,10 @@ type NextRows func(ctx context.Context) (*vector.Batch, error)
 
 // AppendTarget is a table as an appender needs to know it.
 type AppendTarget struct {
-	collate.Schema      // as it is stored
-	Generated      int  // the column that is GENERATED ALWAYS, or -1
-	Locks          bool // other writers wait for an append
+	collate.Schema        // as it is stored
+	Absolute       string // its name in any search path
+	Generated      int    // the column that is GENERATED ALWAYS, or -1
+	Locks          bool   // other writers wait for an append
 }
 
 // TempSpace implements Destination.
@@ -96,6 +100,7 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 	isGenerated := func(c cluster.Column) bool { return c.Identity == cluster.IdentityAlways }
 	return AppendTarget{
 		Schema:    collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()},
+		Absolute:  names.Absolute(name),
 		Generated: slices.IndexFunc(schema.Columns, isGenerated),
 		Locks:     schema.Enforced || t.AppendsNeedTx(),
 	}, nil
@@ -126,7 +131,7 @@ func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, strin
 		}
 		return func() (*vector.Batch, error) { return next(ctx) }, nil
 	}
-	return &Ingest{CopyStream: parsed, Append: true, Open: open}, text, nil
+	return &Ingest{CopyStream: parsed, Append: true, Open: open, Absolute: into.Absolute, Yields: into.Yields}, text, nil
 }
 
 // CopyFromText returns the text of an Ingest into some columns of a table.

@@ -26,6 +26,7 @@ const FeedDepth = 8
 // NewFeed returns a Feed for some columns of a table. If its statement would block others, it
 // spools the rows, and runs only during Commit.
 func NewFeed(ctx context.Context, to Destination, into AppendColumns, blocks bool) Feed {
+	into.Yields = !blocks
 	run := func(next NextRows) (*Result, error) { return to.Append(ctx, into, next) }
 	if !blocks {
 		return &streamingFeed{run: run, batches: make(chan *vector.Batch, FeedDepth-1), ended: make(chan struct{})}

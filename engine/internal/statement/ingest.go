@@ -33,12 +33,24 @@ type Ingest struct {
 	// table with the columns New. It takes the place of another only if Replace is set.
 	Create, Append, Replace bool
 	New                     collate.Schema
+
+	// Absolute is "", or names the table in any search path, in case that has changed meanwhile.
+	Absolute string
+	// Yields says that ALTER TABLE does not wait, because the sender of the rows may be waiting for
+	// it. The Ingest fails if its rows no longer fit.
+	Yields bool
 }
 
 // Properties implements syntax.Statement.
 func (*Ingest) Properties() syntax.Properties { return syntax.Properties{Kind: "COPY"} }
 
 func (s *statement) ingest(st *Ingest) (*Result, error) {
+	if st.Absolute != "" {
+		if now, err := s.nameOf(st.Into.Table.Name); err != nil || names.Absolute(now) != st.Absolute {
+			st.Into.Table.Name = st.Absolute
+		}
+	}
+	s.yields = st.Yields
 	ref := st.Into.Table
 	exists := s.exists(ref.Name)
 	if exists && st.Append || !exists && !st.Create {

@@ -43,12 +43,16 @@ func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Nod
 }
 
 // appending runs f, which appends to a table and gets its exact name. Outside a transaction tx is
-// nil, and ALTER TABLE waits for f. If f then returns errNotPlain, it runs again in a transaction.
+// nil, and ALTER TABLE waits for f unless s yields. If f then returns errNotPlain, it runs again in
+// a transaction.
 func (s *statement) appending(table syntax.Ref, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
 	plain := func() (*Result, error) {
 		name, err := s.nameOf(table.Name)
 		if err != nil {
 			return nil, s.at(table, err)
+		}
+		if s.yields {
+			return f(nil, name)
 		}
 		release, err := s.core.Node.ShareSchema(s.ctx, name)
 		if err != nil {

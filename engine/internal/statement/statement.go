@@ -138,6 +138,7 @@ type statement struct {
 	planOnly bool // the plan does not run
 	restarts bool // see restarting
 	consumes bool // it has read rows of its client, and so cannot be retried
+	yields   bool // see Ingest.Yields
 	retrying bool // it is retried because others replaced its table
 
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
@@ -510,7 +511,11 @@ func (s *statement) at(ref syntax.Ref, err error) error {
 		return err
 	}
 	if errors.Is(err, cluster.ErrReplaced) {
-		return syntax.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was dropped or replaced meanwhile", ref.Name), "", err)
+		how := "dropped or replaced"
+		if s.yields {
+			how = "altered, " + how
+		}
+		return syntax.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was %s meanwhile", ref.Name, how), "", err)
 	}
 	kind, _ := names.KindOf(ref.Name)
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
