@@ -63,12 +63,8 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	}
 	a.losses = new(loss.Tally)
 	a.batcher.Losses = a.losses
-	into := statement.AppendColumns{Table: table, Absolute: target.Absolute, Columns: columns.Columns}
-	for i, f := range fields {
-		if f.IsString() && columns.Type(i).IsInstant() {
-			into.LocalTimes = append(into.LocalTimes, i)
-		}
-	}
+	into := describeAppended(fields, columns)
+	into.Table, into.Absolute = table, target.Absolute
 	tx := &conn.tx
 	if a.tx == 0 { // the statement must not join a later transaction
 		tx = &statement.Transaction{Session: tx.Session}
@@ -142,6 +138,20 @@ func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue
 		return nil, of, fmt.Errorf("%v has no exported field", row)
 	}
 	return used, of, nil
+}
+
+// describeAppended returns the columns of some fields, with what their Go types say of the values.
+func describeAppended(fields []govalue.Field, columns collate.Schema) statement.AppendColumns {
+	into := statement.AppendColumns{Columns: columns.Columns, Conformed: map[string]collate.Type{}}
+	for i, f := range fields {
+		switch t := columns.Type(i); {
+		case f.IsString() && t.IsInstant():
+			into.LocalTimes = append(into.LocalTimes, i)
+		case f.Conforms(t):
+			into.Conformed[columns.Columns[i].Name] = t
+		}
+	}
+	return into
 }
 
 // Append adds rows. The caller may change them afterwards, and all that they point to. Rows are

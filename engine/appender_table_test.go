@@ -2,6 +2,8 @@ package engine_test
 
 import (
 	"context"
+	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,5 +53,42 @@ func TestNoStatementWaitsForAnAppender(t *testing.T) {
 		} else if err != nil && !strings.Contains(err.Error(), "altered, dropped or replaced") {
 			t.Errorf("the error after %s is %v", change, err)
 		}
+	}
+}
+
+// A table does not parse the texts of these fields again, unless they come through an interface.
+func TestTypedFieldsAreStoredAsOthers(t *testing.T) {
+	type row[D, I, S any] struct {
+		Took  D
+		Ints  I
+		Texts S
+	}
+	e := OpenEngine(t, Options{})
+	for _, dialect := range []string{"standard", "postgres", "duckdb"} {
+		const columns = " (took INTERVAL, ints BIGINT[], texts TEXT[])"
+		converse(t, e, "SET dialect = "+dialect, "CREATE TABLE a"+columns, "CREATE TABLE b"+columns)
+		typed := openAppender[row[time.Duration, []int64, []string]](t, e, "a")
+		untyped := openAppender[row[any, any, any]](t, e, "b")
+		for _, r := range []row[time.Duration, []int64, []string]{
+			{},
+			{25 * time.Hour, []int64{}, []string{}},
+			{-1500 * time.Millisecond, []int64{0, -1}, []string{"", "null", "1", "[a]", "2024-01-02"}},
+			{math.MaxInt64, []int64{math.MinInt64}, []string{"\"\\\n\x00\xff", "é<\u2028"}},
+		} {
+			typed.Append(r)
+			untyped.Append(row[any, any, any]{r.Took, r.Ints, r.Texts})
+		}
+		if got, want := mustCommit(t, typed).Warnings, mustCommit(t, untyped).Warnings; !slices.Equal(got, want) {
+			t.Errorf("%s: the warnings are %q, want %q", dialect, got, want)
+		}
+		converse(t, e, "SET dialect = standard")
+		if err := SameRows(RowsOf(t, e, "FROM a"), RowsOf(t, e, "FROM b")); err != nil {
+			t.Errorf("%s: %v", dialect, err)
+		}
+		converse(t, e, "DROP TABLE a", "DROP TABLE b")
+	}
+	converse(t, e, "SET strict = true", "CREATE TABLE narrow (ints SMALLINT[])")
+	if err := appendError(t.Context(), e, "narrow", []int{1 << 20}); err == nil {
+		t.Error("a SMALLINT[] takes any integer")
 	}
 }

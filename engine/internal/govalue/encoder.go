@@ -35,7 +35,7 @@ func NewEncoder(f Field, name string, to collate.Type, o Options) (*Encoder, err
 	target := NewTarget(to)
 	target.reader = reader{nilAsNull: o.NilAsNull, borrows: true}
 	target.writer.strict = true
-	return &Encoder{f, name, target, encodeLoopFor(f.goType(), to, o)}, nil
+	return &Encoder{f, name, target, target.writer.encodeLoopFor(f.goType(), to, o)}, nil
 }
 
 // Encode makes out the column for some rows. It may share their strings, but no other memory. Wide

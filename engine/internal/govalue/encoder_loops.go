@@ -18,7 +18,7 @@ import (
 type encodeLoop func(out *vector.Vec, from cells) bool
 
 // encodeLoopFor returns the loop for a pair of types, or nil.
-func encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop {
+func (w *writer) encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop {
 	within := g
 	if g.class == pointerClass && !g.valuer || g.class == nullableClass {
 		within = g.elem()
@@ -44,8 +44,14 @@ func encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop {
 		return encodeWithNulls[time.Time](g, encodeTimestamps)
 	case c == timeClass && to.Of == column.Date && o.TimeNumbers:
 		return encodeWithNulls[time.Time](g, encodeDates)
+	case c == durationClass && to.Of == column.Interval:
+		return encodeWithNulls[time.Duration](g, w.encodeDurations)
+	case within.Kind() == reflect.Float64 && to.StoresDigits():
+		return encodeWithNulls[float64](g, encodeFloatDigits)
+	case g.class == bytesClass && to.Sub == collate.Blob:
+		return sliceEncoder(o, appendBytes)
 	}
-	return nil
+	return listLoopFor(g, to, o)
 }
 
 // encodeWithNulls returns a loop for g, which is a T, a pointer to one or a nullable T.

@@ -29,10 +29,7 @@ func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind,
 		v, k := w.timeValue(d, to)
 		return v, k, nil
 	case f == durationForm && (to.Of == column.Interval || to.Of == column.Time):
-		if v.Int%1000 != 0 {
-			w.cut = cmp.Or(w.cut, time.Duration(v.Int))
-		}
-		return w.spelled(times.AppendTimeOfDay(w.scratch[:0], v.Int/1000)), collate.Kind{Of: to.Of}, nil
+		return w.spelled(w.appendDuration(w.scratch[:0], time.Duration(v.Int))), collate.Kind{Of: to.Of}, nil
 	case f == digitsForm:
 		return digitsValue(v.Str, to)
 	case f == float32Form && (to.Of == column.Decimal || to.Of.IsNumber()): // 0.1, and not 0.10000000149
@@ -48,6 +45,14 @@ func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind,
 		}
 	}
 	return v, collate.Kind{}, nil
+}
+
+// appendDuration appends the text of an interval, and notes if that lacks nanoseconds.
+func (w *writer) appendDuration(text []byte, d time.Duration) []byte {
+	if d%time.Microsecond != 0 {
+		w.cut = cmp.Or(w.cut, d)
+	}
+	return times.AppendTimeOfDay(text, d.Microseconds())
 }
 
 // spelled returns the string in b, which the caller has appended to the empty scratch buffer.

@@ -143,7 +143,8 @@ func (t *Writer) From(col int, k collate.Kind) {
 	}
 }
 
-// Unchanged says that the values of a column were read from it. They stay as they are.
+// Unchanged says that the values of a column were read from it, or are written as those are. They
+// stay as they are.
 func (t *Writer) Unchanged(col int) {
 	if c := t.conformer; c != nil {
 		c.unchanged[col] = true

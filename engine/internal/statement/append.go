@@ -32,8 +32,9 @@ type AppendColumns struct {
 	Table      string // as the user has written it
 	Absolute   string // see AppendTarget
 	Columns    []column.Field
-	LocalTimes []int // see syntax.CopyStream
-	Yields     bool  // see Ingest
+	LocalTimes []int                   // see syntax.CopyStream
+	Yields     bool                    // see Ingest
+	Conformed  map[string]collate.Type // see Ingest; a node does not take a client's word for it
 }
 
 // Types returns the storage types of the columns.
@@ -131,7 +132,10 @@ func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, strin
 		}
 		return func() (*vector.Batch, error) { return next(ctx) }, nil
 	}
-	return &Ingest{CopyStream: parsed, Append: true, Open: open, Absolute: into.Absolute, Yields: into.Yields}, text, nil
+	return &Ingest{
+		CopyStream: parsed, Append: true, Open: open,
+		Absolute: into.Absolute, Yields: into.Yields, Conformed: into.Conformed,
+	}, text, nil
 }
 
 // CopyFromText returns the text of an Ingest into some columns of a table.

@@ -39,6 +39,8 @@ type Ingest struct {
 	// Yields says that ALTER TABLE does not wait, because the sender of the rows may be waiting for
 	// it. The Ingest fails if its rows no longer fit.
 	Yields bool
+	// Conformed has the columns whose values come exactly as a type stores them, by name.
+	Conformed map[string]collate.Type
 }
 
 // Properties implements syntax.Statement.
@@ -112,6 +114,11 @@ func (st *Ingest) append(m *modifier, n plan.Node) error {
 	p := n.(*plan.Project)
 	for _, f := range p.Input.Fields() {
 		columns.Add(f.Name, m.target.Type(slices.IndexFunc(m.target.Columns, func(c column.Field) bool { return c.Name == f.Name })))
+	}
+	for col, c := range m.target.Columns {
+		if t, ok := st.Conformed[c.Name]; ok && t == m.target.Type(col) {
+			m.w.Unchanged(col)
+		}
 	}
 	values, cols := make([]*eval.Evaluator, len(p.Exprs)), make([]*vector.Vec, len(p.Exprs))
 	for i, x := range p.Exprs {
