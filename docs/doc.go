@@ -11,7 +11,8 @@
 //     output. That test is skipped unless python3, or the program that EAU2_PYTHON names, has the
 //     packages of the page;
 //   - a "sql" block is run by eau2sh over the files of docs/examples, and the "text" block after it
-//     is its output;
+//     is its output. Each block is a new session over the tables of the blocks before it, in the
+//     dialect duckdb if the page has the line "<!-- dialect: duckdb -->";
 //   - a "go" block must occur in a program of docs/examples, but a block that is a whole program
 //     becomes main.go;
 //   - the signatures in functions.md are those of the function table, and each has an example;

@@ -28,7 +28,8 @@ func TestExamplesGiveWhatThePageSays(t *testing.T) {
 				if b.lang != "sql" {
 					continue
 				}
-				command := proctest.Command(t, program, "--no-init", "--dir", filepath.Join(dir, "tables"), "--mode", "table", "-f", "-")
+				command := proctest.Command(t, program, "--no-init", "--dialect", dialectOf(page),
+					"--dir", filepath.Join(dir, "tables"), "--mode", "table", "-f", "-")
 				command.Dir, command.Env, command.Stdin = dir, env, strings.NewReader(b.text)
 				raw, err := command.CombinedOutput()
 				got := trimLines(string(raw))
@@ -52,6 +53,14 @@ func TestExamplesGiveWhatThePageSays(t *testing.T) {
 			}
 		})
 	}
+}
+
+// dialectOf returns the dialect in which each SQL block of a page begins.
+func dialectOf(page string) string {
+	if strings.Contains(page, "<!-- dialect: duckdb -->") {
+		return "duckdb"
+	}
+	return "standard"
 }
 
 // trimLines removes blanks at the ends of lines, which pages do not keep.
