@@ -46,6 +46,11 @@
 // ids, so a piece may lack a column or have a dropped one. A Table hides all this: it has only live
 // rows and present columns (see the type layout).
 //
+// A Table copies the live rows of a chunk when they are read, and caches them after several reads.
+// So no operator needs a mask, and a deleted row cannot raise an error. Counts stay exact, and
+// minima and maxima become bounds. The small chunks that a Tx writes stay in memory and are merged,
+// so a thousand INSERTs make one file.
+//
 // Appends outside a transaction are plain: they stay segments, and come after the list. A commit
 // adopts the rows of those in its snapshot, so rows that it has not seen stay (segment_origin.go).
 // A node does not merge segments across the snapshot of its open transactions. A running append
@@ -61,6 +66,9 @@
 // Compaction rewrites chunks of the list in their places, without the lock. Its commit carries over
 // the deletions since then, and leaves the version as it is. [Node.Vacuum] rewrites them all.
 //
+// A chunk is due for compaction if a quarter of it is deleted (once a sixteenth of the table is),
+// if a third of its file is dead, or if it is in a run of small chunks (log_compaction.go).
+//
 // # The log in a cluster
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate
@@ -68,6 +76,11 @@
 // its locks at the leader (write_lock.go), and prepares its pieces on their homes before it
 // proposes its record (piece_replicate.go). Pieces that leave the log are retained for the queries
 // of other nodes, which name a revision of the table (revisions.go).
+//
+// A node numbers the rows that it appends, and a commit adopts ranges of these numbers. So a late
+// or merged segment shows exactly the rows that the log lacks. A commit copies the small segments
+// that it adopts, so that their node can merge them and remove their files without a majority. The
+// leader runs compaction and retention.
 //
 // Not every change goes by the log: entries (see The catalogue) need no majority. route.go decides:
 //

@@ -27,6 +27,11 @@
 //   - If parts of a table are made separately, each has its own dictionaries. A [DictMerger] merges
 //     the dictionaries of a column, and [Array.Recode] gives the chunks their new codes.
 //
+// UUIDs that hardly repeat take 16 bytes each (uuids.go), though a full sort makes their strings
+// first. Those that repeat get a dictionary, which makes loads slower and groups faster. The first
+// two slots that a string may have in a dictionary are in one cache line, because cache misses are
+// the main cost of a load.
+//
 // # Using columns
 //
 // Arrays and dictionaries never change once they are made, so any number of goroutines may use
@@ -44,4 +49,8 @@
 // integers are bit-packed, decimal floats are scaled to integers, and strings are compressed.
 // [AppendPaged] also gives a large frame an index and a checksum for each page, and compresses each
 // string alone. An [Unpacker] then reads some rows, or some strings of a dictionary, at their cost.
+//
+// A frame is packed only if that saves an eighth. A short text uses zstd. A large frame has blocks
+// of 1,024 rows, and its strings are codes of a symbol table (symbols.go). These decode as fast as
+// LZ4, and take about as much room as blocks of zstd.
 package column

@@ -9,7 +9,7 @@ import (
 )
 
 // TestEngineLinksKnownModules makes a new dependency of embedding programs a decision. Measure it
-// as design.md says before you add it here.
+// as contributing.md says before you add it here.
 func TestEngineLinksKnownModules(t *testing.T) {
 	known := regexp.MustCompile(`^(github\.com/(eau2db/eau2|apache/arrow-go/v18|goccy/go-json|google/flatbuffers|` +
 		`RoaringBitmap/roaring/v2|bits-and-blooms/bitset|aperturerobotics/go-brotli-decoder|klauspost/(compress|cpuid/v2)|` +

@@ -22,4 +22,12 @@
 // Several workers read parts of the text in parallel. The [Report] says what was lost, line by
 // line, as if a single worker had read the text. A [Writer] writes rows so that they read back
 // equal.
+//
+// # The header of a CSV
+//
+// All columns vote on whether the first row is a header (header_votes.go). A word above numbers or
+// dates suggests one, as do common names such as id, and consecutive years or months. A number or
+// date like those below it suggests values. A row that has only words is a header, unless they
+// recur in their columns, or are codes or addresses like those below. Above columns of text, common
+// names and the gaps of merged cells show which row of a header is the lowest.
 package sor

@@ -44,6 +44,8 @@
 // stream has its own window. gRPC carries them while there is no link that can, as with nodes of
 // earlier releases, and those with requests of more than 1 MiB.
 //
+// On Linux, busy sockets bypass Go's scheduler (socket_linux.go).
+//
 // # Cancellation
 //
 // A call ends with its context, on both sides at once. The context of the handler also ends when

@@ -5,7 +5,7 @@
 //
 // The package knows the file format (ECMA-376): the parts of the archive, their XML, and what a
 // number format makes of a number. Package sor finds the table among the cells, and its types.
-// Neither direction holds rows in memory. See docs/formats.md.
+// Neither direction holds rows in memory. See docs/excel.md.
 package xlsx
 
 import (

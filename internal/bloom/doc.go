@@ -8,4 +8,10 @@
 //	bloom.AddArray(hashes, a, 1)
 //	f := bloom.New(hashes)
 //	rows := f.Rows([]uint64{bloom.Add(0, column.IntValue(7), 1)})
+//
+// A scan whose filter lists the values of a key asks the Filter of each chunk (key_search.go in
+// packages exec and cluster). Beside the Bloom filter is a 16-bit fingerprint of each row, so a hit
+// unpacks a few rows and not the chunk. A Filter includes deleted rows, so it serves all versions
+// of a table and is never updated. Each node builds its own in memory, when a scan first needs
+// them.
 package bloom

@@ -9,6 +9,9 @@
 // Assembly checks no bounds, so every function cuts its slices to the lengths that it needs first.
 // Go cannot preempt a goroutine in assembly, so a call gets at most a chunk of values. MinMax,
 // SumFloat and Between, which also serve whole groups, make several calls.
+//
+// Kernels clear the upper halves of wide registers before they return, which a test checks.
+// Otherwise loading a file takes twice as long on some Intel processors.
 package kernel
 
 //go:generate go run -C gen .

@@ -9,4 +9,31 @@
 //	t.Add(`{"id": 1, "at": "2024-01-31"}`)
 //	t.Add(`{"id": 1.5, "tags": ["a"]}`)
 //	t.Type() // STRUCT(id FLOAT, at DATE, tags STRING[])
+//
+// # Nested values
+//
+// To the binder, a list, struct or map is JSON text with a type, so keys, spill files and messages
+// need no further type. Arrays and vectors have children instead: offsets and typed arrays, with a
+// template for each row that is not written as the formatter would write it. One parser (parse.go)
+// and one formatter convert between the two without loss.
+//
+// In a table, each member of a struct is a leaf, which a read joins to its parent again
+// (cluster/nested.go). The optimizer reads a leaf in place of a constant path (plan/leaves.go). If
+// a member has another type in one chunk, it stays a child there, and the manifest marks its leaf
+// as unused.
+//
+// # Leaves of times and numbers
+//
+// Chunks store times of day, intervals and timestamps that are not in ISO form as strings, and a
+// value leaf has their microseconds (values.go). Intervals with months have three. The first chunk
+// chooses the leaf, and a row that does not fit marks it as unused. So the leaf does not decide
+// what 01/02/2024 means: all rows of the table do, after its chunks are written.
+//
+// A decimal column of more than 15 digits is stored as text. Beside it is a leaf of FLOATs, which
+// queries read as long as it holds every value. Longer numbers with a fixed scale have units
+// leaves: one INT, or two for 128 bits (units.go). A magnitude leaf tells whether FLOATs hold all
+// numbers in the lists of a column.
+//
+// Parquet files offer their times of day, intervals and decimals as leaves, too, and Arrow files
+// their decimals.
 package shapes

@@ -57,6 +57,11 @@
 // (see column.AppendPaged), and a [Cache] has those that were unpacked last. Others are used in
 // place. A [ColumnReader] checks and unpacks only the pages of a large value that have its rows.
 //
+// A column is unpacked whole if scans read many of its rows, or a few rows often. It stays in the
+// cache until its memory is needed, and its mapped pages are released. A statement that no other
+// follows (engine.Once) caches nothing, and reuses its buffers instead. Other nodes are sent
+// unpacked columns.
+//
 // A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
 // own overrides the one in the pack.

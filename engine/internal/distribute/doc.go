@@ -10,4 +10,34 @@
 // The rows of a plan.Remote stream to the coordinator instead, and the part of a node that fails is
 // retried on other replicas (units.go and fragments.go). legacy.go serves the shuffles of older
 // coordinators.
+//
+// An output lives as long as its request, so a coordinator that dies leaves nothing behind. Outputs
+// of a few kilobytes travel in the reply and the next request instead. The coordinator has the
+// whole last output before it returns a row, so a restart loses or repeats none.
+//
+// Rows travel in the narrow layouts of storage, and are read in place. Strings travel as codes if
+// they come from the dictionary of a table, and with a dictionary for each block if they come from
+// another one.
+//
+// # Larger clusters
+//
+// No more than eight nodes have been measured, so these figures are estimates. A request takes
+// about 0.06 ms of CPU time on each side (BenchmarkFetch in cluster/peers). With N nodes, a stage
+// costs its coordinator N requests, and an exchange costs each node 2 × (N − 1).
+//
+// With 64 nodes that is 4 ms and 8 ms, so a query of six stages takes at least 75 ms. It gains half
+// of what 64 nodes could only if it takes one node five seconds. A table needs several chunks for
+// each node to spread evenly, which is some 50 million rows.
+//
+// A thousand nodes need more than this design has:
+//
+//   - An exchange is a million requests. It would need two levels, and the coordinator a tree.
+//   - A node accepts 1,000 connections, of which 250 have the cheap requests. A sort has at most
+//     128 ranges.
+//   - The slowest node ends each stage, and one failure restarts all stages. Single parts would
+//     have to be retried, from replicated outputs.
+//   - A coordinator asks all nodes which chunks they have, and a change of the catalogue waits for
+//     all.
+//   - Each node has the manifest and the dictionaries of every table that it reads. For 10¹² rows a
+//     manifest lists 7.6 million chunks, so it would have to be sharded.
 package distribute

@@ -13,6 +13,24 @@
 // Every batch has Seq, the sequence number of its morsel. The sinks that need the order of the rows
 // restore it by Seq: the stream, LIMIT, and ORDER BY for rows with equal keys.
 //
+// Morsels are smaller where each row is much work, as before a nested loop or UNNEST. Batches are
+// smaller in plans with many expressions, and are processed in parts if functions make long
+// strings. A recursion runs one plan in each iteration, and reuses the build sides that do not
+// change.
+//
+// # Scans
+//
+// A chunk that is not cached is read through a cursor, into buffers that are reused
+// (scan_stages.go). The columns of the filter come first, beginning with the cheapest conditions
+// and the threshold of a top-k. Later columns are read only for the rows that are left, if these
+// are few. A chunk that does not fit the memory budget is unpacked in ranges of rows
+// (scan_ranges.go).
+//
+// ORDER BY with LIMIT begins with the chunks whose statistics promise the first rows, so most rows
+// are never read. It sorts only its keys and the ids of the rows, and fetches the other columns at
+// the end (fetch.go). That depends on what a node has cached, so it is no part of the plan, and
+// EXPLAIN ANALYZE counts it as the sort.
+//
 // # Fragments
 //
 // A fragment runs like any plan, but [Options] limit its scans to some chunks, and give it the rows
@@ -29,4 +47,19 @@
 // it was cancelled. An operator reserves from the [Memory] budget before it allocates memory that
 // grows with the data. If that is refused, a sort, aggregate, join or window spills to disk
 // (spill.go).
+//
+// # Spilling
+//
+// An operator that is refused memory has emitted no row yet, and tables never change, so it can
+// restart. Its input goes to a temporary file in up to 128 partitions, and the same operator runs
+// on one after the other. Rows are partitioned by the hashes of their keys, or for a sort by
+// splitters from a sample. A partition that is still too large is split again. A join without keys
+// cuts one side into blocks, and probes each with all of the other side.
+//
+// If the order of the result is visible (order.go), the rows of a window or join are numbered
+// first, and the results are sorted by these numbers. An aggregate with a group that is too large
+// hands DISTINCT, MODE and quantiles to operators that can spill (plan/spill.go).
+//
+// A query that has more than an eighth of the budget leaves the last eighth to others. Large
+// concurrent queries each stay within a share, and wait for it instead of failing.
 package exec

@@ -26,6 +26,31 @@
 // A plan.Deferred, such as a large WITH with several readers, runs first, once for each attempt.
 // Its output keeps its partitioning.
 //
+// # Where operators run
+//
+//   - The build side of a join runs first. Then it is broadcast, or one side is sent to the rows of
+//     the other, or both are partitioned: whatever costs the busiest node least. Every node reads
+//     and caches a table of one chunk's size, or of a few chunks if it must be partitioned. A scan
+//     in an earlier stage gets the keys for a runtime filter by a broadcast, if that costs less
+//     than the rows that it saves.
+//   - GROUP BY runs in place if the rows are partitioned by one of its keys. Otherwise the nodes
+//     exchange the states of their groups, or the rows if there are nearly as many groups. A small
+//     query counts some groups first, because statistics do not tell how keys are correlated.
+//   - A window is partitioned by its PARTITION BY, else by ranges of its order, or else it runs on
+//     the coordinator.
+//   - For ORDER BY, each node sorts a range that is cut from a sample. With a LIMIT, each keeps its
+//     first rows.
+//   - UNION ALL runs in place unless its order matters. Recursion runs on the coordinator.
+//
+// Storage knows no partitioning key. If each chunk has its own range of an INT, as ids and times
+// often have, that range belongs to the node that reads the chunk. Build rows are sent there, and
+// the large table stays in place. If each key must be on one node, a small stage first moves the
+// rows at the edges of the ranges.
+//
+// One key partitions the rows if it has many values. That is cheaper than all keys, and later
+// operators often have that key, too. Dense INTs are cut into equal ranges instead of hashed, so
+// that joins and groups still use arrays.
+//
 // # Skew
 //
 // A stage reports the rows of each partition. Only if one is far too large, the planner samples the

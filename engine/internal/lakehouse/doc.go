@@ -13,4 +13,19 @@
 //	files, err := snapshot.Select(ctx, nil) // if snapshot is not nil
 //	in, err := files.Open()
 //	r, size, err := files.Reader(ctx, in, "", memory)
+//
+// On S3, data files are opened by their sizes in the metadata, without a HEAD. Each statement lists
+// a Delta log, and fetches only the commits and checkpoints that are not cached.
+//
+// # Tables of other projects
+//
+// The test tables of other projects, as of August 2026, were compared with the rows that these
+// expect, or else with those of PyIceberg 0.11, deltalake 1.5 or PyArrow:
+//
+//	repository                       tables  right  refused  damaged or incomplete  different
+//	duckdb/duckdb-iceberg                40     38        1                      1          0
+//	delta-io/delta, delta-kernel-rs     296    221       36                     37          2
+//
+// Of the two that differ, one expects partition timestamps in the time zone of its writer. The log
+// of the other counts no NULLs in a column that its files lack, so IS NULL finds none.
 package lakehouse

@@ -4,4 +4,25 @@
 // Begin with [Loader.Load]. It reads a file on one node, or on all nodes of a cluster together
 // (ranges.go). A [Writer] takes rows, or lets the nodes that compute them write them
 // (part_rows.go). parts.go describes how several nodes write one table.
+//
+// # Appends
+//
+// Each chunk that is added to a table is converted to its types (conform.go). Small INSERTs that
+// wait for one table at the same time form a group commit (group_commit.go): they share one
+// segment, and succeed or fail together.
+//
+// # Several nodes
+//
+// Every node that writes a part has its own codes for strings, since asking for each would cost a
+// round trip for every few rows. Dictionaries begin as copies of those of the source table, so
+// nobody hashes or sorts their strings again. The node that scans rows also writes them, unless
+// less than a quarter of each chunk remains: then they first move to equal ranges of the table's
+// order.
+//
+// # Cached columns
+//
+// Decoded columns of Parquet and Arrow files are copied to huge pages while there is room
+// (columns.go). The chunks of a column share up to 131,072 strings, unless those of the first
+// hardly repeat. A column of which a query needs few rows is cached by the next such query, or when
+// the engine is idle.
 package load

@@ -13,5 +13,14 @@
 // continues a list (repetition). Columns with lists or groups become nested arrays, and their
 // leaves are further columns: see [File.Leaves]. Variants become JSON texts.
 //
+// Small dictionaries are merged into one that grows while chunks are decoded, and whose codes stay
+// the same. A larger one remains the dictionary of its row group. A page with rows of several
+// chunks is decompressed once for the workers that read it at the same time.
+//
+// Statistics are used only as far as they can be trusted. MIN and MAX read a text column unless the
+// file says that its bounds are exact, and COUNT reads the files of programs that are known to
+// count NULLs wrong. The bounds of strings from pyarrow before 11 and parquet-rs before 5.2 are
+// ignored, and so are all bounds from arrow2, which early versions of Polars used.
+//
 // [Parquet]: https://parquet.apache.org/docs/file-format/
 package parquet

@@ -23,4 +23,15 @@
 // (bind_change.go).
 //
 // To add a function or an aggregate, see package function.
+//
+// # Calls in a dialect
+//
+// newCallTable adds what a function means in a dialect, and binds arguments that are not just
+// values. It adds no functions, which a test checks. Its methods are:
+//
+//	formulas           SQL in place of some calls, as for DAYOFWEEK in the dialect duckdb
+//	arguments, result  adjust a call to a dialect, as for LPAD in the dialect postgres
+//	scalar, form       bind special arguments (TIMESTAMPDIFF), or only those needed (COALESCE)
+//	early              sees every call first, and returns nil to pass it on (LIST_FILTER)
+//	infer              gives types to parameters where the overloads do not (DATE_TRUNC)
 package sql

@@ -4,4 +4,22 @@
 // Begin with [Core], which is an engine without its public API: its node, memory, caches and
 // running statements. A [Session] has the settings and rights of one user of it. [Session.Run] runs
 // a statement of SQL, and [Core.Collect] runs a plan. Both return a [Result].
+//
+// # Queries
+//
+// The plan cache (plan_cache.go) spares a repeated statement its parsing. It stores a plan as a
+// template without tables and values, and each use compares the versions of the tables. Some parts
+// of a plan run first, as steps (step.go): an uncorrelated subquery becomes a constant, and a part
+// with several readers is materialized. run.go optimizes and starts the rest.
+//
+// # Constraints
+//
+// A key is checked by a semi join of the new chunks with the table, which skips chunks by their
+// statistics and Bloom filters. The types, CHECKs and foreign keys of a strict table are SQL
+// queries over the new chunks (row_checks.go). Whoever changes either side of a foreign key holds
+// the lock of the child table, so appends to the parent never wait.
+//
+// A view that a statement rewrites is bound again, and must resolve to the same columns. A DROP and
+// a new dependent object each have a guard (cluster/guard.go), which the commit checks under one
+// lock.
 package statement

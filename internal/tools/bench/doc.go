@@ -154,4 +154,19 @@
 // the mean of 300 at random keys, which go to each node in turn. Work in the background counts
 // until the nodes have been idle for -patience. After each case, every node must give the same sums
 // over all columns as the single one.
+//
+// # Tests of answers
+//
+// The tests of this package compare random queries with DuckDB, SQLite and PostgreSQL 15:
+//
+//	go test -run Windows -queries 20000
+//	go test -run FunctionsAnswer -call-seed 2
+//	go test -v -run TypesAnswer -type-seed 2
+//	go test -run TypesAnswer/DECIMAL -type-findings found.jsonl   writes each query that differs
+//
+// TestTypesAnswerAsInDuckDB crosses 41 types with testdata/operators.txt, on values of which many
+// are extreme. It counts wrong values, wrong TYPEOFs, errors, and answers that depend on the source
+// of the rows. It fails if a share is above its limit, which is set for the default seed. Two
+// intended differences have limits of their own: the order and the null of JSON, and the last
+// digits of quantiles of wide DECIMALs, which DuckDB computes with doubles.
 package main

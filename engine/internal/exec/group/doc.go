@@ -30,6 +30,9 @@
 // by column: first the record of each row is found, and then each accumulator runs over its
 // argument in encoded form.
 //
+// While rows come in, the counts and sums of a group may lie side by side in one word (hot.go). One
+// addition then serves them all, and more groups fit in the CPU cache.
+//
 // State that does not fit in a few words is in the pool of its worker, as a list of blocks: the
 // values of a quantile, the strings of GROUP_CONCAT, sketches. The record has a handle of the list.
 // Merging two records links their lists. In the same way, a record refers to the [function.State]

@@ -10,4 +10,13 @@
 //
 // A Prober copies no values (late materialization). Its batches refer to the rows of both sides by
 // their numbers (see [vector.Batch.Join]), and the operators above load the columns that they need.
+//
+// The keys become numbers: indexes of an array if their ranges are small, ranks in a bitmap if they
+// are larger, and otherwise words in a hash table. The keys of the build side also become a runtime
+// filter on the scans of the probe side, which drops rows early and skips whole chunks.
+//
+// A range join sorts the build rows of each key by one inequality, and finds those that satisfy the
+// others by running minima and segment trees (range_index.go). ASOF JOIN is a range join with the
+// interval from each right row to the next. If its left side is small, a semi join first drops the
+// right rows that are nearest to none of the left ones.
 package join

@@ -70,7 +70,7 @@ func (r record) compare(t *testing.T) {
 	mustWork(t, err)
 	lines := strings.Split(strings.TrimSpace(string(data)), "\n")
 	if lines[0] != recordHeader(columns) || len(lines) != 1+r.queries {
-		t.Fatalf("%s is a record of other queries; docs/testing.md says how to make it again", r.file())
+		t.Fatalf("%s is a record of other queries; doc.go says how to make it again", r.file())
 	}
 	recorded := lines[1:]
 	acceptDifferences(t, r.acceptedFile(), recorded)

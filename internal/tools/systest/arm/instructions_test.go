@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// exceptions has the limits of the kernels that need more than a third: see docs/bench/OTHER.md.
+// exceptions has the limits of the kernels that need more than a third: see doc.go.
 var exceptions = map[string]float64{"SumFloat": 0.4, "ValidUTF8 ASCII": 0.85}
 
 func TestKernelsNeedAThirdOfTheInstructions(t *testing.T) {

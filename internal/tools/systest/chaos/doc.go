@@ -28,4 +28,9 @@
 // the system does not allow these, or lacks unshare, nsenter or ip, the nodes run on loopback, and
 // their connections and disks stay whole. Clocks are not changed, because that needs a library in
 // the process: the simulation in package cluster/gossip has clocks that jump.
+//
+// Three runs of 30 minutes on two cores, with the seeds 1 to 3, had 189 faults and 376,256
+// statements. No answer was wrong, and nothing acknowledged was lost. After a node was killed,
+// queries worked again within 2.7 seconds, and after it was paused, within 7.1. The longest
+// statement at a healthy node took 8.9 seconds.
 package chaos

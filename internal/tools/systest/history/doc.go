@@ -31,4 +31,57 @@
 // too slow, a cluster is disturbed until the end of the round. Its queries may then be stale,
 // anything may miss plain INSERTs, and what a replacement has missed may be in table@recovered or
 // table@node. Its changes stay strictly serializable.
+//
+// # Findings
+//
+// A finding ends the run, unless it has -keep-going. It prints the seed, the operations involved,
+// and a folder with history.txt and the directories and logs of the nodes. Since the seed does not
+// fix the timing, repeat the mix of the finding for some time:
+//
+//	go test ./internal/tools/systest/history -v -run TestHistory -nodes 3 -mixes alter -minutes 5 -seed 7
+//
+// Most findings have their usual names, such as lost write, dirty read or dependency cycle. The
+// others are:
+//
+//   - fractured read, torn snapshot: a read has a part of a transaction, or has a row but lacks one
+//     that was acknowledged before that was sent;
+//   - wrong tables: a table is missing, or there is another one;
+//   - overruled commit: DDL at a node without a majority has destroyed a row, a renamed table, or
+//     something that a table depends on;
+//   - missing warning: such DDL, or a query at a node that has started alone, gave no warning;
+//   - forbidden error: any error but a conflict, a table or column that was changed meanwhile, or
+//     the effect of a fault. A plain INSERT must not conflict with VACUUM, ALTER or UPDATE, and
+//     neither it nor a query may need a majority;
+//   - node failure: a node panics, ends by itself, or does not start, leave or end when it should;
+//     or in the end it cannot commit, or does not agree with the others.
+//
+// # Faults
+//
+// FAULTS, or -faults, is all, none, mistakes, or a list such as kill,cut:
+//
+//	kill           SIGKILL and a new start; a single node has only this fault
+//	kill-majority  the same for more than half of the nodes
+//	pause          SIGSTOP and SIGCONT
+//	cut            packets between some nodes and the others are dropped, one way or both
+//	disk           the disk of a node is full
+//	join, leave    an empty node joins, or a node runs LEAVE CLUSTER
+//
+// Without Linux namespaces, unshare, nsenter and ip, the test leaves out cut and disk, and says so.
+//
+// The mistakes of an operator check that a commit which a majority has acknowledged is undone only
+// by a statement that has seen it, or by a FORGET that warns of it:
+//
+//	old-image        a node starts from an earlier copy of its directory
+//	empty-disk       a node joins again with its name, its address and an empty directory
+//	forget           a node changes tables alone, is forgotten, and starts again; it must end
+//	forget-majority  the same for more than half of the nodes
+//	leave-degraded   LEAVE CLUSTER while another node is down; the rest must still commit
+//	split-ddl        one node drops, renames or replaces what the others fill or refer to
+//
+// No mistake excuses a lost write. So before each, the sessions wait until the nodes agree and all
+// chunks have their replicas.
+//
+// In the first pass over the mixes, only a few rounds have one short fault. After it, or at once
+// with -faults, about two rounds in three have two to four episodes of faults, which prefer the
+// leader. A fault lasts for up to 12 seconds, or rarely 45 in runs of ten minutes or more.
 package history
