@@ -75,7 +75,7 @@ EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 .PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress repeat s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 
 BUILD = $(GO) build -ldflags "-w -X main.version=$(VERSION)" -o bin/eau2sh ./cmd/eau2sh
 
