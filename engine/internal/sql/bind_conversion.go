@@ -184,13 +184,22 @@ func (b *binder) asText(x plan.Expr) plan.Expr {
 }
 
 // asInt returns the FLOAT x as an INT.
-func asInt(x plan.Expr) plan.Expr {
+func (b *binder) asInt(x plan.Expr) plan.Expr {
 	if n := plan.WholeOf(x); n != nil {
 		return n
-	} else if isDouble(x) {
+	} else if b.roundsToEven(x) {
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	}
 	return plan.Convert(x, column.Int)
+}
+
+// roundsToEven reports whether the halves of x become even integers, as those of a floating-point
+// number do. Those of a decimal are rounded away from zero.
+func (b *binder) roundsToEven(x plan.Expr) bool {
+	if b.Dialect.Rules().SizedCasts { // a / b and AVG(a) are floating-point numbers, too
+		return x.Type() == column.Float && plan.TypeOf(x).Of != column.Decimal
+	}
+	return isDouble(x)
 }
 
 // strictCast is converted in the dialect Postgres.
@@ -216,7 +225,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 			return nil, b.Wrap(start(e.X), "", err)
 		}
 	case c.Is(intType) && x.Type() == column.Float && !c.IsExact():
-		x = asInt(x)
+		x = b.asInt(x)
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp),
 		c.Is(stringType) && b.hasHexText(x) && !b.isParam(start(e.X)): // programs pass texts as bytes
 		x = b.asText(x)
@@ -268,7 +277,7 @@ func (b *binder) storedInUTC(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	case isText(x) && t.Storage != column.String:
 		return b.fromText(x, t.Storage)
 	case t.Is(intType) && x.Type() == column.Float:
-		return asInt(x), nil
+		return b.asInt(x), nil
 	case t.Is(blobType) && b.isQuoted(x):
 		return b.toBytea(x)
 	case t.Is(stringType) && b.Dialect.Rules().CanonicalText:

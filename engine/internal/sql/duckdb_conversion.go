@@ -61,11 +61,9 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = plan.TypedCall(function.TryRoundedInt, intType, x)
 	case whole && isText(x):
 		x = b.readText(x, column.Int)
-	case whole && isQuotient(x):
-		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	case whole && x.Type() == column.Float && !try:
-		x = asInt(x)
-	case whole && isDouble(x):
+		x = b.asInt(x)
+	case (whole || isWideInteger(c)) && b.roundsToEven(x):
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	case c.Is(blobType) && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
 		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
@@ -111,6 +109,11 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.TextOf(c), y), nil
 	}
 	return y, nil
+}
+
+// isWideInteger reports whether c is a type of integers that INT cannot hold.
+func isWideInteger(c *ast.Type) bool {
+	return c.Domain == collate.UBigInt || c.Domain == collate.HugeInt || c.Domain == collate.UHugeInt
 }
 
 // wideRange returns the test for the range of the type c, if a FLOAT cannot tell it and
@@ -290,12 +293,6 @@ func withNamesOf(t, other collate.Type) collate.Type {
 
 func digitsBetween(least, greatest string) string {
 	return "::STRING::LONG_DIGITS BETWEEN '" + least + "'::LONG_DIGITS AND '" + greatest + "'::LONG_DIGITS"
-}
-
-// isQuotient reports whether x is a / b as a FLOAT, whose halves a cast rounds to even numbers.
-func isQuotient(x plan.Expr) bool {
-	c, ok := x.(*plan.Call)
-	return ok && c.Func.Name == "/" && plan.TypeOf(x).Is(floatType)
 }
 
 // withLengths checks the list x against the lengths in a type such as INT[3][2]. With try, a list
