@@ -2,6 +2,7 @@ package sql
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"slices"
 	"strconv"
@@ -75,7 +76,11 @@ func (b *binder) frameRows(x ast.Expr, unit clause) (int64, error) {
 	if v, err := b.distance(x, &scope{clause: unit}); err == nil && v.Valid && v.Type == column.Float && v.Float >= plan.Unbounded {
 		return plan.Unbounded, nil
 	}
-	return b.rowCount(x, unit)
+	n, err := b.rowCount(x, unit)
+	if errors.Is(err, errNoFrom) {
+		return 0, b.Errorf(start(x), "", "the distance of %s must be a constant", unit).Because(errNoFrom)
+	}
+	return n, err
 }
 
 // rangeBound returns the key of the order and its value at a bound, both as numbers. The value is
