@@ -29,7 +29,8 @@ func duckDBFormulas() []sqlFormula {
 		{"MICROSECOND(t)", "SECOND(t) * 1000000 + MICROSECOND(t)", nil},
 		{"UNIX_TIMESTAMP(t)", "EPOCH(t - TO_MICROSECONDS(MICROSECOND(t))) + MICROSECOND(t) / 1e6", ofInterval},
 		{"UNIX_TIMESTAMP(t)", "EPOCH_US(t) / 1e6", calledAs("EPOCH")},
-		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inWeeks},
+		{"DATEDIFF(unit, a, b)", "DATEDIFF('day', a, b) DIV 7", inUnit("week", "weeks", "w")},
+		{"DATEDIFF(unit, a, b)", "ISOYEAR(b) - ISOYEAR(a)", inUnit("isoyear")},
 		{"DATE_SUB(unit, a, b)", "`STRICT WHOLE MONTHS`(unit, TIMESTAMP(a), TIMESTAMP(b))", inMonths},
 		{"DATE_SUB(unit, a, b)", "TIMESTAMPDIFF((unit), a, b)", nil},
 		{"TO_DAYS(n)", "INTERVAL (n) DAY", ofNumber},
@@ -171,15 +172,15 @@ func ofAggregate(names ...string) func(*ast.Call, []plan.Expr) bool {
 	}
 }
 
-func inWeeks(_ *ast.Call, args []plan.Expr) bool {
-	unit, ok := args[0].(*plan.Const)
-	return ok && syntax.KeywordIn(unit.Value.Str, "week", "weeks", "w")
+// inUnit returns a test of whether the first argument is a constant with one of the names.
+func inUnit(names ...string) func(*ast.Call, []plan.Expr) bool {
+	return func(_ *ast.Call, args []plan.Expr) bool {
+		unit, ok := args[0].(*plan.Const)
+		return ok && syntax.KeywordIn(unit.Value.Str, names...)
+	}
 }
 
-func inMonths(_ *ast.Call, args []plan.Expr) bool {
-	unit, ok := args[0].(*plan.Const)
-	return ok && syntax.KeywordIn(unit.Value.Str, "month", "months", "quarter", "quarters", "year", "years")
-}
+var inMonths = inUnit("month", "months", "quarter", "quarters", "year", "years")
 
 func secondIs(kind column.TextKind) func(*ast.Call, []plan.Expr) bool {
 	return func(_ *ast.Call, args []plan.Expr) bool { return plan.KindOf(args[1]).Of == kind }
