@@ -28,6 +28,9 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 		columns[i] = parquet.Column{Name: f.Name, Type: typ}
 		columns[i].Logical, columns[i].Details = o.written(i)
 		columns[i].Declared = o.declaredName(i)
+		if o.Typing == Typed {
+			columns[i].JSON = jsonLeaves(t)
+		}
 		if o.Converts(t.Kind) && t.Sub != collate.Blob { // its values are written as those of a string
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
 				var rows vector.Vec
@@ -40,6 +43,22 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	p.Compress(o.Compression)
 	p.SetGroupRows(o.GroupRows)
 	return parquetWriter{p, fields, &o.Converter}, nil
+}
+
+// jsonLeaves says for each leaf that a typed file has for t whether it holds JSON.
+func jsonLeaves(t collate.Type) (leaves []bool) {
+	switch {
+	case t.IsList():
+		return jsonLeaves(t.Elem())
+	case t.IsMap():
+		return append(jsonLeaves(t.KeyType()), jsonLeaves(t.Elem())...)
+	case len(t.Members()) == 0:
+		return []bool{t.IsAnyJSON()}
+	}
+	for _, m := range t.Members() {
+		leaves = append(leaves, jsonLeaves(m.Type)...)
+	}
+	return leaves
 }
 
 func (w parquetWriter) Write(b *vector.Batch) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -18,6 +19,16 @@ type piece struct {
 	lo, hi int
 	slots  []slot // the levels, if the vector has only the values that are not NULL
 	fixed  []byte // in place of the values of the vector: the UUIDs that are not NULL
+}
+
+// isValidJSON reports whether each string of p is JSON.
+func (p piece) isValidJSON() bool {
+	for row := p.lo; row < p.hi; row++ {
+		if !p.values.IsNull(row) && !jsontext.Valid(p.values.Text(row)) {
+			return false
+		}
+	}
+	return true
 }
 
 // encoder makes the pages of a column chunk. Its buffers are used again for the next.

@@ -23,6 +23,9 @@ type Column struct {
 	Logical  string // the encoded logical type for the metadata, or ""
 	Details  string // the same with its details, or ""
 	Declared string // its collate.Declaration.Name, or ""
+	// JSON is nil, or says for each leaf whether its strings are JSON. The file marks such a leaf only
+	// if all its values are valid, because other programs refuse to read it otherwise.
+	JSON []bool
 }
 
 // typeKey, followed by the name of a column, is the key of its logical type in the metadata. It
@@ -51,6 +54,16 @@ type schemaWriter struct {
 	thriftWriter
 	elements int
 	leaves   []leaf
+	json     map[int]bool // the leaves that are marked as JSON
+}
+
+// writeSchema returns the schema of columns.
+func writeSchema(columns []Column, json map[int]bool) *schemaWriter {
+	s := &schemaWriter{json: json}
+	for _, c := range columns {
+		s.element(leaf{}, c.Name, c.Type, optional)
+	}
+	return s
 }
 
 // element writes the elements for a value of a type. at has the path and levels of its parent.
@@ -133,7 +146,11 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	}
 	switch t := typ.(type) {
 	case *arrow.StringType:
-		s.annotate(0, 1, func() {})
+		if s.json[len(s.leaves)] {
+			s.annotate(19, jsonType, func() {})
+		} else {
+			s.annotate(0, 1, func() {})
+		}
 	case *arrow.FixedSizeBinaryType:
 		s.annotate(-1, uuid, func() {})
 	case *arrow.Date32Type:

@@ -27,9 +27,10 @@ type Writer struct {
 	groupRows int
 	at        int64
 	columns   []Column
-	schema    schemaWriter
-	groups    []rowGroup // that are written
-	rows      int64      // of these
+	leaves    []leaf
+	json      map[int]bool // the leaves of Column.JSON whose values have all been valid
+	groups    []rowGroup   // that are written
+	rows      int64        // of these
 
 	current *pendingGroup   // collects rows; nil before its first
 	pending []*pendingGroup // that are being encoded
@@ -49,8 +50,12 @@ type pendingGroup struct {
 // NewWriter returns a Writer of a file with the given columns.
 func NewWriter(out io.Writer, columns []Column) *Writer {
 	w := &Writer{w: out, columns: columns, codec: snappyCodec, groupRows: column.ChunkRows, threads: make(chan struct{}, runtime.GOMAXPROCS(0))}
+	w.json = map[int]bool{}
 	for _, c := range columns {
-		w.schema.element(leaf{}, c.Name, c.Type, optional)
+		for i, isJSON := range c.JSON {
+			w.json[len(w.leaves)+i] = isJSON
+		}
+		w.leaves = append(w.leaves, writeSchema([]Column{c}, nil).leaves...)
 	}
 	return w
 }
@@ -73,7 +78,7 @@ func (w *Writer) SetGroupRows(n int) { w.groupRows = cmp.Or(n, column.ChunkRows)
 func (w *Writer) Write(columns []*vector.Vec) error {
 	for lo, rows := 0, columns[0].Len(); lo < rows; {
 		if w.current == nil {
-			w.current = &pendingGroup{pieces: make([][]piece, len(w.schema.leaves))}
+			w.current = &pendingGroup{pieces: make([][]piece, len(w.leaves))}
 		}
 		g := w.current
 		n := min(rows-lo, w.groupRows-int(g.rows), vector.Size)
@@ -84,6 +89,9 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 		at := 0
 		for i, v := range columns {
 			for _, p := range w.columns[i].piecesOf(v, lo, lo+n) {
+				if w.json[at] {
+					w.json[at] = p.isValidJSON()
+				}
 				g.pieces[at], at, bytes = append(g.pieces[at], p), at+1, bytes+16*len(p.slots)
 			}
 		}
@@ -118,11 +126,11 @@ func (w *Writer) flush() error {
 		g.pages, w.spare = w.spare[n-1], w.spare[:n-1]
 	}
 	for i := range g.columns {
-		g.columns[i].codec, g.columns[i].kind = w.codec, w.schema.leaves[i].kind
+		g.columns[i].codec, g.columns[i].kind = w.codec, w.leaves[i].kind
 		g.encoding.Go(func() error {
 			w.threads <- struct{}{}
 			defer func() { <-w.threads }()
-			g.pages[i], g.pieces[i] = g.columns[i].encode(g.pages[i][:0], &w.schema.leaves[i], g.pieces[i]), nil
+			g.pages[i], g.pieces[i] = g.columns[i].encode(g.pages[i][:0], &w.leaves[i], g.pieces[i]), nil
 			return nil
 		})
 	}
@@ -198,19 +206,20 @@ func (w *Writer) write(b []byte) error {
 
 // footer returns the FileMetaData.
 func (w *Writer) footer() []byte {
+	schema := writeSchema(w.columns, w.json)
 	t := &thriftWriter{}
 	t.begin()
 	t.int32(1, 1)
-	t.list(2, kindStruct, 1+w.schema.elements)
+	t.list(2, kindStruct, 1+schema.elements)
 	t.begin()
 	t.text(4, "schema")
 	t.int32(5, len(w.columns))
 	t.end()
-	t.b = append(t.b, w.schema.b...)
+	t.b = append(t.b, schema.b...)
 	t.int(3, w.rows)
 	t.list(4, kindStruct, len(w.groups))
 	for i := range w.groups {
-		t.rowGroup(&w.groups[i], w.schema.leaves)
+		t.rowGroup(&w.groups[i], w.leaves)
 	}
 	if pairs := w.keyValues(); len(pairs) > 0 {
 		t.list(5, kindStruct, len(pairs))
@@ -222,8 +231,8 @@ func (w *Writer) footer() []byte {
 		}
 	}
 	t.text(6, creator)
-	t.list(7, kindStruct, len(w.schema.leaves)) // the order of values is that of their types
-	for range w.schema.leaves {
+	t.list(7, kindStruct, len(w.leaves)) // the order of values is that of their types
+	for range w.leaves {
 		t.begin()
 		t.group(1, func() {})
 		t.end()

@@ -1,0 +1,56 @@
+package format
+
+import (
+	"bytes"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/apache/arrow-go/v18/parquet/file"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+func TestTypedParquetMarksValidJSON(t *testing.T) {
+	text := collate.Type{Storage: column.String}
+	record := collate.StructOf(
+		collate.Member{Name: "m", Type: collate.MapOf(text, collate.AnyJSON)},
+		collate.Member{Name: "s", Type: text},
+		collate.Member{Name: "l", Type: collate.ListOf(collate.AnyJSON)})
+	for _, c := range []struct {
+		typing Typing
+		typ    collate.Type
+		values []string // one for each row group
+		want   string
+	}{
+		{Typed, collate.AnyJSON, []string{`{"a":1}`, `"x"`}, "JSON"},
+		{Typed, collate.AnyJSON, []string{"1", "oops", "2"}, "String"},
+		{Untyped, collate.AnyJSON, []string{"1"}, "String"},
+		{Typed, text, []string{"1"}, "String"},
+		{Typed, record, []string{`{"m":{"1":[1]},"s":"1","l":[1,null,{}]}`}, "String JSON String JSON"},
+	} {
+		var out bytes.Buffer
+		o := Options{GroupRows: 1, Converter: Converter{Typing: c.typing, Kinds: collate.Kinds{c.typ.Kind}}}
+		w, err := newParquet(&out, []column.Field{{Name: "j", Type: column.String}}, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows := vector.NewBatch(len(c.values), []*vector.Vec{{Type: column.String, Str: c.values}})
+		if err := errors.Join(w.Write(rows), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		r, err := file.NewParquetReader(bytes.NewReader(out.Bytes()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var types []string
+		for i := range r.MetaData().Schema.NumColumns() {
+			types = append(types, r.MetaData().Schema.Column(i).LogicalType().String())
+		}
+		if got := strings.Join(types, " "); got != c.want {
+			t.Errorf("%v: got %s, want %s", c.values, got, c.want)
+		}
+	}
+}
