@@ -12,8 +12,9 @@ import (
 )
 
 // Arrow returns the remaining rows as an Arrow record reader: BOOL as bool, INT as int64, FLOAT as
-// float64, STRING as utf8. With Options.Typed or Options.Times, logical types get the types that
-// Arrow has for them; a value that does not fit is then NULL, and Warnings names it.
+// float64, STRING as utf8. In the dialect duckdb, or with Options.Typed or Options.Times, logical
+// types get the types that Arrow has for them; a value that does not fit is then NULL, and Warnings
+// names it.
 //
 // The reader takes ownership of the Rows: its last Release closes them.
 func (r *Rows) Arrow() (array.RecordReader, error) {

@@ -44,10 +44,10 @@ type Options struct {
 	// Memory. If it is negative, temporary files are disabled.
 	TempLimit int64
 
-	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
-	// and PostgreSQL; "mysql" is that of MySQL; "postgres" also computes as PostgreSQL does, where
-	// 7 / 2 is 3, and "duckdb" as DuckDB does. SET dialect = 'mysql' changes it for all later
-	// statements.
+	// Dialect is the dialect of SQL. New programs should use "duckdb", which computes as DuckDB does
+	// and includes Strict, Constraints and Typed. "postgres" computes as PostgreSQL does, where 7 / 2
+	// is 3, and "mysql" has MySQL's quotes, backslashes and ||. "" is "standard", which is lenient.
+	// SET dialect changes it for all later statements.
 	Dialect string
 	// Typed makes Rows.Arrow return dates, times, intervals, decimals, lists, structs and maps, and
 	// not strings and doubles. SET typed = true does the same.

@@ -55,7 +55,7 @@ func (sh *shell) dotConnect(ctx context.Context, args string) error {
 	if err := n.check(engine.Options{}); err != nil {
 		return err
 	}
-	s, err := n.open(ctx, engine.Options{})
+	s, err := n.open(ctx, engine.Options{Dialect: sh.dialect()})
 	if err != nil {
 		return err
 	}

@@ -64,12 +64,15 @@ func newCommand(start func(o options) error) *cobra.Command {
 		Long: `eau2sh queries files with SQL, such as CSV, JSON, Parquet and SoR: at a prompt, in a browser, or with -e and -f in one shot.
 Each FILE becomes a table named after it. A statement can also name a file itself: SELECT * FROM 'commits.sor'.
 
+For new work, use --dialect duckdb, or set EAU2_DIALECT=duckdb once. Queries then answer as in DuckDB, tables enforce
+their types and constraints, and Parquet files keep dates, decimals and lists.
+
 Results go to standard output, as a table in a terminal and as tsv with a header line elsewhere; --mode overrides
 both. Everything else goes to standard error. Scripts may contain dot commands, too.
 
 Exit status: 0 all went well, 1 a statement failed, 2 the command line is wrong, 124 a statement ran out of time,
 130 interrupted.`,
-		Example: `  eau2sh sales.csv
+		Example: `  eau2sh --dialect duckdb sales.csv
   eau2sh --web sales.csv
   eau2sh -e "SELECT COUNT(*) FROM 'commits.sor'"
   eau2sh --load c=commits.sor:project,author,committer -f report.sql --mode csv > report.csv
@@ -127,8 +130,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
-	f.StringVar(&o.engine.Dialect, "dialect", "", "`NAME` of the dialect of SQL, standard, mysql, postgres or duckdb (default standard)")
-	_ = c.RegisterFlagCompletionFunc("dialect", cobra.FixedCompletions([]string{"standard", "mysql", "postgres", "duckdb"}, cobra.ShellCompDirectiveNoFileComp))
+	dialectFlag(c, &o.engine.Dialect)
 	strictFlag(f, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
 	f.BoolVar(&o.keepOn, "keep-going", false, "go on after a statement that failed")

@@ -25,9 +25,9 @@ func newMCPCommand(open opener) *cobra.Command {
 		Short: "Offer tables to language models",
 		Long: `eau2sh mcp speaks the Model Context Protocol on standard input and output. Programs with a language model start it
 themselves. The model can list the tables and query them. It can change nothing, and reads no other files.`,
-		Example: `  eau2sh mcp sales.csv
+		Example: `  eau2sh mcp --dialect duckdb sales.csv
   eau2sh mcp --dir tables
-  {"mcpServers": {"sales": {"command": "eau2sh", "args": ["mcp", "/data/sales.csv"]}}}`,
+  {"mcpServers": {"sales": {"command": "eau2sh", "args": ["mcp", "--dialect", "duckdb", "/data/sales.csv"]}}}`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.files = args
 			if len(args)+len(o.loads) == 0 {
@@ -51,6 +51,7 @@ themselves. The model can list the tables and query them. It can change nothing,
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory")
 	tempFlags(f, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", time.Minute, "end a query after `TIME`")
+	dialectFlag(c, &o.engine.Dialect)
 	o.node.flags(f)
 	return c
 }
@@ -85,7 +86,7 @@ func (o *options) serveMCP(env environment, open opener) error {
 	if err := sh.loadAll(ctx, append(loads, loadFiles(o.files, loads)...)); err != nil {
 		return reportedError{err}
 	}
-	m := mcpServer{s, o.timeout}
+	m := mcpServer{session: s, timeout: o.timeout, dialect: cmp.Or(o.engine.Dialect, defaultDialect)}
 	err = m.server().Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(env.stdin), Writer: nopCloser{env.stdout}})
 	if errors.Is(err, io.EOF) || ctx.Err() != nil {
 		return nil
@@ -101,12 +102,14 @@ func (nopCloser) Close() error { return nil }
 type mcpServer struct {
 	session
 	timeout time.Duration // of a query
+	dialect string
 }
 
 func (m mcpServer) server() *mcp.Server {
 	s := mcp.NewServer(&mcp.Implementation{Name: "eau2", Version: versionText()}, &mcp.ServerOptions{
-		Instructions: "Tables for SQL. Call tables first, then query. A missing value is NULL. Dates are text such as '2024-01-05'; " +
-			"YEAR, DATE_FORMAT, DATE_ADD and others take them. Aggregate in SQL instead of reading many rows.",
+		Instructions: "Tables for SQL in the dialect " + m.dialect + ". Call tables first, then query. " +
+			"A missing value is NULL. Write a date as DATE '2024-01-05'. SHOW FUNCTIONS LIKE '%date%' finds functions. " +
+			"Aggregate in SQL instead of reading many rows.",
 	})
 	reads := &mcp.ToolAnnotations{ReadOnlyHint: true}
 	mcp.AddTool(s, &mcp.Tool{Name: "tables", Annotations: reads, Description: "List the tables with their columns, types and numbers of rows."}, m.tables)

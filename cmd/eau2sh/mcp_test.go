@@ -11,12 +11,18 @@ import (
 
 func TestModelsQueryTables(t *testing.T) {
 	t.Parallel()
+	for _, dialect := range []string{"standard", "duckdb"} {
+		t.Run(dialect, func(t *testing.T) { queryAsModel(t, dialect) })
+	}
+}
+
+func queryAsModel(t *testing.T, dialect string) {
 	file := filepath.Join(t.TempDir(), "prices.csv")
 	write(t, file, "item,price\npen,1.5\nink,\n")
 	fromClient, toServer := io.Pipe()
 	fromServer, toClient := io.Pipe()
 	c := newMCPCommand(openEngine)
-	c.SetArgs([]string{file})
+	c.SetArgs([]string{"--dialect", dialect, file})
 	c.SetIn(fromClient)
 	c.SetOut(toClient)
 	c.SetErr(t.Output())
@@ -42,6 +48,7 @@ func TestModelsQueryTables(t *testing.T) {
 		{"query", map[string]any{"sql": "COPY prices TO 'x.csv'"}, "COPY is not allowed here", true},
 		{"query", map[string]any{"sql": "SELECT * FROM '" + file + "'"}, "can only read tables, and no files", true},
 		{"query", map[string]any{"sql": "SELECT COUNT(*) AS n FROM prices"}, "n\n2\n", false},
+		{"query", map[string]any{"sql": "SHOW dialect"}, dialect, false},
 	} {
 		r, err := s.CallTool(t.Context(), &mcp.CallToolParams{Name: c.tool, Arguments: c.args})
 		if err != nil {

@@ -22,6 +22,12 @@ func nextPrompt(quote byte) string {
 	return "   " + string(quote) + "> "
 }
 
+// banner returns the line above the first prompt.
+func (sh *shell) banner() string {
+	program, _, _ := strings.Cut(versionText(), " (")
+	return program + ", dialect " + sh.dialect() + ": .help for help, Ctrl-D to leave"
+}
+
 // repl reads statements from a terminal and runs them until the user leaves. It returns an error
 // only if the editor fails, or if a signal ends the shell.
 func (sh *shell) repl() error {
@@ -40,7 +46,7 @@ func (sh *shell) repl() error {
 		sh.setEditor(nil)
 		editor.close()
 	}()
-	sh.note(strings.SplitN(versionText(), " (", 2)[0] + ": .help for help, Ctrl-D to leave")
+	sh.note(sh.banner())
 
 	var entry strings.Builder // all lines since the last complete statement
 	for !sh.quit {

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -31,6 +33,7 @@ func run(args []string, env environment, open opener) int {
 		code = start(o, env, open)
 		return nil
 	})
+	c.PersistentPreRunE = func(chosen *cobra.Command, _ []string) error { return resolveDialect(chosen, env.getenv) }
 	c.SetArgs(append([]string{}, longFlags(args, c.Flags())...)) // for nil, cobra takes those of the process
 	c.SetIn(env.stdin)
 	c.SetOut(env.stdout)

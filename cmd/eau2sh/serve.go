@@ -71,6 +71,9 @@ func newServeCommand() *cobra.Command {
 remote.Connect, and others that speak Arrow Flight SQL. With --postgres it also serves psql and the other clients of
 PostgreSQL, and each FILE becomes a table, unless there is one of its name.
 
+--dialect is for the clients of Flight SQL. PostgreSQL's port speaks the dialect postgres, and eau2sh --connect and Go
+programs choose their own. --dialect duckdb includes --strict, which holds for all clients.
+
 Nodes that join each other act as one cluster: tables are spread over all nodes, and each node answers for all. The
 first node is started without --join and founds the cluster; the others need the address of at least one node. You can
 also give all nodes the same list, which may include themselves, and start them in any order. A node waits up to
@@ -82,7 +85,7 @@ statements go on for up to 6 seconds and ends in good order; a second signal end
 
 An address that is not loopback needs --gossip-key-file, --tls-cert, --tls-key, --tls-ca and --token-file, or --insecure.
 On loopback you can omit them all: every user of this machine can then do everything.`,
-		Example: `  eau2sh serve --postgres sales.csv
+		Example: `  eau2sh serve --dialect duckdb --postgres sales.csv
   eau2sh serve --dir data
   eau2sh serve --dir data2 --listen 127.0.0.1:3284 --bind 127.0.0.1:3285 --join ` + defaultBind + `
   eau2sh --connect ` + defaultAddr,
@@ -93,6 +96,9 @@ On loopback you can omit them all: every user of this machine can then do everyt
 			}
 			if err := o.check(); err != nil {
 				return err
+			}
+			if o.engine.Dialect == "duckdb" && !c.Flags().Changed("strict") {
+				o.engine.Strict = true // for the clients that speak another dialect
 			}
 			ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
@@ -124,6 +130,7 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	dialectFlag(c, &o.engine.Dialect)
 	strictFlag(f, &o.engine)
 	f.StringVar(&o.certFile, "tls-cert", "", "`FILE` with this node's certificate; clients must use TLS")
 	f.StringVar(&o.keyFile, "tls-key", "", "`FILE` with the key of the certificate")

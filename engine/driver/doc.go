@@ -7,11 +7,12 @@
 //	db, err := sql.Open("eau2", "dir=tables")                      // tables in a directory
 //	db, err := sql.Open("eau2", "dir=tables&memory=4GB&threads=2") // with limits
 //	db, err := sql.Open("eau2", "dir=tables&read-only=true")       // beside a process that writes
-//	db, err := sql.Open("eau2", "dialect=mysql")                   // "x" is a string, as in MySQL
+//	db, err := sql.Open("eau2", "dialect=duckdb&typed=true")       // recommended for new programs
 //	db, err := sql.Open("eau2", "eau2://host:3282,host2:3282")     // on the first node that answers
 //	db, err := sql.Open("eau2", "eau2://host:3282?token-file=token&tls-ca=ca.pem")
 //
 // Options have the names and meanings of eau2sh's flags. In their values, %26 is & and %25 is %.
+// A dialect does not change the Go types of results: typed=true does.
 // strict=true is SET strict = true, and includes typed=true.
 // constraints=true is SET constraints = true. With multi-statements=true, Exec without arguments
 // runs a script.

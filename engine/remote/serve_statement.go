@@ -52,6 +52,7 @@ func (q *query) configure(session *statement.Session) (err error) {
 	session.Private = q.Private
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
+	session.Defaults.Lenient = q.Strict != nil && !*q.Strict
 	if q.MySQL {
 		session.Defaults.Dialect = syntax.MySQL
 	} else if q.Postgres != nil {

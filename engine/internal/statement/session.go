@@ -27,6 +27,7 @@ type Settings struct {
 	// Strict makes declared types and all constraints of new tables hold, failed casts errors, and
 	// TEMPORARY mean what it says. It changes the defaults of Constraints and Typing.
 	Strict     bool
+	Lenient    bool   // the client has turned Strict off, so the dialect does not imply it
 	SearchPath string // as in SET search_path; "" is its first value
 	TimeZone   string // likewise
 }

@@ -56,7 +56,7 @@ func (s *Session) Settings() Settings {
 	}
 	if on, ok := s.changed("strict"); ok {
 		now.Strict = on == "on"
-	} else if now.Dialect.Rules().Strict {
+	} else if now.Dialect.Rules().Strict && !now.Lenient {
 		now.Strict = true
 	}
 	if path, ok := s.changed("search_path"); ok {

@@ -8,6 +8,7 @@ CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || com
 	echo "Chromium is not installed" >&2 && exit 1
 }
 export EAU2SH CHROMIUM
+unset EAU2_DIALECT
 here=$(dirname "$0")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
