@@ -24,6 +24,8 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 	'-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 # As in a release: the program then starts faster. Only the race detector and DuckDB need cgo.
 export CGO_ENABLED = 0
+# Tests and benchmarks choose their dialects themselves.
+unexport EAU2_DIALECT
 
 # GUIDED lets the fuzzer see which code of eau2 and of its SQL parser an input reaches. All other
 # packages stay as they are in every build.
@@ -69,7 +71,7 @@ ARM_LONG  = $(KERNELS) $(addprefix ./internal/,bloom collate decimal match shape
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind
 FIRST   = docs/examples/sample/first.sql
-EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
+EAU2SH  = bin/eau2sh --dialect duckdb --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
 .PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress repeat s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean

@@ -11,7 +11,7 @@ import (
 
 // regions asks through database/sql.
 func regions(ctx context.Context, out io.Writer, file string) error {
-	db, err := sql.Open("eau2", "") // in memory; "dir=tables" would keep the tables in a directory
+	db, err := sql.Open("eau2", "dialect=duckdb&typed=true") // in memory; add "&dir=tables" to keep the tables
 	if err != nil {
 		return err
 	}

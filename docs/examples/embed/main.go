@@ -25,7 +25,7 @@ func main() {
 // run loads the file and runs some queries.
 func run(ctx context.Context, out io.Writer, file string) error {
 	// The engine is in memory. Options{Dir: "tables"} would keep the tables in a directory.
-	eng, err := engine.Open(ctx, engine.Options{})
+	eng, err := engine.Open(ctx, engine.Options{Dialect: "duckdb"})
 	if err != nil {
 		return err
 	}

@@ -103,7 +103,7 @@ func needGit(t *testing.T) {
 // committer, by name.
 func load(t *testing.T, dir string) map[[3]string]int64 {
 	t.Helper()
-	eng, err := engine.Open(t.Context(), engine.Options{})
+	eng, err := engine.Open(t.Context(), engine.Options{Dialect: "duckdb"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ type measurements struct {
 
 // run takes measurements until ctx ends. A table has those of one period.
 func run(ctx context.Context, out io.Writer, period time.Duration) error {
-	eng, err := engine.Open(ctx, engine.Options{})
+	eng, err := engine.Open(ctx, engine.Options{Dialect: "duckdb"})
 	if err != nil {
 		return err
 	}

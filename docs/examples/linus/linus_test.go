@@ -110,7 +110,7 @@ func TestStatementsFindWhatThePlainSearchFinds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := engine.Open(t.Context(), engine.Options{})
+	e, err := engine.Open(t.Context(), engine.Options{Dialect: "duckdb"})
 	if err != nil {
 		t.Fatal(err)
 	}

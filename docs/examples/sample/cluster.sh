@@ -3,6 +3,7 @@
 # Starts three nodes on free ports of loopback, loads the sample and runs the query. In a terminal it
 # then opens the prompt. The nodes keep their tables in a temporary folder and end with this script.
 set -eu
+export EAU2_DIALECT=duckdb
 eau2sh=$1 sample=$2 columns=$3 query=$4
 dir=$(mktemp -d)
 pids=
