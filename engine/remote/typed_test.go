@@ -63,3 +63,35 @@ func TestFlightSQLSendsStoredTimesInTheSchemaThatItHasNamed(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestTheDialectDuckDBGivesArrowTypes(t *testing.T) {
+	const query = "SELECT [DATE '2024-02-29']"
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	check := func(from string, s *arrow.Schema) {
+		if got := s.Field(0).Type; !arrow.TypeEqual(got, arrow.ListOf(arrow.FixedWidthTypes.Date32)) {
+			t.Errorf("%s gives %v", from, got)
+		}
+	}
+	c := flightClient(t, e, ServeOptions{})
+	info, err := c.Execute(t.Context(), query)
+	if err != nil {
+		t.Fatal(err)
+	}
+	schema, _ := fetch(t, c, info)
+	check("Flight SQL", schema)
+
+	client := ServeTo(t, OpenEngine(t, Options{}), ServeOptions{})
+	RowsOf(t, client, "SET dialect = duckdb")
+	for name, q := range map[string]Querier{"an engine": e, "a client": client} {
+		rows, err := q.Query(t.Context(), query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := rows.Arrow()
+		if err != nil {
+			t.Fatal(err)
+		}
+		check(name, r.Schema())
+		r.Release()
+	}
+}
