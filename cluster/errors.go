@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/legacy"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -69,6 +70,14 @@ var ErrStandalone = errors.New("has changes that only a single node can store: b
 // ErrClosed is returned for an object that was closed, committed, aborted or released, and for a
 // change at a node that has left its cluster.
 var ErrClosed = errors.New("closed")
+
+// failDefinition is failTable for creating a view, or a type or other object that is stored as one.
+func failDefinition(name string, cause error) error {
+	if kind, rest := names.KindOf(name); kind != names.Table {
+		return failTable("create "+kind.String()+" "+rest, "", cause)
+	}
+	return failTable("create view", name, cause)
+}
 
 // failTable is storage.Wrap for an operation on a whole table.
 func failTable(op, table string, cause error) error {

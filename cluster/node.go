@@ -295,10 +295,10 @@ func (n *Node) Replace(ctx context.Context, name string) (*Writer, error) {
 // query. Table.View returns it. If replace is set, it may replace another view or table.
 func (n *Node) CreateView(ctx context.Context, name, query string, columns []column.Field, replace bool) error {
 	if len(query) > storage.MaxView {
-		return failTable("create view", name, fmt.Errorf("the query is longer than %d bytes", storage.MaxView))
+		return failDefinition(name, fmt.Errorf("its definition is longer than %d bytes", storage.MaxView))
 	}
 	if !utf8.ValidString(query) {
-		return failTable("create view", name, errors.New("the query is not UTF-8"))
+		return failDefinition(name, errors.New("its definition is not UTF-8"))
 	}
 	if tx := n.txOf(ctx); tx != nil && replace && names.Sequence.Has(name) && tx.snapshot().Has(name) {
 		return failTable("create view", name, tx.setView(ctx, name, query))

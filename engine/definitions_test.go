@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -61,4 +62,13 @@ func TestColumnsOfAParameterFollowItsValue(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestTooLongADefinitionNamesItsObject(t *testing.T) {
+	labels := make([]string, 3000)
+	for i := range labels {
+		labels[i] = fmt.Sprintf("'%050d'", i)
+	}
+	Expect(t, OpenEngine(t, Options{}), "CREATE TYPE e AS ENUM ("+strings.Join(labels, ", ")+")"+
+		" => error: create type e: its definition is longer than 131072 bytes")
 }

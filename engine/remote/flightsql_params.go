@@ -164,7 +164,7 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 	case *array.LargeBinary:
 		return column.StringValue(string(a.Value(0))), nil
 	}
-	return column.Value{}, fmt.Errorf("a value of type %v is no BOOL, INT, FLOAT or STRING", a.DataType())
+	return column.Value{}, fmt.Errorf("a value of type %v cannot be a parameter", a.DataType())
 }
 
 // decimalOfUnits returns the value of a decimal type of Arrow that has some units.

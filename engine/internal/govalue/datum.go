@@ -225,7 +225,7 @@ func (r reader) readByClass(d *Datum, g *goType, v reflect.Value, depth int) err
 	case listClass, mapClass, structClass:
 		return r.readNested(d, g, v, depth+1)
 	default:
-		return fmt.Errorf("a %s is no BOOL, INT, FLOAT or STRING", g)
+		return fmt.Errorf("a %s has no SQL type", g)
 	}
 	return nil
 }

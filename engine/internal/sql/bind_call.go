@@ -426,7 +426,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		parts = []string{name}
 	}
 	if parts == nil {
-		return nil, b.Errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.NameAt(tok)))
+		return nil, b.Errorf(start(args[0]), "common units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.NameAt(tok)))
 	}
 	x, err := b.expr(args[1], sc)
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES, RANGE, UNNEST, JSON_EACH, READ_TEXT and GLOB"
+const tableFunctionsHint = "a file is read with FROM 'file'; functions in FROM include READ_SOR, READ_CSV, READ_JSON, " +
+	"READ_PARQUET, READ_XLSX, READ_TEXT, GLOB, RANGE, GENERATE_SERIES, UNNEST and JSON_EACH"
 
 func isTableFunction(name string) bool {
 	name = strings.ToLower(name)

@@ -113,7 +113,7 @@ func (d *definer) addConversion() {
 		"x as a value of the type; NULL, with a warning, where a string is not one")
 	d.add("GETVARIABLE(name)", "the value that SET VARIABLE has given to a name, or NULL", byCode((*binder).variable))
 	d.syntax("TRY_CAST", "TRY_CAST(x AS type)", "the same as CAST, without the warning")
-	d.add("TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING", byForm(typeForm))
+	d.add("TYPEOF(x)", "the name of the type of x in the current dialect", byForm(typeForm))
 }
 
 func (d *definer) addDate() {

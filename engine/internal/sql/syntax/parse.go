@@ -386,7 +386,7 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect, search_path, strict and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "SHOW ALL lists the settings; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }
@@ -428,6 +428,9 @@ func (p *parser) kill() (Statement, error) {
 
 const leaveUsage = "LEAVE CLUSTER, which ends this node for good"
 
+// objectWords says what CREATE and DROP take.
+const objectWords = "TABLE, VIEW, MACRO, SCHEMA, SEQUENCE, TYPE or INDEX"
+
 const dropUsage = "DROP TABLE [IF EXISTS] t, or DROP VIEW [IF EXISTS] v"
 
 func (p *parser) drop() (Statement, error) {
@@ -448,7 +451,7 @@ func (p *parser) drop() (Statement, error) {
 	case p.accept("view"):
 		st.View = true
 	case !p.accept("table"):
-		return nil, p.expected("TABLE or VIEW", dropUsage)
+		return nil, p.expected(objectWords, dropUsage)
 	}
 	if p.accept("if") {
 		if !p.accept("exists") {

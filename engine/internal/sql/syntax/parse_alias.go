@@ -24,7 +24,7 @@ var foreignTableWords = map[string]string{
 }
 
 const (
-	joinsHint   = "the joins are [INNER], CROSS, LEFT, RIGHT, FULL, NATURAL, SEMI, ANTI and ASOF JOIN"
+	joinsHint   = "the joins are [INNER], CROSS, LEFT, RIGHT, FULL, NATURAL, SEMI, ANTI, ASOF and POSITIONAL JOIN"
 	lateralHint = "write CROSS JOIN LATERAL (SELECT …)"
 	noJoinHints = "leave it out: the order and the way of joins are chosen from the data"
 	noLocks     = "leave it out: a query takes no locks, unless it says FOR UPDATE"

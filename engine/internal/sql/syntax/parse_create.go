@@ -52,7 +52,7 @@ func (p *parser) create() (Statement, error) {
 	}
 	view := p.accept("view")
 	if !view && !p.accept("table") {
-		return nil, p.expected("TABLE", createUsage)
+		return nil, p.expected(objectWords, createUsage)
 	}
 	if !st.Replace && (!view || p.is(p.i+1, "not")) && p.accept("if") {
 		if !p.accept("not") || !p.accept("exists") {

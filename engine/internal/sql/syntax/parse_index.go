@@ -21,7 +21,7 @@ func (*DropIndex) Properties() Properties {
 	return Properties{Kind: "DROP INDEX", RetryOnConflict: true}
 }
 
-const indexUsage = "CREATE UNIQUE INDEX [IF NOT EXISTS] name ON t (column, …), or DROP INDEX [IF EXISTS] name"
+const indexUsage = "CREATE [UNIQUE] INDEX [IF NOT EXISTS] name ON t (column, …), or DROP INDEX [IF EXISTS] name"
 
 // createIndex reads what follows CREATE [UNIQUE] INDEX.
 func (p *parser) createIndex(unique bool) (_ Statement, err error) {

@@ -214,7 +214,7 @@ func (p *parser) setting() (Setting, error) {
 	if err == nil {
 		return s, nil
 	}
-	hint := "the settings are strict, constraints, typed, search_path and dialect: " + setUsage
+	hint := settingsHint
 	if options[strings.ToLower(name)] != "" {
 		hint = atStart
 	} else if p.Dialect.Rules().serverSettings {
@@ -227,7 +227,11 @@ func (p *parser) setting() (Setting, error) {
 	return s, withOption(p.Wrap(at, hint, err), name)
 }
 
-const setUsage = "SET dialect = 'standard' or 'mysql'"
+const (
+	setUsage     = "SET name = value, as in SET dialect = 'duckdb'"
+	settingsHint = "the main settings are dialect, strict, constraints, typed, search_path and TimeZone; " +
+		"SHOW ALL lists all"
+)
 
 func (p *parser) set() (Statement, error) {
 	if p.accept("variable") {

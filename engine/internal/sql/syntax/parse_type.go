@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	TypesHint = "the types are BOOL, INT, FLOAT and STRING"
-	tooDeep   = "more than %d lists, structs and maps within each other"
+	TypesHint = "common types are BOOL, INT, BIGINT, DOUBLE, DECIMAL(p, s), VARCHAR, DATE, TIMESTAMP, JSON " +
+		"and lists such as INT[]"
+	tooDeep = "more than %d lists, structs and maps within each other"
 )
 
 // Vocabulary returns the further names of types that the dialect has.

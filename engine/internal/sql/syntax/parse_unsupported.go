@@ -70,7 +70,7 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 	switch k := p.kind(at); {
 	case hint != "":
 	case k == colonToken:
-		hint = "parameters are ? or :name"
+		hint = "parameters are ?, $1 or :name"
 	case k == bracketToken && p.isName(at+1) && p.kind(at+2) == closeToken:
 		hint = "names do not go in brackets: write " + Name(p.value(at+1))
 	case k == stringToken && prev == stringToken:
