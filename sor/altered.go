@@ -159,6 +159,6 @@ func (r *Report) alteredWarnings() []string {
 	if types == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s; LOAD … WITH (types=%s) keeps all digits",
+	return []string{fmt.Sprintf("%s; LOAD … WITH (types=%s) keeps all digits, and read_sor takes the same option",
 		strings.Join(examples, ", and "), quoted(strings.Join(types, ", ")))}
 }

@@ -119,7 +119,7 @@ SELECT 3;
 .once 'two words.txt'
 SELECT 4;
 SELECT 5;
-.once a.sor
+.once a.arrow
 SELECT 6;
 .once b.parquet
 SELECT 7;
@@ -141,7 +141,7 @@ SELECT 7;
 		}
 	}
 	for _, want := range []string{
-		"stdin:11: error: cannot write results to a.sor: COPY … TO 'a.sor' writes .sor files\n",
+		"stdin:11: error: cannot write results to a.arrow: COPY … TO 'a.arrow' writes .arrow files\n",
 		"stdin:13: error: cannot write results to b.parquet: COPY … TO 'b.parquet' writes .parquet files\n",
 	} {
 		if !strings.Contains(r.stderr.String(), want) {

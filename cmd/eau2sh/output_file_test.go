@@ -8,6 +8,7 @@ import (
 func TestResultsGoOnlyToFilesOfTheirFormat(t *testing.T) {
 	for name, want := range map[string]string{
 		"a": "tsv", "a.txt": "tsv", "a.tab": "tsv", "a.CSV": "csv", "a.ndjson": "jsonl", "a.md": "markdown", "a.html": "html", "a.sql": "insert",
+		"a.sor": "sor",
 	} {
 		if got, err := modeOfFile(name, false); got != want || err != nil {
 			t.Errorf("%s: mode %q, %v, not %s", name, got, err, want)

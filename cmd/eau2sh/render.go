@@ -54,6 +54,7 @@ var modes = []mode{
 	{"tsv", "tab separated; text with tabs or line breaks is quoted; NULL is empty", nil},
 	{"json", "one array of objects", nil},
 	{"jsonl", "an object a line", nil},
+	{"sor", "each value between < and >, without the names of the columns", nil},
 	{"line", "name = value, a line each", newLine},
 	{"vertical", "as \\G: rows below each other, with their numbers", newVertical},
 	{"html", "an HTML table", newHTML},

@@ -33,7 +33,7 @@ func render(mode string, o renderOptions, r *list) string {
 	if m.make == nil {
 		var b strings.Builder
 		if _, err := rows.Write(&b, engine.WriteOptions{Format: m.name, NoHeader: !o.header}); err != nil {
-			panic(err)
+			return "error: " + err.Error() + "\n"
 		}
 		return b.String()
 	}

@@ -104,10 +104,15 @@ func (from Input) reader(ctx context.Context, in *sor.Input, temp string, memory
 	return from.Table.Reader(ctx, in, o.FileColumn, memory)
 }
 
+var errSliceOfColumns = errors.New("only text can be loaded in part, with from and len")
+
 // CheckColumnOptions returns an error for options that Parquet and Arrow files would not follow.
 func CheckColumnOptions(o *sor.Options) error {
 	if o.SQL.Renames() {
 		return errors.New("the options names and normalize_names are for text files; AS t(a, b) renames the columns of any file")
+	}
+	if o.From != 0 || o.Len != 0 {
+		return errSliceOfColumns
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package load
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -29,7 +28,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
 	if o.From != 0 || o.Len != 0 {
-		return fail(errors.New("only text can be loaded in part, with from and len"))
+		return fail(errSliceOfColumns)
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
 	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir, l.Runner.Memory)

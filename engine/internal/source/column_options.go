@@ -40,8 +40,12 @@ func (f fileSet) changesPartitions() bool {
 // does not follow.
 func (f fileSet) needsOneReader() bool {
 	o := f.loadOptions().SQL
-	return o.ChecksFields() || f.changesPartitions()
+	return o.ChecksFields() || f.changesPartitions() || f.isSlice()
 }
+
+// isSlice reports whether a query asks for a range of bytes. Its offsets count in the whole text,
+// so neither a sample nor some of the files can stand for it.
+func (f fileSet) isSlice() bool { return f.how != nil && (f.how.From != 0 || f.how.Len != 0) }
 
 // unitesColumns reports whether a query asks for the columns of all of several text files. The
 // first file is then no sample of the others.

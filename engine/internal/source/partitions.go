@@ -23,7 +23,9 @@ type pruningTable struct {
 
 // newPruningTable returns the pruningTable of a path, or nil if no files can be pruned.
 func (c *Cache) newPruningTable(ctx context.Context, f fileSet) *pruningTable {
-	if f.partitions == nil || f.all > 0 || f.how != nil && (f.how.Sample < 0 || f.how.SQL.HasFormats()) || f.unitesColumns() {
+	infersFromAll := f.how != nil && (f.how.Sample < 0 || f.how.SQL.HasFormats())
+	needsAllFiles := infersFromAll || f.unitesColumns() || f.isSlice()
+	if f.partitions == nil || f.all > 0 || needsAllFiles {
 		return nil
 	}
 	files := sor.Files(f.path)

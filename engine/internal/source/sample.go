@@ -59,7 +59,8 @@ type sampled struct {
 // they are small or cannot be read twice. That will also report any error.
 func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	stamp, err := sor.StampOf(f.path)
-	if err != nil || !stamp.Regular || f.unitesColumns() {
+	needsAllRows := f.unitesColumns() || f.isSlice()
+	if err != nil || !stamp.Regular || needsAllRows {
 		return nil
 	}
 	in, err := f.open()

@@ -17,10 +17,14 @@ import (
 const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
 	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, sheet=name, range='B3:F100', types='column TYPE, …', all_varchar=true|false, " +
 	"names=['a', …], normalize_names=true|false, dateformat=text, timestampformat=text, null_padding=true|false, auto_detect=true|false, " +
-	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, " +
+	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, from=bytes, len=bytes, " +
 	"ignore_errors=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
 const parquetOptionsHint = "the options are filename=true|false|name, union_by_name=true|false and hive_partitioning=true|false"
+
+const sorOptionsHint = "the options for SoR are names=['a', …], types={'a': 'TYPE', …}, columns={'a': 'TYPE', …}, " +
+	"sample=rows|all, on_error=skip|fail, on_mismatch=null|skip|fail, from=bytes, len=bytes, dates=dmy|mdy " +
+	"and filename=true|false|name"
 
 const readOptionsHint = "the options are " + fileOptionsHint
 
@@ -111,6 +115,10 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		var n int64
 		n, err = p.count(given, 0)
 		o.CSV.Skip = int(n)
+	case "from":
+		o.From, err = p.count(given, 0)
+	case "len":
+		o.Len, err = p.count(given, 1)
 	case "totals":
 		o.CSV.Totals = value
 		err = p.csvOption(o, given, "keep or skip")
@@ -196,7 +204,11 @@ func isFromNode(name string) bool {
 func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error {
 	p := &parser{Tokens: s, i: lo, end: end + 1}
 	all := fileOptions{cmp.Or(t.Options, &sor.Options{}), map[string]option{}}
-	err := p.options("read_csv('file', option = value, …)", func(given option) error {
+	hint := readOptionsHint
+	if all.Format == sor.SoR {
+		hint = sorOptionsHint
+	}
+	err := p.options(strings.ToLower(function)+"('file', option = value, …)", func(given option) error {
 		if isFromNode(given.name) {
 			set, err := p.flag(given, "")
 			t.FromNode = t.FromNode || set
@@ -211,7 +223,7 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 		t.Options = all.Options
 		known, err := p.fileOption(all, given)
 		if !known {
-			return p.Errorf(given.at, readOptionsHint, "unknown option %s", p.value(given.at))
+			return p.Errorf(given.at, hint, "unknown option %s", p.value(given.at))
 		}
 		return err
 	})

@@ -171,9 +171,9 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	}
 }
 
-// Readers has the functions of DuckDB that read a file in FROM.
-var Readers = WordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx",
-	"iceberg_scan", "delta_scan")
+// Readers has the functions that read a file in FROM.
+var Readers = WordSet("read_sor", "read_csv", "read_csv_auto", "read_parquet", "parquet_scan",
+	"read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx", "iceberg_scan", "delta_scan")
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
 func (p *queryParser) reader(t *ast.Source) {
@@ -182,6 +182,8 @@ func (p *queryParser) reader(t *ast.Source) {
 	if format := tableFormatOf(name); format != "" {
 		t.Options = &sor.Options{}
 		t.Options.SQL.Table.Format = format
+	} else if name == "READ_SOR" {
+		t.Options = &sor.Options{Format: sor.SoR}
 	}
 	files, next := p.isFile(p.i) || p.kind(p.i) == bracketToken, p.skip(p.i)
 	switch more := p.kind(next) == commaToken; {

@@ -90,7 +90,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 	}
 }
 
-const loadOptionsHint = readOptionsHint + "; and from=bytes, len=bytes, from_node=true|false, from_all=true|false and append=true|false"
+const loadOptionsHint = readOptionsHint + "; and from_node=true|false, from_all=true|false and append=true|false"
 
 // loadOption sets an option.
 func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
@@ -99,10 +99,6 @@ func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
 		return err
 	}
 	switch given.name {
-	case "from":
-		o.From, err = p.count(given, 0)
-	case "len":
-		o.Len, err = p.count(given, 1)
 	case "from_node":
 		st.FromNode, err = p.flag(given, "")
 	case "from_all":
