@@ -125,7 +125,7 @@ func init() {
 		return t, form != nil
 	}
 	statement.Inside.Error = asError
-	collate.IsBlobColumn = func(rows any, col int) bool { return rows.(*Rows).inside().Kinds.At(col).Sub == collate.Blob }
+	collate.TypeOfColumn = func(rows any, col int) collate.Type { return rows.(*Rows).inside().Type(col) }
 	collate.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})

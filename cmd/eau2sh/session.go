@@ -113,7 +113,7 @@ type shownRows struct{ *engine.Rows }
 
 func (r shownRows) Value(i int) engine.Value {
 	v := r.Rows.Value(i)
-	if v.Type == engine.String && collate.IsBlobColumn(r.Rows, i) {
+	if v.Type == engine.String && collate.TypeOfColumn(r.Rows, i).Sub == collate.Blob {
 		v.Str = collate.BlobText(v.Str)
 	}
 	if scale := collate.ShownScale(r.Rows, i); scale >= 0 && v.Valid {

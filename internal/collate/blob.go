@@ -27,11 +27,3 @@ func BlobOfText(text string) string {
 	}
 	return string(bytes)
 }
-
-// IsBlobColumn reports whether a column of an *engine.Rows has BLOBs, which programs see as
-// STRINGs. The engine sets it when the program starts, for the shell.
-var IsBlobColumn func(rows any, col int) bool
-
-// ShownScale returns how many digits after the point the shell shows for a column of an
-// *engine.Rows, or -1 for as many as a value has. The engine sets it like IsBlobColumn.
-var ShownScale func(rows any, col int) int

@@ -279,7 +279,11 @@ func (f *Func) Resolve(types []column.Type, isNull []bool) (o *Overload, want []
 		}
 	}
 	if o == nil {
-		return nil, nil, f.mismatch(types, isNull)
+		given := make([]collate.Type, len(types))
+		for i, t := range types {
+			given[i].Storage = t
+		}
+		return nil, nil, f.Mismatch(given, isNull)
 	}
 	want = make([]column.Type, len(types))
 	for i := range want {
@@ -319,8 +323,8 @@ func (o *Overload) cost(types []column.Type, isNull []bool) (cost int, ok bool) 
 	return cost, true
 }
 
-// mismatch returns an error that explains why no overload takes the types.
-func (f *Func) mismatch(types []column.Type, isNull []bool) error {
+// Mismatch returns an error that explains why no overload takes the types.
+func (f *Func) Mismatch(types []collate.Type, isNull []bool) error {
 	counts := false
 	for i := range f.Overloads {
 		counts = counts || f.Overloads[i].takes(len(types))
@@ -329,14 +333,15 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 		return sqlstate.Errorf(sqlstate.UndefinedFunction, "%s does not take %s: %s", f.Name, plural(len(types), "argument"), f.Usage)
 	}
 	names := make([]string, len(types))
-	texts, numbers := false, false
+	var texts, numbers, dates bool
 	for i, t := range types {
-		names[i] = t.String()
+		names[i] = t.DisplayName()
 		if isNull != nil && isNull[i] {
 			names[i] = "NULL"
 			continue
 		}
-		texts, numbers = texts || t == column.String, numbers || t != column.String
+		texts, numbers = texts || t.Storage == column.String, numbers || t.Storage != column.String
+		dates = dates || t.Of.IsTime()
 	}
 	given := strings.Join(names, ", ")
 	if f.Class == "operator" && len(names) == 2 {
@@ -346,6 +351,8 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 	}
 	hint := ""
 	switch takes := f.takesText(); {
+	case dates && !takes:
+		hint = "; " + DateAsNumberHint
 	case texts && numbers:
 		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
 	case texts && !takes:
@@ -357,6 +364,9 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 	}
 	return OverloadError(fmt.Sprintf("no %s: the arguments are %s%s", given, f.Usage, hint))
 }
+
+// DateAsNumberHint is the hint for a date or timestamp where a number is needed.
+const DateAsNumberHint = "YEAR(x) and EPOCH(x) turn a date into a number, and DATE_DIFF('day', a, b) counts days"
 
 // OverloadError says that no overload of a function takes the types of the arguments.
 type OverloadError string

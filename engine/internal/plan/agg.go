@@ -51,11 +51,12 @@ func NewAgg(a Agg) (Agg, error) {
 		}
 		switch {
 		case !ok && x.Type() == column.String:
-			return a, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes numbers, but %s is STRING: use CAST(%s AS FLOAT)", f.Name, x, x)
+			return a, sqlstate.Errorf(sqlstate.UndefinedFunction,
+				"%s takes numbers, but %s is %s: use CAST(%s AS FLOAT)", f.Name, x, TypeName(x), x)
 		case !ok && f == function.Ntile:
 			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:
-			return a, fmt.Errorf("%s takes BOOL, but %s is %s", f.Name, x, x.Type())
+			return a, fmt.Errorf("%s takes BOOL, but %s is %s", f.Name, x, TypeName(x))
 		}
 		args[i] = Convert(x, t)
 	}

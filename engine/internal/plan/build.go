@@ -32,7 +32,11 @@ func NewCallOf(f *function.Func, args ...Expr) (Expr, error) {
 	}
 	o, want, err := f.Resolve(types, null)
 	if err != nil {
-		return nil, err
+		given := make([]collate.Type, len(args))
+		for i, a := range args {
+			given[i] = reportedType(a)
+		}
+		return nil, f.Mismatch(given, null)
 	}
 	c := &Call{Func: f, Overload: o, Args: make([]Expr, len(args))}
 	for i, a := range args {

@@ -18,7 +18,8 @@ func (c *listCall) choose(want collate.Type) Expr {
 func (c *listCall) resize() Expr {
 	size := AsNumber(c.args[1])
 	if size.Type() == column.String && !IsAlwaysNull(size) {
-		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a number as the size, but %s is STRING", c.f.Name, size))
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction,
+			"%s takes a number as the size, but %s is %s", c.f.Name, size, TypeName(size)))
 	}
 	t, filler := c.listType(0), text("[]")
 	if len(c.args) > 2 {

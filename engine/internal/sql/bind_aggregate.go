@@ -197,11 +197,16 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 			continue
 		}
 		if _, whole := f.Types[column.Int]; whole && plan.AsNumber(x).Type() == column.Float {
-			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), "", "%s takes INTs, not FLOAT", f.Name)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), "",
+				"%s takes INTs, not %s", f.Name, plan.TypeName(x))
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), syntax.AmountHint,
-				"%s takes numbers, not STRING", f.Name)
+			hint := syntax.AmountHint
+			if plan.KindOf(x).Of.IsTime() {
+				hint = function.DateAsNumberHint
+			}
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), hint,
+				"%s takes numbers, not %s", f.Name, plan.TypeName(x))
 		}
 		if args[i], err = b.asCondition(x, written[i]); err != nil {
 			return nil, err

@@ -109,7 +109,7 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 			case plan.IsLength(p[1]):
 				hint = "compare it with a string such as '01:30', or its seconds with a number: EPOCH(x)"
 			case isTime && constant:
-				hint = "compare a date with a date in quotes, such as '2024-01-31', or a part of it with a number: YEAR(date)"
+				hint = compareDateHint
 			case isTime:
 				hint = function.NumberAsDateHint
 			case constant:
@@ -119,9 +119,23 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 		if b.MeansOr(at) {
 			hint = syntax.OrHint
 		}
-		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, hint, "cannot compare %s with %s", l.Type(), r.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, hint,
+			"cannot compare %s with %s", plan.TypeName(l), plan.TypeName(r))
 	}
 	return b.apply(at, name, l, r)
+}
+
+const compareDateHint = "compare a date with a date in quotes, such as '2024-01-31', " +
+	"or a part of it with a number: YEAR(date)"
+
+// compareHintFor returns the hint for operands of IN that have no common type.
+func compareHintFor(operands ...plan.Expr) string {
+	for _, x := range operands {
+		if plan.KindOf(x).Of.IsTime() {
+			return compareDateHint
+		}
+	}
+	return compareHint
 }
 
 // stringsHint returns the hint for a comparison of the string x with the constant v. A CAST to INT
@@ -282,7 +296,8 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
-			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a),
+				"%s takes strings, not %s", name, plan.TypeName(a))
 		}
 	}
 	at := opAfter(e.Left)
@@ -415,6 +430,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 	if err != nil {
 		return nil, b.callError(at, err)
 	}
+	operands := append([]plan.Expr{x}, list...)
 	x, list = keys[0], keys[1:]
 	t, bad, ok := plan.Unify(keys...)
 	if !ok {
@@ -422,7 +438,9 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 		if bad > 0 {
 			where = tok(bad - 1)
 		}
-		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, where, compareHint, "cannot compare %s with %s", t, list[max(0, bad-1)].Type())
+		bad = max(1, bad)
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, where, compareHintFor(operands...),
+			"cannot compare %s with %s", plan.CommonTypeName(operands[:bad]), plan.TypeName(operands[bad]))
 	}
 	in := &plan.In{X: plan.Convert(x, t)}
 	var ors []plan.Expr

@@ -141,7 +141,12 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition").Because(errStringCondition)
+		what, hint := "a STRING", "compare it: s <> ''"
+		if name := plan.TypeName(x); name != "STRING" {
+			what, hint = "a value of type "+name, "compare it, or write x IS NOT NULL"
+		}
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e), hint,
+			"%s is not a condition", what).Because(errStringCondition)
 	}
 	return plan.NewCall("<>", x, plan.Convert(&plan.Const{Value: column.IntValue(0)}, x.Type()))
 }
@@ -239,7 +244,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	if err != nil {
 		e := b.callError(at, err)
 		e.Code = sqlstate.UndefinedFunction
-		e.Msg = fmt.Sprintf("there is no %s%s", b.TextOf(ast.Span{Lo: at, Hi: at}), x.Type())
+		e.Msg = fmt.Sprintf("there is no %s%s", b.TextOf(ast.Span{Lo: at, Hi: at}), plan.TypeName(x))
 		return nil, e
 	}
 	rules := b.Dialect.Rules()
@@ -331,7 +336,8 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	}
 	t, bad, ok := plan.Unify(results...)
 	if !ok {
-		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them",
+			"one result is %s and another %s", plan.CommonTypeName(results[:bad]), plan.TypeName(results[bad]))
 	}
 	results = plan.ConvertAll(results, t)
 	for i := range c.Whens {

@@ -56,7 +56,8 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 		return nil, err
 	}
 	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
-		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(date), "",
+			"INTERVAL needs a date such as '2020-12-31', not %s", plan.TypeName(d))
 	}
 	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // its times go on after midnight
 		d = plan.WithKind(d, collate.Interval)

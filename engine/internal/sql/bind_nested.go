@@ -50,7 +50,8 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	b.inOneZone(xs)
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them",
+			"one element is %s and another %s", plan.CommonTypeName(xs[:bad]), plan.TypeName(xs[bad]))
 	}
 	x, err := plan.ListLiteral(plan.ConvertAll(xs, t))
 	return x, b.at(e.Lo, err)

@@ -134,7 +134,8 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		b.inOneZone(sides)
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
-			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, compareHintFor(sides...),
+				"cannot compare %s with %s", plan.TypeName(xs[0]), r.cols[0].t.DisplayName())
 		}
 		keys, err := plan.Keys(false, sides...)
 		if err != nil {

@@ -60,7 +60,9 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		default:
 			var ok bool
 			if types[i], _, ok = plan.Unify(columnOf(l.cols, i), columnOf(r.cols, i)); !ok {
-				return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them", "column %d of the %s, %s, is %s in the SELECT before and %s in this one", i+1, o.Op, l.cols[i].name, lt, rt)
+				return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them",
+					"column %d of the %s, %s, is %s in the SELECT before and %s in this one",
+					i+1, o.Op, l.cols[i].name, l.cols[i].t.DisplayName(), r.cols[i].t.DisplayName())
 			}
 		}
 	}

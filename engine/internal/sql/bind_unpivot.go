@@ -187,7 +187,9 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	b.inOneZone(values)
 	t, bad, ok := plan.CommonType(values...)
 	if !ok {
-		return scopeCol{}, b.Errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t.Storage)
+		return scopeCol{}, b.Errorf(rows[bad].tok, "CAST one of them",
+			"the values of UNPIVOT need one type: %s is %s, and those before it are %s",
+			rows[bad].name, plan.TypeName(values[bad]), plan.CommonTypeName(values[:bad]))
 	}
 	for r, row := range rows {
 		row.values[i] = plan.Convert(values[r], t.Storage)

@@ -62,7 +62,8 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		common, bad, ok := plan.CommonType(all...)
 		t := common.Storage
 		if !ok {
-			return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
+			return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them",
+				"column %d of VALUES is %s and %s", i+1, plan.CommonTypeName(all[:bad]), plan.TypeName(all[bad]))
 		}
 		if b.Dialect.Rules().ValuesFromOne {
 			v.Add("column"+strconv.Itoa(i+1), common)

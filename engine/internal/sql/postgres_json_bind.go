@@ -84,7 +84,8 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 		if plan.IsAlwaysNull(x) {
 			args[i] = plan.Convert(x, column.String)
 		} else if x.Type() != column.String {
-			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
+			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, "",
+				"there is no %s %s %s", plan.TypeName(l), sign, plan.TypeName(r))
 		}
 	}
 	return plan.TypedCall(function.OfPostgres(name), result, args...), nil

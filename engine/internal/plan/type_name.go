@@ -1,0 +1,27 @@
+package plan
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// TypeName returns the name of the type of e for an error, such as DATE or DECIMAL(10, 2).
+func TypeName(e Expr) string { return reportedType(e).DisplayName() }
+
+// CommonTypeName is TypeName for the type that expressions have together.
+func CommonTypeName(es []Expr) string {
+	if len(es) == 1 {
+		return TypeName(es[0])
+	}
+	t, _, _ := CommonType(es...)
+	return t.DisplayName()
+}
+
+// reportedType returns the type of e for an error. The precision of a constant such as 1.5 is left
+// out, since nobody has declared it.
+func reportedType(e Expr) collate.Type {
+	if _, constant := e.(*Const); constant && e.Type() != column.String {
+		return collate.Type{Storage: e.Type()}
+	}
+	return TypeOf(e)
+}
