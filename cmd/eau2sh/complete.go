@@ -118,8 +118,7 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 	quote, start := openQuote(text, nil)
 	if quote == '\'' || quote == '"' {
 		word = text[start:]
-		switch previous := previousWord(text[:start-1]); previous {
-		case "ATTACH", "LOAD", "FROM", "JOIN", "TO", ",":
+		if beforeFile().MatchString(text[:start-1]) {
 			found = fileCandidates(word, string(quote), sh.env.getenv)
 		}
 		if quote == '\'' || sh.splitter.Dialect == "mysql" { // it begins a string
@@ -140,25 +139,27 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 // nameCandidates completes a name or a keyword of a statement. quote is the one that the word
 // follows, or "".
 func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
-	head := strings.TrimSuffix(text, quote+word)
-	qualifier := ""
-	if strings.HasSuffix(head, ".") {
-		qualifier = strings.Trim(lastWord(strings.TrimSuffix(head, ".")), "`")
-	}
+	head, path := cutQualifiers(strings.TrimSuffix(text, quote+word))
 	ctx, cancel := context.WithTimeout(context.Background(), completionTime)
 	defer cancel()
 	tables, _ := sh.session.Tables(ctx) // if this fails, there are still the keywords
 	c := collector{word: word, quote: quote}
 	files := sh.filesRead(ctx, text+word+after)
 	clause, previous := lastClause(head)
+	wantsTable := slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM"
 	switch {
-	case qualifier != "":
-		c.addColumns(mentioned(append(files, tables...), qualifier, text+word+after))
-		for _, t := range tables {
-			c.addBelow(t, qualifier)
+	case path != nil:
+		if wantsTable {
+			c.addBelow(tables, path[len(path)-1])
 		}
-	case slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM":
+		if c.found == nil { // EXTRACT and IS DISTINCT have an expression after FROM
+			sh.addAfterDot(ctx, &c, append(files, tables...), path, text+after)
+		}
+	case wantsTable:
 		c.addTables(tables)
+		if c.found == nil && quote == "" {
+			c.addWithSchemas(tables)
+		}
 	case quote != "":
 		c.addColumns(mentioned(append(files, tables...), "", text+word+after))
 		c.addTables(tables)
@@ -179,6 +180,9 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	}
 	return c.sorted()
 }
+
+// beforeFile matches a text that the name of a file may follow.
+var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|describe|summarize|read_\w+\s*\(\s*\[?)|,)\s*$`)
 
 // fileName matches a file that a statement uses as a table.
 var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)
@@ -213,9 +217,14 @@ type collector struct {
 	found []candidate
 }
 
+// matches reports whether text begins with the word, in any case.
+func (c *collector) matches(text string) bool {
+	return len(text) >= len(c.word) && strings.EqualFold(text[:len(c.word)], c.word)
+}
+
 // add adds a candidate if it begins with the word.
 func (c *collector) add(text, after string) {
-	if len(text) >= len(c.word) && strings.EqualFold(text[:len(c.word)], c.word) {
+	if c.matches(text) {
 		c.found = append(c.found, candidate{text, after})
 	}
 }
@@ -224,7 +233,7 @@ func (c *collector) addName(name, after string) {
 	switch {
 	case c.quote != "":
 		c.add(strings.ReplaceAll(name, c.quote, c.quote+c.quote), c.quote+after)
-	case len(name) >= len(c.word) && strings.EqualFold(name[:len(c.word)], c.word):
+	case c.matches(name):
 		c.found = append(c.found, candidate{quoteName(name), after})
 	}
 }
@@ -247,14 +256,29 @@ func schemaPath(t engine.TableInfo) []string {
 	return []string{names.SchemaOf(t.Name)}
 }
 
-// addBelow adds the part of the name of t that follows a qualifier.
-func (c *collector) addBelow(t engine.TableInfo, qualifier string) {
-	switch path := schemaPath(t); {
-	case t.Rows < 0 && t.Problem != "":
-	case names.SameSchema(path[len(path)-1], qualifier):
-		c.addName(names.Own(t.Name), " ")
-	case len(path) == 2 && strings.EqualFold(path[0], qualifier):
-		c.addName(path[1], ".")
+// addWithSchemas adds the full names of the tables whose own names begin with the word.
+func (c *collector) addWithSchemas(tables []engine.TableInfo) {
+	for _, t := range tables {
+		if c.matches(names.Own(t.Name)) {
+			path := append(schemaPath(t), names.Own(t.Name))
+			for i, name := range path {
+				path[i] = quotePart(name)
+			}
+			c.found = append(c.found, candidate{strings.Join(path, "."), " "})
+		}
+	}
+}
+
+// addBelow adds the part of each table's name that follows a qualifier.
+func (c *collector) addBelow(tables []engine.TableInfo, qualifier string) {
+	for _, t := range tables {
+		switch path := schemaPath(t); {
+		case t.Rows < 0 && t.Problem != "":
+		case names.SameSchema(path[len(path)-1], qualifier):
+			c.addName(names.Own(t.Name), " ")
+		case len(path) == 2 && strings.EqualFold(path[0], qualifier):
+			c.addName(path[1], ".")
+		}
 	}
 }
 
@@ -308,7 +332,7 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 	var named []engine.TableInfo
 	for _, t := range tables {
 		name := names.Own(t.Name)
-		if qualifier != "" && (strings.EqualFold(name, qualifier) || hasAlias(text, name, qualifier)) {
+		if qualifier != "" && isCalled(t, qualifier, text) {
 			return []engine.TableInfo{t}
 		}
 		if words[strings.ToLower(name)] || !isPlainName(name) && (strings.Contains(text, "`"+name+"`") || strings.Contains(text, `"`+name+`"`) || strings.Contains(text, "'"+name+"'")) {
@@ -319,6 +343,12 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 		return tables
 	}
 	return named
+}
+
+// isCalled reports whether a qualifier is the name of a table, or its alias in a statement.
+func isCalled(t engine.TableInfo, qualifier, text string) bool {
+	name := names.Own(t.Name)
+	return strings.EqualFold(name, qualifier) || hasAlias(text, name, qualifier)
 }
 
 // hasAlias reports whether a statement calls a table by an alias, as in FROM customer AS c.

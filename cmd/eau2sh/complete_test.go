@@ -66,6 +66,7 @@ func TestCompletion(t *testing.T) {
 		{"select *\nfrom ", "comm|", "commits |", ""},
 		{"select project from commits\n", "where au|", "where author|", ""},
 		{"", "load 'u|", "load 'users.sor'|", ""},
+		{"", "from read_sor('u|", "from read_sor('users.sor'|", ""},
 		{"", "load 'co|", "load 'comm|", ""},
 		{"", "load 'comm|", "load 'comm|", "comments.sor  commits.sor\n"},
 		{"", "select * from 'da|", "select * from 'data/|", ""},

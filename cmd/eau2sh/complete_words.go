@@ -6,7 +6,7 @@ import (
 )
 
 // beforeTables are the words that a table follows.
-var beforeTables = []string{"FROM", "JOIN", "INTO", "TABLE", "DESCRIBE", "COPY"}
+var beforeTables = []string{"FROM", "JOIN", "INTO", "TABLE", "DESCRIBE", "SUMMARIZE", "COPY"}
 
 // following maps a word to the keywords that can follow it, where nothing else can. "" is the
 // beginning of a statement.

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// qualifierPattern matches a name, perhaps in quotes and with subscripts, and the dot after it.
+const qualifierPattern = "([\\pL\\pN_$]+|(?:`[^`]*`)+|(?:\"[^\"]*\")+)" + `(?:\[[^\]]*\])*\.`
+
+var (
+	oneQualifier   = match.Regexp(qualifierPattern)
+	lastQualifiers = match.Regexp("(?:" + qualifierPattern + ")+$")
+)
+
+// cutQualifiers returns the names that text ends with, such as o and items for "o.items[1].", and
+// the text before them.
+func cutQualifiers(text string) (before string, path []string) {
+	qualifiers := lastQualifiers().FindString(text)
+	for _, found := range oneQualifier().FindAllStringSubmatch(qualifiers, -1) {
+		name := found[1]
+		if quote := name[:1]; quote == "`" || quote == `"` {
+			name = strings.ReplaceAll(name[1:len(name)-1], quote+quote, quote)
+		}
+		path = append(path, name)
+	}
+	return strings.TrimSuffix(text, qualifiers), path
+}
+
+// members returns the members of the struct that a path names in a statement. The path begins with
+// a column, or with the schema and table before it.
+func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []string, text string) []collate.Member {
+	qualifier := ""
+	for i, name := range path {
+		for _, t := range mentioned(tables, qualifier, text) {
+			if found := membersBelow(sh.typeOfColumn(ctx, t, name), path[i+1:]); found != nil {
+				return found
+			}
+		}
+		qualifier = name
+	}
+	return nil
+}
+
+// typeOfColumn returns the type of a column of a table or file, or the zero type if it has no such
+// column or cannot be read.
+func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name string) collate.Type {
+	i := slices.IndexFunc(t.Columns, func(c engine.Column) bool { return strings.EqualFold(c.Name, name) })
+	if i < 0 {
+		return collate.Type{}
+	}
+	from := quoteName(names.Absolute(t.Name))
+	if sh.read[t.Name] {
+		from = "'" + t.Name + "'" // as the statement has it
+	}
+	rows, err := sh.session.Query(ctx, "SELECT * FROM "+from+" LIMIT 0")
+	if err != nil {
+		return collate.Type{}
+	}
+	defer rows.Close()
+	if shown, ok := rows.(shownRows); ok && i < len(rows.Columns()) {
+		return collate.TypeOfColumn(shown.Rows, i)
+	}
+	return collate.Type{}
+}
+
+// membersBelow returns the members of the struct at a path within t. Lists and maps stand for their
+// elements.
+func membersBelow(t collate.Type, path []string) []collate.Member {
+	for t.IsList() || t.IsMap() {
+		t = t.Elem()
+	}
+	if !t.IsStruct() {
+		return nil
+	}
+	if len(path) == 0 {
+		return t.Members()
+	}
+	for _, m := range t.Members() {
+		if strings.EqualFold(m.Name, path[0]) {
+			return membersBelow(m.Type, path[1:])
+		}
+	}
+	return nil
+}
+
+// addAfterDot adds what follows a qualifier in an expression: the columns of a table, or else the
+// members of a struct, or else the tables of a schema.
+func (sh *shell) addAfterDot(ctx context.Context, c *collector, tables []engine.TableInfo, path []string, text string) {
+	last := path[len(path)-1]
+	inScope := mentioned(tables, last, text)
+	if len(path) == 1 && len(inScope) == 1 && isCalled(inScope[0], last, text) {
+		c.addColumns(inScope)
+	}
+	if c.found != nil {
+		return
+	}
+	if members := sh.members(ctx, tables, path, text); members != nil {
+		for _, m := range members {
+			c.addName(m.Name, "")
+		}
+		return
+	}
+	c.addBelow(tables, last)
+	if c.found == nil { // it may be the alias of a subquery, or one that is not written yet
+		c.addColumns(inScope)
+	}
+}
