@@ -71,15 +71,25 @@ func (sh *shell) overview(ctx context.Context, tables []engine.TableInfo) *list 
 }
 
 // drawsTable reports whether the next result becomes a table on a terminal.
-func (sh *shell) drawsTable() bool {
+func (sh *shell) drawsTable() bool { return sh.onTerminalIn("box", "table") }
+
+// personReads reports whether the next result goes to a terminal, in a mode for people.
+func (sh *shell) personReads() bool {
+	return sh.onTerminalIn("box", "table", "markdown", "line", "vertical")
+}
+
+// onTerminalIn reports whether the next result goes to a terminal, in the default mode or in one of
+// these.
+func (sh *shell) onTerminalIn(modes ...string) bool {
 	m := sh.settings.mode
-	return sh.output.terminal && sh.once == "" && (m == nil || m.name == "box" || m.name == "table")
+	hasMode := m == nil || slices.Contains(modes, m.name)
+	return sh.output.terminal && sh.once == "" && hasMode
 }
 
 // columnTypes returns the types of a table's columns: the logical ones for a terminal, if the table
 // can be read.
 func (sh *shell) columnTypes(ctx context.Context, t engine.TableInfo) (types []string) {
-	if sh.drawsTable() {
+	if sh.personReads() {
 		if rows, err := sh.session.Query(ctx, "SELECT * FROM "+quoteName(names.Absolute(t.Name))+" LIMIT 0"); err == nil {
 			defer rows.Close()
 			if len(rows.Columns()) == len(t.Columns) {

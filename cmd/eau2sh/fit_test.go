@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -127,4 +128,27 @@ func TestEndingAHugeResultKeepsTheTransaction(t *testing.T) {
 	term.await("more than")
 	term.awaitEnd("\neau2> ▮")
 	term.expect("SELECT * FROM t;", "\n0 rows\n")
+}
+
+func TestPeopleReadDeclaredTypes(t *testing.T) {
+	term := startWithEngine(t, 110, 30)
+	term.enter(`CREATE TABLE t AS SELECT TIMESTAMP '2024-01-05 10:00:00' AS pickup_timestamp,
+		UNHEX('00ff')::BLOB AS b, range * range AS n FROM range(3);`)
+	term.expect("FROM t;", "│ TIMESTAMP ", "│ BLOB ")
+	term.expect(".tables", "pickup_timestamp TIMESTAMP, b BLOB, n INT")
+	for _, statement := range []string{"DESCRIBE t;", "/* a */ desc FROM t;", "SHOW COLUMNS FROM t;", "SUMMARIZE t;"} {
+		term.expect(statement, "│ pickup_timestamp │ TIMESTAMP │", "│ b                │ BLOB      │")
+	}
+	term.expect("SUMMARIZE FROM t;", " avg │", " 1.666667 │", `│ \x00ff `, "not shown: ")
+	term.expect(`SELECT 'a' AS "column", 'b' AS type, 'c' AS kind;`, "│ kind ")
+	term.enter(".mode csv")
+	term.expect("DESCRIBE FROM t;", "column,type,kind\npickup_timestamp,STRING,TIMESTAMP\n")
+	term.expect("SUMMARIZE t;", "pickup_timestamp,STRING,", "1.6666666666666667")
+}
+
+func TestSummarizeReadsAPipeOnce(t *testing.T) {
+	term := startWithEngine(t, 110, 30)
+	pipe := filepath.Join(t.TempDir(), "rows.sor")
+	term.enter(fmt.Sprintf("!mkfifo %s; echo '<7>' >%[1]s &", pipe))
+	term.expect("SUMMARIZE '"+pipe+"';", " 7.0 │")
 }

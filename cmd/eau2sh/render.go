@@ -36,6 +36,8 @@ type renderOptions struct {
 	plain  bool     // the terminal shows ASCII only
 	null   string   // how to show NULL to people
 	widths []int    // of the first columns of a table; 0 is what they need
+
+	preferred []string // the columns that a narrow table keeps, the most useful first; may be nil
 }
 
 // mode is an output format.

@@ -237,7 +237,8 @@ func (g *grid) layout() []gridColumn {
 	return shown
 }
 
-// choose returns the columns that fit, in their least widths. It takes them from both ends in turn.
+// choose returns the columns that fit, in their least widths. Unless some are preferred, it takes
+// them from both ends in turn.
 func (g *grid) choose() []gridColumn {
 	all, need := make([]gridColumn, len(g.columns)), frameWidth(len(g.columns))
 	for i := range all {
@@ -259,6 +260,9 @@ func (g *grid) choose() []gridColumn {
 		room -= need
 		return true
 	}
+	if g.preferred != nil {
+		return g.choosePreferred(all, takes)
+	}
 	left, right := 1, len(all) // all[left:right] is left out
 	for before := 0; before != right-left; {
 		before = right - left
@@ -270,6 +274,20 @@ func (g *grid) choose() []gridColumn {
 		}
 	}
 	return slices.Concat(all[:left], []gridColumn{{gap, 1}}, all[right:])
+}
+
+// choosePreferred returns the first column, those preferred ones for which takes finds room, and
+// the gap.
+func (g *grid) choosePreferred(all []gridColumn, takes func(i int) bool) []gridColumn {
+	chosen := []gridColumn{all[0]}
+	for _, name := range g.preferred {
+		i := slices.IndexFunc(g.columns, func(c engine.Column) bool { return c.Name == name })
+		if i > 0 && takes(i) {
+			chosen = append(chosen, all[i])
+		}
+	}
+	slices.SortFunc(chosen, func(a, b gridColumn) int { return a.index - b.index })
+	return append(chosen, gridColumn{gap, 1})
 }
 
 // measure returns the smallest width of column i for the batch, and its width without limits.

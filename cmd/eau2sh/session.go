@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -109,7 +110,10 @@ func (s dbSession) Query(ctx context.Context, text string, args ...any) (result,
 }
 
 // shownRows has the text of each BLOB in place of its bytes, and that of each DECIMAL, as CSV has.
+// Its types have the names that people read.
 type shownRows struct{ *engine.Rows }
+
+func (r shownRows) LogicalType(i int) string { return display.TypeName(r.Rows, i) }
 
 func (r shownRows) Value(i int) engine.Value {
 	v := r.Rows.Value(i)

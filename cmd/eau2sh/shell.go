@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -218,7 +219,11 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		return causeOf(ctx, explainParam(err))
 	}
 	sh.noteFiles(st.text)
-	seen, err := sh.show(ctx, stop, rows, st, bar)
+	shown, err := sh.forReader(running, st, rows)
+	if err != nil {
+		return causeOf(ctx, err)
+	}
+	seen, err := sh.show(ctx, stop, shown, st, bar)
 	if err != nil {
 		return causeOf(ctx, err)
 	}
@@ -237,6 +242,17 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		sh.note("time: " + took)
 	}
 	return nil
+}
+
+// forReader returns the rows to show for a statement. They are its own, unless a person reads a
+// description of columns.
+func (sh *shell) forReader(ctx context.Context, st statement, rows result) (result, error) {
+	if !sh.personReads() || !display.IsDescription(st.text, rows) {
+		return rows, nil
+	}
+	return display.Description(st.text, rows, func(text string) (display.Rows, error) {
+		return sh.session.Query(ctx, text, sh.arguments(text)...)
+	})
 }
 
 // withTimeout returns a context that ends after the time that --timeout allows.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/destination"
 )
@@ -108,7 +109,7 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 			o.wide = true
 		}
 		if !st.dot {
-			o.types = logicalTypes(rows)
+			o.types, o.preferred = logicalTypes(rows), display.PreferredColumns(st.text)
 		}
 		// What the engine writes is not recorded, so it is only cut if it can be had again.
 		if !o.wide && set.maxRows < 0 && !t.listing && (m.make != nil || t.repeatable()) {

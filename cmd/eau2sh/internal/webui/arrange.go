@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -140,6 +142,9 @@ func (f filter) condition(columns []profile.Column) (string, error) {
 // operand returns the text of the filter as a literal that can be compared with a column.
 func (f filter) operand(c profile.Column) (string, error) {
 	word := strings.ToLower(strings.TrimSpace(f.Text))
+	if c.Type == display.Blob { // in hex as the grid has it, or else as text
+		return fmt.Sprintf("UNHEX('%x')", collate.BlobOfText(f.Text)), nil
+	}
 	switch c.Role {
 	case profile.RoleNumber:
 		if word == "null" || json.Unmarshal([]byte(word), new(float64)) != nil {
@@ -159,7 +164,9 @@ func (f filter) operand(c profile.Column) (string, error) {
 // lower case.
 func contains(x string, c profile.Column, part string) string {
 	text := "CAST(" + x + " AS STRING)"
-	if scale := profile.Scale(c.Type); scale > 0 { // the grid adds trailing zeros
+	if c.Type == display.Blob {
+		text = fmt.Sprintf("CASE WHEN %[1]s IS NOT NULL THEN CONCAT(%s, HEX(%[1]s)) END", x, stringLiteral(hexPrefix))
+	} else if scale := profile.Scale(c.Type); scale > 0 { // the grid adds trailing zeros
 		text = fmt.Sprintf("RPAD(%[1]s, GREATEST(LENGTH(%[1]s), INSTR(%[1]s, '.') + %d), '0')", text, scale)
 	}
 	return fmt.Sprintf("CONTAINS(LOWER(%s), LOWER(%s))", text, stringLiteral(part))

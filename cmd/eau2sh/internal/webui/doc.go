@@ -13,6 +13,7 @@
 //	guard.go      links, the token, and the checks and headers of every request
 //	stream.go     requests and streams of events
 //	query.go      scripts, and the first rows of their results
+//	rows.go       types and BLOBs as the page shows them
 //	script.go     the statements of a script, and the one at the cursor
 //	arrange.go    the query that sorts and filters a result
 //	saved.go      the files with the queries of the editor's tabs
@@ -24,4 +25,9 @@
 // The page is as powerful as the shell: its SQL reads and writes the user's files. So the server
 // listens only on loopback, and does nothing for a request without the token. The page puts all
 // that it gets into text nodes, and its Content-Security-Policy refuses any other way.
+//
+// The token is in sessionStorage and travels in a header, because other ports of the machine would
+// see a cookie. Statements come by POST as JSON, which a form cannot send, and there are no CORS
+// headers. The policy allows only the page's own files, and requires Trusted Types. A download is
+// an attachment, at an address that works once.
 package webui

@@ -35,7 +35,7 @@ func (s *Server) profile(ctx context.Context, in profileRequest, out *events) er
 	}
 	p, err := profile.New(ctx, func(ctx context.Context, query string, read func(profile.Rows)) error {
 		return s.run(ctx, query, func(rows *engine.Rows) error {
-			read(rows)
+			read(shownRows{rows})
 			notes = append(notes, warnings(rows)...)
 			return nil
 		})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -29,7 +30,7 @@ const (
 func columnsOf(rows *engine.Rows) []profile.Column {
 	columns := make([]profile.Column, len(rows.Columns()))
 	for i := range columns {
-		columns[i] = profile.ColumnOf(rows, i)
+		columns[i] = profile.ColumnOf(shownRows{rows}, i)
 	}
 	return columns
 }
@@ -113,7 +114,12 @@ func (s *Server) statement(ctx context.Context, text, limit string, out *events)
 		if len(rows.Columns()) > 0 {
 			o.Query = engine.IsQuery(text)
 			o.Subquery = isSubquery(text)
-			s.sendRows(rows, &o, out)
+			shown, err := s.forReader(ctx, text, rows)
+			if err != nil {
+				return err
+			}
+			defer shown.Close()
+			s.sendRows(shown, &o, out)
 		}
 		for !o.Query && rows.Next() { // a change must not be cancelled because its rows are many
 		}
@@ -124,6 +130,16 @@ func (s *Server) statement(ctx context.Context, text, limit string, out *events)
 		o.Seconds = time.Since(began).Seconds()
 		out.send("outcome", o)
 		return nil
+	})
+}
+
+// forReader returns the rows to show for a statement: its own, unless they describe columns.
+func (s *Server) forReader(ctx context.Context, text string, rows *engine.Rows) (*engine.Rows, error) {
+	if !display.IsDescription(text, rows) {
+		return rows, nil
+	}
+	return display.Description(text, rows, func(text string) (display.Rows, error) {
+		return s.o.Conn.Query(ctx, text, s.o.Shell.Arguments(text)...)
 	})
 }
 
@@ -166,7 +182,7 @@ func (s *Server) sendRows(rows *engine.Rows, o *outcome, out *events) {
 // because JavaScript rounds integers above 2^53. The text of a time or an amount comes with its
 // position on an axis.
 func cell(rows *engine.Rows, i int, role profile.Role, format func(engine.Value) string) (value any, length int) {
-	v := rows.Value(i)
+	v := shownRows{rows}.Value(i)
 	if !v.Valid {
 		return nil, 0
 	}
