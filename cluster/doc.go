@@ -269,6 +269,21 @@
 // them has released the table. If a query was planned before the removal, the node answers that the
 // chunk has moved, and the query asks again which nodes have it.
 //
+// # Protocols
+//
+// Nodes work together if their versions of the [Protocol] overlap. Each version added:
+//
+//	5  decimals, intervals, amounts, lists and structs; queries in stages
+//	6  date functions on numbers; decimals of 38 digits; nested values as children
+//	7  the replicated commit log; STRPTIME returns numbers; dictionaries in exchanged blocks
+//	8  time zones of sessions; enums in plans; wide numbers in nested values; format 12
+//
+// A feature is used only when no member lacks it. Until then the nodes use the older form, or the
+// coordinator runs the query alone. The log starts when all nodes have protocol 7 and are up at
+// once, and tagged fields likewise with protocol 8. While a table is in the log, nodes before
+// protocol 7 are refused, because they would show deleted rows. A node whose directory has format
+// 12 neither admits nor joins nodes before protocol 8.
+//
 // # Guarantees
 //
 // When a Commit, Drop, Rename, Put or Delete returns nil, the change is durable: it outlives a

@@ -33,9 +33,9 @@ import (
 const (
 	nodeCopy  = nodeFile + ".copy"
 	nodeTitle = "eau2 store"
-	// 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing
-	// packed, 5 no pages, 6 no decimals, intervals and shapes, 7 and 8 no nested arrays, 10 no
-	// replicated log.
+
+	// DirectoryFormat is written while there is neither a logFile nor a tagged field. The package
+	// comment lists what each format added.
 	DirectoryFormat = 9
 	LogFormat       = 11 // DirectoryFormat with a logFile
 	// TaggedFormat replaces both for good, before the first tagged field is stored.

@@ -85,11 +85,29 @@
 // A directory has [LogFormat] while it has a log. Unless that is replicated, it goes when its last
 // table does.
 //
+// # Formats
+//
+// A release opens the directories of all earlier formats. Each format added:
+//
+//	2      appended rows; times stored as numbers
+//	3      the file of tombstones
+//	4      kinds, such as DATE; before, times are recognized by the bounds of each chunk
+//	5      compressed columns
+//	6      pages within large columns
+//	7      decimals, intervals, and the shapes of lists and structs
+//	8      the commit log
+//	9, 10  the children of lists, structs and maps; 10 has a commit log
+//	11     a commit log that can be replicated; strict tables and comments, which are in the log
+//	12     tagged fields; UUIDs in 16 bytes
+//
 // # Tagged fields
 //
 // Manifests and records grow by fields, each with a tag that says whether a release may ignore it.
 // The caller sets Tagged in a [Manifest] or an [Edit] if all nodes read fields. The directory gets
 // [TaggedFormat] before it stores the first of these. Its node file then says if there is a log.
+//
+// Fields hold the details of a type, such as the precision of a wide DECIMAL or its declared name.
+// Until all nodes read fields, these are stored in a form that older ones accept: type_details.go.
 //
 // # Order of writing
 //
