@@ -49,6 +49,8 @@ func duckDBFormulas() []sqlFormula {
 		{"CURRENT_SCHEMA()", "'memory'", calledAs("CURRENT_DATABASE")},
 		{"CRC32(x)", "CRC32(COALESCE(x::STRING, 'NULL'))", calledAs("HASH")},
 		{"UNICODE(s)", "IF(s = '', -1, UNICODE(s))", nil},
+		{"UUID()", "UUID()::UUID", nil},
+		{"UUIDV7()", "UUIDV7()::UUID", nil},
 		{"ORD(s)", "IF(s = '', -1, UNICODE(s))", nil},
 		{"REGEXP_EXTRACT(s, p)", "COALESCE(REGEXP_EXTRACT(s, p), LEFT(s, 0) || LEFT(p, 0))", nil},
 		{"REGEXP_EXTRACT(s, p, n)", "COALESCE(REGEXP_EXTRACT(s, p, n), LEFT(s, 0) || LEFT(p, 0))", nil},
