@@ -20,11 +20,15 @@ type Argument struct {
 
 // ArgumentOf copies x.
 func ArgumentOf(x any) (Argument, error) {
-	switch x := x.(type) { // these need no allocation
+	switch x := x.(type) { // the most common types need no reflection
 	case int:
 		return Argument{Value: column.IntValue(int64(x))}, nil
 	case int64:
 		return Argument{Value: column.IntValue(x)}, nil
+	case []int:
+		return intsArgument(x), nil
+	case []int64:
+		return intsArgument(x), nil
 	case string:
 		return Argument{Value: column.StringValue(x)}, column.CheckString(len(x))
 	}
@@ -44,6 +48,14 @@ func ArgumentOf(x any) (Argument, error) {
 		a.Datum = d
 	}
 	return a, err
+}
+
+func intsArgument[T int | int64](ints []T) Argument {
+	list := make([]column.Value, len(ints))
+	for i, n := range ints {
+		list[i] = column.IntValue(int64(n))
+	}
+	return Argument{List: list}
 }
 
 // listArgument keeps no Datums for a slice of simple values, which may be long.
