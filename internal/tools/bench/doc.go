@@ -7,6 +7,7 @@
 // suites.go lists the suites and their modes.
 //
 //	go run . -results FILE                    everything; also writes the report to that file
+//	go run . -chart FILE                      the same for a chart of the summary
 //	go run . -n 1000000 -scale 0.1            everything at a tenth of the size
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries

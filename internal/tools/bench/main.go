@@ -24,6 +24,7 @@ type options struct {
 	data        string
 	eau2sh      string
 	results     string
+	chart       string
 	cpuprofile  string
 	scale       float64
 	parameters  int
@@ -54,6 +55,7 @@ func main() {
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
 	flag.StringVar(&o.eau2sh, "eau2sh", "../../../bin/eau2sh", "program whose start is measured")
 	flag.StringVar(&o.results, "results", "", "also write the results to this file")
+	flag.StringVar(&o.chart, "chart", "", "also write the summary as an SVG chart to this file")
 	flag.StringVar(&o.cpuprofile, "cpuprofile", "", "file to write a CPU profile to; all systems then run in one process")
 	flag.Float64Var(&o.scale, "scale", 1, "size of the tables of TPC-H: 1 is a gigabyte")
 	flag.IntVar(&o.parameters, "parameters", 0, "run TPC-H with other parameters than the usual ones, chosen by this number")
@@ -140,5 +142,9 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 	if err := errors.Join(o.lakehouse(ctx, out), o.frames(ctx, out), o.goAPIs(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
-	return r.summary(ctx, head)
+	err := r.summary(ctx, head)
+	if o.chart != "" {
+		err = errors.Join(err, os.WriteFile(o.chart, chart(r.means), 0o666))
+	}
+	return err
 }
