@@ -306,3 +306,16 @@ func TestTopKFindsTheNullInALateRowGroup(t *testing.T) {
 		t.Errorf("row %s comes first", got)
 	}
 }
+
+func TestJSONWithinNestedValuesComesBackFromParquet(t *testing.T) {
+	e, file := OpenEngine(t, Options{Dialect: "duckdb"}), "'"+filepath.Join(t.TempDir(), "t.parquet")+"'"
+	QueryAll(t, e, `CREATE TABLE t AS SELECT [j, j] AS l, {j: j} AS s, [{j: j, n: 1}] AS ls, MAP {'k': j} AS m
+		FROM (VALUES ('1'::JSON), ('"x"'), ('{"a":[2]}'), (NULL)) v(j)`)
+	QueryAll(t, e, "COPY t TO "+file)
+	for _, items := range []string{"*", "TYPEOF(l), s.j, s ->> 'j', s.j.a, l[1], m['k']", "UNNEST(ls).j"} {
+		query := "SELECT " + items + " FROM "
+		if got, want := Text(t, e, query+file, true), Text(t, e, query+"t", true); got != want {
+			t.Errorf("%s of the file:\n%s\nwant\n%s", items, got, want)
+		}
+	}
+}

@@ -61,8 +61,9 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 			}
 			seen[m.name] = true
 		}
-	case p.items == nil: // ->> gives the text of a BLOB, and not its bytes
-		if p.logical != nullType && (a.take == listed || p.leafType().Sub != collate.Blob) {
+	case p.items == nil: // ->> gives neither the bytes of a BLOB nor the quotes of JSON
+		differs := p.leafType().Sub == collate.Blob || p.logical == jsonType
+		if p.logical != nullType && (a.take == listed || !differs) {
 			add(path, p.node, a)
 		}
 	case a.list == nil:

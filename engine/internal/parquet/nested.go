@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -212,7 +213,7 @@ func (r *nestedReader) decode(ctx context.Context, leaf *node, in slots) (*colum
 	d.lost = r.lost
 	a := d.ownArray()
 	r.lost = d.lost
-	a.JSON = a.Type == column.String && n.mayBeWide()
+	a.JSON = a.Type == column.String && (n.mayBeWide() || n.logical == jsonType && isJSON(a))
 	if n.leafType().Sub == collate.Blob && !isText(a) {
 		var bytes vector.Vec
 		vector.Load(&bytes, a, 0, a.N, nil)
@@ -229,6 +230,16 @@ func (d *Decoder) ownArray() *column.Array {
 	}
 	a.Valid, a.Reused, d.narrow = slices.Clone(a.Valid), false, nil
 	return a
+}
+
+// isJSON reports whether all strings of a are valid JSON. Otherwise they are read as strings.
+func isJSON(a *column.Array) bool {
+	for row := range a.N {
+		if v := a.Value(row); v.Valid && !jsontext.Valid(v.Str) {
+			return false
+		}
+	}
+	return true
 }
 
 // isText reports whether all strings of a are their own collate.BlobText.

@@ -142,8 +142,6 @@ func (p *part) shape(depth int) collate.Type {
 	switch leaf := p.items == nil && p.members == nil; {
 	case leaf && p.logical == nullType:
 		return collate.Unknown
-	case leaf && p.logical == jsonType: // it is in quotes there
-		return collate.Type{Storage: p.scalar()}
 	case leaf:
 		return p.leafType()
 	case depth == 0, p.variant != nil:
