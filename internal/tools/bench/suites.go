@@ -121,7 +121,7 @@ func (o options) suites() []suite {
 		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
-		{"sweep", "Sweep of small queries", hot, swept, small},
+		{"sweep", "Small queries of all operators and functions", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
 }
