@@ -35,11 +35,11 @@ func TestLinksResolve(t *testing.T) {
 	}
 }
 
-func TestReadmeListsEveryPage(t *testing.T) {
-	listed := links(t, "../README.md")
+func TestIndexListsEveryPage(t *testing.T) {
+	listed := append(links(t, "README.md"), "README.md")
 	for _, page := range pages(t, "*.md", "bench/*.md") {
-		if !slices.Contains(listed, "docs/"+filepath.ToSlash(page)) {
-			t.Errorf("README.md has no link to docs/%s", page)
+		if !slices.Contains(listed, filepath.ToSlash(page)) {
+			t.Errorf("docs/README.md has no link to %s", page)
 		}
 	}
 }

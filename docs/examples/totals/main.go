@@ -1,6 +1,6 @@
-// Command totals is the program of the README: it adds up the units of each product in a file.
+// Command totals is the program of the README: it adds up the units of each product in a SoR file.
 //
-//	go run ./docs/examples/totals docs/examples/orders.csv
+//	go run ./docs/examples/totals docs/examples/sales.sor
 package main
 
 import (
@@ -22,16 +22,19 @@ func main() {
 }
 
 func run(ctx context.Context, file string) error {
-	eng, err := engine.Open(ctx, engine.Options{}) // in memory, on all cores
+	eng, err := engine.Open(ctx, engine.Options{Dialect: "duckdb"}) // in memory, on all cores
 	if err != nil {
 		return err
 	}
 	defer eng.Close()
+	sold := engine.FromFile(eng, file, "day", "region", "product", "units").
+		GroupBy("product").Agg(engine.Sum(engine.Col("units")).As("sold")).
+		OrderBy(engine.Desc(engine.Col("sold")))
 	type total struct {
 		Product string
 		Sold    int
 	}
-	totals, err := engine.Collect[total](eng.Query(ctx, "SELECT product, SUM(units) AS sold FROM ? GROUP BY product ORDER BY product", file))
+	totals, err := engine.Collect[total](sold.Collect(ctx))
 	if err != nil {
 		return err
 	}
