@@ -17,7 +17,7 @@ start() {
 	shift
 	"$eau2sh" serve --dir "$dir/$name" --name "$name" --listen 127.0.0.1:0 --bind 127.0.0.1:0 "$@" >"$dir/$name.out" 2>"$dir/$name.log" &
 	pids="$pids $!"
-	until grep -q '^to join' "$dir/$name.out"; do
+	until grep -qs '^to join' "$dir/$name.out"; do
 		kill -0 $! 2>/dev/null || { cat "$dir/$name.log" >&2; exit 1; }
 		sleep 0.1
 	done
