@@ -247,7 +247,7 @@ func (l *lambda) foldGroups(f func() error) error {
 			if v, err = l.flat(v); err == nil && l.elements <= vector.Size {
 				l.values = v
 			} else if err == nil {
-				copyTo(&l.all, lo, v)
+				vector.CopyTo(&l.all, lo, v)
 			}
 			return err
 		})
@@ -324,23 +324,6 @@ func transform(l *lambda) error {
 	return err
 }
 
-// copyTo copies v to the rows of dst from at on.
-func copyTo(dst *vector.Vec, at int, v *vector.Vec) {
-	switch dst.Type {
-	case column.Bool:
-		copy(dst.Bool[at:], v.Bool)
-	case column.Int:
-		copy(dst.Int[at:], v.Int)
-	case column.Float:
-		copy(dst.Float[at:], v.Float)
-	default:
-		copy(dst.Str[at:], v.Strings())
-	}
-	if v.Null != nil {
-		copy(dst.Nulls()[at:], v.Null)
-	}
-}
-
 // ofEachType returns an overload for each type of result.
 func ofEachType(f func(result column.Type) Overload) []Overload {
 	return overloads(f(column.Bool), f(column.Int), f(column.Float), f(column.String))
@@ -369,7 +352,7 @@ func reduce(result column.Type) Overload {
 				return err
 			}
 			results.Reset(result, len(l.rows)) // v may be one of the columns
-			copyTo(results, 0, v)
+			vector.CopyTo(results, 0, v)
 			before.Gather(results, l.endRound(results, k))
 			if len(l.rows) == 0 {
 				return nil

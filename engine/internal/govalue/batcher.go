@@ -149,26 +149,9 @@ func (b *Batcher[T]) Add(rows []T) (int, error) {
 		if at == 0 {
 			to.Reset(b.converted.Type, b.limit)
 		}
-		setRows(to, at, &b.converted)
+		vector.CopyTo(to, at, &b.converted)
 	}
 	return len(b.rows) - at, nil
-}
-
-// setRows copies all rows of from into to, from row at on.
-func setRows(to *vector.Vec, at int, from *vector.Vec) {
-	if from.Null != nil {
-		copy(to.Nulls()[at:], from.Null)
-	}
-	switch to.Type {
-	case column.Bool:
-		copy(to.Bool[at:], from.Bool)
-	case column.Int:
-		copy(to.Int[at:], from.Int)
-	case column.Float:
-		copy(to.Float[at:], from.Float)
-	default:
-		copy(to.Str[at:], from.Str)
-	}
 }
 
 // Full reports whether Take must come before the next Add.

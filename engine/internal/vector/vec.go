@@ -390,3 +390,20 @@ func (v *Vec) Slice(src *Vec, lo, hi int) {
 		v.Str = src.Str[lo:hi]
 	}
 }
+
+// CopyTo copies v to the rows of dst from at on.
+func CopyTo(dst *Vec, at int, v *Vec) {
+	switch dst.Type {
+	case column.Bool:
+		copy(dst.Bool[at:], v.Bool)
+	case column.Int:
+		copy(dst.Int[at:], v.Int)
+	case column.Float:
+		copy(dst.Float[at:], v.Float)
+	default:
+		copy(dst.Str[at:], v.Strings())
+	}
+	if v.Null != nil {
+		copy(dst.Nulls()[at:], v.Null)
+	}
+}
