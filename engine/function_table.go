@@ -31,7 +31,8 @@ func RegisterTableFunc[A, T any](name string, f func(context.Context, A) iter.Se
 	params, err := paramsOf[A]()
 	checkRegistration(name, err)
 	t := &tableFunc[A, T]{name: name, call: f, params: params}
-	checkRegistration(name, cmp.Or(t.findColumns(), sql.FreeTableName(name)))
+	t.fields, t.columns, err = rowColumns(reflect.TypeFor[T](), name)
+	checkRegistration(name, cmp.Or(err, sql.FreeTableName(name)))
 	checkRegistration(name, function.RegisterTable(&function.Table{
 		Name: name, Usage: params.usage(name), Params: params.types, Columns: t.columns, Rows: t.rows,
 	}))
@@ -44,11 +45,6 @@ type tableFunc[A, T any] struct {
 	params  *params[A]
 	fields  []govalue.Field // of T, one for each column
 	columns collate.Schema
-}
-
-func (t *tableFunc[A, T]) findColumns() (err error) {
-	t.fields, t.columns, err = rowColumns(reflect.TypeFor[T](), t.name)
-	return err
 }
 
 // rowColumns returns the columns of rows of a Go type, and their fields. A type that is no struct
