@@ -33,7 +33,7 @@ func Call(name string, args ...Expr) Expr {
 	return operation(isClosed, quote(name)+"(", args, ")").As(name)
 }
 
-// operator returns the call of an operator, or the zero Expr if none takes so many arguments.
+// operator returns the call of an operator, or the zero Expr if none fits the arguments.
 func operator(op string, args []Expr) Expr {
 	switch n := len(args); {
 	case n > 0 && op == "IN":

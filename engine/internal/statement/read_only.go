@@ -29,7 +29,7 @@ func CheckReadOnly(ctx context.Context, st syntax.Statement) error {
 	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Properties().Kind))
 }
 
-// CheckTableFunc implements sql.Session. Such a function may read anything, like a file of the node.
+// CheckTableFunc implements sql.Session. Such a function may read anything, even local files.
 func (s *Tables) CheckTableFunc(ctx context.Context) error {
 	switch {
 	case IsReadOnly(ctx):

@@ -131,7 +131,7 @@ func formatSummary(columns []engine.Column, row []engine.Value) {
 	}
 }
 
-// rounded returns x with so many significant digits, or with two after the point if that is more.
+// rounded returns x with a number of significant digits, but at least two after the point.
 func rounded(x float64, digits int) float64 {
 	whole := strings.TrimPrefix(strconv.FormatFloat(x, 'f', 0, 64), "-")
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', max(digits, len(whole)+2), 64), 64)

@@ -38,7 +38,8 @@
 // and a folder with history.txt and the directories and logs of the nodes. Since the seed does not
 // fix the timing, repeat the mix of the finding for some time:
 //
-//	go test ./internal/tools/systest/history -v -run TestHistory -nodes 3 -mixes alter -minutes 5 -seed 7
+//	go test ./internal/tools/systest/history -v -run TestHistory \
+//		-nodes 3 -mixes alter -minutes 5 -seed 7
 //
 // Most findings have their usual names, such as lost write, dirty read or dependency cycle. The
 // others are:
