@@ -17,6 +17,7 @@ import (
 type ordered struct {
 	ctx           context.Context // its end also ends waiting
 	down          sink
+	detach        func(*vector.Batch) *vector.Batch
 	window        uint64 // number of morsels that a worker may be ahead
 	want          int64  // number of rows of a morsel that can be needed
 	offset, limit int64  // rows still to skip, and to pass on; for the worker that drains
@@ -54,7 +55,7 @@ func newOrdered(q *query, limit, offset int64, down sink) *ordered {
 		ctx: q.ctx, down: down, window: uint64(4 * q.threads), want: want, limit: limit, offset: offset,
 		pending: map[uint64]held{}, most: q.opt.Memory.readAhead(heldBytes * int64(q.threads)), memory: q.opt.Memory,
 	}
-	o.turn.L = &o.mu
+	o.turn.L, o.detach = &o.mu, (*vector.Batch).Detach
 	return o
 }
 
@@ -90,7 +91,7 @@ func (w *orderedWorker) push(b *vector.Batch) error {
 		b.Select(vector.Range(0, int(left)))
 	}
 	w.rows += int64(b.Len())
-	d := b.Detach()
+	d := w.o.detach(b)
 	n := d.Bytes()
 	w.batches, w.bytes = append(w.batches, d), w.bytes+n
 	refused := w.o.memory.Grow(n, "rows that wait")

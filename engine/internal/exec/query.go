@@ -276,6 +276,8 @@ type Options struct {
 	AnyOrder bool
 	// ExactOrder says that even the rows of joins and windows must have the order of one node.
 	ExactOrder bool
+	// HoldArrays lets the batches of a Stream refer to the arrays of tables: see vector.Batch.Hold.
+	HoldArrays bool
 
 	Done func() // called when the query and its goroutines have ended; may be nil
 

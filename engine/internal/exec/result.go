@@ -61,6 +61,9 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 			return q.start(n, func(n plan.Node) sink {
 				q.result = n
 				rows := newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s}))
+				if o.HoldArrays {
+					rows.detach = (*vector.Batch).Hold
+				}
 				return &nestedResult{rows, make([]atomic.Bool, len(s.fields))}
 			})
 		})

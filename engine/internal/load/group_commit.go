@@ -46,8 +46,8 @@ type waitingCommit struct {
 // isSmall reports whether t is a segment that may commit with others.
 func (t *Writer) isSmall() bool {
 	text := 0
-	for col, b := range t.builders {
-		if t.nested[col].rows > 0 {
+	for _, b := range t.builders {
+		if b.nested.rows > 0 {
 			return false
 		}
 		text += b.TextLen()
@@ -60,7 +60,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	arrays, err := t.finishConformed()
+	arrays, err := t.conform(t.finish())
 	if err != nil {
 		return err
 	}

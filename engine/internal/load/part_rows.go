@@ -29,7 +29,7 @@ type rowsRequest struct {
 }
 
 // ChunkRows implements distribute.Consumer.
-func (t *Writer) ChunkRows() int { return cmp.Or(t.chunkRows, column.ChunkRows) }
+func (t *Writer) ChunkRows() int { return min(cmp.Or(t.chunkRows, column.ChunkRows), column.ChunkRows) }
 
 // Members implements distribute.Consumer.
 func (t *Writer) Members() []cluster.Member { return t.w.Members() }
@@ -75,6 +75,9 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 		}
 		losses.Sum(p.result.Losses...)
 		t.chunk, t.written = t.chunk+p.result.Chunks, t.written+p.result.Rows
+	}
+	if t.chunk > 0 {
+		close(t.begun)
 	}
 	t.packed = s.packedSeeds(ctx)
 	loss.From(ctx).Merge(losses.Take()...)
@@ -131,7 +134,7 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 		return t.Batch(ctx, b)
 	})
 	if err == nil {
-		err = endRun()
+		err = cmp.Or(endRun(), t.background.wait(ctx))
 	}
 	if err != nil {
 		return err

@@ -3,12 +3,14 @@ package load
 import (
 	"cmp"
 	"context"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // dictLimit is the largest dictionary of a STRING column of a table that a statement makes; see
@@ -33,15 +35,16 @@ type Sink interface {
 	Abort() error
 }
 
-// Writer makes a new table from rows, or appends them to one. Only one goroutine may use it.
+// Writer makes a new table from rows, or appends them to one. Only one goroutine may use it. Full
+// chunks are stored in the background, so that a later call may return their errors.
 type Writer struct {
 	warnings  []string
 	w         *cluster.Writer
 	conformer *conformer
-	conformed bool // the rows have passed it already: see Conform
+	conformed atomic.Bool // the rows have passed it already: see Conform
 	fields    []column.Field
-	builders  []*column.Builder // of the current chunk
-	nested    []nestedRows      // likewise
+	kinds     collate.Kinds
+	builders  []*columnBuilder // of the current chunk
 	dicts     []*column.DictBuilder
 	packed    map[int]packedSeed // by column, after Consume
 	chunk     int
@@ -50,11 +53,11 @@ type Writer struct {
 	loader    *Loader
 	written   int64 // rows of the finished chunks
 	memory    *exec.Memory
-	held      int64 // bytes of memory, until the end
-	rows      int64 // the part of held for rows of the current chunk
+	held      atomic.Int64 // bytes of memory, until the end
+	rows      int64        // the part of held for rows of the current chunk
 
-	text         []byte // for put
-	starts, ends []uint32
+	background *background
+	begun      chan struct{} // closed when the first chunk goes to w
 }
 
 // NewWriter starts a table. If home is not "", the node with that id stores a replica.
@@ -87,21 +90,25 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
-	t := &Writer{w: w, conformer: newConformer(w, ""), loader: l, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory)}
+	t := &Writer{
+		w: w, conformer: newConformer(w, ""), loader: l, fields: fields, kinds: w.Kinds(),
+		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
+		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
+	}
 	t.begin()
 	return t
 }
 
 // begin makes the builders for the first chunk.
 func (t *Writer) begin() {
-	kinds := t.Kinds()
-	t.nested, t.packed = make([]nestedRows, len(t.fields)), nil
+	t.background = newBackground(threads(t.loader.Runner.Threads), t.memory)
+	t.begun, t.packed = make(chan struct{}), nil
 	for i, f := range t.fields {
 		if f.Type == column.String {
-			t.dicts[i] = column.NewDictBuilder(kinds.At(i).DictLimit(dictLimit))
+			t.dicts[i] = column.NewDictBuilder(t.kinds.At(i).DictLimit(dictLimit))
 			t.dicts[i].Ask(t.take)
 		}
-		t.builders[i] = kinds.At(i).NewBuilder(f.Type, t.dicts[i])
+		t.builders[i] = t.newColumn(i)
 	}
 }
 
@@ -131,7 +138,7 @@ func (t *Writer) Len() int64 {
 }
 
 // Kinds implements Sink.
-func (t *Writer) Kinds() collate.Kinds { return t.w.Kinds() }
+func (t *Writer) Kinds() collate.Kinds { return t.kinds }
 
 // Warnings implements Sink.
 func (t *Writer) Warnings() []string { return t.warnings }
@@ -157,7 +164,7 @@ func (t *Writer) Unchanged(col int) {
 // Conform replaces the first of cols by what the table will store for them. If it is called for
 // some rows, it must be called for all, before they are added.
 func (t *Writer) Conform(cols []*vector.Vec) error {
-	t.conformed = true
+	t.conformed.Store(true)
 	if t.conformer == nil {
 		return nil
 	}
@@ -181,15 +188,16 @@ func (t *Writer) Conform(cols []*vector.Vec) error {
 func (t *Writer) take(n int64) error {
 	err := t.memory.Grow(n, "a new table")
 	if err == nil {
-		t.held += n
+		t.held.Add(n)
 	}
 	return err
 }
 
-// release releases all memory.
+// release ends the work in the background, and releases all memory.
 func (t *Writer) release() {
-	t.memory.Shrink(t.held)
-	t.held, t.rows = 0, 0
+	t.background.stop()
+	t.memory.Shrink(t.held.Swap(0))
+	t.rows = 0
 }
 
 // stringBatchBytes is the number of bytes that are added to a column of strings before the Writer
@@ -215,7 +223,7 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, stringBatchBytes))
 		}
 		for i, b := range t.builders {
-			put(i, b, lo, hi)
+			put(i, b.Builder, lo, hi)
 		}
 		if err := t.added(ctx); err != nil {
 			return err
@@ -225,74 +233,28 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 	return nil
 }
 
-// Batch adds the rows of a batch.
+// Batch adds a copy of the rows of a batch.
 func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 	var texts [][]string
 	children := make([]bool, len(t.fields))
-	for i := range t.fields {
-		if children[i] = t.takesChildren(b, i); children[i] {
-			continue
-		}
-		if _, _, _, ok := b.UUIDs(i); ok {
-			continue
-		}
-		if v := b.Native(i); v.Type == column.String && !fewCodedBytes(v, cmp.Or(t.chunkText, stringBatchBytes)) {
-			texts = append(texts, v.Strings())
+	for i, text := range b.TextBounds()[:len(t.fields)] {
+		children[i] = t.takesChildren(b, i, i, &t.builders[i].nested)
+		mayBeLong := b.IsNested(i) || text > int64(cmp.Or(t.chunkText, stringBatchBytes))
+		if mayBeLong && !children[i] {
+			texts = append(texts, b.Col(i).Strings())
 		}
 	}
-	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) {
-		switch a, first, sel, hasUUIDs := b.UUIDs(i); {
-		case children[i]:
-			t.nested[i].add(b.Nested(i), to, lo, hi)
-		case hasUUIDs && sel == nil:
-			to.AppendArray(a, first+lo, first+hi)
-		default:
-			t.put(b.Native(i), to, lo, hi)
-		}
+	return t.Rows(ctx, b.Len(), texts, func(i int, _ *column.Builder, lo, hi int) {
+		t.builders[i].put(b, i, lo, hi, children[i])
 	})
-}
-
-// put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that
-// the cache misses in a dictionary overlap, and times are compared with the one before them.
-func (t *Writer) put(v *vector.Vec, to *column.Builder, lo, hi int) {
-	if v.Type != to.Type() && to.Type() == column.String && v.Times == nil { // a client has seen numbers there
-		appendDigits(to, v, lo, hi)
-		return
-	}
-	if !v.Borrowed || v.Type != column.String || v.Dict != nil || v.Const || v.TextLen() > 64*vector.Size {
-		v.AppendTo(to, lo, hi)
-		return
-	}
-	t.text, t.starts, t.ends = append(t.text[:0], 0), t.starts[:0], t.ends[:0] // NULL ends before it starts
-	for row := lo; row < hi; row++ {
-		start, end := uint32(len(t.text)), uint32(0)
-		if !v.IsNull(row) {
-			t.text = append(t.text, v.Str[row]...)
-			end = uint32(len(t.text))
-		}
-		t.starts, t.ends = append(t.starts, start), append(t.ends, end)
-	}
-	to.ExtendStrings(t.text, t.starts, t.ends)
-}
-
-// fewCodedBytes reports whether v has codes, whose strings total no more than most bytes.
-func fewCodedBytes(v *vector.Vec, most int) bool {
-	if v.Dict == nil {
-		return false
-	}
-	off, _ := v.Dict.Text()
-	for _, c := range v.Code {
-		most -= int(off[c+1] - off[c])
-	}
-	return most >= 0
 }
 
 // added writes the chunk if it is full. Call it when all builders have the same number of rows.
 func (t *Writer) added(ctx context.Context) error {
 	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
 	bytes := int64(0)
-	for i, b := range t.builders {
-		bytes += 8*int64(b.Len()) + int64(b.TextLen()) + t.nested[i].weight
+	for _, b := range t.builders {
+		bytes += 8*int64(b.Len()) + int64(b.TextLen()) + b.nested.weight
 	}
 	if more := bytes - t.rows; more > 0 {
 		more = max(more, step)
@@ -301,42 +263,66 @@ func (t *Writer) added(ctx context.Context) error {
 		}
 		t.rows += more
 	}
-	for i, b := range t.builders {
-		if b.Full() || t.nested[i].weight >= column.ChunkText || t.chunkRows > 0 && b.Len() >= t.chunkRows || t.chunkText > 0 && b.TextLen() >= t.chunkText {
+	for _, b := range t.builders {
+		hasMuchText := b.nested.weight >= column.ChunkText || t.chunkText > 0 && b.TextLen() >= t.chunkText
+		if b.Full() || b.Len() >= t.ChunkRows() || hasMuchText {
 			return t.flush(ctx)
 		}
 	}
 	return nil
 }
 
-// flush writes the current chunk, if it has rows.
+// flush stores the current chunk, if it has rows: in the background, unless it is small or memory
+// is short.
 func (t *Writer) flush(ctx context.Context) error {
 	if t.Len() == t.written {
 		return nil
 	}
+	seq := t.chunk
 	t.chunk, t.written = t.chunk+1, t.Len()
-	arrays, err := t.finishConformed()
+	arrays := t.finish()
+	if bytes := sizeOf(arrays); bytes >= minBackgroundBytes && t.background.reserve(ctx, bytes) {
+		return t.background.start(ctx, bytes, func(ctx context.Context) error { return t.store(ctx, seq, arrays) })
+	}
+	if err := t.background.wait(ctx); err != nil {
+		return err
+	}
+	return t.store(ctx, seq, arrays)
+}
+
+// minBackgroundBytes is the size from which a chunk is worth a goroutine.
+const minBackgroundBytes = 64 << 10
+
+// store writes a chunk. Several goroutines may call it. The first chunk goes first, because it
+// decides which leaves the table has.
+func (t *Writer) store(ctx context.Context, seq int, arrays []*column.Array) error {
+	arrays, err := t.conform(arrays)
+	if seq == 0 {
+		close(t.begun)
+	} else if err == nil {
+		err = receive(ctx, t.begun)
+	}
 	if err != nil {
 		return err
 	}
-	return t.w.WriteNested(ctx, t.chunk-1, arrays, nil, t.dicts)
+	return t.w.WriteNested(task.WithTeam(ctx, t.background.team), seq, arrays, nil, t.dicts)
 }
 
 // finish returns the rows of the current chunk, and begins the next.
 func (t *Writer) finish() []*column.Array {
 	arrays := make([]*column.Array, len(t.builders))
 	for i, b := range t.builders {
-		arrays[i] = t.nested[i].finish(b.Finish(), t.dicts[i])
+		arrays[i] = b.finish()
 	}
 	return arrays
 }
 
-// finishConformed is finish, and returns the rows as the table takes them.
-func (t *Writer) finishConformed() ([]*column.Array, error) {
-	if t.conformed {
-		return t.finish(), nil
+// conform returns the rows of a chunk as the table takes them.
+func (t *Writer) conform(arrays []*column.Array) ([]*column.Array, error) {
+	if t.conformed.Load() {
+		return arrays, nil
 	}
-	return t.conformer.chunk(t.finish(), t.dicts)
+	return t.conformer.chunk(arrays, t.dicts)
 }
 
 // dictionaries returns the dictionary of each column so far, or nil.
@@ -356,14 +342,14 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if t.isSmall() {
 		return t.groupCommit(ctx)
 	}
-	if err := t.flush(ctx); err != nil {
+	if err := cmp.Or(t.flush(ctx), t.background.wait(ctx)); err != nil {
 		return err
 	}
 	dicts := dictionaries(t.dicts)
 	for col, seed := range t.packed {
 		dicts[col] = seed.reuseIn(dicts[col])
 	}
-	table, err := t.commit(ctx, dicts)
+	table, err := t.commit(task.WithTeam(ctx, t.background.team), dicts)
 	if err != nil {
 		return err
 	}

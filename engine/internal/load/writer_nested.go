@@ -15,13 +15,14 @@ type nestedRows struct {
 	weight int64
 }
 
-// takesChildren reports whether a column of b goes to the table without its text.
-func (t *Writer) takesChildren(b *vector.Batch, col int) bool {
-	if !b.IsNested(col) || t.chunkText > 0 || !t.Kinds().At(col).IsNested() {
+// takesChildren reports whether column i of b goes to a column of the table without its text. That
+// has the rows in earlier.
+func (t *Writer) takesChildren(b *vector.Batch, i, col int, earlier *nestedRows) bool {
+	if !b.IsNested(i) || t.chunkText > 0 || !t.Kinds().At(col).IsNested() {
 		return false
 	}
-	v := b.Nested(col)
-	return v.IsLight() && (t.nested[col].rows > 0 || v.Weight() >= int64(shapes.MinStoredBytes))
+	v := b.Nested(i)
+	return v.IsLight() && (earlier.rows > 0 || v.Weight() >= int64(shapes.MinStoredBytes))
 }
 
 // add adds the rows lo to hi of a nested vector.

@@ -7,11 +7,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -125,7 +123,7 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 	}
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
-	return exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return w.Batch(ctx, b) })
+	return w.Query(ctx, n, o)
 }
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If
@@ -212,7 +210,7 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	if !slices.Equal(t.Fields(), w.Fields()) {
 		return cluster.ErrReplaced
 	}
-	return exec.InOrder(s.ctx, plan.NewScan(t), s.core.Runner.Options(s.ctx), func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
+	return w.Query(s.ctx, plan.NewScan(t), s.core.Runner.Options(s.ctx))
 }
 
 // replaceable returns the stored name of a table that is about to be replaced, if it exists.

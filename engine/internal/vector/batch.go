@@ -42,6 +42,10 @@ type Batch struct {
 	source []uint8         // by column: the index of its rows in rows; nil if all have the same
 	rows   []selection     // never empty
 	fresh  bool            // nobody else uses the vectors
+
+	// Hold sets these to the results of TextBounds and Bytes.
+	textBounds []int64
+	bytes      int64
 }
 
 // Place is a position in a table: the row of a chunk at which a batch of rows begins. The zero
@@ -75,7 +79,7 @@ func (b *Batch) SetCols(n int, cols []*Vec) {
 
 // oneSource gives all columns the rows from lo on.
 func (b *Batch) oneSource(lo int) {
-	b.source, b.rows = nil, resize(b.rows, 1)
+	b.source, b.rows, b.textBounds = nil, resize(b.rows, 1), nil
 	b.rows[0].share(&selection{lo: lo})
 }
 
@@ -206,7 +210,7 @@ func (b *Batch) unload(width int) {
 	if len(b.own) < width {
 		b.own, b.mine = make([]Vec, width), make([]*Vec, width)
 	}
-	b.cols, b.gathered = b.mine[:width], nil
+	b.cols, b.gathered, b.textBounds = b.mine[:width], nil, nil
 	clear(b.cols)
 	for i := range b.nested {
 		b.nested[i].Nested.Array = nil
@@ -333,6 +337,9 @@ func (b *Batch) choose(src *Batch, sel []int32) {
 
 // Bytes returns roughly the memory that b takes when its columns are loaded.
 func (b *Batch) Bytes() int64 {
+	if b.textBounds != nil {
+		return b.bytes
+	}
 	n := 8 * int64(b.n) * int64(len(b.cols))
 	for i := range b.cols {
 		if a, lo, sel, ok := b.Array(i); ok && sel == nil {
@@ -371,19 +378,28 @@ func (b *Batch) One() *Batch {
 // Detach returns a batch of the same rows, for callers that keep rows. Its vectors share no memory
 // with b. If nobody else uses b's vectors, it is b itself. It has no Stop, because it may outlive
 // the pipeline that b came through.
-func (b *Batch) Detach() *Batch {
+func (b *Batch) Detach() *Batch { return b.detachBut(nil) }
+
+// detachBut is Detach, but refers to the arrays of the columns for which stays, unless nil, is set.
+func (b *Batch) detachBut(stays []bool) *Batch {
 	if b.fresh {
 		b.Stop = nil
 		return b
 	}
 	cols := make([]*Vec, len(b.cols))
-	var uuids []*column.Array
+	var arrays []*column.Array
+	if stays != nil {
+		arrays = make([]*column.Array, len(cols))
+	}
 	for i := range cols {
+		if stays != nil && stays[i] {
+			continue
+		}
 		if a := b.detachUUIDs(i); a != nil {
-			if uuids == nil {
-				uuids = make([]*column.Array, len(cols))
+			if arrays == nil {
+				arrays = make([]*column.Array, len(cols))
 			}
-			uuids[i] = a
+			arrays[i] = a
 		} else if b.hasTimes(i) {
 			cols[i] = b.Native(i).Clone()
 		} else if b.IsNested(i) && b.cols[i] == nil { // unless somebody has asked for its text
@@ -393,9 +409,14 @@ func (b *Batch) Detach() *Batch {
 		}
 	}
 	d := NewBatch(b.n, cols)
-	if uuids != nil {
-		d.arrays = uuids
+	if arrays != nil {
+		d.arrays = arrays
 		d.unload(len(cols))
+	}
+	for i := range stays {
+		if stays[i] {
+			d.refer(b, i)
+		}
 	}
 	d.Seq, d.Losses, d.Place = b.Seq, b.Losses, b.Place
 	return d

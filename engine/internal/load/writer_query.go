@@ -1,0 +1,191 @@
+package load
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Query runs an optimized plan, and adds its rows in their order. The caller's goroutine only
+// assigns batches to chunks, and others read them.
+func (t *Writer) Query(ctx context.Context, n plan.Node, o exec.Options) error {
+	o.HoldArrays = true
+	q := &queryWriter{t: t}
+	err := exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return q.add(ctx, b) })
+	if err == nil && q.open != nil {
+		err = q.send(ctx)
+	}
+	if err != nil {
+		t.background.stop()
+		return err
+	}
+	return t.background.wait(ctx)
+}
+
+// queryWriter cuts the batches of a query into chunks.
+type queryWriter struct {
+	t    *Writer
+	open *queuedChunk // nil if no batch waits
+	last *queuedChunk // the latest that was sent; nil if the builders are not in use
+}
+
+// queuedChunk is a chunk whose rows are still in batches. The builders may have its first rows.
+type queuedChunk struct {
+	parts []batchPart
+	rows  int
+	text  []int64 // by column: an upper bound of its length
+	bytes int64   // that are reserved for it
+
+	// turns has a channel for each column, which is closed when the next chunk may use its builder.
+	turns []chan struct{}
+}
+
+// batchPart is the rows lo to hi of a batch.
+type batchPart struct {
+	*vector.Batch
+	lo, hi int
+}
+
+// add queues the rows of b. It copies them at once if they are few so far, if their text may end
+// the chunk, or if memory is short.
+func (q *queryWriter) add(ctx context.Context, b *vector.Batch) error {
+	t := q.t
+	if isFirst := q.open == nil && t.chunk == 0; isFirst && t.Len()+int64(b.Len()) <= smallRows {
+		return t.Batch(ctx, b)
+	}
+	text, bytes := b.TextBounds()[:len(t.fields)], b.Bytes()
+	for lo := 0; lo < b.Len(); {
+		c := q.chunk()
+		hi := min(b.Len(), lo+t.ChunkRows()-c.rows)
+		share := bytes * int64(hi-lo) / int64(b.Len())
+		if !c.addText(text, cmp.Or(t.chunkText, column.ChunkText)) || !t.background.reserve(ctx, share) {
+			c.parts = append(c.parts, batchPart{b, lo, b.Len()})
+			return q.copyNow(ctx)
+		}
+		c.parts, c.rows, c.bytes = append(c.parts, batchPart{b, lo, hi}), c.rows+hi-lo, c.bytes+share
+		lo = hi
+		if c.rows == t.ChunkRows() {
+			if err := q.send(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// chunk returns the open chunk.
+func (q *queryWriter) chunk() *queuedChunk {
+	if q.open != nil {
+		return q.open
+	}
+	q.open = &queuedChunk{text: make([]int64, len(q.t.fields))}
+	if q.last == nil {
+		for col, b := range q.t.builders {
+			q.open.rows, q.open.text[col] = b.Len(), int64(b.TextLen())+b.nested.weight
+		}
+	}
+	return q.open
+}
+
+// addText counts more text, and reports whether each column has less than limit.
+func (c *queuedChunk) addText(more []int64, limit int) bool {
+	fits := true
+	for col, n := range more {
+		c.text[col] += n
+		fits = fits && c.text[col] < int64(limit)
+	}
+	return fits
+}
+
+// copyNow passes the rows of the open chunk to Writer.Batch.
+func (q *queryWriter) copyNow(ctx context.Context) error {
+	if q.last != nil {
+		for _, turn := range q.last.turns {
+			if err := q.t.background.await(ctx, turn); err != nil {
+				return err
+			}
+		}
+	}
+	c := q.open
+	q.open, q.last = nil, nil
+	q.t.background.release(c.bytes)
+	for i, p := range c.parts {
+		if p.hi-p.lo < p.Len() {
+			p.Batch = p.Part(p.lo, p.hi)
+		}
+		if err := q.t.Batch(ctx, p.Batch); err != nil {
+			return err
+		}
+		c.parts[i] = batchPart{}
+	}
+	return nil
+}
+
+// send builds and stores the open chunk in the background, with a goroutine for each column.
+func (q *queryWriter) send(ctx context.Context) error {
+	t, c, before, seq := q.t, q.open, q.last, q.t.chunk
+	q.open, q.last = nil, c
+	t.chunk, t.written = t.chunk+1, t.written+int64(c.rows)
+	for range t.fields {
+		c.turns = append(c.turns, make(chan struct{}))
+	}
+	return t.background.start(ctx, c.bytes, func(ctx context.Context) error {
+		arrays := make([]*column.Array, len(t.fields))
+		g, gctx := task.WithContext(ctx)
+		for col := range arrays {
+			g.Go(func() (err error) {
+				arrays[col], err = t.build(gctx, c, before, col)
+				return err
+			})
+		}
+		if err := g.Wait(); err != nil {
+			return err
+		}
+		c.parts = nil
+		return t.store(ctx, seq, arrays)
+	})
+}
+
+// build returns a column of c. The chunks take turns with its builder, so that they get the same
+// codes and layouts with any number of threads, and each string is looked up once. before is the
+// previous chunk, or nil.
+func (t *Writer) build(ctx context.Context, c, before *queuedChunk, col int) (a *column.Array, err error) {
+	if before != nil {
+		if err := receive(ctx, before.turns[col]); err != nil {
+			return nil, err
+		}
+	}
+	to := t.builders[col]
+	alone := to.standsAlone && to.Len() == 0
+	if alone {
+		to = t.newColumn(col)
+		close(c.turns[col])
+	}
+	err = t.background.team.Do(func() error {
+		if to.Len() == 0 {
+			to.Reserve(c.rows)
+		}
+		if alone && !c.parts[0].IsNested(col) {
+			to.ReserveText(c.rows, int(c.text[col]))
+		}
+		var rows vector.Batch
+		for _, p := range c.parts {
+			if err := context.Cause(ctx); err != nil {
+				return err
+			}
+			rows.SetColumn(p.Batch, col, p.lo, p.hi)
+			to.put(&rows, 0, 0, rows.Len(), t.takesChildren(&rows, 0, col, &to.nested))
+		}
+		a = to.finish()
+		return nil
+	})
+	if err == nil && !alone {
+		close(c.turns[col])
+	}
+	return a, err
+}
