@@ -250,11 +250,11 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 			r.row = b.Len() - 1
 		}
 		left -= int64(b.Len())
-		return r.inside().InFormat(cmp.Or(strings.ToLower(o.Format), "csv"), b), nil
+		return b, nil
 	}
 	err = task.Read(func() error {
 		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Sheet: o.Sheet,
-			Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
+			ShowsScales: r.inside().ShowsScales, Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
 		return err
 	})
 	return rows, err

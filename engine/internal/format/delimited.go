@@ -2,17 +2,16 @@ package format
 
 import (
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // newCSV returns a Writer of CSV according to RFC 4180, but with \n as the end of a line. NULL is
@@ -57,37 +56,30 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 		}
 		t.b = append(t.b, '\n')
 	}
-	t.row = func(b []byte, columns []*vector.Vec, i int) []byte {
-		for c, v := range columns {
-			if c > 0 {
-				b = append(b, separator)
-			}
-			switch {
-			case v.IsNull(i):
-				b = append(b, o.Null...)
-			case v.Times != nil:
-				b = v.AppendTime(b, i)
-			default:
-				b = appendValue(b, v, i, field)
-			}
-		}
-		return append(b, '\n')
-	}
 	const digits = "0123456789"
-	if !strings.Contains(digits+".", string(separator)) && !strings.ContainsAny(o.Null, digits) {
-		t.takesTimes = func(s *times.Scale) bool { return arePlainFields(s, field) }
+	digitsMatter := strings.Contains(digits+".", string(separator)) || strings.ContainsAny(o.Null, digits)
+	for i, c := range columns {
+		f := newTextField(c.Type, o.Kinds.At(i), field)
+		f.null, f.digitsMatter = o.Null, digitsMatter
+		if i > 0 {
+			f.prefix = string([]byte{separator})
+		}
+		if o.ShowsScales {
+			f.scale = ShownScale(c.Type, o.Kinds.At(i))
+		}
+		t.fields = append(t.fields, f)
 	}
+	t.fields[len(columns)-1].suffix = "\n"
 	return t, nil
 }
 
-// arePlainFields reports whether field appends all strings of a scale as they are. It must treat
-// all digits and fractions alike.
-func arePlainFields(s *times.Scale, field func(b []byte, s string) []byte) bool {
-	texts := slices.Concat(s.Below, s.Above)
-	for _, f := range s.Forms {
-		texts = append(texts, string(f.Append(nil, times.Time{})))
+// ShownScale returns the digits after the point that all numbers of a column have where scales are
+// shown, or -1 if that depends on the value.
+func ShownScale(t column.Type, k collate.Kind) int {
+	if k.Of != column.Decimal || k.AnyScale || t != column.Float {
+		return -1
 	}
-	return !slices.ContainsFunc(texts, func(text string) bool { return string(field(nil, text)) != text })
+	return int(k.Scale)
 }
 
 // appendField appends s as valid UTF-8. If quoted is set, it appends s in quotes, and doubles those
@@ -99,14 +91,23 @@ func appendField(b []byte, s string, quoted, hasQuote, ascii bool) []byte {
 	if !quoted {
 		return append(b, s...)
 	}
-	for b = append(b, '"'); hasQuote; {
-		at := strings.IndexByte(s, '"')
-		if hasQuote = at >= 0; hasQuote {
-			b, s = append(append(b, s[:at+1]...), '"'), s[at+1:]
-		}
+	b = append(b, '"')
+	if !hasQuote {
+		return append(append(b, s...), '"')
 	}
-	return append(append(b, s...), '"')
+	// The bytes are spread over quotes, without a branch: JSON has many of them.
+	at, end := len(b), len(b)+len(s)+strings.Count(s, `"`)+1
+	for len(b) < end {
+		b = binary.LittleEndian.AppendUint64(b, '"'*0x0101010101010101)
+	}
+	for _, c := range []byte(s) {
+		b[at] = c
+		at += 1 + int(isQuote[c])
+	}
+	return b[:end]
 }
+
+var isQuote = [256]uint8{'"': 1}
 
 // isFormula reports whether a spreadsheet would run a string instead of showing it. It may do that
 // if the text begins with one of formulaSigns and is not a number. Some first remove what is

@@ -3,11 +3,8 @@ package format
 import (
 	"math"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
-
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -56,36 +53,80 @@ func isDecimal128(k collate.Kind) bool {
 	return !k.AnyScale && (k.Of == column.Decimal || declared)
 }
 
-// decimals returns FLOATs, or the digits in STRINGs, in units of their scale, as 128 bits. Those
+// TakesWide reports whether the Writer of f takes a column of wide decimals in the form in which a
+// plan has computed it, in place of FLOATs or INTs with Digits: as a STRING vector of keys.
+func (f *Format) TakesWide(o Options, col int) bool {
+	k := o.Kinds.At(col)
+	return f.isText() || f.Name == "parquet" && o.Converts(k) && k.Of == column.Decimal
+}
+
+// wideNumbers returns the numbers of a vector that TakesWide describes.
+func wideNumbers(v *vector.Vec) func(row int) decimal.Number {
+	return func(row int) decimal.Number { return decimal.OfKey(v.Text(row)) }
+}
+
+// The digits that every FLOAT, and every INT, holds.
+const floatDigits, intDigits = 15, 18
+
+// decimals returns FLOATs, wide decimals, or the digits in STRINGs, in units of their scale. Those
 // with too many digits become NULL.
-func (c *Converter) decimals(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	precision, scale, rows := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits)), v.Len()
-	factor, limit := math.Pow10(scale), math.Pow10(min(precision, 15))
-	words := make([]int64, 2*rows)
-	valid, nulls := make([]byte, (rows+7)/8), rows
-	for row := range rows {
-		if v.IsNull(row) {
-			continue
-		}
-		units := math.Inf(1)
-		if v.Type == column.Float && v.DigitsAt(row) == "" {
-			units = math.Round(v.Float[row] * factor)
-		}
-		if math.Abs(units) < limit {
-			words[2*row], words[2*row+1] = int64(units), int64(units)>>63
-		} else if !c.putUnits(words[2*row:], name, t, v.Value(row)) {
-			continue
-		}
-		valid[row>>3] |= 1 << (row & 7)
-		nulls--
+func (c *Converter) decimals(name string, t collate.Type, v *vector.Vec) parquet.Typed {
+	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
+	factor, limit := math.Pow10(scale), math.Pow10(min(precision, floatDigits))
+	if units := shortUnits(v, factor, limit); units != nil {
+		return parquet.Plain(&vector.Vec{Type: column.Int, Int: units, Null: v.Null})
 	}
-	buffers := []*memory.Buffer{memory.NewBufferBytes(valid), memory.NewBufferBytes(arrow.GetBytes(words))}
-	return array.NewData(typ, rows, buffers, nil, nulls, 0)
+	var wide func(row int) decimal.Number
+	if v.Type == column.String && t.Storage != column.String {
+		wide = wideNumbers(v)
+	}
+	r := wordsOf(v, func(dst *[2]uint64, row int) bool {
+		if wide != nil {
+			n := wide(row)
+			units, fits := n.Split(scale)
+			dst[0], dst[1] = uint64(units.Low), uint64(units.High+units.Low>>63)
+			return fits && n.Magnitude() <= precision-scale || c.putUnits(dst, name, t, column.StringValue(n.String()))
+		}
+		if v.Type == column.Float && v.DigitsAt(row) == "" {
+			if units := math.Round(v.Float[row] * factor); math.Abs(units) < limit {
+				dst[0], dst[1] = uint64(int64(units)), uint64(int64(units)>>63)
+				return true
+			}
+		}
+		return c.putUnits(dst, name, t, v.Value(row))
+	})
+	if precision <= intDigits {
+		r.Type, r.Int = column.Int, make([]int64, r.N)
+		for i := range r.Words {
+			r.Int[i] = int64(r.Words[i][0])
+		}
+	}
+	return r
+}
+
+// shortUnits returns the FLOATs of v times factor. It returns nil unless all are nearly whole then,
+// and below a limit.
+func shortUnits(v *vector.Vec, factor, limit float64) []int64 {
+	if v.Type != column.Float || v.Digits != nil {
+		return nil
+	}
+	const rounds = 3 << 51 // a sum with it has no fraction
+	units := make([]int64, len(v.Float))
+	for i, x := range v.Float {
+		x = float64(x * factor)
+		whole := x + rounds - rounds
+		if math.Abs(whole) < limit && math.Abs(x-whole) < 0.5 {
+			units[i] = int64(whole)
+		} else if !v.IsNull(i) {
+			return nil
+		}
+	}
+	return units
 }
 
 // putUnits writes the two words of a number whose units a FLOAT cannot compute exactly. It returns
 // false if the value becomes NULL.
-func (c *Converter) putUnits(words []int64, name string, t collate.Type, v column.Value) bool {
+func (c *Converter) putUnits(words *[2]uint64, name string, t collate.Type, v column.Value) bool {
 	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
 	n, exact, ok := decimal.Number{}, true, v.Float-v.Float == 0
 	if v.Type == column.String || v.Str != "" {
@@ -106,6 +147,6 @@ func (c *Converter) putUnits(words []int64, name string, t collate.Type, v colum
 	if v.Str != "" && (!exact || !whole) {
 		c.Lose(name, "digits beyond the scale are rounded", v.Str)
 	}
-	words[0], words[1] = int64(lo), hi
+	words[0], words[1] = lo, uint64(hi)
 	return true
 }

@@ -2,49 +2,69 @@ package format
 
 import (
 	"io"
-	"math"
 	"slices"
 	"strconv"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // newJSON returns a Writer of one array, with an object for each row.
 func newJSON(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	return &text{w: w, b: []byte{'['}, between: ",\n", end: "]\n", row: jsonObject(columns, o.Kinds)}, nil
+	const between = ",\n"
+	fields := jsonFields(columns, o.Kinds, between+"{", "}")
+	return &text{w: w, b: []byte{'['}, between: between, end: "]\n", fields: fields}, nil
 }
 
 // newJSONL returns a Writer of lines, with an object for each row.
 func newJSONL(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	row := jsonObject(columns, o.Kinds)
-	return &text{w: w, row: func(b []byte, columns []*vector.Vec, i int) []byte { return append(row(b, columns, i), '\n') }}, nil
+	return &text{w: w, fields: jsonFields(columns, o.Kinds, "{", "}\n")}, nil
 }
 
-// jsonObject returns a function that appends row i as an object.
-func jsonObject(columns []column.Field, kinds collate.Kinds) func(b []byte, columns []*vector.Vec, i int) []byte {
-	var keys [][]byte // `{"name":` for the first column, `,"name":` for the others
-	before := byte('{')
-	for _, name := range uniqueNames(columns) {
-		keys = append(keys, append(jsontext.AppendString([]byte{before}, name), ':'))
-		before = ','
+// jsonFields returns the members of an object between two texts.
+func jsonFields(columns []column.Field, kinds collate.Kinds, before, after string) (fields []textField) {
+	for i, name := range uniqueNames(columns) {
+		k := kinds.At(i)
+		f := newTextField(columns[i].Type, k, jsontext.AppendString)
+		switch {
+		case k.IsAnyJSON():
+			f.appendString, f.nests, f.digitsMatter = appendJSON, true, true
+		case k.Is(collate.JSON) || k.IsNested():
+			f.appendString, f.nests = appendJSONIfNested, true
+		}
+		f.prefix, before = string(jsontext.AppendString([]byte(before), name))+":", ","
+		f.null, f.onlyFinite, f.quote = "null", true, `"`
+		fields = append(fields, f)
 	}
-	return func(b []byte, columns []*vector.Vec, i int) []byte {
-		for c, v := range columns {
-			b = append(b, keys[c]...)
-			// JSON has no infinite numbers and no NaN.
-			if v.IsNull(i) || v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)) && v.DigitsAt(i) == "" {
-				b = append(b, "null"...)
-			} else if k := kinds.At(c); k.IsAnyJSON() || (k.Is(collate.JSON) || k.IsNested()) && jsontext.BeginsNested(v.Text(i)) {
-				b = jsontext.AppendNested(b, v.Text(i))
-			} else {
-				b = appendValue(b, v, i, jsontext.AppendString)
+	fields[len(fields)-1].suffix = after
+	return fields
+}
+
+// appendJSON is jsontext.AppendNested, but faster if s is valid.
+func appendJSON(b []byte, s string) []byte {
+	if !utf8.ValidString(s) || !jsontext.Valid(s) {
+		return jsontext.AppendNested(b, s)
+	}
+	from := 0
+	for i := 0; i < len(s); i++ {
+		if s[i] <= ' ' {
+			b, from = append(b, s[from:i]...), i+1
+		} else if s[i] == '"' {
+			for i = jsontext.PlainEnd(s, i+1); s[i] != '"'; {
+				i = jsontext.PlainEnd(s, i+2) // after an escape
 			}
 		}
-		return append(b, '}')
 	}
+	return append(b, s[from:]...)
+}
+
+func appendJSONIfNested(b []byte, s string) []byte {
+	if jsontext.BeginsNested(s) {
+		return appendJSON(b, s)
+	}
+	return jsontext.AppendString(b, s)
 }
 
 // uniqueNames returns the names of the columns. It appends _2, _3, … to repeated names, because the

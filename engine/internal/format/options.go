@@ -7,9 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/fileformat"
@@ -25,6 +22,8 @@ type Options struct {
 	Null string
 	// EscapeFormulas puts an apostrophe before text in csv and tsv that a spreadsheet would run.
 	EscapeFormulas bool
+	// ShowsScales gives the decimals in csv and tsv their ShownScale.
+	ShowsScales bool
 	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
 	Compression string
 	// GroupRows is the number of rows of a row group of parquet. 0 is that of a chunk.
@@ -88,7 +87,7 @@ func (f *Format) Check(o Options) error {
 // nil after the last batch. If its first call fails, Copy writes nothing. Other goroutines read the
 // batches until Copy returns, so their tables must stay until then.
 func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func() (*vector.Batch, error)) (rows int64, err error) {
-	if f.Name != "parquet" && f.Name != "arrow" {
+	if f.Open == nil && !f.isText() {
 		next = withBlobsAsText(next, o.Kinds)
 	}
 	b, err := next()
@@ -96,10 +95,7 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 		return 0, err
 	}
 	if f.Open == nil { // the others compress their parts
-		packed, err := compress(w, o.Compression)
-		if err != nil {
-			return 0, err
-		}
+		packed := compress(w, o.Compression)
 		defer func() {
 			closed := packed.Close()
 			if err == nil {
@@ -133,19 +129,3 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 	}
 	return rows, fw.Close()
 }
-
-// compress returns a writer that compresses what it writes to w.
-func compress(w io.Writer, compression string) (io.WriteCloser, error) {
-	switch compression {
-	case "gzip":
-		return gzip.NewWriter(w), nil
-	case "zstd":
-		return zstd.NewWriter(w)
-	}
-	return plain{w}, nil
-}
-
-// plain is a writer with a Close that does nothing.
-type plain struct{ io.Writer }
-
-func (plain) Close() error { return nil }

@@ -3,8 +3,6 @@ package format
 import (
 	"io"
 
-	"github.com/apache/arrow-go/v18/arrow"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -31,11 +29,10 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 		if o.Typing == Typed {
 			columns[i].JSON = jsonLeaves(t)
 		}
-		if o.Converts(t.Kind) && t.Sub != collate.Blob { // its values are written as those of a string
-			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
-				var rows vector.Vec
-				rows.Slice(v, lo, hi)
-				return o.convert(f.Name, t, typ, &rows)
+		if o.Converts(t.Kind) {
+			columns[i].NewConverter = func() func(*vector.Vec) parquet.Typed {
+				c := o.Fork()
+				return func(v *vector.Vec) parquet.Typed { return c.convert(f.Name, t, typ, v) }
 			}
 		}
 	}
@@ -70,4 +67,9 @@ func (w parquetWriter) Write(b *vector.Batch) error {
 		columns[i] = w.converter.input(b, i)
 	}
 	return w.Writer.Write(columns)
+}
+
+func (w parquetWriter) Close() error {
+	defer w.converter.Join()
+	return w.Writer.Close()
 }

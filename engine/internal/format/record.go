@@ -1,12 +1,16 @@
 package format
 
 import (
+	"unsafe"
+
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // ArrowSchema returns the schema of records with the given columns: BOOL is bool, INT is int64,
@@ -60,41 +64,65 @@ func (c *Converter) ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int)
 	return r, n
 }
 
-// arrowArray returns v as an array, which shares the numbers of v.
-func arrowArray(v *vector.Vec) arrow.Array {
-	n := v.Len()
-	valid, nulls := validity(v)
+// arrowData returns values as an array, which may share their memory. It avoids array.NewBuilder,
+// which links the builders of all types.
+func arrowData(typ arrow.DataType, t parquet.Typed) arrow.ArrayData {
+	valid, nulls := validity(t.Vec)
 	buffers := []*memory.Buffer{nil}
 	if valid != nil {
 		buffers[0] = memory.NewBufferBytes(valid)
 	}
-	add := func(b []byte) { buffers = append(buffers, memory.NewBufferBytes(b)) }
-	switch v.Type {
-	case column.Bool:
-		bits := make([]byte, (n+7)/8)
-		for i, b := range v.Bool {
-			if b {
-				bits[i>>3] |= 1 << (i & 7)
-			}
+	for _, b := range arrowBuffers(typ.ID(), t) {
+		buffers = append(buffers, memory.NewBufferBytes(b))
+	}
+	var children []arrow.ArrayData
+	if parent, ok := typ.(arrow.NestedType); ok {
+		for i, f := range parent.Fields() {
+			children = append(children, arrowData(f.Type, t.Children[i]))
 		}
-		add(bits)
-	case column.Int:
-		add(arrow.Int64Traits.CastToBytes(v.Int))
-	case column.Float:
-		add(arrow.Float64Traits.CastToBytes(v.Float))
-	case column.String:
-		off := make([]int32, 1, n+1)
-		var text []byte
-		for _, s := range v.Strings() {
+	}
+	return array.NewData(typ, t.N, buffers, children, nulls, 0)
+}
+
+// arrowBuffers returns the buffers of an array that follow its validity.
+func arrowBuffers(typ arrow.Type, t parquet.Typed) [][]byte {
+	switch typ {
+	case arrow.STRUCT:
+		return nil
+	case arrow.LIST, arrow.MAP:
+		return [][]byte{arrow.GetBytes(t.Offsets)}
+	case arrow.BOOL:
+		bits := make([]byte, (t.N+7)/8)
+		for i, b := range vector.BoolBytes(t.Bool) {
+			bits[i>>3] |= b << (i & 7)
+		}
+		return [][]byte{bits}
+	case arrow.DATE32:
+		days := make([]int32, t.N)
+		kernel.Convert(days, t.Int)
+		return [][]byte{arrow.GetBytes(days)}
+	case arrow.FLOAT32:
+		floats := make([]float32, t.N)
+		for i, x := range t.Float {
+			floats[i] = float32(x)
+		}
+		return [][]byte{arrow.GetBytes(floats)}
+	case arrow.FLOAT64:
+		return [][]byte{arrow.GetBytes(t.Float)}
+	case arrow.STRING, arrow.BINARY:
+		off, text := make([]int32, 1, t.N+1), make([]byte, 0, t.TextLen()+1)
+		for _, s := range t.Strings() {
 			text = append(text, s...)
 			off = append(off, int32(len(text)))
 		}
-		add(arrow.Int32Traits.CastToBytes(off))
-		add(append(text, 0)[:len(text)]) // not nil, even if all strings are empty
+		return [][]byte{arrow.GetBytes(off), text}
+	case arrow.DECIMAL128, arrow.FIXED_SIZE_BINARY, arrow.INTERVAL_MONTH_DAY_NANO:
+		if t.Words == nil {
+			t.Words = parquet.SignExtended(nil, t.Int)
+		}
+		return [][]byte{unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(t.Words))), 16*t.N)}
 	}
-	d := array.NewData(ArrowType(v.Type), n, buffers, nil, nulls, 0)
-	defer d.Release()
-	return array.MakeFromData(d)
+	return [][]byte{arrow.GetBytes(t.Int)}
 }
 
 // validity returns the validity bitmap of the rows that are not NULL, and the number of NULLs. The
@@ -103,7 +131,7 @@ func validity(v *vector.Vec) (valid []byte, nulls int) {
 	if v.Null == nil {
 		return nil, 0
 	}
-	valid = make([]byte, (v.Len()+7)/8)
+	valid = make([]byte, (len(v.Null)+7)/8)
 	for i, null := range v.Null {
 		if null {
 			nulls++

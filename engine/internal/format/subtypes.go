@@ -2,13 +2,14 @@ package format
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Converts reports whether values of a kind get a type of their own. Files never have a BLOB as a
@@ -30,7 +31,7 @@ var subtypesInArrow = map[collate.Subtype]arrow.DataType{
 	collate.UUID:    &arrow.FixedSizeBinaryType{ByteWidth: collate.UUIDBytes},
 }
 
-// uuidRows returns a vector for subtypeArray alone, which refers to the rows of an array as a
+// uuidRows returns a vector for uuids alone, which refers to the rows of an array as a
 // nested one does. It is nil unless the column has the bytes of UUIDs, and c writes these.
 func (c *Converter) uuidRows(b *vector.Batch, col int) *vector.Vec {
 	a, lo, sel, ok := b.UUIDs(col)
@@ -42,43 +43,38 @@ func (c *Converter) uuidRows(b *vector.Batch, col int) *vector.Vec {
 	return v
 }
 
-// subtypeArray returns the values of v in one of subtypesInArrow.
-func (c *Converter) subtypeArray(name string, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	n := v.Len()
-	if typ.ID() == arrow.BINARY {
-		texts := arrowArray(v).Data()
-		return array.NewData(typ, n, texts.Buffers(), nil, texts.NullN(), 0)
+// uuids returns the bytes of UUIDs.
+func (c *Converter) uuids(name string, v *vector.Vec) parquet.Typed {
+	type uuid = [collate.UUIDBytes]byte
+	if v.IsNested() { // see uuidRows
+		t := parquet.Typed{N: v.Len(), Vec: &vector.Vec{Null: v.Null}, Words: make([][2]uint64, v.Len())}
+		ids := unsafe.Slice((*uuid)(unsafe.Pointer(unsafe.SliceData(t.Words))), t.N)
+		kernel.Gather(ids, vector.UUIDsOf(v.Nested.Array), v.Nested.Rows)
+		return t
 	}
-	width := typ.(arrow.FixedWidthDataType).Bytes()
-	values := arrow.GetBytes(make([]uint32, n*width/4)) // aligned
-	valid, nulls := make([]byte, (n+7)/8), n
-	for row := range n {
-		if v.IsNull(row) {
-			continue
+	return wordsOf(v, func(dst *[2]uint64, row int) (ok bool) {
+		id, text := (*uuid)(unsafe.Pointer(dst)), v.Text(row)
+		if kernel.ParseUUID(id, text) {
+			return true
 		}
-		if typ.ID() == arrow.FLOAT32 {
-			arrow.GetData[float32](values)[row] = c.float32(name, v, row)
-		} else if v.IsNested() { // see uuidRows
-			copy(values[row*width:], vector.UUIDAt(v.Nested.Array, int(v.Nested.Rows[row]))[:])
-		} else if id, ok := collate.ParseUUID(v.Text(row)); ok {
-			copy(values[row*width:], id[:])
-		} else {
-			c.Lose(name, "texts that are no UUIDs became NULL", v.Text(row))
-			continue
+		if *id, ok = collate.ParseUUID(text); !ok {
+			c.Lose(name, "texts that are no UUIDs became NULL", text)
 		}
-		valid[row>>3] |= 1 << (row & 7)
-		nulls--
-	}
-	return array.NewData(typ, n, []*memory.Buffer{memory.NewBufferBytes(valid), memory.NewBufferBytes(values)}, nil, nulls, 0)
+		return ok
+	})
 }
 
-// float32 returns a row of v in 32 bits, and warns if it has more digits than these.
-func (c *Converter) float32(name string, v *vector.Vec, row int) float32 {
-	x, fits := collate.ToFloat32(v.Float[row])
-	if !fits {
-		c.Lose(name, "numbers were rounded to 32 bits", v.Value(row).String())
-	}
-	return x
+// floats32 returns FLOATs that 32 bits hold, and warns if one had more digits.
+func (c *Converter) floats32(name string, v *vector.Vec) parquet.Typed {
+	rounded, null := convertRows(v, func(dst *float64, row int) bool {
+		x, fits := collate.ToFloat32(v.Float[row])
+		if !fits {
+			c.Lose(name, "numbers were rounded to 32 bits", v.Value(row).String())
+		}
+		*dst = float64(x)
+		return true
+	})
+	return parquet.Plain(&vector.Vec{Type: v.Type, Float: rounded, Null: null})
 }
 
 // withBlobsAsText returns a function like next, whose batches have the text of each BLOB.

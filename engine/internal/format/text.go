@@ -6,61 +6,57 @@ import (
 	"encoding/binary"
 	"io"
 	"runtime"
-	"strconv"
+	"slices"
 	"sync"
 	"unicode/utf8"
 	"unsafe"
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/times"
 )
-
-// textBytes is the amount of text after which the text of a batch is written.
-const textBytes = 64 << 10
 
 // text is the Writer of formats that write some text for each row.
 type text struct {
-	w   io.Writer
-	b   []byte // text that is not written yet; at first, the text before the rows
-	row func(b []byte, columns []*vector.Vec, i int) []byte
-	// takesTimes, unless it is nil, reports whether row takes the numbers of a scale.
-	takesTimes func(*times.Scale) bool
-	between    string // text between two rows
-	end        string // text after the rows
-	begun      bool   // there was a row
+	w      io.Writer
+	b      []byte // text that is not written yet; at first, the text before the rows
+	fields []textField
+	// between is the text between two rows. The first field has it in its prefix.
+	between string
+	end     string // text after the rows
+	begun   bool   // there was a row
 }
+
+// isText reports whether the Writer of f is a text.
+func (f *Format) isText() bool { return f.Open == nil && f != XLSX && f.Format != fileformat.SoR }
 
 func (t *text) Write(b *vector.Batch) error { return t.write(t.columnsOf(b), 0, b.Len()) }
 
-// columnsOf returns the columns of b as row takes them.
+// columnsOf returns the columns of b, with the children of nested values and the numbers of times.
 func (t *text) columnsOf(b *vector.Batch) []*vector.Vec {
 	columns := make([]*vector.Vec, b.Width())
 	for i := range columns {
-		v := b.Native(i)
-		if v.Times != nil && (t.takesTimes == nil || !t.takesTimes(v.Times.Scale)) {
-			v = b.Col(i)
+		if b.IsNested(i) {
+			columns[i] = b.Nested(i)
+		} else {
+			columns[i] = b.Native(i)
 		}
-		columns[i] = v
 	}
 	return columns
 }
 
 // write writes the rows from lo to hi.
 func (t *text) write(columns []*vector.Vec, lo, hi int) error {
-	for i := lo; i < hi; i++ {
-		if t.begun {
-			t.b = append(t.b, t.between...)
+	for lo < hi {
+		at := len(t.b)
+		t.b, lo = appendRows(t.b, t.fields, columns, lo, hi, partBytes)
+		if !t.begun {
+			t.b, t.begun = slices.Delete(t.b, at, at+len(t.between)), true
 		}
-		t.begun = true
-		t.b = t.row(t.b, columns, i)
-		if len(t.b) >= textBytes {
-			if err := t.flush(); err != nil {
-				return err
-			}
+		if err := t.flush(); err != nil {
+			return err
 		}
 	}
 	return t.flush()
@@ -92,8 +88,8 @@ type textPart struct {
 }
 
 const (
-	partBytes = 16 * textBytes // amount of text of a batch that is made in advance
-	partsRoom = 16 << 20       // bytes of the batches that wait or are written
+	partBytes = 1 << 20 // text of a batch that is made in advance, beyond twice its own size
+	partsRoom = 4 << 20 // bytes of the batches that wait or are written, for each thread
 )
 
 var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
@@ -103,11 +99,7 @@ func (t *text) part(formatting *sync.WaitGroup, b *vector.Batch, bytes int64) *t
 	task.Go(formatting, func() error {
 		p.columns = t.columnsOf(b)
 		p.b = partBuffers.Get().(*[]byte)
-		text, row := (*p.b)[:0], 0
-		for ; row < p.rows && len(text) < partBytes; row++ {
-			text = t.row(append(text, t.between...), p.columns, row)
-		}
-		*p.b, p.made = text, row
+		*p.b, p.made = appendRows((*p.b)[:0], t.fields, p.columns, 0, p.rows, partBytes+2*int(bytes))
 		return nil
 	}, func(err error) {
 		p.err = err
@@ -119,7 +111,9 @@ func (t *text) part(formatting *sync.WaitGroup, b *vector.Batch, bytes int64) *t
 // writeAll writes the batches that next returns. The text of several is made at the same time.
 // There must have been a row before them.
 func (t *text) writeAll(next func() (*vector.Batch, error)) (rows int64, err error) {
-	parts, room := make(chan *textPart, 4*runtime.GOMAXPROCS(0)), semaphore.NewWeighted(partsRoom)
+	threads := runtime.GOMAXPROCS(0)
+	most := int64(partsRoom * (threads + 1))
+	parts, room := make(chan *textPart, 4*threads), semaphore.NewWeighted(most)
 	g, ctx := task.WithContext(context.Background()) // ends when the output fails
 	g.Go(func() error { return t.writeParts(parts, room) })
 	var formatting sync.WaitGroup
@@ -128,7 +122,7 @@ func (t *text) writeAll(next func() (*vector.Batch, error)) (rows int64, err err
 		if b, err = next(); b == nil || err != nil {
 			break
 		}
-		n := min(b.Bytes(), partsRoom)
+		n := min(b.Bytes(), most)
 		if room.Acquire(ctx, n) != nil {
 			break
 		}
@@ -153,7 +147,7 @@ func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) erro
 		if _, err := t.w.Write(*p.b); err != nil {
 			return err
 		}
-		if cap(*p.b) <= 2*partBytes {
+		if cap(*p.b) <= partsRoom {
 			partBuffers.Put(p.b)
 		}
 		if err := t.write(p.columns, p.made, p.rows); err != nil {
@@ -162,23 +156,6 @@ func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) erro
 		room.Release(p.bytes)
 	}
 	return nil
-}
-
-// appendValue appends row i of v, which must not be NULL: for example true, 42 or 2.5. It appends
-// strings with str.
-func appendValue(b []byte, v *vector.Vec, i int, str func(b []byte, s string) []byte) []byte {
-	if digits := v.DigitsAt(i); digits != "" {
-		return append(b, digits...)
-	}
-	switch v.Type {
-	case column.Bool:
-		return strconv.AppendBool(b, v.Bool[i])
-	case column.Int:
-		return strconv.AppendInt(b, v.Int[i], 10)
-	case column.Float:
-		return column.AppendFloat(b, v.Float[i])
-	}
-	return str(b, v.Text(i))
 }
 
 // validText returns s with U+FFFD for each byte that is not valid UTF-8.

@@ -1,56 +1,61 @@
 package format
 
 import (
-	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// convert returns the values of v, of the column called name, in the type typ that c gives to t. It
-// avoids array.NewBuilder, which links the builders of all types.
-func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	if subtypesInArrow[t.Sub] != nil {
-		return c.subtypeArray(name, typ, v)
+// convert returns the values of v, of the column called name, in the type typ that c gives to t.
+// They may share its memory.
+func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) parquet.Typed {
+	switch {
+	case t.Sub == collate.Blob:
+		return parquet.Plain(v)
+	case t.Sub == collate.UUID:
+		return c.uuids(name, v)
+	case t.Sub == collate.Float32:
+		return c.floats32(name, v)
+	case t.Of.IsTime():
+		return parquet.Plain(c.instants(name, t.Kind, unitOf(typ), v))
+	case isDecimal128(t.Kind):
+		return c.decimals(name, t, v)
+	case t.IsNested():
+		return c.nestedValues(name, t, v)
+	case t.Of == column.Interval:
+		return wordsOf(v, func(dst *[2]uint64, row int) bool { return c.interval(dst, name, v.Text(row)) })
 	}
-	if t.Of.IsTime() {
-		return instantsArray(typ, c.instants(name, t.Kind, unitOf(typ), v))
-	}
-	if isDecimal128(t.Kind) {
-		return c.decimals(name, t, typ, v)
-	}
-	if t.IsNested() {
-		return c.nestedArray(name, t, typ, v)
-	}
-	n := v.Len()
-	valid, nulls := make([]byte, (n+7)/8), n
-	each := func(add func(row int, text string) bool) {
-		for row := range n {
-			if !v.IsNull(row) && add(row, v.Text(row)) {
-				valid[row>>3] |= 1 << (row & 7)
-				nulls--
-			}
+	micros, null := convertRows(v, func(dst *int64, row int) bool { return c.timeOfDay(dst, name, v.Text(row)) })
+	return parquet.Plain(&vector.Vec{Type: column.Int, Int: micros, Null: null})
+}
+
+// convertRows returns what set makes of the rows of v that are not NULL. Those for which it returns
+// false become NULL.
+func convertRows[T any](v *vector.Vec, set func(dst *T, row int) bool) (values []T, null []bool) {
+	values, null = make([]T, v.Len()), slices.Clone(v.Null)
+	for row := range values {
+		if v.IsNull(row) || set(&values[row], row) {
+			continue
 		}
+		if null == nil {
+			null = make([]bool, len(values))
+		}
+		null[row] = true
 	}
-	buffers := []*memory.Buffer{memory.NewBufferBytes(valid)}
-	switch t.Of {
-	case column.Interval:
-		values := arrow.GetBytes(make([]int64, 2*n)) // aligned
-		each(func(row int, text string) bool { return c.interval(values[16*row:], name, text) })
-		buffers = append(buffers, memory.NewBufferBytes(values))
-	default:
-		micros := make([]int64, n)
-		each(func(row int, text string) bool { return c.timeOfDay(&micros[row], name, text) })
-		buffers = append(buffers, memory.NewBufferBytes(arrow.GetBytes(micros)))
-	}
-	return array.NewData(typ, n, buffers, nil, nulls, 0)
+	return values, null
+}
+
+// wordsOf is convertRows for values of 16 bytes.
+func wordsOf(v *vector.Vec, set func(dst *[2]uint64, row int) bool) parquet.Typed {
+	words, null := convertRows(v, set)
+	return parquet.Typed{N: len(words), Vec: &vector.Vec{Null: null}, Words: words}
 }
 
 // timeOfDay sets the microseconds since midnight. It returns false if the value becomes NULL.
@@ -64,7 +69,7 @@ func (c *Converter) timeOfDay(micros *int64, name, text string) (ok bool) {
 const dayMicros = int64(times.Day / times.Micro)
 
 // interval writes months, days and nanoseconds.
-func (c *Converter) interval(dst []byte, name, text string) bool {
+func (c *Converter) interval(dst *[2]uint64, name, text string) bool {
 	iv, ok := times.ParseInterval(text)
 	if !ok {
 		c.Lose(name, "texts that are no intervals became NULL", text)
@@ -87,8 +92,6 @@ func (c *Converter) interval(dst []byte, name, text string) bool {
 	if c.parquet && micros%1000 != 0 {
 		c.Lose(name, "digits beyond milliseconds are left out", text)
 	}
-	binary.LittleEndian.PutUint32(dst, uint32(iv.Months))
-	binary.LittleEndian.PutUint32(dst[4:], uint32(days))
-	binary.LittleEndian.PutUint64(dst[8:], uint64(micros*1000))
+	dst[0], dst[1] = uint64(uint32(iv.Months))|uint64(days)<<32, uint64(micros*1000)
 	return true
 }

@@ -2,13 +2,11 @@ package format
 
 import (
 	"slices"
-
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -16,34 +14,38 @@ import (
 
 const otherType = "values of another type became NULL"
 
-// nestedArray is convert for lists, structs and maps.
-func (c *Converter) nestedArray(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	n := v.Len()
-	rows := vector.Make(column.Bool, n) // only its NULLs count
-	rows.AddNulls(v.Null)
-	var children []arrow.ArrayData
-	var offsets []int32
-	if t.IsStruct() && v.IsNested() && v.Nested.Layout == column.Struct {
-		children = c.children(name, t.Members(), v)
-	} else {
-		l := c.open(name, t, v, rows)
-		if t.IsStruct() {
-			children = c.members(name, t.Members(), l)
-		} else {
-			offsets, children = c.elements(name, t, l)
-		}
-	}
-	valid, nulls := validity(rows)
-	buffers := []*memory.Buffer{memory.NewBufferBytes(valid)}
-	if offsets != nil {
-		buffers = append(buffers, memory.NewBufferBytes(arrow.GetBytes(offsets)))
-	}
-	return array.NewData(typ, n, buffers, children, nulls, 0)
+// cursor is the memory in which the parts of one level of nested values are found.
+type cursor struct {
+	nested.Finder
+	lists  nested.Lists
+	places []int32
 }
 
-// open returns the elements or entries of v. It makes the rows NULL whose values have none.
-func (c *Converter) open(name string, t collate.Type, v, rows *vector.Vec) *nested.Lists {
-	l, open := new(nested.Lists), (*nested.Lists).OpenMaps
+var cursors = sync.Pool{New: func() any { return new(cursor) }}
+
+// nestedValues is convert for lists, structs and maps.
+func (c *Converter) nestedValues(name string, t collate.Type, v *vector.Vec) parquet.Typed {
+	r := parquet.Plain(vector.Make(column.Bool, v.Len())) // only its NULLs count
+	r.AddNulls(v.Null)
+	f := cursors.Get().(*cursor)
+	defer cursors.Put(f)
+	if t.IsStruct() && v.IsNested() && v.Nested.Layout == column.Struct {
+		r.Children = c.children(name, t.Members(), v, f)
+		return r
+	}
+	c.open(name, t, v, r.Vec, &f.lists)
+	if t.IsStruct() {
+		r.Children = c.members(name, t.Members(), f)
+	} else {
+		r.Offsets, r.Children = c.elements(name, t, f)
+	}
+	return r
+}
+
+// open sets l to the elements or entries of v. It makes the rows NULL whose values have none.
+func (c *Converter) open(name string, t collate.Type, v, rows *vector.Vec, l *nested.Lists) {
+	*l = nested.Lists{Start: l.Start, End: l.End}
+	open := (*nested.Lists).OpenMaps
 	if t.IsList() {
 		open = (*nested.Lists).Open
 	}
@@ -52,13 +54,13 @@ func (c *Converter) open(name string, t collate.Type, v, rows *vector.Vec) *nest
 		c.Lose(name, otherType, v.Text(int(l.Wrong[0])))
 	}
 	l.LoseWrong(rows)
-	return l
 }
 
 const otherMembers = "members that its type does not have are left out"
 
 // children returns the members of a vector of structs.
-func (c *Converter) children(name string, members []collate.Member, v *vector.Vec) (children []arrow.ArrayData) {
+func (c *Converter) children(name string, members []collate.Member, v *vector.Vec, f *cursor) []parquet.Typed {
+	var children []parquet.Typed
 	a := v.Nested.Array
 	for k, own := range a.Names {
 		isOwn := func(m collate.Member) bool { return m.Name == own }
@@ -67,17 +69,17 @@ func (c *Converter) children(name string, members []collate.Member, v *vector.Ve
 			c.Lose(name, otherMembers, own)
 		}
 	}
-	var f nested.Finder
 	for _, m := range members {
 		f.Begin(a, v.Nested.Rows, v.Null)
 		f.Follow(jsontext.Path{{Key: m.Name}})
-		children = append(children, c.parts(name+"."+m.Name, m.Type, &f))
+		children = append(children, c.parts(name+"."+m.Name, m.Type, f))
 	}
 	return children
 }
 
 // members is children for structs that are opened as maps.
-func (c *Converter) members(name string, members []collate.Member, l *nested.Lists) (children []arrow.ArrayData) {
+func (c *Converter) members(name string, members []collate.Member, f *cursor) (children []parquet.Typed) {
+	l := &f.lists
 	type found struct {
 		places  []int32
 		missing []bool
@@ -95,40 +97,39 @@ func (c *Converter) members(name string, members []collate.Member, l *nested.Lis
 			}
 		}
 	}
-	var f nested.Finder
 	for _, m := range members {
 		f.Begin(l.Elements, all[m.Name].places, all[m.Name].missing)
-		children = append(children, c.parts(name+"."+m.Name, m.Type, &f))
+		children = append(children, c.parts(name+"."+m.Name, m.Type, f))
 	}
 	return children
 }
 
 // elements returns the offsets of lists and their elements, or those of maps and their entries.
-func (c *Converter) elements(name string, t collate.Type, l *nested.Lists) (offsets []int32, _ []arrow.ArrayData) {
-	var places []int32
+func (c *Converter) elements(name string, t collate.Type, f *cursor) (offsets []int32, _ []parquet.Typed) {
+	l, places := &f.lists, f.places[:0]
 	offsets = make([]int32, len(l.Start)+1)
 	for row, start := range l.Start {
 		places = nested.AppendRange(places, start, l.End[row])
 		offsets[row+1] = int32(len(places))
 	}
-	var f nested.Finder
+	f.places = places
 	f.Begin(l.Elements, places, nil)
-	values := c.parts(name, t.Elem(), &f)
+	values := c.parts(name, t.Elem(), f)
 	if t.IsList() {
-		return offsets, []arrow.ArrayData{values}
+		return offsets, []parquet.Typed{values}
 	}
 	keyType := t.KeyType()
 	f.Begin(l.Keys, places, nil)
 	if keyType.Storage != column.String || keyType.IsNested() {
 		f.Begin(nested.UnquotedKeys(l.Keys, places), vector.Range(0, len(places)), nil)
 	}
-	k := c.parts(name, keyType, &f)
-	k = array.NewData(k.DataType(), k.Len(), append([]*memory.Buffer{nil}, k.Buffers()[1:]...), k.Children(), 0, 0) // a key is never NULL
-	return offsets, []arrow.ArrayData{array.NewData(c.arrowType(t).(*arrow.MapType).Elem(), len(places), []*memory.Buffer{nil}, []arrow.ArrayData{k, values}, 0, 0)}
+	keys := c.parts(name, keyType, f)
+	keys.Null = nil // a key is never NULL
+	return offsets, []parquet.Typed{{N: len(places), Vec: new(vector.Vec), Children: []parquet.Typed{keys, values}}}
 }
 
 // parts returns what f has found.
-func (c *Converter) parts(name string, t collate.Type, f *nested.Finder) arrow.ArrayData {
+func (c *Converter) parts(name string, t collate.Type, f *cursor) parquet.Typed {
 	var v vector.Vec
 	f.Load(&v, &t)
 	if len(v.Lost) > 0 {
@@ -143,7 +144,7 @@ func (c *Converter) parts(name string, t collate.Type, f *nested.Finder) arrow.A
 		if digits := v.FirstDigits(); digits != "" {
 			c.Rounds(name, digits)
 		}
-		return arrowArray(&v).Data()
+		return parquet.Plain(&v)
 	}
 	return c.convert(name, t, c.arrowType(t), &v)
 }

@@ -4,15 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/memory"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -122,20 +117,4 @@ func leftOut(unit times.Unit) string {
 		return "times of day are left out"
 	}
 	return "digits beyond microseconds are left out"
-}
-
-// instantsArray returns what instants has returned as an array of date32 or timestamp.
-func instantsArray(typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
-	values := arrow.GetBytes(v.Int)
-	if typ.ID() == arrow.DATE32 {
-		days := make([]int32, len(v.Int))
-		kernel.Convert(days, v.Int)
-		values = arrow.GetBytes(days)
-	}
-	buffers := []*memory.Buffer{nil, memory.NewBufferBytes(values)}
-	valid, nulls := validity(v)
-	if valid != nil {
-		buffers[0] = memory.NewBufferBytes(valid)
-	}
-	return array.NewData(typ, len(v.Int), buffers, nil, nulls, 0)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
@@ -63,6 +64,29 @@ type Converter struct {
 	file    bool // the rows go into a file
 	parquet bool // intervals are limited to what Parquet can store
 	warned  map[[2]string]bool
+	kept    *[]warning // in place of calls of Warn: see Fork
+	forks   []*[]warning
+}
+
+// warning says what has happened to some values of a column.
+type warning struct{ name, what, message string }
+
+// Fork returns a Converter like c for another goroutine. Its warnings wait for Join.
+func (c *Converter) Fork() *Converter {
+	fork := *c
+	fork.warned, fork.kept, fork.forks = nil, new([]warning), nil
+	c.forks = append(c.forks, fork.kept)
+	return &fork
+}
+
+// Join gives the warnings of the forks, in the order of these. Nobody may use them any more.
+func (c *Converter) Join() {
+	for _, kept := range c.forks {
+		for _, w := range *kept {
+			c.warnOnce(w.name, w.what, func() string { return w.message })
+		}
+	}
+	c.forks = nil
 }
 
 // Lose warns once of what happens to some values of a column. text is one of them.
@@ -79,7 +103,11 @@ func (c *Converter) warnOnce(name, what string, message func() string) {
 		c.warned = map[[2]string]bool{}
 	}
 	c.warned[[2]string{name, what}] = true
-	c.Warn("column " + name + ": " + message())
+	if c.kept != nil {
+		*c.kept = append(*c.kept, warning{name, what, message()})
+	} else {
+		c.Warn("column " + name + ": " + message())
+	}
 }
 
 // maxDigits is the precision of Arrow's decimal128.
@@ -170,9 +198,9 @@ func (c *Converter) Record(r arrow.RecordBatch, digits [][]string) arrow.RecordB
 func (c *Converter) array(col int, f arrow.Field, v *vector.Vec) arrow.Array {
 	k := c.Kinds.At(col)
 	if !c.Converts(k) {
-		return arrowArray(v)
+		return array.MakeFromData(arrowData(ArrowType(v.Type), parquet.Plain(v)))
 	}
-	return array.MakeFromData(c.convert(f.Name, k.Type(), f.Type, v))
+	return array.MakeFromData(arrowData(f.Type, c.convert(f.Name, k.Type(), f.Type, v)))
 }
 
 // The keys of a column's logical type, its details and its domains in the metadata of an Arrow

@@ -42,7 +42,8 @@ var compressors = sync.OnceValue(func() *zstd.Encoder {
 func (c codec) pack(buf, src []byte) []byte {
 	switch c {
 	case snappyCodec:
-		return s2.EncodeSnappy(buf[:cap(buf)], src) // snappy.Encode is half as fast, and saves little
+		// snappy.Encode is half as fast, and saves little.
+		return s2.EncodeSnappy(resize(buf[:0], s2.MaxEncodedLen(len(src))), src)
 	case zstdCodec:
 		return compressors().EncodeAll(src, buf[:0])
 	}

@@ -22,5 +22,9 @@
 // count NULLs wrong. The bounds of strings from pyarrow before 11 and parquet-rs before 5.2 are
 // ignored, and so are all bounds from arrow2, which early versions of Polars used.
 //
+// A [Writer] passes stripes of rows to a goroutine for each column (writer_group.go). That converts
+// them to [Typed] values, computes the levels of their leaves (shred.go), and adds them to the
+// pages (encode.go). It uses only plain and dictionary encoding, which all programs read.
+//
 // [Parquet]: https://parquet.apache.org/docs/file-format/
 package parquet

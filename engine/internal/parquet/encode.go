@@ -1,312 +1,192 @@
 package parquet
 
 import (
-	"encoding/binary"
 	"hash/crc32"
-	"math"
-	"slices"
 	"sync"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// piece is the rows lo to hi of a vector.
-type piece struct {
-	values *vector.Vec
-	lo, hi int
-	slots  []slot // the levels, if the vector has only the values that are not NULL
-	fixed  []byte // in place of the values of the vector: the UUIDs that are not NULL
-}
+// pageBytes is the size of plain bytes or strings after which a page ends. It then fits in the
+// processor's cache.
+const pageBytes = 256 << 10
 
-// isValidJSON reports whether each string of p is JSON.
-func (p piece) isValidJSON() bool {
-	for row := p.lo; row < p.hi; row++ {
-		if !p.values.IsNull(row) && !jsontext.Valid(p.values.Text(row)) {
-			return false
-		}
-	}
-	return true
-}
-
-// encoder makes the pages of a column chunk. Its buffers are used again for the next.
+// encoder makes the pages of a column chunk, from one vector after the other. Its buffers are used
+// again for another chunk of the same physical type.
 type encoder struct {
-	chunk *columnChunk // its offsets are relative to the first page
-	leaf  *leaf
-	pages []byte // so far
+	chunk  columnChunk // its offsets are relative to the first page
+	leaf   *leaf
+	pages  []byte // so far
+	isJSON bool   // the strings should be JSON, and have been so far
+	stored int    // the next pages that are not worth compressing
 
-	// Of the current page:
-	rows, nulls  int
-	valid        []byte   // a bit for each row; empty while none is NULL
-	def, rep     []uint32 // instead of valid, for pieces with slots
-	codes        []uint32
-	ints         []int64
-	floats       []float64
-	plain        []byte
+	// Of the current page. Numbers have only one.
+	levels  pageLevels
+	codes   []uint32
+	ints    []int64
+	floats  []float64
+	plain   []byte
+	numbers int // of 64 bits, with which its body ends
+
+	dict    stringDict
+	isPlain bool // further strings do not go to dict
+	bounds  stringBounds
+	units   unitBounds
+
+	*workspace // of the current stripe
+}
+
+// workspace is the memory that an encoder needs only while it runs.
+type workspace struct {
 	body, packed []byte
-
-	dict        []byte // the body of the dictionary page
-	known       map[string]uint32
-	translated  *column.Dict // the dictionary of the latest vectors, if it is small
-	translation []uint32     // code plus one, by the code in translated or the offset of an integer
-	lo, hi      string       // minimum and maximum
-	some        bool         // they are set
+	strings      []string
+	table        []uint32
+	words        [][2]uint64
 }
 
-var encoders = sync.Pool{New: func() any { return &encoder{known: map[string]uint32{}} }}
+var (
+	encoders   [fixedArrays + 1]sync.Pool // by physical type
+	workspaces = sync.Pool{New: func() any { return new(workspace) }}
+)
 
-// encode appends the pages of a column chunk to pages, and describes them in c. c.dict is -1 if
-// there is no dictionary.
-func (c *columnChunk) encode(pages []byte, l *leaf, pieces []piece) []byte {
-	e := encoders.Get().(*encoder)
-	c.dict, e.chunk, e.pages, e.dict, e.codes = -1, c, pages, e.dict[:0], e.codes[:0]
-	e.leaf = l
-	switch c.kind {
+// newEncoder returns an encoder for a chunk of a leaf.
+func newEncoder(l *leaf, c codec) *encoder {
+	e, _ := encoders[l.kind].Get().(*encoder)
+	if e == nil {
+		e = new(encoder)
+	}
+	e.leaf, e.chunk = l, columnChunk{codec: c, kind: l.kind, dict: -1}
+	return e
+}
+
+// release gives the buffers of a finished encoder to a later one.
+func (e *encoder) release() {
+	kind := e.leaf.kind
+	*e = encoder{
+		pages: e.pages[:0], levels: e.levels, dict: e.dict,
+		codes: e.codes[:0], ints: e.ints[:0], floats: e.floats[:0], plain: e.plain[:0],
+	}
+	if max(cap(e.pages), cap(e.plain)) <= pendingBytes {
+		encoders[kind].Put(e)
+	}
+}
+
+// add adds the values of a leaf, which have these levels.
+func (e *encoder) add(t Typed, at entries) {
+	e.levels.add(at, t.N, uint8(e.leaf.def))
+	switch e.chunk.kind {
 	case fixedArrays:
-		e.encodeFixed(pieces)
+		e.addFixed(t)
 	case byteArrays:
-		e.encodeStrings(pieces)
+		e.addStrings(t.Vec)
 	case boolean:
-		e.encodeBools(pieces)
+		e.plain = appendPresent(e.plain, vector.BoolBytes(t.Bool), t.Null)
 	case floats, doubles:
-		e.encodeFloats(pieces)
+		e.floats = appendPresent(e.floats, t.Float, t.Null)
 	default:
-		e.encodeInts(pieces)
+		e.ints = appendPresent(e.ints, t.Int, t.Null)
 	}
-	pages, c.size, e.chunk, e.pages = e.pages, int64(len(e.pages)), nil, nil
-	if max(cap(e.body), cap(e.dict)) <= 2*maxDictBytes {
-		encoders.Put(e)
-	}
-	return pages
-}
-
-// present appends the values that are not NULL to dst, and notes the levels of all.
-func present[T any](e *encoder, dst []T, pieces []piece, of func(*vector.Vec) []T) []T {
-	for _, p := range pieces {
-		e.addLevels(p)
-		if p.values.Null == nil {
-			dst = append(dst, of(p.values)[p.lo:p.hi]...)
-			continue
-		}
-		n, null := len(dst), vector.BoolBytes(p.values.Null[p.lo:p.hi])
-		dst = slices.Grow(dst, len(null))[:n+len(null)]
-		for i, x := range of(p.values)[p.lo:p.hi] {
-			dst[n] = x
-			n += 1 - int(null[i]) // a branch would often be mispredicted
-		}
-		dst = dst[:n]
-	}
-	return dst
-}
-
-func (e *encoder) encodeBools(pieces []piece) {
-	values := present(e, nil, pieces, func(v *vector.Vec) []bool { return v.Bool })
-	bits := make([]byte, (len(values)+7)/8)
-	for i, x := range values {
-		if x {
-			bits[i/8] |= 1 << (i % 8)
-		}
-	}
-	if len(values) > 0 {
-		e.chunk.stats.min, e.chunk.stats.max = []byte{1}, []byte{0}
-	}
-	if slices.Contains(values, false) {
-		e.chunk.stats.min[0] = 0
-	}
-	if slices.Contains(values, true) {
-		e.chunk.stats.max[0] = 1
-	}
-	e.body = append(e.appendLevels(e.body[:0]), bits...)
-	e.dataPage(plain)
-}
-
-func (e *encoder) encodeFixed(pieces []piece) {
-	for _, p := range pieces {
-		e.addLevels(p)
-	}
-	e.body = e.appendLevels(e.body[:0])
-	for _, p := range pieces { // shred has left out the NULLs
-		e.body = append(e.body, p.fixed...)
-		for _, s := range p.values.Str {
-			e.body = append(e.body, s...)
-		}
-	}
-	e.dataPage(plain)
-}
-
-func (e *encoder) encodeFloats(pieces []piece) {
-	e.floats = present(e, e.floats[:0], pieces, func(v *vector.Vec) []float64 { return v.Float })
-	e.body = e.appendLevels(e.body[:0])
-	if e.chunk.kind == floats {
-		for _, x := range e.floats {
-			e.body = e.appendFloat(e.body, x)
-		}
-	} else if len(e.floats) > 0 {
-		e.body = append(e.body, view[byte](e.floats, 8*len(e.floats))...)
-	}
-	if len(e.floats) > 0 {
-		lo, hi := kernel.MinMax(e.floats)
-		e.chunk.stats.min, e.chunk.stats.max = e.appendFloat(nil, lo), e.appendFloat(nil, hi)
-	}
-	e.dataPage(plain)
-}
-
-func (e *encoder) encodeInts(pieces []piece) {
-	e.ints = present(e, e.ints[:0], pieces, func(v *vector.Vec) []int64 { return v.Int })
-	if len(e.ints) > 0 {
-		lo, hi := kernel.MinMax(e.ints)
-		e.chunk.stats.min, e.chunk.stats.max = e.appendNumber(nil, lo), e.appendNumber(nil, hi)
-		if n := e.codeInts(lo, uint64(hi-lo)); n > 0 {
-			e.dictionaryPages(n)
-			return
-		}
-	}
-	e.body = e.appendLevels(e.body[:0])
-	if e.chunk.kind == int64s && len(e.ints) > 0 {
-		e.body = append(e.body, view[byte](e.ints, 8*len(e.ints))...)
-	} else {
-		for _, x := range e.ints {
-			e.body = e.appendNumber(e.body, x)
-		}
-	}
-	e.dataPage(plain)
-}
-
-// codeInts sets dict and codes for integers from lo to lo+span, and returns the size of the
-// dictionary. That is 0 if their range is wide, or if they do not repeat often.
-func (e *encoder) codeInts(lo int64, span uint64) (n int) {
-	if span >= 1<<16 {
-		return 0
-	}
-	e.translation = slices.Grow(e.translation[:0], int(span+1))[:span+1]
-	clear(e.translation)
-	for _, x := range e.ints {
-		code := &e.translation[x-lo]
-		if *code == 0 {
-			if n++; n > len(e.ints)/4 {
-				return 0
-			}
-			*code, e.dict = uint32(n), e.appendNumber(e.dict, x)
-		}
-		e.codes = append(e.codes, *code-1)
-	}
-	return n
-}
-
-// appendNumber appends x in the width of the column.
-func (e *encoder) appendNumber(b []byte, x int64) []byte {
-	if e.chunk.kind == int32s {
-		return binary.LittleEndian.AppendUint32(b, uint32(x))
-	}
-	return binary.LittleEndian.AppendUint64(b, uint64(x))
-}
-
-// appendFloat appends x in the width of the column.
-func (e *encoder) appendFloat(b []byte, x float64) []byte {
-	if e.chunk.kind == floats {
-		return binary.LittleEndian.AppendUint32(b, math.Float32bits(float32(x)))
-	}
-	return binary.LittleEndian.AppendUint64(b, math.Float64bits(x))
-}
-
-// addLevels adds a piece to the levels of the current page.
-func (e *encoder) addLevels(p piece) {
-	at, v, lo, hi := e.rows, p.values, p.lo, p.hi
-	if p.slots != nil {
-		for _, s := range p.slots {
-			e.def, e.rep = append(e.def, uint32(s.def)), append(e.rep, uint32(s.rep))
-		}
-		e.rows, e.nulls = e.rows+len(p.slots), e.nulls+len(p.slots)-(hi-lo)
-		return
-	}
-	e.rows += hi - lo
-	if v.Null == nil {
-		return
-	}
-	for i, null := range v.Null[lo:hi] {
-		if null {
-			e.padLevels(at + i + 1)
-			e.valid[(at+i)/8] &^= 1 << ((at + i) % 8)
-			e.nulls++
-		}
+	if len(e.plain) >= pageBytes && e.chunk.kind != boolean {
+		e.plainPage()
 	}
 }
 
-// padLevels extends valid to n rows with rows that are not NULL.
-func (e *encoder) padLevels(n int) {
-	for 8*len(e.valid) < n {
-		e.valid = append(e.valid, 0xff)
+// finish writes the last page, and completes e.chunk.
+func (e *encoder) finish() {
+	switch e.chunk.kind {
+	case fixedArrays:
+		e.finishFixed()
+	case byteArrays:
+		e.finishStrings()
+	case boolean:
+		e.finishBools()
+	case floats, doubles:
+		e.finishFloats()
+	default:
+		e.finishInts()
+	}
+	e.chunk.size = int64(len(e.pages))
+}
+
+// appendPresent appends the values that are not null, which may be nil.
+func appendPresent[T any](dst, values []T, null []bool) []T {
+	n := len(dst)
+	dst = resize(dst, n+len(values))
+	if null == nil {
+		copy(dst[n:], values)
+		return dst
+	}
+	for i, isNull := range vector.BoolBytes(null[:len(values)]) {
+		dst[n] = values[i]
+		n += 1 - int(isNull) // a branch would often be mispredicted
+	}
+	return dst[:n]
+}
+
+// beginPage starts the body of a data page with its levels.
+func (e *encoder) beginPage() { e.body = e.levels.appendTo(e.body[:0], e.leaf) }
+
+// endPage writes the current page, whose body is complete.
+func (e *encoder) endPage(as encoding) {
+	e.page(dataPage, as, e.levels.n, e.body)
+	e.chunk.values += int64(e.levels.n)
+	e.chunk.stats.nulls += int64(e.levels.nulls(uint8(e.leaf.def)))
+	e.levels.reset()
+}
+
+// plainPage writes a page with e.plain, unless it would have no entries.
+func (e *encoder) plainPage() {
+	if e.levels.n > 0 {
+		e.beginPage()
+		e.body, e.plain = append(e.body, e.plain...), e.plain[:0]
+		e.endPage(plain)
 	}
 }
 
-// appendLevels appends the repetition and definition levels of the current page, each as one run
-// after its length.
-func (e *encoder) appendLevels(b []byte) []byte {
-	if len(e.def) > 0 {
-		add := func(levels []uint32, greatest int) {
-			run := appendCodes(nil, levels, greatest+1)[1:]
-			b = append(binary.LittleEndian.AppendUint32(b, uint32(len(run))), run...)
-		}
-		if e.leaf.rep > 0 {
-			add(e.rep, e.leaf.rep)
-		}
-		add(e.def, e.leaf.def)
-		return b
-	}
-	at := len(b)
-	b = append(b, 0, 0, 0, 0)
-	if e.nulls == 0 {
-		b = append(binary.AppendUvarint(b, uint64(e.rows)<<1), 1)
-	} else {
-		e.padLevels(e.rows)
-		e.valid[len(e.valid)-1] &= 0xff >> (-e.rows & 7)
-		b = append(binary.AppendUvarint(b, uint64(len(e.valid))<<1|1), e.valid...)
-	}
-	binary.LittleEndian.PutUint32(b[at:], uint32(len(b)-at-4))
-	return b
-}
-
-// dictionaryPages writes a dictionary of n values, and one page with all codes.
-func (e *encoder) dictionaryPages(n int) {
-	e.page(dictionaryPage, plain, n, e.dict)
+// dictionaryPages writes a dictionary of n values, and one page with e.codes.
+func (e *encoder) dictionaryPages(dict []byte, n int) {
+	e.page(dictionaryPage, plain, n, dict)
 	e.chunk.dict, e.chunk.data = 0, int64(len(e.pages))
-	e.body = appendCodes(e.appendLevels(e.body[:0]), e.codes, n)
-	e.dataPage(rleDictionary)
+	width := max(bitsOf(n-1), 1)
+	e.beginPage()
+	e.body = appendPacked(append(e.body, byte(width)), e.codes, width)
+	e.stored = 0
+	e.endPage(rleDictionary)
+	e.stored = 0
 }
 
-// appendCodes appends the number of bits of a code below n, and a run of all codes.
-func appendCodes(b []byte, codes []uint32, n int) []byte {
-	width, groups := max(bitsOf(n-1), 1), (len(codes)+7)/8
-	b = binary.AppendUvarint(append(b, byte(width)), uint64(groups)<<1|1)
-	end, word, bits := len(b)+groups*int(width), uint64(0), uint(0)
-	for _, c := range codes {
-		word |= uint64(c) << (bits & 63)
-		if bits += width; bits >= 32 {
-			b, word, bits = binary.LittleEndian.AppendUint32(b, uint32(word)), word>>32, bits-32
-		}
+// compress sets e.packed to a page. After one of which snappy saves hardly anything, as with
+// hashes, some are stored as they are. They are also faster to read.
+func (e *encoder) compress(body []byte) {
+	const storedPages, leastSaving = 7, 16
+	if e.stored > 0 {
+		e.packed, e.stored = appendStored(e.packed[:0], body), e.stored-1
+		return
 	}
-	for ; len(b) < end; word >>= 8 { // the last group of eight is padded
-		b = append(b, byte(word))
+	if e.numbersPackWell(body) {
+		e.packed = packNumbers(e.packed, body, e.numbers)
+		return
 	}
-	return b
+	e.packed = e.chunk.codec.pack(e.packed, body)
+	if e.chunk.codec == snappyCodec && len(body)-len(e.packed) < len(body)/leastSaving {
+		e.stored = storedPages
+	}
 }
 
-// dataPage writes the current page, whose body is complete, and begins the next.
-func (e *encoder) dataPage(as encoding) {
-	e.page(dataPage, as, e.rows, e.body)
-	e.chunk.values, e.chunk.stats.nulls = e.chunk.values+int64(e.rows), e.chunk.stats.nulls+int64(e.nulls)
-	e.clearLevels()
-}
-
-func (e *encoder) clearLevels() {
-	e.rows, e.nulls, e.valid, e.def, e.rep = 0, 0, e.valid[:0], e.def[:0], e.rep[:0]
+// numbersPackWell reports whether packNumbers makes the end of a page about as small as snappy.
+func (e *encoder) numbersPackWell(body []byte) bool {
+	const sampled = 1 << 12
+	if e.chunk.codec != snappyCodec || e.numbers < 8*sampled {
+		return false
+	}
+	sample := body[len(body)-8*sampled:]
+	e.packed = snappyCodec.pack(e.packed, sample)
+	return len(packNumbers(e.packed, sample, sampled)) <= len(e.packed)+len(e.packed)/16
 }
 
 // page compresses body, and writes it after its header.
 func (e *encoder) page(kind pageKind, as encoding, values int, body []byte) {
-	e.packed = e.chunk.codec.pack(e.packed, body)
+	e.compress(body)
 	t := thriftWriter{b: e.pages}
 	t.begin()
 	t.int32(1, int(kind))
@@ -327,5 +207,5 @@ func (e *encoder) page(kind pageKind, as encoding, values int, body []byte) {
 	})
 	t.end()
 	e.chunk.plain += int64(len(t.b)-len(e.pages)) + int64(len(body))
-	e.pages = append(t.b, e.packed...)
+	e.pages = append(grow(t.b, len(e.packed)), e.packed...)
 }

@@ -3,134 +3,143 @@ package parquet
 import (
 	"encoding/binary"
 	"slices"
-	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// A column chunk has plain strings if its dictionary would pass one of these limits, or if hardly
-// any of its first strings repeat.
+// A column chunk goes on with plain strings when its dictionary passes one of these limits, or if
+// hardly any of its first strings repeat.
 const (
 	maxDictStrings = column.ChunkRows / 4
 	maxDictBytes   = 4 << 20
 	trialRows      = 8 << 10
 )
 
-const (
-	pageBytes    = 256 << 10 // of plain strings, after which a page ends; it then fits in the cache
-	maxStatBytes = 64        // of a minimum or maximum in the footer
-)
+// maxStatBytes is the greatest length of a minimum or maximum in the footer.
+const maxStatBytes = 64
 
-// encodeStrings writes the pages of a STRING column.
-func (e *encoder) encodeStrings(pieces []piece) {
-	e.lo, e.hi, e.some = "", "", false
-	if e.buildDictionary(pieces) {
-		e.dictionaryPages(len(e.known))
+// addStrings adds the strings of v that are not NULL.
+func (e *encoder) addStrings(v *vector.Vec) {
+	if e.isPlain {
+		e.addPlain(e.present(v))
+		clear(e.strings)
+		return
+	}
+	d, before := &e.dict, len(e.codes)
+	if v.Dict != nil && v.Dict.Len() <= maxDictStrings {
+		e.codes = appendPresent(e.codes, v.Code, v.Null)
+		d.translate(e.codes[before:], v.Dict)
 	} else {
-		e.plainStrings(pieces)
+		for _, s := range e.present(v) {
+			e.codes = append(e.codes, d.code(s))
+		}
+		clear(e.strings)
 	}
-	if e.some && len(e.lo) <= maxStatBytes && len(e.hi) <= maxStatBytes {
-		e.chunk.stats.min, e.chunk.stats.max = append([]byte{}, e.lo...), append([]byte{}, e.hi...)
+	rows := len(e.codes)
+	failsTrial := before < trialRows && rows >= trialRows && d.len() > rows-rows/10
+	if failsTrial || d.len() > maxDictStrings || len(d.page) > maxDictBytes {
+		e.endDictionary(2*d.len() < rows)
 	}
-	clear(e.known)
-	e.lo, e.hi, e.translated = "", "", nil
 }
 
-// observe widens the minimum and the maximum.
-func (e *encoder) observe(s string) {
+// present returns the strings of v that are not NULL. They may be in e.strings.
+func (e *encoder) present(v *vector.Vec) []string {
+	e.strings = e.strings[:0]
 	switch {
-	case !e.some:
-		e.lo, e.hi, e.some = s, s, true
-	case s < e.lo:
-		e.lo = s
-	case s > e.hi:
-		e.hi = s
+	case v.Dict != nil:
+		e.table = appendPresent(e.table[:0], v.Code, v.Null)
+		for _, code := range e.table {
+			e.strings = append(e.strings, v.Dict.Value(code))
+		}
+	case v.Null != nil:
+		e.strings = appendPresent(e.strings, v.Strings(), v.Null)
+	default:
+		return v.Strings()
+	}
+	return e.strings
+}
+
+// addPlain adds strings to e.plain.
+func (e *encoder) addPlain(strings []string) {
+	at, size := len(e.plain), 0
+	for _, s := range strings {
+		size += 4 + len(s)
+	}
+	b := resize(e.plain, at+size)
+	for _, s := range strings {
+		binary.LittleEndian.PutUint32(b[at:], uint32(len(s)))
+		at += 4 + copy(b[at+4:], s)
+	}
+	e.plain = b
+	e.observe(strings)
+}
+
+// observe notes what the footer says of some strings.
+func (e *encoder) observe(strings []string) {
+	e.bounds.widen(strings)
+	e.isJSON = e.isJSON && !slices.ContainsFunc(strings, func(s string) bool { return !jsontext.Valid(s) })
+}
+
+// endDictionary writes the dictionary and the codes so far if these pay, and else makes plain
+// strings of them.
+func (e *encoder) endDictionary(pays bool) {
+	d := &e.dict
+	e.strings = e.strings[:0]
+	if pays {
+		for code := range d.len() {
+			e.strings = append(e.strings, d.value(uint32(code)))
+		}
+		e.observe(e.strings)
+		e.dictionaryPages(d.page, d.len())
+	} else {
+		for _, code := range e.codes {
+			e.strings = append(e.strings, d.value(code))
+		}
+		e.addPlain(e.strings)
+	}
+	e.isPlain = true
+}
+
+func (e *encoder) finishStrings() {
+	if !e.isPlain {
+		e.endDictionary(e.dict.len() < len(e.codes))
+	}
+	e.plainPage()
+	if b := &e.bounds; b.some && max(len(b.lo), len(b.hi)) <= maxStatBytes {
+		e.chunk.stats.min, e.chunk.stats.max = append([]byte{}, b.lo...), append([]byte{}, b.hi...)
+	}
+	e.dict.reset()
+}
+
+// stringBounds has the minimum and the maximum of strings.
+type stringBounds struct {
+	lo, hi string
+	some   bool // they are set
+}
+
+func (b *stringBounds) widen(strings []string) {
+	if !b.some && len(strings) > 0 {
+		*b = stringBounds{strings[0], strings[0], true}
+	}
+	lo, hi := headOf(b.lo), headOf(b.hi)
+	for _, s := range strings {
+		if head := headOf(s); head <= lo && s < b.lo {
+			b.lo, lo = s, head
+		} else if head >= hi && s > b.hi {
+			b.hi, hi = s, head
+		}
 	}
 }
 
-// buildDictionary sets dict, codes and valid. It returns false if a dictionary does not pay.
-func (e *encoder) buildDictionary(pieces []piece) bool {
-	for _, p := range pieces {
-		v, before := p.values, len(e.codes)
-		if v.Dict != nil && v.Dict != e.translated && v.Dict.Len() <= maxDictStrings {
-			e.translated, e.translation = v.Dict, slices.Grow(e.translation[:0], v.Dict.Len())[:v.Dict.Len()]
-			clear(e.translation)
-		}
-		translate := v.Dict != nil && v.Dict == e.translated
-		for row := p.lo; row < p.hi; row++ {
-			switch {
-			case v.IsNull(row):
-			case !translate:
-				e.codes = append(e.codes, e.code(v.Text(row)))
-			default:
-				code := &e.translation[v.Code[row]]
-				if *code == 0 {
-					*code = 1 + e.code(v.Text(row))
-				}
-				e.codes = append(e.codes, *code-1)
-			}
-			if len(e.dict) > maxDictBytes {
-				return false
-			}
-		}
-		n, rows := len(e.known), len(e.codes)
-		if n > maxDictStrings || before < trialRows && rows >= trialRows && n > rows-rows/10 {
-			return false
-		}
-		e.addLevels(p)
+// headOf returns the first eight bytes of s as a number with their order.
+func headOf(s string) (head uint64) {
+	if len(s) >= 8 {
+		return binary.BigEndian.Uint64([]byte(s[:8]))
 	}
-	return len(e.known) > 0 && len(e.known) < len(e.codes)
-}
-
-// code returns the code of s, and adds s to the dictionary if it is new.
-func (e *encoder) code(s string) uint32 {
-	code, ok := e.known[s]
-	if !ok {
-		code, e.dict = uint32(len(e.known)), appendString(e.dict, s)
-		// The copies lie close together, so looking them up misses the cache less often.
-		e.known[unsafe.String(unsafe.SliceData(e.dict[len(e.dict)-len(s):]), len(s))] = code
-		e.observe(s)
+	for i := range len(s) {
+		head |= uint64(s[i]) << (56 - 8*uint(i))
 	}
-	return code
-}
-
-// plainStrings writes pages without a dictionary.
-func (e *encoder) plainStrings(pieces []piece) {
-	e.clearLevels()
-	e.plain = e.plain[:0]
-	for i, p := range pieces {
-		for row := p.lo; row < p.hi; row++ {
-			if !p.values.IsNull(row) {
-				s := p.values.Text(row)
-				e.plain = appendString(e.plain, s)
-				e.observe(s)
-			}
-		}
-		e.addLevels(p)
-		if len(e.plain) >= pageBytes || i == len(pieces)-1 {
-			e.body = append(e.appendLevels(e.body[:0]), e.plain...)
-			e.dataPage(plain)
-			e.plain = e.plain[:0]
-		}
-	}
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
-}
-
-// textBytes returns the number of bytes that some rows of v have as plain strings.
-func textBytes(v *vector.Vec, lo, hi int) (n int) {
-	if v.IsNested() && v.Nested.Layout == column.UUIDs {
-		return kernel.UUIDBytes * (hi - lo)
-	}
-	if v.IsNested() {
-		return int(vector.WeightOf(v.Nested.Array, v.Nested.Rows[lo:hi]))
-	}
-	for row := lo; row < hi && v.Type == column.String; row++ {
-		n += len(v.Text(row))
-	}
-	return n
+	return head
 }

@@ -108,3 +108,25 @@ func fill(dst []uint32, v uint32) {
 	}
 	*(*[8]uint32)(dst[len(dst)-8:]) = eight
 }
+
+// appendPacked appends one bit-packed run of numbers that have up to 32 bits each.
+func appendPacked[T uint8 | uint32](b []byte, numbers []T, width uint) []byte {
+	groups := (len(numbers) + 7) / 8
+	b = binary.AppendUvarint(b, uint64(groups)<<1|1)
+	at, end := len(b), len(b)+groups*int(width)
+	b = resize(b, end+8)
+	for w := width & 31; len(numbers) >= 8 && width <= 16; numbers = numbers[8:] {
+		n := (*[8]T)(numbers)
+		first := ((uint64(n[3])<<w|uint64(n[2]))<<w|uint64(n[1]))<<w | uint64(n[0])
+		last := ((uint64(n[7])<<w|uint64(n[6]))<<w|uint64(n[5]))<<w | uint64(n[4])
+		binary.LittleEndian.PutUint64(b[at:], first|last<<(4*w))
+		binary.LittleEndian.PutUint64(b[at+8:at+16], last>>((64-4*w)&63))
+		at += int(width)
+	}
+	clear(b[at:]) // the last group of eight is padded
+	for i, n := range numbers {
+		to := b[uint(at)+uint(i)*width/8:]
+		binary.LittleEndian.PutUint64(to, uint64(to[0])|uint64(n)<<(uint(i)*width%8))
+	}
+	return b[:end]
+}

@@ -272,3 +272,7 @@ func (s madeStats) write(t *thriftWriter) {
 		t.field(8, s.flag)
 	}
 }
+
+func appendString(b []byte, s string) []byte {
+	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
+}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"runtime"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -49,13 +50,16 @@ func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 func (r *Result) export(ctx context.Context, st *syntax.Copy) (rows int64, err error) {
 	defer r.Hold()()
 	o := st.Options
-	o.Converter = r.Converter(o.Typing)
+	o.Converter, o.ShowsScales = r.Converter(o.Typing), r.ShowsScales
+	if w, ok := r.Batches.(*wideBatches); ok {
+		w.staysWide = func(col int) bool { return col >= len(st.PartitionBy) && st.Format.TakesWide(o, col) }
+	}
 	if objstore.Is(st.Path.Name) {
 		return r.upload(ctx, st, o)
 	}
 	if st.PartitionBy != nil {
 		write := func(temp string) error {
-			rows, err = (&partitions{Result: r, copy: st, options: o, create: createIn(temp)}).write()
+			rows, err = (&partitions{Result: r, copy: st, options: o, create: createIn(temp)}).write(runtime.GOMAXPROCS(0) + 1)
 			return err
 		}
 		if st.Overwrites {
@@ -74,11 +78,16 @@ func (r *Result) export(ctx context.Context, st *syntax.Copy) (rows int64, err e
 	if err != nil {
 		return 0, err
 	}
-	if rows, err = write(f, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.InFormat(st.Format.Name, r.Next()), r.err }); err != nil {
+	if rows, err = write(f, r.Columns, st.Format, o, r.nextOrError); err != nil {
 		f.Abort()
 		return 0, err
 	}
 	return rows, f.Commit()
+}
+
+func (r *Result) nextOrError() (*vector.Batch, error) {
+	b := r.Next()
+	return b, r.err
 }
 
 // otherSheet returns the name of a sheet with values that a workbook has besides one, or "" if it
@@ -102,7 +111,7 @@ func otherSheet(ctx context.Context, path, sheet string) string {
 
 // write writes the batches that next returns to a file, and returns the number of rows.
 func write(f io.Writer, columns []column.Field, in *format.Format, o format.Options, next func() (*vector.Batch, error)) (rows int64, err error) {
-	b := bufio.NewWriterSize(f, 1<<20)
+	b := bufio.NewWriterSize(f, 64<<10)
 	if rows, err = in.Copy(b, columns, o, next); err != nil {
 		return 0, err
 	}
@@ -129,10 +138,10 @@ func (r *Result) upload(ctx context.Context, st *syntax.Copy, o format.Options) 
 	defer temp.Close()
 	files := &staged{File: temp, starts: map[string]int64{}}
 	if st.PartitionBy != nil {
-		rows, err = (&partitions{Result: r, copy: st, options: o, create: files.create}).write()
+		rows, err = (&partitions{Result: r, copy: st, options: o, create: files.create}).write(1)
 	} else {
 		files.names = []string{""}
-		rows, err = write(temp, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.InFormat(st.Format.Name, r.Next()), r.err })
+		rows, err = write(temp, r.Columns, st.Format, o, r.nextOrError)
 	}
 	for i := 0; i < len(files.names) && err == nil; i++ {
 		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))

@@ -1,6 +1,8 @@
 package statement
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // partitionColumns returns the positions of the columns of PARTITION_BY among fields.
@@ -45,7 +48,7 @@ func (s *statement) partitionColumns(st *syntax.Copy, fields []column.Field) (co
 }
 
 // byPartition returns n with its columns and rows in the order of the partitions: their columns
-// come first, and the rows of one follow each other. So only one file is open at a time.
+// come first, and the rows of one follow each other. So only a few files are open at a time.
 func (s *statement) byPartition(st *syntax.Copy, n plan.Node) (plan.Node, error) {
 	fields := n.Fields()
 	cols, err := s.partitionColumns(st, fields)
@@ -80,26 +83,34 @@ type partitions struct {
 	rest    *vector.Batch // of the last batch: it begins another partition
 }
 
-func (p *partitions) write() (rows int64, err error) {
-	for p.rest = p.Next(); p.rest != nil; {
-		n, err := p.writeOne()
-		rows += n
-		if err != nil {
-			return rows, err
+// write writes all partitions. While the rows of one are read, earlier ones are completed, up to a
+// number of open files.
+func (p *partitions) write(files int) (int64, error) {
+	defer p.options.Join()
+	g, ctx := task.WithContext(context.Background())
+	g.SetLimit(files)
+	for p.rest = p.Next(); ctx.Err() == nil && p.rest != nil; {
+		o, read := p.options, make(chan struct{})
+		o.Converter = *p.options.Fork()
+		g.Go(func() error { return p.writeOne(o, read) })
+		select {
+		case <-read:
+		case <-ctx.Done():
 		}
 	}
-	return rows, p.err
+	err := g.Wait()
+	return p.returned, cmp.Or(err, p.err)
 }
 
-// writeOne writes the partition of the first row of rest.
-func (p *partitions) writeOne() (rows int64, err error) {
+// writeOne writes the partition of the first row of rest. It closes read when it has taken the last
+// of its rows.
+func (p *partitions) writeOne(o format.Options, read chan<- struct{}) (err error) {
 	by, dir := len(p.copy.PartitionBy), ""
 	values := make([]column.Value, by)
 	for i := range values {
 		values[i] = p.rest.Col(i).Value(0)
 		dir += "/" + partitionDir(p.Columns[i].Name, values[i])
 	}
-	o := p.options
 	o.Kinds, o.Nanos = o.Kinds[min(by, len(o.Kinds)):], o.Nanos[min(by, len(o.Nanos)):]
 	// Several partitions can have one directory, because NULL and the empty string have the same name.
 	var f io.WriteCloser
@@ -107,10 +118,16 @@ func (p *partitions) writeOne() (rows int64, err error) {
 		f, err = p.create(fmt.Sprintf("%s/data_%d%s", dir, i, p.copy.Format.Ending(o)))
 	}
 	if err != nil {
-		return 0, withoutPath(err)
+		return withoutPath(err)
 	}
-	rows, err = write(f, p.Columns[by:], p.copy.Format, o, func() (*vector.Batch, error) { return p.next(values) })
-	return rows, errors.Join(err, f.Close()) // to sync thousands of files would take long, and replaces nothing
+	_, err = write(f, p.Columns[by:], p.copy.Format, o, func() (*vector.Batch, error) {
+		b, err := p.next(values)
+		if b == nil {
+			close(read)
+		}
+		return b, err
+	})
+	return errors.Join(err, f.Close()) // to sync thousands of files would take long, and replaces nothing
 }
 
 // next returns the next rows with these values in the columns of PARTITION_BY, without those
@@ -122,13 +139,7 @@ func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
 	}
 	n := b.Len()
 	for i, v := range values {
-		col := b.Col(i)
-		for row := range n {
-			if col.Value(row).Compare(v) != 0 {
-				n = row
-				break
-			}
-		}
+		n = leadingRows(b.Col(i), n, v)
 	}
 	switch n {
 	case 0:
@@ -138,11 +149,24 @@ func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
 	default:
 		p.rest, b = b.Part(n, b.Len()), b.Part(0, n)
 	}
-	own := make([]*vector.Vec, b.Width()-len(values))
-	for i := range own {
-		own[i] = b.Native(len(values) + i)
+	return b.Columns(len(values), make([]*vector.Vec, b.Width()-len(values))), nil
+}
+
+// leadingRows returns how many of the first n rows of col have a value, up to one that has another.
+func leadingRows(col *vector.Vec, n int, v column.Value) int {
+	isInt := col.Type == column.Int && col.Digits == nil
+	for row := range n {
+		if row > 0 && col.IsNull(row) == col.IsNull(0) {
+			sameCode := col.Dict != nil && col.Code[row] == col.Code[0]
+			if sameCode || isInt && col.Int[row] == col.Int[0] {
+				continue
+			}
+		}
+		if col.Value(row).Compare(v) != 0 {
+			return row
+		}
 	}
-	return vector.NewBatch(n, own), nil
+	return n
 }
 
 // createFile makes a new file with a name such as /k=1/data_0.csv, or returns fs.ErrExist.

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -69,6 +70,9 @@ type wideBatches struct {
 	wide     []bool
 	highs    map[int]int
 	numerics []int
+	// staysWide, unless it is nil, chooses the columns that the reader converts itself, on many
+	// threads. See format.Format.TakesWide.
+	staysWide func(col int) bool
 }
 
 // Next returns the next batch, whose vectors may have Digits and Scales.
@@ -77,29 +81,29 @@ func (w *wideBatches) Next() (*vector.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	cols := make([]*vector.Vec, len(w.columns))
+	cols := make([]*vector.Vec, len(w.columns)) // nil for those that stay
 	err = task.Read(func() error {
 		for i := range cols {
-			cols[i] = b.Native(i)
 			if high, ok := w.highs[i]; ok {
-				if cols[i], ok = vector.OfWords(cols[i], b.Col(high)); !ok {
+				if cols[i], ok = vector.OfWords(b.Col(i), b.Col(high)); !ok {
 					return function.RangeError(column.Int)
 				}
-			} else if w.wide != nil && w.wide[i] {
-				cols[i] = vector.OfKeys(cols[i], w.columns[i].Type)
+			} else if w.wide != nil && w.wide[i] && (w.staysWide == nil || !w.staysWide(i)) {
+				cols[i] = vector.OfKeys(b.Col(i), w.columns[i].Type)
 			}
 		}
 		for k, i := range w.numerics {
-			scaled := *cols[i]
+			scaled := *cmp.Or(cols[i], b.Col(i))
 			scaled.Scales = b.Col(len(cols) + k).Int
 			cols[i] = &scaled
 		}
+		b = b.Columns(0, cols)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return vector.NewBatch(b.Len(), cols), nil
+	return b, nil
 }
 
 // batchesOf returns rows as batches, in which numbers have all their digits.

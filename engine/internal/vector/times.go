@@ -160,6 +160,22 @@ func (b *Batch) Native(i int) *Vec {
 	return b.gathered[i]
 }
 
+// Columns returns the rows of b with its columns from first on, one for each of cols. A vector
+// there replaces its column, and the others keep their forms. It changes cols, and b must not
+// change afterwards.
+func (b *Batch) Columns(first int, cols []*Vec) *Batch {
+	from := make([]int, len(cols))
+	for i := range cols {
+		from[i] = first + i
+		if cols[i] == nil && b.hasTimes(first+i) {
+			cols[i] = b.Native(first + i)
+		}
+	}
+	r := new(Batch)
+	r.Project(b, cols, from)
+	return r
+}
+
 // lacksText reports whether v has numbers or children in place of its strings.
 func lacksText(v *Vec) bool { return v != nil && (v.Times != nil || v.IsNested()) }
 

@@ -1,0 +1,137 @@
+package format
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"io"
+	"runtime"
+	"sync"
+
+	"github.com/klauspost/compress/flate"
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// compress returns a writer that compresses what it writes to w. It must be closed.
+func compress(w io.Writer, compression string) io.WriteCloser {
+	if compression != "gzip" && compression != "zstd" {
+		return plain{w}
+	}
+	return &compressor{w: w, isGzip: compression == "gzip", current: new(compressedBlock)}
+}
+
+// plain is a writer with a Close that does nothing.
+type plain struct{ io.Writer }
+
+func (plain) Close() error { return nil }
+
+// compressor compresses blocks of a text on all threads, and writes them in order. Each is a frame
+// of zstd, or a part of the only member of a gzip file.
+type compressor struct {
+	w       io.Writer
+	isGzip  bool
+	current *compressedBlock
+	pending []*compressedBlock
+	size    int64  // of the text before current
+	sum     uint32 // its CRC-32
+	err     error
+}
+
+// compressedBytes is the text of a block.
+const compressedBytes = 4 << 20
+
+type compressedBlock struct {
+	text, packed []byte
+	packing      task.Group
+}
+
+func (c *compressor) Write(b []byte) (n int, _ error) {
+	for n < len(b) && c.err == nil {
+		part := b[n:min(len(b), n+compressedBytes-len(c.current.text))]
+		c.current.text, n = append(c.current.text, part...), n+len(part)
+		if len(c.current.text) < compressedBytes {
+			break
+		}
+		c.endBlock(false)
+		c.current = new(compressedBlock)
+		if len(c.pending) > runtime.GOMAXPROCS(0) {
+			old := c.writeOldest()
+			c.current.text, c.current.packed = old.text[:0], old.packed[:0]
+		}
+	}
+	return n, c.err
+}
+
+// endBlock starts to compress the current block.
+func (c *compressor) endBlock(isLast bool) {
+	const gzipHeader = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff" // without a name and a time
+	b := c.current
+	c.pending = append(c.pending, b)
+	if !c.isGzip {
+		b.packing.Go(b.zstd)
+		return
+	}
+	if c.size == 0 {
+		b.packed = append(b.packed, gzipHeader...)
+	}
+	b.packing.Go(func() error { return b.deflate(isLast) })
+	c.size, c.sum = c.size+int64(len(b.text)), crc32.Update(c.sum, crc32.IEEETable, b.text)
+}
+
+// writeOldest waits for the first pending block, and writes it unless c has failed.
+func (c *compressor) writeOldest() *compressedBlock {
+	b := c.pending[0]
+	c.pending, c.err = c.pending[1:], cmp.Or(c.err, b.packing.Wait())
+	if c.err == nil {
+		_, c.err = c.w.Write(b.packed)
+	}
+	return b
+}
+
+func (c *compressor) Close() error {
+	c.endBlock(true)
+	for len(c.pending) > 0 {
+		c.writeOldest()
+	}
+	if le := binary.LittleEndian; c.isGzip && c.err == nil {
+		_, c.err = c.w.Write(le.AppendUint32(le.AppendUint32(nil, c.sum), uint32(c.size)))
+	}
+	return c.err
+}
+
+// Only the options of these can be wrong.
+var (
+	zstdWriters = sync.Pool{New: func() any {
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithZeroFrames(true))
+		return z
+	}}
+	flateWriters = sync.Pool{New: func() any {
+		z, _ := flate.NewWriter(nil, flate.DefaultCompression)
+		return z
+	}}
+)
+
+func (b *compressedBlock) zstd() error {
+	z := zstdWriters.Get().(*zstd.Encoder)
+	defer zstdWriters.Put(z)
+	b.packed = z.EncodeAll(b.text, b.packed)
+	return nil
+}
+
+func (b *compressedBlock) deflate(isLast bool) error {
+	z, packed := flateWriters.Get().(*flate.Writer), bytes.NewBuffer(b.packed)
+	defer flateWriters.Put(z)
+	z.Reset(packed)
+	end := z.Flush // up to a whole byte, so that the next block can follow
+	if isLast {
+		end = z.Close
+	}
+	_, err := z.Write(b.text)
+	err = errors.Join(err, end())
+	b.packed = packed.Bytes()
+	return err
+}
