@@ -2,7 +2,9 @@ package sor
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
+	"math/bits"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -222,15 +224,32 @@ func trimBlanks(text []byte) []byte { return bytes.Trim(text, " \t") }
 // unescape puts one quote in place of each two.
 func (csvText) unescape(to, text []byte) []byte {
 	for {
-		n := bytes.IndexByte(text, '"')
-		if n < 0 || n+1 == len(text) {
+		n := nearQuote(text)
+		if n >= 0 { // as in JSON
+			to = binary.LittleEndian.AppendUint64(to, binary.LittleEndian.Uint64(text))[:len(to)+n+1]
+		} else if n = bytes.IndexByte(text, '"'); n >= 0 && n+1 < len(text) {
+			to = append(to, text[:n+1]...)
+		} else {
 			return append(to, text...)
 		}
-		to = append(to, text[:n+1]...)
 		if text = text[n+1:]; text[0] == '"' {
 			text = text[1:]
 		}
 	}
+}
+
+// nearQuote returns the index of the first quote among the first eight bytes of a longer text, or
+// else -1.
+func nearQuote(text []byte) int {
+	const ones = 0x0101010101010101
+	if len(text) <= 8 {
+		return -1
+	}
+	w := binary.LittleEndian.Uint64(text) ^ '"'*ones
+	if found := (w - ones) &^ w & (0x80 * ones); found != 0 {
+		return bits.TrailingZeros64(found) / 8
+	}
+	return -1
 }
 
 // scan goes through the text in steps of 64 bytes. A row is ordinary if all of the following holds;

@@ -35,6 +35,8 @@ const (
 const (
 	maxParts  = 1 << 11
 	maxPasses = 4
+	// trialRows show most forms, and how much memory all rows need.
+	trialRows = 256
 )
 
 // NewParser returns a Parser for values that mostly have the type t.
@@ -71,7 +73,7 @@ func (p *Parser) become(b *part, f form) {
 	p.changed = p.changed || b.form != unknown
 	p.parts -= b.below()
 	rows := b.n
-	*b = part{form: f, name: b.name, index: b.index}
+	*b = part{form: f, name: b.name, index: b.index, prefix: b.prefix, next: b.next}
 	if f == lists || f == maps {
 		b.elem = &part{}
 		p.parts++
@@ -97,10 +99,17 @@ func (p *Parser) addMember(b *part, name string) *part {
 // Parse returns the texts of a as a nested array, which is valid until the next call. It returns
 // nil if some text is no JSON, or if they are not all arrays or all objects.
 func (p *Parser) Parse(a *column.Array) *column.Array {
+	if a.N > 4*trialRows {
+		p.root.reset()
+		if !p.addRows(a, trialRows) {
+			return nil
+		}
+		p.root.reserve(min(a.N/trialRows+1, int(a.Weight(0, a.N)/a.Weight(0, trialRows))+1))
+	}
 	for range maxPasses {
 		p.root.reset()
 		p.changed = false
-		if !p.addAll(a) || p.root.form < lists {
+		if !p.addRows(a, a.N) || p.root.form < lists {
 			return nil
 		}
 		if !p.changed {
@@ -110,9 +119,10 @@ func (p *Parser) Parse(a *column.Array) *column.Array {
 	return nil
 }
 
-func (p *Parser) addAll(a *column.Array) bool {
+// addRows adds the first n rows of a.
+func (p *Parser) addRows(a *column.Array, n int) bool {
 	bytes := 0
-	for row := range a.N {
+	for row := range n {
 		if a.IsNull(row) {
 			p.root.padTo(row + 1)
 			continue
@@ -127,10 +137,10 @@ func (p *Parser) addAll(a *column.Array) bool {
 			return false
 		}
 		if lo > 0 || hi < len(s) {
-			p.root.respell(s)
+			p.root.respell(s, lo, hi)
 		}
 		bytes += len(s)
-		if row%256 == 255 || row == a.N-1 {
+		if row%256 == 255 || row == n-1 {
 			p.limitNulls(bytes)
 		}
 	}
@@ -154,6 +164,9 @@ func (p *Parser) limitNulls(bytes int) {
 func (p *Parser) value(b *part, s string, lo, depth int) (hi int) {
 	if lo >= len(s) {
 		return broken
+	}
+	if hi = b.addUsual(s, lo); hi != 0 {
+		return hi
 	}
 	c, f := s[lo], anyJSON
 	switch {
@@ -266,28 +279,29 @@ func (p *Parser) elements(b *part, s string, lo, depth int) int {
 // object is value for a struct. Most objects have the keys of the one before, so it first compares
 // the text with what followed last time.
 func (p *Parser) object(b *part, s string, lo, depth int) int {
-	spelling, i, unique := b.scratch[:0], lo, true
-	for expected := &b.first; ; {
+	i, unique := lo, true
+	for expected, count := &b.first, 0; ; count++ {
 		m := *expected
-		if m == nil || !m.follows(s[i:], i == lo) {
+		if m == nil || !m.prefix.begins(s[i:]) || !m.precedesValue(s[i:], i == lo) {
 			var end int
 			if m, end = p.nextMember(b, s, i, i == lo); end < 0 {
 				return broken
 			} else if b.form != structs {
 				return p.value(b, s, lo, depth-1)
 			} else if m == nil {
-				b.scratch = append(spelling, s[i:end]...)
-				b.endStruct(s[lo:end], unique)
+				b.endStruct(s[lo:end], s[i:end], count, unique)
 				return end
 			}
-			*expected, m.prefix = m, append(m.prefix[:0], s[i:end]...)
+			*expected, b.last.isValid = m, false
+			m.prefix.set(s[i:end])
 		}
-		i += len(m.prefix)
-		spelling = append(append(spelling, m.prefix...), column.Gap[0], byte(m.index), byte(m.index>>8))
+		i += len(m.prefix.text)
 		if m.n > b.n { // of duplicate keys, a path takes the first
 			i, unique = jsontext.End(s, i), false
 		} else {
-			m.padTo(b.n)
+			if m.n < b.n {
+				m.padTo(b.n)
+			}
 			i = p.value(m, s, i, depth)
 			b.present++
 		}

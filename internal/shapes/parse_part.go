@@ -30,8 +30,8 @@ type part struct {
 	// As a member of a struct.
 	name        string
 	index       int
-	prefix      []byte // what came last time between the value before and its own
-	first, next *part  // the member that came first in the last object, and the one after this
+	prefix      literal // what came last time between the value before and its own
+	first, next *part   // the member that came first in the last object, and the one after this
 
 	spellings
 	scratch []byte
@@ -43,6 +43,15 @@ type spellings struct {
 	codes []uint32 // for each of rows
 	all   []string // by code
 	known map[string]uint32
+	last  lastObject
+}
+
+// lastObject describes the spelling of the latest struct.
+type lastObject struct {
+	isValid bool // no member has got another place or prefix since
+	members int
+	code    uint32
+	closing string
 }
 
 // add notes the spelling of a row, which comes after those so far.
@@ -90,6 +99,18 @@ func (b *part) reset() {
 	}
 }
 
+// reserve makes room for a multiple of the values so far.
+func (b *part) reserve(times int) {
+	b.ints, b.floats = slices.Grow(b.ints, times*len(b.ints)), slices.Grow(b.floats, times*len(b.floats))
+	b.off, b.text = slices.Grow(b.off, times*len(b.off)), slices.Grow(b.text, times*len(b.text))
+	b.rows, b.codes = slices.Grow(b.rows, times*len(b.rows)), slices.Grow(b.codes, times*len(b.codes))
+	for _, inner := range append([]*part{b.elem, b.keys}, b.members...) {
+		if inner != nil {
+			inner.reserve(times)
+		}
+	}
+}
+
 // below returns the number of the parts in b.
 func (b *part) below() (n int) {
 	if b.elem != nil {
@@ -133,6 +154,37 @@ func (b *part) padTo(n int) {
 			b.off = append(b.off, b.off[len(b.off)-1])
 		}
 	}
+}
+
+// addUsual adds the value that begins at lo if it is a short one of the form of b, and returns its
+// end. It returns 0 for all others.
+func (b *part) addUsual(s string, lo int) (hi int) {
+	switch b.form {
+	case ints:
+		n, end := shortDigits(s, lo)
+		if end == lo || !endsValue(s[end]) || hasLeadingZero(s, lo, end) {
+			return 0
+		}
+		b.ints, hi = append(b.ints, int64(n)), end
+	case bools:
+		n, end := readBool(s, lo)
+		if end == lo {
+			return 0
+		}
+		b.ints, hi = append(b.ints, n), end
+	case floats:
+		x, end := shortFloat(s, lo)
+		if end == lo {
+			return 0
+		}
+		b.floats, hi = append(b.floats, x), end
+	case texts:
+		return max(b.addString(s, lo), 0)
+	default:
+		return 0
+	}
+	b.n++
+	return hi
 }
 
 // addString adds the string that begins at lo, and returns its end.
@@ -193,7 +245,7 @@ func readNumber(s string, lo int) (n number, hi int, f form) {
 			break
 		}
 	}
-	ends := hi < len(s) && (s[hi] == ',' || s[hi] == ']' || s[hi] == '}' || s[hi] == ' ')
+	ends := hi < len(s) && endsValue(s[hi])
 	if !ends || hi == first || hi-first > 15 || point == hi-1 || s[first] == '0' && hi > first+1 && point != first+1 || n.whole == 0 && first > lo {
 		return n, hi, anyJSON
 	}
@@ -264,20 +316,32 @@ func (b *part) listSpelling(open, colon, comma, closing string) string {
 	return unsafe.String(&b.scratch[0], len(b.scratch))
 }
 
-// endStruct ends a struct, whose spelling is in scratch. That of one with duplicate keys is its
-// text.
-func (b *part) endStruct(text string, unique bool) {
-	if unique {
-		text = unsafe.String(&b.scratch[0], len(b.scratch))
+// endStruct ends a struct whose text has some members, and then closing. One with duplicate keys is
+// its own spelling.
+func (b *part) endStruct(text, closing string, members int, unique bool) {
+	switch last := &b.last; {
+	case !unique:
+		b.add(b.n, text)
+	case last.isValid && last.members == members && last.closing == closing:
+		b.rows, b.codes = append(b.rows, int32(b.n)), append(b.codes, last.code)
+	default:
+		b.scratch = b.scratch[:0]
+		for m, left := b.first, members; left > 0; m, left = m.next, left-1 {
+			b.scratch = append(append(b.scratch, m.prefix.text...), column.Gap[0], byte(m.index), byte(m.index>>8))
+		}
+		b.scratch = append(b.scratch, closing...)
+		b.add(b.n, unsafe.String(&b.scratch[0], len(b.scratch)))
+		code := b.codes[len(b.codes)-1]
+		*last = lastObject{true, members, code, b.all[code][len(b.scratch)-len(closing):]}
 	}
-	b.add(b.n, text)
 	b.n++
 }
 
-// respell makes a text the spelling of the last row.
-func (b *part) respell(text string) {
+// respell gives the last row, whose value is text[lo:hi], the blanks around that.
+func (b *part) respell(text string, lo, hi int) {
 	if last := len(b.rows) - 1; last >= 0 && int(b.rows[last]) == b.n-1 {
-		b.rows, b.codes = b.rows[:last], b.codes[:last]
+		b.scratch = append(append(append(b.scratch[:0], text[:lo]...), b.all[b.codes[last]]...), text[hi:]...)
+		text, b.rows, b.codes = unsafe.String(&b.scratch[0], len(b.scratch)), b.rows[:last], b.codes[:last]
 	}
 	b.add(b.n-1, text)
 }
@@ -332,8 +396,9 @@ func (b *part) structArray(valid []byte) (a *column.Array, usual string) {
 	return a, string(append(spelling, '}'))
 }
 
-// follows reports whether s begins with the prefix of m, and then a value.
-func (m *part) follows(s string, first bool) bool {
-	n := len(m.prefix)
-	return n > 0 && n < len(s) && s[:n] == string(m.prefix) && s[n] > ' ' && first == (s[0] == '{')
+// precedesValue reports whether the prefix of m, with which s begins, is in its place, and is all
+// that comes before a value.
+func (m *part) precedesValue(s string, first bool) bool {
+	n := len(m.prefix.text)
+	return n < len(s) && s[n] > ' ' && first == (s[0] == '{')
 }

@@ -65,6 +65,13 @@ func FuzzChildrenKeepTheText(f *testing.F) {
 		}
 		f.Add(strings.Join(lines, "\n"))
 	}
+	for _, usual := range []string{"1", "1.5", "true"} {
+		for word := range strings.FieldsSeq(`0 01 12345678 123456789 0.0 0.00001 0.0001 1.50 1. 00.5 1e3 1.5e3
+			1234567.1234567 99999999.99999999 false truer null`) {
+			f.Add(`{"a":` + usual + `,"long enough":0}` + "\n" + ` {"a":` + word + `,"long enough":0} `)
+		}
+	}
+	f.Add(strings.Repeat(`{"a":1,"b":2}`+"\n"+`{"a":1.5}`+"\n"+`{"a":1 }`+"\n", 2*trialRows) + `{"b":"x","a":1}`)
 	defer func(old int) { MinStoredBytes = old }(MinStoredBytes)
 	MinStoredBytes = 0
 	f.Fuzz(func(t *testing.T, text string) {

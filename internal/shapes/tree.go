@@ -65,9 +65,8 @@ type node struct {
 	values  *node // of a map, which has no members
 
 	name        string
-	key         string    // the name as it was first written, from its quote to the colon
-	head, mask  [2]uint64 // the first bytes of key, and the bits that these fill
-	first, next *node     // the member that came first in the last object, and the one after this
+	key         literal // the name as it was first written, from its quote to the colon
+	first, next *node   // the member that came first in the last object, and the one after this
 
 	// For a Splitter.
 	skipped, leaf bool

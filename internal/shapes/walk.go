@@ -1,7 +1,6 @@
 package shapes
 
 import (
-	"encoding/binary"
 	"strconv"
 	"strings"
 
@@ -44,6 +43,9 @@ func (t *Tree) value(n *node, s string, lo, depth int) (hi int) {
 			n.seen |= stringClass(s[lo+1 : hi-1])
 		}
 	case c != '{' && c != '[':
+		if hi = n.usualWord(s, lo); hi > lo {
+			break
+		}
 		if hi = jsontext.End(s, lo); hi >= 0 && !n.word(s[lo:hi]) {
 			return broken
 		}
@@ -72,8 +74,8 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 	}
 	for expected := &n.first; ; i = blanks(s, i+1) {
 		m := *expected
-		if m != nil && m.begins(s[i:]) {
-			i += len(m.key)
+		if m != nil && m.key.begins(s[i:]) {
+			i += len(m.key.text)
 		} else {
 			end := jsontext.End(s, i)
 			colon := blanks(s, max(end, 0))
@@ -82,8 +84,8 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 			}
 			if m = t.member(n, jsontext.Text(s[i:end])); m != ignored && m != n.values {
 				*expected = m
-				if m.key == "" {
-					m.setKey(s[i : colon+1])
+				if m.key.text == nil {
+					m.key.set(s[i : colon+1])
 				}
 			}
 			i = colon + 1
@@ -107,24 +109,6 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 	}
 }
 
-func (n *node) setKey(key string) {
-	var head, mask [16]byte
-	n.key = strings.Clone(key)
-	copy(mask[:copy(head[:], key)], strings.Repeat("\xff", len(mask)))
-	for i := range n.head {
-		n.head[i], n.mask[i] = binary.LittleEndian.Uint64(head[8*i:]), binary.LittleEndian.Uint64(mask[8*i:])
-	}
-}
-
-// begins reports whether s begins with the key of n.
-func (n *node) begins(s string) bool {
-	if len(s) < 16 || len(n.key) > 16 {
-		return strings.HasPrefix(s, n.key)
-	}
-	b := []byte(s[:16])
-	return (binary.LittleEndian.Uint64(b)^n.head[0])&n.mask[0]|(binary.LittleEndian.Uint64(b[8:])^n.head[1])&n.mask[1] == 0
-}
-
 // elements is value for a list.
 func (t *Tree) elements(n *node, s string, i, depth int) int {
 	elem := t.list(n)
@@ -144,6 +128,24 @@ func (t *Tree) elements(n *node, s string, i, depth int) int {
 			return broken
 		}
 	}
+}
+
+// usualWord returns the end of a short word that begins at lo, if n has had only such values, and
+// else lo.
+func (n *node) usualWord(s string, lo int) (hi int) {
+	switch n.seen {
+	case isBool:
+		_, hi = readBool(s, lo)
+		return hi
+	case isFloat, isFloat | isInt:
+		_, hi = shortFloat(s, lo)
+		return hi
+	case isInt:
+		if _, hi = shortDigits(s, lo); endsValue(s[hi]) && !hasLeadingZero(s, lo, hi) {
+			return hi
+		}
+	}
+	return lo
 }
 
 // word adds a value without quotes and brackets to n, and reports whether it is one.
