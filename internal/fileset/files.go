@@ -18,6 +18,7 @@ const Wildcards = "*?["
 //     of its subdirectories that are Hive partitions, such as year=2024.
 //   - A pattern is that of [path.Match], in which ** stands for any number of directories. A
 //     pattern with ** matches no hidden file, and only the hidden directories that it names.
+//     Those with the unfinished output of Hadoop, Spark or COPY count as hidden.
 func Files(t Tree, name string) []string {
 	folder := name
 	if name != "" && !strings.HasSuffix(name, "/") {
@@ -42,6 +43,10 @@ func Files(t Tree, name string) []string {
 
 func isHidden(name string) bool { return strings.HasPrefix(path.Base(name), ".") }
 
+func isUnfinished(folder string) bool {
+	return folder == "_temporary" || strings.HasPrefix(folder, "_unfinished-")
+}
+
 // inDirectory appends the files that a directory stands for.
 func inDirectory(t Tree, folder string, files []string) []string {
 	for _, e := range t.Entries(folder) {
@@ -65,7 +70,7 @@ func glob(t Tree, folder string, parts, files []string) []string {
 		}
 		files = glob(t, folder, rest, files)
 		for _, e := range t.Entries(folder) {
-			if e.Folder && !strings.HasPrefix(e.Name, ".") {
+			if e.Folder && !isHidden(e.Name) && !isUnfinished(e.Name) {
 				files = glob(t, folder+e.Name+"/", parts, files)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 func TestDiskAndBucketHaveTheSameFiles(t *testing.T) {
 	keys := Keys{"t/a.csv", "t/README.md", "t/_SUCCESS", "t/.b.csv", "t/_temporary/0/a.csv", "t/.git/c.csv", "t/k=1/d.csv.gz", "t/k=1.5/e.pq",
+		"t/_unfinished-1/k=1/a.csv",
 		"t/_log/0.json", "why?.csv", "why2.csv", "r[1].csv", "r1.csv", "s[1]/f.csv", "s1/g.csv", "*.tsv", "h.tsv"}
 	slices.Sort(keys)
 	t.Chdir(t.TempDir())
@@ -26,7 +27,9 @@ func TestDiskAndBucketHaveTheSameFiles(t *testing.T) {
 		"t/.git/**":     "t/.git/c.csv",
 		"t/*.csv":       "t/.b.csv t/a.csv",
 		"t/k*/*":        "t/k=1/d.csv.gz t/k=1.5/e.pq",
-		"t/**/*.csv":    "t/_temporary/0/a.csv t/a.csv",
+		"t/**/*.csv":    "t/a.csv",
+		"t/**/*.json":   "t/_log/0.json",
+		"t/_temp*/**":   "t/_temporary/0/a.csv",
 		"**/k=1/**/d.*": "t/k=1/d.csv.gz",
 		"why?.csv":      "why?.csv",
 		"wh??.csv":      "why2.csv why?.csv",
