@@ -98,8 +98,8 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 // findFields sets the types of the columns, and adds their leaves.
 func (f *File) findFields() {
 	for _, n := range (&node{leaf: -1, children: f.columns}).appendLeaves(nil) {
-		for g := 0; n.mayBeWide() && g < len(f.groups); g++ {
-			f.widen(n, g)
+		if n.mayBeWide() {
+			f.widen(n)
 		}
 	}
 	for col, c := range f.columns {

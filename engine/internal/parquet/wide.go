@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // errOverflow is the error for a number that the type of its column does not hold.
@@ -22,9 +24,33 @@ func (n *node) mayBeWide() bool {
 	return n.logical == decimal && n.precision > 15 || n.unsigned && n.kind == int64s
 }
 
-// widen gives a leaf the width that its numbers in a row group need. It reads them if the footer
-// does not tell.
-func (f *File) widen(n *node, group int) {
+// widen gives a leaf the width that its numbers need. It reads the row groups of which the footer
+// does not tell, on all threads.
+func (f *File) widen(n *node) {
+	var unknown []int
+	for group := range f.groups {
+		if !f.widenByBounds(n, group) {
+			unknown = append(unknown, group)
+		}
+	}
+	for groups := range slices.Chunk(unknown, runtime.GOMAXPROCS(0)) {
+		var reading task.Group
+		copies := slices.Repeat([]node{*n}, len(groups))
+		for i, group := range groups {
+			reading.Go(func() error {
+				f.widenByValues(&copies[i], group)
+				return nil
+			})
+		}
+		_ = reading.Wait() // a later read fails, too
+		for i := range copies {
+			n.width = max(n.width, copies[i].width)
+		}
+	}
+}
+
+// widenByBounds reports whether the statistics of a row group tell the width of all its numbers.
+func (f *File) widenByBounds(n *node, group int) bool {
 	g := &f.groups[group]
 	s := &g.columns[n.leaf].stats
 	known := f.ordered(n) && !f.quirks.badBounds
@@ -38,13 +64,19 @@ func (f *File) widen(n *node, group int) {
 		known = known && n.width < typetext.WideDigits && n.readBound(&v, b) && n.convert(&v) == nil &&
 			(n.scale == 0 || math.Abs(v.floats[0])*math.Pow10(n.scale) < 1e15)
 	}
-	for ; !known && s.nulls != g.rows && n.width < typetext.WideDigits; n.width++ {
-		r := reader{scratch: new(scratch), checks: true}
+	return known || s.nulls == g.rows || n.width == typetext.WideDigits
+}
+
+func (f *File) widenByValues(n *node, group int) {
+	for g := &f.groups[group]; n.width < typetext.WideDigits; n.width++ {
+		r := reader{checks: true}
+		r.borrow()
 		r.open(f, n, group)
 		err := recovering(func() error {
 			_, err := r.stream(context.Background(), 0, int(g.rows), nil) // checks count nothing
 			return err
 		})
+		r.giveBack()
 		if !errors.Is(err, errOverflow) { // a later read reports other errors
 			return
 		}

@@ -2,6 +2,7 @@ package typetext
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"math/big"
 	"strconv"
@@ -40,6 +41,11 @@ const unsignedDigits = 20
 
 // Units returns a big-endian number in two's complement. ok is false if it overflows an INT.
 func Units(b []byte) (n int64, ok bool) {
+	if len(b) >= 8 && len(b) <= 16 {
+		n = int64(binary.BigEndian.Uint64(b[len(b)-8:]))
+		above := int64(binary.BigEndian.Uint64(b)) >> uint(8*(16-len(b)))
+		return n, above == n>>63
+	}
 	if len(b) > 0 {
 		n = int64(int8(b[0])) >> 7
 	}
@@ -61,6 +67,8 @@ func Decimal(b []byte, scale int) (float64, Width) {
 		return float64(n), WideInt
 	case small && scale >= 0 && scale <= 22 && (scale == 0 || n < 1e15 && n > -1e15):
 		return float64(n) / math.Pow10(scale), Narrow
+	case small && uint(scale-4) <= 22 && n%1e4 == 0: // the other digits are at most 15
+		return float64(n/1e4) / math.Pow10(scale-4), Narrow
 	}
 	number, ok := numberOf(b, scale)
 	if !ok { // it has more than 38 digits, most of which may be zeros
