@@ -37,6 +37,9 @@ func (c *Converter) NarrowBatch(columns []column.Field, b *vector.Batch) error {
 		if f.Type == column.String || f.Type == column.Bool || c.Converts(c.Kinds.At(i)) {
 			continue
 		}
+		if _, _, _, isArray := b.AnyArray(i); isArray {
+			continue
+		}
 		if digits := b.Col(i).FirstDigits(); digits != "" {
 			if err := c.Narrow(f.Name, f.Type, digits); err != nil {
 				return err

@@ -27,7 +27,7 @@ func newJSONL(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 func jsonFields(columns []column.Field, kinds collate.Kinds, before, after string) (fields []textField) {
 	for i, name := range uniqueNames(columns) {
 		k := kinds.At(i)
-		f := newTextField(columns[i].Type, k, jsontext.AppendString)
+		f := newTextField(columns[i].Type, k, appendJSONString)
 		switch {
 		case k.IsAnyJSON():
 			f.appendString, f.nests, f.digitsMatter = appendJSON, true, true
@@ -40,6 +40,14 @@ func jsonFields(columns []column.Field, kinds collate.Kinds, before, after strin
 	}
 	fields[len(fields)-1].suffix = after
 	return fields
+}
+
+// appendJSONString is jsontext.AppendString, but faster if s is long and needs no escapes.
+func appendJSONString(b []byte, s string) []byte {
+	if len(s) < 16 || !jsontext.IsPlain(s) || !utf8.ValidString(s) {
+		return jsontext.AppendString(b, s)
+	}
+	return append(append(append(b, '"'), s...), '"')
 }
 
 // appendJSON is jsontext.AppendNested, but faster if s is valid.

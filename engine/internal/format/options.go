@@ -83,6 +83,9 @@ func (f *Format) Check(o Options) error {
 	return nil
 }
 
+// IsParallel reports whether Copy reads the batches on many threads.
+func (f *Format) IsParallel() bool { return f.isText() || f.Format == fileformat.Parquet }
+
 // Copy writes the batches that next returns to w, and returns the number of rows. next must return
 // nil after the last batch. If its first call fails, Copy writes nothing. Other goroutines read the
 // batches until Copy returns, so their tables must stay until then.

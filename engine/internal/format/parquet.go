@@ -30,9 +30,10 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 			columns[i].JSON = jsonLeaves(t)
 		}
 		if o.Converts(t.Kind) {
-			columns[i].NewConverter = func() func(*vector.Vec) parquet.Typed {
+			columns[i].NewConverter = func() func(*vector.Batch) parquet.Typed {
 				c := o.Fork()
-				return func(v *vector.Vec) parquet.Typed { return c.convert(f.Name, t, typ, v) }
+				c.Kinds = c.Kinds[i:]
+				return func(b *vector.Batch) parquet.Typed { return c.convert(f.Name, t, typ, c.input(b, 0)) }
 			}
 		}
 	}
@@ -62,11 +63,7 @@ func (w parquetWriter) Write(b *vector.Batch) error {
 	if err := w.converter.NarrowBatch(w.fields, b); err != nil {
 		return err
 	}
-	columns := make([]*vector.Vec, b.Width())
-	for i := range columns {
-		columns[i] = w.converter.input(b, i)
-	}
-	return w.Writer.Write(columns)
+	return w.Writer.Write(b)
 }
 
 func (w parquetWriter) Close() error {

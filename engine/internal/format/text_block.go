@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -30,7 +31,7 @@ func appendRows(b []byte, fields []textField, columns []*vector.Vec, lo, hi, eno
 	}
 	k := textBlocks.Get().(*textBlock)
 	for enough += len(b); lo < hi && len(b) < enough; {
-		n, _ := vector.RowsWithin(columns, lo, min(hi-lo, blockRows), blockBytes)
+		n := rowsOfBlock(columns, lo, hi-lo)
 		k.reset(n * len(columns))
 		for i, v := range columns {
 			k.addColumn(i, len(columns), &fields[i], appenders[i], v, lo)
@@ -98,4 +99,37 @@ func (k *textBlock) appendCells(b []byte) []byte {
 	b, k.cells = slices.Grow(b, size+kernel.Padding)[:at+size], slices.Grow(k.cells, kernel.Padding)
 	kernel.Concat(b[at:], 0, k.offsets, k.cells, k.starts, k.ends)
 	return b
+}
+
+// rowsOfBlock returns how many of n rows from lo on make a block. That is at least one.
+func rowsOfBlock(columns []*vector.Vec, lo, n int) int {
+	for n = min(n, blockRows); n > 1; n /= 2 {
+		bytes := 0
+		for _, v := range columns {
+			bytes += 8*n + textBytes(v, lo, lo+n)
+		}
+		if bytes <= blockBytes {
+			break
+		}
+	}
+	return n
+}
+
+// textBytes returns about the number of bytes that the strings in some rows have.
+func textBytes(v *vector.Vec, lo, hi int) (n int) {
+	switch {
+	case v.Type != column.String:
+	case v.IsNested():
+		return int(vector.WeightOf(v.Nested.Array, v.Nested.Rows[lo:hi]))
+	case v.Dict != nil:
+		off, _ := v.Dict.Text()
+		for _, code := range v.Code[lo:hi] {
+			n += int(off[code+1] - off[code])
+		}
+	default:
+		for _, s := range v.Str[lo:hi] {
+			n += len(s)
+		}
+	}
+	return n
 }

@@ -11,6 +11,8 @@ import (
 type CachePolicy struct {
 	// KeepColumns caches the decoded columns of Parquet and Arrow files.
 	KeepColumns bool
+	// OnlyRepeated limits KeepColumns to those that were read before: see Copying.
+	OnlyRepeated bool
 	// KeepTables makes a table of a text file that fits in the cache, even if a stream would do.
 	KeepTables bool
 	// AllColumns loads all columns of a small text file or a workbook, even if some would do.
@@ -21,6 +23,12 @@ type CachePolicy struct {
 	CompleteWhenIdle bool
 }
 
+type copyingKey struct{}
+
+// Copying returns the context for a query whose rows go to a table or a file. Later statements
+// mostly read that copy.
+func Copying(ctx context.Context) context.Context { return context.WithValue(ctx, copyingKey{}, true) }
+
 // CachePolicyOf returns the policy of the statement of ctx. The last statement of a program leaves
 // nothing for others.
 func CachePolicyOf(ctx context.Context) CachePolicy {
@@ -29,6 +37,7 @@ func CachePolicyOf(ctx context.Context) CachePolicy {
 	}
 	return CachePolicy{
 		KeepColumns:      true,
+		OnlyRepeated:     ctx.Value(copyingKey{}) != nil,
 		KeepTables:       true,
 		AllColumns:       true,
 		SplitLeaves:      true,

@@ -52,6 +52,7 @@ type fileColumn struct {
 	builders sync.Pool
 	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
+	copied   sync.Map // the chunks that were read without caching, because of CachePolicy.OnlyRepeated
 	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
 	sampled  sync.Once
@@ -216,6 +217,15 @@ func (c *fileColumn) cached(chunk int) *column.Array {
 // askedAgain reports whether it was called for the chunk before.
 func (c *fileColumn) askedAgain(chunk int) bool {
 	_, again := c.asked.LoadOrStore(chunk, true)
+	return again
+}
+
+// keeps reports whether a policy caches a chunk that is read now.
+func (c *fileColumn) keeps(p CachePolicy, chunk int) bool {
+	if !p.OnlyRepeated {
+		return p.KeepColumns
+	}
+	_, again := c.copied.LoadOrStore(chunk, true)
 	return again
 }
 

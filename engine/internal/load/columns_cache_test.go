@@ -49,3 +49,18 @@ func TestAnIdleEngineCachesColumnsThatWereReadInPart(t *testing.T) {
 		t.Errorf("%s, and then %s", first, second)
 	}
 }
+
+func TestCopiedColumnsAreCachedTheSecondTime(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "f.parquet")
+	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT i FROM RANGE(100) i) TO '`+file+`'`)
+	f, err := load.OpenColumns(t.Context(), load.Found(file, nil), exec.NewMemory(1<<30))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Release()
+	for _, want := range []bool{false, true} {
+		if _, err := f.Column(load.Copying(t.Context()), 0, 0); err != nil || f.Cached(0, 0) != want {
+			t.Errorf("cached is not %v, %v", want, err)
+		}
+	}
+}

@@ -17,7 +17,8 @@ import (
 // fileCursor is the column.Cursor of a ColumnFile.
 type fileCursor struct {
 	file     *ColumnFile
-	caches   bool
+	policy   CachePolicy
+	caches   bool                     // the current read
 	decoders map[int]*parquet.Decoder // by column
 	coded    []int                    // see PreferCodes
 	lost     loss.Tally               // of the current read
@@ -38,7 +39,7 @@ func (r *fileCursor) Expect(int64) {}
 
 // Cursor returns a cursor, which caches what it reads if the CachePolicy of ctx says so.
 func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
-	return &fileCursor{file: f, caches: CachePolicyOf(ctx).KeepColumns, decoders: map[int]*parquet.Decoder{}}
+	return &fileCursor{file: f, policy: CachePolicyOf(ctx), decoders: map[int]*parquet.Decoder{}}
 }
 
 // Column returns a column of a chunk.
@@ -70,6 +71,7 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 	if a != nil {
 		c.repeatLosses(ctx, chunk)
 	} else {
+		r.caches = c.keeps(r.policy, chunk)
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil

@@ -24,5 +24,5 @@
 // Decoded columns of Parquet and Arrow files are copied to huge pages while there is room
 // (columns.go). The chunks of a column share up to 131,072 strings, unless those of the first
 // hardly repeat. A column of which a query needs few rows is cached by the next such query, or when
-// the engine is idle.
+// the engine is idle. What a query copies to a table or a file is cached only the second time.
 package load

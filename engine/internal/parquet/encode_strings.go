@@ -131,7 +131,11 @@ func (b *stringBounds) widen(strings []string) {
 			b.hi, hi = s, head
 		}
 	}
+	b.lo, b.hi = statOf(b.lo), statOf(b.hi)
 }
+
+// statOf returns a copy of enough of s to compare it with the strings that the footer can have.
+func statOf(s string) string { return string([]byte(s[:min(len(s), maxStatBytes+1)])) }
 
 // headOf returns the first eight bytes of s as a number with their order.
 func headOf(s string) (head uint64) {

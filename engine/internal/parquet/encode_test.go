@@ -69,7 +69,7 @@ func TestAChunkGoesOnWhenItsDictionaryIsFull(t *testing.T) {
 			for i, s := range rows {
 				v.Nulls()[i] = s == "NULL"
 			}
-			if err := w.Write([]*vector.Vec{v}); err != nil {
+			if err := w.Write(batchOf(v)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -82,9 +82,13 @@ func (w *Writer) Compress(compression string) {
 // of a table.
 func (w *Writer) SetGroupRows(n int) { w.groupRows = cmp.Or(n, column.ChunkRows) }
 
-// Write adds rows, with a vector for each column. These must not change until the Writer is closed.
-func (w *Writer) Write(columns []*vector.Vec) error {
-	for lo, rows := 0, columns[0].Len(); lo < rows && w.ctx.Err() == nil; {
+// Write adds rows. They must not change until the Writer is closed.
+func (w *Writer) Write(b *vector.Batch) error {
+	rows, bytes := b.Len(), sizeOf(b)
+	if bytes > groupBytes && rows > 1 {
+		return cmp.Or(w.Write(b.Part(0, rows/2)), w.Write(b.Part(rows/2, rows)))
+	}
+	for lo := 0; lo < rows && w.ctx.Err() == nil; {
 		if w.current == nil && w.begun >= maxChunks {
 			return sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
 				"a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
@@ -93,8 +97,8 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 			w.current, w.begun = w.beginGroup(), w.begun+1
 		}
 		g := w.current
-		n, bytes := vector.RowsWithin(columns, lo, min(rows-lo, w.groupRows-g.rows, vector.Size), groupBytes)
-		g.add(piece{columns, lo, lo + n}, bytes)
+		n := min(rows-lo, w.groupRows-g.rows, vector.Size)
+		g.add(piece{b, lo, lo + n}, bytes*n/rows)
 		lo += n
 		if g.rows == w.groupRows || g.bytes >= groupBytes {
 			w.endGroup()
@@ -104,6 +108,18 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 		return w.tasks.Wait()
 	}
 	return nil
+}
+
+// sizeOf returns about how many bytes some rows take, in memory or in plain pages.
+func sizeOf(b *vector.Batch) int {
+	const long = 256 // shorter strings count only if they take memory
+	plain := int64(0)
+	for _, text := range b.TextBounds() {
+		if text > long*int64(b.Len()) {
+			plain += text
+		}
+	}
+	return int(max(b.Bytes(), plain))
 }
 
 // endGroup completes the current row group. It then waits until at most one for each thread is

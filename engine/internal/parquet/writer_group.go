@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// piece is the rows lo to hi of a vector for each column.
+// piece is the rows lo to hi of a batch.
 type piece struct {
-	columns []*vector.Vec
-	lo, hi  int
+	*vector.Batch
+	lo, hi int
 }
 
 // stripe is enough rows to be worth waking the goroutine of each column.
@@ -41,7 +41,7 @@ func (w *Writer) beginGroup() *pendingGroup {
 		g.encoders[i] = newEncoder(&w.leaves[i], w.codec)
 	}
 	for col, c := range w.columns {
-		convert := Plain
+		convert := func(b *vector.Batch) Typed { return Plain(b.Col(0)) }
 		if c.NewConverter != nil {
 			convert = c.NewConverter()
 		}
@@ -58,7 +58,7 @@ func (w *Writer) beginGroup() *pendingGroup {
 // add adds rows whose values take some bytes.
 func (g *pendingGroup) add(p piece, bytes int) {
 	const vectorBytes = 256 // count if batches have few rows
-	bytes += vectorBytes * len(p.columns)
+	bytes += vectorBytes * p.Width()
 	g.rows, g.bytes = g.rows+p.hi-p.lo, g.bytes+bytes
 	g.stripe.pieces, g.stripe.bytes = append(g.stripe.pieces, p), g.stripe.bytes+bytes
 	if g.stripe.bytes >= stripeBytes {
@@ -99,12 +99,13 @@ func (g *pendingGroup) end(previous <-chan struct{}) {
 }
 
 // encode encodes a column of all stripes.
-func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vector.Vec) Typed) {
+func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vector.Batch) Typed) {
 	w, c := g.w, &g.w.columns[col]
 	leaves := g.encoders[w.firstLeaf[col]:w.firstLeaf[col+1]]
 	for i, isJSON := range c.JSON {
 		leaves[i].isJSON = isJSON
 	}
+	var rows vector.Batch
 	for {
 		var s *stripe
 		select {
@@ -124,9 +125,8 @@ func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vecto
 			g.encoded <- struct{}{}
 			return
 		}
-		var rows vector.Vec
 		for _, p := range s.pieces {
-			rows.Slice(p.columns[col], p.lo, p.hi)
+			rows.SetColumn(p.Batch, col, p.lo, p.hi)
 			shred(leaves, c.Type, convert(&rows), true, entries{})
 		}
 		workspaces.Put(space)

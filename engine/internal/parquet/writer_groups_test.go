@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 func TestRowGroupsHaveTheChosenSize(t *testing.T) {
@@ -14,7 +13,7 @@ func TestRowGroupsHaveTheChosenSize(t *testing.T) {
 	w := NewWriter(&b, plainColumns([]column.Field{{Name: "a", Type: column.Int}}))
 	w.SetGroupRows(4)
 	for range 2 {
-		if err := w.Write([]*vector.Vec{vectorOf(slices.Repeat([]column.Value{column.IntValue(1)}, 5)...)}); err != nil {
+		if err := w.Write(batchOf(vectorOf(slices.Repeat([]column.Value{column.IntValue(1)}, 5)...))); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,9 +12,10 @@ import (
 type Column struct {
 	Name string
 	Type arrow.DataType
-	// NewConverter returns a function that converts the vectors of one row group to Type, on another
-	// goroutine. It is nil if Type is that of the vectors: bool, int64, float64, utf8 or binary.
-	NewConverter func() func(*vector.Vec) Typed
+	// NewConverter returns a function for the goroutine of one row group. It gets batches with only
+	// this column, and returns their values in Type. NewConverter is nil if Type is that of the
+	// vectors: bool, int64, float64, utf8 or binary.
+	NewConverter func() func(*vector.Batch) Typed
 
 	Logical  string // the encoded logical type for the metadata, or ""
 	Details  string // the same with its details, or ""

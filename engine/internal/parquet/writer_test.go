@@ -29,6 +29,8 @@ func vectorOf(values ...column.Value) *vector.Vec {
 	return v
 }
 
+func batchOf(columns ...*vector.Vec) *vector.Batch { return vector.NewBatch(columns[0].Len(), columns) }
+
 // TestOthersReadOurFiles writes each type with few and with many values, and with NULLs.
 func TestOthersReadOurFiles(t *testing.T) {
 	value := func(typ column.Type, i int) column.Value {
@@ -71,7 +73,7 @@ func TestOthersReadOurFiles(t *testing.T) {
 				vector.Load(vecs[i], coded, 0, coded.N, nil)
 			}
 		}
-		if err := w.Write(vecs); err != nil {
+		if err := w.Write(batchOf(vecs...)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -133,7 +135,7 @@ func TestDamagedPagesAreFound(t *testing.T) {
 		w.Compress(compression)
 		for row := range 20 {
 			n, s := column.IntValue(int64(row*row)), column.StringValue(fmt.Sprint("text ", row%3))
-			if err := w.Write([]*vector.Vec{vectorOf(n), vectorOf(s)}); err != nil {
+			if err := w.Write(batchOf(vectorOf(n), vectorOf(s))); err != nil {
 				t.Fatal(err)
 			}
 		}

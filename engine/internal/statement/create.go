@@ -123,7 +123,7 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 	}
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
-	return w.Query(ctx, n, o)
+	return w.Query(load.Copying(ctx), n, o)
 }
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If

@@ -21,7 +21,8 @@ type resultPlan struct {
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
 	highs  map[int]int    // for those that it has as words instead: see plan.WithWordColumns
 	// numerics are the columns whose display scales root has as further columns.
-	numerics []int
+	numerics    []int
+	holdsArrays bool // see exec.Options
 }
 
 // newResultPlan returns the resultPlan for root, which is the optimized form of bound.

@@ -27,7 +27,7 @@ import (
 func (c *Core) start(ctx context.Context, p resultPlan, tables *Tables, end func()) *Result {
 	o := c.Runner.Options(ctx)
 	ctx, stop := c.report(ctx, p.root, &o)
-	o.Done = func() { stop(); end() }
+	o.Done, o.HoldArrays = func() { stop(); end() }, p.holdsArrays
 	r := p.result(exec.Start(ctx, p.root, o))
 	r.Refine = func(err error) error { return c.refine(ctx, err) }
 	r.End, r.nanos = tables.release, plan.NanoColumns(p.root)

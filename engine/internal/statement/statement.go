@@ -375,16 +375,21 @@ func (s *statement) query(q *syntax.Query) (*Result, error) {
 
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
-	isRewritten := func(k collate.Kind) bool { return k.Of.IsTime() || k.AnyScale }
-	scan, whole := bound.(*plan.Scan)
-	if whole && !scan.AsNumbers && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
-		return s.core.start(s.ctx, newResultPlan(bound, bound, nil), s.tables, end), nil
-	}
-	p, err := s.optimizedResult(bound)
+	p, err := s.resultPlanOf(bound)
 	if err != nil {
 		return nil, err
 	}
 	return s.core.start(s.ctx, p, s.tables, end), nil
+}
+
+// resultPlanOf is optimizedResult, but faster for a whole table.
+func (s *statement) resultPlanOf(bound plan.Node) (resultPlan, error) {
+	isRewritten := func(k collate.Kind) bool { return k.Of.IsTime() || k.AnyScale }
+	scan, whole := bound.(*plan.Scan)
+	if whole && !scan.AsNumbers && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
+		return newResultPlan(bound, bound, nil), nil
+	}
+	return s.optimizedResult(bound)
 }
 
 func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
@@ -468,7 +473,12 @@ func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.rowsOf(n, end)
+	p, err := s.resultPlanOf(n)
+	if err != nil {
+		return nil, err
+	}
+	p.holdsArrays = s.session.Client == nil && st.Format.IsParallel()
+	return s.core.start(load.Copying(s.ctx), p, s.tables, end), nil
 }
 
 func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {

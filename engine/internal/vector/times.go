@@ -161,8 +161,8 @@ func (b *Batch) Native(i int) *Vec {
 }
 
 // Columns returns the rows of b with its columns from first on, one for each of cols. A vector
-// there replaces its column, and the others keep their forms. It changes cols, and b must not
-// change afterwards.
+// of numbers there replaces its column, and the others keep their forms. It changes cols, and b
+// must not change afterwards.
 func (b *Batch) Columns(first int, cols []*Vec) *Batch {
 	from := make([]int, len(cols))
 	for i := range cols {
@@ -173,6 +173,9 @@ func (b *Batch) Columns(first int, cols []*Vec) *Batch {
 	}
 	r := new(Batch)
 	r.Project(b, cols, from)
+	if b.textBounds != nil {
+		r.textBounds, r.bytes = b.textBounds[first:][:len(cols)], b.bytes
+	}
 	return r
 }
 
