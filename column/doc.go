@@ -27,8 +27,8 @@
 //   - If parts of a table are made separately, each has its own dictionaries. A [DictMerger] merges
 //     the dictionaries of a column, and [Array.Recode] gives the chunks their new codes.
 //
-// UUIDs that hardly repeat take 16 bytes each (uuids.go), though a full sort makes their strings
-// first. Those that repeat get a dictionary, which makes loads slower and groups faster. The first
+// UUIDs take 16 bytes each (uuids.go) if they hardly repeat, or only as a few equal neighbours.
+// Other UUIDs get a dictionary, which makes loads slower and groups faster. The first
 // two slots that a string may have in a dictionary are in one cache line, because cache misses are
 // the main cost of a load.
 //

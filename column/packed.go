@@ -136,6 +136,8 @@ func (c *batchColumn) appendPacked(dst []byte, n int, paged bool) (_ []byte, err
 		return numbers.pack(dst, c.buffers[1], n, valid)
 	}
 	switch c.typ {
+	case arrow.FIXED_SIZE_BINARY:
+		return appendUUIDs(dst, c.buffers[1], n)
 	case arrow.FLOAT64:
 		floats, err := values[float64](c.buffers[1], n)
 		if err != nil || !zeroIfNull(floats, valid) {

@@ -52,6 +52,8 @@ func (c *packedColumn) width() int {
 		return 4
 	case c.typ == arrow.FLOAT64:
 		return 8
+	case c.typ == arrow.FIXED_SIZE_BINARY:
+		return len(uuid{})
 	}
 	return packedIntegers[c.typ].width
 }
@@ -117,6 +119,9 @@ func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
 			}
 		} else {
 			skipBlock(in)
+			if c.typ == arrow.FIXED_SIZE_BINARY {
+				in.Bytes()
+			}
 			if symbols {
 				skipBlock(in)
 				in.Bytes()

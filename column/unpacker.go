@@ -212,6 +212,9 @@ func (p *Packed) eachBlock(c *packedColumn, lo, hi int, rows []int32, f func(*bl
 
 // readNumbers fills a buffer with the given rows of a column of numbers, or all if rows is nil.
 func (p *Packed) readNumbers(c *packedColumn, rows []int32, buffer []byte) error {
+	if c.typ == arrow.FIXED_SIZE_BINARY {
+		return p.readUUIDs(c, rows, uuidsIn(buffer))
+	}
 	var floats, scales []float64
 	if c.typ == arrow.FLOAT64 {
 		floats, _ = values[float64](buffer, len(buffer)/8)

@@ -27,6 +27,13 @@ func (u *uuidRows) repeatOften(distinct float64) bool {
 	return distinct <= 0.75 || distinct <= 0.9 && !u.unique
 }
 
+// repeatInShortRuns reports whether ids, with some distinct values, repeat only as a few equal
+// neighbours. A dictionary would then grow with the table, and take more room than their bytes.
+func repeatInShortRuns(ids []uuid, distinct float64) bool {
+	const longest = 3.5 // on average
+	return longest*distinct >= float64(len(ids)) && distinct >= 0.85*float64(countRuns(ids))
+}
+
 // FindUUIDs makes an empty Builder give a chunk the layout UUIDs, if all its strings are UUIDs in
 // lower case with hyphens, and too few of them repeat for a dictionary. It returns b.
 func (b *Builder) FindUUIDs() *Builder {
@@ -105,7 +112,7 @@ func (b *Builder) finishUUIDs(a *Array, first int) bool {
 	}
 	fillNulls(ids, b.null, ids[first])
 	least, greatest, distinct := b.describeUUIDs(ids)
-	if b.uuids.repeatOften(distinct) && !b.lacksDict() {
+	if b.uuids.repeatOften(distinct) && !b.lacksDict() && !repeatInShortRuns(ids, distinct*float64(values)) {
 		b.uuids.repeat = true
 		b.uuidsToStrings()
 		return false

@@ -69,7 +69,7 @@ func FuzzUUIDs(f *testing.F) {
 }
 
 func TestUUIDsThatRepeatGetCodes(t *testing.T) {
-	for repeats, want := range map[int]Layout{1: UUIDs, 2: Code16, minPlainRows / 3: Code8} {
+	for repeats, want := range map[int]Layout{1: UUIDs, 2: UUIDs, 4: Code16, minPlainRows / 3: Code8} {
 		dict := NewDictBuilder(0)
 		b := NewBuilder(String, dict).FindUUIDs()
 		for i := range minPlainRows {
