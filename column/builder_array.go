@@ -71,7 +71,19 @@ func (b *Builder) appendTimes(a *Array, lo, hi int) {
 	unit, forms := a.timeForms()
 	var w times.Writer
 	var buf []byte
+	first, numbers := lo, sliceOf(a.I64, lo, hi-lo)
+	if a.Layout != Int64 {
+		numbers = make([]int64, hi-lo)
+		a.widen(numbers, lo)
+	}
 	for ; lo < hi; lo++ {
+		if b.times.on {
+			n := b.times.AddNumbers(unit, forms, numbers[lo-first:], sliceOf(a.Forms, lo, hi-lo))
+			b.n, lo = b.n+n, lo+n
+		}
+		if lo == hi {
+			return
+		}
 		if a.IsNull(lo) {
 			b.AppendNull()
 			continue
@@ -79,13 +91,6 @@ func (b *Builder) appendTimes(a *Array, lo, hi int) {
 		f := &forms[0]
 		if a.Forms != nil {
 			f = &forms[a.Forms[lo]]
-		}
-		if b.times.on && a.Forms == nil {
-			if numbers := b.times.Extend(unit, f, hi-lo); numbers != nil {
-				a.widen(numbers, lo)
-				b.n += hi - lo
-				return
-			}
 		}
 		if b.times.on && !f.Verbatim() && b.times.AddTime(unit.Time(a.int(lo)), *f) {
 			b.n++

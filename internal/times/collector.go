@@ -130,16 +130,45 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 	return n
 }
 
-// Extend adds n rows and returns the slots for their numbers, which the caller must set. It returns
-// nil unless u and f are the unit and the form of the last time.
-func (c *Collector) Extend(u Unit, f *Form, n int) []int64 {
-	if !c.some || u != c.unit || *f != c.forms[c.last] {
-		return nil
+// AddNumbers adds times for as long as c has their unit and their forms already, and returns their
+// number. codes has the index of each in forms, or is nil for the first.
+func (c *Collector) AddNumbers(u Unit, forms []Form, numbers []int64, codes []int8) (n int) {
+	for c.some && u == c.unit && n < len(numbers) {
+		f, end := forms[0], len(numbers)
+		if codes != nil {
+			f = forms[codes[n]]
+		}
+		isSix := f.Digits == SixOrNone && u == Micro // as long as the times have fractions
+		if isSix {
+			f.Digits = 6
+		}
+		own := slices.Index(c.forms, f)
+		if own < 0 || f.Verbatim() {
+			break
+		}
+		for i := n; i < end && (codes != nil || isSix); i++ {
+			if codes != nil && codes[i] != codes[n] || isSix && numbers[i]%1e6 == 0 {
+				end = i
+			}
+		}
+		if end == n {
+			break
+		}
+		c.addRun(numbers[n:end], own)
+		n = end
 	}
-	at := len(c.Numbers)
-	c.Numbers, c.Codes = slices.Grow(c.Numbers, n)[:at+n], append(c.Codes, slices.Repeat([]int8{int8(c.last)}, n)...)
-	c.padded[c.last] = c.padded[c.last] || f.Digits > 0 && f.Digits != Trimmed // a fraction may end with a zero
-	return c.Numbers[at:]
+	return n
+}
+
+// addRun adds times in one of the forms of c.
+func (c *Collector) addRun(numbers []int64, form int) {
+	at, digits := len(c.Codes), c.forms[form].Digits
+	c.Numbers, c.Codes = append(c.Numbers, numbers...), slices.Grow(c.Codes, len(numbers))[:at+len(numbers)]
+	codes := c.Codes[at:]
+	for i := range codes {
+		codes[i] = int8(form)
+	}
+	c.padded[form] = c.padded[form] || digits > 0 && digits != Trimmed // a fraction may end with a zero
 }
 
 // writes reports whether f gives the same text as the form in which a time was read.
