@@ -18,7 +18,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.EvenParts:     7,
 	feature.TaggedFields:  8,
 	feature.FullTypes:     8,
-	feature.UUIDs:         8,
+	feature.BinaryValues:  8,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -95,16 +95,17 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 		}
 		s := w.splitter(kinds, arrays, texts)
 		if s == nil || len(arrays) == 0 {
-			return withStored(arrays, nil, nil, texts)
+			return withStored(w.withDigitTexts(arrays, nil, dicts), nil, nil, texts)
 		}
 		nested := w.nestedKinds(kinds, len(arrays))
 		size := splitBytes(s.Leaves(), nested, arrays)
 		if !w.hasRoom(size) || w.node.memory.Grow(size, "the leaves of a table") != nil {
+			arrays = w.withDigitTexts(arrays, nil, dicts)
 			return append(withStored(arrays, nil, nil, texts), s.Split(arrays[0].N, func(int) *column.Array { return nil })...)
 		}
 		defer w.node.memory.Shrink(size)
-		stored, leaves := s.Store(arrays[0].N, nested, texts)
-		return append(withStored(arrays, stored, nested, texts), leaves...)
+		stored, leaves := s.Store(arrays[0].N, w.withDecimals(ctx, nested, kinds, arrays), texts)
+		return append(withStored(w.withDigitTexts(arrays, stored, dicts), stored, nested, texts), leaves...)
 	})
 }
 
@@ -276,7 +277,8 @@ func (w *Writer) withLeaves(fields []column.Field, dicts []*column.Dict) ([]colu
 	}
 	dicts = slices.Concat(dicts, leafDicts)
 	for col, k := range w.Kinds() {
-		if k.IsNested() && col < len(fields) && col < len(dicts) && !storage.HasCodes(w.chunks, col) {
+		mayLackText := k.IsNested() || shapes.TakesDecimals(k)
+		if mayLackText && col < min(len(fields), len(dicts)) && !storage.HasCodes(w.chunks, col) {
 			dicts[col] = nil
 		}
 	}

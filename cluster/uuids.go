@@ -15,23 +15,23 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 	for col, a := range arrays {
 		hasUUIDs := declared.At(col).Sub == collate.UUID || found.At(col).Sub == collate.UUID
 		switch {
-		case a.Layout == column.UUIDs && !w.mayStoreUUIDs(ctx):
+		case a.Layout == column.UUIDs && !w.mayStoreBinary(ctx):
 			arrays[col] = a.Texts()
 			arrays[col].Transient = false
 		case a.Layout == column.Plain && hasUUIDs:
 			b := column.NewBuilder(column.String, nil).FindUUIDs()
 			b.AppendArray(a, 0, a.N)
-			if ids := b.Finish(); ids.Layout == column.UUIDs && w.mayStoreUUIDs(ctx) {
+			if ids := b.Finish(); ids.Layout == column.UUIDs && w.mayStoreBinary(ctx) {
 				arrays[col] = ids
 			}
 		}
 	}
 }
 
-// mayStoreUUIDs asks the other nodes once.
-func (w *Writer) mayStoreUUIDs(ctx context.Context) bool {
-	w.asksForUUIDs.Do(func() {
-		w.storesUUIDs = !AnyLacks(w.node.Members(), feature.UUIDs) && w.node.enableFields(ctx)
+// mayStoreBinary asks the other nodes once.
+func (w *Writer) mayStoreBinary(ctx context.Context) bool {
+	w.asksForBinary.Do(func() {
+		w.storesBinary = !AnyLacks(w.node.Members(), feature.BinaryValues) && w.node.enableFields(ctx)
 	})
-	return w.storesUUIDs
+	return w.storesBinary
 }

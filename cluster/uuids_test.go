@@ -15,7 +15,7 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 	for i := range 300 {
 		b.AppendString(fmt.Sprintf("123e4567-e89b-12d3-a456-%012x", i))
 	}
-	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.UUIDs]
+	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.BinaryValues]
 	m := startMeshOf(t, first-1, 2, 2, true)
 	m.protocol = first
 	for upgraded, want := range []column.Layout{column.Plain, column.UUIDs} {
@@ -32,7 +32,7 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 
 		table, err = m.nodes[1-upgraded].Table(ctx, name)
 		must(t, err)
-		if table.content.manifest.HasUUIDs != (want == column.UUIDs) {
+		if table.content.manifest.HasBinary != (want == column.UUIDs) {
 			t.Errorf("the manifest of %s does not tell its layout", name)
 		}
 		for chunk := range 2 {

@@ -33,8 +33,8 @@ type Writer struct {
 	tableLeaves    []shapes.Leaf         // of the table to which it appends; for a new one, further ones
 	skipsLeaves    bool
 	keepsText      bool // of nested columns, for older nodes
-	asksForUUIDs   sync.Once
-	storesUUIDs    bool // see mayStoreUUIDs
+	asksForBinary  sync.Once
+	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter
 
 	schema        *Schema            // see Schema
@@ -277,7 +277,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	m.Declared, m.Leaves = w.declared, leaves
 	m.Tagged = m.HasFields() && w.node.enableFields(ctx)
-	if m.HasUUIDs && !m.Tagged {
+	if m.HasBinary && !m.Tagged {
 		return nil, errMayBeOlder
 	}
 	defer w.cancelWith(ctx)()

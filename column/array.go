@@ -12,21 +12,22 @@ type Layout uint8
 
 // The layouts of the four types.
 const (
-	Bits    Layout = iota // BOOL: one bit per row, least significant first
-	Int8                  // INT in int8; also STRING, see Array.HasNumbers
-	Int16                 // the same in int16
-	Int32                 // the same in int32
-	Int64                 // the same in int64
-	Float64               // FLOAT
-	Code8                 // STRING: uint8 codes into Dict
-	Code16                // STRING: uint16 codes into Dict
-	Code32                // STRING: uint32 codes into Dict
-	Plain                 // STRING: Off and Data
-	List                  // STRING: JSON arrays, as Off and Children; see Layout.IsNested
-	Struct                // STRING: JSON objects, as Names and Children
-	Map                   // STRING: JSON objects, as Off and Children
-	Leaf                  // a child without values, which are a column of their own in its table
-	UUIDs                 // STRING: 16 bytes of Data for each row; a table returns it only to the engine
+	Bits     Layout = iota // BOOL: one bit per row, least significant first
+	Int8                   // INT in int8; also STRING, see Array.HasNumbers
+	Int16                  // the same in int16
+	Int32                  // the same in int32
+	Int64                  // the same in int64
+	Float64                // FLOAT
+	Code8                  // STRING: uint8 codes into Dict
+	Code16                 // STRING: uint16 codes into Dict
+	Code32                 // STRING: uint32 codes into Dict
+	Plain                  // STRING: Off and Data
+	List                   // STRING: JSON arrays, as Off and Children; see Layout.IsNested
+	Struct                 // STRING: JSON objects, as Names and Children
+	Map                    // STRING: JSON objects, as Off and Children
+	Leaf                   // a child without values, which are a column of their own in its table
+	UUIDs                  // STRING: 16 bytes of Data for each row; a table returns it only to the engine
+	Decimals               // STRING: the digits of numbers, as Scale and Children
 )
 
 // Array is one column of one chunk: N values of one type, in the memory layout of the Arrow array
@@ -59,7 +60,9 @@ type Array struct {
 	// These are for nested arrays and their children, which a table returns only to the engine.
 	Children []*Array
 	Names    []string
-	JSON     bool // the strings of this child are JSON texts, and not the contents of JSON strings
+	Scale    uint8        // of Decimals
+	Lengths  *times.Scale // writes Decimals as times of day or intervals; nil for digits
+	JSON     bool         // the strings of this child are JSON texts, and not the contents of JSON strings
 	// Spelling is nil, or has strings for the rows that are not written as a Formatter would write
 	// them on its own, such as 1.50 or {"b": 1}. Its other rows are NULL. See Gap.
 	Spelling *Array
@@ -114,7 +117,7 @@ func (a *Array) Value(i int) Value {
 		return StringValue(a.Dict.Value(a.C32[i]))
 	case UUIDs:
 		return StringValue(uuidText(&uuidsIn(a.Data)[i]))
-	case List, Struct, Map:
+	case List, Struct, Map, Decimals:
 		return StringValue(string(NewFormatter(a).Append(nil, i)))
 	}
 	return StringValue(string(a.Data[a.Off[i]:a.Off[i+1]]))

@@ -11,10 +11,11 @@ import "github.com/eau2db/eau2/internal/kernel"
 //	Struct  row i has row i of each child, which is the member with the name in Names
 //
 // Off[0] is 0, and a NULL row has no elements and only NULL members. A NULL child is JSON's null.
-// A Formatter returns the texts, byte for byte: see Array.Spelling.
+// A Formatter returns the texts, byte for byte: see Array.Spelling. For the layout Decimals, see
+// decimals.go.
 
 // IsNested reports whether arrays of this layout have Children.
-func (l Layout) IsNested() bool { return l == List || l == Struct || l == Map }
+func (l Layout) IsNested() bool { return l == List || l == Struct || l == Map || l == Decimals }
 
 // NewList returns a List. off has one more value than the list has rows, and valid may be nil.
 func NewList(off []int32, valid []byte, elements *Array) *Array {
@@ -99,6 +100,8 @@ func (a *Array) Weight(lo, hi int) int64 {
 		weight += int64(a.Off[hi] - a.Off[lo])
 	case UUIDs:
 		weight += kernel.UUIDText * int64(hi-lo)
+	case Decimals:
+		weight += 2 * valueBytes * int64(len(a.Children)*(hi-lo))
 	case Code8:
 		weight += codedWeight(a.Dict, a.C8[lo:hi])
 	case Code16:
@@ -127,7 +130,7 @@ func codedWeight[C uint8 | uint16 | uint32](d *Dict, codes []C) (weight int64) {
 
 // pickParts gives r, which has the rows s of a, their children and spellings.
 func (r *Array) pickParts(a *Array, s selection) {
-	r.Names, r.JSON = a.Names, a.JSON
+	r.Names, r.Scale, r.Lengths, r.JSON = a.Names, a.Scale, a.Lengths, a.JSON
 	if a.Spelling != nil {
 		r.Spelling = a.Spelling.pick(s, &Array{})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // The frame of a nested array has only one form, which counts as packed. Its payload is a sequence
@@ -18,6 +19,7 @@ import (
 //	its nodeKind, its rows, and the flags JSON, NULLs, dictionary and spelling
 //	List, Map: its children; frames with the validity, if it has NULLs, and with the offsets
 //	Struct: the number of members, and the name and node of each; a frame with the validity
+//	Decimals: a byte each for the scale and the form of Lengths, and then as a Struct
 //	values: a frame with the array, and one with its dictionary
 //	singles: the digits after the point, or allBits; a frame with integers
 //	the node of its Spelling
@@ -31,6 +33,7 @@ const (
 	listNode
 	structNode
 	mapNode
+	decimalsNode
 	nodeKinds
 )
 
@@ -40,7 +43,9 @@ const (
 	allBits        = len(powersOfTen) // the integers of a singlesNode are the bits of the floats
 )
 
-var nodeOfLayout = map[Layout]nodeKind{List: listNode, Struct: structNode, Map: mapNode, Leaf: leafNode}
+var nodeOfLayout = map[Layout]nodeKind{
+	List: listNode, Struct: structNode, Map: mapNode, Leaf: leafNode, Decimals: decimalsNode,
+}
 
 // IsNestedFrame reports whether a frame is that of a nested array. It does not check the frame.
 func IsNestedFrame(frame []byte) bool {
@@ -93,13 +98,15 @@ func (w *nestedWriter) node(a *Array) {
 		w.array(&Array{Type: Int, Layout: Int32, N: a.N + 1, I32: a.Off})
 	case structNode:
 		w.description = binary.AppendUvarint(w.description, uint64(len(a.Names)))
+	case decimalsNode:
+		w.description = append(w.description, a.Scale, a.lengthsForm(), byte(len(a.Children)))
 	}
 	if hasDict && w.err == nil {
 		w.frames, w.err = a.Dict.AppendPaged(w.frames)
 		w.frames = padFrame(w.frames, 0)
 	}
 	for k, c := range a.Children {
-		if kind == structNode {
+		if kind == structNode || kind == decimalsNode {
 			w.description = codec.AppendText(w.description, a.Names[k])
 		}
 		w.node(c)
@@ -283,9 +290,12 @@ func (r *nestedReader) node(want int, rows []int32, depth int) *Array {
 	case leafNode:
 		a = &Array{Layout: Leaf, N: picked}
 	case structNode:
-		a = NewStruct(picked, valid, nil, nil)
-		for left := r.Count(len(r.B)); left > 0 && r.Err == nil; left-- {
-			a.Names, a.Children = append(a.Names, r.Text()), append(a.Children, r.node(n, rows, depth-1))
+		a = r.members(NewStruct(picked, valid, nil, nil), n, rows, depth)
+	case decimalsNode:
+		a = (&Array{Layout: Decimals, N: picked, Scale: r.Byte()}).nestedWith(valid)
+		a.Lengths = times.LengthScale(int64(r.Byte()))
+		if !r.members(a, n, rows, depth).hasNumberChildren() {
+			r.Failf("decimals without their numbers")
 		}
 	default:
 		a = r.lists(kind, n, rows, valid, depth)
@@ -295,6 +305,14 @@ func (r *nestedReader) node(want int, rows []int32, depth int) *Array {
 		if a.Spelling = r.node(n, rows, depth-1); !a.Spelling.hasStrings() {
 			a.Spelling = nil
 		}
+	}
+	return a
+}
+
+// members reads the names and the children of a, and returns it.
+func (r *nestedReader) members(a *Array, n int, rows []int32, depth int) *Array {
+	for left := r.Count(len(r.B)); left > 0 && r.Err == nil; left-- {
+		a.Names, a.Children = append(a.Names, r.Text()), append(a.Children, r.node(n, rows, depth-1))
 	}
 	return a
 }

@@ -66,6 +66,8 @@ func (f *Formatter) Append(dst []byte, i int) []byte {
 		return strconv.AppendInt(dst, a.int(i), 10)
 	case Float64:
 		return AppendFloat(dst, a.F64[i])
+	case Decimals:
+		return a.appendDigits(dst, i)
 	case List:
 		return append(f.appendElements(append(dst, '['), i, ","), ']')
 	case Map:

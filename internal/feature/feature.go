@@ -15,7 +15,7 @@ const (
 	EvenParts                    // the chunks of a local data frame are spread evenly, and not by their numbers
 	TaggedFields                 // manifests and records of the log have the fields of format 12
 	FullTypes                    // plans have enums, 38 digits everywhere, and functions marked Protocol8
-	UUIDs                        // chunks store UUIDs in 16 bytes
+	BinaryValues                 // chunks store UUIDs and wide decimals without their text
 
 	Count // the number of features
 )

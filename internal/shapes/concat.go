@@ -24,7 +24,7 @@ func Concat(parts []*column.Array) *column.Array {
 		if model == nil && !null[i] {
 			model = a
 		}
-		alike = alike && (null[i] || areAlike(model, a))
+		alike = alike && (null[i] || AreAlike(model, a))
 	}
 	switch {
 	case len(parts) == 1:
@@ -34,7 +34,7 @@ func Concat(parts []*column.Array) *column.Array {
 	}
 	c := concatenation{parts, null, n, concatValid(parts, n)}
 	if !alike {
-		return c.texts(true, func(a *column.Array) func([]byte, int) []byte { return column.NewFormatter(a).Append })
+		return c.texts(true, jsonOf)
 	}
 	r := c.like(model)
 	r.Transient = true
@@ -46,7 +46,11 @@ func Concat(parts []*column.Array) *column.Array {
 	return r
 }
 
-func areAlike(a, b *column.Array) bool {
+// AreAlike reports whether Concat keeps the structure of two arrays at their roots.
+func AreAlike(a, b *column.Array) bool {
+	if a.Layout == column.Decimals && b.Layout == column.Decimals {
+		return a.Scale == b.Scale && a.Lengths == b.Lengths && slices.EqualFunc(a.Children, b.Children, AreAlike)
+	}
 	if a.Layout.IsNested() || b.Layout.IsNested() {
 		return a.Layout == b.Layout && slices.Equal(a.Names, b.Names)
 	}
@@ -57,16 +61,19 @@ func concatValid(parts []*column.Array, n int) []byte {
 	if !slices.ContainsFunc(parts, func(a *column.Array) bool { return a.Valid != nil }) {
 		return nil
 	}
-	valid, at := make([]byte, (n+7)/8), 0
+	valid, at := make([]byte, (n+7)/8+1), 0
 	for _, a := range parts {
-		for i := range a.N {
-			if !a.IsNull(i) {
-				valid[(at+i)>>3] |= 1 << ((at + i) & 7)
+		for i := 0; i < a.N; i += 8 {
+			bits := uint(1)<<min(8, a.N-i) - 1
+			if a.Valid != nil {
+				bits &= uint(a.Valid[i>>3])
 			}
+			valid[(at+i)>>3] |= byte(bits << (at & 7))
+			valid[(at+i)>>3+1] = byte(bits << (at & 7) >> 8)
 		}
 		at += a.N
 	}
-	return valid
+	return valid[:len(valid)-1]
 }
 
 // concatenation has the parts of a call of Concat.
@@ -91,19 +98,22 @@ func (c concatenation) each(f func(a *column.Array, at int)) {
 // like returns the rows of parts that are all like model.
 func (c concatenation) like(model *column.Array) *column.Array {
 	child := func(k int) *column.Array {
-		return c.inner(model.Layout == column.Struct, func(a *column.Array) *column.Array { return a.Children[k] })
+		byRow := model.Layout == column.Struct || model.Layout == column.Decimals
+		return c.inner(byRow, func(a *column.Array) *column.Array { return a.Children[k] })
 	}
 	switch {
 	case model.Layout == column.List:
 		return column.NewList(c.offsets(), c.valid, child(0))
 	case model.Layout == column.Map:
 		return column.NewMap(c.offsets(), c.valid, child(0), child(1))
-	case model.Layout == column.Struct:
+	case model.Layout.IsNested():
 		members := make([]*column.Array, len(model.Names))
 		for k := range members {
 			members[k] = child(k)
 		}
-		return column.NewStruct(c.n, c.valid, model.Names, members)
+		r := column.NewStruct(c.n, c.valid, model.Names, members)
+		r.Layout, r.Scale, r.Lengths = model.Layout, model.Scale, model.Lengths
+		return r
 	case model.Type == column.Bool:
 		values := make([]bool, c.n)
 		c.each(func(a *column.Array, at int) {
@@ -114,12 +124,7 @@ func (c concatenation) like(model *column.Array) *column.Array {
 		return column.Bools(values, c.valid)
 	case model.Type == column.Int:
 		values := column.MakeHuge[int64](c.n)
-		c.each(func(a *column.Array, at int) {
-			kernel.Convert(values[at:], a.I8)
-			kernel.Convert(values[at:], a.I16)
-			kernel.Convert(values[at:], a.I32)
-			copy(values[at:], a.I64)
-		})
+		c.each(func(a *column.Array, at int) { copyInts(values[at:], a) })
 		return column.Ints(values, c.valid)
 	case model.Type == column.Float:
 		values := column.MakeHuge[float64](c.n)
@@ -158,39 +163,88 @@ func (c concatenation) offsets() []int32 {
 	return off
 }
 
-// strings is like for strings. They keep a dictionary that all have.
+// strings is like for strings. Codes and the numbers of times stay, if all parts have them.
 func (c concatenation) strings(model *column.Array) *column.Array {
-	coded := model.Dict != nil
-	c.each(func(a *column.Array, _ int) { coded = coded && a.Dict == model.Dict })
-	if !coded {
-		return c.texts(model.JSON, func(a *column.Array) func([]byte, int) []byte {
-			a = a.Texts()
-			return func(dst []byte, i int) []byte { return append(dst, a.Text(i)...) }
-		})
-	}
-	codes := make([]uint32, c.n)
-	c.each(func(a *column.Array, at int) {
-		kernel.Convert(codes[at:], a.C8)
-		kernel.Convert(codes[at:], a.C16)
-		copy(codes[at:], a.C32)
+	coded, timed, entries := true, true, 0
+	dicts := map[*column.Dict][]uint32{}
+	c.each(func(a *column.Array, _ int) {
+		coded, timed = coded && a.Dict != nil, timed && a.HasNumbers()
+		if _, known := dicts[a.Dict]; coded && !known {
+			dicts[a.Dict], entries = nil, entries+a.Dict.Len()
+		}
 	})
-	r := column.NarrowCodes(codes, c.valid, model.Dict)
-	r.JSON = model.JSON
+	switch {
+	case timed:
+		return c.built(column.NewBuilder(column.String, nil).FindTimes(column.Timestamp))
+	case coded && len(dicts) == 1:
+		return c.codes(model.Dict, nil, model.JSON)
+	case coded && entries <= c.n/4:
+		return c.codes(c.mergeDicts(dicts), dicts, model.JSON)
+	}
+	return c.texts(model.JSON, (*column.Array).Texts)
+}
+
+// built returns the array that an empty builder makes of the parts.
+func (c concatenation) built(b *column.Builder) *column.Array {
+	b.Brief()
+	for i, a := range c.parts {
+		if !c.null[i] {
+			b.AppendArray(a, 0, a.N)
+			continue
+		}
+		for range a.N {
+			b.AppendNull()
+		}
+	}
+	return b.Finish()
+}
+
+// mergeDicts returns a dictionary with the strings of all parts, and sets their codes in recoded.
+func (c concatenation) mergeDicts(recoded map[*column.Dict][]uint32) *column.Dict {
+	var all []string
+	known := map[string]uint32{}
+	c.each(func(a *column.Array, _ int) {
+		if recoded[a.Dict] != nil {
+			return
+		}
+		codes := make([]uint32, a.Dict.Len())
+		for i := range codes {
+			s, found := a.Dict.Value(uint32(i)), false
+			if codes[i], found = known[s]; !found {
+				codes[i], known[s] = uint32(len(all)), uint32(len(all))
+				all = append(all, s)
+			}
+		}
+		recoded[a.Dict] = codes
+	})
+	return column.NewDict(all)
+}
+
+// codes returns the rows as codes into d. recoded has these for the dictionaries that are not d.
+func (c concatenation) codes(d *column.Dict, recoded map[*column.Dict][]uint32, isJSON bool) *column.Array {
+	all := make([]uint32, c.n)
+	c.each(func(a *column.Array, at int) {
+		codes, to := all[at:at+a.N], recoded[a.Dict]
+		kernel.Convert(codes, a.C8)
+		kernel.Convert(codes, a.C16)
+		copy(codes, a.C32)
+		for i := 0; i < len(codes) && to != nil; i++ {
+			if !a.IsNull(i) {
+				codes[i] = to[codes[i]]
+			}
+		}
+	})
+	r := column.NarrowCodes(all, c.valid, d)
+	r.JSON = isJSON
 	return r
 }
 
-// texts returns plain strings. writer returns the function that appends those of a part.
-func (c concatenation) texts(isJSON bool, writer func(a *column.Array) func(dst []byte, i int) []byte) *column.Array {
-	off, text := make([]int32, c.n+1), []byte{}
-	c.each(func(a *column.Array, at int) {
-		appendRow := writer(a)
-		for i := range a.N {
-			if !a.IsNull(i) {
-				text = appendRow(text, i)
-			}
-			off[at+i+1] = int32(len(text))
-		}
-	})
+// texts returns plain strings. stringsOf returns those of a part, plain or as codes.
+func (c concatenation) texts(isJSON bool, stringsOf func(*column.Array) *column.Array) *column.Array {
+	size := 0
+	c.each(func(a *column.Array, _ int) { size += len(a.Data) })
+	off, text := make([]int32, c.n+1), make([]byte, 0, size)
+	c.each(func(a *column.Array, at int) { text = appendTexts(text, off[at+1:], stringsOf(a)) })
 	if len(text) != int(int32(len(text))) {
 		panic(column.ErrTooMuchText)
 	}
@@ -202,13 +256,45 @@ func (c concatenation) texts(isJSON bool, writer func(a *column.Array) func(dst 
 	return r
 }
 
+// appendTexts appends the strings of a, and sets where each of them ends.
+func appendTexts(text []byte, ends []int32, a *column.Array) []byte {
+	if a.Layout == column.Plain {
+		shift := int32(len(text)) - a.Off[0]
+		for i, end := range a.Off[1 : a.N+1] {
+			ends[i] = end + shift
+		}
+		return append(text, a.Data[a.Off[0]:a.Off[a.N]]...)
+	}
+	for i := range a.N {
+		if !a.IsNull(i) {
+			text = append(text, a.Text(i)...)
+		}
+		ends[i] = int32(len(text))
+	}
+	return text
+}
+
+// jsonOf returns the JSON texts of any child.
+func jsonOf(a *column.Array) *column.Array {
+	f, off, text := column.NewFormatter(a), make([]int32, a.N+1), []byte{}
+	for i := range a.N {
+		if !a.IsNull(i) {
+			text = f.Append(text, i)
+		}
+		off[i+1] = int32(len(text))
+	}
+	if len(text) != int(off[a.N]) {
+		panic(column.ErrTooMuchText)
+	}
+	return column.Texts(off, text, a.Valid)
+}
+
 // Pick is a.Gather for rows of which some may be negative. Those become NULL.
 func Pick(a *column.Array, rows []int32) *column.Array {
 	if !slices.ContainsFunc(rows, func(row int32) bool { return row < 0 }) {
 		return a.Gather(rows)
 	}
-	var present []int32
-	places := make([]int32, len(rows))
+	present, places := make([]int32, 0, len(rows)), make([]int32, len(rows))
 	for i, row := range rows {
 		if row >= 0 {
 			present = append(present, row)

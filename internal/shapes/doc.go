@@ -24,15 +24,19 @@
 //
 // # Leaves of times and numbers
 //
-// Chunks store times of day, intervals and timestamps that are not in ISO form as strings, and a
-// value leaf has their microseconds (values.go). Intervals with months have three. The first chunk
+// Times of day, intervals and timestamps that are not in ISO form are STRING columns, and a value
+// leaf has their microseconds (values.go). Intervals with months have three. The first chunk
 // chooses the leaf, and a row that does not fit marks it as unused. So the leaf does not decide
 // what 01/02/2024 means: all rows of the table do, after its chunks are written.
 //
-// A decimal column of more than 15 digits is stored as text. Beside it is a leaf of FLOATs, which
-// queries read as long as it holds every value. Longer numbers with a fixed scale have units
-// leaves: one INT, or two for 128 bits (units.go). A magnitude leaf tells whether FLOATs hold all
-// numbers in the lists of a column.
+// A decimal column of more than 15 digits is a STRING column with a leaf of FLOATs, which queries
+// read as long as it holds every value. Longer numbers with a fixed scale have units leaves: one
+// INT, or two for 128 bits (units.go). A magnitude leaf bounds the numbers in the lists of a
+// column.
+//
+// Where leaves give the strings of their column again, a chunk stores no text, and a query writes
+// none (decimals.go). The exceptions are small chunks, the columns of keys, NUMERIC without a
+// scale, and LONG_DIGITS.
 //
 // Parquet files offer their times of day, intervals and decimals as leaves, too, and Arrow files
 // their decimals.

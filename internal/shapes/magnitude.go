@@ -26,13 +26,16 @@ func (l Leaf) IsMagnitude() bool { return l.Path == magnitudePath }
 func MagnitudeLeaf(col int) Leaf { return valueLeaf(col, magnitudePath) }
 
 // WithMagnitudes returns leaves with the magnitude leaves that some columns lack. If the first
-// chunk isLarge, lists of INTs get one, too: it shows that their sums need only 64 bits.
+// chunk isLarge, lists of INTs and lists with DECIMALs get one, too: it shows that their sums and
+// products need only 64 bits.
 func WithMagnitudes(leaves []Leaf, kinds collate.Kinds, isLarge bool) []Leaf {
 	hasWideElements := func(k collate.Kind) bool { return !k.IsStruct() && k.HasWideParts() }
+	isDecimal := func(t collate.Type) bool { return t.Of == column.Decimal }
 	for col, k := range kinds {
 		has := func(l Leaf) bool { return l.Col == col && l.IsMagnitude() }
-		hasManyInts := isLarge && k.IsList() && k.Elem().Storage == column.Int
-		if (hasManyInts || anyNested(k, hasWideElements)) && !slices.ContainsFunc(leaves, has) {
+		hasNumbers := k.IsList() && (k.Elem().Storage == column.Int || k.Type().HasScalar(isDecimal))
+		isUseful := isLarge && hasNumbers || anyNested(k, hasWideElements)
+		if isUseful && !slices.ContainsFunc(leaves, has) {
 			leaves = append(slices.Clip(leaves), MagnitudeLeaf(col))
 		}
 	}

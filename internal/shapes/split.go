@@ -115,7 +115,7 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 }
 
 // Store is Split, and also returns what a table stores in place of the columns whose kinds are
-// nested. It is nil for those that stay text.
+// nested, or take Decimals. It is nil for those that stay text.
 func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column.Array) (columns, leaves []*column.Array) {
 	all := s.builders()
 	byColumn := map[int][]*leafBuilder{}
@@ -134,20 +134,27 @@ func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column
 		if len(some) == 0 {
 			continue
 		}
-		if a := texts(col); a == nil || !s.split(textsOf(a), some) {
+		if a := texts(col); a != nil && a.Layout == column.Decimals && a.Lengths == some[0].LengthScale() {
+			addDecimals(a, some)
+		} else if a == nil || !s.split(textsOf(a), some) {
 			markUnused(some)
 		}
 	}
 	arrays := make([]*column.Array, len(all))
 	for i, b := range all {
-		b.flush()
-		if b.Unused {
-			for b.Truncate(0); b.Len() < n; {
-				b.AppendNull()
-			}
-		}
-		arrays[i] = b.Finish()
+		arrays[i] = b.finish(n)
 	}
+	for col, k := range kinds {
+		if a := texts(col); a != nil && TakesDecimals(k) {
+			columns[col] = storedDecimals(a, k.Scale, byColumn[col])
+		}
+	}
+	s.release(all, arrays)
+	return columns, arrays
+}
+
+// release takes back the builders of a chunk. It gives the arrays of a stream their dictionaries.
+func (s *Splitter) release(all []*leafBuilder, arrays []*column.Array) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i, b := range all {
@@ -160,7 +167,6 @@ func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column
 		}
 	}
 	s.idle = append(s.idle, all)
-	return columns, arrays
 }
 
 func markUnused(leaves []*leafBuilder) {
@@ -300,7 +306,7 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 
 // textOf returns a row of a without a copy.
 func textOf(a *column.Array, row int) string {
-	if a.HasNumbers() || a.IsNull(row) {
+	if a.HasNumbers() || a.IsNull(row) || a.Layout == column.Decimals {
 		return a.Value(row).Str
 	}
 	return a.Text(row)
@@ -335,7 +341,8 @@ type leafBuilder struct {
 	*column.Builder
 	dict         *leafDict
 	node         *node
-	strings      int // in text
+	finished     *column.Array // of the last chunk
+	strings      int           // in text
 	text         []byte
 	starts, ends []uint32
 }
@@ -375,6 +382,22 @@ func (b *leafBuilder) add(part string) {
 			b.Unused = !exact
 		}
 	}
+}
+
+// finish returns the n rows of a chunk. Those of an Unused leaf are NULL.
+func (b *leafBuilder) finish(n int) *column.Array {
+	b.flush()
+	if last := b.finished; b.Unused {
+		b.Truncate(0)
+		if last != nil && last.N == n && last.AllNull() {
+			return new(*last)
+		}
+		for range n {
+			b.AppendNull()
+		}
+	}
+	b.finished = b.Finish()
+	return new(*b.finished)
 }
 
 func (b *leafBuilder) flush() {

@@ -117,11 +117,12 @@ func Compact(a *column.Array, of column.TextKind) *column.Array {
 func appendInSteps(b *column.Builder, a *column.Array, added func(values int)) {
 	const step = 512
 	for lo := 0; lo < a.N; lo += step {
-		hi, values := min(lo+step, a.N), 0
+		hi := min(lo+step, a.N)
 		b.AppendArray(a, lo, hi)
-		for row := lo; row < hi; row++ {
-			if !a.IsNull(row) {
-				values++
+		values := hi - lo
+		for row := lo; row < hi && a.Valid != nil; row++ {
+			if a.IsNull(row) {
+				values--
 			}
 		}
 		added(values)
@@ -139,11 +140,11 @@ func (b *leafBuilder) addArray(a *column.Array) {
 }
 
 func (b *leafBuilder) addLengths(a *column.Array) {
-	for row := range a.N {
+	lengths := b.ExtendInts(a.N)
+	for row := range lengths {
+		lengths[row] = int64(a.Off[row+1] - a.Off[row])
 		if a.IsNull(row) {
-			b.AppendNull()
-		} else {
-			b.AppendInt(int64(a.Off[row+1] - a.Off[row]))
+			b.SetNull(row)
 		}
 	}
 }
@@ -167,12 +168,16 @@ func joinLeaves(a *column.Array, path string, read func(path string) (*column.Ar
 		leaf = new(*leaf)
 		leaf.Spelling = a.Spelling
 		return leaf, nil
-	case column.Struct:
+	case column.Struct, column.Decimals:
 		r := new(*a)
 		r.Children = make([]*column.Array, len(a.Children))
 		for k, c := range a.Children {
+			at := a.Names[k]
+			if a.Layout == column.Struct {
+				at = memberPath(path, at)
+			}
 			var err error
-			if r.Children[k], err = joinLeaves(c, memberPath(path, a.Names[k]), read); err != nil {
+			if r.Children[k], err = joinLeaves(c, at, read); err != nil {
 				return nil, err
 			}
 		}

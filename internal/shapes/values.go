@@ -109,7 +109,8 @@ func ValueLeaves(kinds collate.Kinds, columns int, first func(col int) *column.A
 }
 
 func hasManyStrings(a *column.Array) bool {
-	return !a.HasNumbers() && a.N >= manyValues && (a.Layout == column.Plain || a.Stats.Distinct >= manyValues)
+	lacksCodes := a.Layout == column.Plain || a.Layout == column.Decimals
+	return !a.HasNumbers() && a.N >= manyValues && (lacksCodes || a.Stats.Distinct >= manyValues)
 }
 
 // lengthPaths returns the paths that may fit a kind, the likeliest first.

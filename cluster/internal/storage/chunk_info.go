@@ -16,7 +16,7 @@ type ChunkInfo struct {
 	Bytes   int64 // of its arrays; 0 if another node wrote it
 	columns []columnInfo
 
-	hasUUIDs bool
+	hasBinary bool
 }
 
 type columnInfo struct {
@@ -35,7 +35,7 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		if a.N != c.Rows {
 			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.Rows)
 		}
-		c.hasUUIDs = c.hasUUIDs || a.Layout == column.UUIDs
+		c.hasBinary = c.hasBinary || a.Layout == column.UUIDs || a.Layout == column.Decimals
 		c.Bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
@@ -74,7 +74,7 @@ func (c *ChunkInfo) check(fields []column.Field, dicts []*column.Dict) error {
 
 // ChunkInfo returns what m says about its i-th chunk.
 func (m *Manifest) ChunkInfo(i int) *ChunkInfo {
-	c := &ChunkInfo{Rows: m.Rows[i], columns: make([]columnInfo, len(m.Fields)), hasUUIDs: m.HasUUIDs}
+	c := &ChunkInfo{Rows: m.Rows[i], columns: make([]columnInfo, len(m.Fields)), hasBinary: m.HasBinary}
 	for col, f := range m.Fields {
 		c.columns[col] = columnInfo{typ: f.Type, coded: m.HasDict[col], stats: m.Stats[col][i]}
 	}

@@ -108,7 +108,7 @@ func (v *DirectoryValues) child(i, col, k int) (leaf int, ok bool) {
 	if l.Col != col || l.Length || l.Unused {
 		return 0, false
 	}
-	return len(v.manifest.Columns()) + k, !l.IsValue() && v.IsNested(i, col)
+	return len(v.manifest.Columns()) + k, (!l.IsValue() || l.IsOfDigits()) && v.IsNested(i, col)
 }
 
 // Uncache removes an unpacked array of the i-th chunk from the cache.

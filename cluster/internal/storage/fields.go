@@ -28,10 +28,10 @@ const (
 	tagTypeNames   tag = 2<<1 | ignorable // see collate.Declaration.Name
 )
 
-// tagUUIDs has no value, and is only for manifests: see Manifest.HasUUIDs.
-const tagUUIDs tag = 3<<1 | required
+// tagBinary has no value, and is only for manifests: see Manifest.HasBinary.
+const tagBinary tag = 3<<1 | required
 
-func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames || t == tagUUIDs }
+func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames || t == tagBinary }
 
 type field struct {
 	tag   tag
@@ -79,8 +79,8 @@ func (m *Manifest) HasFields() bool { return len(m.taggedFields()) > 0 }
 
 func (m *Manifest) taggedFields() []field {
 	fields := typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
-	if m.HasUUIDs {
-		fields = append(fields, field{tag: tagUUIDs})
+	if m.HasBinary {
+		fields = append(fields, field{tag: tagBinary})
 	}
 	return fields
 }
@@ -90,8 +90,8 @@ func (r *manifestReader) fields(m *Manifest) {
 	m.Tagged = true
 	for _, f := range readFields(&r.Reader) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
-			if f.tag == tagUUIDs {
-				m.HasUUIDs = true
+			if f.tag == tagBinary {
+				m.HasBinary = true
 				return
 			}
 			readTypeField(value, f.tag, len(m.Fields), m.declarationAt)

@@ -29,12 +29,12 @@ type Manifest struct {
 	TotalRows   int64            // rows
 	Distributed bool             // over several nodes: this node need not have all chunks
 
-	Declared []collate.Declaration // by column; may be nil
-	Legacy   bool                  // it is written without kinds
-	Tagged   bool                  // it is written with fields; see TaggedFormat
-	HasUUIDs bool                  // some arrays have the layout column.UUIDs; it must then be Tagged
-	Leaves   []shapes.Leaf         // what the last of the Fields are
-	Schema   *Schema               // with which the table was made; nil if it has no constraints or defaults
+	Declared  []collate.Declaration // by column; may be nil
+	Legacy    bool                  // it is written without kinds
+	Tagged    bool                  // it is written with fields; see TaggedFormat
+	HasBinary bool                  // it has column.UUIDs or column.Decimals; it must then be Tagged
+	Leaves    []shapes.Leaf         // what the last of the Fields are
+	Schema    *Schema               // with which the table was made; nil if it has no constraints or defaults
 }
 
 // MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.
@@ -105,7 +105,7 @@ func (m *Manifest) add(seq int, c *ChunkInfo) {
 	m.Chunks = append(m.Chunks, seq)
 	m.Rows = append(m.Rows, c.Rows)
 	m.TotalRows += int64(c.Rows)
-	m.HasUUIDs = m.HasUUIDs || c.hasUUIDs
+	m.HasBinary = m.HasBinary || c.hasBinary
 	for i, a := range c.columns {
 		m.Stats[i] = append(m.Stats[i], a.stats)
 	}

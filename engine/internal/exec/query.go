@@ -106,7 +106,11 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Filter:
 		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{eval.Prepare(n.Cond), q.opt.Memory, s}))
 	case *plan.Project:
-		p := newProject(n.Exprs, q.opt.Memory, s)
+		exprs := n.Exprs
+		if q.result == plan.Node(n) && q.opt.HoldArrays {
+			exprs = plan.WithLengthDigits(exprs)
+		}
+		p := newProject(exprs, q.opt.Memory, s)
 		if q.result == plan.Node(n) {
 			p.times = timeColumns(n.Exprs)
 		}

@@ -57,7 +57,9 @@ var (
 	WideText = wideFunc("TEXT", column.String, twoInts, shifting(wideText))
 
 	// WideOfText reads a number as CAST to FLOAT does, with all its digits.
-	WideOfText = partial(hiddenWide("OF TEXT", Overload{Args: []column.Type{column.String}, Result: column.String, Prepare: wideOfText}))
+	WideOfText = partial(hiddenWide("OF TEXT", Overload{
+		Args: []column.Type{column.String}, Result: column.String, Nested: true, Prepare: wideOfText,
+	}))
 	// WidePad appends zeros to the digits of a number, up to a display scale.
 	WidePad = hiddenWide("PAD", text2(func(dst []byte, digits string, scale int64) ([]byte, error) {
 		return decimal.AppendPadded(dst, digits, int(scale)), nil
@@ -364,7 +366,9 @@ func appendAsFloat(dst []byte, n decimal.Number) []byte {
 func wideOfText() Kernel {
 	var xs []decimal.Number
 	return func(args []*vector.Vec, out *vector.Vec) error {
-		xs = xs[:0]
+		if xs = appendStored(xs[:0], args[0]); len(xs) > 0 {
+			return pack(xs, out)
+		}
 		for i, s := range args[0].Strings() {
 			x, exact, ok := ParseNumber(s)
 			xs = append(xs, x)

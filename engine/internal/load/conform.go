@@ -97,6 +97,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		switch {
 		case t.RoundsDigits() && from.Of != column.Amount && (a.Type != column.Bool && t.StoresDigits() || a.Type == column.String):
 			changed, err = c.digitColumn(col, &a)
+		case a.Lengths == times.Clocks && t.Of == column.Time, a.Lengths == times.Durations && t.Of == column.Interval:
 		case a.Type != t.Storage:
 			changed, err = c.converted(col, &a, from)
 		case c.respells(t.Kind):

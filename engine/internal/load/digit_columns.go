@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -230,6 +231,9 @@ func (c *conformer) noteIfLong(col int, v column.Value) {
 
 // allFit reports whether a column of the kind k stores the strings of a as they are.
 func allFit(a *column.Array, k collate.Kind) bool {
+	if a.Layout == column.Decimals && shapes.Suits(a, k) {
+		return true
+	}
 	var v vector.Vec
 	a = a.Texts()
 	for lo := 0; lo < a.N; lo += vector.Size {

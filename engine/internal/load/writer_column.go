@@ -104,7 +104,7 @@ func prefetch(all []string) (sum byte) {
 
 // finish returns the rows, and begins the next chunk.
 func (c *columnBuilder) finish() *column.Array {
-	a := c.nested.finish(c.Finish(), c.dict)
+	a := c.nested.finish(c.Builder, c.dict)
 	c.standsAlone = a.Layout.IsNested() || a.Layout == column.Plain && len(a.Data) > 0
 	return a
 }

@@ -18,11 +18,15 @@ type nestedRows struct {
 // takesChildren reports whether column i of b goes to a column of the table without its text. That
 // has the rows in earlier.
 func (t *Writer) takesChildren(b *vector.Batch, i, col int, earlier *nestedRows) bool {
-	if !b.IsNested(i) || t.chunkText > 0 || !t.Kinds().At(col).IsNested() {
+	const manyRows = 16 // in a batch: further ones are likely to follow
+	if !b.IsNested(i) || t.chunkText > 0 {
 		return false
 	}
 	v := b.Nested(i)
-	return v.IsLight() && (earlier.rows > 0 || v.Weight() >= int64(shapes.MinStoredBytes))
+	if !shapes.Suits(v.Nested.Array, t.Kinds().At(col)) || !v.IsLight() {
+		return false
+	}
+	return earlier.rows > 0 || v.Len() >= manyRows || v.Weight() >= int64(shapes.MinStoredBytes)
 }
 
 // add adds the rows lo to hi of a nested vector.
@@ -37,22 +41,23 @@ func (n *nestedRows) add(v *vector.Vec, to *column.Builder, lo, hi int) {
 	}
 }
 
-// finish returns all rows of the column, and forgets them. texts is the array of its builder, and
-// dict has the strings of that.
-func (n *nestedRows) finish(texts *column.Array, dict *column.DictBuilder) *column.Array {
+// finish returns all rows of the column, and forgets them. all is its builder, and dict has
+// the strings of that.
+func (n *nestedRows) finish(all *column.Builder, dict *column.DictBuilder) *column.Array {
 	defer func() { *n = nestedRows{} }()
 	if n.rows == 0 {
-		return texts
+		return all.Finish()
 	}
-	if n.rows == texts.N {
+	if n.rows == all.Len() && n.weight >= int64(shapes.MinStoredBytes) {
 		if a := shapes.Concat(n.parts); a.Layout.IsNested() {
+			all.Truncate(0)
 			return a
 		}
 	}
+	texts := all.Finish()
 	if texts.Layout != column.Plain && !texts.HasNumbers() {
 		texts.Dict = dict.Partial()
 	}
-	all := column.NewBuilder(column.String, nil)
 	for i, a := range n.parts {
 		all.AppendArray(texts, all.Len(), n.firsts[i])
 		if a.Layout.IsNested() { // else it has only NULLs

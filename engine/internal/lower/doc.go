@@ -15,9 +15,11 @@
 //
 // The STRING of a wide value sorts as its number, so joins, sorts and spilling need no further
 // type. Where a table has long numbers as one or two INTs (see package shapes), comparisons, sorts,
-// SUM, MIN, MAX, +, - and * work on those (plan/rule_words.go). A SUM that may pass 64 bits yields
-// two INTs, too. CREATE TABLE AS first tries to store such sums as INTs, and starts again with
-// digits if one overflows. With 128 bits, products of two long numbers, %, ROUND, CASE, and the
+// SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (plan/rule_words.go), and a table
+// gets them without text. A SUM that may pass 64 bits yields two INTs, too.
+//
+// CREATE TABLE AS first tries to store such sums as INTs, and starts again with
+// digits if one overflows. With 128 bits, products of two long numbers, %, ROUND, and the
 // keys of joins and groups take several times as long as in DuckDB.
 //
 // The zeros at the end of a NUMERIC are only in its text. A plan that shows them carries the

@@ -346,7 +346,7 @@ func (s rowScope) call(e *plan.Call) number {
 		return n
 	case f == function.AsDecimal:
 		return asDecimal(e, args)
-	case f == function.WideText && args[0].storage != column.String && args[0].mayBeLong():
+	case f.WritesDigits() && args[0].storage != column.String && args[0].mayBeLong():
 		return plain(args[0].widened().as(f, e.Args[2]))
 	case f == function.AsWhole && args[0].wide:
 		return plain(args[0].as(function.WideText, integer(0)))

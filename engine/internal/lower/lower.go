@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -74,7 +73,7 @@ func isDecimal(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
 		inBody := e.Body != nil && anySubexpr(e.Body, isDecimal)
-		return inBody || e.Func == function.WideText || hasDecimalType(e)
+		return inBody || e.Func.WritesDigits() || hasDecimalType(e)
 	}
 	return hasDecimalType(e)
 }

@@ -76,7 +76,7 @@ func (n number) ofScannedParts(s *plan.Scan, i int) number {
 // partOf returns n, a value of the type t, with what is known of the parts of a nested value.
 func (n number) partOf(whole number, t collate.Type) number {
 	n.short, n.partBound = whole.short, whole.partBound
-	if t.IsWide() {
+	if t.IsWide() || t.Of == column.Decimal {
 		n.bound = whole.partBound
 	}
 	return n

@@ -1,6 +1,11 @@
 package plan
 
-import "github.com/eau2db/eau2/internal/times"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/times"
+)
 
 // TimeNumbers returns the arguments of an expression that formats whole dates or timestamps in ISO
 // forms. code is nil if the scale has only one form. The scale is nil for other expressions.
@@ -20,6 +25,18 @@ func TimeNumbers(e Expr) (s *times.Scale, n, code Expr) {
 
 // TimeText is the inverse of TimeNumbers.
 func TimeText(s *times.Scale, n, code Expr) Expr { return scaled{Scale: s, n: n, code: code}.text() }
+
+// WithLengthDigits returns the columns of a result for a table, which takes the numbers of times of
+// day and intervals in place of their texts.
+func WithLengthDigits(exprs []Expr) []Expr {
+	exprs = slices.Clone(exprs)
+	for i, e := range exprs {
+		if t, ok := scaledOf(e); ok && t.OfLengths() && t.Scale != times.DurationKeys {
+			exprs[i] = mustCall(function.LengthDigits, e.(*Call).Args...)
+		}
+	}
+	return exprs
+}
 
 // NanoColumns reports for the columns of an optimized plan whether they are times whose scale is
 // finer than microseconds. It returns nil if none is.

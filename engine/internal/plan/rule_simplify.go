@@ -417,7 +417,7 @@ func foldExpr(e Expr, eval func(Expr) (column.Value, error)) Expr {
 		if !v.Valid {
 			v = column.Null(e.Type())
 		}
-		if c, ok := e.(*Call); ok && c.Func.Class == function.ClassWide && c.Func != function.WideText && v.Type == column.String {
+		if c, ok := e.(*Call); ok && c.Func.Class == function.ClassWide && !c.Func.WritesDigits() && v.Type == column.String {
 			return &Const{Value: v, Shown: e.String()}
 		}
 		return &Const{Value: v}

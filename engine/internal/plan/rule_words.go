@@ -41,6 +41,11 @@ func (s wordSource) useWords(n Node) Node {
 	if widthOf(r.node) == len(r.at) {
 		return r.node
 	}
+	return r.asBefore(n)
+}
+
+// asBefore returns just the columns of n, from which r was made.
+func (r wordColumns) asBefore(n Node) *Project {
 	p := r.project(ColumnsOf(n), NamesOf(n)).node.(*Project)
 	p.Exprs, p.Names = slices.Clip(p.Exprs[:len(r.at)]), slices.Clip(p.Names[:len(r.at)])
 	return p
@@ -65,6 +70,8 @@ func (s wordSource) rewrite(n Node) wordColumns {
 		return s.rewrite(n.Input).project(n.Exprs, n.Names)
 	case *Aggregate:
 		return s.aggregate(n, s.rewrite(n.Input))
+	case *Union:
+		return s.union(n)
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
@@ -81,8 +88,8 @@ func (s wordSource) rewrite(n Node) wordColumns {
 		r.at = append(r.at, now+i)
 	}
 	maps.DeleteFunc(r.words, func(col int, _ *words) bool { return col >= passed })
-	if w, ok := m.(*Window); ok && s == intSums {
-		r.splitWindowSums(w, passed)
+	if w, ok := m.(*Window); ok {
+		s.splitCalls(&r, w, n.(*Window).Calls, passed)
 	}
 	return r
 }
@@ -104,6 +111,40 @@ func (s wordSource) inputs(n Node) (wordColumns, []Node) {
 	}
 	r.node, r.joined = nil, true
 	return r, []Node{left, right.node}
+}
+
+// union returns n with the words that all its inputs have.
+func (s wordSource) union(n *Union) wordColumns {
+	u, r := *n, withoutWords(n)
+	u.Ins, r.node = nil, &u
+	var ins []wordColumns
+	var tops []*Project
+	for _, old := range n.Ins {
+		in := s.rewrite(old)
+		ins, tops = append(ins, in), append(tops, in.asBefore(old))
+	}
+	for col, name := range NamesOf(n) {
+		var sources []*words
+		for _, in := range ins {
+			sources = append(sources, in.words[col])
+		}
+		w := oneOfWords(sources, func(xs []Expr) Expr {
+			for k, p := range tops {
+				p.Exprs, p.Names = append(p.Exprs, xs[k]), append(p.Names, name)
+			}
+			return NewColumn(len(tops[0].Exprs)-1, name, intType)
+		})
+		if w != nil {
+			r.words[col] = w
+		}
+	}
+	for k, in := range ins {
+		if len(r.words) > 0 || widthOf(in.node) > len(in.at) {
+			in.node = tops[k]
+		}
+		u.Ins = append(u.Ins, in.node)
+	}
+	return r
 }
 
 // project returns a projection over in, with the words of its expressions.
@@ -197,26 +238,47 @@ func isIntSummand(x Expr) bool {
 	return x.Type() == column.Int && unwhole(x) == x && isRepeatable
 }
 
-// splitWindowSums adds calls for the words of sums to n, the operator of r. Its calls had the
+// splitCalls adds calls for the words of results to n, the operator of r. Its old calls had the
 // columns from first on.
-func (r *wordColumns) splitWindowSums(n *Window, first int) {
-	cols, names := ColumnsOf(n), NamesOf(n)
-	p := &Project{Input: n, Exprs: cols, Names: names}
+func (s wordSource) splitCalls(r *wordColumns, n *Window, old []WindowCall, first int) {
+	p, rows := &Project{Input: n, Exprs: ColumnsOf(n), Names: NamesOf(n)}, MaxRows(n.Input)
+	in := wordColumns{node: n.Input, at: r.at, words: r.words}
 	for i, c := range n.Calls {
-		isSum := c.Func == function.WideSum && !c.Distinct
-		if !isSum || c.Args[0].Type() != column.Int || isUnrepeatable(c.Args[0]) {
+		if c.Distinct || len(c.Args) == 0 || isUnrepeatable(c.Args[0]) {
 			continue
 		}
 		add := func(f *function.Aggregate, args ...Expr) Expr {
-			c.Func, c.Args, c.T = f, args, column.Int
-			n.Calls = append(slices.Clip(n.Calls), c)
+			call := c
+			call.Func, call.Args, call.T = f, args, column.Int
+			n.Calls = append(slices.Clip(n.Calls), call)
 			word := n.Result(len(n.Calls) - 1)
 			p.Exprs, p.Names = append(p.Exprs, word), append(p.Names, word.String())
 			return word
 		}
-		w := wordColumns{node: n.Input}.ints(c.Args[0]).sum(MaxRows(n.Input), add)
+		_, w := in.expr(old[i].Args[0])
+		if c.Func == function.WideSum && s == intSums && c.Args[0].Type() == column.Int {
+			w = in.ints(c.Args[0])
+		}
+		switch {
+		case !w.has(asWide):
+			continue
+		case c.Func == function.WideSum && w.most*float64(rows) < maxWordUnits:
+			w = w.sum(rows, add)
+		case picksByPosition(c):
+			w = w.mapped(func(x Expr) Expr { return add(c.Func, append([]Expr{x}, c.Args[1:]...)...) })
+		default:
+			continue
+		}
 		r.node, r.words[first+i], p.Exprs[r.at[first+i]] = p, w, w.key()
 	}
+}
+
+// picksByPosition reports whether c returns its first argument in a row that depends on no value,
+// as LAG does.
+func picksByPosition(c WindowCall) bool {
+	isOther := func(x Expr) bool { return !isConst(x) || x.Type() != column.Int }
+	picks := c.Func.Picks() && c.Func.WindowOnly() && len(c.OrderBy) == 0
+	return picks && c.Only == nil && !slices.ContainsFunc(c.Args[1:], isOther)
 }
 
 // sum returns the SUM of w over at most some rows. It must have 38 digits.

@@ -140,7 +140,10 @@ func digitsFor(x Expr, t collate.Type) Expr {
 	if t.AnyScale {
 		return Spelled(x)
 	}
-	return DigitsOf(x)
+	if isConst(x) {
+		return DigitsOf(x)
+	}
+	return mustCall(function.WideDigits, x, integer(0), integer(int64(t.Scale)))
 }
 
 // assignDigits is Assign for a column that stores digits. It takes what the type that is seen

@@ -106,6 +106,53 @@ func (w *words) as(f *function.Func) Expr {
 
 func (w *words) key() Expr { return w.as(function.OfWords[function.WideKey]) }
 
+// digits returns the digits of w for a column with a scale.
+func (w *words) digits(scale int) Expr {
+	if w == nil || w.scale > scale || w.atScale(scale) == nil {
+		return nil
+	}
+	return w.atScale(scale).as(function.DigitsOfWords)
+}
+
+// oneOfWords returns the words of numbers that come from several sources. choose returns the
+// expression of a word, given that of each source.
+func oneOfWords(sources []*words, choose func([]Expr) Expr) *words {
+	r, hasHigh := &words{}, false
+	for _, w := range sources {
+		if !w.has(asWide) {
+			return nil
+		}
+		r.scale = max(r.scale, w.scale)
+	}
+	var lows, highs []Expr
+	for _, w := range sources {
+		if w = w.atScale(r.scale); w == nil || w.isTooLarge() {
+			return nil
+		}
+		high := w.high
+		if high == nil {
+			high = mustCall(function.MulAddLow, integer(0), w.low, integer(0)) // 0, with the NULLs
+		}
+		r.most, hasHigh = max(r.most, w.most), hasHigh || w.high != nil
+		lows, highs = append(lows, w.low), append(highs, high)
+	}
+	r.low = choose(lows)
+	if hasHigh {
+		r.high = choose(highs)
+	}
+	return r
+}
+
+// isTooLarge reports whether the units or their expressions exceed their limits.
+func (w *words) isTooLarge() bool {
+	nodes := 0
+	Walk(cmp.Or(w.high, w.low), func(Expr) bool {
+		nodes++
+		return true
+	})
+	return w.most >= maxWordUnits || nodes > maxWordNodes
+}
+
 // sortKeys returns INTs with the order of the numbers. The first one should decide most
 // comparisons, since a top-k filters by it.
 func (w *words) sortKeys() []Expr {
@@ -172,12 +219,7 @@ func (w *words) mulAdd(b, m *words) *words {
 	r := &words{scale: w.scale, most: w.most + float64(b.most*m.most), ofSum: w.ofSum || b.ofSum}
 	r.low = mustCall(function.MulAddLow, w.low, b.low, m.low)
 	r.high = mustCall(function.MulAddHigh, w.low, w.highOrZero(), b.low, b.highOrZero(), m.low)
-	nodes := 0
-	Walk(r.high, func(Expr) bool {
-		nodes++
-		return true
-	})
-	if r.most >= maxWordUnits || nodes > maxWordNodes {
+	if r.isTooLarge() {
 		return nil
 	}
 	if r.most < safeInt {

@@ -25,6 +25,8 @@ func (in wordColumns) expr(e Expr) (Expr, *words) {
 		if args[0] != nil {
 			return &IsNull{X: args[0].forNulls(), Negate: e.Negate}, nil
 		}
+	case *Case:
+		return e, in.caseWords(e, args)
 	case *Call:
 		if e.Func.IsComparison() && len(args) == 2 {
 			return in.comparison(e, args), nil
@@ -57,6 +59,10 @@ func (in wordColumns) call(c *Call, args []*words) (Expr, *words) {
 		if x = x.shifted(int(constAt(c, 1).Int)); x != nil {
 			return convertedWords(f, x)
 		}
+	case f == function.WideDigits && x.has(asWide):
+		if digits := x.shifted(int(constAt(c, 1).Int)).digits(int(constAt(c, 2).Int)); digits != nil {
+			return digits, nil
+		}
 	case f == function.WideAdd, f == function.WideSub, f == function.WideMul:
 		if w := in.arithmetic(c, args); w != nil {
 			return w.as(function.WideOfUnits), w
@@ -72,6 +78,37 @@ func (in wordColumns) call(c *Call, args []*words) (Expr, *words) {
 		}
 	}
 	return withChildren(c, operands), nil
+}
+
+// caseWords returns the words of c, or nil. args has those of its children.
+func (in wordColumns) caseWords(c *Case, args []*words) *words {
+	isFilter := len(c.Whens) == 1 && IsAlwaysNull(c.Else) // an aggregate skips its other rows
+	if isFilter || !slices.ContainsFunc(args, func(w *words) bool { return w.has(asWide) }) {
+		return nil
+	}
+	var branches []*words
+	for i, when := range c.Whens {
+		if isUnrepeatable(when.Cond) || hasSubquery(when.Cond) {
+			return nil
+		}
+		branches = append(branches, in.branch(when.Then, args[2*i+1]))
+	}
+	branches = append(branches, in.branch(c.Else, args[len(args)-1]))
+	return oneOfWords(branches, func(xs []Expr) Expr {
+		word := &Case{Else: xs[len(c.Whens)], T: column.Int}
+		for i, when := range c.Whens {
+			word.Whens = append(word.Whens, When{when.Cond, xs[i]})
+		}
+		return word
+	})
+}
+
+// branch is operand for a result of a CASE, which may be NULL.
+func (in wordColumns) branch(x Expr, own *words) *words {
+	if IsAlwaysNull(x) {
+		return &words{low: &Const{Value: column.Null(column.Int)}}
+	}
+	return in.operand(x, own)
 }
 
 // convertedWords is expr for a conversion among function.OfWords.
