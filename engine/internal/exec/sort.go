@@ -50,7 +50,7 @@ func newSort(n *plan.Sort, threads int, mem *Memory) *sorter {
 }
 
 func (s *sorter) worker(w int) (sinkWorker, error) {
-	sw := &sortWorker{s: s, rows: sortedRows{by: s.node.Keys, keepsNested: s.keep < 0}, keys: make([]*eval.Evaluator, len(s.node.Keys))}
+	sw := &sortWorker{s: s, rows: sortedRows{by: s.node.Keys, keepsForms: s.keep < 0}, keys: make([]*eval.Evaluator, len(s.node.Keys))}
 	for i, k := range s.node.Keys {
 		if _, plain := k.Expr.(*plan.Column); !plain {
 			sw.keys[i] = eval.New(k.Expr)
@@ -249,6 +249,9 @@ func (s *sorter) finish(ctx context.Context) error {
 		return err
 	}
 	defer s.mem.Shrink(n)
+	if err := rows.useUUIDs(s.threads, ctx.Err); err != nil {
+		return err
+	}
 	c, err := rows.comparer(s.threads, ctx.Err)
 	if err != nil {
 		return err
@@ -261,8 +264,9 @@ func (s *sorter) finish(ctx context.Context) error {
 	if s.node.Limit >= 0 {
 		order = order[:min(int64(len(order)), s.node.Limit)]
 	}
-	s.order, s.columns = order, rows.columns(c)
-	return nil
+	s.order = order
+	s.columns, err = rows.columns(c, s.threads)
+	return err
 }
 
 func (s *sorter) morsels() int { return (len(s.order) + morselRows - 1) / morselRows }
@@ -272,11 +276,7 @@ func (s *sorter) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 	order = order[:min(morselRows, len(order))]
 	for len(order) > 0 {
 		k := min(vector.Size, len(order))
-		cols := make([]*vector.Vec, len(s.columns))
-		for i := range cols {
-			cols[i] = s.columns[i].gather(order[:k])
-		}
-		if err := push(vector.NewBatch(k, cols)); err != nil {
+		if err := push(gatherRows(s.columns, order[:k])); err != nil {
 			return err
 		}
 		order = order[k:]

@@ -1,13 +1,14 @@
 package exec
 
 import (
-	"slices"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // sortedColumn is a column of the sorted rows, from which rows can be gathered.
@@ -17,6 +18,25 @@ type sortedColumn struct {
 	// fill sets v to the values of the rows in order.
 	fill func(v *vector.Vec, order []key.Entry)
 	null func(row uint32) bool // nil if there are no NULLs
+	// array is nil, or returns the rows in order as an array. The other fields are then unused.
+	array func(order []key.Entry) *column.Array
+}
+
+// gatherRows returns a batch of the rows in order.
+func gatherRows(columns []sortedColumn, order []key.Entry) *vector.Batch {
+	vecs := make([]*vector.Vec, len(columns))
+	var arrays []*column.Array
+	for i, c := range columns {
+		if c.array == nil {
+			vecs[i] = c.gather(order)
+			continue
+		}
+		if arrays == nil {
+			arrays = make([]*column.Array, len(columns))
+		}
+		arrays[i] = c.array(order)
+	}
+	return vector.NewBatchWith(len(order), vecs, arrays)
 }
 
 // gather returns the values of the rows in order.
@@ -38,24 +58,40 @@ func (s *sortedColumn) gather(order []key.Entry) *vector.Vec {
 }
 
 // columns returns all columns, ready for gathering.
-func (r *sortedRows) columns(c *comparer) []sortedColumn {
+func (r *sortedRows) columns(c *comparer, threads int) ([]sortedColumn, error) {
 	if len(r.parts) == 0 {
-		return nil
+		return nil, nil
 	}
 	cols := make([]sortedColumn, len(r.parts[0].arrays))
+	var g task.Group
+	g.SetLimit(threads)
 	for i := range cols {
-		switch {
-		case c.decodes(i):
-			cols[i] = c.decoder(i)
-		case r.allNested(i):
-			cols[i] = r.joined(i)
-		case r.sameLayout(i):
-			cols[i] = r.encoded(i)
-		default:
-			cols[i] = r.loaded(i)
+		if r.n < morselRows {
+			cols[i] = r.column(c, i)
+			continue
 		}
+		g.Go(func() error {
+			cols[i] = r.column(c, i)
+			return nil
+		})
 	}
-	return cols
+	return cols, g.Wait()
+}
+
+func (r *sortedRows) column(c *comparer, i int) sortedColumn {
+	switch {
+	case c.decodes(i):
+		return c.decoder(i)
+	case r.allUUIDs(i):
+		return r.uuids(i)
+	case r.allNested(i):
+		return r.joined(i)
+	case r.sameLayout(i):
+		return r.encoded(i)
+	case r.hasPlainArrays(i):
+		return r.texts(i)
+	}
+	return r.loaded(i)
 }
 
 // decodes reports whether column i is the first sort key, and the words of this key can be turned
@@ -120,11 +156,10 @@ func (r *sortedRows) sameLayout(i int) bool {
 func (r *sortedRows) allNested(i int) bool {
 	weight := int64(0)
 	for _, p := range r.parts {
-		if p.nested == nil || p.nested[i] == nil || p.nested[i].Layout != r.parts[0].nested[i].Layout ||
-			!slices.Equal(p.nested[i].Names, r.parts[0].nested[i].Names) {
+		if p.own == nil || p.own[i] == nil || !shapes.AreAlike(p.own[i], r.parts[0].own[i]) {
 			return false
 		}
-		weight += p.nested[i].Weight(0, p.n)
+		weight += p.own[i].Weight(0, p.n)
 	}
 	return weight <= shapes.MaxWeight
 }
@@ -133,8 +168,8 @@ func (r *sortedRows) allNested(i int) bool {
 func (r *sortedRows) joined(i int) sortedColumn {
 	parts, first, n := make([]*column.Array, len(r.parts)), make([]int32, len(r.parts)), 0
 	for k, p := range r.parts {
-		parts[k], first[k], n = p.nested[i], int32(n), n+p.n
-		p.nested[i] = nil
+		parts[k], first[k], n = p.own[i], int32(n), n+p.n
+		p.own[i] = nil
 	}
 	all := shapes.Concat(parts)
 	return sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []key.Entry) {
@@ -143,7 +178,7 @@ func (r *sortedRows) joined(i int) sortedColumn {
 			rows[k] = first[e.Row/sortStride] + int32(e.Row%sortStride)
 		}
 		if all.Layout.IsNested() {
-			v.SetNested(all, 0, len(rows), rows)
+			v.SetNested(all.Gather(rows), 0, len(rows), nil) // so that only this pass misses the cache
 		} else {
 			v.Fill(column.Null(column.String), len(rows)) // all rows are
 		}
@@ -172,16 +207,21 @@ func (r *sortedRows) encoded(i int) sortedColumn {
 	case column.Code32:
 		s.fill = codeFill(windows(r, i, func(a *column.Array) []uint32 { return a.C32 }))
 	}
+	s.null = r.nullsOfArrays(i)
+	return s
+}
+
+// nullsOfArrays returns sortedColumn.null for a column that all parts have in arrays.
+func (r *sortedRows) nullsOfArrays(i int) func(row uint32) bool {
 	for _, p := range r.parts {
 		if p.arrays[i].Valid != nil {
-			s.null = func(row uint32) bool {
+			return func(row uint32) bool {
 				p := &r.parts[row/sortStride]
 				return p.arrays[i].IsNull(p.lo + int(row%sortStride))
 			}
-			break
 		}
 	}
-	return s
+	return nil
 }
 
 func windows[T any](r *sortedRows, i int, values func(*column.Array) []T) [][]T {
@@ -190,6 +230,37 @@ func windows[T any](r *sortedRows, i int, values func(*column.Array) []T) [][]T 
 		w[j] = values(p.arrays[i])[p.lo : p.lo+p.n]
 	}
 	return w
+}
+
+// hasPlainArrays reports whether some part has column i as the plain strings of a chunk, and all
+// have arrays.
+func (r *sortedRows) hasPlainArrays(i int) (plain bool) {
+	for _, p := range r.parts {
+		if p.arrays[i] == nil {
+			return false
+		}
+		plain = plain || p.arrays[i].Layout == column.Plain
+	}
+	return plain
+}
+
+// texts returns such a column. Vectors of all its strings would keep the garbage collector busy.
+func (r *sortedRows) texts(i int) sortedColumn {
+	arrays, firsts := make([]*column.Array, len(r.parts)), make([]int, len(r.parts))
+	for j, p := range r.parts {
+		arrays[j], firsts[j] = p.arrays[i], p.lo
+	}
+	return sortedColumn{typ: column.String, null: r.nullsOfArrays(i), fill: func(v *vector.Vec, order []key.Entry) {
+		for k, e := range order {
+			a, row := arrays[e.Row/sortStride], firsts[e.Row/sortStride]+int(e.Row%sortStride)
+			if a.Layout == column.Plain {
+				text := unsafe.String(unsafe.SliceData(a.Data), len(a.Data))
+				v.Str[k] = text[a.Off[row]:a.Off[row+1]]
+			} else if !a.IsNull(row) {
+				v.Str[k] = a.Text(row)
+			}
+		}
+	}}
 }
 
 // loaded returns column i, gathered from vectors.

@@ -93,6 +93,9 @@ func (p *sortPart) form(e plan.Expr, k int) (dict *column.Dict, null, text bool)
 		if a := p.arrays[i]; a != nil {
 			return a.Dict, a.Valid != nil, a.Type == column.String
 		}
+		if p.hasUUIDs(i) {
+			return nil, p.own[i].Valid != nil, true
+		}
 		v = p.vecs[i]
 	}
 	return v.Dict, v.Null != nil, v.Type == column.String

@@ -21,8 +21,8 @@ type sortedRows struct {
 	by    []plan.SortKey
 	parts []sortPart
 	n     int
-	// keepsNested lets the columns that are no keys keep their children. pick does not take these.
-	keepsNested bool
+	// keepsForms lets parts have own arrays in place of texts. pick does not take these.
+	keepsForms bool
 }
 
 // sortPart is a batch of rows. A column is a vector, or a window of the array of a chunk, which is
@@ -32,7 +32,7 @@ type sortPart struct {
 	n, lo  int
 	arrays []*column.Array // nil if the column is a vector
 	vecs   []*vector.Vec
-	nested []*column.Array // by column, with just the rows of the part; may be nil
+	own    []*column.Array // by column: children or UUIDs, with just the rows of the part; may be nil
 	keys   []*vector.Vec   // nil if the key is a plain column
 }
 
@@ -45,11 +45,11 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 			p.arrays[i], p.lo, bytes = a, lo, bytes+vector.KeptBytes(a, p.n)
 			continue
 		}
-		if a := r.children(b, i); a != nil {
-			if p.nested == nil {
-				p.nested = make([]*column.Array, b.Width())
+		if a := r.ownArray(b, i); a != nil {
+			if p.own == nil {
+				p.own = make([]*column.Array, b.Width())
 			}
-			p.nested[i], bytes = a, bytes+a.Size()+a.Weight(0, a.N) // the weight is for the column
+			p.own[i], bytes = a, bytes+a.Size()+a.Weight(0, a.N) // the weight is for the column
 			continue
 		}
 		if p.vecs == nil {
@@ -71,10 +71,16 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	return bytes + 16*int64(p.n)
 }
 
-// children returns column i of b as a nested array, or nil if the sort keeps its texts.
-func (r *sortedRows) children(b *vector.Batch, i int) *column.Array {
+// ownArray returns column i of b as a nested array or as UUIDs, or nil if the sort keeps its texts.
+func (r *sortedRows) ownArray(b *vector.Batch, i int) *column.Array {
+	if !r.keepsForms {
+		return nil
+	}
+	if ids := b.DetachUUIDs(i); ids != nil {
+		return ids
+	}
 	isKey := func(k plan.SortKey) bool { c, ok := k.Expr.(*plan.Column); return ok && c.Index == i }
-	if !r.keepsNested || !b.IsNested(i) || slices.ContainsFunc(r.by, isKey) {
+	if !b.IsNested(i) || slices.ContainsFunc(r.by, isKey) {
 		return nil
 	}
 	if v := b.Nested(i); v.Len() <= v.Nested.N && v.IsLight() {
@@ -109,8 +115,8 @@ func (p *sortPart) column(c int) *vector.Vec {
 		return p.vecs[c]
 	}
 	v := &vector.Vec{}
-	if p.nested != nil && p.nested[c] != nil {
-		vector.Load(v, p.nested[c].Texts(), 0, p.n, nil)
+	if p.own != nil && p.own[c] != nil {
+		vector.Load(v, p.own[c].Texts(), 0, p.n, nil)
 		return v
 	}
 	vector.Load(v, p.arrays[c], p.lo, p.n, nil)

@@ -63,6 +63,17 @@ func NewBatch(n int, cols []*Vec) *Batch {
 	return b
 }
 
+// NewBatchWith is NewBatch with arrays of n rows in place of the vectors that are nil. arrays may
+// be nil.
+func NewBatchWith(n int, cols []*Vec, arrays []*column.Array) *Batch {
+	b := NewBatch(n, cols)
+	if arrays != nil {
+		b.arrays = arrays
+		b.unload(len(cols))
+	}
+	return b
+}
+
 // SetWindow makes b the rows lo to lo+n of a chunk's arrays. Row 0 of the window is row lo.
 func (b *Batch) SetWindow(arrays []*column.Array, lo, n int) {
 	b.arrays, b.vecs, b.n, b.fresh, b.Place, b.Expected = arrays, nil, n, false, Place{}, 0
@@ -395,7 +406,7 @@ func (b *Batch) detachBut(stays []bool) *Batch {
 		if stays != nil && stays[i] {
 			continue
 		}
-		if a := b.detachUUIDs(i); a != nil {
+		if a := b.DetachUUIDs(i); a != nil {
 			if arrays == nil {
 				arrays = make([]*column.Array, len(cols))
 			}

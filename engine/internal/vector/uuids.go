@@ -26,6 +26,21 @@ func UUIDsOf(a *column.Array) [][kernel.UUIDBytes]byte {
 	return unsafe.Slice(first, len(a.Data)/kernel.UUIDBytes)
 }
 
+// NewUUIDs returns such an array with n zeros, for the caller to set. null may be nil.
+func NewUUIDs(n int, null []bool) *column.Array {
+	a := &column.Array{Type: column.String, Layout: column.UUIDs, N: n, Transient: true}
+	a.Data = column.MakeHuge[byte](n * kernel.UUIDBytes)
+	a.Stats = column.Stats{Rows: int64(n), Min: column.Null(column.String), Max: column.Null(column.String)}
+	setNulls(a, null)
+	return a
+}
+
+func setNulls(a *column.Array, null []bool) {
+	if a.Stats.Nulls = kernel.Sum(BoolBytes(null)); a.Stats.Nulls > 0 {
+		a.Valid = (&Vec{Null: null}).Valid()
+	}
+}
+
 // FormatUUIDs sets dst to the texts of ids. They share new memory.
 func FormatUUIDs(dst []string, ids [][kernel.UUIDBytes]byte) {
 	kernel.FormatUUIDs(newUUIDTexts(dst), ids)
@@ -57,8 +72,8 @@ func loadUUIDs(dst []string, a *column.Array, lo int, sel []int32) {
 	}
 }
 
-// detachUUIDs returns a copy of the rows of column i, or nil unless they are the bytes of UUIDs.
-func (b *Batch) detachUUIDs(i int) *column.Array {
+// DetachUUIDs returns a copy of the rows of column i, or nil unless they are the bytes of UUIDs.
+func (b *Batch) DetachUUIDs(i int) *column.Array {
 	a, lo, sel, ok := b.UUIDs(i)
 	switch {
 	case !ok || b.n == 0:
@@ -84,19 +99,15 @@ func GatherUUIDs(bs []*Batch, i int) *column.Array {
 	if n == 0 {
 		return nil
 	}
-	all := &column.Array{Type: column.String, Layout: column.UUIDs, N: n}
-	all.Data = column.MakeHuge[byte](n * kernel.UUIDBytes)
-	all.Stats = column.Stats{Rows: int64(n), Min: column.Null(column.String), Max: column.Null(column.String)}
-	nulls, at := Vec{Null: make([]bool, n)}, 0
+	all, null, at := NewUUIDs(n, nil), make([]bool, n), 0
+	all.Transient = false // the caller accounts for it
 	for _, b := range bs {
-		if !b.copyUUIDs(i, UUIDsOf(all)[at:at+b.n], nulls.Null[at:at+b.n]) {
+		if !b.copyUUIDs(i, UUIDsOf(all)[at:at+b.n], null[at:at+b.n]) {
 			return nil
 		}
 		at += b.n
 	}
-	if all.Stats.Nulls = kernel.Sum(BoolBytes(nulls.Null)); all.Stats.Nulls > 0 {
-		all.Valid = nulls.Valid()
-	}
+	setNulls(all, null)
 	return all
 }
 
