@@ -16,18 +16,57 @@ var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.
 	var r bareReader
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts := args[0].Strings()
-		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			if !jsontext.Valid(texts[i]) {
-				if read, ok := r.nested(dst, strings.TrimSpace(texts[i]), tree); ok {
-					return read, nil
-				}
-			}
-			return append(dst, texts[i]...), nil
-		})
+		return eachString(out, func(dst []byte, i int) ([]byte, error) { return r.append(dst, texts[i], tree), nil })
 	}
 })})
 
+// BareCast is the NestedCast of ReadBareText in one step. After the text, its arguments are whether
+// that is a part of JSON, where null is NULL, the error for a text that is no value, and the type.
+// If the error is empty, such a text gives NULL.
+var BareCast = strict("BARE CAST", Overload{
+	Args:   []column.Type{column.String, column.Bool, column.String, column.String},
+	Result: column.String, Nested: true, Prepare: WithType(3, bareCast),
+})
+
+func init() { BareCast.Partial, BareCast.Protocol8 = true, true }
+
+func bareCast(t collate.Type) Kernel {
+	var c caster
+	var r bareReader
+	var json []byte
+	from, to := collate.NewTree(collate.Type{Storage: column.String}), collate.NewTree(t)
+	cast := c.textKernel(from, to, func(dst []byte, s string) []byte {
+		json = r.append(json[:0], s, to)
+		return c.text(dst, stringOf(json), to)
+	})
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		texts, isJSON, failure := args[0], args[1].Bool[0], args[2].Text(0)
+		if err := cast(args, out); err != nil || failure == "" {
+			return err
+		}
+		for i, null := range out.Null {
+			if !null || texts.IsNull(i) {
+				continue
+			}
+			if !isJSON || texts.Text(i) != "null" {
+				return refuse("22000", "%s", failure)
+			}
+		}
+		return nil
+	}
+}
+
 type bareReader struct{ scratch []byte }
+
+// append appends the result of ReadBareText.
+func (r *bareReader) append(dst []byte, s string, t *collate.Tree) []byte {
+	if !jsontext.Valid(s) {
+		if read, ok := r.nested(dst, strings.TrimSpace(s), t); ok {
+			return read
+		}
+	}
+	return append(dst, s...)
+}
 
 // nested appends the list, struct, row or map s as JSON.
 func (r *bareReader) nested(dst []byte, s string, t *collate.Tree) (_ []byte, ok bool) {

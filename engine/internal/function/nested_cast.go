@@ -22,21 +22,36 @@ var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.Str
 })})
 
 func castKernel(from, to *collate.Tree) Kernel {
-	var c caster
+	c := caster{scalars: map[*collate.Tree]*childBuilder{}}
+	ofTexts := c.textKernel(from, to, func(dst []byte, s string) []byte {
+		if from.IsNested() && jsontext.IsValue(s) {
+			return c.value(dst, strings.TrimSpace(s), from, to)
+		}
+		return c.text(dst, s, to)
+	})
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		if args[0].IsNested() && from.IsNested() && args[0].IsLight() {
 			if done, err := c.children(args[0], out, from, to); done || err != nil {
 				return err
 			}
 		}
+		return ofTexts(args, out)
+	}
+}
+
+// textKernel returns a kernel that casts the texts of its first argument. convert appends the JSON
+// for one of them.
+func (c *caster) textKernel(from, to *collate.Tree, convert func(dst []byte, s string) []byte) Kernel {
+	if r := newTextReader(c, to); r != nil && (!from.IsNested() || from.IsAnyJSON()) {
+		return func(args []*vector.Vec, out *vector.Vec) error { return r.readAll(args[0].Strings(), out, convert) }
+	}
+	if to.IsAnyJSON() && !from.IsNested() {
+		return validJSON
+	}
+	return func(args []*vector.Vec, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			s := args[0].Text(i)
 			c.lost = false
-			if from.IsNested() && jsontext.IsValue(s) {
-				dst = c.value(dst, strings.TrimSpace(s), from, to)
-			} else {
-				dst = c.text(dst, s, to)
-			}
+			dst = convert(dst, args[0].Text(i))
 			if c.lost {
 				out.Lost = append(out.Lost, int32(i))
 			}
@@ -48,10 +63,23 @@ func castKernel(from, to *collate.Tree) Kernel {
 	}
 }
 
+// validJSON casts texts to JSON, without a copy.
+func validJSON(args []*vector.Vec, out *vector.Vec) error {
+	copy(out.Str, args[0].Strings())
+	return eachRow(out, func(i int) error {
+		if !jsontext.Valid(out.Str[i]) {
+			return errNull
+		}
+		return nil
+	})
+}
+
 // caster converts JSON texts from one type to another.
 type caster struct {
 	lost  bool     // a part has become NULL
 	stack []string // the values of the members of the structs that are being converted
+
+	scalars map[*collate.Tree]*childBuilder // memory for ofStrings
 
 	respell respell // if set, it writes the parts that have no parts
 }
@@ -314,7 +342,7 @@ func looseJSON(s string) string {
 			if c == quote {
 				quote = 0
 			}
-		case (c == '\'' || c == '"') && strings.IndexByte(" [{,:=", s[i-1]) >= 0:
+		case (c == '\'' || c == '"') && strings.IndexByte(" \t\r\n[{,:=", s[i-1]) >= 0:
 			quote = c
 		case depth == 0 && inKey && (c == ':' || c == '='):
 			b, start, inKey = append(jsontext.AppendString(b, unquoteLoose(s[start:i])), ':'), i+1, false

@@ -39,6 +39,10 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree)
 			return c.structOf(a, members, out, from, to)
 		}
 	}
+	isText := a.Type == column.String && !a.Layout.IsNested() && !a.JSON
+	if isText && !to.IsNested() && !to.IsWide() {
+		return c.ofStrings(a.Texts(), from, to), nil
+	}
 	isNumber := a.Type == column.Int || a.Type == column.Float
 	if !isNumber || !to.IsPlain() || to.Storage != column.Float && to.Storage != a.Type {
 		if a, err = c.eachPart(a, out, from, to); err != nil || to.IsNested() || to.IsWide() {
@@ -48,6 +52,24 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree)
 	var values vector.Vec
 	nested.Load(&values, a, 0, a.N, nil, &to.Type)
 	return nested.Child(out, &values, &to.Type)
+}
+
+// ofStrings is child for strings that become scalars.
+func (c *caster) ofStrings(a *column.Array, from, to *collate.Tree) *column.Array {
+	b := c.scalars[to]
+	if b == nil {
+		b = newChildBuilder(to)
+		c.scalars[to] = b
+	}
+	b.truncate(0)
+	for row := range a.N {
+		if a.IsNull(row) {
+			b.addNull()
+		} else {
+			b.addCast(c, a.Text(row), from)
+		}
+	}
+	return b.finish()
 }
 
 // membersFor returns for each member of to the child of a that it takes, or -1. It returns nil if

@@ -164,12 +164,16 @@ func sliceBounds(from, to, step, n int64) (first, last int64) {
 // ReadsNested reports whether f is one of the binder's functions that may meet text that is no
 // JSON.
 func (f *Func) ReadsNested() bool {
-	return slices.Contains([]*Func{Path, Cardinality, Element, ListSlice, JoinedLists, NestedCast, AllMatches, Pointer}, f)
+	readers := []*Func{Path, Cardinality, Element, ListSlice, JoinedLists, AllMatches, Pointer}
+	return f.CastsNested() || slices.Contains(readers, f)
 }
+
+// CastsNested reports whether f is a cast to a nested type.
+func (f *Func) CastsNested() bool { return f == NestedCast || f == BareCast }
 
 // DescribeNested returns the effect and the advice for the values that such a function reports.
 func (f *Func) DescribeNested(x string) (effect, advice string) {
-	if f == NestedCast {
+	if f.CastsNested() {
 		return "CAST gave NULL for all or a part of", "a type with STRING or JSON parts keeps more, and TRY_CAST gives NULL without a warning"
 	}
 	return "a path or a length gave NULL for", "it is not JSON of the expected shape; WHERE JSON_VALID(" + x + ") leaves out what is no JSON"

@@ -47,7 +47,7 @@ func ofDigits(x plan.Expr, t collate.Type) number {
 
 // staysShort reports whether e is short, if it gets its children in their storage types.
 func staysShort(e plan.Expr, kids []number) bool {
-	if e.Type() != column.String || callOf(function.NestedCast, e) != nil {
+	if c, ok := e.(*plan.Call); e.Type() != column.String || ok && c.Func.CastsNested() {
 		return false
 	}
 	return !slices.ContainsFunc(kids, func(n number) bool {

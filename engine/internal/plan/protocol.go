@@ -38,6 +38,9 @@ func isTypeWithDetails(e Expr) bool {
 // NeedsProtocol8 reports whether n has functions or types that came with that protocol.
 func NeedsProtocol8(n Node) bool {
 	return NeedsExactDecimals(n) || anyNode(n, func(n Node) bool {
+		if _, ok := n.(*Window); ok && anyAggregate(n, func(g Agg) bool { return g.Func == function.Collect }) {
+			return true
+		}
 		m, ok := n.(*FlatMap)
 		return ok && m.Func == function.StepwiseDates || anyCall(n, isOfProtocol8)
 	})
@@ -114,7 +117,7 @@ func keepsAllDigits(c *Call) bool {
 		}
 	}
 	switch c.Func {
-	case function.NestedCast, function.BareText, function.Key, function.Sortable:
+	case function.NestedCast, function.BareCast, function.BareText, function.Key, function.Sortable:
 		k := collate.OfArg(constAt(c, len(c.Args)-1))
 		return k.IsNested() && k.HasWideParts()
 	}

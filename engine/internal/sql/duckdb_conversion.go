@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -84,7 +85,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return nil, err
 	}
 	if try {
-		y = plan.Try(y, from)
+		y = plan.Try(cmp.Or(bareCast(y, from, ""), y), from)
 	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) { // these have no strict variants
 		y = orFailure(y, from, b.TextOf(c))
 	}
@@ -148,8 +149,30 @@ func (b *binder) wideRange(c *ast.Type, x plan.Expr, try bool) string {
 
 // orFailure returns y, the cast of a text to the type with a name. It fails where the cast is NULL.
 func orFailure(y, text plan.Expr, name string) plan.Expr {
+	failure := "a text is not a value of the type " + name
+	if cast := bareCast(y, text, failure); cast != nil {
+		return cast
+	}
 	failed := plan.And(&plan.IsNull{X: plan.Try(y, text)}, &plan.IsNull{X: text, Negate: true})
-	return unless(failed, "a text is not a value of the type "+name, y)
+	return unless(failed, failure, y)
+}
+
+// bareCast returns y as a call of function.BareCast, or nil if it does more than cast the text to a
+// nested type.
+func bareCast(y, text plan.Expr, failure string) plan.Expr {
+	cast, ok := y.(*plan.Call)
+	if !ok || cast.Func != function.NestedCast || !isText(text) {
+		return nil
+	}
+	x := cast.Args[0]
+	if read, ok := x.(*plan.Call); ok && read.Func == function.ReadBareText {
+		x = read.Args[0]
+	}
+	if x != text {
+		return nil
+	}
+	isJSON := &plan.Const{Value: column.BoolValue(plan.TypeOf(plan.AsJSON(x)).IsAnyJSON())}
+	return plan.TypedCall(function.BareCast, plan.TypeOf(y), x, isJSON, stringConst(failure), cast.Args[2])
 }
 
 // unless returns x, which fails with a message where the condition is true.
