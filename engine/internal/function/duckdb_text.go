@@ -40,11 +40,17 @@ func bareText(quotesBackslash bool) Overload {
 	prepare := WithType(1, func(t collate.Type) Kernel {
 		w := newBareWriter(t, quotesBackslash)
 		return func(args []*vector.Vec, out *vector.Vec) error {
+			if v := args[0]; v.IsNested() {
+				write := w.rowWriter(v.Nested.Array)
+				return eachString(out, func(dst []byte, i int) ([]byte, error) {
+					return write(dst, int(v.Nested.Rows[i])), nil
+				})
+			}
 			texts := args[0].Strings()
 			return eachString(out, func(dst []byte, i int) ([]byte, error) { return w.append(dst, texts[i]), nil })
 		}
 	})
-	return Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: prepare}
+	return Overload{Args: slices.Repeat(str1, 2), Result: column.String, Nested: true, Prepare: prepare}
 }
 
 // bareWriter writes the JSON values of one type for BareText.
@@ -52,6 +58,7 @@ type bareWriter struct {
 	t         collate.Type
 	key, elem *bareWriter // of a map; of a list or a map
 	names     []string    // of the members of a struct
+	labels    []string    // the text before each member
 	members   []*bareWriter
 	values    []string // of the members, while a struct is written
 	unnamed   bool     // the struct is a row
@@ -65,6 +72,7 @@ func newBareWriter(t collate.Type, quotesBackslash bool) *bareWriter {
 		w.key, w.elem = newBareWriter(t.KeyType(), quotesBackslash), newBareWriter(t.Elem(), quotesBackslash)
 	}
 	for _, m := range t.Members() {
+		w.labels = append(w.labels, string(appendBare(nil, m.Name, true))+": ")
 		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type, quotesBackslash))
 	}
 	w.values = make([]string, len(w.names))
@@ -79,8 +87,7 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 	case w.t.IsAnyJSON():
 		return appendBare(dst, value, false)
 	case first == '"':
-		s := w.text(jsontext.Text(value))
-		return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
+		return w.appendString(dst, w.text(jsontext.Text(value)))
 	case w.t.Sub == collate.Float32:
 		if x, ok := ParseFloat(value); ok {
 			return appendBareFloat(dst, shortDigits(x))
@@ -154,19 +161,24 @@ func (w *bareWriter) appendStruct(dst []byte, value string) []byte {
 			w.values[i] = part
 		}
 	}
+	return w.appendMembers(dst, func(dst []byte, i int) []byte { return w.members[i].append(dst, w.values[i]) })
+}
+
+// appendMembers appends a struct, and calls appendValue with the index of each member.
+func (w *bareWriter) appendMembers(dst []byte, appendValue func(dst []byte, i int) []byte) []byte {
 	marks := "{}"
 	if w.unnamed {
 		marks = "()"
 	}
 	dst = append(dst, marks[0])
-	for i, member := range w.members {
+	for i := range w.members {
 		if i > 0 {
 			dst = append(dst, ", "...)
 		}
 		if !w.unnamed {
-			dst = append(appendBare(dst, w.names[i], true), ": "...)
+			dst = append(dst, w.labels[i]...)
 		}
-		dst = member.append(dst, w.values[i])
+		dst = appendValue(dst, i)
 	}
 	if w.unnamed && len(w.members) == 1 {
 		dst = append(dst, ',')
@@ -176,7 +188,7 @@ func (w *bareWriter) appendStruct(dst []byte, value string) []byte {
 
 // appendBare appends a string, in quotes if it could be misread without them, or if quoted says so.
 func appendBare(dst []byte, s string, quoted bool) []byte {
-	if !quoted && s != "" && s == strings.TrimSpace(s) && !strings.EqualFold(s, "null") && !strings.ContainsAny(s, `"'(),:=[]{}`) {
+	if !quoted && !needsQuotes(s) {
 		return append(dst, s...)
 	}
 	dst = append(dst, '\'')
@@ -187,6 +199,16 @@ func appendBare(dst []byte, s string, quoted bool) []byte {
 		dst = append(dst, s[i])
 	}
 	return append(dst, '\'')
+}
+
+func needsQuotes(s string) bool {
+	for i := range len(s) {
+		switch s[i] {
+		case '"', '\'', '(', ')', ',', ':', '=', '[', ']', '{', '}':
+			return true
+		}
+	}
+	return s == "" || len(s) != len(strings.TrimSpace(s)) || strings.EqualFold(s, "null")
 }
 
 func escapeBytes(dst []byte, s string) ([]byte, error) {
