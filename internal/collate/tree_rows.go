@@ -2,6 +2,7 @@ package collate
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"slices"
 	"strconv"
@@ -64,6 +65,10 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 			return appendNumberBits(dst, float64(a.I16[row]))
 		case column.Int32:
 			return appendNumberBits(dst, float64(a.I32[row]))
+		case column.Int64:
+			if n := a.I64[row]; !needsDigits(n) {
+				return appendNumberBits(dst, float64(n))
+			}
 		case column.Code16:
 			return appendTextKey(dst, keyString, a.Dict.Value(uint32(a.C16[row])))
 		}
@@ -111,8 +116,13 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 // with the same spelling.
 func (k *RowKeyer) Spelling(dst []byte) (_ []byte, ok bool) {
 	a := k.a
-	if !a.Layout.IsNested() { // -0.0 equals 0.0
-		return dst, a.AllNull() || k.direct && a.Spelling == nil && a.Type == k.t.Storage && a.Type != column.Float
+	if a.HasNumbers() && a.Stats.Time != 0 && a.Spelling == nil { // times of one form
+		return append(dst, 't', byte(a.Stats.Time)), true
+	}
+	if !a.Layout.IsNested() {
+		isUsual := k.direct && a.Spelling == nil && a.Type == k.t.Storage
+		isNegativeZero := func(x float64) bool { return math.Float64bits(x) == 1<<63 } // it equals 0.0
+		return dst, a.AllNull() || isUsual && !slices.ContainsFunc(a.F64, isNegativeZero)
 	}
 	if s := a.Spelling; s != nil {
 		if s.Dict == nil || s.Dict.Len() != 1 || s.Valid != nil || a.N == 0 || !a.HasGaps(0) {
@@ -169,6 +179,10 @@ func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
 			return appendIntKeys(dst, a.I16[lo:hi])
 		case column.Int32:
 			return appendIntKeys(dst, a.I32[lo:hi])
+		case column.Int64:
+			if values := a.I64[lo:hi]; !slices.ContainsFunc(values, needsDigits) {
+				return appendIntKeys(dst, values)
+			}
 		}
 	}
 	for row := lo; row < hi; row++ {
@@ -177,11 +191,67 @@ func (k *RowKeyer) appendRows(dst []byte, lo, hi int32) []byte {
 	return dst
 }
 
-func appendIntKeys[T int8 | int16 | int32](dst []byte, values []T) []byte {
-	for _, n := range values {
-		dst = appendNumberBits(dst, float64(n))
+// needsDigits reports whether a FLOAT may round n, whose key is then longer than an intKey.
+func needsDigits(n int64) bool { return n <= -1<<53 || n >= 1<<53 }
+
+// intKey has what appendNumberBits appends for an INT.
+type intKey [9]byte
+
+func (k *intKey) set(n int64) {
+	k[0] = keyNumber
+	binary.BigEndian.PutUint64(k[1:], (math.Float64bits(float64(n))|1<<63)^uint64(n>>63))
+}
+
+func appendIntKeys[T int8 | int16 | int32 | int64](dst []byte, values []T) []byte {
+	at, size := len(dst), len(values)*len(intKey{})
+	dst = slices.Grow(dst, size)[:at+size]
+	for i, n := range values {
+		(*intKey)(dst[at+i*len(intKey{}):]).set(int64(n))
 	}
 	return dst
+}
+
+// FixedWidth returns the length of each key of structs that have only INTs, and else 0.
+func (k *RowKeyer) FixedWidth() int {
+	varies := func(part *RowKeyer) bool { return part == nil || !part.plain || part.a.Type != column.Int }
+	if !k.plain || k.a.Layout != column.Struct || slices.ContainsFunc(k.parts, varies) {
+		return 0
+	}
+	return 2 + len(k.parts)*len(intKey{})
+}
+
+// PutFixed writes the keys of some rows, which have a FixedWidth, one member at a time. It returns
+// false if a number is too large for that.
+func (k *RowKeyer) PutFixed(dst []byte, rows []int32) bool {
+	width := k.FixedWidth()
+	for i := range rows {
+		dst[i*width], dst[(i+1)*width-1] = keyObject, keyEnd
+	}
+	ok := true
+	for i := 0; i < len(k.parts) && ok && len(rows) > 0; i++ {
+		switch a, to := k.parts[i].a, dst[1+i*len(intKey{}):]; a.Layout {
+		case column.Int8:
+			ok = putIntKeys(to, width, a.I8, rows)
+		case column.Int16:
+			ok = putIntKeys(to, width, a.I16, rows)
+		case column.Int32:
+			ok = putIntKeys(to, width, a.I32, rows)
+		default:
+			ok = putIntKeys(to, width, a.I64, rows)
+		}
+	}
+	return ok
+}
+
+func putIntKeys[T int8 | int16 | int32 | int64](dst []byte, stride int, values []T, rows []int32) bool {
+	for i, row := range rows {
+		n := int64(values[row])
+		if needsDigits(n) {
+			return false
+		}
+		(*intKey)(dst[i*stride:]).set(n)
+	}
+	return true
 }
 
 // coded returns the key of the string with a code.

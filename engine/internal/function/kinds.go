@@ -70,28 +70,57 @@ func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) erro
 			if !v.IsNested() || !t.IsNested() {
 				return ofTexts(t.Kind, v.Strings(), out)
 			}
-			k, texts := tree.RowKeyer(v.Nested.Array), column.NewFormatter(v.Nested.Array)
-			out.Own()
-			for i, row := range v.Nested.Rows {
-				if out.IsNull(i) {
-					continue
-				}
-				key := out.Tail()
-				if sortable {
-					plain = k.Append(plain[:0], int(row))
-					key = texts.Append(AppendSortable(key, plain, ""), int(row))
-				} else {
-					key = k.Append(key, int(row))
-				}
-				if err := out.Take(len(key)); err != nil {
-					return err
-				}
-				out.SetTail(i, key)
+			k, rows := tree.RowKeyer(v.Nested.Array), v.Nested.Rows
+			if !sortable {
+				return rowKeys(k, rows, out)
 			}
-			return nil
+			texts := column.NewFormatter(v.Nested.Array)
+			return eachKey(out, func(dst []byte, i int) []byte {
+				plain = k.Append(plain[:0], int(rows[i]))
+				return texts.Append(AppendSortable(dst, plain, ""), int(rows[i]))
+			})
 		}
 	})
 	return f
+}
+
+// rowKeys computes Key for some rows of a nested array.
+func rowKeys(k *collate.RowKeyer, rows []int32, out *vector.Vec) error {
+	if width := k.FixedWidth(); width > 0 {
+		out.Own()
+		if err := out.Take(width * len(rows)); err != nil {
+			return err
+		}
+		if all := out.Allocate(width * len(rows)); k.PutFixed(all, rows) {
+			for i := range rows {
+				out.Str[i] = stringOf(all[i*width:][:width])
+			}
+			return nil
+		}
+	}
+	return eachKey(out, func(dst []byte, i int) []byte { return k.Append(dst, int(rows[i])) })
+}
+
+// eachKey is eachString for keys, which may be longer than any string.
+func eachKey(out *vector.Vec, appendKey func(dst []byte, i int) []byte) error {
+	const takenAtOnce = 1 << 12
+	out.Own()
+	made := 0
+	for i := range out.Str {
+		if out.IsNull(i) {
+			continue
+		}
+		key := appendKey(out.Tail(), i)
+		out.SetTail(i, key)
+		made += len(key)
+		if made >= takenAtOnce {
+			if err := out.Take(made); err != nil {
+				return err
+			}
+			made = 0
+		}
+	}
+	return out.Take(made)
 }
 
 // enumKeys computes Key or Sortable for the values of an enum type.

@@ -48,7 +48,7 @@
 // below both sides, with counts as weights. The levels of a ROLLUP are computed from each other.
 // Keys that follow from other keys, and several sums of one column plus constants, are computed
 // once for each group if statistics exclude an overflow. A call on strings that an operator has
-// several times is computed once.
+// several times is computed once. A stored struct is grouped by its leaves.
 //
 // An IN becomes a join if its outer query has few rows, which then filter the scans of the
 // subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is

@@ -42,6 +42,7 @@ func init() {
 		{"optimize subqueries", plain(optimizeSubqueries)},
 		{"drop skips", everywhere(dropSkips)},
 		{"count dates", everywhere(countDates)},
+		{"split struct keys", everywhere(splitStructKeys)},
 		{"use leaves", plain(UseLeaves)},
 		{"use units", plain(unitsLeaves.useWords)},
 		{"use scales", plain(UseScales)},

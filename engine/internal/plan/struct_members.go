@@ -14,10 +14,7 @@ import (
 
 // structParts returns the members of a struct literal and their expressions, or nil.
 func structParts(e Expr) ([]collate.Member, []Expr) {
-	if cast, ok := e.(*Cast); ok && cast.X.Type() == cast.To {
-		e = cast.X
-	}
-	c, ok := e.(*Call)
+	c, ok := withoutKind(e).(*Call)
 	if !ok || c.Func != function.MakeStruct {
 		return nil, nil
 	}
@@ -72,12 +69,16 @@ func (n *Project) withMembers(wanted []part) (*Project, leafColumns) {
 }
 
 // useLeaves gives n a further ARG_MAX or ARG_MIN of a leaf for each wanted part of such a result.
-// These leave out NULLs, so the leaf must have none.
+// These leave out NULLs, so the leaf must have none. The parts of a grouped struct may be keys.
 func (n *Aggregate) useLeaves(wanted []part) (*Aggregate, leafColumns) {
 	var above, below []part
+	found := leafColumns{}
 	for _, p := range wanted {
 		if p.col < len(n.Keys) || slices.Contains(above, p) {
 			continue
+		}
+		if key := n.keyOfPart(p); key != nil {
+			found[p] = key
 		}
 		g := n.Aggs[p.col-len(n.Keys)]
 		if g.Func != function.ArgMax && g.Func != function.ArgMin || !KindOf(g.Args[0]).IsNested() || slices.ContainsFunc(g.Args, isUnrepeatable) {
@@ -88,7 +89,7 @@ func (n *Aggregate) useLeaves(wanted []part) (*Aggregate, leafColumns) {
 		}
 	}
 	m, _, leaves := overLeaves(n, slices.Clip(below))
-	a, found := *m.(*Aggregate), leafColumns{}
+	a := *m.(*Aggregate)
 	a.Aggs, a.Names = slices.Clip(a.Aggs), slices.Clip(a.Names)
 	for i, from := range below {
 		if c := leaves[from]; c != nil && isScalar(TypeOf(c)) && BoundsOf(a.Input, c).NonNull {

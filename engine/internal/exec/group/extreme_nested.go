@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -24,10 +25,9 @@ type extremeNested struct {
 func (p *program) extremeNested(ph int, a *plan.Agg) *extremeNested {
 	f := &extremeNested{extremeString: extremeString{reverse: a.Func == function.Min}}
 	x, kind := plan.NestedIn(function.Sortable, a.Args[0])
-	for i := 0; x == nil && i < len(p.keyExprs); i++ {
-		if of, k := plan.NestedIn(function.Key, p.keyExprs[i]); of != nil && plan.Equal(plan.WithKind(of, collate.Kind{}), a.Args[0]) {
-			x, kind, f.isKey = of, k, true
-		}
+	if x == nil {
+		x, kind = plan.GroupedNested(p.keyExprs, a.Args[0])
+		f.isKey = true
 	}
 	if x == nil {
 		return nil
@@ -41,20 +41,24 @@ type nestedKeyer struct {
 	tree *collate.Tree
 	key  []byte
 	// spelling is that of all values so far, unless they are mixed: see RowKeyer.Spelling.
-	spelling     []byte
-	begun, mixed bool
+	spelling []byte
+	last     *column.Array // whose spelling was compared
+	mixed    bool
 }
 
 // isUniform reports whether equal values have had equal texts so far, and have in the next batch.
-// rows is nil unless that is nested.
-func (k *nestedKeyer) isUniform(rows *collate.RowKeyer) bool {
+// rows is nil unless that is nested, and has rows of a.
+func (k *nestedKeyer) isUniform(rows *collate.RowKeyer, a *column.Array) bool {
 	if k.mixed || rows == nil {
 		k.mixed = true
 		return false
 	}
+	if a == k.last {
+		return true
+	}
 	spelling, ok := rows.Spelling(nil)
-	k.mixed = !ok || k.begun && !slices.Equal(spelling, k.spelling)
-	k.spelling, k.begun = spelling, true
+	k.mixed = !ok || k.last != nil && !slices.Equal(spelling, k.spelling)
+	k.spelling, k.last = spelling, a
 	return !k.mixed
 }
 
@@ -77,7 +81,7 @@ func (f *extremeNested) update(w *Worker, state []uint64, off []uint32) (err err
 		texts := v.Texts(&w.strBuf)
 		text = func(i int) string { return texts[i] }
 	}
-	uniform := k.isUniform(rows) && !w.a.merging.Load() // other nodes may have other spellings
+	uniform := k.isUniform(rows, v.Array) && !w.a.merging.Load() // other nodes may have other spellings
 	for i, o := range off {
 		if f.isKey && uniform && p[o] != 0 {
 			continue

@@ -27,6 +27,7 @@ func TestOperatorsOnChildrenGiveTheAnswersOfTheText(t *testing.T) {
 			MAP(IF(id % 2 = 0, [1, 20], [20, 1]), [0, 0]) AS pairs FROM w JOIN l USING (id) ORDER BY id`)
 		for x, typ := range map[string]string{
 			"spelled": "INT[]", "list": "INT[]", "item": "STRUCT(s STRING, f FLOAT)", "pairs": "MAP(INT, INT)", "[list, [i]]": "INT[][]",
+			"{'a': id % 3 - 1, 'b': (id // 150 << 60) - i}": "STRUCT(a INT, b INT)",
 		} {
 			text := fmt.Sprintf("(SELECT id, i, %s::VARCHAR || '' AS x FROM n)", x)
 			for _, query := range []string{

@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// splitStructKeys lets GROUP BY and COUNT(DISTINCT) compare the leaves of a struct, which have
+// dictionaries and ranges, in place of a key of the whole. UseLeaves must follow.
+func splitStructKeys(n Node) Node {
+	old, ok := n.(*Aggregate)
+	if !ok {
+		return n
+	}
+	a := *old
+	a.Aggs = slices.Clone(a.Aggs)
+	for i, g := range a.Aggs {
+		if g.Func != function.Count || !g.Distinct || len(g.Args) != 1 {
+			continue
+		}
+		if keys, nonNull := memberKeys(a.Input, g.Args[0]); nonNull { // a tuple with a NULL does not count
+			a.Aggs[i].Args, n = keys, &a
+		}
+	}
+	for at, k := range a.Keys {
+		if keys, _ := memberKeys(a.Input, k); keys != nil {
+			return a.withMemberKeys(at, keys)
+		}
+	}
+	return n
+}
+
+// memberKeys returns keys that together have the equality of e, if that is the key of a struct whose
+// members are all leaves of in. nonNull says that no member is NULL.
+func memberKeys(in Node, e Expr) (keys []Expr, nonNull bool) {
+	x, kind := NestedIn(function.Key, e)
+	if x == nil || len(kind.Members()) == 0 {
+		return nil, false
+	}
+	var wanted []part
+	for _, m := range kind.Members() {
+		member := NewPath(x, jsontext.Path{{Key: m.Name}}, m.Type)
+		p, ok := partOf(member)
+		if !ok || !hasSameEqualityAsLeaf(m.Type) {
+			return nil, false
+		}
+		keys, wanted = append(keys, member), append(wanted, p)
+	}
+	in, _, leaves := useLeaves(in, wanted)
+	nonNull = true
+	for i, member := range keys {
+		leaf := leaves.compute(member)
+		if leaf == nil {
+			return nil, false
+		}
+		keys[i], nonNull = KeyOf(member), nonNull && BoundsOf(in, leaf).NonNull
+	}
+	return append(keys, mustCall(function.StructRest, x, TypeArg(kind.Type()))), nonNull
+}
+
+// hasSameEqualityAsLeaf reports whether members of a type are equal exactly if their leaves are.
+func hasSameEqualityAsLeaf(t collate.Type) bool {
+	isSimple := t.Of == column.NoKind || t.Of == column.Decimal || t.Of.IsTime()
+	return isSimple && isScalar(t) && !t.IsWide()
+}
+
+// withMemberKeys returns the columns of n, grouped by the memberKeys in place of its key at.
+func (n *Aggregate) withMemberKeys(at int, keys []Expr) Node {
+	key := n.Keys[at].(*Call)
+	whole := Agg{Func: function.Min, Args: key.Args[:1:1], T: column.String}
+	a := *n
+	a.Keys, a.Aggs = slices.Concat(n.Keys[:at], keys, n.Keys[at+1:]), append(slices.Clip(n.Aggs), whole)
+	name := n.Names[at : at+1]
+	a.Names = slices.Concat(n.Names[:at], slices.Repeat(name, len(keys)), n.Names[at+1:], name)
+	columns := ColumnsOf(&a)
+	last := len(columns) - 1
+	oldKey := withChildren(key, []Expr{columns[last], key.Args[1]}) // seldom read, and then pruned
+	columns = slices.Concat(columns[:at], []Expr{oldKey}, columns[at+len(keys):last])
+	return &Project{Input: splitStructKeys(&a), Exprs: columns, Names: n.Names}
+}
+
+// keyOfPart returns the key of n that is a wanted part of the MIN of a struct, or nil.
+func (n *Aggregate) keyOfPart(wanted part) *Column {
+	g := n.Aggs[wanted.col-len(n.Keys)]
+	if g.Func != function.Min {
+		return nil
+	}
+	col, path, ok := placeOf(withoutKind(g.Args[0]))
+	for i, k := range n.Keys {
+		p, isPart := partOf(k)
+		_, _, t, isTyped := PathOf(k)
+		isWanted := ok && isPart && p == part{col, path + wanted.path[1:], wanted.length}
+		if isWanted && isTyped && t.Storage != column.Float { // -0.0 is in the group of 0.0
+			return NewColumn(i, k.String(), t)
+		}
+	}
+	return nil
+}
+
+// withoutKind returns the operand of a cast that changes only the kind, and else e.
+func withoutKind(e Expr) Expr {
+	if cast, ok := e.(*Cast); ok && cast.X.Type() == cast.To {
+		return cast.X
+	}
+	return e
+}
+
+// GroupedNested returns x and its kind if it is a list, struct or map by which keys group the rows.
+// Otherwise it returns nil.
+func GroupedNested(keys []Expr, x Expr) (Expr, collate.Kind) {
+	for _, k := range keys {
+		for _, f := range []*function.Func{function.Key, function.StructRest} {
+			of, kind := NestedIn(f, k)
+			if of != nil && (Equal(of, withoutKind(x)) || Equal(WithKind(of, collate.Kind{}), x)) {
+				return of, kind
+			}
+		}
+	}
+	return nil, collate.Kind{}
+}
