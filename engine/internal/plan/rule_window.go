@@ -87,6 +87,10 @@ func (n *Window) useScales() (Node, []Expr) {
 				result = back(w.Result(i))
 			}
 		}
+		c.Args = slices.Clone(c.Args)
+		if list := c.collectNumbers(result); list != nil {
+			result = list
+		}
 		columns = append(columns, result)
 	}
 	return w, columns

@@ -99,21 +99,24 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
 }
 
-// collected binds LIST(x), whose arguments have the scope inner. A window joins the texts of the
-// elements, as it does for GROUP_CONCAT.
+// collected binds LIST(x), whose arguments have the scope inner. A window collects only scalars in
+// the order of their frame. Otherwise it joins the texts of the elements, as for GROUP_CONCAT.
 func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) (list plan.Expr, err error) {
 	if e.Name == "JSON_AGG" && b.Dialect.Rules().TextsOfServer {
 		x = b.serverJSON(x)
 	}
 	g := plan.Collected(x, function.CollectedComma)
-	if sc.over != nil {
+	t := plan.TypeOf(x)
+	isScalar := g.Func == function.Collect && !t.IsWide() && !plan.IsLongWhole(t)
+	joinsTexts := sc.over != nil && !(isScalar && takesFrameAsItIs(e, sc.over))
+	if joinsTexts {
 		g.Func, g.Args = function.GroupConcat, []plan.Expr{plan.ToJSON(x)}
 	}
 	g.Distinct = e.Distinct
 	if g.OrderBy, err = b.innerOrder(e, inner); err != nil {
 		return nil, err
 	}
-	if list, err = b.addAggregate(g, tok, sc); err == nil && sc.over != nil {
+	if list, err = b.addAggregate(g, tok, sc); err == nil && joinsTexts {
 		list, err = b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, list, &plan.Const{Value: column.StringValue("]")})
 	}
 	if err != nil {
@@ -124,6 +127,10 @@ func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) 
 		return plan.DistinctByValue(list, x)
 	}
 	return list, nil
+}
+
+func takesFrameAsItIs(e *ast.Call, o *over) bool {
+	return !e.Distinct && e.Order == nil && o.frame.Exclude == plan.NoOthers
 }
 
 // array binds ARRAY(SELECT …), of which q is the scalar subquery.

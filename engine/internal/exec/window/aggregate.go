@@ -24,6 +24,8 @@ func (r *run) aggregate() {
 		r.modes(args, counts)
 	case f == function.Quantile || f == function.QuantileDisc || f == function.WideQuantile:
 		r.quantiles(args, counts)
+	case f == function.Mad:
+		r.medianDeviations(args, counts)
 	case r.picking:
 		r.best(args, counts)
 	case f == function.Count:

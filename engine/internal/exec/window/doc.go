@@ -15,7 +15,8 @@
 //   - slide.go aggregates sliding frames in constant time for each row, and never subtracts, so
 //     that sums of FLOATs lose no digits. aggregate.go uses it for the common aggregates, and
 //     states.go for all others, by their function.State. moving.go has quantiles, MODE and
-//     DISTINCT, which add and remove values in the trees of tree.go.
+//     DISTINCT, which add and remove values in the trees of tree.go, as MAD does (deviation.go).
+//     LIST keeps only its frames, and makes the lists when they are read (list.go).
 //
 // A [Pipeline] computes ROW_NUMBER, LAG and the like without a sort, and keeps only a few batches.
 //

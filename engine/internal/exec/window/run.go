@@ -69,6 +69,10 @@ func (r *run) compute(ctx context.Context, w *Window, s section) error {
 
 // computeCall computes the current call, and writes its results to the positions of their rows.
 func (r *run) computeCall(to result) {
+	if to.lists != nil {
+		r.collect(to.lists)
+		return
+	}
 	r.picking = to.from != nil
 	if r.picking {
 		r.from = r.sized(r.from)

@@ -24,7 +24,7 @@ func Streams(n *plan.Window) bool {
 			}
 		}
 		f := c.Func
-		return c.Distinct || len(c.OrderBy) > 0 || f.Grows || f.User || f == function.GroupConcat || f == function.ApproxCountDistinct
+		return c.Distinct || len(c.OrderBy) > 0 || f.Grows || f.User || f.Joins || f == function.ApproxCountDistinct
 	})
 }
 

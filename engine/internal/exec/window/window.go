@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -43,6 +44,7 @@ type wholeColumn struct {
 type result struct {
 	values *vector.Vec
 	from   []int32 // -1 for NULL
+	lists  *frameLists
 }
 
 // New returns a Window, and the expressions over the input of n that Keep wants as columns.
@@ -131,9 +133,15 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 			return err
 		}
 		var r result
-		if c.Func.Picks() {
+		switch {
+		case c.Func == function.Collect:
+			if err := w.grow(listRowBytes * w.rows()); err != nil {
+				return err
+			}
+			r.lists = &frameLists{frames: make([]listFrame, w.rows())}
+		case c.Func.Picks():
 			r.from = column.MakeHuge[int32](w.rows())
-		} else {
+		default:
 			r.values = vector.Make(c.T, w.rows())
 			if !c.Func.Counts && len(c.Args) > 0 {
 				r.values.Nulls()
@@ -195,36 +203,72 @@ func (w *Window) Morsels() int { return (len(w.batches) + morselBatches - 1) / m
 
 // Read passes on the rows of morsel m.
 func (w *Window) Read(m int, push func(*vector.Batch) error) error {
-	cols, from := resultColumns(w.width, len(w.results))
-	var out vector.Batch
-	rows := make([]int32, vector.Size)
+	r := &resultReader{rows: make([]int32, vector.Size), lists: make([]*listReader, len(w.results)), push: push}
+	r.cols, r.from = resultColumns(w.width, len(w.results))
+	for k, result := range w.results {
+		if result.lists != nil {
+			r.lists[k] = &listReader{frameLists: result.lists}
+		}
+	}
 	for i := m * morselBatches; i < min((m+1)*morselBatches, len(w.batches)); i++ {
-		lo, hi := w.first[i], w.first[i+1]
-		for k, r := range w.results {
-			v := cols[w.width+k]
-			if r.from == nil {
-				v.Slice(r.values, lo, hi)
-			} else {
-				w.picked(v, w.node.Calls[k].Args[0], r.from[lo:hi], rows[:hi-lo])
+		for lo := w.first[i]; lo < w.first[i+1]; {
+			var err error
+			if lo, err = w.readBatch(r, i, lo); err != nil {
+				return err
 			}
-		}
-		out.Project(w.batches[i], cols, from)
-		if w.partial {
-			n := 0
-			for row, rank := range cols[w.width].Int {
-				rows[n] = int32(row)
-				n += int(uint64(-rank) >> 63)
-			}
-			out.Select(rows[:n])
-		}
-		if out.Len() == 0 {
-			continue
-		}
-		if err := push(&out); err != nil {
-			return err
 		}
 	}
 	return nil
+}
+
+// resultReader is the state of a call of Read.
+type resultReader struct {
+	cols      []*vector.Vec
+	from      []int
+	rows      []int32
+	lists     []*listReader // by call; nil unless that is a LIST
+	part, out vector.Batch
+	push      func(*vector.Batch) error
+}
+
+// readBatch passes on batch i from the row with the number lo on, and returns the number of the next
+// row. Long lists end the batch early.
+func (w *Window) readBatch(r *resultReader, i, lo int) (hi int, err error) {
+	in, hi := w.batches[i], w.first[i+1]
+	for _, l := range r.lists {
+		if l != nil {
+			hi = l.choose(lo, hi)
+		}
+	}
+	if hi-lo < in.Len() {
+		r.part.Sub(in, vector.Range(lo-w.first[i], hi-w.first[i]))
+		in = &r.part
+	}
+	for k, result := range w.results {
+		switch v, c := r.cols[w.width+k], &w.node.Calls[k]; {
+		case result.lists != nil:
+			if err := r.lists[k].read(w, c, hi-lo, v); err != nil {
+				return 0, err
+			}
+		case result.from != nil:
+			w.picked(v, c.Args[0], result.from[lo:hi], r.rows[:hi-lo])
+		default:
+			v.Slice(result.values, lo, hi)
+		}
+	}
+	r.out.Project(in, r.cols, r.from)
+	if w.partial {
+		n := 0
+		for row, rank := range r.cols[w.width].Int {
+			r.rows[n] = int32(row)
+			n += int(uint64(-rank) >> 63)
+		}
+		r.out.Select(r.rows[:n])
+	}
+	if r.out.Len() == 0 {
+		return hi, nil
+	}
+	return hi, r.push(&r.out)
 }
 
 // resultColumns returns the arguments of Batch.Project that add a vector for each call to the first
