@@ -30,6 +30,15 @@ func dropNullKeys(n Node) Node {
 			c.Keys = needed(n.Keys, n.Limit < 0)
 			return &c
 		}
+	case *Aggregate:
+		c := *n
+		if slices.ContainsFunc(n.Aggs, func(g Agg) bool { return len(g.OrderBy) > 1 }) {
+			c.Aggs = slices.Clone(n.Aggs)
+			for i, g := range c.Aggs {
+				c.Aggs[i].OrderBy = needed(g.OrderBy, !g.Distinct)
+			}
+			return &c
+		}
 	case *Window:
 		c := *n
 		if len(n.Order) > 1 {

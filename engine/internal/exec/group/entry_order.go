@@ -61,31 +61,44 @@ func pieceLength(run []uint64, size int, byMorsel bool) int {
 	return n
 }
 
-// sortPieces cuts the runs into pieces, and sorts these by their first entries.
-func (r *reader) sortPieces(f *concat, byMorsel bool) error {
-	o, size, n := &r.order, f.entryWords(), 0
-	for _, run := range o.runs {
-		for ; len(run) > 0; n++ {
-			run = run[pieceLength(run, size, byMorsel):]
-		}
-	}
-	if n < 2 {
-		return nil
-	}
+// cutPieces cuts the runs into pieces, and reserves the memory to sort them.
+func (r *reader) cutPieces(f *concat, byMorsel bool) error {
 	const pieceBytes, keyBytes = 88, 17
-	if more := n*(pieceBytes+keyBytes*len(f.keys)) - o.bytes; more > 0 {
-		o.bytes += more
-		if err := r.memory.Use(int64(more)); err != nil {
-			return err
+	o, size := &r.order, f.entryWords()
+	reserve := func(pieces int) error {
+		more := pieces*(pieceBytes+keyBytes*len(f.keys)) - o.bytes
+		if more <= 0 {
+			return nil
 		}
+		o.bytes += more
+		return r.memory.Use(int64(more))
 	}
-	o.pieces = key.Resize(o.pieces, n)[:0]
+	known := 0
+	for i := 0; i < len(o.runs) && !byMorsel; i++ {
+		known += len(o.runs[i]) / size
+	}
+	if err := reserve(known); err != nil {
+		return err
+	}
+	o.pieces = key.Resize(o.pieces, known)[:0]
 	for _, run := range o.runs {
 		for len(run) > 0 {
 			length := pieceLength(run, size, byMorsel)
 			o.pieces, run = append(o.pieces, run[:length]), run[length:]
 		}
+		if err := reserve(len(o.pieces)); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+// sortPieces cuts the runs into pieces, and sorts these by their first entries.
+func (r *reader) sortPieces(f *concat, byMorsel bool) error {
+	if err := r.cutPieces(f, byMorsel); err != nil || len(r.order.pieces) < 2 {
+		return err
+	}
+	o, n := &r.order, len(r.order.pieces)
 	for len(o.buffers) <= len(f.keys) {
 		o.buffers = append(o.buffers, radix.Key{})
 	}

@@ -148,20 +148,21 @@ func (f *concat) updatePlain(w *Worker, p []uint64, off []uint32, v *key.Values)
 	w.positionBuf = key.Resize(w.positionBuf, len(off))
 	w.allPositions(w.positionBuf, 0)
 	prefetch(p[listCursor:], off)
-	for i := 0; i < len(off); {
-		list := p[off[i]:][:listWords]
+	positions, chunks := w.positionBuf[:len(off)], w.pool.chunks
+	words = words[:len(off)]
+	for i, o := range off {
+		list := (*[listWords]uint64)(p[o:])
 		c := list[listCursor]
 		if c&cursorFree == 0 {
-			if c, err = w.pool.grow(w.number, list, 2); err != nil {
+			if c, err = w.pool.grow(w.number, list[:], 2); err != nil {
 				return err
 			}
+			chunks = w.pool.chunks
 		}
-		block, n := w.pool.at(c >> cursorShift)[:2*(c&cursorFree)], 0
-		for group := off[i]; 2*n < len(block) && i < len(off) && off[i] == group; i, n = i+1, n+1 {
-			block[2*n], block[2*n+1] = w.positionBuf[i], words[i]
-		}
-		list[listCursor] = c + uint64(n)*(2<<cursorShift-1)
-		list[listCount] += uint64(n)
+		entry := (*[2]uint64)(chunks[c>>(cursorShift+chunkBits)][c>>cursorShift&(1<<chunkBits-1):])
+		entry[0], entry[1] = positions[i], words[i]
+		list[listCursor] = c + 2<<cursorShift - 1
+		list[listCount]++
 	}
 	return nil
 }
