@@ -13,7 +13,11 @@ type lambda struct {
 }
 
 func (c compiler) lambda(e *plan.Call) node {
-	n, body := &lambda{}, compiler{p: c.p}.compileNested(e.Body)
+	compile := compiler{p: c.p}.compileNested
+	if e.Func == function.BuiltIn("LIST_TRANSFORM") {
+		compile = compiler{p: c.p}.compilePart
+	}
+	n, body := &lambda{}, compile(e.Body)
 	kernel := e.Overload.Lambda(function.Body{Columns: plan.ColumnsIn(e.Body), Eval: func(rows int, cols []*vector.Vec) (*vector.Vec, error) {
 		n.elements.SetCols(rows, cols)
 		return body.eval(&n.elements)

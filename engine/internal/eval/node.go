@@ -306,8 +306,12 @@ func (c compiler) call(e *plan.Call, args []plan.Expr, kernel function.Kernel) *
 		n.nodes = c.compileAll(args)
 		return n
 	}
+	compile := c.compileNested
+	if e.Func == function.MakeStruct {
+		compile = c.compilePart
+	}
 	for _, x := range args {
-		n.nodes = append(n.nodes, c.compileNested(x))
+		n.nodes = append(n.nodes, compile(x))
 	}
 	return n
 }

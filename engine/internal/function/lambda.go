@@ -335,7 +335,7 @@ func reduce(result column.Type) Overload {
 		if l.value.Storage != result {
 			return errors.New("the lambda has another type than the result")
 		}
-		results, before := &l.all, l.cols[LambdaResult] // row i is for l.rows[i]
+		spare, before := &l.all, l.cols[LambdaResult] // row i is for l.rows[i]
 		l.rows = l.rows[:0]
 		for row := range l.out.Len() {
 			if l.lists.Len(row) == 0 {
@@ -351,14 +351,16 @@ func reduce(result column.Type) Overload {
 			if err != nil {
 				return err
 			}
-			results.Reset(result, len(l.rows)) // v may be one of the columns
-			vector.CopyTo(results, 0, v)
-			before.Gather(results, l.endRound(results, k))
+			spare.Gather(v, l.endRound(v, k)) // v may be before
+			*before, *spare = *spare, *before
+			before.Const = false
 			if len(l.rows) == 0 {
 				return nil
 			}
 			l.loadRound(l.cols[LambdaElement], k, &l.elem)
-			l.cols[LambdaIndex].Fill(column.IntValue(int64(k+1)), len(l.rows))
+			if l.needsIndex {
+				l.cols[LambdaIndex].Fill(column.IntValue(int64(k+1)), len(l.rows))
+			}
 			if l.values, err = l.eval(len(l.rows)); err != nil {
 				return err
 			}
@@ -368,10 +370,11 @@ func reduce(result column.Type) Overload {
 
 // loadRound makes v element k of the lists in l.rows, as values of a type.
 func (l *lambda) loadRound(v *vector.Vec, k int, t *collate.Type) {
-	l.at = slices.Grow(l.at[:0], 1)
-	for _, row := range l.rows {
-		l.at = append(l.at, l.lists.Start[row]+int32(k))
+	at, start := slices.Grow(l.at[:0], len(l.rows)+1)[:len(l.rows)], l.lists.Start
+	for i, row := range l.rows {
+		at[i] = start[row] + int32(k)
 	}
+	l.at = at
 	nested.Load(v, l.lists.Elements, 0, 0, l.at, t)
 	for _, i := range v.Lost {
 		l.note(int(l.rows[i]))
@@ -381,14 +384,25 @@ func (l *lambda) loadRound(v *vector.Vec, k int, t *collate.Type) {
 // endRound gives the lists with k elements their results, and removes them from l.rows. It returns
 // where the others were.
 func (l *lambda) endRound(results *vector.Vec, k int) (going []int32) {
-	going, rows := l.kept[:0], l.rows[:0]
-	for i, row := range l.rows {
-		if l.lists.Len(int(row)) == k {
-			l.out.Set(int(row), results.Value(i))
-		} else {
-			going, rows = append(going, int32(i)), append(rows, row)
+	rows, start, end, n := l.rows, l.lists.Start, l.lists.End, 0
+	going = slices.Grow(l.kept[:0], len(rows))[:len(rows)]
+	for i, row := range rows {
+		switch {
+		case int(end[row]-start[row]) > k:
+			going[n], rows[n] = int32(i), row
+			n++
+		case results.IsNull(i):
+			l.out.SetNull(int(row))
+		case results.Type == column.String:
+			l.out.Str[row] = results.Text(i)
+		case results.Type == column.Int:
+			l.out.Int[row] = results.Int[i]
+		case results.Type == column.Float:
+			l.out.Float[row] = results.Float[i]
+		default:
+			l.out.Bool[row] = results.Bool[i]
 		}
 	}
-	l.kept, l.rows = going, rows
-	return going
+	l.kept, l.rows = going[:n], rows[:n]
+	return l.kept
 }

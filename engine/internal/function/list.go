@@ -23,6 +23,10 @@ var (
 	DistinctElements = &Func{Name: "DISTINCT ELEMENTS", Class: ClassList, Overloads: overloads(collected(picking(distinctWithNull)))}
 	// SplitElement is an element of STRING_SPLIT, at an index of a jsontext.Step.
 	SplitElement = withKind("ELEMENT OF SPLIT", try3(splitElement))
+	// SplitLength is the length of STRING_SPLIT.
+	SplitLength = withKind("LENGTH OF SPLIT", fn2(nested.SplitLength))
+	// Spaced returns a list with the CollectedComma.
+	Spaced = withKind("SPACED LIST", moving(spaced, column.String))
 	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false, false)), withKind("ALL REGEXP GROUPS", regexpGroups(true, false))
 )
@@ -52,6 +56,16 @@ func collected(o Overload) Overload {
 		}
 	}
 	return o
+}
+
+func spaced(m *mover) error {
+	l := &m.lists[0]
+	if err := m.open(0, 1, (*nested.Lists).Open); err != nil || m.out.Len() == 0 {
+		return err
+	}
+	l.SetWith(m.out, l.Elements)
+	nested.WithComma(m.out.Nested.Array, CollectedComma)
+	return nil
 }
 
 var listOfStrings = collate.ListOf(collate.Type{Storage: column.String})
@@ -139,7 +153,8 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 }
 
 func init() {
-	hide(AnyElement, DistinctElements, SplitElement, RegexpStruct, RegexpStructs)
+	SplitLength.Protocol8, Spaced.Protocol8 = true, true
+	hide(AnyElement, DistinctElements, SplitElement, SplitLength, Spaced, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
 		f.Class = ClassList
 	}

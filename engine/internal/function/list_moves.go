@@ -108,15 +108,21 @@ func listConcat(m *mover) error {
 	if err != nil {
 		return err
 	}
-	err = m.eachList(m.totalLen, func(row int) error {
-		for arg := range m.lists {
-			m.Picks = nested.AppendRange(m.Picks, m.lists[arg].Start[row], m.lists[arg].End[row])
-		}
-		return nil
-	})
-	if err != nil {
+	n := 0
+	for row := range m.out.Len() {
+		n += m.totalLen(row)
+	}
+	if err := m.Reserve(n); err != nil {
 		return err
 	}
+	picks := slices.Grow(m.Picks, n)
+	for row := range m.out.Len() { // a NULL has no elements
+		for arg := range m.lists {
+			picks = nested.AppendRange(picks, m.lists[arg].Start[row], m.lists[arg].End[row])
+		}
+		m.EndAt(row, len(picks))
+	}
+	m.Picks = picks
 	return m.FinishPicked(elements)
 }
 
@@ -217,31 +223,33 @@ func listZip(m *mover) error {
 		return err
 	}
 	lists := m.lists[1:]
-	length := func(row int) int {
+	n := 0
+	for row := range m.out.Len() {
 		shortest, longest := math.MaxInt, 0
 		for i := range lists {
 			shortest, longest = min(shortest, lists[i].Len(row)), max(longest, lists[i].Len(row))
 		}
 		if m.args[0].Bool[row] && !m.args[0].IsNull(row) {
-			return shortest
+			longest = shortest
 		}
-		return longest
+		n += longest
+		m.EndAt(row, n)
 	}
+	if err := m.Reserve(n); err != nil {
+		return err
+	}
+	m.Picks = slices.Grow(m.Picks, n)[:n]
+	off := m.Offsets()
 	var names []string
 	var members []*column.Array
 	for i := range lists {
 		l := &lists[i]
-		m.Picks = m.Picks[:0]
-		err := m.eachList(length, func(row int) error {
-			n := length(row)
-			m.Picks = nested.AppendRange(m.Picks, l.Start[row], l.Start[row]+int32(min(n, l.Len(row))))
-			for range n - l.Len(row) {
-				m.Picks = append(m.Picks, -1)
+		for row, at := range l.Start {
+			picks, end := m.Picks[off[row]:off[row+1]], l.End[row]
+			for k := range picks {
+				picks[k] = at | (end-at-1)>>31 // -1 from the end on
+				at++
 			}
-			return nil
-		})
-		if err != nil {
-			return err
 		}
 		member, err := m.Picked(l.Elements)
 		if err != nil {

@@ -15,32 +15,17 @@ import (
 // The functions in this file make lists and structs of the parts of a string.
 
 // stringSplit is the overload of STRING_SPLIT.
-var stringSplit = Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Nested: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-	var parts nested.Texts
-	var m nested.Maker
-	m.Begin(out)
-	texts, separators := args[0].Strings(), args[1].Strings()
-	count, size := 0, 0
-	err := eachRow(out, func(row int) error {
-		n := strings.Count(texts[row], separators[row]) + 1
-		count += n
-		size += len(texts[row])
-		return out.TakeElements(int64(len(texts[row]) + 8*n))
-	})
+var stringSplit = Overload{Args: slices.Repeat(str1, 2), Result: column.String, Nested: true, Eval: splitStrings}
+
+func splitStrings(args []*vector.Vec, out *vector.Vec) error {
+	lists, err := nested.Split(out, args[0], args[1])
 	if err != nil {
 		return err
 	}
-	parts.Grow(count, size)
-	err = eachRow(out, func(row int) error {
-		parts.AddParts(texts[row], separators[row])
-		m.EndAt(row, parts.Len())
-		return nil
-	})
-	if err == nil {
-		nested.WithComma(m.Finish(parts.Child(false)), ", ")
-	}
-	return err
-}}
+	nested.WithComma(lists, CollectedComma)
+	out.ReplaceByNested(lists, nil)
+	return nil
+}
 
 // closeList ends the text of a list, in which a comma follows each element.
 func closeList(b []byte) []byte {

@@ -2,7 +2,6 @@ package nested
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -66,7 +65,8 @@ func partsOf(a *column.Array, lo, n int, sel []int32) []string {
 }
 
 // Child returns a copy of the values of v, which have the type t, as a child. It is the inverse of
-// Load, and has the texts that Append gives. It takes its memory from the room of out.
+// Load, and has the texts that Append gives. It takes its memory from the room of out. v may
+// have Times.
 func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 	if err := out.TakeElements(weightOf(v)); err != nil {
 		return nil, err
@@ -77,6 +77,11 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 	var a *column.Array
 	valid := v.Valid()
 	switch {
+	case v.Times != nil:
+		b := column.NewBuilder(column.String, nil).FindTimes(column.Timestamp)
+		b.Brief()
+		v.AppendTo(b, 0, v.Len())
+		a = b.Finish()
 	case v.Type == column.Bool:
 		a = column.Bools(vector.ZeroNulls(slices.Clone(v.Bool), v.Null), valid)
 	case v.Type == column.Int:
@@ -217,38 +222,6 @@ func (t *Texts) Add(s string) {
 	t.AddNull()
 	row := t.Len() - 1
 	t.valid[row>>3] |= 1 << (row & 7)
-}
-
-// AddParts adds the parts of s between separators.
-func (t *Texts) AddParts(s, separator string) {
-	if len(separator) != 1 {
-		for part := range strings.SplitSeq(s, separator) {
-			t.Add(part)
-		}
-		return
-	}
-	t.Grow(1, 0)
-	row, text, ends := t.Len(), t.text, t.ends
-	for i := strings.IndexByte(s, separator[0]); i >= 0; i = strings.IndexByte(s, separator[0]) {
-		text, s = append(text, s[:i]...), s[i+1:]
-		ends = append(ends, int32(len(text)))
-	}
-	t.text = append(text, s...)
-	t.ends = append(ends, int32(len(t.text)))
-	for end := t.Len(); row < end; row = row&^7 + 8 {
-		if row&7 == 0 {
-			t.valid = append(t.valid, 0)
-		}
-		t.valid[row>>3] |= byte((1<<min(end-row, 8) - 1) << (row & 7))
-	}
-}
-
-// Grow makes room for n more strings, which have some bytes in all.
-func (t *Texts) Grow(n, bytes int) {
-	if t.ends == nil {
-		t.ends = []int32{0}
-	}
-	t.ends, t.text = slices.Grow(t.ends, n), slices.Grow(t.text, bytes)
 }
 
 // AddNull adds a NULL.

@@ -24,6 +24,9 @@ type Lists struct {
 	of   *column.Array // the parent of Elements
 	rows []int32       // in it
 	last string        // the constant that was parsed for it, or ""
+	dict parsedDict
+
+	separators vector.Vec // memory for OpenSplit
 }
 
 // Open finds the elements of the lists in v. It parses texts in the room of out, which may be nil.
@@ -40,6 +43,12 @@ func (l *Lists) open(v, out *vector.Vec, layout column.Layout) error {
 		l.of, l.rows, l.last = v.Nested.Array, append(l.rows[:0], v.Nested.Rows...), ""
 	case v.Const && n > 0 && l.last != "" && !v.IsNull(0) && isSame(v.Text(0), l.last):
 		l.rows = append(l.rows[:0], make([]int32, n)...)
+	case v.Dict != nil && l.dict.has(v, layout):
+		l.of, l.rows, l.last = l.dict.values, slices.Grow(l.rows[:0], n)[:n], ""
+		for i, code := range v.Code {
+			l.rows[i] = int32(code)
+		}
+		vector.ZeroNulls(l.rows, v.Null)
 	default:
 		if err := l.parse(v, out, layout); err != nil {
 			return err
@@ -94,7 +103,7 @@ const parsedBytes = 4
 // parse makes an array of the texts of v. A text that comes twice in a row is parsed once.
 func (l *Lists) parse(v, out *vector.Vec, layout column.Layout) error {
 	var distinct Texts
-	last, hint := "", collate.ListOf(collate.AnyJSON)
+	last := ""
 	l.rows, l.last = l.rows[:0], ""
 	distinct.AddNull()
 	for i, s := range v.Strings() {
@@ -112,16 +121,25 @@ func (l *Lists) parse(v, out *vector.Vec, layout column.Layout) error {
 		}
 		l.rows, last = append(l.rows, int32(distinct.Len()-1)), s
 	}
-	if layout == column.Map {
-		hint = collate.MapOf(collate.Type{Storage: column.String}, collate.AnyJSON)
-	}
 	texts := distinct.Child(false)
-	if l.of = shapes.NewParser(hint).Parse(texts); l.of == nil || l.of.Layout != layout {
+	if l.of = parseAs(texts, layout); l.of == nil {
 		l.split(texts, layout)
 	}
 	if v.Const && len(l.Wrong) == 0 && !v.Borrowed && !v.IsNested() && texts.N == 2 {
 		l.of, l.last = l.of.Slice(1, 1), last
 		clear(l.rows)
+	}
+	return nil
+}
+
+// parseAs returns texts as lists or maps, or nil if some are none.
+func parseAs(texts *column.Array, layout column.Layout) *column.Array {
+	hint := collate.ListOf(collate.AnyJSON)
+	if layout == column.Map {
+		hint = collate.MapOf(textType, collate.AnyJSON)
+	}
+	if a := shapes.NewParser(hint).Parse(texts); a != nil && a.Layout == layout {
+		return a
 	}
 	return nil
 }

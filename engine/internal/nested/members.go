@@ -4,22 +4,21 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // OpenSplit is Open for lists of the strings between the separators in v.
 func (l *Lists) OpenSplit(v, out *vector.Vec, separator string) error {
-	var parts Texts
-	err := l.collect(v, &parts, func(_ int, s string) error {
-		if err := out.TakeElements(int64(len(s) + 4*strings.Count(s, separator))); err != nil {
-			return err
-		}
-		parts.AddParts(s, separator)
-		return nil
-	})
-	l.Elements, l.Keys = parts.Child(false), nil
-	return err
+	l.separators.Fill(column.StringValue(separator), v.Len())
+	lists, err := Split(out, v, &l.separators)
+	if err != nil {
+		return err
+	}
+	l.Start, l.End = append(l.Start[:0], lists.Off[:lists.N]...), append(l.End[:0], lists.Off[1:]...)
+	l.Elements, l.Keys, l.Wrong = lists.Children[0], nil, l.Wrong[:0]
+	return nil
 }
 
 // OpenMembers is Open for any JSON. The Keys of an array are its indexes, from 0. What is neither

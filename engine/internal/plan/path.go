@@ -21,6 +21,18 @@ func NewPath(x Expr, path jsontext.Path, t collate.Type) Expr {
 	return TypedCall(function.Path, t, x, text(path.String()), TypeArg(t))
 }
 
+// lengthOfSplit returns the length of a STRING_SPLIT as a call that makes no list, or nil if c is
+// anything else.
+func lengthOfSplit(c *Call) Expr {
+	if c.Func != function.Cardinality {
+		return nil
+	}
+	if args := callOf(lookup("STRING_SPLIT"), c.Args[0]); args != nil {
+		return mustCall(function.SplitLength, args...)
+	}
+	return nil
+}
+
 // PathOf returns the arguments of the NewPath that made e. Unlike TypeOf, it works after rules.
 func PathOf(e Expr) (x Expr, path jsontext.Path, t collate.Type, ok bool) {
 	c, ok := e.(*Call)

@@ -77,6 +77,9 @@ func simplifyOne(e Expr) Expr {
 		if len(e.Args) == 2 && e.Func.IsComparison() {
 			return simplifyComparison(e)
 		}
+		if x := lengthOfSplit(e); x != nil {
+			return x
+		}
 		if x := simplifyListOfTimes(e); x != nil {
 			return x
 		}

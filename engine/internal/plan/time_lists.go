@@ -2,12 +2,10 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // A list that a query makes of times is a list of their numbers, with a LIST_TRANSFORM around it
@@ -26,9 +24,7 @@ var lambdaElement = &Column{Index: function.LambdaElement, Name: "x", T: column.
 
 // listable returns the numbers that a list has for the times of t, or nil if there are none.
 func (t scaled) listable() Expr {
-	hasComma := func(f times.Form) bool { return strings.Contains(f.Tail, ",") }
-	odd := strings.Join(slices.Concat(t.Below, t.Above), "")
-	if t.OfLengths() || slices.ContainsFunc(t.Forms, hasComma) || strings.Contains(odd, ",") {
+	if t.OfLengths() {
 		return nil
 	}
 	return t.pack()
@@ -38,7 +34,7 @@ func (l scaledList) text() Expr {
 	c := TypedCall(lookup("LIST_TRANSFORM"), stringType, l.numbers, TypeArg(intType), TypeArg(stringType))
 	c.Body, c.Implicit = l.elem.unpack(lambdaElement).text(), true
 	if l.spaced {
-		c = TypedCall(lookup("REPLACE"), stringType, c, text(","), text(function.CollectedComma))
+		c = TypedCall(function.Spaced, stringType, c)
 		c.Implicit = true
 	}
 	return c
@@ -49,7 +45,7 @@ func scaledListOf(e Expr) (l scaledList, ok bool) {
 	c, ok := e.(*Call)
 	switch {
 	case !ok || !c.Implicit:
-	case c.Func == lookup("REPLACE"):
+	case c.Func == function.Spaced:
 		l, ok = scaledListOf(c.Args[0])
 		l.spaced = true
 		return l, ok
