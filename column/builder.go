@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // ChunkRows is the number of rows at which a chunk is full.
@@ -38,11 +39,13 @@ type Builder struct {
 	times       timeRows
 	uuids       uuidRows
 	plain       bool // STRING values go to off and data, not to codes
+	onTrial     bool // they do so until Finish decides: see dictTrial
 	codes       []uint32
 	dictEncoder dictEncoder
 	recoder     recoder
 	off         []int32
 	data        []byte
+	reserved    bool // ReserveText has made data for this chunk
 
 	starts, ends []uint32 // scratch for a batch with NULLs
 }
@@ -62,19 +65,22 @@ func NewBuilder(t Type, dict *DictBuilder) *Builder {
 // column that may be too wide. Call it before the first row.
 func (b *Builder) Brief() { b.brief = true }
 
-// Reserve prepares an empty Builder for n rows. It takes no more memory than they need.
+// Reserve prepares a Builder for n rows in all. It takes no more memory than they need.
 func (b *Builder) Reserve(n int) {
 	switch {
 	case b.typ == Int && cap(b.ints) < n:
-		b.ints = make([]int64, 0, n)
+		b.ints = append(make([]int64, 0, n), b.ints...)
 	case b.typ == Float && cap(b.floats) < n:
-		b.floats = make([]float64, 0, n)
+		b.floats = append(make([]float64, 0, n), b.floats...)
 	}
 }
 
-// ReserveText prepares a Builder without a dictionary for n more strings with a total length.
+// ReserveText prepares a Builder for n more plain strings with a total length.
 func (b *Builder) ReserveText(n, bytes int) {
-	b.off, b.data = slices.Grow(b.off, n), slices.Grow(b.data, bytes)
+	b.off = slices.Grow(b.off, n)
+	if bytes > cap(b.data)-len(b.data) {
+		b.data, b.reserved = append(uninit.Buffer(len(b.data)+max(bytes, len(b.data)/4)), b.data...), true
+	}
 }
 
 // Type returns the type of the column.
@@ -160,6 +166,7 @@ func (b *Builder) AppendString(s string) {
 	if b.times.on {
 		return
 	}
+	b.joinTrial()
 	if !b.plain {
 		if c, ok := b.dictEncoder.code(bytes); ok {
 			b.codes = append(b.codes, c)
@@ -198,7 +205,7 @@ func (b *Builder) toPlain() {
 // text of a chunk four times.
 func appendDoubling[T string | []byte](data []byte, text T) []byte {
 	if len(text) > cap(data)-len(data) && len(data) < ChunkText {
-		data = append(make([]byte, 0, 2*len(data)+len(text)), data...)
+		data = append(uninit.Buffer(2*len(data)+len(text)), data...)
 	}
 	return append(data, text...)
 }
@@ -264,7 +271,7 @@ func (b *Builder) Truncate(n int) {
 
 // reset empties the Builder for the next chunk.
 func (b *Builder) reset() {
-	b.n, b.null, b.whole = 0, b.null[:0], nil
+	b.n, b.null, b.whole, b.reserved, b.onTrial = 0, b.null[:0], nil, false, false
 	b.bools, b.ints, b.floats = b.bools[:0], b.ints[:0], b.floats[:0]
 	b.codes, b.off, b.data = b.codes[:0], b.off[:1], b.data[:0]
 	b.uuids.on = b.uuids.allowed && (!b.uuids.repeat || b.lacksDict())

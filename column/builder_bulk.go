@@ -52,6 +52,7 @@ func (b *Builder) ExtendBools(n int) []bool {
 func (b *Builder) ExtendStrings(text []byte, start, end []uint32) {
 	for len(start) > 0 {
 		n := min(len(start), batchRows)
+		b.joinTrial()
 		b.extendStrings(text, start[:n], end[:n])
 		start, end = start[n:], end[n:]
 	}
@@ -91,14 +92,26 @@ func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 		b.codes = b.codes[:b.n]
 		b.toPlain()
 	}
-	b.off = slices.Grow(b.off, n)
+	b.extendPlain(text, start, end)
+}
+
+// extendPlain appends plain strings. It copies adjacent ones together.
+func (b *Builder) extendPlain(text []byte, start, end []uint32) {
+	b.off = extend(b.off, len(start))
+	off, size := b.off[len(b.off)-len(start):], len(b.data)
+	lo, hi := uint32(0), uint32(0) // the text that is not copied yet
 	for i, s := range start {
-		if s < end[i] {
-			b.data = appendDoubling(b.data, text[s:end[i]])
+		if e := end[i]; s < e {
+			if s != hi {
+				b.data, lo = appendDoubling(b.data, text[lo:hi]), s
+			}
+			hi, size = e, size+int(e-s)
 		}
-		b.off = append(b.off, b.textEnd())
+		off[i] = int32(size)
 	}
-	b.n += n
+	b.data = appendDoubling(b.data, text[lo:hi])
+	b.off[len(b.off)-1] = b.textEnd()
+	b.n += len(start)
 }
 
 // extendCodes sets dst to the codes of a batch of strings. It returns false if the dictionary does

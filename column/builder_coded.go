@@ -98,6 +98,7 @@ func (b *Builder) extendKnown(codes []uint32, null []bool) bool {
 			}
 			return false
 		}
+		b.dictEncoder.dict.noteOrigins(r.from, r.missing, r.found)
 		r.count += len(r.missing)
 		for i, c := range r.missing {
 			r.known[c] = r.found[i] + 1

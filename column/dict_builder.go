@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"unsafe"
+	"weak"
 )
 
 // Limits of a dictionary. Beyond them, strings are stored plain.
@@ -34,7 +35,8 @@ type DictBuilder struct {
 	limit     int // strings
 	textLimit int // bytes of all strings
 	full      atomic.Bool
-	noTimes   atomic.Bool             // a chunk has strings, and not the numbers of times
+	noTimes   atomic.Bool // a chunk has strings, and not the numbers of times
+	trial     dictTrial
 	grow      func(bytes int64) error // reserves memory; nil if there is no limit
 
 	mu        sync.Mutex
@@ -46,6 +48,10 @@ type DictBuilder struct {
 	used      bool      // a chunk has codes
 	unindexed bool      // the slots are empty: see Seed and dictEncoder.newCodes
 	seedRanks []uint32  // of the strings of Seed; may be nil
+
+	// The first strings came from origin, where they have these ranks.
+	origin      weak.Pointer[Dict]
+	originRanks []uint32
 }
 
 // NewDictBuilder returns a DictBuilder that takes up to limit strings, or about a million if limit
@@ -86,6 +92,9 @@ func (d *DictBuilder) code(k *key, b []byte) (code uint32, added, ok bool) {
 	}
 	if !d.accepts(b) {
 		return 0, false, false
+	}
+	if d.table.size() == trialStrings && trialStrings > plainFraction*float64(d.rows-batchRows) {
+		d.trial.on.Store(true)
 	}
 	return d.table.add(k, b), true, true
 }
@@ -151,7 +160,16 @@ func (d *DictBuilder) Len() int {
 
 // Dict returns the dictionary of all strings so far, or nil if no chunk has codes. Chunks that are
 // made later may have other codes, too.
-func (d *DictBuilder) Dict() *Dict { return d.dict(exact, exact) }
+func (d *DictBuilder) Dict() *Dict {
+	dict := d.dict(exact, exact)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if dict != nil && !dict.ranked && len(d.originRanks) == dict.n {
+		dict.rank = denseRanks(d.originRanks)
+		dict.ranked = dict.rank != nil
+	}
+	return dict
+}
 
 func (d *DictBuilder) dict(off func([]int32) []int32, text func([]byte) []byte) *Dict {
 	d.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 	"unsafe"
+	"weak"
 )
 
 // Seed gives an empty dictionary the strings of from, in their order, without hashing them. It
@@ -51,6 +52,48 @@ func ranksAmong(d *Dict, codes []uint32, n int) []uint32 {
 		}
 	}
 	return ranks
+}
+
+// noteOrigins says that some codes of from have become own codes. If all strings come from one large
+// dictionary that has its ranks, they need not be sorted again.
+func (d *DictBuilder) noteOrigins(from *Dict, codes, own []uint32) {
+	if !from.Ranked() || from.Len() < batchRows {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.originRanks) == 0 {
+		d.origin = weak.Make(from)
+	}
+	if d.origin.Value() != from {
+		return
+	}
+	for i, code := range codes {
+		if int(own[i]) == len(d.originRanks) {
+			d.originRanks = append(d.originRanks, from.rank[code])
+		}
+	}
+}
+
+// denseRanks returns the numbers from 0 on in the order of some ranks, or nil unless these are
+// distinct: see AppendUnranked.
+func denseRanks(ranks []uint32) []uint32 {
+	words := slices.Max(ranks)/64 + 1
+	used, before := make([]uint64, words), make([]int, words+1)
+	for _, r := range ranks {
+		used[r/64] |= 1 << (r % 64)
+	}
+	for i, w := range used {
+		before[i+1] = before[i] + bits.OnesCount64(w)
+	}
+	if before[words] < len(ranks) {
+		return nil
+	}
+	dense := make([]uint32, len(ranks))
+	for i, r := range ranks {
+		dense[i] = uint32(before[r/64] + bits.OnesCount64(used[r/64]&(1<<(r%64)-1)))
+	}
+	return dense
 }
 
 // index hashes the strings that have no slots, and reports whether there is memory for that. The

@@ -28,10 +28,10 @@ func (b *Builder) finishStrings(a *Array) {
 		return
 	case b.times.on && b.finishTimes(a), b.uuids.on && b.finishUUIDs(a, first):
 		return
-	case b.plain:
+	case b.plain && !(b.onTrial && b.passesTrial()):
 		b.finishPlain(a, first)
 		return
-	case b.n >= minPlainRows && float64(b.dictEncoder.added) > plainFraction*float64(b.n):
+	case !b.onTrial && !b.dictEncoder.dict.trial.late.Load() && b.hardlyRepeats():
 		b.toPlain()
 		b.finishPlain(a, first)
 		return
@@ -39,19 +39,27 @@ func (b *Builder) finishStrings(a *Array) {
 	b.finishCodes(a, first)
 }
 
+func (b *Builder) hardlyRepeats() bool {
+	return b.n >= minPlainRows && float64(b.dictEncoder.added) > plainFraction*float64(b.n)
+}
+
 func (b *Builder) finishPlain(a *Array, first int) {
 	a.Layout = Plain
-	if b.lends {
+	switch isSnug := cap(b.data)-len(b.data) <= len(b.data)/16; {
+	case b.lends:
 		a.Off, a.Data, a.Transient, a.Reused = b.off, b.data, true, true
-	} else {
-		a.Off, a.Data = make([]int32, b.n+1), make([]byte, len(b.data))
-		copy(a.Off, b.off)
-		copy(a.Data, b.data)
+	case b.reserved && isSnug:
+		a.Off, a.Data, b.off, b.data = exact(b.off), b.data, []int32{0}, nil
+	default:
+		a.Off, a.Data = slices.Clone(b.off), append([]byte{}, b.data...)
 	}
 	row := func(i int) string { return text(a.Data, a.Off[i], a.Off[i+1]) }
 	if !b.brief {
 		e := extremes{data: a.Data}
 		e.start(a.Off[first], a.Off[first+1])
+		if !b.isNull(b.n - 1) { // else each of sorted strings would be a new extreme
+			e.add(row(b.n - 1))
+		}
 		e.scan(a.Off, nil, b.isNull)
 		e.store(&a.Stats)
 		a.Stats.Distinct = estimate(b.n, a.Stats.Nulls, func(i int) uint64 { return hashText(row(i)) })
