@@ -37,16 +37,12 @@ func (a *Array) AppendBytes(dst []byte) ([]byte, error) {
 	return a.appendFlat(dst)
 }
 
-func (a *Array) appendFlat(dst []byte) ([]byte, error) {
-	t, name := a.Layout.ArrowType(), "value"
-	keys := []string{metaType, metaDistinct}
-	vals := []string{a.Type.String(), strconv.FormatInt(a.Stats.Distinct, 10)}
-	switch a.Layout {
-	case Code8, Code16, Code32:
-		t, name = a.Layout.codeType(), "code"
+// metadata returns that of the schema of a.
+func (a *Array) metadata() (keys, vals []string) {
+	keys = []string{metaType, metaDistinct}
+	vals = []string{a.Type.String(), strconv.FormatInt(a.Stats.Distinct, 10)}
+	if a.Layout >= Code8 && a.Layout <= Code32 {
 		keys, vals = append(keys, metaCodes), append(vals, "true")
-	case Plain:
-		t = textType(a.Data)
 	}
 	if a.Stats.Time != 0 {
 		keys, vals = append(keys, metaTime), append(vals, strconv.Itoa(int(a.Stats.Time)))
@@ -60,7 +56,18 @@ func (a *Array) appendFlat(dst []byte) ([]byte, error) {
 	if a.Stats.Max.Valid {
 		keys, vals = append(keys, metaMax), append(vals, formatStat(a.Stats.Max))
 	}
-	meta := arrow.NewMetadata(keys, vals)
+	return keys, vals
+}
+
+func (a *Array) appendFlat(dst []byte) ([]byte, error) {
+	t, name := a.Layout.ArrowType(), "value"
+	switch a.Layout {
+	case Code8, Code16, Code32:
+		t, name = a.Layout.codeType(), "code"
+	case Plain:
+		t = textType(a.Data)
+	}
+	meta := arrow.NewMetadata(a.metadata())
 	fields, columns := []arrow.Field{{Name: name, Type: t, Nullable: true}}, []arrow.Array{a.arrow(t)}
 	defer columns[0].Release()
 	if a.Forms != nil {

@@ -2,7 +2,6 @@ package column
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -37,24 +36,7 @@ func (d *Dict) appendBytes(dst []byte, ranks []uint32) ([]byte, error) {
 }
 
 // AppendPaged appends what AppendPaged makes of AppendBytes, without a copy of a large text.
-func (d *Dict) AppendPaged(dst []byte) ([]byte, error) {
-	if d.paged != nil {
-		return append(dst, d.paged...), nil
-	}
-	off, text := d.Text()
-	if size := len(text) + 8*d.n; size >= minPagedBytes && d.n <= mostPackedRows {
-		r := &batch{rows: d.n, columns: []batchColumn{
-			{typ: arrow.BINARY, buffers: [3][]byte{nil, bytesOf(off), text}},
-			{typ: arrow.UINT32, buffers: [3][]byte{nil, bytesOf(d.Rank())}},
-		}}
-		if packed, ok := r.appendFrame(slices.Grow(dst, size/2), KindDict, pagedVersion, size); ok {
-			return packed, nil
-		}
-		return d.AppendBytes(dst)
-	}
-	frame, err := d.AppendBytes(nil)
-	return AppendPacked(dst, frame), err
-}
+func (d *Dict) AppendPaged(dst []byte) ([]byte, error) { return new(Packer).AppendDict(dst, d) }
 
 // WithPaged returns a dictionary like d that need not be packed again. frame must be what
 // AppendPaged has made of the same strings, and must not change.

@@ -22,6 +22,7 @@
 //   - The dictionary accepts no more strings when it grows too large, or when most rows bring new
 //     strings. A chunk has plain strings if one of them is very long, or if hardly any repeat. So
 //     a column may have chunks of both kinds. If no chunk has codes, DictBuilder.Dict returns nil.
+//     If the first strings do not repeat, a sample decides before more are added (dict_trial.go).
 //   - The dictionary is complete when the load is. The caller then sets the Dict of every Array
 //     with codes to the result of DictBuilder.Dict.
 //   - If parts of a table are made separately, each has its own dictionaries. A [DictMerger] merges
@@ -49,6 +50,7 @@
 // integers are bit-packed, decimal floats are scaled to integers, and strings are compressed.
 // [AppendPaged] also gives a large frame an index and a checksum for each page, and compresses each
 // string alone. An [Unpacker] then reads some rows, or some strings of a dictionary, at their cost.
+// A [Packer] makes such frames directly, with several threads.
 //
 // A frame is packed only if that saves an eighth. A short text uses zstd. A large frame has blocks
 // of 1,024 rows, and its strings are codes of a symbol table (symbols.go). These decode as fast as

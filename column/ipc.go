@@ -24,6 +24,7 @@ type batchColumn struct {
 	typ     arrow.Type
 	nulls   int
 	buffers [3][]byte
+	late    func() []byte // unless it is nil, appendPacked gets the values from it
 }
 
 // Numbers from Arrow's Message.fbs and Schema.fbs: kinds of headers and types, and positions of

@@ -54,8 +54,8 @@ func IsNestedFrame(frame []byte) bool {
 
 // nestedWriter collects the two parts of the payload.
 type nestedWriter struct {
-	description, frames, unpacked []byte
-	err                           error
+	description, frames []byte
+	err                 error
 }
 
 func (a *Array) appendNested(dst []byte) ([]byte, error) {
@@ -120,9 +120,8 @@ func (w *nestedWriter) array(a *Array) {
 	if w.err != nil {
 		return
 	}
-	if w.unpacked, w.err = a.appendFlat(w.unpacked[:0]); w.err == nil {
-		w.frames = padFrame(appendPaged(w.frames, w.unpacked, maxElements), 0)
-	}
+	w.frames, w.err = new(Packer).appendFlat(w.frames, a, maxElements)
+	w.frames = padFrame(w.frames, 0)
 }
 
 func areSingles(v []float64) bool {

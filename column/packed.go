@@ -40,28 +40,26 @@ var errNotPacked = errors.New("the values cannot be packed")
 // packed form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
 // ReadArray and ReadDict read both forms, and return the same values to the last bit.
 func AppendPacked(dst, frame []byte) []byte {
-	return appendPacked(dst, frame, packedVersion, mostPackedRows)
+	return appendPacked(dst, frame, nil)
 }
 
 // AppendPaged is AppendPacked, but a large frame becomes a paged one. An [Unpacker] reads any rows
 // of that without reading or checking the others.
-func AppendPaged(dst, frame []byte) []byte { return appendPaged(dst, frame, mostPackedRows) }
-
-// appendPaged is AppendPaged for arrays of up to most rows.
-func appendPaged(dst, frame []byte, most int) []byte {
+func AppendPaged(dst, frame []byte) []byte {
 	if len(frame) < minPagedBytes {
 		return AppendPacked(dst, frame)
 	}
-	return appendPacked(dst, frame, pagedVersion, most)
+	return appendPacked(dst, frame, new(Packer))
 }
 
-func appendPacked(dst, frame []byte, version uint16, most int) []byte {
+// appendPacked is AppendPacked. With a Packer, the frame becomes a paged one.
+func appendPacked(dst, frame []byte, pager *Packer) []byte {
 	if len(frame) < minPackedBytes || IsPacked(frame) {
 		return append(dst, frame...)
 	}
-	if r, err := new(Unpacker).batch(frame, Kind(frame[6]), nil); err == nil && r.rows <= most {
+	if r, err := new(Unpacker).batch(frame, Kind(frame[6]), nil); err == nil && r.rows <= mostPackedRows {
 		var ok bool
-		if dst, ok = r.appendFrame(dst, Kind(frame[6]), version, len(frame)); ok {
+		if dst, ok = r.appendFrame(dst, pager, Kind(frame[6]), len(frame)); ok {
 			return dst
 		}
 	}
@@ -69,14 +67,15 @@ func appendPacked(dst, frame []byte, version uint16, most int) []byte {
 }
 
 // appendFrame appends r as a packed frame, but only if that saves an eighth of size.
-func (r *batch) appendFrame(dst []byte, kind Kind, version uint16, size int) (_ []byte, ok bool) {
+func (r *batch) appendFrame(dst []byte, pager *Packer, kind Kind, size int) (_ []byte, ok bool) {
 	dst, at := beginFrame(dst)
-	dst, err := r.appendPacked(dst, version == pagedVersion)
+	dst, err := r.appendPacked(dst, pager)
 	if err != nil || len(dst)-at > size-size/8 {
 		return dst[:at], false
 	}
-	if version == pagedVersion {
-		dst = appendIndex(dst, at+FrameHeader)
+	version := uint16(packedVersion)
+	if pager != nil {
+		dst, version = appendIndex(dst, at+FrameHeader), pagedVersion
 	}
 	endFrameOf(dst[at:], kind, version)
 	return dst, true
@@ -108,7 +107,7 @@ func AppendUnpacked(dst, frame []byte) ([]byte, error) {
 	return a.AppendBytes(dst)
 }
 
-func (r *batch) appendPacked(dst []byte, paged bool) (_ []byte, err error) {
+func (r *batch) appendPacked(dst []byte, pager *Packer) (_ []byte, err error) {
 	if r.rows == 0 || len(r.columns) > 2 {
 		return dst, errNotPacked
 	}
@@ -118,12 +117,15 @@ func (r *batch) appendPacked(dst []byte, paged bool) (_ []byte, err error) {
 	}
 	dst = append(dst, byte(len(r.columns)))
 	for i := 0; i < len(r.columns) && err == nil; i++ {
-		dst, err = r.columns[i].appendPacked(dst, r.rows, paged)
+		dst, err = r.columns[i].appendPacked(dst, r.rows, pager)
 	}
 	return dst, err
 }
 
-func (c *batchColumn) appendPacked(dst []byte, n int, paged bool) (_ []byte, err error) {
+func (c *batchColumn) appendPacked(dst []byte, n int, pager *Packer) (_ []byte, err error) {
+	if c.late != nil {
+		c.buffers[1] = c.late()
+	}
 	var valid []byte
 	if c.nulls > 0 {
 		if valid, err = first(c.buffers[0], (n+7)/8); err != nil {
@@ -151,8 +153,8 @@ func (c *batchColumn) appendPacked(dst []byte, n int, paged bool) (_ []byte, err
 		if err != nil || len(text) > mostPackedText {
 			return dst, errNotPacked
 		}
-		if paged {
-			return appendSymbols(dst, off, text), nil
+		if pager != nil {
+			return pager.appendSymbols(dst, off, text)
 		}
 		lengths := make([]int32, n)
 		for i := range lengths {

@@ -89,18 +89,39 @@ func appendBits(dst []byte, v []int64, lo, hi int64) []byte {
 	if width == 0 {
 		return dst
 	}
-	var words [packedBlock + 1]uint64
+	v, lo, width = joinNarrow(v, lo, width)
 	word, used, k := uint64(0), uint(0), 0
 	for _, x := range v {
 		u := uint64(x - lo)
 		word |= u << (used & 63)
 		if used += uint(width); used >= 64 {
-			words[k], k, used = word, k+1, used-64
+			v[k], k, used = int64(word), k+1, used-64
 			word = u >> 1 >> ((uint(width) - used - 1) & 63)
 		}
 	}
-	words[k] = word
-	return append(dst, bytesOf(words[:])[:size]...)
+	if k < len(v) {
+		v[k] = int64(word)
+	}
+	return append(dst, bytesOf(v)[:size]...)
+}
+
+// joinNarrow overwrites v with fewer and wider numbers that have the same bits when they are packed.
+// It returns them with their lo and width.
+func joinNarrow(v []int64, lo int64, width int) ([]int64, int64, int) {
+	switch by := int64(1) << width; {
+	case width <= 16 && len(v)%4 == 0:
+		for i := range len(v) / 4 {
+			x := (*[4]int64)(v[4*i : 4*i+4])
+			v[i] = x[0] + by*(x[1]+by*(x[2]+by*x[3]))
+		}
+		return joinNarrow(v[:len(v)/4], lo+by*(lo+by*(lo+by*lo)), 4*width)
+	case width <= 32 && len(v)%2 == 0:
+		for i := 1; i < len(v); i += 2 {
+			v[i>>1] = v[i-1] + by*v[i]
+		}
+		return v[:len(v)/2], lo + by*lo, 2 * width
+	}
+	return v, lo, width
 }
 
 // deltaWidth returns the width of the differences between neighbours.
@@ -252,6 +273,19 @@ func scaled(x, scale float64) (n int64, ok bool) {
 	return n, math.Float64bits(float64(n)/scale) == math.Float64bits(x)
 }
 
+// scaleAll is scaled for a block, with the same scale for each of its rows.
+func scaleAll(dst []int64, v, scales []float64) (ok bool) {
+	var block [packedBlock]float64
+	whole := block[:len(v)]
+	if !kernel.Units(whole, v, scales[0], 1<<50) {
+		return false
+	}
+	for i, x := range whole {
+		dst[i] = int64(x)
+	}
+	return kernel.DivFloats(whole, whole, scales[:len(v)]) && string(bytesOf(whole)) == string(bytesOf(v))
+}
+
 // digitsOf returns the fewest digits after the point that nearly all of a sample of v have, or -1.
 func digitsOf(v []float64) int {
 	const sample = 256
@@ -278,10 +312,13 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 	dst = append(dst, byte(digits))
 	var block numberBlock
 	var odd []int
-	for lo, scale := 0, powersOfTen[digits]; lo < len(floats); lo += packedBlock {
+	scale := powersOfTen[digits]
+	scales := slices.Repeat([]float64{scale}, packedBlock)
+	for lo := 0; lo < len(floats); lo += packedBlock {
 		v, last := block[:min(packedBlock, len(floats)-lo)], int64(0)
-		for i, x := range floats[lo : lo+len(v)] {
-			if n, ok := scaled(x, scale); ok {
+		hasOdd := !scaleAll(v, floats[lo:lo+len(v)], scales)
+		for i := 0; hasOdd && i < len(v); i++ {
+			if n, ok := scaled(floats[lo+i], scale); ok {
 				last = n
 			} else {
 				odd = append(odd, lo+i)

@@ -51,7 +51,7 @@ func TestUnpackerReadsTheRowsOfAllForms(t *testing.T) {
 		for i, n := range []int{3072, 4097} {
 			frame := packable(t, n, i == 1, value)
 			whole, _ := ReadArray(frame, nil)
-			paged := appendPacked([]byte("before"), frame, pagedVersion, mostPackedRows)[len("before"):]
+			paged := appendPacked([]byte("before"), frame, new(Packer))[len("before"):]
 			if again, err := AppendUnpacked(nil, paged); err != nil || versionOf(paged) != pagedVersion || !bytes.Equal(again, frame) {
 				t.Fatalf("%s: not paged, or other bytes: %v", name, err)
 			}
@@ -86,7 +86,7 @@ func pagedDict(t testing.TB, n int) (*Dict, []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return d, appendPacked(nil, frame, pagedVersion, mostPackedRows)
+	return d, appendPacked(nil, frame, new(Packer))
 }
 
 func TestPagedDictionary(t *testing.T) {
@@ -129,7 +129,7 @@ func TestRowsOfADamagedFrame(t *testing.T) {
 		"strings": oddText,
 		"floats":  func(i int) Value { return FloatValue([]float64{float64(i*i%99991) / 10, 1.0 / 3}[i%211/210]) },
 	} {
-		frame, rows := appendPacked(nil, packable(t, 30_000, true, value), pagedVersion, mostPackedRows), []int32{13_924, 13_925, 13_930}
+		frame, rows := appendPacked(nil, packable(t, 30_000, true, value), new(Packer)), []int32{13_924, 13_925, 13_930}
 		want, _ := new(Unpacker).Array(frame, rows)
 		tried, read := 0, 0
 		for at := 0; at < len(frame); at, tried = at+1+min(at, len(frame)-at, 900)/4, tried+1 {
@@ -156,7 +156,7 @@ func pagedPayloads(t testing.TB) (payloads [][]byte) {
 	_, dict := pagedDict(t, 1100)
 	frames := [][]byte{dict}
 	for _, name := range slices.Sorted(maps.Keys(packedValues)) {
-		frames = append(frames, appendPacked(nil, packable(t, 2100, name != "runs", packedValues[name]), pagedVersion, mostPackedRows))
+		frames = append(frames, appendPacked(nil, packable(t, 2100, name != "runs", packedValues[name]), new(Packer)))
 	}
 	for _, frame := range frames {
 		_, _, pages := splitPaged(frame[FrameHeader:], true)
