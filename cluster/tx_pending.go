@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // The pieces that a transaction writes are pending: they are on this node, and have no entry. Small
@@ -23,6 +24,14 @@ type bufferedSink struct {
 	sink   storage.Sink // nil until it is decided
 	chunk  int
 	arrays []*column.Array // of that chunk
+	team   *task.Team
+}
+
+// SetTeam is for storage.SetTeam.
+func (s *bufferedSink) SetTeam(t *task.Team) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.team = t
 }
 
 func (s *bufferedSink) Write(chunk int, arrays []*column.Array) error {
@@ -60,6 +69,7 @@ func (s *bufferedSink) decide(b storage.Backend) error {
 		return nil
 	}
 	s.sink = b.NewTable(s.id, false)
+	storage.SetTeam(s.sink, s.team)
 	if s.arrays == nil {
 		return nil
 	}

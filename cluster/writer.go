@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Writer writes the chunks of a new table. Write may be called by several goroutines. The table is
@@ -151,6 +152,7 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 		return err
 	}
 	defer w.cancelWith(ctx)()
+	storage.SetTeam(w.sink, task.TeamOf(ctx))
 	return w.sink.Write(seq, arrays)
 }
 

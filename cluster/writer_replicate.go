@@ -176,7 +176,7 @@ func endBlocksOf(m *storage.Manifest, dicts [][]byte) (head, tail []byte) {
 // packedEndBlocks is endBlocks with dictionaries that are packed once for all members. It replaces
 // each of dicts by one that has its packed frame.
 func packedEndBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []byte, err error) {
-	frames, err := storage.PackDicts(m, dicts)
+	frames, err := storage.PackDicts(m, dicts, nil)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -21,6 +21,9 @@ type Cache struct {
 	used int64
 	all  map[CacheKey]*cacheEntry
 	lru  list.List // *cached that are complete, the last used first
+
+	texts  map[fingerprint]*cacheEntry // complete ones with a frame
+	frames sync.RWMutex                // is held for reading while such a frame is read
 }
 
 // CacheKey names an array. Owner is from NewCacheOwner, and stands for the dictionary that the
@@ -43,10 +46,13 @@ type cacheEntry struct {
 	size    int64
 	err     error
 	at      *list.Element
+
+	fingerprint fingerprint // zero unless the array has many strings, and was unpacked from frame
+	frame       Location
 }
 
 func NewCache(limit int64, b column.Budget) *Cache {
-	return &Cache{limit: limit, budget: b, all: map[CacheKey]*cacheEntry{}}
+	return &Cache{limit: limit, budget: b, all: map[CacheKey]*cacheEntry{}, texts: map[fingerprint]*cacheEntry{}}
 }
 
 var errFetch = errors.New("the array was not fetched")
@@ -131,6 +137,9 @@ func (c *Cache) fetched(e *cacheEntry) {
 		return
 	}
 	e.at = c.lru.PushFront(e)
+	if e.fingerprint != (fingerprint{}) {
+		c.texts[e.fingerprint] = e
+	}
 	c.used += e.size
 	for c.used > c.limit {
 		c.remove(c.lru.Back().Value.(*cacheEntry))
@@ -139,6 +148,9 @@ func (c *Cache) fetched(e *cacheEntry) {
 
 // remove removes an array that is complete. c.mu must be held.
 func (c *Cache) remove(e *cacheEntry) {
+	if c.texts[e.fingerprint] == e {
+		delete(c.texts, e.fingerprint)
+	}
 	c.lru.Remove(e.at)
 	delete(c.all, e.key)
 	c.used -= e.size

@@ -25,10 +25,11 @@ type Directory struct {
 	NodeIdentity
 	lock io.Closer // nil if the node only reads
 	// A pack is full at this size. A single chunk may exceed it.
-	PackSize int64
-	LogSize  int // the least size of a half of the log; 8 KiB or more
-	unpacked *Cache
-	mapped   atomic.Int64 // packs of tables
+	PackSize  int64
+	LogSize   int // the least size of a half of the log; 8 KiB or more
+	unpacked  *Cache
+	mapped    atomic.Int64 // packs of tables
+	unmapping unmapping
 
 	tagged        atomic.Bool // the node file is written with TaggedFormat
 	taggedDurably atomic.Bool // it and its copy have that
@@ -389,6 +390,7 @@ func Classify(file string) (kind, id string) {
 func (d *Directory) file(name string) string { return filepath.Join(d.path, name) }
 
 func (d *Directory) Close() error {
+	d.unmapping.wait()
 	if d.lock == nil {
 		return nil
 	}

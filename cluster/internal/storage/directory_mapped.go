@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"sync"
+
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -27,4 +29,28 @@ func (d *Directory) limitMappings(p *pack) error {
 	err := p.close()
 	p.m, p.copyOf = copied, d.fs
 	return err
+}
+
+// unmapping closes one large pack at a time in the background. The system frees the pages and
+// blocks of a removed file with its last mapping, which takes about as long as to write them.
+type unmapping struct {
+	busy sync.Mutex
+}
+
+func (u *unmapping) close(p *pack) error {
+	if p.size() < 4*smallPack {
+		return p.close()
+	}
+	u.busy.Lock()
+	go func() {
+		defer u.busy.Unlock()
+		_ = p.close() // it was only read, so nothing is lost
+	}()
+	return nil
+}
+
+// wait returns when the packs that were closed so far take no more space.
+func (u *unmapping) wait() {
+	u.busy.Lock()
+	defer u.busy.Unlock()
 }

@@ -79,6 +79,7 @@ func (v *DirectoryValues) unpackedArray(ctx context.Context, p ValueID, at Locat
 			return nil, 0, err
 		}
 		a.Transient = true
+		v.unpacked.noteFrame(v.cacheKey(p), a, at)
 		at.pack.cached(a.Size())
 		return a, a.Size(), nil
 	})
@@ -98,7 +99,8 @@ func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Di
 	u := &v.unpackedDicts[col]
 	u.waiting.Add(1)
 	defer u.waiting.Add(-1)
-	holder, err := v.unpacked.Get(ctx, v.cacheKey(ValueID{Kind: DictValue, Col: col}), func() (_ *column.Array, size int64, err error) {
+	key := v.cacheKey(ValueID{Kind: DictValue, Col: col})
+	holder, err := v.unpacked.Get(ctx, key, func() (_ *column.Array, size int64, err error) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		d := u.dict.Value()
@@ -113,7 +115,9 @@ func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Di
 		if u.text != nil {
 			text = nil
 		}
-		return &column.Array{Dict: d}, int64(8*len(off) + len(text)), nil
+		holder := &column.Array{Dict: d}
+		v.unpacked.noteFrame(key, holder, v.dicts[col].at)
+		return holder, int64(8*len(off) + len(text)), nil
 	})
 	if err != nil {
 		return nil, err

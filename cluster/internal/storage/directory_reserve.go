@@ -71,6 +71,7 @@ func (d *Directory) withReserve(write func() error) error {
 	r := &d.reserve
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	d.unmapping.wait()
 	if d.fs.Remove(d.file(reserveFile)) != nil {
 		return err
 	}

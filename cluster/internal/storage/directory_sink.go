@@ -29,8 +29,12 @@ type directorySink struct {
 	grows bool // the directory already has values of the table
 	small bool // if the table stays small, PutEntry finishes its pack
 
+	teamOnce sync.Once
+	team     *task.Team // may be nil
+
 	mu        sync.Mutex
-	packs     []*packWriter // the last one is being filled, unless it is full
+	packers   []*column.Packer // by column
+	packs     []*packWriter    // the last one is being filled, unless it is full
 	finishing task.Group
 	failure   atomic.Pointer[error] // the error of finishing
 }
@@ -71,20 +75,22 @@ func (d *Directory) sink(id string) *directorySink {
 // buffers hold the bytes of a chunk until they are written.
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
+// frameBuffers hold those of one array.
+var frameBuffers = sync.Pool{New: buffers.New}
+
 // EncodeChunk calls f with the frames of arrays, each with its padding, and their sizes. The frames
 // are valid until f returns. If packed is set, they are as a directory stores them.
 func EncodeChunk(arrays []*column.Array, packed bool, f func(sizes []int64, frames []byte) error) (err error) {
-	buf, unpacked := buffers.Get().(*[]byte), buffers.Get().(*[]byte)
+	buf := buffers.Get().(*[]byte)
 	defer buffers.Put(buf)
-	defer buffers.Put(unpacked)
 	var sizes []int64
 	b := (*buf)[:0]
 	for col, a := range arrays {
 		at := len(b)
 		if !packed {
 			b, err = a.AppendBytes(b)
-		} else if *unpacked, err = a.AppendBytes((*unpacked)[:0]); err == nil {
-			b = column.AppendPaged(b, *unpacked)
+		} else {
+			b, err = new(column.Packer).AppendArray(b, a)
 		}
 		if err != nil {
 			return fmt.Errorf("column %d: %w", col, err)
@@ -96,48 +102,85 @@ func EncodeChunk(arrays []*column.Array, packed bool, f func(sizes []int64, fram
 	return f(sizes, b)
 }
 
+// SetTeam lets s pack its values with the threads of a team, if it is a sink that can.
+func SetTeam(s Sink, t *task.Team) {
+	if s, ok := s.(interface{ SetTeam(*task.Team) }); ok {
+		s.SetTeam(t)
+	}
+}
+
+func (s *directorySink) SetTeam(t *task.Team) { s.teamOnce.Do(func() { s.team = t }) }
+
+// packer returns the Packer of a column.
+func (s *directorySink) packer(col int) *column.Packer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for len(s.packers) <= col {
+		s.packers = append(s.packers, &column.Packer{Each: s.team.Each})
+	}
+	return s.packers[col]
+}
+
+// minSharedBytes is the size of a chunk from which several threads may pack it.
+const minSharedBytes = 256 << 10
+
 func (s *directorySink) Write(chunk int, arrays []*column.Array) error {
-	buf := buffers.Get().(*[]byte)
-	defer buffers.Put(buf)
-	return s.writePacked(chunk, len(arrays), func(col int) (_ []byte, err error) {
-		*buf, err = arrays[col].AppendBytes((*buf)[:0])
-		return *buf, err
+	size := int64(0)
+	for _, a := range arrays {
+		size += a.Size()
+	}
+	return s.writePacked(chunk, len(arrays), size, func(dst []byte, col int) ([]byte, error) {
+		if dst, ok := s.d.unpacked.appendFrame(dst, arrays[col]); ok {
+			return dst, nil
+		}
+		return s.packer(col).AppendArray(dst, arrays[col])
 	})
 }
 
 func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
 	entries, at, packed := make([]packEntry, len(sizes)), int64(0), false
+	var all [][]byte
 	for col, size := range sizes {
 		frame := frames[at:][:size]
+		all = append(all, frame)
 		packed = packed || column.IsPacked(frame) && !column.IsNestedFrame(frame)
 		entries[col], at = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}, at+Aligned(size)
 	}
 	if packed { // then the sender has tried to pack each frame
 		return s.store(entries, frames[:at])
 	}
-	return s.writePacked(chunk, len(sizes), func(col int) (frame []byte, _ error) {
-		frame, frames = frames[:sizes[col]], frames[Aligned(sizes[col]):]
-		return frame, nil
+	return s.writePacked(chunk, len(sizes), at, func(dst []byte, col int) ([]byte, error) {
+		return column.AppendPaged(dst, all[col]), nil
 	})
 }
 
-// writePacked stores the packed forms of the frames of a chunk, which it asks for in order.
-func (s *directorySink) writePacked(chunk, columns int, frame func(col int) ([]byte, error)) error {
-	buf := buffers.Get().(*[]byte)
-	defer buffers.Put(buf)
-	b, entries := (*buf)[:0], make([]packEntry, columns)
-	for col := range entries {
-		unpacked, err := frame(col)
-		if err != nil {
+// writePacked stores a chunk of a size, whose frames pack appends. They are in any order.
+func (s *directorySink) writePacked(chunk, columns int, size int64, pack func([]byte, int) ([]byte, error)) error {
+	all := buffers.Get().(*[]byte)
+	defer buffers.Put(all)
+	*all = (*all)[:0]
+	var entries []packEntry
+	var mu sync.Mutex // guards all and entries
+	add := func(col int) (err error) {
+		frame := frameBuffers.Get().(*[]byte)
+		defer frameBuffers.Put(frame)
+		if *frame, err = pack((*frame)[:0], col); err != nil {
 			return fmt.Errorf("column %d: %w", col, err)
 		}
-		at := len(b)
-		b = column.AppendPaged(b, unpacked)
-		entries[col] = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), int64(len(b) - at)}
-		b = Pad(b)
+		mu.Lock()
+		defer mu.Unlock()
+		*all = Pad(append(*all, *frame...))
+		entries = append(entries, packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), int64(len(*frame))})
+		return nil
 	}
-	*buf = b
-	return s.store(entries, b)
+	sharers := s.team
+	if size < minSharedBytes {
+		sharers = nil
+	}
+	if err := s.team.Do(func() error { return sharers.Each(columns, add) }); err != nil {
+		return err
+	}
+	return s.store(entries, *all)
 }
 
 // store writes values, each with its padding, into the pack that is being filled.
@@ -154,6 +197,8 @@ func (s *directorySink) store(entries []packEntry, b []byte) error {
 	p.failed = p.failed || err != nil
 	if p.full {
 		s.finishWhenWritten(p)
+	} else {
+		p.syncAhead(len(b))
 	}
 	return err
 }
@@ -183,6 +228,7 @@ func (s *directorySink) create() (*packWriter, error) {
 	if err := s.d.writable(); err != nil {
 		return nil, err
 	}
+	s.d.unmapping.wait() // the disk may be full until then
 	p, err := createPack(s.d.fs, s.d.file(fmt.Sprintf("%s-%d%s", s.id, s.first+len(s.packs), packSuffix)))
 	if err != nil {
 		return nil, err
@@ -246,18 +292,20 @@ func (s *directorySink) files() []string {
 const dictPackers = 4
 
 // PackDicts returns the frame of each dictionary of a table as a directory stores it, or nil.
-func PackDicts(m *Manifest, dicts []*column.Dict) ([][]byte, error) {
+// team may be nil.
+func PackDicts(m *Manifest, dicts []*column.Dict, team *task.Team) ([][]byte, error) {
 	var g task.Group
 	g.SetLimit(min(runtime.GOMAXPROCS(0), dictPackers))
 	frames := make([][]byte, len(dicts))
 	for col, d := range dicts {
 		if d != nil {
-			g.Go(func() (err error) {
-				if frames[col], err = d.AppendPaged(nil); err != nil {
+			pack := func() (err error) {
+				if frames[col], err = (&column.Packer{Each: team.Each}).AppendDict(nil, d); err != nil {
 					return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
 				}
 				return nil
-			})
+			}
+			g.Go(func() error { return team.Do(pack) })
 		}
 	}
 	return frames, g.Wait()
@@ -267,12 +315,15 @@ func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
 	if err := s.d.raiseFormatFor(m); err != nil {
 		return err
 	}
-	frames, err := PackDicts(m, dicts)
+	copied, others := s.d.unpacked.dictFrames(dicts)
+	frames, err := PackDicts(m, others, s.team)
 	if err != nil {
 		return err
 	}
 	for col, frame := range frames {
-		if frame == nil {
+		if copied[col] != nil {
+			frame = copied[col]
+		} else if frame == nil {
 			continue
 		}
 		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, frame); err != nil {

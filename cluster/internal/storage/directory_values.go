@@ -21,6 +21,7 @@ type DirectoryValues struct {
 	arrays   []lazy[column.Array] // by chunk, then column
 	dicts    []lazy[column.Dict]  // by column
 
+	unmapping     *unmapping
 	unpacked      *Cache
 	cached        atomic.Uint64 // part of the keys there; 0 before the first
 	unpackedDicts []unpackedDict
@@ -72,7 +73,7 @@ func (d *Directory) Load(id string) (*Manifest, Values, error) {
 	if len(files) == 0 {
 		return nil, nil, InFile(d.file(id+"-*"+packSuffix), fmt.Errorf("%w: no pack of table %s is there", ErrNoValue, id))
 	}
-	v := &DirectoryValues{unpacked: d.unpacked}
+	v := &DirectoryValues{unpacked: d.unpacked, unmapping: &d.unmapping}
 	if err := v.open(d, id, files); err != nil {
 		return nil, nil, WithCleanup(err, v.Close())
 	}
@@ -290,7 +291,7 @@ func (v *DirectoryValues) Size() int64 {
 
 func (v *DirectoryValues) Close() error {
 	if id := v.cached.Load(); id != 0 {
-		v.unpacked.Invalidate(map[uint64]bool{id: true})
+		v.unpacked.closeOwner(id)
 	}
 	var errs []error
 	for i := range v.unpackedDicts {
@@ -299,7 +300,7 @@ func (v *DirectoryValues) Close() error {
 		}
 	}
 	for _, p := range v.packs {
-		errs = append(errs, p.close())
+		errs = append(errs, v.unmapping.close(p))
 	}
 	return errors.Join(errs...)
 }

@@ -62,6 +62,9 @@
 // follows (engine.Once) caches nothing, and reuses its buffers instead. Other nodes are sent
 // unpacked columns.
 //
+// A new table gets copies of the frames of cached strings that it has unchanged (cache_frames.go).
+// Its packs are synced while they are written, so that a commit waits only for their ends.
+//
 // A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
 // own overrides the one in the pack.

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"sync/atomic"
@@ -201,6 +202,10 @@ type packWriter struct {
 	writing int  // reservations that are not written yet
 	full    bool // no more reservations
 	failed  bool
+
+	unsynced atomic.Int64 // bytes that were written since the last sync began
+	syncs    task.Group
+	syncing  atomic.Bool
 }
 
 const tempSuffix = ".tmp"
@@ -228,9 +233,29 @@ func (p *packWriter) write(b []byte, off int64) error {
 	if _, err := p.f.WriteAt(b, off); err != nil {
 		return InFile(p.file, err)
 	}
-	p.f.StartWriteBack(off, int64(len(b)))
+	if len(b) < minSyncBytes { // for more the hint may block, and a sync follows
+		p.f.StartWriteBack(off, int64(len(b)))
+	}
 	return nil
 }
+
+// syncAhead counts bytes that were written, and now and then syncs them in the background. So the
+// disk works while the next rows are computed, and seal waits only for the last ones.
+func (p *packWriter) syncAhead(written int) {
+	if p.unsynced.Add(int64(written)) < minSyncBytes || p.syncing.Swap(true) {
+		return
+	}
+	p.syncs.Go(func() (err error) {
+		defer p.syncing.Store(false)
+		for err == nil && p.unsynced.Load() >= minSyncBytes {
+			p.unsynced.Store(0)
+			err = p.f.Sync()
+		}
+		return err
+	})
+}
+
+const minSyncBytes = 1 << 20
 
 // finish seals the pack and gives it its name. The caller must sync the directory.
 func (p *packWriter) finish() error {
@@ -246,7 +271,9 @@ func (p *packWriter) seal() error {
 	if err := p.write(tail, p.size); err != nil {
 		return WithCleanup(err, p.close())
 	}
-	if err := p.f.Sync(); err != nil {
+	p.unsynced.Store(0)
+	// The system reports a failed write to only one sync.
+	if err := cmp.Or(p.f.Sync(), p.syncs.Wait()); err != nil {
 		return WithCleanup(InFile(p.file, err), p.close())
 	}
 	return p.close()
@@ -257,6 +284,7 @@ func (p *packWriter) close() error {
 	if p.f == nil {
 		return nil
 	}
+	_ = p.syncs.Wait() // seal reports its error
 	f := p.f
 	p.f = nil
 	return InFile(p.file, f.Close())
