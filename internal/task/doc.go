@@ -5,7 +5,8 @@
 //
 // All goroutines of such work are started by a [Group], which has the methods of an
 // errgroup.Group, or by [Go]. Work in the caller's goroutine is wrapped in [Run]. A stack overflow
-// cannot be recovered, so recursions over untrusted input need a limit.
+// cannot be recovered, so recursions over untrusted input need a limit. A [Team] shares a number
+// of threads among nested loops.
 //
 //	g, ctx := task.WithContext(ctx)
 //	g.Go(func() error { return read(ctx, part) })

@@ -5,6 +5,14 @@
 // (ranges.go). A [Writer] takes rows, or lets the nodes that compute them write them
 // (part_rows.go). parts.go describes how several nodes write one table.
 //
+// # Threads
+//
+// A Writer only assigns the batches of a query to chunks (writer_query.go). The columns of several
+// chunks are then built and compressed side by side, by a task.Team. Chunks take turns with a
+// column's dictionary, so the rows, their chunks and their codes do not depend on the threads.
+// Chunks on their way take up to an eighth of the budget. If one needs more, the Writer copies its
+// rows at once.
+//
 // # Appends
 //
 // Each chunk that is added to a table is converted to its types (conform.go). Small INSERTs that

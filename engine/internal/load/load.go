@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -124,6 +125,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer w.Abort()
+	ctx = task.WithTeam(ctx, task.NewTeam(threads(l.Runner.Threads)))
 	l.keepDigits(w, &o)
 	in = in.With(&o.Options)
 	var t *cluster.Table

@@ -349,7 +349,7 @@ func (t *Writer) Commit(ctx context.Context) error {
 	for col, seed := range t.packed {
 		dicts[col] = seed.reuseIn(dicts[col])
 	}
-	table, err := t.commit(task.WithTeam(ctx, t.background.team), dicts)
+	table, err := t.commit(ctx, dicts)
 	if err != nil {
 		return err
 	}

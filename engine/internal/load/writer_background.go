@@ -32,7 +32,8 @@ func newBackground(threads int, memory *exec.Memory) *background {
 func (b *background) reserve(ctx context.Context, bytes int64) bool {
 	share := b.memory.Limit() / 8
 	try := func() bool {
-		return b.bytes.Load()+bytes <= share && b.memory.GrowLeaving(bytes, min(2*share, 256<<20), "a new table") == nil
+		all := b.bytes.Load() + bytes
+		return all <= share && b.memory.GrowLeaving(bytes, 2*all, "a new table") == nil // the query needs some, too
 	}
 	ok := try() || b.wait(ctx) == nil && try()
 	if ok {

@@ -17,7 +17,11 @@ func (t *Writer) Query(ctx context.Context, n plan.Node, o exec.Options) error {
 	o.HoldArrays = true
 	q := &queryWriter{t: t}
 	err := exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return q.add(ctx, b) })
-	if err == nil && q.open != nil {
+	switch {
+	case err != nil || q.open == nil:
+	case t.chunk == 0 && q.open.rows <= smallRows: // they may join a group commit
+		err = q.copyNow(ctx)
+	default:
 		err = q.send(ctx)
 	}
 	if err != nil {
@@ -51,12 +55,14 @@ type batchPart struct {
 	lo, hi int
 }
 
-// add queues the rows of b. It copies them at once if they are few so far, if their text may end
-// the chunk, or if memory is short.
+// add queues the rows of b. It copies them at once if their text may end the chunk, or if memory
+// is short.
 func (q *queryWriter) add(ctx context.Context, b *vector.Batch) error {
 	t := q.t
-	if isFirst := q.open == nil && t.chunk == 0; isFirst && t.Len()+int64(b.Len()) <= smallRows {
-		return t.Batch(ctx, b)
+	if c := q.open; c != nil && c.rows >= t.ChunkRows()/2 && c.isCopyBefore(b) {
+		if err := q.send(ctx); err != nil {
+			return err
+		}
 	}
 	text, bytes := b.TextBounds()[:len(t.fields)], b.Bytes()
 	for lo := 0; lo < b.Len(); {
@@ -90,6 +96,22 @@ func (q *queryWriter) chunk() *queuedChunk {
 		}
 	}
 	return q.open
+}
+
+// isCopyBefore reports whether c has the rows of one stored chunk, and next begins another. If c
+// ends there, its strings need not be compressed again.
+func (c *queuedChunk) isCopyBefore(next *vector.Batch) bool {
+	if next.Place.Row != 0 || next.Place.Table == "" || len(c.parts) < 2 {
+		return false
+	}
+	at := vector.Place{Table: next.Place.Table, Chunk: next.Place.Chunk - 1}
+	for _, p := range c.parts {
+		if p.Place != at {
+			return false
+		}
+		at.Row += p.Len()
+	}
+	return at.Row == c.rows
 }
 
 // addText counts more text, and reports whether each column has less than limit.
@@ -167,11 +189,9 @@ func (t *Writer) build(ctx context.Context, c, before *queuedChunk, col int) (a 
 		close(c.turns[col])
 	}
 	err = t.background.team.Do(func() error {
-		if to.Len() == 0 {
-			to.Reserve(c.rows)
-		}
-		if alone && !c.parts[0].IsNested(col) {
-			to.ReserveText(c.rows, int(c.text[col]))
+		to.Reserve(c.rows)
+		if first := c.parts[0]; c.text[col] > 0 && !first.IsNested(col) && !first.SharesStrings(col) {
+			to.ReserveText(c.rows-to.Len(), int(c.text[col])-to.TextLen())
 		}
 		var rows vector.Batch
 		for _, p := range c.parts {

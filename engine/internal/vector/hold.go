@@ -20,7 +20,7 @@ func (b *Batch) Hold() *Batch {
 	k.bytes = 0
 	for i, text := range k.textBounds {
 		k.bytes += 8 * int64(k.n)
-		if !k.sharesStrings(i) {
+		if !k.SharesStrings(i) {
 			k.bytes += text
 		}
 	}
@@ -55,10 +55,10 @@ func (b *Batch) refer(src *Batch, i int) {
 	}
 }
 
-// sharesStrings reports whether column i has codes, or is a constant.
-func (b *Batch) sharesStrings(i int) bool {
-	if a, _, _, ok := b.AnyArray(i); ok {
-		return a.Dict != nil
+// SharesStrings reports whether column i has codes, or is a constant.
+func (b *Batch) SharesStrings(i int) bool {
+	if b.arrays != nil && b.arrays[i] != nil {
+		return b.arrays[i].Dict != nil
 	}
 	return b.vecs[i].Dict != nil || b.vecs[i].Const
 }

@@ -114,9 +114,15 @@ func (v *Vec) format(numbers *Vec) {
 
 // appendTimesTo is AppendTo for a vector with Times.
 func (v *Vec) appendTimesTo(b *column.Builder, lo, hi int) {
-	valid := make([]byte, (hi+7)/8)
 	a := &column.Array{Type: column.String, Layout: column.Int64, N: hi, I64: v.Int[:hi], Forms: v.Times.Codes}
 	a.Stats.Times = &times.Notes{Unit: v.Times.Unit, Forms: v.Times.Forms}
+	if t := v.Times; t.Codes == nil && v.Null == nil && lo < hi {
+		if least, most := kernel.MinMax(v.Int[lo:hi]); least >= t.Lo && most <= t.Hi && v.IsInstant(lo) {
+			b.AppendArray(a, lo, hi)
+			return
+		}
+	}
+	valid := make([]byte, (hi+7)/8)
 	if v.Null != nil {
 		a.Valid = valid
 	}
