@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // operator is the name of the operator in errors.
@@ -24,21 +23,25 @@ type Aggregation struct {
 	budget    column.Budget
 	used      atomic.Int64
 	workers   []*Worker
-	baseDicts baseDicts
+	baseDicts []baseDict     // by operand
 	kept      []keptRows     // by operand
 	strings   []*key.Strings // by operand; a child shares those of its parent's keys
 	asIDs     []bool         // of a child: the keys that its parent reads as ids
+
+	stores     []*store // by number, with room for those that shards may need
+	storeCount atomic.Int32
 
 	once    sync.Once // of layouts
 	layouts [2]*layout
 	active  []accumulator // the accumulators in the records
 	words   int           // of the state in a record
 
-	tableWords int // usually the constant tableWords
-	openSlots  int // the most slots of an open layout; only tests lower it
-	hotRows    int64
-	morsels    []morsel
-	readers    []*reader
+	tableWords   int // usually the constant tableWords
+	openSlots    int // the most slots of an open layout; only tests lower it
+	hotRows      int64
+	alwaysShares bool // only in tests
+	morsels      []morsel
+	readers      []*reader
 
 	formOnce sync.Once
 	form     *stateForm  // of batches with state
@@ -62,7 +65,9 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 	if err != nil {
 		return nil, err
 	}
-	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, openSlots: maxOpenWords, hotRows: hotMinRows}
+	a := &Aggregation{program: p, node: n, budget: budget}
+	a.tableWords, a.openSlots, a.hotRows = tableWords, maxOpenWords, hotMinRows
+	a.baseDicts, a.stores = make([]baseDict, len(p.exprs)), make([]*store, threads)
 	a.kept = make([]keptRows, len(p.exprs))
 	for range a.exprs {
 		a.strings = append(a.strings, &key.Strings{})
@@ -95,7 +100,11 @@ func (a *Aggregation) arrange(w *Worker) {
 	}
 	a.active = a.accumulators
 	a.place()
-	first := a.chooseLayout(comps)
+	shares, copies := a.mayShare(w), len(a.workers)
+	if shares {
+		copies = minSharers - 1
+	}
+	first := a.chooseLayout(comps, copies)
 	if !first.Dense && !a.useRows {
 		// Only dense records need the count, because it says which of them exist.
 		a.active = a.accumulators[1:]
@@ -109,8 +118,21 @@ func (a *Aggregation) arrange(w *Worker) {
 	scan, _ := a.input.(*plan.Scan)
 	if first.Dense && first.Slots > 4*denseRange && a.small && (scan == nil || scan.Filter != nil || w.rows < vector.Size) {
 		first.fewRows = first.Slots / 8
+		if first.stride == 1 { // a tally
+			first.fewRows /= 8
+		}
 	}
 	a.layouts = [2]*layout{first, packed(key.AnyLayout(comps), a.words)}
+	if !shares {
+		return
+	}
+	a.stores = append(a.stores, make([]*store, a.mostStores()-len(a.stores))...)
+	for _, l := range a.layouts {
+		l.sharing = a.newSharing(w, l)
+	}
+	if first.Slots >= first.sharing.minGroups { // there will be one array for all workers
+		first.fewRows /= len(a.workers)
+	}
 }
 
 func (a *Aggregation) place() {
@@ -139,25 +161,25 @@ func (a *Aggregation) finishChild(ctx context.Context, i int) error {
 		return err
 	}
 	defer child.Release()
-	var next atomic.Int64
-	g, ctx := task.WithContext(ctx)
-	for w := range min(len(a.workers), child.Morsels()) {
-		g.Go(func() error {
-			worker := a.workers[w]
-			worker.enter(i)
-			for m := int(next.Add(1)) - 1; m < child.Morsels(); m = int(next.Add(1)) - 1 {
-				err := child.Read(ctx, w, m, func(b *vector.Batch) error {
-					b.Seq = uint64(m)
-					return worker.Push(b)
-				})
-				if err != nil {
-					return err
-				}
-			}
-			return nil
+	return a.inParallel(ctx, child.Morsels(), func(ctx context.Context, w *Worker, m int) error {
+		if w.phase != i {
+			w.enter(i)
+		}
+		return child.Read(ctx, w.number, m, func(b *vector.Batch) error {
+			b.Seq = uint64(m)
+			return w.Push(b)
 		})
+	})
+}
+
+// groupings returns the records that the workers have in layout i.
+func (a *Aggregation) groupings(i int) (groups []*grouping) {
+	for _, w := range a.workers {
+		if g := w.groups[i]; g != nil {
+			groups = append(groups, g)
+		}
 	}
-	return g.Wait()
+	return groups
 }
 
 // Release releases all memory. The Aggregation must not be used afterwards.
@@ -168,13 +190,25 @@ func (a *Aggregation) Release() {
 	if n := a.used.Swap(0); n > 0 && a.budget != nil {
 		a.budget.Shrink(n)
 	}
-	for _, w := range a.workers {
-		w.pool.slabs.release()
-		for _, g := range w.groups {
-			if g != nil && g.parts != nil {
-				g.parts.slabs.release()
-			}
+	for _, s := range a.usedStores() {
+		s.pool.slabs.release()
+	}
+	for i, l := range a.layouts {
+		if l == nil {
+			continue
+		}
+		for _, g := range append(a.groupings(i), l.sharing.groupings()...) {
+			g.release()
+		}
+		l.sharing = nil
+	}
+	for _, r := range a.readers {
+		if r != nil {
+			r.table.release()
+			wordArrays.put(r.scratch)
 		}
 	}
+	a.stores = nil
+	a.storeCount.Store(0)
 	a.workers, a.morsels, a.readers, a.kept = nil, nil, nil, nil
 }

@@ -127,6 +127,8 @@ var feeds = []feed{
 	{workers: 2, window: 50, keep: 0.8, table: 1},
 	{workers: 2, window: 20, keep: 1, table: 300},
 	{workers: 2, window: 100, keep: 0},
+	{workers: 3, window: 30, keep: 0.9, shared: true},
+	{workers: 4, window: 20, keep: 1, table: 40, computed: true, shared: true},
 }
 
 func TestAggregatesOverEveryKindOfKey(t *testing.T) {

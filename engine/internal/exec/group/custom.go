@@ -13,7 +13,7 @@ import (
 )
 
 // custom is the accumulator of an aggregate with its own state type. Its word is 0 if there is no
-// state. Otherwise it has the number of a worker and, in the lower bits, the number of one of its
+// state. Otherwise it has the number of a store and, in the lower bits, the number of one of its
 // states, from 1.
 type custom struct {
 	slot
@@ -105,7 +105,7 @@ func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) 
 			return nil, err
 		}
 		w.states = append(kernel.Doubled(w.states), f.newState())
-		*word = uint64(w.number)<<workerShift | uint64(len(w.states))
+		*word = uint64(w.number)<<storeShift | uint64(len(w.states))
 	}
 	return w.a.customState(*word), nil
 }
@@ -122,7 +122,7 @@ func (f *custom) charge(w *Worker, s function.PortableState) error {
 
 // customState returns the state for a word that is not 0.
 func (a *Aggregation) customState(word uint64) function.PortableState {
-	return a.workers[word>>workerShift].states[word&(1<<workerShift-1)-1]
+	return a.stores[word>>storeShift].states[word&(1<<storeShift-1)-1]
 }
 
 func (f *custom) merge(a *Aggregation, dst, src []uint64) {

@@ -31,9 +31,10 @@
 // argument in encoded form.
 //
 // While rows come in, the counts and sums of a group may lie side by side in one word (hot.go). One
-// addition then serves them all, and more groups fit in the CPU cache.
+// addition then serves them all, and more groups fit in the CPU cache. A count alone takes a byte
+// (tally.go).
 //
-// State that does not fit in a few words is in the pool of its worker, as a list of blocks: the
+// State that does not fit in a few words is in the store of its worker, as a list of blocks: the
 // values of a quantile, the strings of GROUP_CONCAT, sketches. The record has a handle of the list.
 // Merging two records links their lists. In the same way, a record refers to the [function.State]
 // of an aggregate that has its own state type.
@@ -52,6 +53,15 @@
 // merges one partition of all workers at a time, in a table that fits in the cache again. If nearly
 // all records are groups of their own, a bit filter finds most of these, and they skip the table.
 // It also merges the dense arrays of the workers, a range of records at a time.
+//
+// # Many workers
+//
+// If each worker had a record of each group, memory and merging would grow with the workers. So
+// where that costs more than a copy of each row (sharing.go), the groups are divided among shards,
+// which all workers share. A worker sorts its rows by shard (outbox.go), and queues them there in
+// parcels. Whoever fills a queue adds its rows to the shard's records, which have a store of their
+// own. A shard that cannot keep up gets replicas, so a frequent key makes no worker wait. Read
+// merges the records of shards like those of workers, so each batch may take either way.
 //
 // # Partial results
 //

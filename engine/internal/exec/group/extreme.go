@@ -201,7 +201,8 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 func (f *extremeString) updateRanks(v *key.Values, w *Worker, p []uint64, off []uint32) error {
 	var rank []uint32
 	strs := w.strings(f.args[0])
-	if strs.ranked += v.N; v.Dict.Len() <= vector.Size || strs.ranked > 2*v.Dict.Len() && !w.operands[f.args[0]].Borrowed {
+	cheap := v.Dict.Len() <= vector.Size || v.Dict.Ranked()
+	if cheap || !w.operands[f.args[0]].Borrowed && strs.baseDict.isMuchUsed(v.N) {
 		rank = v.Dict.Rank()
 	}
 	for i, c := range v.Codes(&w.codeBuf) {

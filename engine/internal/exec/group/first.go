@@ -23,11 +23,11 @@ func (f *anyValue) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
 	v := vs[0]
-	for i, o := range off { // the rows of a worker come in order
-		if p[o] != 0 {
+	for i, o := range off {
+		if !w.isBefore(i, p[o]) {
 			continue
 		}
-		x, err := w.plainWord(v, f.args[0], i)
+		x, err := w.replaceWord(p[o+1], v, f.args[0], i)
 		if err != nil {
 			return err
 		}
@@ -140,8 +140,8 @@ func (f *first) words() int {
 func (f *first) update(w *Worker, state []uint64, off []uint32) error {
 	p := state[f.at:]
 	w.argRow = nil
-	for i, o := range off { // the rows of a worker come in order
-		if p[o] != 0 {
+	for i, o := range off {
+		if !w.isBefore(i, p[o]) {
 			continue
 		}
 		p[o] = w.position(i) + 1
@@ -150,9 +150,10 @@ func (f *first) update(w *Worker, state []uint64, off []uint32) error {
 		}
 		op := w.operands[f.operand]
 		if op.Null != nil && op.Null[i] {
+			p[o+1], p[o+2] = 0, 0
 			continue
 		}
-		x, err := w.plainWord(&op.All, f.operand, i)
+		x, err := w.replaceWord(p[o+2], &op.All, f.operand, i)
 		if err != nil {
 			return err
 		}

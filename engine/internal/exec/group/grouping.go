@@ -3,7 +3,6 @@ package group
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -20,21 +19,25 @@ const (
 	partitionTop  = 64 - partitionBits
 )
 
-// grouping has the records of one worker in one layout.
+// grouping has the records of one worker, or of a replica of a shard, in one layout.
 type grouping struct {
 	*layout
 	memory     *key.Account
-	slots      int // dense: larger than the index of any row so far
+	slots      int  // dense: larger than the index of any row so far
+	hasSlots   bool // dense: not all rows are in parts
 	dense      []uint64
 	hot        []uint64 // compact dense records, by lane
+	tally      tally
 	hotNulls   []uint32 // see nullCounts; nil until there is a NULL
 	hotRows    int      // number of rows in hot
 	table      *table
 	parts      *partitioned
-	large      bool // the table may have tableWords
-	reviewed   int  // number of records in parts at the last review
-	seen       int  // number of keys since the table was empty; dense: of all rows
-	direct     int  // number of keys for which pre-aggregation is still skipped
+	outbox     *outbox // nil until rows go to the shards
+	rows       int     // packed: number of rows that did not go to the shards
+	large      bool    // the table may have tableWords
+	reviewed   int     // number of records in parts at the last review
+	seen       int     // number of keys since the table was empty; dense: of all rows
+	direct     int     // number of keys for which pre-aggregation is still skipped
 	directRecs []uint64
 	sparse     bool // most rows were groups of their own, and a large table would not help
 	turn       int  // partition that took the last records of a Partial
@@ -48,17 +51,18 @@ func (g *grouping) add(w *Worker, accumulators []accumulator) error {
 	if g.layout.Dense {
 		return g.addDense(w, accumulators)
 	}
+	if g.sharing.takes(w, 0) {
+		return g.send(w)
+	}
+	g.rows += w.rows
 	w.enc.Pack(g.Layout, w.rows)
 	keys := w.enc.Keys[:g.Words]
 	n := g.collapseRuns(keys, w.rows)
 	g.off = key.Resize(g.off, w.rows)
-	if g.table == nil {
-		g.table = &table{words: g.Words, stride: g.stride, memory: g.memory}
-	}
 	var recs []uint64
 	if g.direct > 0 {
 		recs = g.makeRecords(keys, g.off[:n], g.stride)
-	} else if err := g.table.find(keys, g.off[:n]); err != nil {
+	} else if err := g.hashTable().find(keys, g.off[:n]); err != nil {
 		return err
 	} else {
 		recs = g.table.recs
@@ -85,6 +89,27 @@ func (g *grouping) add(w *Worker, accumulators []accumulator) error {
 	g.table.empty()
 	g.seen = 0
 	return g.move(w.a, recs)
+}
+
+func (g *grouping) hashTable() *table {
+	if g.table == nil {
+		g.table = &table{words: g.Words, stride: g.stride, memory: g.memory}
+	}
+	return g.table
+}
+
+// release gives the arrays of g to later queries.
+func (g *grouping) release() {
+	wordArrays.put(g.dense)
+	wordArrays.put(g.hot)
+	wordArrays.put(g.tally.words)
+	g.table.release()
+	if g.parts != nil {
+		g.parts.slabs.release()
+	}
+	if g.outbox != nil {
+		wordArrays.put(g.outbox.words)
+	}
 }
 
 // collapseRuns leaves only one key of each run of equal keys, and returns their number. If that is
@@ -125,6 +150,13 @@ func (g *grouping) addDense(w *Worker, accumulators []accumulator) error {
 	if g.seen += w.rows; g.seen <= g.fewRows && slots <= partitions*denseRange {
 		return g.addFew(w, accumulators)
 	}
+	g.hasSlots = true
+	if g.sharing.takes(w, slots) {
+		return g.send(w)
+	}
+	if g.stride == 1 && w.phase == 0 && slots > minTallySlots {
+		return g.addTally(w)
+	}
 	if g.hotPlan != nil && w.phase == 0 && slots == g.Slots {
 		return g.addHot(w)
 	}
@@ -158,19 +190,22 @@ func (g *grouping) addFew(w *Worker, accumulators []accumulator) error {
 }
 
 // makeDense makes the full dense records, so that there are at least slots.
-func (g *grouping) makeDense(slots int) error {
-	n := slots * g.stride
-	if n > cap(g.dense) {
+func (g *grouping) makeDense(slots int) error { return g.extend(&g.dense, slots*g.stride) }
+
+// extend appends zeros to an array of dense records, so that it has at least n words.
+func (g *grouping) extend(array *[]uint64, n int) error {
+	if old := *array; n > cap(old) {
 		size := n
-		if slots > g.Slots { // more will follow
+		if g.slots > g.Slots || old != nil { // more will follow
 			size = max(n+n/2, min(4*n, maxDenseWords))
 		}
-		if err := g.memory.Use(8 * int64(size-cap(g.dense))); err != nil {
+		if err := g.memory.Use(8 * int64(size-cap(old))); err != nil {
 			return err
 		}
-		g.dense = append(column.MakeHuge[uint64](size)[:0], g.dense...)
+		*array = append(wordArrays.zeros(size)[:0], old...)
+		wordArrays.putOutgrown(old)
 	}
-	g.dense = g.dense[:max(n, len(g.dense))]
+	*array = (*array)[:max(n, len(*array))]
 	return nil
 }
 
@@ -205,14 +240,16 @@ func (g *grouping) move(a *Aggregation, recs []uint64) error {
 	}
 	// One partition is a sample of the groups. A large table pays if they have several records.
 	var hashes []uint64
-	for _, b := range p.blocks(0) {
+	for _, b := range p.appendBlocks(nil, 0) {
 		p.hashes = hashRecords(p.hashes, b, g.Words, g.stride)
 		hashes = append(hashes, p.hashes...)
 	}
 	slices.Sort(hashes)
 	groups := len(slices.Compact(hashes))
+	reduces := 2*p.count < g.rows // then it is cheaper to pass on records than rows
+	shared := g.sharing != nil && !reduces && g.sharing.review(hashes[:groups], p.count-g.reviewed)
 	g.reviewed = p.count
-	if 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
+	if shared || 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
 		return nil
 	}
 	g.large, g.direct = true, 0
@@ -224,87 +261,4 @@ func (g *grouping) partitioned(stride int) *partitioned {
 		g.parts = &partitioned{stride: stride, slabs: slabs{memory: g.memory}}
 	}
 	return g.parts
-}
-
-// partitioned has records in blocks, by the first bits of their hashes.
-type partitioned struct {
-	stride int
-	slabs  slabs
-	count  int // of the records that add has copied
-	hashes []uint64
-	last   [partitions][]uint64   // the blocks that are being filled
-	full   [partitions][][]uint64 // the blocks before them
-}
-
-const (
-	firstBlock = 16      // records
-	lastBlock  = 1 << 11 // words
-)
-
-// add copies records to their partitions. words is the number of words of a key.
-func (p *partitioned) add(recs []uint64, words int) error {
-	p.count += len(recs) / p.stride
-	for part := range slices.Chunk(recs, findRows*p.stride) {
-		p.hashes = hashRecords(p.hashes, part, words, p.stride)
-		if err := p.scatter(part); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// scatter copies records to the partitions for p.hashes.
-func (p *partitioned) scatter(recs []uint64) error {
-	stride := p.stride
-	for i, h := range p.hashes {
-		b := &p.last[h>>partitionTop]
-		if len(*b)+stride > cap(*b) {
-			if err := p.grow(int(h >> partitionTop)); err != nil {
-				return err
-			}
-		}
-		n := len(*b)
-		*b = (*b)[:n+stride]
-		to, rec := (*b)[n:], recs[i*stride:][:stride]
-		for w := range to { // faster than a call of copy
-			to[w] = rec[w]
-		}
-	}
-	return nil
-}
-
-// addTo copies records to partition q.
-func (p *partitioned) addTo(q int, recs []uint64) error {
-	for len(recs) > 0 {
-		b := p.last[q]
-		n := min(len(recs), (cap(b)-len(b))/p.stride*p.stride)
-		p.last[q] = append(b, recs[:n]...)
-		recs = recs[n:]
-		if len(recs) == 0 {
-			break
-		}
-		if err := p.grow(q); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (p *partitioned) grow(q int) error {
-	size := firstBlock * p.stride
-	if b := p.last[q]; b != nil {
-		p.full[q] = append(p.full[q], b)
-		size = max(size, min(2*cap(b), lastBlock/p.stride*p.stride))
-	}
-	b, err := p.slabs.take(size)
-	p.last[q] = b[:0]
-	return err
-}
-
-// blocks returns the records of a partition.
-func (p *partitioned) blocks(q int) [][]uint64 {
-	if len(p.last[q]) == 0 {
-		return p.full[q]
-	}
-	return append(p.full[q][:len(p.full[q]):len(p.full[q])], p.last[q])
 }

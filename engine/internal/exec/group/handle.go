@@ -2,6 +2,7 @@ package group
 
 import (
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -9,27 +10,38 @@ import (
 )
 
 // A string handle is a word that stands for a string. It is 0 for no string, or the code in the
-// base dictionary of the operand plus 1. With the pooled bit, it has a worker and the number of a
-// string in the pool of this worker. With the nestedRow bit, which only the entries of a LIST have,
-// it has a worker and a row of its nestedValues.
+// base dictionary of the operand plus 1. With the pooled bit, it has a store and the number of a
+// string in the pool of this store. With the nestedRow bit, which only the entries of a LIST have,
+// it has a store and a row of its nestedValues.
 const (
-	pooled      = 1 << 63
-	nestedRow   = 1 << 62
-	workerShift = 40
+	pooled     = 1 << 63
+	nestedRow  = 1 << 62
+	storeShift = 40
 )
 
 func codeHandle(c uint32) uint64 { return uint64(c) + 1 }
 
 func handleCode(h uint64) uint32 { return uint32(h - 1) }
 
-// baseDicts has the base dictionary of each operand: the base dictionary that any worker sees.
-type baseDicts []atomic.Pointer[column.Dict]
+// baseDict is the base dictionary of an operand, the first that any worker sees.
+type baseDict struct {
+	atomic.Pointer[column.Dict]
+	rows   atomic.Int64 // see isMuchUsed
+	hashed sync.Once
+	hashes []uint64 // by code, for sketches
+}
 
-// stringHandles makes and reads the handles of one worker for the strings of one operand.
+// isMuchUsed counts some rows with codes of d. It reports whether all workers have had enough of
+// them to pay for work on each of its strings.
+func (d *baseDict) isMuchUsed(rows int) bool {
+	enough := 4 * int64(d.Load().Len())
+	return d.rows.Load() > enough || d.rows.Add(int64(rows)) > enough
+}
+
+// stringHandles makes and reads the handles of one store for the strings of one operand.
 type stringHandles struct {
-	baseDict *atomic.Pointer[column.Dict]
-	worker   int
-	ranked   int        // rows with codes that MIN or MAX has seen
+	baseDict *baseDict
+	store    int
 	pool     [][]string // in blocks of poolStrings, so that it grows without copying
 	loaded   byte       // keeps the compiler from dropping the loads of prefetch
 	memory   *key.Account
@@ -60,14 +72,14 @@ func (s *stringHandles) keep(str string) (uint64, error) {
 	}
 	last := len(s.pool) - 1
 	s.pool[last] = append(s.pool[last], str)
-	return pooled | uint64(s.worker)<<workerShift | uint64(last*poolStrings+len(s.pool[last])-1), nil
+	return pooled | uint64(s.store)<<storeShift | uint64(last*poolStrings+len(s.pool[last])-1), nil
 }
 
 const poolStrings = 1 << 11
 
 // at returns the place of the string with a pooled handle.
 func (s *stringHandles) at(h uint64) *string {
-	return &s.pool[h&(1<<workerShift-1)/poolStrings][h%poolStrings]
+	return &s.pool[h&(1<<storeShift-1)/poolStrings][h%poolStrings]
 }
 
 // ownString returns a string of an operand, or a copy if it is borrowed.
@@ -89,7 +101,7 @@ func (s *stringHandles) replace(old uint64, str string) (uint64, error) {
 	return old, s.memory.Use(int64(len(str)))
 }
 
-// value returns the string of a handle from this worker.
+// value returns the string of a handle from this store.
 func (s *stringHandles) value(h uint64) string {
 	if h&pooled == 0 {
 		return s.baseDict.Load().Value(handleCode(h))
@@ -154,13 +166,12 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 	return w.wordBuf, nil
 }
 
-// text returns the string of a handle from any worker. That worker must not make one at the same
-// time.
+// text returns the string of a handle from any store, which must not change at the same time.
 func (a *Aggregation) text(operand int, h uint64) string {
 	if h&pooled == 0 {
 		return a.baseDicts[operand].Load().Value(handleCode(h))
 	}
-	return *a.workers[h&^pooled>>workerShift].strs[operand].at(h)
+	return *a.stores[h&^pooled>>storeShift].strs[operand].at(h)
 }
 
 // textsOf returns the strings of handles, with "" for 0. They are valid until the next call. Its
@@ -171,7 +182,7 @@ func (r *reader) textsOf(operand int, handles []uint64) []string {
 	for i, h := range handles {
 		switch {
 		case h&pooled != 0:
-			places[i] = r.a.workers[h&^pooled>>workerShift].strs[operand].at(h)
+			places[i] = r.a.stores[h&^pooled>>storeShift].strs[operand].at(h)
 		case h == 0:
 			texts[i], places[i] = "", &texts[i]
 		case h&nestedRow != 0:

@@ -211,7 +211,7 @@ func (g *grouping) addHot(w *Worker) error {
 		if err := g.memory.Use(8 * int64(words*h.copies())); err != nil {
 			return err
 		}
-		g.hot = column.MakeHuge[uint64](words * h.copies())
+		g.hot = wordArrays.zeros(words * h.copies())
 	}
 	if g.hotRows+w.rows > h.rows {
 		if err := g.flushHot(w.a); err != nil {
@@ -409,6 +409,52 @@ func (g *grouping) flushHot(a *Aggregation) error {
 	clear(g.hotNulls)
 	clear(g.hot)
 	return nil
+}
+
+// drainAll is drain for several workers. While no field can overflow, it first adds their hot
+// records to each other, which takes one addition for a word.
+func drainAll(groups []*grouping, lo, hi int, recs []uint64) {
+	var sum *grouping
+	rows := 0
+	for _, g := range groups {
+		if g.hot == nil {
+			continue
+		}
+		h := g.hotPlan
+		plain := g.hotNulls == nil && h.copies() == 1 && len(h.pairs) == 0
+		rows += g.hotRows
+		if sum != nil && plain && rows <= h.rows {
+			h.addRecords(sum.hot[lo*h.stride:hi*h.stride], g.hot[lo*h.stride:])
+			continue
+		}
+		if sum != nil {
+			sum.drain(lo, hi, recs)
+		}
+		sum, rows = g, g.hotRows
+	}
+	if sum != nil {
+		sum.drain(lo, hi, recs)
+	}
+}
+
+// addRecords adds the hot records of src, which have no pairs, to those of dst.
+func (h *hotPlan) addRecords(dst, src []uint64) {
+	src, stride := src[:len(dst)], h.stride
+	if stride == h.words {
+		kernel.ShiftAdd64(dst, intBits(src), 0, 0)
+		return
+	}
+	for word := range h.words {
+		for o := word; o < len(dst); o += stride {
+			dst[o] += src[o]
+		}
+	}
+	to, from := floatBits(dst), floatBits(src)
+	for word := h.words; word < stride; word++ {
+		for o := word; o < len(to); o += stride {
+			to[o] += from[o]
+		}
+	}
 }
 
 // drain adds the hot records from lo to hi to full records. recs begins with the full record for

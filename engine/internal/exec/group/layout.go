@@ -8,6 +8,7 @@ type layout struct {
 	stride  int      // words of a record
 	hotPlan *hotPlan // dense: compact form of the records; may be nil
 	fewRows int      // dense: a worker makes its array only when it has more rows
+	sharing *sharing // nil if the workers never share records
 }
 
 // These are the limits of dense layouts: the number of words of all records of a worker, and the
@@ -20,12 +21,13 @@ const (
 	maxOpenWords = 1 << 25
 )
 
-// chooseLayout returns the layout for components with known ranges.
-func (a *Aggregation) chooseLayout(comps []key.Component) *layout {
+// chooseLayout returns the layout for components with known ranges. copies is the number of
+// records that a group is expected to have.
+func (a *Aggregation) chooseLayout(comps []key.Component, copies int) *layout {
 	dense := fitsDense(comps, a.words, a.rows)
 	switch {
 	case len(comps) == 1 && a.isText(a.keys[0]) && (dense || comps[0].Interned()):
-		limit := max(maxDenseWords, maxOpenWords/len(a.workers)) / a.words
+		limit := max(maxDenseWords, maxOpenWords/copies) / a.words
 		return &layout{Layout: key.OpenLayout(comps[0], min(limit, a.openSlots)), stride: a.words}
 	case dense:
 		return &layout{Layout: key.DenseLayout(comps), stride: a.words}

@@ -54,7 +54,7 @@ func (s *stringHandles) nestedHandles(v *key.Values, w *Worker) (_ []uint64, err
 		return w.wordBuf, err
 	}
 	part := v.Array.Gather(v.I32)
-	first := nestedRow | uint64(s.worker)<<workerShift | uint64(n.rows)
+	first := nestedRow | uint64(s.store)<<storeShift | uint64(n.rows)
 	for i := range w.wordBuf {
 		w.wordBuf[i] = first + uint64(i)
 	}
@@ -66,15 +66,15 @@ func (s *stringHandles) nestedHandles(v *key.Values, w *Worker) (_ []uint64, err
 type keptRows struct {
 	once  sync.Once
 	all   *column.Array // nil if there are none
-	first []int32       // the first row of each worker
+	first []int32       // the first row of each store
 }
 
-func (k *keptRows) join(workers []*Worker, operand int) {
+func (k *keptRows) join(stores []*store, operand int) {
 	var parts []*column.Array
 	rows := 0
-	for _, w := range workers {
+	for _, from := range stores {
 		k.first = append(k.first, int32(rows))
-		if s := w.strs[operand]; s != nil {
+		if s := from.strs[operand]; s != nil {
 			parts, rows = append(parts, s.nested.parts...), rows+s.nested.rows
 			s.nested.parts = nil
 		}
@@ -85,13 +85,13 @@ func (k *keptRows) join(workers []*Worker, operand int) {
 }
 
 // row returns the row of all for a handle with the nestedRow bit.
-func (k *keptRows) row(h uint64) int32 { return k.first[h&^nestedRow>>workerShift] + int32(h) }
+func (k *keptRows) row(h uint64) int32 { return k.first[h&^nestedRow>>storeShift] + int32(h) }
 
 // nestedElements returns the values of some handles as the child of a list. It returns nil if some
 // are texts.
 func (r *reader) nestedElements(operand int, handles []uint64) (*column.Array, error) {
 	kept := &r.a.kept[operand]
-	kept.once.Do(func() { kept.join(r.a.workers, operand) })
+	kept.once.Do(func() { kept.join(r.a.usedStores(), operand) })
 	if kept.all == nil {
 		return nil, nil
 	}

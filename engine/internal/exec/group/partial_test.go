@@ -31,6 +31,10 @@ type parted struct {
 
 // set gives a the limits of the feed.
 func (f feed) set(a *Aggregation) {
+	a.alwaysShares = f.shared
+	for _, ph := range a.phases[1:] {
+		ph.child.alwaysShares = f.shared
+	}
 	if f.table == 0 {
 		return
 	}
@@ -281,7 +285,7 @@ var partings = []parted{
 
 func TestPartsGiveWhatTheWholeGives(t *testing.T) {
 	for i, f := range feeds {
-		p := partings[i]
+		p := partings[i%len(partings)]
 		p.feed = f
 		t.Run(fmt.Sprintf("%+v", p), func(t *testing.T) {
 			r := rand.New(rand.NewSource(int64(i)))

@@ -2,7 +2,7 @@ package group
 
 import "math/bits"
 
-// pool is the memory of a worker for state that does not fit in records. It has chunks of words
+// pool is the memory of a store for state that does not fit in records. It has chunks of words
 // that never move. An address is the number of a chunk and a word in it.
 type pool struct {
 	chunks [][]uint64
@@ -37,7 +37,7 @@ func (p *pool) at(addr uint64) []uint64 {
 }
 
 // The state of a list has a head, a cursor and a count. The head is the handle of the first block:
-// a worker, and an address plus 1. Blocks have 4, 8, 16, ... 256 entries, and then the address of
+// a store, and an address plus 1. Blocks have 4, 8, 16, ... 256 entries, and then the address of
 // the next block. The first block begins with two more words for linked lists: the handle of the
 // next list, and the count of this list. The cursor has the address of the next free entry, the
 // class of its block, and the number of free entries there.
@@ -63,11 +63,11 @@ func lastClass(entryWords int) uint64 {
 }
 
 // append adds an entry to the list, and returns its words.
-func (p *pool) append(worker int, list []uint64, entryWords int) ([]uint64, error) {
+func (p *pool) append(store int, list []uint64, entryWords int) ([]uint64, error) {
 	c := list[listCursor]
 	if c&cursorFree == 0 {
 		var err error
-		if c, err = p.grow(worker, list, entryWords); err != nil {
+		if c, err = p.grow(store, list, entryWords); err != nil {
 			return nil, err
 		}
 	}
@@ -77,7 +77,7 @@ func (p *pool) append(worker int, list []uint64, entryWords int) ([]uint64, erro
 }
 
 // grow adds a block to a list whose last block is full. It returns the new cursor.
-func (p *pool) grow(worker int, list []uint64, entryWords int) (uint64, error) {
+func (p *pool) grow(store int, list []uint64, entryWords int) (uint64, error) {
 	class, header := uint64(0), 0
 	if list[listHead] == 0 {
 		header = listHeader
@@ -91,7 +91,7 @@ func (p *pool) grow(worker int, list []uint64, entryWords int) (uint64, error) {
 	}
 	if header > 0 {
 		clear(p.at(addr)[:header])
-		list[listHead] = uint64(worker)<<poolShift | addr + 1
+		list[listHead] = uint64(store)<<poolShift | addr + 1
 	} else {
 		p.at(list[listCursor] >> cursorShift)[0] = addr
 	}
@@ -100,7 +100,7 @@ func (p *pool) grow(worker int, list []uint64, entryWords int) (uint64, error) {
 
 // list returns the pool of a list, and the words from its first block on.
 func (a *Aggregation) list(head uint64) (*pool, []uint64) {
-	p := &a.workers[head>>poolShift].pool
+	p := &a.stores[head>>poolShift].pool
 	return p, p.at(head&(1<<poolShift-1) - 1)
 }
 

@@ -6,14 +6,13 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // morsel is a piece of the result.
 type morsel struct {
 	*layout
-	// groups are the groupings of all workers, for a dense layout. The records lo to hi of all are
-	// merged into the first that has them.
+	// groups are the groupings of all workers. Their dense records from lo to hi are merged into the
+	// first that has them. In a packed layout, these partitions become blocks.
 	groups []*grouping
 	lo, hi int
 	blocks [][]uint64 // packed records, or those of grouping.addFew
@@ -37,19 +36,17 @@ func (a *Aggregation) divide(ctx context.Context) error {
 		return nil
 	}
 	for i, l := range a.layouts {
-		var groups []*grouping
-		for _, w := range a.workers {
-			if g := w.groups[i]; g != nil {
-				groups = append(groups, g)
-			}
+		groups := a.groupings(i)
+		if err := a.settle(ctx, l, groups); err != nil {
+			return err
 		}
-		switch {
-		case l.Dense:
+		if l.Dense {
 			a.divideDense(l, groups)
-		case len(groups) > 0:
-			if err := a.dividePacked(ctx, l, groups); err != nil {
-				return err
-			}
+			continue
+		}
+		groups = slices.DeleteFunc(groups, func(g *grouping) bool { return g.table == nil })
+		if err := a.dividePacked(ctx, l, append(groups, l.sharing.groupings()...)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -59,8 +56,8 @@ func (a *Aggregation) divide(ctx context.Context) error {
 // have long lists, so that all threads share the work on these.
 func (a *Aggregation) recordsPerMorsel(records, most int) int {
 	words := 0
-	for _, w := range a.workers {
-		for _, chunk := range w.pool.chunks {
+	for _, s := range a.usedStores() {
+		for _, chunk := range s.pool.chunks {
 			words += len(chunk)
 		}
 	}
@@ -88,9 +85,9 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	for lo := 0; lo < slots; lo += size {
 		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size)}, len(a.keys) > 0
 		for _, g := range groups {
-			empty = empty && g.dense == nil && g.hot == nil
-			if g.parts != nil && lo < partitions*denseRange {
-				p.blocks = append(p.blocks, g.parts.blocks(lo/denseRange)...)
+			empty = empty && !g.hasSlots
+			if lo < partitions*denseRange {
+				p.blocks = g.parts.appendBlocks(p.blocks, lo/denseRange)
 			}
 		}
 		if !empty || p.blocks != nil {
@@ -100,12 +97,13 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 }
 
 func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*grouping) error {
+	if len(groups) == 0 {
+		return nil
+	}
 	records, moved := 0, false
 	for _, g := range groups {
 		moved = moved || g.parts != nil
-		if g.table != nil {
-			records += g.table.count
-		}
+		records += g.table.count
 	}
 	if !moved && len(groups) == 1 {
 		recs := groups[0].table.recs
@@ -122,26 +120,21 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 		a.morsels = append(a.morsels, p)
 		return nil
 	}
-	eg, ctx := task.WithContext(ctx)
-	for _, g := range groups {
-		eg.Go(func() error {
-			if g.table == nil {
-				return nil
+	err := a.inParallel(ctx, len(groups), func(ctx context.Context, _ *Worker, i int) error {
+		g := groups[i]
+		for recs := range slices.Chunk(g.table.recs, checkRecords*g.stride) {
+			if err := ctx.Err(); err != nil {
+				return err
 			}
-			for o, size := 0, checkRecords*g.stride; o < len(g.table.recs); o += size {
-				if err := ctx.Err(); err != nil {
-					return err
-				}
-				if err := g.partitioned(g.stride).add(g.table.recs[o:min(o+size, len(g.table.recs))], g.Words); err != nil {
-					return err
-				}
+			if err := g.partitioned(g.stride).add(recs, g.Words); err != nil {
+				return err
 			}
-			g.memory.Free(g.table.bytes())
-			g.table = nil
-			return nil
-		})
-	}
-	if err := eg.Wait(); err != nil {
+		}
+		g.memory.Free(g.table.bytes())
+		g.table.release()
+		return nil
+	})
+	if err != nil {
 		return err
 	}
 	// If almost no records have the same key, the receiver of the state can merge them as well.
@@ -153,21 +146,16 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 // dividePartitions makes a morsel of each partition. Small ones share a morsel, so that they fill a
 // batch.
 func (a *Aggregation) dividePartitions(l *layout, groups []*grouping, merge bool) {
-	var blocks [partitions][][]uint64
 	records := 0
-	for q := range blocks {
-		for _, g := range groups {
-			if g.parts != nil {
-				blocks[q] = append(blocks[q], g.parts.blocks(q)...)
-			}
+	for _, g := range groups {
+		if g.parts != nil {
+			records += g.parts.count
 		}
-		records += wordsIn(blocks[q]) / l.stride
 	}
 	together := max(1, a.recordsPerMorsel(records, vector.Size/2)*partitions/max(records, 1))
-	for some := range slices.Chunk(blocks[:], together) {
-		if all := slices.Concat(some...); len(all) > 0 {
-			a.morsels = append(a.morsels, morsel{layout: l, merge: merge, blocks: all})
-		}
+	for lo := 0; lo < partitions; lo += together {
+		hi := min(lo+together, partitions)
+		a.morsels = append(a.morsels, morsel{layout: l, merge: merge, groups: groups, lo: lo, hi: hi})
 	}
 }
 
@@ -191,7 +179,7 @@ func (a *Aggregation) Read(ctx context.Context, w, m int, push func(*vector.Batc
 func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func(*vector.Batch) error) error {
 	r := a.readers[w]
 	if r == nil {
-		r = &reader{a: a}
+		r = &reader{a: a, unique: len(a.morsels) >= partitions}
 		if !a.partial {
 			r.dec.AsIDs = a.asIDs
 		}
@@ -203,13 +191,7 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 	if p.layout.Dense {
 		return r.readDense(p)
 	}
-	if len(p.blocks) > 1 && wordsIn(p.blocks) <= vector.Size*p.stride { // each block would be a short batch
-		r.scratch = r.scratch[:0]
-		for _, b := range p.blocks {
-			r.scratch = append(r.scratch, b...)
-		}
-		p.blocks = [][]uint64{r.scratch}
-	}
+	r.collectBlocks(p)
 	blocks := p.blocks
 	if p.merge {
 		if err := r.merge(p); err != nil {
@@ -232,6 +214,42 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 	return nil
 }
 
+// collectBlocks adds the partitions of p to its blocks. It copies the short ones into one, since
+// each would be a short batch. The more workers there are, the shorter are their blocks.
+func (r *reader) collectBlocks(p *morsel) {
+	r.blocks = append(r.blocks[:0], p.blocks...)
+	for q := p.lo; q < p.hi; q++ {
+		for _, g := range p.groups {
+			r.blocks = g.parts.appendBlocks(r.blocks, q)
+		}
+	}
+	p.blocks = r.blocks
+	if len(p.blocks) < 2 {
+		return
+	}
+	const shortRecords, mostWords = vector.Size / 8, 1 << 16
+	all := wordsIn(p.blocks)
+	joined, others := r.scratchOf(min(all, mostWords))[:0], p.blocks[:0]
+	for _, b := range p.blocks {
+		short := len(b) <= shortRecords*p.stride || all <= vector.Size*p.stride
+		if short && len(joined)+len(b) <= mostWords {
+			joined = append(joined, b...)
+		} else {
+			others = append(others, b)
+		}
+	}
+	p.blocks = slices.Insert(others, 0, joined)
+}
+
+// scratchOf returns n undefined words, which are valid until the next call.
+func (r *reader) scratchOf(n int) []uint64 {
+	if n > len(r.scratch) {
+		wordArrays.putOutgrown(r.scratch)
+		r.scratch, _ = wordArrays.take(n + n/8)
+	}
+	return r.scratch[:n]
+}
+
 // reader has the state of a goroutine that reads the result.
 type reader struct {
 	a      *Aggregation
@@ -243,6 +261,7 @@ type reader struct {
 	off     []uint32
 	first   int           // index of the first dense record
 	scratch []uint64      // memory for the records of a morsel
+	blocks  [][]uint64    // memory for its blocks
 	table   table         // merges packed records
 	keys    [][]uint64    // of those, by word
 	hashes  []uint64      // of those
@@ -316,19 +335,20 @@ func (r *reader) mergeDense(p *morsel) []uint64 {
 	if into >= 0 {
 		recs = p.groups[into].dense[from:to]
 	} else {
-		r.scratch = key.Resize(r.scratch, to-from)
-		recs = r.scratch
+		recs = r.scratchOf(to - from)
 		clear(recs)
 	}
 	for i, g := range p.groups {
+		g.tally.drain(p.lo, recs)
 		if i != into && len(g.dense) > from {
 			r.mergeRecords(p.stride, recs, g.dense[from:min(to, len(g.dense))])
 		}
 	}
-	for _, g := range p.groups {
-		if g.hot != nil && p.lo < p.Slots {
-			g.drain(p.lo, min(p.hi, p.Slots), recs)
-		}
+	if p.lo < p.Slots {
+		drainAll(p.groups, p.lo, min(p.hi, p.Slots), recs)
+	}
+	if p.sharing != nil {
+		r.mergeShards(p, recs)
 	}
 	for _, b := range p.blocks {
 		r.off, r.some = r.off[:0], r.some[:0]
@@ -346,12 +366,13 @@ func (r *reader) mergeDense(p *morsel) []uint64 {
 func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	// A record without rows is empty.
 	counted := len(r.a.phases) == 1 && r.a.layouts[0].hotPlan == nil && !r.a.merging.Load()
-	r.off = r.off[:0]
+	off, n, always := key.Resize(r.off, len(src)/stride), 0, allBitsIf(!counted)
 	for o := 0; o < len(src); o += stride {
-		if src[o] != 0 || !counted {
-			r.off = append(r.off, uint32(o))
-		}
+		rows := src[o] | always
+		off[n] = uint32(o)
+		n += int((rows | -rows) >> 63) // a branch would often be mispredicted
 	}
+	r.off = off[:n]
 	for _, f := range r.a.active {
 		r.a.mergeAll(f, dst, r.off, src, r.off)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -40,7 +39,7 @@ func (*sketch) words() int { return 2 }
 func (f *sketch) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
-	hashes := w.hashes(vs[0])
+	hashes := w.hashes(vs[0], w.strings(f.args[0]))
 	if len(w.a.keys) == 0 && p[1]>>sketchClassBits == registerClass {
 		regs, err := w.ownRegisters(p)
 		for _, h := range hashes {
@@ -57,17 +56,17 @@ func (f *sketch) update(w *Worker, state []uint64, off []uint32) error {
 }
 
 // hashes returns a hash of each value. It is never 0.
-func (w *Worker) hashes(v *key.Values) []uint64 {
+func (w *Worker) hashes(v *key.Values, strs *stringHandles) []uint64 {
 	w.wordBuf = key.Resize(w.wordBuf, v.N)
 	h := w.wordBuf
 	switch {
-	case v.Dict != nil:
-		byCode := w.dictHashes(v.Dict)
+	case strs.isBaseDict(v.Dict) && strs.baseDict.isMuchUsed(v.N):
+		byCode := strs.baseDict.stringHashes()
 		for i, c := range v.Codes(&w.codeBuf) {
 			h[i] = byCode[c]
 		}
-	case v.Form == key.Text:
-		for i, s := range v.Str {
+	case v.Form == key.Text || v.Dict != nil:
+		for i, s := range v.Texts(&w.strBuf) {
 			h[i] = max(1, xxh3.HashString(s))
 		}
 	case v.Form == key.UUIDs:
@@ -88,14 +87,15 @@ func (w *Worker) hashes(v *key.Values) []uint64 {
 	return h
 }
 
-func (w *Worker) dictHashes(d *column.Dict) []uint64 {
-	if w.hashedDict != d {
-		w.hashedDict, w.dictHash = d, make([]uint64, d.Len())
-		for c, s := range d.Strings() {
-			w.dictHash[c] = max(1, xxh3.HashString(s))
+func (d *baseDict) stringHashes() []uint64 {
+	d.hashed.Do(func() {
+		dict := d.Load()
+		d.hashes = make([]uint64, dict.Len())
+		for c := range d.hashes {
+			d.hashes[c] = max(1, xxh3.HashString(dict.Value(uint32(c))))
 		}
-	}
-	return w.dictHash
+	})
+	return d.hashes
 }
 
 // addHash adds h to the sketch whose state is in two words.

@@ -4,7 +4,6 @@ import (
 	"math/bits"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 )
 
@@ -19,6 +18,7 @@ type table struct {
 	index   []uint32
 	count   int
 	finding bool // most of the last keys had records
+	cold    bool // it is seldom in the cache, however small
 	hashes  []uint64
 	memory  *key.Account
 }
@@ -43,7 +43,10 @@ func (t *table) reserve(n int) error {
 		if err := t.memory.Use(8 * int64(c-cap(t.recs))); err != nil {
 			return err
 		}
-		t.recs = append(column.MakeHuge[uint64](c)[:0], t.recs...)
+		larger, _ := wordArrays.take(c)
+		larger = append(larger[:0], t.recs...)
+		wordArrays.putOutgrown(t.recs)
+		t.recs = larger
 	}
 	if 2*n <= len(t.index) {
 		return nil
@@ -52,7 +55,8 @@ func (t *table) reserve(n int) error {
 	if err := t.memory.Use(4 * int64(size-len(t.index))); err != nil {
 		return err
 	}
-	t.index = column.MakeHuge[uint32](size)
+	indexArrays.putOutgrown(t.index)
+	t.index = indexArrays.zeros(size)
 	mask := uint32(size - 1)
 	for lo := 0; lo < t.count; lo += findRows {
 		t.hashes = hashRecords(t.hashes, t.recs[lo*t.stride:min(lo+findRows, t.count)*t.stride], t.words, t.stride)
@@ -121,7 +125,7 @@ func (t *table) find(keys [][]uint64, off []uint32) error {
 	key.HashKeys(t.hashes, keys[:t.words])
 	var buf [findRows]int32
 	for lo := 0; lo < len(off); {
-		large, n := len(t.index) > cachedIndex, findRows
+		large, n := len(t.index) > cachedIndex || t.cold, findRows
 		if t.words == 1 && t.finding && !large {
 			lo += t.findKnown(keys[0][lo:], t.hashes[lo:], off[lo:])
 			n = 16
@@ -198,6 +202,15 @@ func (t *table) probe(keys [][]uint64, off []uint32, rows []int32) {
 		}
 	}
 	t.recs, t.count = recs[:count*stride], int(count)
+}
+
+// release gives the arrays of t to later tables. t may be nil.
+func (t *table) release() {
+	if t != nil {
+		wordArrays.put(t.recs)
+		indexArrays.put(t.index)
+		t.recs, t.index = nil, nil
+	}
 }
 
 // empty removes all records but keeps the memory.

@@ -177,6 +177,7 @@ type feed struct {
 	computed bool    // the columns are vectors, not windows of chunks
 	table    int     // words of a hash table; 0 for the usual number
 	seed     int64
+	shared   bool // the rows go to shards
 }
 
 // job is a batch to push: some rows of a window of a chunk.
@@ -224,12 +225,7 @@ func run(t testing.TB, n *plan.Aggregate, tab *fakeTable, data [][]column.Value,
 		t.Fatal(err)
 	}
 	defer a.Release()
-	if f.table > 0 {
-		a.tableWords = f.table
-		if f.window <= 64 {
-			a.hotRows = 64
-		}
-	}
+	f.set(a)
 	jobs, kept := f.jobs(tab, data)
 	errs := make(chan error, f.workers)
 	for w := range f.workers {

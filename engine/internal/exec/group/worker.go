@@ -3,7 +3,6 @@ package group
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -12,27 +11,23 @@ import (
 
 // Worker aggregates the rows of one goroutine.
 type Worker struct {
+	*store
 	a        *Aggregation
-	number   int
-	memory   key.Account
 	phase    int
 	current  *phase         // the phase with that number, or the one of batches with state
 	operands []*key.Operand // nil if the phase does not need the operand
 	enc      key.Encoder
 	groups   [2]*grouping // by layout; nil until needed
 	children []*Worker    // by phase - 1
-	strs     []*stringHandles
-	keyers   map[*extremeNested]*nestedKeyer
-	pool     pool
-	states   []function.PortableState // for accumulators with their own state type
+	receiver *receiver    // adds rows to shards; nil until needed
 
 	rows  int    // of the current batch
 	seq   uint64 // morsel of the current batch
 	done  uint64 // rows of the morsel before the current batch
 	sel   []int32
 	began bool
-	// positions are the positions of the rows for which the rows of a child's batch stand. They are
-	// nil for other batches.
+	// positions are the positions of the rows of a parcel, or of those for which the rows of a
+	// child's batch stand. They are nil for other batches, whose rows come in order.
 	positions []int64
 	split     [2][]int32 // the rows of the batch for each layout
 	sub       vector.Batch
@@ -44,7 +39,7 @@ type Worker struct {
 
 	vals     []*key.Values
 	joint    []key.Values // memory for args with several operands
-	store    []key.Buffers
+	jointBuf []key.Buffers
 	jointOf  []int // operands in joint; nil if it is not of this batch
 	jointRow []int32
 	offBuf   []uint32
@@ -70,16 +65,11 @@ type Worker struct {
 	hotBytes    []uint8
 	hotOnes     []uint8
 	hotValue    key.Values
-	hashedDict  *column.Dict
-	dictHash    []uint64
 }
 
 func (a *Aggregation) newWorker(n int) *Worker {
-	w := &Worker{a: a, number: n, keyers: map[*extremeNested]*nestedKeyer{}}
-	w.memory = key.NewAccount(a.budget, operator, &a.used)
-	w.pool.slabs.memory = &w.memory
+	w := &Worker{a: a, store: a.newStore()}
 	w.enc.Memory = &w.memory
-	w.strs = make([]*stringHandles, len(a.exprs))
 	w.room = vector.NewRoom(a.budget, w.push)
 	w.enter(0)
 	for _, ph := range a.phases[1:] {
@@ -277,10 +267,10 @@ func (w *Worker) join(operands []int) {
 	if !slices.Equal(w.jointOf, operands) {
 		w.jointRow = key.NotNull(w.jointRow, w.nulls(operands))
 		for len(w.joint) < len(operands) {
-			w.joint, w.store = append(w.joint, key.Values{}), append(w.store, key.Buffers{})
+			w.joint, w.jointBuf = append(w.joint, key.Values{}), append(w.jointBuf, key.Buffers{})
 		}
 		for k, i := range operands {
-			w.joint[k] = w.operands[i].All.Take(w.jointRow, &w.store[k])
+			w.joint[k] = w.operands[i].All.Take(w.jointRow, &w.jointBuf[k])
 		}
 		w.jointOf = operands
 	}
@@ -327,6 +317,12 @@ func (w *Worker) position(i int) uint64 {
 	return w.seq<<positionShift | (w.done + uint64(i))
 }
 
+// isBefore reports whether value i of the last args comes before a row that has been added. kept is
+// the position of that row plus 1, or 0 if there is none.
+func (w *Worker) isBefore(i int, kept uint64) bool {
+	return kept == 0 || w.positions != nil && uint64(w.positions[w.rowInBatch(i)]) < kept-1
+}
+
 // allPositions sets dst to the positions for the values of the last args, plus add.
 func (w *Worker) allPositions(dst []uint64, add uint64) {
 	if w.argRow != nil || w.positions != nil || w.sel != nil {
@@ -345,7 +341,7 @@ func (w *Worker) allPositions(dst []uint64, add uint64) {
 func (w *Worker) strings(operand int) *stringHandles {
 	s := w.strs[operand]
 	if s == nil {
-		s = &stringHandles{baseDict: &w.a.baseDicts[operand], worker: w.number, memory: &w.memory}
+		s = &stringHandles{baseDict: &w.a.baseDicts[operand], store: w.number, memory: &w.memory}
 		w.strs[operand] = s
 	}
 	return s

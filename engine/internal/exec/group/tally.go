@@ -1,0 +1,78 @@
+package group
+
+import (
+	"unsafe"
+
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// tally is the compact form of dense records that only count rows, as for DISTINCT and COUNT(*). A
+// slot takes a byte, so the tallies of many workers fit in the cache, and are soon merged.
+type tally struct {
+	words   []uint64            // has the lowest byte of each count
+	carries []map[uint32]uint64 // the rest of the counts, by denseRange and slot
+}
+
+// minTallySlots is the number of slots up to which full records stay in the cache, too.
+const minTallySlots = 1 << 14
+
+func bytesOf(words []uint64) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), 8*len(words))
+}
+
+// addTally counts the rows of the batch of w.
+func (g *grouping) addTally(w *Worker) error {
+	t := &g.tally
+	if err := g.extend(&t.words, (g.slots+7)/8); err != nil {
+		return err
+	}
+	w.enc.Index(g.Layout, w.rows, 1)
+	for slots := w.enc.Off; ; slots = slots[1:] {
+		slots = slots[countUpToCarry(bytesOf(t.words), slots):]
+		if len(slots) == 0 {
+			return nil
+		}
+		if err := t.carry(slots[0], g.memory); err != nil {
+			return err
+		}
+	}
+}
+
+// countUpToCarry counts slots until a byte overflows. It returns the index of that slot, or else
+// their number.
+//
+//go:noinline // the loop would lose its registers
+func countUpToCarry(counts []byte, slots []uint32) int {
+	for i, slot := range slots {
+		counts[slot]++
+		if counts[slot] == 0 {
+			return i
+		}
+	}
+	return len(slots)
+}
+
+func (t *tally) carry(slot uint32, memory *key.Account) error {
+	const entryBytes = 32
+	for int(slot/denseRange) >= len(t.carries) {
+		t.carries = append(t.carries, map[uint32]uint64{})
+	}
+	carries := t.carries[slot/denseRange]
+	before := len(carries)
+	carries[slot] += 1 << 8
+	return memory.Use(entryBytes * int64(len(carries)-before))
+}
+
+// drain adds the counts of the denseRange that begins at lo to its full records.
+func (t *tally) drain(lo int, recs []uint64) {
+	if counts := bytesOf(t.words); lo < len(counts) {
+		n := min(len(recs), len(counts)-lo)
+		kernel.ShiftAdd64(recs[:n], counts[lo:lo+n], 0, 0)
+	}
+	if lo/denseRange < len(t.carries) {
+		for slot, count := range t.carries[lo/denseRange] {
+			recs[int(slot)-lo] += count
+		}
+	}
+}
