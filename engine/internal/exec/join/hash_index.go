@@ -58,16 +58,6 @@ const sparse, sparseRanks = 8, 256
 // cachedSlots is the number of slots above which ranks are faster if they need no table.
 const cachedSlots = 1 << 18
 
-// ascends reports whether each row has a slot, and a later one than the row before.
-func ascends(at []uint32) bool {
-	for i := 1; i < len(at); i++ {
-		if at[i] <= at[i-1] {
-			return false
-		}
-	}
-	return len(at) > 0 && at[len(at)-1] != noSlot
-}
-
 // newHashIndex returns the index of the rows of all, which have n rows together.
 func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
@@ -99,7 +89,7 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	}
 	var next atomic.Int64
 	g, running := task.WithContext(ctx)
-	for w := range j.threads {
+	for w := range min(j.threads, len(all)) {
 		g.Go(func() error {
 			enc := &j.builders[w].enc
 			row := 0 // the next
@@ -129,45 +119,60 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 			return nil
 		})
 	}
-	err := g.Wait()
+	if err := g.Wait(); err != nil {
+		return nil, err
+	}
+	ps, err := newPartitions(ctx, at, int(slots), j.threads)
 	if err != nil {
 		return nil, err
 	}
-	ascend := x.layout.Dense && ascends(at)
-	if x.layout.Dense && slots > uint64(sparse*n+1<<16) || ascend && slots > max(uint64(n), cachedSlots) {
-		if x.ranks, err = newRanks(ctx, at, ascend, x.layout.Slots, j.threads, memory); err != nil {
-			return nil, err
+	return x, j.fillIndex(ctx, x, ps, words)
+}
+
+// fillIndex chooses the form of x, and fills it with the rows of ps. words has their packed keys.
+func (j *Join) fillIndex(ctx context.Context, x *hashIndex, ps *partitions, words [][]uint64) (err error) {
+	memory, n := &j.builders[0].memory, j.build.Len()
+	ascend, isSparse := x.layout.Dense && ps.ascends, x.layout.Dense && ps.slots > sparse*n+1<<16
+	if isSparse || ascend && ps.slots > max(n, cachedSlots) {
+		if x.ranks, err = newRanks(ctx, ps, memory); err != nil {
+			return err
 		}
-		slots = uint64(x.ranks.used())
 	}
-	if x.direct = ascend && slots == uint64(n) && !j.node.KeepsNearest(); x.direct {
-		return x, nil
+	if x.direct = ascend && ps.slots == n && !j.node.KeepsNearest(); x.direct {
+		return nil
 	}
-	if err := memory.Use(5 * int64(slots)); err != nil {
-		return nil, err
+	if err := memory.Use(5 * int64(ps.slots)); err != nil {
+		return err
 	}
 	if x.layout.Dense && !j.node.KeepsNearest() {
-		if x.unique, err = newUnique(ctx, at, int(slots), j.threads); x.unique != nil || err != nil {
-			return x, err
+		if x.unique, err = newUnique(ctx, ps); x.unique != nil || err != nil {
+			return err
 		}
 	}
-	if x.table, err = newTable(ctx, at, int(slots), j.threads); err != nil {
-		return nil, err
+	if x.table, err = newTable(ctx, ps); err != nil {
+		return err
 	}
-	if x.keys, err = x.table.sort(ctx, words); err != nil || x.layout.Dense {
-		return x, err
+	if x.keys, err = x.table.sort(ctx, words, j.threads); err != nil || x.layout.Dense {
+		return err
 	}
-	x.tags = column.MakeHuge[uint8](int(slots))
-	hashes, part := make([]uint64, min(n, step)), make([][]uint64, len(x.keys))
-	return x, inSteps(ctx, len(x.keys[0]), func(lo, hi int) {
-		for w := range part {
-			part[w] = x.keys[w][lo:hi]
+	x.tags = column.MakeHuge[uint8](ps.slots)
+	return ps.each(ctx, x.setTags)
+}
+
+// setTags sets the tags of the slots of p.
+func (x *hashIndex) setTags(p *partition) {
+	var hashes [256]uint64
+	keys := make([][]uint64, len(x.keys))
+	for lo, end := int(x.table.start[p.lo]), int(x.table.start[p.hi]); lo < end; lo += len(hashes) {
+		n := min(len(hashes), end-lo)
+		for w := range keys {
+			keys[w] = x.keys[w][lo : lo+n]
 		}
-		key.HashKeys(hashes[:hi-lo], part)
-		for _, h := range hashes[:hi-lo] {
+		key.HashKeys(hashes[:n], keys)
+		for _, h := range hashes[:n] {
 			x.tags[h>>x.shift] |= 1 << (h >> (x.shift - 3) & 7)
 		}
-	})
+	}
 }
 
 // slots sets at to the slots of the rows that enc has encoded.

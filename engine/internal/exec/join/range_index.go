@@ -137,7 +137,7 @@ func (x *rangeIndex) sort(ctx context.Context, excluded bitmap, threads int) (er
 		moved.rows[i], x.bounds[0].words[i] = int32(e.Row), e.Word
 	}
 	if x.keys != nil {
-		if x.keys.keys, err = moved.sort(ctx, x.keys.keys); err != nil {
+		if x.keys.keys, err = moved.sort(ctx, x.keys.keys, threads); err != nil {
 			return err
 		}
 	}

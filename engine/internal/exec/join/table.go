@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // table is the hash table of the build rows. The slot of a row is its key, if the possible keys are
@@ -34,74 +33,61 @@ func inSteps(ctx context.Context, n int, do func(lo, hi int)) error {
 	return nil
 }
 
-// bySlots gives each worker a range of slots, from lo to hi, and calls do with it for all parts of
-// at. So the order of equal rows does not depend on the number of workers, and no two of them write
-// to the same slot.
-func bySlots(ctx context.Context, at []uint32, slots, workers int, do func(rows []uint32, first int, lo, hi uint32)) error {
-	if len(at) <= 1<<16 {
-		workers = 1
+// newTable returns the table of the rows of ps, whose memory it takes over.
+func newTable(ctx context.Context, ps *partitions) (table, error) {
+	t := table{start: column.MakeHuge[uint32](ps.slots + 2), rows: ps.rows}
+	if t.rows == nil && !ps.sorted {
+		t.rows = make([]int32, len(ps.parts[0].slots))
 	}
-	g, ctx := task.WithContext(ctx)
-	for w := range workers {
-		g.Go(func() error {
-			return inSteps(ctx, len(at), func(first, last int) {
-				do(at[first:last], first, uint32(slots*w/workers), uint32(slots*(w+1)/workers))
-			})
-		})
+	err := ps.each(ctx, t.fill)
+	n := t.start[ps.slots]
+	t.start[ps.slots+1] = n
+	if t.rows != nil {
+		t.rows = t.rows[:n]
 	}
-	return g.Wait()
+	return t, err
 }
 
-// newTable returns the table of rows with these slots, each below slots or noSlot.
-func newTable(ctx context.Context, at []uint32, slots, threads int) (t table, err error) {
-	t.start = column.MakeHuge[uint32](slots + 3)
-	next := t.start[1:]
-	err = bySlots(ctx, at, slots, threads, func(rows []uint32, _ int, lo, hi uint32) {
-		for _, s := range rows {
-			if s-lo < hi-lo {
-				next[s+1]++
-			}
+// fill sets the rows of the slots of p, and their ends. It overwrites p.
+func (t *table) fill(p *partition) {
+	ends, slots, n := t.start[1:], p.slots, uint32(p.first)
+	for _, s := range slots {
+		if s != noSlot {
+			ends[s]++
 		}
-	})
-	if err != nil {
-		return t, err
 	}
-	n := uint32(0)
-	for i := range next {
-		next[i], n = n+next[i], n+next[i]
-	}
-	if slices.IsSorted(at) && (len(at) == 0 || at[len(at)-1] != noSlot) {
-		t.start = next
-		return t, nil
-	}
-	t.rows = column.MakeHuge[int32](int(n))
-	return t, bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
-		var mine, places [256]uint32 // listed first, so that the cache misses overlap
-		for from := 0; from < len(rows); from += len(mine) {
-			n := 0
-			for i, s := range rows[from:min(from+len(mine), len(rows))] {
-				if s-lo < hi-lo {
-					mine[uint8(n)], places[uint8(n)] = uint32(first+from+i), next[s]
-					next[s]++
-					n++
-				}
-			}
-			for i, place := range places[:n] {
-				t.rows[place] = int32(mine[i])
-			}
+	own := ends[p.lo:p.hi]
+	if t.rows == nil {
+		for i, count := range own {
+			n += count
+			own[i] = n
 		}
-	})
+		return
+	}
+	for i, count := range own {
+		own[i], n = n, n+count
+	}
+	from, rows := *p, t.rows
+	from.rows = slices.Clone(p.rows) // they lie in t.rows
+	for i, s := range slots {
+		if s != noSlot {
+			rows[ends[s]] = from.row(i)
+			ends[s]++
+		}
+	}
 }
 
 // sort returns words, which are given by row, by position.
-func (t *table) sort(ctx context.Context, words [][]uint64) ([][]uint64, error) {
+func (t *table) sort(ctx context.Context, words [][]uint64, threads int) ([][]uint64, error) {
 	if t.rows == nil {
 		return words, nil
 	}
 	sorted := make([][]uint64, len(words))
 	for w := range words {
 		sorted[w] = column.MakeHuge[uint64](len(t.rows))
-		err := inSteps(ctx, len(t.rows), func(lo, hi int) { kernel.Gather(sorted[w][lo:hi], words[w], t.rows[lo:hi]) })
+		err := inPieces(ctx, threads, len(t.rows), func(lo, hi int) {
+			kernel.Gather(sorted[w][lo:hi], words[w], t.rows[lo:hi])
+		})
 		if err != nil {
 			return nil, err
 		}

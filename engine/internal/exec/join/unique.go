@@ -11,26 +11,26 @@ import (
 )
 
 // newUnique returns the index for unique keys: by slot, the number of its row plus 1, or 0 for an
-// empty slot. It returns nil if a slot has several rows. The slots of the rows are at, each below
-// slots or noSlot.
-func newUnique(ctx context.Context, at []uint32, slots, threads int) ([]int32, error) {
-	unique := column.MakeHuge[int32](slots + 1)
+// empty slot. It returns nil if a slot has several rows.
+func newUnique(ctx context.Context, ps *partitions) ([]int32, error) {
+	if ps.sorted && !ps.ascends {
+		return nil, nil
+	}
+	unique := column.MakeHuge[int32](ps.slots + 1)
 	var several atomic.Bool
-	err := bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
-		var mine [256]int32 // listed first, so that the cache misses overlap
-		for from := 0; from < len(rows) && !several.Load(); from += len(mine) {
-			n, before := 0, int32(0)
-			for i, s := range rows[from:min(from+len(mine), len(rows))] {
-				mine[uint8(n)] = int32(from + i)
-				n += int((uint64(s-lo) - uint64(hi-lo)) >> 63)
+	err := ps.each(ctx, func(p *partition) {
+		if several.Load() {
+			return
+		}
+		for i, s := range p.slots {
+			if s == noSlot {
+				continue
 			}
-			for _, i := range mine[:n] {
-				before |= unique[rows[i]]
-				unique[rows[i]] = int32(first) + i + 1
-			}
-			if before != 0 {
+			if unique[s] != 0 {
 				several.Store(true)
+				return
 			}
+			unique[s] = p.row(i) + 1
 		}
 	})
 	if several.Load() {
