@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 const (
@@ -53,6 +54,7 @@ type stringIDs struct {
 	uuids []*[pageIDs]UUID   // in place of the pages that are nil, in a binary table
 	taken atomic.Int64       // pages that workers have taken; changed under mu
 
+	workers  atomic.Int32   // that have called seed
 	nextCode atomic.Int64   // the first code of latest that no worker has begun to insert
 	seeding  sync.WaitGroup // counts the codes that are not inserted yet
 
@@ -179,6 +181,7 @@ func (s *stringIDs) translation(d *column.Dict, memory *Account) ([]uint32, erro
 // seed returns when the table has the strings of the base dictionary. All workers that call it
 // share the work, and the first one decides whether it is binary.
 func (s *stringIDs) seed(memory *Account, binary bool) error {
+	s.workers.Add(1)
 	if err := s.beginSeed(memory, binary); err != nil {
 		return err
 	}
@@ -281,17 +284,8 @@ func (s *stringIDs) resize(n int, memory *Account) error {
 	slots, pages := column.MakeHuge[uint64](n), make([]*[pageIDs]string, n/pageIDs)
 	s.growing.Lock()
 	defer s.growing.Unlock()
-	for _, slot := range s.slots {
-		if slot == 0 {
-			continue
-		}
-		at := home(slots, slot>>32<<32)
-		for slots[at] != 0 {
-			if at++; at == n {
-				at = 0
-			}
-		}
-		slots[at] = slot
+	if err := rehash(slots, s.slots, int(s.workers.Load())); err != nil {
+		return err
 	}
 	copy(pages, s.pages)
 	s.slots, s.pages = slots, pages
@@ -299,4 +293,52 @@ func (s *stringIDs) resize(n int, memory *Account) error {
 		s.uuids = append(s.uuids, make([]*[pageIDs]UUID, len(pages)-len(s.uuids))...)
 	}
 	return nil
+}
+
+// rehash moves the slots of a table to one that is at least twice as large. All workers wait for
+// that, so it takes as many goroutines. Each has a range between two free slots: the strings of such
+// ranges lie apart in the larger table, too.
+func rehash(to, from []uint64, workers int) error {
+	workers = min(workers, len(from)/cachedSlots)
+	if workers < 2 {
+		moveSlots(to, from)
+		return nil
+	}
+	bound := func(w int) int {
+		at := len(from) / workers * w
+		for at < len(from) && from[at] != 0 {
+			at++
+		}
+		return at
+	}
+	end := len(from)
+	for from[end-1] != 0 {
+		end--
+	}
+	var g task.Group
+	for w := range workers {
+		g.Go(func() error {
+			moveSlots(to, from[min(bound(w), end):min(bound(w+1), end)])
+			return nil
+		})
+	}
+	err := g.Wait()
+	moveSlots(to, from[:bound(0)]) // the range that wraps around
+	moveSlots(to, from[min(bound(workers), end):])
+	return err
+}
+
+func moveSlots(to, from []uint64) {
+	for _, slot := range from {
+		if slot == 0 {
+			continue
+		}
+		at := home(to, slot>>32<<32)
+		for to[at] != 0 {
+			if at++; at == len(to) {
+				at = 0
+			}
+		}
+		to[at] = slot
+	}
 }
