@@ -63,7 +63,7 @@ func (a aggregate) read(ctx context.Context, w, m int, push func(*vector.Batch) 
 		if t := a.top.cutoff.Load(); t != nil {
 			keys := leadingKeys(a.top.node.Keys)
 			keys = keysOver(&plan.Column{T: keys[len(keys)-1].Expr.Type()}, keys)
-			cutoff.Passes = eval.New(sortsBefore(keys, t.last, len(t.last) > len(keys) || uint64(m) <= t.seq))
+			cutoff.Passes = eval.New(sortsBefore(keys, t.keys, len(t.keys) > len(keys) || uint64(m) <= t.seq))
 		}
 	}
 	return a.ReadTop(ctx, w, m, cutoff, push)

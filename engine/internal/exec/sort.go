@@ -20,7 +20,8 @@ import (
 // number. The rows are gathered in their new order only when they are read.
 //
 // If there is a limit (top-k), every worker periodically drops all but the first rows. After that
-// it takes only rows that come before the last of these (see threshold).
+// it takes only rows that come before the last of these (see threshold), or before an earlier one
+// that the workers find together (see marks).
 type sorter struct {
 	node    *plan.Sort
 	keep    int64 // number of rows that can be needed, negative for all
@@ -29,7 +30,8 @@ type sorter struct {
 	threads int
 	mem     *Memory
 	workers []*sortWorker
-	cutoff  atomic.Pointer[threshold] // the first of their thresholds, for the scan
+	cutoff  atomic.Pointer[mark] // no later row is needed
+	marks   marks
 
 	order   []key.Entry
 	columns []sortedColumn
@@ -71,7 +73,9 @@ type sortWorker struct {
 	memory int64
 	room   *vector.Room
 
-	candidates []int32
+	candidates  []int32
+	markedParts int // the parts of rows that later marks do not count
+	unmarked    int // the rows of the other parts
 }
 
 func (w *sortWorker) push(b *vector.Batch) error { return w.room.Run(b) }
@@ -81,6 +85,9 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return errStop
 	}
 	trimAt := w.s.trimAt
+	if w.limit == nil {
+		w.adopt()
+	}
 	if w.limit != nil {
 		w.text.narrow(b, leadingKeys(w.s.node.Keys), w.limit)
 		if b.Len() == 0 {
@@ -118,6 +125,9 @@ func (w *sortWorker) run(b *vector.Batch) error {
 	w.memory += n
 	if err := w.s.mem.Grow(n, "ORDER BY"); err != nil {
 		w.memory -= n
+		return err
+	}
+	if err := w.report(b.Len(), b.Stop); err != nil {
 		return err
 	}
 	more := int64(w.rows.n) - w.s.keep
@@ -178,33 +188,14 @@ func (w *sortWorker) morselDone(uint64) error { return nil }
 
 // trim keeps only the rows that can still be among the first.
 func (w *sortWorker) trim(stop func() error) error {
-	if err := w.rows.number(); err != nil {
-		return err
-	}
-	c, err := w.rows.comparer(1, stop)
+	order, err := w.rows.firstRows(int(w.s.keep), stop)
 	if err != nil {
 		return err
 	}
-	order, err := c.entries(1, stop)
-	if err != nil {
-		return err
-	}
-	order = leadingEntries(order, int(w.s.keep))
-	if err := c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop); err != nil {
-		return err
-	}
-	order = order[:w.s.keep]
-	last := order[len(order)-1].Row
-	at, i := int(last/sortStride), int(last%sortStride)
-	keys := make([]column.Value, len(w.s.node.Keys))
-	for k := range keys {
-		keys[k] = w.rows.key(at, k).Value(i)
-	}
-	w.limit = newThreshold(w.s.node.Keys, keys, w.rows.parts[at].seq)
-	if t := w.s.cutoff.Load(); t == nil || compareKeys(w.s.node.Keys, func(k int) column.Value { return keys[k] }, t.last) < 0 {
-		w.s.cutoff.Store(w.limit) // any of them is right, so the race does not matter
-	}
+	w.s.offer(w.rows.marks(order, len(order))[0])
+	w.adopt()
 	w.rows = w.rows.pick(order)
+	w.markedParts, w.unmarked = len(w.rows.parts), 0
 	kept := min(w.memory, w.rows.bytes())
 	w.s.mem.Shrink(w.memory - kept)
 	w.memory = kept

@@ -74,6 +74,8 @@ func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 		}
 		n.Limit, n.Offset = int64(len(rows)/3), 10
 		checkRows(t, collect(t, n, 2), want[10:10+n.Limit])
+		n.Limit = minMarkedTop
+		checkRows(t, collect(t, n, 8), want[10:10+n.Limit])
 	}
 }
 

@@ -17,19 +17,18 @@ import (
 // threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
 // an ORDER BY with a limit. It compares them with the last row that was kept.
 type threshold struct {
-	last []column.Value // the keys of the last row
-	seq  uint64         // Seq of the last row
+	*mark // of the last row
 	// later is for rows that come after the last row in the input. It is true if they come before
 	// it in the order. earlier is for all other rows, and is also true for equal keys.
 	later, earlier *eval.Evaluator
 }
 
-func newThreshold(keys []plan.SortKey, last []column.Value, seq uint64) *threshold {
+func newThreshold(keys []plan.SortKey, m *mark) *threshold {
 	all := len(keys) <= thresholdKeys
 	keys = keys[:min(len(keys), thresholdKeys)]
 	return &threshold{
-		last: last, seq: seq,
-		later: eval.New(sortsBefore(keys, last, !all)), earlier: eval.New(sortsBefore(keys, last, true)),
+		mark:  m,
+		later: eval.New(sortsBefore(keys, m.keys, !all)), earlier: eval.New(sortsBefore(keys, m.keys, true)),
 	}
 }
 
@@ -136,7 +135,7 @@ func (c *textCutoff) narrowUUIDs(b *vector.Batch, col int, last string, sign int
 
 // narrow drops such rows from b. keys are the leadingKeys.
 func (c *textCutoff) narrow(b *vector.Batch, keys []plan.SortKey, t *threshold) {
-	key, last := keys[len(keys)-1], t.last[len(keys)-1]
+	key, last := keys[len(keys)-1], t.keys[len(keys)-1]
 	col, ok := key.Expr.(*plan.Column)
 	if !ok || col.T != column.String || !last.Valid {
 		return
@@ -262,13 +261,13 @@ func (b *pruner) compare(v, w column.Value) int {
 	return v.Compare(w)
 }
 
-// cutoff returns the best threshold that a worker has found, or nil. ties says whether rows of p
+// cutoff returns the last row that the workers may still need, or nil. ties says whether rows of p
 // that equal it in b.keys may come before it. b may be nil.
-func (b *pruner) cutoff(p scanMorsel) (t *threshold, ties bool) {
+func (b *pruner) cutoff(p scanMorsel) (t *mark, ties bool) {
 	if b != nil {
 		t = b.sorter.cutoff.Load()
 	}
-	return t, t != nil && (len(b.keys) < len(t.last) || p.seq <= t.seq)
+	return t, t != nil && (len(b.keys) < len(t.keys) || p.seq <= t.seq)
 }
 
 // canSkip reports whether all rows of a part come after the cutoff.
@@ -281,7 +280,7 @@ func (b *pruner) canSkip(p scanMorsel) bool {
 	if !ok {
 		return false
 	}
-	c := b.compare(first, t.last[len(b.keys)-1])
+	c := b.compare(first, t.keys[len(b.keys)-1])
 	return c > 0 || c == 0 && !ties
 }
 
@@ -292,7 +291,7 @@ func (b *pruner) stage(p scanMorsel) plan.Expr {
 	if t == nil || b.lossy || b.keys[len(b.keys)-1].Expr.Type() == column.String {
 		return nil
 	}
-	if cond := sortsBefore(b.keys, t.last, ties); plan.ColumnsIn(cond) != nil {
+	if cond := sortsBefore(b.keys, t.keys, ties); plan.ColumnsIn(cond) != nil {
 		return cond
 	}
 	return nil

@@ -47,7 +47,7 @@ func TestTextCutoffDropsTheSameRowsWithRanks(t *testing.T) {
 				}
 			}
 			b := vector.NewBatch(v.Len(), []*vector.Vec{v})
-			c.narrow(b, []plan.SortKey{key}, &threshold{last: []column.Value{column.StringValue(last)}})
+			c.narrow(b, []plan.SortKey{key}, &threshold{mark: &mark{keys: []column.Value{column.StringValue(last)}}})
 			if !slices.Equal(c.rows, want) {
 				t.Fatalf("round %d, up to %q: rows %v instead of %v", round, last, c.rows, want)
 			}
