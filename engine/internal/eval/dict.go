@@ -55,14 +55,15 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 }
 
 // dictValue has the values of an expression for the strings of one dictionary. The workers that
-// need them compute them in steps, and evaluate rows until all values are there.
+// need them compute them in steps, and evaluate rows until all steps are taken.
 type dictValue struct {
 	dict    *column.Dict
 	done    atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
 	failed  atomic.Bool                // no more are computed: a string gives an error, or d is evicted
 	claimed atomic.Int64               // strings that workers have begun to compute
 	rows    atomic.Int64               // that were evaluated while it waited
-	whole   sync.Mutex                 // held by a worker that computes all strings
+	busy    sync.RWMutex               // held for reading by the workers that compute a step
+	tables  [2]codeTable               // of a condition, and of its negation
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
@@ -91,13 +92,25 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 	}
 	step, all := max(stringsPerRow*b.Len(), 1), d.dict.Len()
 	if all <= max(step/4, smallDict) {
-		d.whole.Lock()
-		defer d.whole.Unlock()
 		step = all + 1
 	} else if worth := int64(float64(all) * by.entryCost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
 		return nil
 	}
-	hi := int(d.claimed.Add(int64(step)))
+	if d.claimed.Load() <= int64(all) {
+		d.computeStep(by, b, step)
+	}
+	if d.claimed.Load() > int64(all) { // the last steps end sooner than rows are evaluated
+		d.busy.Lock()
+		defer d.busy.Unlock()
+	}
+	return d.done.Load()
+}
+
+// computeStep computes the next step strings, if there are any.
+func (d *dictValue) computeStep(by *dictNode, b *vector.Batch, step int) {
+	d.busy.RLock()
+	defer d.busy.RUnlock()
+	hi, all := int(d.claimed.Add(int64(step))), d.dict.Len()
 	for lo := hi - step; lo < min(hi, all) && !d.failed.Load(); lo += len(by.entries) {
 		by.entries = grow(by.entries, min(vector.Size, min(hi, all)-lo))
 		d.dict.Values(by.entries, lo)
@@ -106,7 +119,6 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 	if hi-step <= all && all < hi {
 		d.compute(by, b, all, []string{""})
 	}
-	return d.done.Load()
 }
 
 // compute stores the values for some strings, the first of which has a code. That after the last
@@ -352,13 +364,22 @@ type dictMask struct {
 	node   *dictNode
 	negate bool
 
-	vals     *vector.Vec // values that table is made from
-	table    []uint8     // 1 for a code that meets the condition; at least 256 long
-	n        int         // length of the dictionary
-	runs     [2]codeRun  // the codes that do not meet it, and those that do
-	nullTrue bool        // NULL meets it
-	old      bitmap      // the rows before narrow
-	valid    bitmap      // those of old that are not NULL
+	codeSet
+	old   bitmap // the rows before narrow
+	valid bitmap // those of old that are not NULL
+}
+
+// codeSet has the codes of a dictionary that meet a condition.
+type codeSet struct {
+	table    []uint8    // 1 for a code that meets it; at least 256 long
+	runs     [2]codeRun // the codes that do not meet it, and those that do
+	nullTrue bool       // NULL meets it
+}
+
+// codeTable is a codeSet that the first worker makes for all.
+type codeTable struct {
+	once sync.Once
+	codeSet
 }
 
 // codeRun says whether a set of codes is consecutive.
@@ -395,28 +416,28 @@ func (k *dictMask) ready(b *vector.Batch) bool {
 	if vals == nil || k.node.last.lossy != nil && b.Losses != nil { // a mask counts no rows
 		return false
 	}
-	if vals != k.vals {
-		k.fill(vals)
-	}
+	t := &k.node.last.tables[bit64(k.negate)]
+	t.once.Do(func() { t.fill(vals, k.negate) })
+	k.codeSet = t.codeSet
 	return true
 }
 
 // fill makes the table from vals.
-func (k *dictMask) fill(vals *vector.Vec) {
-	k.vals, k.n = vals, len(vals.Bool)-1
-	k.table = grow(k.table, max(k.n+7, 256)) // whole words
-	table := k.table[:copy(k.table, unsafe.Slice((*uint8)(unsafe.Pointer(&vals.Bool[0])), k.n))]
-	for c := 0; k.negate && c < k.n; c += 8 {
+func (k *codeSet) fill(vals *vector.Vec, negate bool) {
+	n := len(vals.Bool) - 1
+	k.table = make([]uint8, max(n+7, 256)) // whole words
+	table := k.table[:copy(k.table, unsafe.Slice((*uint8)(unsafe.Pointer(&vals.Bool[0])), n))]
+	for c := 0; negate && c < n; c += 8 {
 		w := k.table[c : c+8]
 		binary.LittleEndian.PutUint64(w, binary.LittleEndian.Uint64(w)^0x0101010101010101)
 	}
-	clear(k.table[k.n:])
-	nulls := unsafe.Slice((*uint8)(unsafe.Pointer(unsafe.SliceData(vals.Null))), min(len(vals.Null), k.n))
+	clear(k.table[n:])
+	nulls := unsafe.Slice((*uint8)(unsafe.Pointer(unsafe.SliceData(vals.Null))), min(len(vals.Null), n))
 	for c := bytes.IndexByte(nulls, 1); 0 <= c && c < len(nulls); c++ { // often only NULL gives NULL
 		table[c] &^= nulls[c]
 	}
 	k.runs = [2]codeRun{runOf(table, 0), runOf(table, 1)}
-	k.nullTrue = vals.Bool[k.n] != k.negate && !vals.IsNull(k.n)
+	k.nullTrue = vals.Bool[n] != negate && !vals.IsNull(n)
 }
 
 func (k *dictMask) narrow(b *vector.Batch, m bitmap) {
