@@ -20,6 +20,8 @@ type content struct {
 	filters   atomic.Pointer[keyFilters]    // has its Bloom filters; likewise
 	dictsOnce sync.Once                     // sets dicts when rows were appended to the table
 	dicts     *sharedDicts
+	sizing    sync.Once // sets widths
+	widths    []float64 // see columnWidths
 }
 
 // CacheKey returns a key for a value. Other contents have other keys, even for the same value.
@@ -66,4 +68,27 @@ func (n *Node) loadContent(id string) (*content, error) {
 		return nil, err
 	}
 	return &content{manifest: m, values: v}, nil
+}
+
+// columnWidths returns the mean bytes of a value in each column, with its leaves. They count one
+// more, because a column takes time to write however well it compresses.
+func (c *content) columnWidths() []float64 {
+	c.sizing.Do(func() {
+		m := c.manifest
+		for col := range m.Columns() {
+			c.widths = append(c.widths, 1+storage.ValueWidth(c.values, col))
+		}
+		for i, leaf := range m.Leaves {
+			c.widths[leaf.Col] += storage.ValueWidth(c.values, len(c.widths)+i)
+		}
+	})
+	return c.widths
+}
+
+// rowWidth returns the sum of the columnWidths.
+func (c *content) rowWidth() (bytes float64) {
+	for _, width := range c.columnWidths() {
+		bytes += width
+	}
+	return bytes
 }

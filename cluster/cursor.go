@@ -90,7 +90,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	if !at.piece.Cached(at.chunk, at.col) {
 		r := c.columns[col]
 		if r == nil {
-			r = &storage.ColumnReader{Merged: len(t.pieces()) > 1 && !c.ownCodes}
+			r = &storage.ColumnReader{Merged: !c.ownCodes && t.mergesDicts(col)}
 			c.columns[col] = r
 		}
 		r.Col = at.col
@@ -111,7 +111,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 		return a
 	}
 	if a == nil && !c.ownCodes {
-		whole := t.version.chunks[chunk]
+		whole := t.version.source(chunk, col)
 		whole.deleted = nil
 		a, _ = t.version.arrayOf(ctx, whole, col)
 	}

@@ -38,6 +38,18 @@ func withoutRows(ctx context.Context, p *Table, c storage.Chunk, rows []int32) (
 	return c, nil
 }
 
+// withoutRows is the function of this name for a chunk of g and its patches. ref says where c is.
+func (g *tableVersion) withoutRows(
+	ctx context.Context, ref chunkRef, c storage.Chunk, rows []int32,
+) (storage.Chunk, error) {
+	c, err := withoutRows(ctx, g.pieces[ref.piece], c, rows)
+	c.Patches = slices.Clone(c.Patches)
+	for i := 0; i < len(c.Patches) && err == nil; i++ {
+		c.Patches[i], err = withoutRows(ctx, g.pieces[ref.patches[i].piece], c.Patches[i], rows)
+	}
+	return c, err
+}
+
 // mixedColumns returns the stored columns of a piece that have both NULLs and values in a chunk.
 func (t *Table) mixedColumns(chunk int) (cols []int) {
 	for col, all := range t.content.manifest.Stats {

@@ -69,6 +69,23 @@
 // A chunk is due for compaction if a quarter of it is deleted (once a sixteenth of the table is),
 // if a third of its file is dead, or if it is in a run of small chunks (log_compaction.go).
 //
+// # Patches
+//
+// An update of few rows deletes and appends them. For many, [Tx.Patch] writes a piece with only the
+// columns that change. Each of its chunks is a patch: the log lists it with a chunk of the table,
+// and it replaces these columns there. The other columns are neither read nor written.
+//
+// A patch has all rows that were live in its chunk, and a deletion vector of its own. So a read
+// merges nothing: it takes an array and its statistics from the last patch with the column, or else
+// from the chunk. A patch leaves the list when later ones have all its columns. Its piece is
+// committed, repaired and retained like any other, and earlier states stay valid. But all nodes are
+// its homes, so that a query finds it wherever the chunk is.
+//
+// Replaced values stay in their files until the chunk is rewritten: by Vacuum, or by compaction
+// once they and the further copies of patches are a third of its bytes. Columns that would reach
+// that at once get no patch, and none do until all nodes read format 12. A compaction starts again
+// if one of its chunks has got a patch meanwhile.
+//
 // # The log in a cluster
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate

@@ -82,7 +82,8 @@ func (n *Node) enableFields(ctx context.Context) bool {
 
 // tagEdits decides how the edits of a record are written.
 func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) {
-	if slices.ContainsFunc(edits, storage.Edit.HasFields) && n.enableFields(ctx) {
+	hasPatches := slices.ContainsFunc(edits, storage.Edit.HasPatches) // Tx.Patch has enabled fields
+	if hasPatches || slices.ContainsFunc(edits, storage.Edit.HasFields) && n.enableFields(ctx) {
 		for i := range edits {
 			edits[i].Tagged = true
 		}

@@ -112,7 +112,7 @@ func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, r
 		return err
 	}
 	defer t.Release()
-	placed := n.placements.of(e.ID, members, e.Replicas)
+	placed := n.placements.of(e.ID, members, e.Homes)
 	all := TableHealth{Name: t.name, Chunks: t.Chunks(), Copies: max(e.Replicas, 1)}
 	for c, chunk := range t.content.manifest.Chunks {
 		copies := 0
@@ -133,7 +133,7 @@ func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, r
 			all.Few++
 		}
 		h.FewestReplicas = min(h.FewestReplicas, copies)
-		all.Surplus += max(0, copies-all.Copies)
+		all.Surplus += max(0, copies-max(all.Copies, len(homes)))
 	}
 	h.Tables = append(h.Tables, all)
 	return nil
@@ -159,7 +159,7 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 		if err != nil {
 			return lacks, err
 		}
-		missing, _ := n.misplaced(t, n.placements.of(e.ID, members, e.Replicas))
+		missing, _ := n.misplaced(t, n.placements.of(e.ID, members, e.Homes))
 		lacks += len(missing)
 		if err := t.Release(); err != nil {
 			return lacks, err

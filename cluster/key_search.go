@@ -182,7 +182,7 @@ func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool)
 	if f == nil {
 		return nil, false
 	}
-	at := s.table.locate(chunk, 0)
+	at := s.locate(chunk)
 	rows = f.Rows(s.hashes)
 	if len(rows) > maxFoundRows {
 		return nil, false
@@ -193,22 +193,26 @@ func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool)
 	return at.deleted.LiveNumbers(rows), true
 }
 
-// slot returns that of the filter of a chunk, or nil if the chunk does not store all its columns.
+// locate returns where a chunk stores the first column of its filter.
+func (s *keySearch) locate(chunk int) location { return s.table.locate(chunk, s.conditions[0].Col) }
+
+// slot returns that of the filter of a chunk, or nil if no single piece has all its columns.
 func (s *keySearch) slot(chunk int) *filterSlot {
 	columns := s.appendColumns(make([]byte, 0, 16), chunk)
 	if columns == nil {
 		return nil
 	}
-	at := s.table.locate(chunk, 0)
+	at := s.locate(chunk)
 	return s.table.stored.node.filters.slot(at.piece.content, at.chunk, columns, func() int { return s.firstWait(chunk) })
 }
 
 // appendColumns appends what the hashes of a filter depend on: the position of each column in the
-// piece of the chunk, and how it is compared. It returns nil if the piece lacks a column.
+// piece of the first one, and how it is compared. It returns nil if a column is elsewhere.
 func (s *keySearch) appendColumns(b []byte, chunk int) []byte {
 	for _, c := range s.conditions {
-		position := s.table.locate(chunk, c.Col).col
-		if position < 0 {
+		at := s.table.locate(chunk, c.Col)
+		position := at.col
+		if position < 0 || at.piece != s.locate(chunk).piece {
 			return nil
 		}
 		if c.TimeUnit != 0 {

@@ -23,7 +23,7 @@ type rowHasher struct {
 // build returns the filter of a chunk, or nil if the budget has no room for its keys or they cannot
 // be hashed. The scan then reports damage, or warns of invalid values.
 func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
-	at, memory := s.table.locate(chunk, 0), s.table.stored.node.memory
+	at, memory := s.locate(chunk), s.table.stored.node.memory
 	size := 8 * int64(at.piece.ChunkRows(at.chunk))
 	for _, c := range s.conditions {
 		size += at.piece.UnpackedSize(at.chunk, s.table.locate(chunk, c.Col).col)
@@ -46,7 +46,7 @@ func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
 
 // withoutFalseMatches returns those of some stored rows whose whole hash is that of a key.
 func (s *keySearch) withoutFalseMatches(ctx context.Context, chunk int, rows []int32) []int32 {
-	at := s.table.locate(chunk, 0)
+	at := s.locate(chunk)
 	h := rowHasher{cursor: at.piece.newCursor(), hashes: make([]uint64, len(rows))}
 	h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))
 	if !s.hashRows(ctx, &h, chunk, rows) {

@@ -149,7 +149,7 @@ func (t *Table) statsOf(n, col int) iter.Seq[column.Stats] {
 				all = p.content.manifest.Stats[col]
 			} else if at := g.positions[i][col]; at >= 0 {
 				all = p.content.manifest.Stats[at]
-			} else {
+			} else if !g.isPatch(i) {
 				all = []column.Stats{g.fill(col).Stats}
 			}
 			for _, s := range all {

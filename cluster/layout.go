@@ -22,6 +22,7 @@ type layout struct {
 	id       string              // see Table.ID
 	state    *storage.TableState // nil unless the table is in the log, or a Tx has changed it
 	contents []*content          // of the pieces
+	listed   []*storage.Piece    // the first of the pieces: those of the state
 	chunks   []chunkRef
 	rows     int64
 	shared   bool // other nodes may read the pieces, so codes must be the same there
@@ -31,7 +32,7 @@ type layout struct {
 	fields []column.Field
 	leaves []shapes.Leaf
 	// positions has the position in each piece of each column and leaf, or -1 if the piece is older
-	// than the column.
+	// than the column, or a patch of others.
 	positions [][]int
 	columns   []*layoutColumn // with the leaves
 
@@ -47,7 +48,21 @@ type layout struct {
 type chunkRef struct {
 	piece, index int
 	deleted      *storage.Deletions // nil if all rows are live
+	patches      []chunkRef         // see storage.Chunk
 }
+
+// source returns the patch of a chunk that has a column or leaf, or else the chunk.
+func (l *layout) source(chunk, col int) chunkRef {
+	c := &l.chunks[chunk]
+	for _, p := range slices.Backward(c.patches) {
+		if l.positions[p.piece][col] >= 0 {
+			return p
+		}
+	}
+	return *c
+}
+
+func (l *layout) isPatch(piece int) bool { return piece < len(l.listed) && l.listed[piece].IsPatch }
 
 // layoutColumn is what is computed for a column when it is first needed.
 type layoutColumn struct {
@@ -80,14 +95,15 @@ func versionID(state *storage.TableState, ids []string) string {
 	return strings.Join(ids, idSeparator)
 }
 
-// piecesOf returns the pieces that have the chunks of a state, in the order of their first chunks.
+// piecesOf returns the pieces that have the chunks of a state and their patches, in the order of
+// their first chunks.
 func piecesOf(state *storage.TableState) (pieces []*storage.Piece) {
 	if state == nil {
 		return nil
 	}
-	seen := map[string]bool{}
-	for i, c := range state.Chunks {
-		if (i == 0 || c.Piece != state.Chunks[i-1].Piece) && !seen[c.Piece.ID] {
+	seen, chunks := map[string]bool{}, storage.Flatten(state.Chunks)
+	for i, c := range chunks {
+		if (i == 0 || c.Piece != chunks[i-1].Piece) && !seen[c.Piece.ID] {
 			seen[c.Piece.ID] = true
 			pieces = append(pieces, c.Piece)
 		}
@@ -124,17 +140,17 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 	for i, p := range pieces {
 		l.contents[i] = p.content
 	}
-	listed := piecesOf(state)
+	l.listed = piecesOf(state)
 	if state == nil {
 		l.fields = pieces[0].Fields()
-	} else if err := l.addListed(listed); err != nil {
+	} else if err := l.addListed(); err != nil {
 		return nil, err
 	}
 	var ids []string
-	for i := len(listed); i < len(pieces); i++ {
+	for i := len(l.listed); i < len(pieces); i++ {
 		if segment, is := irregular[i]; is {
 			for _, c := range segment.chunks {
-				l.chunks = append(l.chunks, chunkRef{i, c.Index, c.Deleted})
+				l.chunks = append(l.chunks, chunkRef{piece: i, index: c.Index, deleted: c.Deleted})
 			}
 			ids = append(ids, segment.ref)
 			continue
@@ -151,7 +167,7 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 		l.rows += int64(l.liveRows(c))
 	}
 	l.id = versionID(state, ids)
-	l.placeColumns(listed)
+	l.placeColumns()
 	columns := make([]layoutColumn, len(l.fields)+len(l.leaves))
 	l.columns = make([]*layoutColumn, len(columns))
 	for i := range columns {
@@ -164,13 +180,13 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 
 var errOtherColumns = errors.Join(ErrCorrupt, errors.New("a segment has other columns"))
 
-// addListed adds the columns and chunks of the state, whose pieces are listed.
-func (l *layout) addListed(listed []*storage.Piece) error {
+// addListed adds the columns and chunks of the state.
+func (l *layout) addListed() error {
 	for _, c := range l.state.Schema.Columns {
 		l.fields = append(l.fields, c.Field)
 	}
-	numbers := make(map[string]int, len(listed))
-	for i, p := range listed {
+	numbers := make(map[string]int, len(l.listed))
+	for i, p := range l.listed {
 		numbers[p.ID] = i
 		if len(p.Columns) != len(l.contents[i].manifest.Columns()) {
 			return errOtherColumns
@@ -178,22 +194,28 @@ func (l *layout) addListed(listed []*storage.Piece) error {
 	}
 	l.chunks = make([]chunkRef, 0, len(l.state.Chunks))
 	var ref chunkRef
-	for _, c := range l.state.Chunks {
+	for _, c := range storage.Flatten(l.state.Chunks) {
 		ref.index, ref.deleted = c.Index, c.Deleted
-		if c.Piece != listed[ref.piece] {
+		if c.Piece != l.listed[ref.piece] {
 			ref.piece = numbers[c.Piece.ID]
 		}
 		if ref.index >= len(l.contents[ref.piece].manifest.Rows) || l.liveRows(ref) <= 0 {
 			return fmt.Errorf("%w: the log has a chunk that %s lacks", ErrCorrupt, c.Piece.ID)
 		}
-		l.chunks = append(l.chunks, ref)
+		if !c.Piece.IsPatch {
+			l.chunks = append(l.chunks, ref)
+		} else if last := &l.chunks[len(l.chunks)-1]; l.liveRows(*last) == l.liveRows(ref) {
+			last.patches = append(last.patches, ref)
+		} else {
+			return fmt.Errorf("%w: the patch %s has other rows than its chunk", ErrCorrupt, c.Piece.ID)
+		}
 	}
 	return nil
 }
 
 // placeColumns finds the leaves, and the positions of all columns. The leaves are those of the
 // first piece, and are used only if all pieces have them.
-func (l *layout) placeColumns(listed []*storage.Piece) {
+func (l *layout) placeColumns() {
 	l.positions = make([][]int, len(l.contents))
 	plain := make([]int, len(l.fields))
 	for col := range plain {
@@ -201,8 +223,8 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 	}
 	for i, c := range l.contents {
 		at, piece := plain, l.irregular[i].piece
-		if i < len(listed) {
-			piece = listed[i]
+		if i < len(l.listed) {
+			piece = l.listed[i]
 		}
 		if piece != nil {
 			at = make([]int, len(l.fields))
@@ -222,7 +244,7 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 			found := slices.IndexFunc(c.manifest.Leaves, func(own shapes.Leaf) bool { own.Unused = leaf.Unused; return own == leaf })
 			if leaf.Col < 0 {
 				_, filled := l.leafFill(l.leaves[k])
-				l.leaves[k].Unused = leaf.Unused || !filled
+				l.leaves[k].Unused = leaf.Unused || !filled && !l.isPatch(i)
 			} else if found < 0 || c.manifest.Leaves[found].Unused {
 				l.leaves[k].Unused = true
 			}

@@ -10,8 +10,8 @@ import (
 )
 
 // The compaction of a table in the log rewrites chunks in their places: those that are a quarter
-// deleted, those of a piece whose files are a third dead, and runs of small ones. It needs the lock
-// of the table only to commit. In a cluster it runs on the leader.
+// deleted, those of a piece whose files are a third dead, those with large patches, and runs of
+// small ones. It needs the lock of the table only to commit. In a cluster it runs on the leader.
 const (
 	minGarbage = 1024 // deleted rows that are worth a rewrite
 	// Chunks that are a quarter deleted wait until this part of the table is. So the oldest one, which
@@ -68,13 +68,13 @@ func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) erro
 	if !mayHaveCommitted(err) {
 		n.removeValues(piece)
 	}
-	if errors.Is(err, errAllDeleted) {
+	if errors.Is(err, errOutdated) {
 		return nil
 	}
 	return err
 }
 
-var errAllDeleted = errors.New("all rewritten rows are deleted by now")
+var errOutdated = errors.New("the rewritten rows are all deleted by now, or some are updated")
 
 // record returns the commit of r to the present state of its table, which may be nil.
 func (r *rewritten) record(ctx context.Context, old *storage.TableState) (record, error) {
@@ -85,7 +85,7 @@ func (r *rewritten) record(ctx context.Context, old *storage.TableState) (record
 	if err != nil {
 		return record{}, err
 	} else if !slices.Contains(pieceIDs(next), r.piece.ID()) {
-		return record{}, errAllDeleted
+		return record{}, errOutdated
 	}
 	return record{edits: []storage.Edit{revise(old, *next)}}, nil
 }
@@ -100,13 +100,17 @@ func (g *tableVersion) dueRuns(limit int64) (runs []chunkRange) {
 	for _, c := range listed {
 		live[c.piece] += int64(g.liveRows(c))
 		garbage += int64(c.deleted.Len())
+		for _, p := range c.patches {
+			live[p.piece] += int64(g.liveRows(p))
+		}
 	}
 	taken := 0
 	for i, c := range listed {
 		m, deleted := g.contents[c.piece].manifest, c.deleted.Len()
 		dead := m.TotalRows - live[c.piece]
 		sparse := deleted >= minGarbage && 4*deleted >= m.Rows[c.index] && garbageShare*garbage >= g.rows
-		if !sparse && (dead < minGarbage || 3*dead < m.TotalRows) {
+		inSparsePiece := dead >= minGarbage && 3*dead >= m.TotalRows
+		if !sparse && !inSparsePiece && !g.patchesAreDue(i, live) {
 			continue
 		}
 		runs = addChunk(runs, i)

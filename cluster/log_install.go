@@ -174,6 +174,7 @@ func (in *installation) putTable(t *storage.TableState) {
 			in.pieces[p.ID] = in.takePiece(p.ID)
 		}
 		in.pieces[p.ID].of = t.ID
+		in.pieces[p.ID].isPatch.Store(p.IsPatch)
 	}
 }
 

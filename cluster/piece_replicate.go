@@ -107,7 +107,7 @@ func (r *replication) isSmall() bool { return r.values.Size()+int64(len(r.end[1]
 // sendToAll removes those from r.members that cannot store the piece, and reports whether there are
 // any.
 func (r *replication) sendToAll(ctx context.Context) (lost bool, err error) {
-	n, placed := r.node, newPlacement(r.piece.id, r.members, r.node.replicas)
+	n, placed := r.node, newPlacement(r.piece.id, r.members, r.piece.homes(r.node.replicas))
 	failed := make([]string, len(r.members))
 	var sending task.Group
 	for i, m := range r.members {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -10,6 +11,16 @@ import (
 type livePiece struct {
 	ID       string
 	Replicas int
+	Homes    int // see stored.homes
+}
+
+// homes returns the number of nodes that should store each chunk of a piece, if there are so many.
+// A patch is on all, and so wherever its chunk is.
+func (s *stored) homes(replicas int) int {
+	if s.isPatch.Load() {
+		return math.MaxInt
+	}
+	return replicas
 }
 
 // livePieces returns all pieces, in order of ids.
@@ -19,7 +30,8 @@ func (n *Node) livePieces() (all []livePiece) {
 	for _, some := range []map[string]*stored{n.tables, n.pieces} {
 		for id, s := range some {
 			if !s.head {
-				all = append(all, livePiece{id, n.catalogue.live()[n.entryID(id)].Replicas})
+				replicas := n.catalogue.live()[n.entryID(id)].Replicas
+				all = append(all, livePiece{id, replicas, s.homes(replicas)})
 			}
 		}
 	}
@@ -40,6 +52,17 @@ func (n *Node) replicasOf(piece string) int {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	return n.catalogue.live()[n.entryID(piece)].Replicas
+}
+
+// homesOf is stored.homes for a piece with an id.
+func (n *Node) homesOf(piece string) int {
+	replicas := n.replicasOf(piece)
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	if s := n.pieces[piece]; s != nil {
+		return s.homes(replicas)
+	}
+	return replicas
 }
 
 // isLive reports whether the catalogue or the log has a piece.

@@ -71,6 +71,7 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 		for _, p := range piecesOf(state) {
 			n.pieces[p.ID] = piece(p.ID)
 			n.pieces[p.ID].of = id
+			n.pieces[p.ID].isPatch.Store(p.IsPatch)
 		}
 	}
 	for _, e := range entries {

@@ -256,7 +256,7 @@ func (r *repairer) tables() (tables []*tableRepair, err error) {
 			}
 			continue
 		}
-		p := &tableRepair{Table: t, placed: r.node.placements.of(e.ID, r.members, e.Replicas)}
+		p := &tableRepair{Table: t, placed: r.node.placements.of(e.ID, r.members, e.Homes)}
 		p.damage = t.content.damageOf()
 		p.missing, p.surplus = r.node.misplaced(t, p.placed)
 		_, nothing := t.content.values.(*remoteValues)

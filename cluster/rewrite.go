@@ -236,16 +236,19 @@ type chunkKey struct {
 func chunkKeyOf(c storage.Chunk) chunkKey { return chunkKey{c.Piece.ID, c.Index} }
 
 // apply returns a later state of the table with the new chunks in place of the old ones. Rows that
-// were deleted meanwhile are deleted in them, too.
+// were deleted meanwhile are deleted in them, too. After a new patch the error is errOutdated.
 func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*storage.TableState, error) {
 	runs, left := map[chunkKey]*rewrittenRun{}, map[chunkKey]*storage.Deletions{}
+	copied := map[chunkKey]storage.Chunk{}
 	for i, run := range r.runs {
 		for _, c := range run.from {
-			runs[chunkKeyOf(c)] = &r.runs[i]
+			runs[chunkKeyOf(c)], copied[chunkKeyOf(c)] = &r.runs[i], c
 		}
 	}
 	for _, c := range state.Chunks {
-		if runs[chunkKeyOf(c)] != nil {
+		if was, ok := copied[chunkKeyOf(c)]; ok && !samePatches(was, c) {
+			return nil, errOutdated
+		} else if ok {
 			left[chunkKeyOf(c)] = c.Deleted
 		}
 	}

@@ -59,6 +59,9 @@ func (g *tableVersion) firstAddresses() [][]int64 {
 	var taken []span
 	firsts := make([][]int64, len(g.pieces))
 	for i, p := range g.pieces {
+		if g.isPatch(i) {
+			continue
+		}
 		var own span
 		for seed := uint64(0); ; seed++ { // the older piece keeps its addresses
 			own.lo = int64(xxh3.HashStringSeed(p.stored.id, seed) % addressBases)

@@ -103,13 +103,21 @@ func (t *Table) locate(chunk, col int) location {
 	g := t.version
 	if g == nil {
 		return location{t, chunk, col, nil}
+	} else if g.isRowID(col) {
+		return t.locateChunk(chunk)
+	}
+	c := g.source(chunk, col)
+	return location{g.pieces[c.piece], c.index, g.positions[c.piece][col], c.deleted}
+}
+
+// locateChunk returns where a chunk is stored, apart from its patches. The result has no column.
+func (t *Table) locateChunk(chunk int) location {
+	g := t.version
+	if g == nil {
+		return location{t, chunk, -1, nil}
 	}
 	c := g.chunks[chunk]
-	at := location{g.pieces[c.piece], c.index, -1, c.deleted}
-	if !g.isRowID(col) {
-		at.col = g.positions[c.piece][col]
-	}
-	return at
+	return location{g.pieces[c.piece], c.index, -1, c.deleted}
 }
 
 // Has reports whether a chunk is on this node. If so, it stays readable here until Release.
@@ -117,7 +125,7 @@ func (t *Table) Has(chunk int) bool {
 	if chunk < 0 || chunk >= t.Chunks() {
 		return false
 	}
-	at := t.locate(chunk, 0)
+	at := t.locateChunk(chunk)
 	return at.piece.content.values.Has(at.chunk)
 }
 
@@ -139,7 +147,7 @@ func (t *Table) ChunkStats(chunk, col int) column.Stats {
 		n := t.ChunkRows(chunk)
 		return rowIDStats(rowID(chunk, 0), rowID(chunk, n-1), n)
 	}
-	return g.stats(g.chunks[chunk], col)
+	return g.stats(g.source(chunk, col), col)
 }
 
 // TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
@@ -308,6 +316,8 @@ type stored struct {
 	head  bool   // see newHead
 	of    string // the id of the table of a piece in Node.pieces, which Node.mu guards
 	birth uint64 // counts those of the node; see Node.handOver
+
+	isPatch atomic.Bool // see storage.Piece
 
 	layout  atomic.Pointer[layout] // of the version of the table that was opened last
 	holders atomic.Pointer[knownHolders]

@@ -69,7 +69,7 @@ func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array
 	if g.isRowID(col) {
 		return rowIDs(chunk, 0, g.liveRows(g.chunks[chunk]), nil), nil
 	}
-	return g.arrayOf(ctx, g.chunks[chunk], col)
+	return g.arrayOf(ctx, g.source(chunk, col), col)
 }
 
 func (g *tableVersion) arrayOf(ctx context.Context, c chunkRef, col int) (a *column.Array, err error) {
@@ -186,13 +186,25 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 	var err error
 	m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, g.shared, key, func(piece int) (*column.Dict, error) {
 		p, at := g.pieces[piece], g.positions[piece][col]
-		if at < 0 {
+		if at < 0 && g.isPatch(piece) {
+			return nil, nil
+		} else if at < 0 {
 			return g.fill(col).Dict, nil
 		}
 		return p.content.dict(ctx, p.stored.node.remote, at)
 	})
 	m.done = err == nil
 	return m, err
+}
+
+// mergesDicts reports whether a column has values in other pieces than the first.
+func (t *Table) mergesDicts(col int) bool {
+	for piece := 1; piece < len(t.pieces()); piece++ {
+		if !t.version.isPatch(piece) || t.version.positions[piece][col] >= 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // RowIDName is the name of the column that Table.WithRowIDs adds. It is not UTF-8, so no other

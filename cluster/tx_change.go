@@ -170,7 +170,7 @@ func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
 		g := now.asVersion()
 		var some []int32
 		for chunk := range rows.chunks {
-			if chunk < 0 || chunk >= min(len(g.chunks), len(read.chunks)) || !sameChunk(g, read, chunk) {
+			if !sameChunk(g, read, chunk) {
 				return errChanged(t.name)
 			}
 			c := g.chunks[chunk]
@@ -181,7 +181,7 @@ func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
 			if some = rows.appendRows(some[:0], chunk); int(some[len(some)-1]) >= g.liveRows(c) {
 				return fmt.Errorf("chunk %d has no row %d", chunk, some[len(some)-1])
 			}
-			if next.Chunks[chunk], err = withoutRows(ctx, g.pieces[c.piece], next.Chunks[chunk], some); err != nil {
+			if next.Chunks[chunk], err = g.withoutRows(ctx, c, next.Chunks[chunk], some); err != nil {
 				return err
 			}
 		}
@@ -192,6 +192,9 @@ func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
 
 // sameChunk reports whether two versions have the same rows in a chunk.
 func sameChunk(g, h *tableVersion, chunk int) bool {
+	if chunk < 0 || chunk >= min(len(g.chunks), len(h.chunks)) {
+		return false
+	}
 	c, d := g.chunks[chunk], h.chunks[chunk]
 	return g.pieces[c.piece].stored == h.pieces[d.piece].stored && c.index == d.index && c.deleted == d.deleted
 }
@@ -251,6 +254,9 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 			next.OldestSchema = next.SchemaVersion
 		}
 		next.Schema = &s
+		for i, c := range next.Chunks {
+			next.Chunks[i].Patches = patchesInUse(c.Patches, &s)
+		}
 		return nil
 	}))
 }

@@ -49,6 +49,13 @@ func longView(letter string) logStep {
 	})
 }
 
+func patchStep(name string, chunks uint8, number int) logStep {
+	return txStep(name, func(ctx context.Context, _ *Node, _ *Tx) error {
+		_, err := rowsFrom(0, 30, 103).patch(ctx, []int{0}, chunks, number)
+		return err
+	})
+}
+
 // logScript follows the tables of beforeLogScript.
 var logScript = []logStep{
 	txStep("several tables", func(ctx context.Context, n *Node, tx *Tx) error {
@@ -58,6 +65,7 @@ var logScript = []logStep{
 			n.Drop(ctx, "old"), n.Rename(ctx, "other", "old"), rowsFrom(10, 9).store(ctx, n.Create, "other", 5))
 	}),
 	{"a plain append", func(ctx context.Context, n *Node) error { return rowsFrom(30, 2).store(ctx, n.Append, "other", 5) }},
+	patchStep("a patch", 0b101, 300), patchStep("a patch in place of another", 0xff, 400),
 	{"a compaction", func(ctx context.Context, n *Node) error {
 		t, err := n.Table(ctx, "t")
 		if err != nil {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,14 @@ import (
 
 // modelTable is a table whose values follow from the numbers of its rows and columns. Both come
 // from one counter, so a row with a smaller number is older than the column.
-type modelTable struct{ columns, rows []int }
+type modelTable struct {
+	columns, rows []int
+	updates       map[[2]int]int // by row and column: the number that the value follows from instead
+}
+
+func (m modelTable) value(row, col int) column.Value {
+	return modelValue(cmp.Or(m.updates[[2]int{row, col}], row), col)
+}
 
 var modelTypes = []column.Type{column.Int, column.String, column.Float, column.String}
 
@@ -41,6 +49,10 @@ func modelValue(row, col int) column.Value {
 
 // write commits rows in chunks of the given size. Every other STRING column has a dictionary.
 func (m modelTable) write(ctx context.Context, w *Writer, chunkRows int) error {
+	return m.writeChunks(ctx, w, slices.Collect(slices.Chunk(m.rows, chunkRows)))
+}
+
+func (m modelTable) writeChunks(ctx context.Context, w *Writer, chunks [][]int) error {
 	defer w.Abort()
 	var fields []column.Field
 	strings, dicts := make([]*column.DictBuilder, len(m.columns)), make([]*column.Dict, len(m.columns))
@@ -50,12 +62,12 @@ func (m modelTable) write(ctx context.Context, w *Writer, chunkRows int) error {
 			strings[i] = column.NewDictBuilder(0)
 		}
 	}
-	for chunk, rows := range slices.Collect(slices.Chunk(m.rows, chunkRows)) {
+	for chunk, rows := range chunks {
 		var arrays []*column.Array
 		for i, col := range m.columns {
 			b := column.NewBuilder(fields[i].Type, strings[i])
 			for _, row := range rows {
-				b.Append(modelValue(row, col))
+				b.Append(m.value(row, col))
 			}
 			arrays = append(arrays, b.Finish())
 		}
@@ -111,7 +123,7 @@ func (m modelTable) compare(ctx context.Context, t *Table) error {
 						err = fmt.Errorf("%d rows in place of %d", a.N, len(rows))
 					}
 					for at := 0; err == nil && at < a.N; at++ {
-						if got, want := a.Value(at), modelValue(rows[at], col); got != want {
+						if got, want := a.Value(at), m.value(rows[at], col); got != want {
 							err = fmt.Errorf("row %d is %v in place of %v", rows[at], got, want)
 						}
 					}
@@ -126,7 +138,7 @@ func (m modelTable) compare(ctx context.Context, t *Table) error {
 			check("the array", rows)(t.Column(ctx, chunk, i))
 			s, nulls := t.ChunkStats(chunk, i), int64(0)
 			for _, row := range rows {
-				if v := modelValue(row, col); !v.Valid {
+				if v := m.value(row, col); !v.Valid {
 					nulls++
 				} else if s.Min.Valid && v.Compare(s.Min) < 0 || s.Max.Valid && v.Compare(s.Max) > 0 {
 					errs = append(errs, fmt.Errorf("%v is not within %+v", v, s))
@@ -265,7 +277,7 @@ func (m *txModel) commit(t *rapid.T) {
 	err := m.tx.Commit(t.Context())
 	if !m.inTx.altered || m.late == nil {
 		noError(t, err)
-		m.committed = modelTable{m.inTx.columns, slices.Concat(m.inTx.rows, m.late)}
+		m.committed = modelTable{m.inTx.columns, slices.Concat(m.inTx.rows, m.late), m.inTx.updates}
 	} else if !errors.Is(err, ErrConflict) {
 		t.Fatalf("an ALTER that has missed rows: %v", err)
 	}
@@ -279,7 +291,7 @@ func (m *txModel) appendRows(t *rapid.T, ctx context.Context, columns []int) (al
 		if all == nil {
 			rows = append(rows, m.newRows(rapid.IntRange(0, 80).Draw(t, "rows"))...)
 		}
-		noError(t, modelTable{columns, rows}.store(ctx, m.n.Append, "t", 70))
+		noError(t, modelTable{columns: columns, rows: rows}.store(ctx, m.n.Append, "t", 70))
 		all = append(all, rows...)
 	}
 	return all
@@ -306,9 +318,10 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 			at := -1
 			m.inTx.rows = slices.DeleteFunc(slices.Clone(m.inTx.rows), func(int) bool { at++; return match(at) })
 		},
+		"patch": m.patch,
 		"alter": func(t *rapid.T) {
 			ctx, columns := m.begin(t), slices.Clone(m.inTx.columns)
-			if at := rapid.IntRange(0, 5).Draw(t, "column"); at < len(columns) && len(columns) > 1 {
+			if at := rapid.IntRange(0, 8).Draw(t, "column"); at < len(columns) && len(columns) > 1 {
 				columns = slices.Delete(columns, at, at+1)
 			} else {
 				columns = append(columns, m.newRows(1)...)
@@ -367,6 +380,17 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 	}
 }
 
+func (m *txModel) patch(t *rapid.T) {
+	ctx := m.begin(t)
+	cols := rapid.SliceOfN(rapid.IntRange(0, len(m.inTx.columns)-1), 1, 2).Draw(t, "columns")
+	chunks := ^rapid.Uint8().Draw(t, "spared chunks")
+	patched, err := m.inTx.patch(ctx, slices.Compact(cols), chunks, m.newRows(1)[0])
+	if !errors.Is(err, errNoPatch) {
+		noError(t, err)
+		m.inTx.modelTable = patched
+	}
+}
+
 // compact either copies some chunks or commits the copy, so that other changes come between.
 func (m *txModel) compact(t *rapid.T) {
 	if r := m.rewritten; r != nil {
@@ -399,7 +423,7 @@ func TestTransactionsAgreeWithAModel(t *testing.T) {
 			m.options = Options{Dir: dataDir, FS: disk}
 		}
 		m.open(t)
-		m.committed = modelTable{[]int{0, 1, 3}, m.newRows(rapid.IntRange(0, 200).Draw(t, "rows"))}
+		m.committed = modelTable{columns: []int{0, 1, 2, 3, 4}, rows: m.newRows(rapid.IntRange(0, 200).Draw(t, "rows"))}
 		noError(t, m.committed.store(t.Context(), m.n.Create, "t", 70))
 		t.Repeat(m.actions())
 		m.close(t)

@@ -17,8 +17,11 @@ import (
 // TestChangesAgreeWithAChangedCopy compares DELETE and UPDATE with queries that compute what they
 // leave and return. Small chunks make several statements meet in one, and some empty it.
 func TestChangesAgreeWithAChangedCopy(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(5) {
 		r, o := NewRand(seed), Options{Threads: 2}
+		if seed == 4 {
+			patchFrom(t, 2)
+		}
 		if seed%2 == 1 {
 			o.Dir = t.TempDir()
 		}

@@ -271,7 +271,7 @@ func (d *Directory) loggedPieces() map[string]bool {
 		if slices.ContainsFunc(d.ended, func(e Edit) bool { return e.ID == t.ID }) {
 			continue
 		}
-		for id := range piecesOf(t.Chunks) {
+		for id := range piecesOf(Flatten(t.Chunks)) {
 			ids[id] = true
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
@@ -31,7 +32,12 @@ const (
 // tagBinary has no value, and is only for manifests: see Manifest.HasBinary.
 const tagBinary tag = 3<<1 | required
 
-func (t tag) isKnown() bool { return t == tagTypeDetails || t == tagTypeNames || t == tagBinary }
+// tagPatches has no value, and is only for records: the table has Chunk.Patches.
+const tagPatches tag = 4<<1 | required
+
+func (t tag) isKnown() bool {
+	return slices.Contains([]tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches}, t)
+}
 
 type field struct {
 	tag   tag
@@ -103,12 +109,15 @@ func (r *manifestReader) fields(m *Manifest) {
 func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
 
 // taggedFields returns the fields for what differs from a state of the table, which may be nil.
-func (e Edit) taggedFields(old *TableState) []field {
+func (e Edit) taggedFields(old *TableState) (fields []field) {
+	if e.HasPatches() {
+		fields = append(fields, field{tag: tagPatches})
+	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
-		return nil
+		return fields
 	}
-	return typeFields(declarationsOf(e.New.Schema))
+	return append(fields, typeFields(declarationsOf(e.New.Schema))...)
 }
 
 // appendRecordFields begins a tagged record: with a zero, which alone is a record without edits,
@@ -140,6 +149,9 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 	i := value.Count(len(edits))
 	if i == len(edits) || edits[i].New == nil {
 		value.Failf("edit %d has no table", i)
+		return
+	}
+	if t == tagPatches {
 		return
 	}
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)

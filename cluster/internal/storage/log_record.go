@@ -66,7 +66,7 @@ func (t *TableState) hasName() bool { return t != nil && !t.HasEnded() }
 //	Release, and whether there is a new state; if so:
 //	the fields for a cluster, unless they are as before
 //	name, whether the view follows, the view, the counters, whether the schema follows, the schema
-//	steps that make the new list of chunks of the old one, each with a number n
+//	steps that make the new list of chunks of the old one (see Flatten), each with a number n
 //
 // The revision says which list that is, so the steps need not name the old chunks. In a tagged
 // record, what appendRecordFields writes comes first.
@@ -75,7 +75,7 @@ const (
 	stepKeep          // n chunks stay
 	stepRemove        // n chunks go
 	stepDelete        // the next chunk stays with other deletions, which follow
-	stepPiece         // the id and the columns of the piece of the next insertions follow
+	stepPiece         // the piece of the next insertions follows; n is 1 for a patch
 	stepInsert        // chunk n of that piece comes; its deletions follow
 	steps
 )
@@ -114,7 +114,7 @@ func appendEdits(b []byte, s *State, edits []Edit, tagged bool) []byte {
 				b = appendSchemaDetails(b, t.Schema)
 			}
 		}
-		return appendSteps(b, old.Chunks, t.Chunks)
+		return appendSteps(b, Flatten(old.Chunks), Flatten(t.Chunks))
 	})
 }
 
@@ -183,7 +183,11 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 		switch {
 		case !next():
 			if !samePiece(piece, c.Piece) {
-				step(stepPiece, 0)
+				n := 0
+				if c.Piece.IsPatch {
+					n = 1
+				}
+				step(stepPiece, n)
 				b, piece = appendPiece(b, c.Piece), c.Piece
 			}
 			step(stepInsert, c.Index)
@@ -290,7 +294,7 @@ func (r *recordReader) edit(s *State) Edit {
 			r.schemaDetails(t.Schema)
 		}
 	}
-	t.Chunks, e.New = r.chunks(t.Chunks), &t
+	t.Chunks, e.New = r.attachPatches(r.chunks(Flatten(t.Chunks))), &t
 	return e
 }
 
@@ -311,13 +315,15 @@ func (r *recordReader) chunks(old []Chunk) (chunks []Chunk) {
 			if pieces == nil {
 				pieces = piecesOf(old)
 			}
-			if p := r.piece(); !samePiece(pieces[p.ID], p) {
+			p := r.piece()
+			p.IsPatch = n == 1
+			if !samePiece(pieces[p.ID], p) {
 				pieces[p.ID], piece = p, p
 			} else {
 				piece = pieces[p.ID]
 			}
 		case kind == stepInsert:
-			chunks = append(chunks, Chunk{piece, n, r.deletions(nil)})
+			chunks = append(chunks, Chunk{Piece: piece, Index: n, Deleted: r.deletions(nil)})
 			if piece == nil {
 				r.Failf("a chunk without a piece")
 			}

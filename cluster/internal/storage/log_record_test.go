@@ -56,9 +56,9 @@ func describe(s *State) string {
 	var b []byte
 	for id := range s.Tables.All() {
 		t := *s.Tables.Get(id)
-		schema, chunks, pieces := t.Schema, t.Chunks, piecesOf(t.Chunks)
+		schema, chunks, pieces := t.Schema, Flatten(t.Chunks), piecesOf(Flatten(t.Chunks))
 		t.Schema, t.Chunks = nil, nil
-		b = fmt.Appendf(b, "%s: %v %v\n", id, t, schema)
+		b = fmt.Appendf(b, "%s: %v %v %d\n", id, t, schema, len(s.Tables.Get(id).Chunks))
 		for _, c := range chunks {
 			d := cmp.Or(c.Deleted, &Deletions{})
 			b = fmt.Appendf(b, " %v %v %d %d %x %v\n", *c.Piece, pieces[c.Piece.ID] == c.Piece, c.Index, d.Count, d.Bits, d.Nulls)
@@ -93,7 +93,7 @@ func deleteRow(old *TableState, chunk int, row int32) Edit {
 
 func drawChange(t *rapid.T, s *TableState) {
 	at := rapid.IntRange(0, len(s.Chunks)).Draw(t, "at")
-	switch kind := rapid.IntRange(0, 5).Draw(t, "change"); {
+	switch kind := rapid.IntRange(0, 7).Draw(t, "change"); {
 	case kind == 0:
 		s.Name, s.View = rapid.SampledFrom([]string{"a", "b", "c", "d"}).Draw(t, "name"), rapid.SampledFrom([]string{"", "SELECT 1"}).Draw(t, "view")
 	case kind == 1:
@@ -105,6 +105,9 @@ func drawChange(t *rapid.T, s *TableState) {
 			c.Piece, c.Index = s.Chunks[0].Piece, 100*int(s.Revision)+len(s.Chunks)
 		}
 		s.Chunks, s.Adopted = slices.Insert(s.Chunks, at, c), s.Adopted+1
+	case kind > 5:
+		c, patch := &s.Chunks[at], Chunk{Piece: &Piece{ID: NewID(), Columns: []int{2}, IsPatch: true}}
+		c.Patches = append(slices.Clone(c.Patches[rapid.IntRange(0, len(c.Patches)).Draw(t, "replaced"):]), patch)
 	case kind == 3:
 		s.Chunks = slices.Delete(s.Chunks, at, rapid.IntRange(at, len(s.Chunks)).Draw(t, "to"))
 	default:

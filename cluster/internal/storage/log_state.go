@@ -57,6 +57,7 @@ type TableState struct {
 type Piece struct {
 	ID      string
 	Columns []int // the id of each of its columns, without leaves
+	IsPatch bool  // its chunks are Patches of others
 }
 
 // Chunk is a chunk with live rows.
@@ -64,6 +65,9 @@ type Chunk struct {
 	Piece   *Piece
 	Index   int        // in the manifest of the piece
 	Deleted *Deletions // nil if all rows are live
+	// Patches have later values of some columns for the same live rows. The last one with a column
+	// counts. They need TaggedFormat.
+	Patches []Chunk
 }
 
 // Ended returns what a replicated log remembers of a table that is dropped or replaced, until all
@@ -113,7 +117,7 @@ func (s *State) Digest() uint64 {
 	var b []byte
 	for id, t := range s.Tables.All() {
 		b = appendNumbers(append(b[:0], id+t.Name+t.View...), t.Revision)
-		for _, c := range t.Chunks {
+		for _, c := range Flatten(t.Chunks) {
 			b = appendNumbers(append(b, c.Piece.ID...), uint64(c.Index), uint64(c.Deleted.Len()))
 		}
 		sum += xxh3.Hash(b)

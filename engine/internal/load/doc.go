@@ -19,6 +19,11 @@
 // wait for one table at the same time form a group commit (group_commit.go): they share one
 // segment, and succeed or fail together.
 //
+// # Updates
+//
+// An [Updater] takes the ids of rows and their new values in some columns. It merges these with the
+// old values into patches, on all threads, or appends the whole rows if a chunk has few of them.
+//
 // # Several nodes
 //
 // Every node that writes a part has its own codes for strings, since asking for each would cost a

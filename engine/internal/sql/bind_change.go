@@ -23,10 +23,14 @@ type Changes struct {
 	// the table, or 0 if rows are only deleted. A NULL in the identity column of a row without an id
 	// stands for the next value.
 	Width     int
-	ID        int    // the column with the id of the row to delete, or NULL; -1 if none is deleted
-	Writes    int    // the BOOL column that says whether a row is written; -1 if Width decides
-	Repeats   bool   // an id may come twice, and counts once; otherwise that is an error
-	Unchanged []bool // by column of the table: all new rows have stored values in it; may be nil
+	ID        int           // the column with the id of the row to delete, or NULL; -1 if none is deleted
+	Writes    int           // the BOOL column that says whether a row is written; -1 if Width decides
+	Repeats   bool          // an id may come twice, and counts once; otherwise that is an error
+	Unchanged []bool        // by column of the table: all new rows have stored values in it; may be nil
+	Kinds     collate.Kinds // by column of the table: those of the new rows
+	// Patched is nil, or has the columns of the table for which Target.Patches has returned true. Rows
+	// with an id then need no values in the others. If no row does, Width counts only these columns.
+	Patched []int
 
 	Guaranteed []bool // by key of the table: the new rows cannot violate it; may be nil
 	// InsertedKey is nil, or the columns with a key of the inserted rows, and NULLs in the others. It
@@ -53,6 +57,8 @@ type changedRows struct {
 	onlyDeletes bool
 	repeats     bool
 	unchanged   []bool
+	updated     []int       // the columns that may change in the rows with an id
+	inserted    []plan.Expr // values, but NULL in the rows with an id; nil if all have one
 	guaranteed  []bool
 	insertedKey []plan.Expr
 	keys        [][]plan.Expr
@@ -99,9 +105,14 @@ func (b *binder) bindChange() (*rel, error) {
 		return len(p.Exprs) - 1
 	}
 	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged}
-	for ; !rows.onlyDeletes && c.Width < len(rows.values); c.Width++ {
-		add(rows.values[c.Width], b.Target.Columns[c.Width].Name)
+	if c.Patched, err = b.patchedColumns(rows); err != nil {
+		return nil, err
 	}
+	for col := 0; !rows.onlyDeletes && col < len(rows.values); col++ {
+		c.Kinds.Set(col, plan.KindOf(rows.values[col]))
+		add(b.writtenValue(rows, col, c.Patched), b.Target.Columns[col].Name)
+	}
+	c.Width = len(p.Exprs)
 	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
 	addKey := func(key []plan.Expr) (cols []int) {
 		for _, x := range key {
@@ -150,6 +161,8 @@ func (b *binder) bindChange() (*rel, error) {
 		c.ReturnedKinds.Set(k, b.Target.Kinds.At(i))
 		if i >= c.Width {
 			i = add(sources[i], in.cols[i].name)
+		} else {
+			p.Exprs[i] = sources[i] // even if it is not written
 		}
 		c.Returned = append(c.Returned, i)
 	}
@@ -166,6 +179,40 @@ func (b *binder) bindChange() (*rel, error) {
 		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
 	return &rel{node: p}, nil
+}
+
+// patchedColumns returns Changes.Patched.
+func (b *binder) patchedColumns(rows *changedRows) ([]int, error) {
+	if b.Target.Patches == nil || rows.updated == nil {
+		return nil, nil
+	}
+	if ok, err := b.Target.Patches(rows.updated, plan.Rows(plan.PushFilters(rows.from.node))); !ok {
+		return nil, err
+	}
+	return rows.updated, nil
+}
+
+// writtenValue returns what the plan has for a column of the table, or nil.
+func (b *binder) writtenValue(rows *changedRows, col int, patched []int) plan.Expr {
+	switch {
+	case patched == nil || slices.Contains(patched, col):
+		return rows.values[col]
+	case rows.inserted != nil:
+		return rows.inserted[col]
+	case b.Change.Returning != nil:
+		return &plan.Const{Value: column.Null(b.Target.Columns[col].Type)}
+	}
+	return nil
+}
+
+// updatedColumns returns the columns in which one of some new rows differs from the old one.
+func updatedColumns(old []plan.Expr, rows ...[]plan.Expr) (cols []int) {
+	for col, x := range old {
+		if slices.ContainsFunc(rows, func(row []plan.Expr) bool { return !plan.Equal(row[col], x) }) {
+			cols = append(cols, col)
+		}
+	}
+	return cols
 }
 
 // storedRow returns the columns of the table, from index first of cols on, for its writer.

@@ -160,12 +160,16 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		rows.from.node = &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}
 	}
 
+	var updates [][]plan.Expr
 	values, writes := make([]choice, width), choice{}
 	for i, a := range slices.Backward(actions) {
 		if !a.acts {
 			continue
 		}
-		taken := &plan.In{X: number, List: []column.Value{column.IntValue(int64(i))}}
+		taken := isAction(number, i)
+		if a.values != nil && a.when != ast.OnlySource {
+			updates = append(updates, a.values)
+		}
 		if a.values != nil {
 			writes.prepend(taken, yes)
 			rows.onlyDeletes = false
@@ -185,7 +189,31 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 	if !rows.onlyDeletes && writes.whens != nil {
 		rows.writes = writes.expr(column.Bool)
 	}
+	rows.updated = updatedColumns(b.storedRow(cols, 0), updates...)
+	if j.KeepRight {
+		rows.inserted = b.insertedValues(actions, number)
+	}
 	return rows
+}
+
+// isAction returns the condition that number, which is that of the action for a row, is i.
+func isAction(number plan.Expr, i int) plan.Expr {
+	return &plan.In{X: number, List: []column.Value{column.IntValue(int64(i))}}
+}
+
+// insertedValues returns changedRows.inserted. For number, see isAction.
+func (b *binder) insertedValues(actions []action, number plan.Expr) (values []plan.Expr) {
+	for col, f := range b.Target.Columns {
+		c := choice{last: &plan.Const{Value: column.Null(f.Type)}}
+		for i, a := range actions {
+			if a.when == ast.OnlySource && a.values != nil {
+				taken := isAction(number, i)
+				c.prepend(taken, guardSubqueries(taken, a.values[col]))
+			}
+		}
+		values = append(values, c.expr(f.Type))
+	}
+	return values
 }
 
 // choice builds a CASE from its last result to its first.

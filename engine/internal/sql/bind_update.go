@@ -68,7 +68,12 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 	}
 	rows.from, rows.values = r, b.storedRow(r.cols, 0)
 	if u.Set != nil {
-		rows.values, rows.unchanged, err = b.assignAll(u.Set, rows.values, &scope{cols: r.cols, clause: inSet})
+		old := rows.values
+		rows.values, rows.unchanged, err = b.assignAll(u.Set, old, &scope{cols: r.cols, clause: inSet})
+		if err != nil {
+			return nil, err
+		}
+		rows.updated = updatedColumns(old, rows.values)
 	}
-	return rows, err
+	return rows, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
@@ -112,7 +113,7 @@ func (c *Core) checkForeignKeys(ctx context.Context, keys []childKey) error {
 		}
 		for _, k := range t.Schema().ForeignKeys {
 			if k.Name == pending.Name && !postpone(ctx, pending.child, k) {
-				err = c.find(ctx, keyViolation(pending.child, k), t, 0)
+				err = c.find(ctx, keyViolation(pending.child, k), t, plan.NewScan(t).ChunkList())
 			}
 		}
 		if err = errors.Join(err, t.Release()); err != nil {

@@ -177,7 +177,7 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 }
 
 // modifier is one attempt of a syntax.Change. It streams the rows of its query into a set of
-// deleted rows and a writer of new ones.
+// deleted rows and a writer of new ones. A large update goes to a load.Updater: see update.go.
 type modifier struct {
 	*statement
 	*sql.Changes
@@ -187,12 +187,13 @@ type modifier struct {
 	table  *cluster.Table // nil if the statement only appends
 	target *syntax.Target
 
-	deleted  cluster.RowSet
-	w        *load.Writer // nil if no row can be written
-	inserted int64        // rows without an id
-	next     int64        // of the identity column
-	last     int64        // its value in the last inserted row
-	returned *exec.Table  // the input of RETURNING, or nil
+	matched  cluster.RowSet // the rows with an id; without an updater, all of them are deleted
+	updater  *load.Updater  // nil unless there are Patched columns
+	w        *load.Writer   // nil if no row can be written
+	inserted int64          // rows without an id
+	next     int64          // of the identity column
+	last     int64          // its value in the last inserted row
+	returned *exec.Table    // the input of RETURNING, or nil
 }
 
 func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) {
@@ -200,6 +201,7 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 		if m.w != nil {
 			m.w.Abort()
 		}
+		m.closeUpdater()
 	}()
 	n, err := m.bind()
 	if err == nil {
@@ -208,7 +210,7 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 	if err != nil {
 		return nil, err
 	}
-	rows := m.inserted + m.deleted.Len()
+	rows := m.inserted + m.matched.Len()
 	r := done("%s: %s %s", m.st.Table.Name, plan.Plural(rows, "row"), m.st.Verb)
 	r.Affected, r.LastInsertID = rows, m.last
 	if m.Returning != nil {
@@ -216,21 +218,33 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 			return nil, err
 		}
 	}
-	if m.deleted.Len() > 0 {
-		err = m.tx.Delete(m.ctx, m.table, &m.deleted)
-	}
-	if err == nil && m.w != nil && (m.w.Len() > 0 || m.tx == nil) {
-		err = m.w.Commit(m.ctx)
-		r.Warnings = m.w.Warnings()
-	}
-	if err == nil && m.deleted.Len() > 0 {
-		err = m.keepReferences(m.action, m.table)
-	}
-	if err != nil {
+	if r.Warnings, err = m.commit(); err != nil {
 		r.Close()
 		return nil, m.at(m.st.Table, err)
 	}
 	return r, nil
+}
+
+// commit changes the table, in the transaction if there is one.
+func (m *modifier) commit() (warnings []string, err error) {
+	deleted := &m.matched
+	if m.updater != nil {
+		deleted, err = &m.updater.Deleted, m.commitPatch()
+	}
+	if err == nil && deleted.Len() > 0 {
+		err = m.tx.Delete(m.ctx, m.table, deleted)
+	}
+	if err == nil && m.w != nil && (m.w.Len() > 0 || m.tx == nil) {
+		err = m.w.Commit(m.ctx)
+		warnings = m.w.Warnings()
+	}
+	if err == nil && m.updater != nil {
+		warnings = m.updater.Warnings()
+	}
+	if err == nil && m.matched.Len() > 0 {
+		err = m.keepReferences(m.action, m.table)
+	}
+	return warnings, err
 }
 
 // write applies the rows of a bound query.
@@ -254,6 +268,9 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, m.at(m.st.Table, err)
 	} else {
 		m.target = targetOf(m.table)
+		if m.table.Rows() >= int64(load.MinPatchRows) {
+			m.target.Patches = m.openUpdater
+		}
 	}
 	b, err := m.bindChange(m.st.For(m.target))
 	if err != nil {
@@ -266,7 +283,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 			return nil, err
 		}
 	}
-	m.describeRows(plan.Kinds(b.Plan))
+	m.describeRows()
 	return b.Plan, nil
 }
 
@@ -296,11 +313,11 @@ func (s *statement) bindChange(q *syntax.Query) (*sql.Bound, error) {
 }
 
 // describeRows tells the writer what is known of the values that it will get.
-func (m *modifier) describeRows(kinds collate.Kinds) {
-	for col := range m.Width {
+func (m *modifier) describeRows() {
+	for col := 0; m.Width > 0 && col < len(m.target.Columns); col++ {
 		if m.Unchanged != nil && m.Unchanged[col] {
 			m.w.Unchanged(col)
-		} else if k := kinds.At(col); k.IsNested() {
+		} else if k := m.Kinds.At(col); k.IsNested() {
 			m.w.From(col, k)
 		}
 	}
@@ -356,7 +373,7 @@ func (m *modifier) deleteChunks(n plan.Node) plan.Node {
 	kept, open := plan.Candidates(scan)
 	for _, chunk := range kept {
 		if _, reads := slices.BinarySearch(open, chunk); !reads {
-			m.deleted.AddChunk(chunk, m.table.ChunkRows(chunk))
+			m.matched.AddChunk(chunk, m.table.ChunkRows(chunk))
 		}
 	}
 	return plan.Transform(n, func(n plan.Node) plan.Node {
@@ -383,7 +400,7 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 		}
 	}
 	m.inserted += int64(b.Len() - len(ids))
-	if m.deleted.Add(ids) && !m.Repeats {
+	if m.matched.Add(ids) && !m.Repeats {
 		return m.changedTwice("")
 	}
 	if m.Writes < 0 {
@@ -409,6 +426,13 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 
 // add keeps some rows for RETURNING, and writes them if they are new.
 func (m *modifier) add(b *vector.Batch, writes bool) (err error) {
+	if !writes && m.updater != nil {
+		m.updater.Deleted.Add(b.Col(m.ID).Int)
+	}
+	mayGenerate := m.target.Identity >= 0 && !m.hasOnlyPatched()
+	if writes && m.Returning == nil && !mayGenerate {
+		return m.writeRows(b)
+	}
 	cols := make([]*vector.Vec, b.Width())
 	for i := range cols {
 		cols[i] = b.Native(i)
@@ -421,7 +445,7 @@ func (m *modifier) add(b *vector.Batch, writes bool) (err error) {
 			err = m.w.Conform(cols)
 		}
 		if err == nil {
-			err = m.w.Batch(m.ctx, vector.NewBatch(b.Len(), cols))
+			err = m.writeRows(vector.NewBatch(b.Len(), cols))
 		}
 	}
 	if err != nil || m.Returning == nil {

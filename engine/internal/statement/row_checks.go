@@ -40,10 +40,7 @@ type violation struct {
 // types, a CHECK, a unique index or a foreign key. It binds all of them, even without rows.
 func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) error {
 	schema := t.Schema()
-	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema)
-	for _, check := range schema.Checks {
-		all = append(all, checkViolation(t.Name(), check))
-	}
+	all := c.valueViolations(ctx, t, schema, nil)
 	for _, x := range schema.Indexes {
 		if x.Unique {
 			all = append(all, indexViolation(t.Name(), x))
@@ -54,16 +51,40 @@ func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) 
 			all = append(all, keyViolation(t.Name(), k))
 		}
 	}
+	return c.findAny(ctx, all, t, plan.NewScan(t).ChunkList()[min(firstChunk, t.Chunks()):])
+}
+
+// checkPatch is checkRows for new values of some columns in some chunks. The columns are in no key.
+func (c *Core) checkPatch(ctx context.Context, t *cluster.Table, chunks, cols []int) error {
+	schema := t.Schema()
+	if !schema.Strict {
+		return nil
+	}
+	return c.findAny(ctx, c.valueViolations(ctx, t, schema, cols), t, chunks)
+}
+
+// valueViolations returns those of the CHECKs, and of the types of cols, or of all if that is nil.
+func (c *Core) valueViolations(ctx context.Context, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
+	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema, cols)
+	for _, check := range schema.Checks {
+		all = append(all, checkViolation(t.Name(), check))
+	}
+	return all
+}
+
+// findAny returns the first error of find.
+func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, chunks []int) error {
 	for _, v := range all {
-		if err := c.find(ctx, v, t, firstChunk); err != nil {
+		if err := c.find(ctx, v, t, chunks); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// find runs the query of v, for which t is givenTable, and returns the error for its first row.
-func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChunk int) error {
+// find runs the query of v, for which some chunks of t are givenTable, and returns the error for
+// its first row.
+func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
 	session := NewSession(c)
 	session.given = t
 	tables := session.newTables(ReadOnly(ctx))
@@ -80,12 +101,12 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, firstChu
 		return err
 	}
 	n := b.Plan
-	if firstChunk >= t.Chunks() {
+	if len(chunks) == 0 {
 		return nil
-	} else if !v.whole && firstChunk > 0 {
+	} else if !v.whole && len(chunks) < t.Chunks() {
 		n = plan.Transform(n, func(n plan.Node) plan.Node {
 			if scan, ok := n.(*plan.Scan); ok && scan.Table == plan.Table(t) {
-				return scan.Within(scan.ChunkList()[firstChunk:])
+				return scan.Within(chunks)
 			}
 			return n
 		})
@@ -102,8 +123,8 @@ func fromGiven(table string) string {
 	return " FROM " + sqltext.QuoteName(givenTable) + " AS " + sqltext.QuoteName(names.Own(table))
 }
 
-// typeViolations returns one query for all columns, or none if their types hold by themselves.
-func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema) []violation {
+// typeViolations returns one query for cols, or none if their types hold by themselves.
+func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
 	var items, conditions []string
 	var errs []func(value string) error
 	columns := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
@@ -114,7 +135,7 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 			return collate.EnumOf(name, e.Labels)
 		})
 		condition, code := misfit(name, typ)
-		if condition == "" {
+		if condition == "" || cols != nil && !slices.Contains(cols, col) {
 			continue
 		}
 		items, conditions = append(items, "IF("+condition+", "+name+", NULL)"), append(conditions, "("+condition+")")

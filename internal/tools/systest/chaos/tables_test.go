@@ -189,7 +189,9 @@ func (ts *tables) change(r *rand.Rand) (change, error) {
 	defer ts.mu.Unlock()
 	ts.batch++
 	b := ts.batch
-	rows := fmt.Sprintf("SELECT %d AS b, i, i * %d AS x FROM numbers WHERE i < %d", b, b, batchRows(b))
+	// With the column pad, which does not compress, the table is wide enough for patches.
+	rows := fmt.Sprintf("SELECT %d AS b, i, i * %[1]d AS x, MD5(CONCAT(i)) AS pad FROM numbers WHERE i < %d",
+		b, batchRows(b))
 
 	for _, i := range r.Perm(len(known)) {
 		t := known[i]
@@ -232,14 +234,14 @@ func (ts *tables) change(r *rand.Rand) (change, error) {
 		return change{text: fmt.Sprintf("CREATE TABLE %s AS %s", t.name, rows), after: after}, nil
 	}
 	path, err := ts.write(b, batchRows(b))
-	return change{fmt.Sprintf("LOAD '%s' INTO %s (b, i, x)", path, t.name), after, path}, err
+	return change{fmt.Sprintf("LOAD '%s' INTO %s (b, i, x, pad)", path, t.name), after, path}, err
 }
 
 // write writes the rows of a batch to a file, and returns its path.
 func (ts *tables) write(b, rows int) (string, error) {
 	var text strings.Builder
 	for i := range rows {
-		fmt.Fprintf(&text, "<%d><%d><%d>\n", b, i, i*b)
+		fmt.Fprintf(&text, "<%d><%d><%d><pad>\n", b, i, i*b)
 	}
 	path := filepath.Join(ts.dir, fmt.Sprintf("batch%d.sor", b))
 	return path, os.WriteFile(path, []byte(text.String()), 0o600)
