@@ -42,13 +42,15 @@
 // The order of inner joins does not depend on how the query is written. Up to 10,000 pairs of sets
 // of tables are compared; beyond that, the two parts with the smallest result are joined first.
 // Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
-// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk.
+// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. A
+// cross product is considered if it lets a comparison of three tables become a join key.
 //
 // An aggregate moves below a join if few groups are then left to join (eager aggregation), also
 // below both sides, with counts as weights. The levels of a ROLLUP are computed from each other.
 // Keys that follow from other keys, and several sums of one column plus constants, are computed
 // once for each group if statistics exclude an overflow. A call on strings that an operator has
-// several times is computed once. A stored struct is grouped by its leaves.
+// several times is computed once, and a costly function below the join that repeats its arguments.
+// A stored struct is grouped by its leaves.
 //
 // An IN becomes a join if its outer query has few rows, which then filter the scans of the
 // subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is

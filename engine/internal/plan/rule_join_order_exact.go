@@ -12,7 +12,7 @@ import (
 const maxPairs = 10_000
 
 // exact returns the joins of the relations that conditions connect with each other, in the best
-// order without cross joins. Relations with too many possible orders stay single.
+// order. Relations with too many possible orders stay single.
 func (g *joinGraph) exact() []*joinTree {
 	var parts []*joinTree
 	for left := relations(1)<<len(g.rows) - 1; left != 0; {
@@ -117,11 +117,11 @@ func (g *joinGraph) single(s relations) *joinTree {
 }
 
 // join returns the join of a and b. The one with fewer rows is on the right. Its cost is that of a
-// and b, its rows, and the rows that it keeps in memory.
+// and b, its candidates, and the rows that it keeps in memory.
 func (g *joinGraph) join(a, b *joinTree, rows float64) *joinTree {
 	if a.rows < b.rows || a.rows == b.rows && a.set > b.set {
 		a, b = b, a
 	}
-	cost := a.cost + b.cost + math.Exp(rows) + math.Exp(b.rows)
+	cost := a.cost + b.cost + math.Exp(g.candidates(a.set, b.set, rows)) + math.Exp(b.rows)
 	return &joinTree{set: a.set | b.set, rows: rows, cost: cost, left: a, right: b}
 }

@@ -15,6 +15,9 @@ type joinGraph struct {
 	values        []classDistinct // of each class
 	pairs         []correlation
 	selectivities []float64 // selectivity of each condition
+
+	hyperedges []int           // indexes of conditions
+	surplus    map[cut]float64 // caches surplusOf
 }
 
 // classDistinct has the number of distinct values that each relation has in the columns of a class.
@@ -56,9 +59,13 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 		g.values = append(g.values, c)
 		g.link(c.uses)
 	}
-	for _, c := range r.conds {
+	g.surplus = map[cut]float64{}
+	for i, c := range r.conds {
 		g.selectivities = append(g.selectivities, math.Log(max(1e-9, Selectivity(all, c.Expr))))
-		if bits.OnesCount64(uint64(c.uses)) == 2 {
+		if c.isHyperedge() {
+			g.hyperedges = append(g.hyperedges, i)
+		}
+		if bits.OnesCount64(uint64(c.uses)) == 2 || c.isHyperedge() {
 			g.link(c.uses)
 		}
 	}
@@ -149,7 +156,7 @@ func (g *joinGraph) greedy(parts []*joinTree) *joinTree {
 				if connected {
 					var ok bool
 					if rows, ok = known[p.set|q.set]; !ok {
-						rows = g.estimate(p.set | q.set)
+						rows = g.candidates(p.set, q.set, g.estimate(p.set|q.set))
 						known[p.set|q.set] = rows
 					}
 				}
