@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -53,14 +54,18 @@ func inequalitiesOf(cond Expr, width int) (all []Inequality, exact bool) {
 	if q, ok := openInequality(cond, width); ok {
 		return []Inequality{q}, false
 	}
-	c := inequality(cond)
-	if c == nil {
+	c, ok := cond.(*Call)
+	if !ok || inequality(c) == nil && c.Func.Name != "=" {
 		return nil, false
 	}
-	if sideOf(c.Args[1], width) == bothSides {
-		return solve(c.Args[1], c.Args[0], c.Func.Name[0] == '<', width), false
+	e, limit, sign := c.Args[0], c.Args[1], c.Func.Name[0]
+	if sideOf(limit, width) == bothSides {
+		e, limit, sign = limit, e, c.Func.Flipped[0]
 	}
-	return solve(c.Args[0], c.Args[1], c.Func.Name[0] == '>', width), false
+	if sign == '=' { // such as b.x - a.x = 1
+		return append(solve(e, limit, false, width), solve(e, limit, true, width)...), false
+	}
+	return solve(e, limit, sign == '>', width), false
 }
 
 // plainInequality recognizes a comparison with an argument from each side.
@@ -127,6 +132,9 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 		return solve(c.X, &Cast{X: withMargin(limit, greater, limit), To: column.Int}, greater, width)
 	}
 	c, ok := e.(*Call)
+	if ok && c.Func == function.OfUnits {
+		return solve(operator("/", &Cast{X: c.Args[0], To: column.Float}, c.Args[1]), limit, greater, width)
+	}
 	if !ok || c.Func.IsUser() || slices.ContainsFunc(c.Args, func(x Expr) bool { return x.Type() != e.Type() }) || size(limit, nil, maxSolvedSize) >= maxSolvedSize {
 		return nil
 	}
@@ -135,9 +143,8 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 	}
 	var all []Inequality
 	switch name := c.Func.Name; {
-	case name == "ABS" && !greater:
-		negated := operator("-", Convert(integer(0), limit.Type()), limit)
-		all = append(solve(c.Args[0], limit, false, width), solve(c.Args[0], negated, true, width)...)
+	case !greater && isDistance(c):
+		all = solveDistance(c, limit, width)
 	case len(c.Args) != 2:
 	case name == "+":
 		if all = moved(c.Args[0], "-", limit, c.Args[1], greater); all == nil {
@@ -154,6 +161,54 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 		all = solve(c.Args[0], operator("DIV", limit, c.Args[1]), greater, width)
 	}
 	return all
+}
+
+// isDistance reports whether e is never negative because it is an absolute value, a square or a
+// square root, or the sum or the greatest of such.
+func isDistance(e Expr) bool {
+	c, ok := e.(*Call)
+	if !ok || c.Func.IsUser() {
+		return false
+	}
+	switch cmp.Or(c.Func.Lenient, c.Func).Name {
+	case "ABS", "SQRT":
+		return true
+	case "POW":
+		return constAt(c, 1).Float == 2
+	case "*":
+		return Equal(c.Args[0], c.Args[1])
+	case "+", "GREATEST":
+		return !slices.ContainsFunc(c.Args, func(x Expr) bool { return !isDistance(x) })
+	}
+	return false
+}
+
+// solveDistance is solve for c <= limit, if c isDistance. For a circle or a diamond, it returns
+// the square around it.
+func solveDistance(c *Call, limit Expr, width int) (all []Inequality) {
+	const underflow = 1e-150 // the square of a smaller number may be rounded to 0
+	x := c.Args[0]
+	switch cmp.Or(c.Func.Lenient, c.Func).Name {
+	case "+", "GREATEST":
+		for _, term := range c.Args {
+			all = append(all, solve(term, limit, false, width)...)
+		}
+		return all
+	case "SQRT":
+		limit = padded(limit, underflow)
+		return solve(x, operator("*", limit, limit), false, width)
+	case "POW", "*":
+		root := mustCall(lookup("SQRT"), mustCall(lookup("ABS"), Convert(limit, column.Float)))
+		x, limit = Convert(x, column.Float), padded(root, underflow)
+	}
+	negated := operator("-", Convert(integer(0), limit.Type()), limit)
+	return append(solve(x, limit, false, width), solve(x, negated, true, width)...)
+}
+
+// padded returns more than the FLOAT x, by some rounding errors and by a constant.
+func padded(x Expr, more float64) Expr {
+	x = operator("*", x, &Const{Value: column.FloatValue(1 + 1e-14)})
+	return operator("+", x, &Const{Value: column.FloatValue(more)})
 }
 
 // maxSolvedSize limits the expressions that solve makes, which double with each FLOAT that it

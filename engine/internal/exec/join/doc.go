@@ -17,7 +17,8 @@
 // rows are first partitioned by ranges of these numbers, so that all workers fill the index at once.
 //
 // A range join sorts the build rows of each key by one inequality, and finds those that satisfy the
-// others by running minima and segment trees (range_index.go). ASOF JOIN is a range join with the
+// others by running minima and segment trees (range_index.go). For a band in a second dimension,
+// strips of these rows are sorted once more (range_strips.go). ASOF JOIN is a range join with the
 // interval from each right row to the next. If its left side is small, a semi join first drops the
 // right rows that are nearest to none of the left ones.
 package join

@@ -15,12 +15,13 @@ import (
 // rangeIndex finds build rows by inequalities. The rows of each slot of a hash table, or all rows,
 // are sorted by the first bound, so a binary search finds the last candidate. Running minima of the
 // other bounds give the first one, and their segment trees skip rows in between. With two
-// inequalities, a probe takes logarithmic time for each match.
+// inequalities, a probe takes logarithmic time for each match. Bands in two dimensions need strips.
 type rangeIndex struct {
 	keys    *hashIndex // nil if the join has none
 	table   table      // that of keys, or a single slot
 	bounds  []*bound
-	nearest bool // see plan.Join.KeepsNearest
+	strips  *strips // nil without a second dimension
+	nearest bool    // see plan.Join.KeepsNearest
 }
 
 const (
@@ -67,9 +68,17 @@ func (j *Join) sortIndex(ctx context.Context, all []*vector.Batch, n int) error 
 	if err := j.builders[0].memory.Use(int64(n) * int64(8+max(32, 9*j.threads))); err != nil {
 		return err
 	}
-	x.chooseFirst(n)
+	if first, _, _ := bestPair(x.bounds, n); first > 0 {
+		x.bounds[0], x.bounds[first] = x.bounds[first], x.bounds[0]
+	}
 	j.index = x
-	return x.sort(ctx, excluded, j.threads)
+	if err := x.sort(ctx, excluded, j.threads); err != nil {
+		return err
+	}
+	if x.strips = newStrips(x); x.strips == nil {
+		return nil
+	}
+	return j.builders[0].memory.Use(stripBytes * int64(n))
 }
 
 // crowding returns the number of rows in the slot of an average row.
@@ -82,13 +91,14 @@ func (t *table) crowding() float64 {
 	return float64(squares) / float64(max(rows, 1))
 }
 
-// chooseFirst moves the bound to the front that has the best opposite: one whose words descend
-// where its own ascend, as the ends of an interval do. It looks at a sample of the n rows.
-func (x *rangeIndex) chooseFirst(n int) {
+// bestPair returns the bound that has the best opposite, and that one: its words descend where the
+// first's ascend, as the ends of an interval do. isBand says that they mostly do. It looks at a
+// sample of the n rows.
+func bestPair(bounds []*bound, n int) (first, opposite int, isBand bool) {
 	const pairs = 256
-	best, most := 0, 0
-	for i, c := range x.bounds {
-		for _, other := range x.bounds {
+	most := 0
+	for i, c := range bounds {
+		for o, other := range bounds {
 			score := 0
 			for k := range uint64(pairs) {
 				a, b := key.Mix(2*k)%uint64(n), key.Mix(2*k+1)%uint64(n)
@@ -101,13 +111,11 @@ func (x *rangeIndex) chooseFirst(n int) {
 				}
 			}
 			if score > most {
-				best, most = i, score
+				first, opposite, most = i, o, score
 			}
 		}
 	}
-	if best > 0 {
-		x.bounds[0], x.bounds[best] = x.bounds[best], x.bounds[0]
-	}
+	return first, opposite, most > pairs*pairs*3/4
 }
 
 // sort removes the excluded rows from the table, sorts its slots, and arranges all that goes by

@@ -32,6 +32,10 @@ type rangeSearch struct {
 	excluded []bool            // by probe row
 	stop     func() error
 
+	strips  *strips // those of the index, once they pay
+	scanned scanCounts
+
+	passing []int32  // see findPassing
 	wanted  []uint64 // see bisect
 	found   []uint32
 	skip    []uint32 // see unmatched
@@ -164,38 +168,60 @@ func (s *rangeSearch) nextByPosition(p, k []int32) (n int) {
 
 // scan is positions for those that satisfy all bounds. It reads a limited number of leaves.
 func (s *rangeSearch) scan(p, k []int32) (n int) {
-	checked := s.checked
-	if !s.narrowed {
-		checked = nil
-	}
 	for leaves := 0; leaves < step/leafWords && n < len(p) && !s.done(); leaves++ {
-		row, at, to := s.rows[s.row], s.from[s.row], s.to[s.row]
-		if s.matched != nil {
-			at = s.unmatched(at, to)
+		row, from, to := s.rows[s.row], s.from[s.row], s.to[s.row]
+		end := s.findPassing(row, from, to)
+		found := copy(k[n:], s.passing)
+		if found < len(s.passing) {
+			end = uint32(s.passing[found])
 		}
-		for _, i := range checked {
-			if to-at > leafWords {
-				at = min(s.index.bounds[i].tree.seek(at, s.limits[i][row]), to)
-			}
-		}
-		end := min(to, at+uint32(min(leafWords, len(p)-n)))
-		passing := uint32(1)<<(end-at) - 1
-		for _, i := range checked {
-			limit := s.limits[i][row]
-			for bit, w := range s.index.bounds[i].words[at:end] {
-				passing &^= above(w, limit) << (bit & 31)
-			}
-		}
-		for ; passing != 0; passing &= passing - 1 {
-			p[n], k[n] = row, int32(at)+int32(bits.TrailingZeros32(passing))
+		for range found {
+			p[n] = row
 			n++
 		}
 		s.from[s.row] = end
+		s.scanned.passed, s.scanned.found = s.scanned.passed+int(end-from), s.scanned.found+found
 		if end == to {
-			s.row++
+			s.row, s.scanned.spans = s.row+1, s.scanned.spans+1
+		}
+		if s.scanned.spans == minScannedSpans {
+			s.considerStrips()
 		}
 	}
 	return n
+}
+
+// findPassing sets passing to the candidates of a probe row among the next positions of its span,
+// and returns the end of these.
+func (s *rangeSearch) findPassing(row int32, at, to uint32) (end uint32) {
+	s.passing = s.passing[:0]
+	if s.matched != nil {
+		at = s.unmatched(at, to)
+	}
+	checked := s.checked
+	if !s.narrowed {
+		checked = nil
+	} else if s.strips != nil && to-at > leafWords {
+		return s.searchStrip(row, at, to)
+	}
+	for _, i := range checked {
+		if to-at > leafWords {
+			at = min(s.index.bounds[i].tree.seek(at, s.limits[i][row]), to)
+		}
+	}
+	end = min(to, at+leafWords)
+	s.scanned.tested += int(end - at)
+	passing := uint32(1)<<(end-at) - 1
+	for _, i := range checked {
+		limit := s.limits[i][row]
+		for bit, w := range s.index.bounds[i].words[at:end] {
+			passing &^= above(w, limit) << (bit & 31)
+		}
+	}
+	for ; passing != 0; passing &= passing - 1 {
+		s.passing = append(s.passing, int32(at)+int32(bits.TrailingZeros32(passing)))
+	}
+	return end
 }
 
 // unmatched returns the first position from at on whose row has no match yet, or to. skip has the

@@ -42,6 +42,12 @@ x.big ~ y.big
 ABS(x.lo - y.hi) ~ #
 ABS(x.f - y.f) ~ 0.#
 # ~ (x.lo {+|-} y.hi) {*|/} #
+x.{lo|f|price} - y.{hi|f|price} = {#|0.5}
+ABS(x.price - y.price) ~ #.25
+ABS(x.lo - y.hi) + ABS(x.f - y.f) {~|=} #
+GREATEST(ABS(x.lo - y.lo), ABS(x.hi - y.hi)) {~|=} #
+(x.lo - y.lo) * (x.lo - y.lo) + (x.hi - y.hi) * (x.hi - y.hi) {~|=} {25|y.lo}
+SQRT(POW(x.f - y.f, 2) + POW(x.lo - y.lo, 2)) {~|=} {#|0.#|x.f}
 x.ts - y.ts ~ INTERVAL 8 HOUR
 (x.lo = y.hi OR x.s = y.s OR {x|y}.id < #)
 {x|y}.lo % # = 0
@@ -153,10 +159,27 @@ func TestLargeJoinsWithoutSelectiveKeysEnd(t *testing.T) {
 		"t x JOIN t y ON x.i = y.v OR x.i = y.v + 1":                                     2*n - 1,
 		"t x SEMI JOIN t y ON x.v < y.v AND x.k <> y.k WHERE x.i < 2000 AND x.v % 2 = 0": 1000,
 		"t x WHERE gap NOT IN (SELECT -v FROM t y WHERE x.k = y.k)":                      n - 1,
+		"t x JOIN t y ON x.v - y.v = 1":                                                  n - 1,
+		"t x JOIN t y ON ABS(x.i - y.i) + ABS(x.v - y.v) < 2":                            n,
+		"t x, t y, range(2) m(d) WHERE x.k = y.k AND y.i = x.i + 2 * d":                  2*n - 2,
 		"t x JOIN t y USING (k) HAVING AVG(x.v) = AVG(y.i)":                              n * n / 2,
 	} {
 		if _, rows := QueryAll(t, e, "SELECT COUNT(*) FROM "+from); rows[0][0].Int != int64(want) {
 			t.Errorf("%s has %v rows, want %d", from, rows, want)
 		}
+	}
+}
+
+func TestBandsInTwoDimensionsHaveTheRowsOfNestedLoops(t *testing.T) {
+	t.Parallel()
+	g, r := newRig(t, 300, `CREATE TABLE p AS SELECT i id, i % 2 * 1000000007123 k, NULLIF(i * 7919 % 1009, 5) a,
+		NULLIF(i * i * 31 % 997, 4) / 4 b FROM range(700) r(i)`), NewRand(*seed)
+	for range testsize.Of(2, 6, 60) {
+		on := Choose(r, "{|x.k = y.k AND|x.id < y.id AND} {ABS(x.a - y.a) < 1## AND ABS(x.b - y.b) <= 1#|"+
+			"x.a BETWEEN y.a - 200 AND y.a + y.id % 50 AND x.b BETWEEN y.b AND y.b + 20 + y.id % 9}")
+		q := Choose(r, "{SELECT MD5(STRING_AGG(x.id * 1000 + COALESCE(y.id, 999))) FROM p x LEFT JOIN p y|"+
+			"SELECT COUNT(*), SUM(x.id * y.id) FROM p x {|FULL} JOIN p y|SELECT id FROM p x {SEMI|ANTI} JOIN p y} ON ")
+		on += " AND (x.id + y.id) % 7 = 3"
+		g.check(t, q+on, q+"COALESCE("+on+", x.id + y.id < 0)")
 	}
 }
