@@ -6,7 +6,7 @@
 //
 //   - keys.go turns the partition of a row into 32 bits, and its position in the order into 64.
 //     Keys that need more are replaced by their ranks first, as are strings (keys_string.go).
-//   - sort.go sorts these by radix. top.go leaves out rows that cannot be among the first, and
+//   - sort.go sorts these by radix. top.go first drops rows that cannot be among the first, and
 //     ties.go sorts peers.
 //   - Workers take whole partitions, or overlapping parts of a large one (section.go, run.go).
 //     frame.go finds the rows that each row sees.

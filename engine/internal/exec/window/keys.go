@@ -36,6 +36,7 @@ func (k code) bits() (n int) {
 type coder struct {
 	vec                     vector.Vec
 	field, partition, order [vector.Size]uint64
+	rows                    [vector.Size]int32
 }
 
 // fill sets dst to the codes of the rows of a batch.
@@ -62,8 +63,8 @@ func (c *coder) column(b *vector.Batch, i int) *vector.Vec {
 }
 
 // eachBatch calls f for all batches. Each worker has a range of them, in the order of the workers.
-func (w *Window) eachBatch(ctx context.Context, f func(c *coder, worker, batch int)) error {
-	n := min(w.threads, len(w.batches))
+func (w *Window) eachBatch(ctx context.Context, workers int, f func(c *coder, worker, batch int)) error {
+	n := min(workers, len(w.batches))
 	return w.each(ctx, n, func(ctx context.Context, _, worker int) error {
 		c := &coder{}
 		for i := len(w.batches) * worker / n; i < len(w.batches)*(worker+1)/n && ctx.Err() == nil; i++ {
@@ -75,7 +76,7 @@ func (w *Window) eachBatch(ctx context.Context, f func(c *coder, worker, batch i
 
 // eachCoded is eachBatch with the codes of the rows, and the number of the first.
 func (w *Window) eachCoded(ctx context.Context, partition, order code, f func(worker, first int, partitions, orders []uint64)) error {
-	return w.eachBatch(ctx, func(c *coder, worker, i int) {
+	return w.eachBatch(ctx, w.threads, func(c *coder, worker, i int) {
 		n := w.batches[i].Len()
 		f(worker, w.first[i], c.fill(partition, i, c.partition[:n]), c.fill(order, i, c.order[:n]))
 	})
@@ -106,7 +107,7 @@ func (w *Window) fit(ctx context.Context, high, low code, width int) (code, erro
 	if high.bits()+low.bits() <= width {
 		return slices.Concat(high, low), nil
 	}
-	sorted, err := w.sort(ctx, high, low, nil)
+	sorted, err := w.sort(ctx, high, low)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +166,7 @@ func (w *Window) oneDict(col int) bool {
 func (w *Window) valueFields(ctx context.Context, col int) ([]field, error) {
 	var mu sync.Mutex
 	least, most, nulls := uint64(math.MaxUint64), uint64(0), false
-	err := w.eachBatch(ctx, func(c *coder, _, batch int) {
+	err := w.eachBatch(ctx, w.threads, func(c *coder, _, batch int) {
 		v := c.column(w.batches[batch], col)
 		lo, hi, null := uint64(math.MaxUint64), uint64(0), v.Null
 		for i, x := range key.OrderedWords(c.field[:v.Len()], v, v.Dict) {

@@ -17,13 +17,15 @@ const (
 	digitBits  = 11 // the bits by which all entries are distributed first
 )
 
-// sorted returns the rows that need results, by their partitions and their order.
+// sorted returns the rows by their partitions and their order. It first drops rows that nobody
+// needs.
 func (w *Window) sorted(ctx context.Context) ([]entry, error) {
-	var keys []plan.SortKey
-	for _, e := range w.node.Partition {
-		keys = append(keys, plan.SortKey{Expr: e})
+	partition, err := w.partitionCode(ctx)
+	if err == nil && w.hasFewFirstRows(1<<partition.bits()) {
+		if err = w.dropRows(ctx, partition); err == nil {
+			partition, err = w.partitionCode(ctx)
+		}
 	}
-	partition, err := w.codeOf(ctx, keys, 32, true)
 	if err != nil {
 		return nil, err
 	}
@@ -31,16 +33,30 @@ func (w *Window) sorted(ctx context.Context) ([]entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	limits, err := w.limits(ctx, partition, order)
+	return w.sort(ctx, partition, order)
+}
+
+// partitionCode returns a code of at most 32 bits that tells the partitions apart.
+func (w *Window) partitionCode(ctx context.Context) (code, error) {
+	var keys []plan.SortKey
+	for _, e := range w.node.Partition {
+		keys = append(keys, plan.SortKey{Expr: e})
+	}
+	if !w.hasFewFirstRows(fewPartitions) {
+		return w.codeOf(ctx, keys, 32, true)
+	}
+	partition, err := w.codeOf(ctx, keys, 64, true)
+	if err == nil && !w.hasFewFirstRows(1<<min(partition.bits(), 32)) {
+		partition, err = w.numbered(ctx, partition)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return w.sort(ctx, partition, order, limits)
+	return w.fit(ctx, nil, partition, 32)
 }
 
-// sort returns the rows sorted by two codes. Equal rows keep their order. Unless limits is nil, it
-// has the greatest order that is wanted in each partition.
-func (w *Window) sort(ctx context.Context, partition, order code, limits []uint64) ([]entry, error) {
+// sort returns the rows sorted by two codes. Equal rows keep their order.
+func (w *Window) sort(ctx context.Context, partition, order code) ([]entry, error) {
 	if partition.bits()+order.bits() == 0 {
 		if err := w.grow(entryBytes * w.rows()); err != nil {
 			return nil, err
@@ -50,16 +66,14 @@ func (w *Window) sort(ctx context.Context, partition, order code, limits []uint6
 	// The first digit has the first bits of the partition, and then of the order if there is room.
 	down, up := uint(max(partition.bits()-digitBits, 0)), uint(min(max(digitBits-partition.bits(), 0), order.bits()))
 	rest, counted := uint(order.bits())-up, order
-	if up == 0 && limits == nil {
+	if up == 0 {
 		counted = nil
 	}
 	next := make([][1 << digitBits]int, w.threads)
 	err := w.eachCoded(ctx, partition, counted, func(worker, _ int, partitions, orders []uint64) {
 		counts := &next[worker]
 		for i, p := range partitions {
-			if limits == nil || orders[i] <= limits[p] {
-				counts[p>>(down&63)<<(up&63)|orders[i]>>rest]++
-			}
+			counts[p>>(down&63)<<(up&63)|orders[i]>>rest]++
 		}
 	})
 	n := 0
@@ -75,11 +89,9 @@ func (w *Window) sort(ctx context.Context, partition, order code, limits []uint6
 	err = w.eachCoded(ctx, partition, order, func(worker, first int, partitions, orders []uint64) {
 		places := &next[worker]
 		for i, p := range partitions {
-			if limits == nil || orders[i] <= limits[p] {
-				at := &places[p>>(down&63)<<(up&63)|orders[i]>>rest]
-				all[*at] = entry{Order: orders[i], Partition: uint32(p), Row: int32(first + i)}
-				*at++
-			}
+			at := &places[p>>(down&63)<<(up&63)|orders[i]>>rest]
+			all[*at] = entry{Order: orders[i], Partition: uint32(p), Row: int32(first + i)}
+			*at++
 		}
 	})
 	var parts [][]entry

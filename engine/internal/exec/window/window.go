@@ -31,7 +31,6 @@ type Window struct {
 	first   []int               // the number of the first row of each, and then the number of all rows
 	columns map[int]wholeColumn // those that the calls read
 	results []result            // by call
-	partial bool                // only some rows have results; the others have 0
 }
 
 // wholeColumn is a column of all rows.
@@ -93,13 +92,18 @@ func keptBytes(b *vector.Batch) int {
 
 func (w *Window) rows() int { return w.first[len(w.batches)] }
 
-// Finish computes the calls. All workers must be done.
-func (w *Window) Finish(ctx context.Context) error {
-	w.batches, w.first = slices.Concat(w.kept...), []int{0}
-	slices.SortStableFunc(w.batches, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
-	for i, b := range w.batches {
+func (w *Window) setBatches(all []*vector.Batch) {
+	w.batches, w.first = all, []int{0}
+	for i, b := range all {
 		w.first = append(w.first, w.first[i]+b.Len())
 	}
+}
+
+// Finish computes the calls. All workers must be done.
+func (w *Window) Finish(ctx context.Context) error {
+	all := slices.Concat(w.kept...)
+	slices.SortStableFunc(all, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
+	w.setBatches(all)
 	switch n := w.rows(); {
 	case n == 0:
 		w.batches = nil
@@ -115,7 +119,6 @@ func (w *Window) Finish(ctx context.Context) error {
 		return err
 	}
 	defer w.shrink(entryBytes * len(sorted))
-	w.partial = len(sorted) < w.rows()
 	runs, workers := w.sections(sorted), make([]run, w.threads)
 	return w.each(ctx, len(runs), func(ctx context.Context, worker, i int) error {
 		return workers[worker].compute(ctx, w, runs[i])
@@ -257,14 +260,6 @@ func (w *Window) readBatch(r *resultReader, i, lo int) (hi int, err error) {
 		}
 	}
 	r.out.Project(in, r.cols, r.from)
-	if w.partial {
-		n := 0
-		for row, rank := range r.cols[w.width].Int {
-			r.rows[n] = int32(row)
-			n += int(uint64(-rank) >> 63)
-		}
-		r.out.Select(r.rows[:n])
-	}
 	if r.out.Len() == 0 {
 		return hi, nil
 	}

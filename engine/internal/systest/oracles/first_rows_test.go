@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func openNumbered(t *testing.T) *engine.Engine {
@@ -54,5 +55,17 @@ func TestTopOfRowsInReverseOrder(t *testing.T) {
 		if got != want || strings.Count(got, "\n") != 10 {
 			t.Errorf("ORDER BY %s gives\n%s\nwant\n%s", order, got, want)
 		}
+	}
+}
+
+func TestFirstRowsOfPartitionsAreThoseOfAFullSort(t *testing.T) {
+	e, r := openNumbered(t), enginetest.NewRand(*seed)
+	const key = "{v|late|SIN(v)|v * 91000000000000003|" +
+		"IF(i % 9000 = 5000, CHR(v + 9), CONCAT('a long prefix', i * 31 % 997))} {|DESC} {|NULLS FIRST|NULLS LAST}"
+	for range testsize.Of(2, 8, 150) {
+		query := enginetest.Choose(r, "SELECT COUNT(*), SUM(i * n) FROM (SELECT i, {RANK|ROW_NUMBER}() OVER "+
+			"(PARTITION BY {g|g * 1000000007123|g / 3, v % 2|i // 4 * 1000003} ORDER BY "+key+", "+key+") n FROM t) "+
+			"WHERE $ <= {1|3}")
+		sameRows(t, e, strings.Replace(query, "$", "n", 1), strings.Replace(query, "$", "ABS(n)", 1))
 	}
 }
