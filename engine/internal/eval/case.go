@@ -111,6 +111,9 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 			return nil, err
 		}
 	}
+	if n.dict == nil && b.Len() > 0 && len(n.undecided) == b.Len() {
+		return n.results[len(n.conds)].eval(b)
+	}
 	if err := n.take(b, len(n.conds), n.undecided); err != nil {
 		return nil, err
 	}

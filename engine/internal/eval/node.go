@@ -70,6 +70,9 @@ func (c compiler) op(e plan.Expr) node {
 		if e.Check != function.NoCheck && len(e.Args) == 1 && function.SkipOf(e.Func) == nil {
 			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
 		}
+		if e.Func == function.Speculate {
+			return &speculation{x: compiler{c.p, true}.compileNested(e.Args[0]), typ: e.Type()}
+		}
 		if e.Body != nil {
 			return c.lambda(e)
 		}
@@ -164,7 +167,7 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.one = e
 		}
 	case *plan.Call:
-		if e.Func.Varies == function.PerRow {
+		if e.Func.Varies == function.PerRow || e.Func == function.Speculate {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()

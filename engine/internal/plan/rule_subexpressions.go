@@ -83,6 +83,7 @@ func (c *callCounter) count(e Expr, always bool) {
 		conditional = true
 	case *Call:
 		conditional = e.Func.Class == "conditional"
+		always = always && e.Func != function.Speculate
 	}
 	for _, x := range Children(e) {
 		c.count(x, always)

@@ -61,6 +61,7 @@ func init() {
 		{"push limits", plain(PushLimits)},
 		{"prune chunks", plain(PruneChunks)},
 		{"drop empty", plain(DropEmpty)},
+		{"precompute", func(e *estimator, n Node) Node { return Transform(n, e.precompute) }},
 		{"prune columns", plain(PruneColumns)},
 		{"merge pruned projects", plain(MergeProjects)},
 		{"answer from statistics", plain(AnswerFromStats)},
