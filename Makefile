@@ -74,7 +74,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --dialect duckdb --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress repeat s3 long modules web chaos history upgrade bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages arm arm-packages arm-long processors stress repeat s3 long modules web chaos history upgrade bench bench-threads bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -255,6 +255,9 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 
 bench: build ## the comparison with DuckDB at N rows (10000000); internal/tools/bench/doc.go lists FLAGS
 	cd internal/tools/bench && $(CGO) run . -n $(N) $(FLAGS)
+
+bench-threads: ## how much more work 16 threads do than one for each core, and the serial share of each suite
+	cd internal/tools/bench && $(CGO) run . -threads 16 -n $(N) $(FLAGS)
 
 bench-cluster: build ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (10)
 	cd internal/tools/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)

@@ -78,7 +78,8 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 func lines(t *testing.T, s *session, m mode, memory int, queries ...query) (all []line, errs []error) {
 	t.Helper()
 	s.oneProcess = false
-	err := s.measure(t.Context(), suite{mode: m, source: source{"h2o", h2oTables, memory}, queries: queries}, func(l line, err error) {
+	from := source{name: "h2o", tables: h2oTables, memory: memory}
+	err := s.measure(t.Context(), suite{mode: m, source: from, queries: queries}, func(l line, err error) {
 		all, errs = append(all, l), append(errs, err)
 	})
 	if err != nil {

@@ -33,6 +33,8 @@
 //	file    Each run has a new engine, which reads the files in place. They are Parquet that DuckDB
 //	        has written, except for the events (JSON) and most one-shots (CSV).
 //	again   The same with one engine for all runs, which may keep what it has read.
+//	write   As hot, but statements also write to eau2's directory or DuckDB's file. In the mean, no
+//	        query counts as more than ten times as fast.
 //
 // # How it measures
 //
@@ -118,6 +120,21 @@
 //
 // The suite attach/postgres reads -n such rows through ATTACH, and compares that with psql by the
 // clock. Its answers are compared with PostgreSQL's.
+//
+// # Many threads
+//
+//	go run . -threads 16                 make bench-threads
+//	go run . -threads 64 -only ^tpch/hot
+//
+// These figures estimate on a small machine how eau2 would use a large one. Each query runs in two
+// processes: one as usual, and one with that many threads and as great a GOMAXPROCS. Their answers
+// must agree. The work ratio divides the processor time of the second by that of the first.
+//
+// A further run with many threads is traced. Its serial time is that during which at most one
+// goroutine could run or was in a system call, such as a sync. The serial share divides it by the
+// processor time. With a share s, no number of cores is more than 1/s times as fast as one (Amdahl's
+// law). Threads that take turns on few cores neither wait for memory nor contend for locks as on
+// many, so both figures are optimistic.
 //
 // # Many nodes
 //

@@ -21,7 +21,8 @@ func openEau2(ctx context.Context, s setup) (system, error) {
 		}
 		return c, nil
 	}
-	e, err := engine.Open(ctx, engine.Options{Dir: s.Path, Memory: int64(s.Memory)})
+	o := engine.Options{Dir: s.Path, Memory: int64(s.Memory), Dialect: s.Dialect, Threads: s.Side.Threads}
+	e, err := engine.Open(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s.Side.Name, err)
 	}

@@ -30,6 +30,7 @@ type options struct {
 	parameters  int
 	beyondRows  int
 	nodes       int
+	threads     int
 	patience    time.Duration
 	cpu         bool
 	onlyChanges bool
@@ -60,6 +61,7 @@ func main() {
 	flag.Float64Var(&o.scale, "scale", 1, "size of the tables of TPC-H: 1 is a gigabyte")
 	flag.IntVar(&o.parameters, "parameters", 0, "run TPC-H with other parameters than the usual ones, chosen by this number")
 	flag.IntVar(&o.nodes, "nodes", 0, "compare a cluster of this many nodes with one node, instead of eau2 with DuckDB")
+	flag.IntVar(&o.threads, "threads", 0, "compare eau2 on this many threads with eau2 on one for each core")
 	flag.Parse()
 	var err error
 	if o.only, err = regexp.Compile(*only); err != nil {
@@ -106,6 +108,8 @@ func (o options) main(ctx context.Context) error {
 		var all string
 		all, err = o.benchNodes(ctx, os.Stdout, string(earlier))
 		text.WriteString(all)
+	case o.threads > 0:
+		err = o.benchThreads(ctx, io.MultiWriter(os.Stdout, &head), io.MultiWriter(os.Stdout, &text))
 	case o.onlyChanges:
 		head.WriteString(strings.Replace(string(earlier), sectionOf(string(earlier), changesName), "", 1))
 		err = o.changes(ctx, io.MultiWriter(os.Stdout, &text))

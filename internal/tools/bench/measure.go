@@ -40,6 +40,10 @@ func (o options) sides(m mode) []side {
 
 func (s *session) worker(side side, from source) *worker {
 	w := &worker{setup: setup{Side: side, Memory: from.memory, Temp: filepath.Join(s.data, "temp")}, here: s.oneProcess}
+	w.Dialect = from.dialect
+	if side.Threads > 0 {
+		from.name += "_threads"
+	}
 	if side.Stored {
 		w.Path = filepath.Join(s.data, from.name+map[bool]string{false: ".eau2", true: ".duckdb"}[side.Duck])
 	}
@@ -67,7 +71,7 @@ func (s *session) measure(ctx context.Context, suite suite, report func(line, er
 	for _, side := range s.sides(suite.mode) {
 		w := s.worker(side, suite.source)
 		defer func() { err = errors.Join(err, w.Close()) }()
-		workers, w.Once = append(workers, w), suite.mode.cold
+		workers, w.Once, w.Writes = append(workers, w), suite.mode.cold, suite.mode.writes
 		if !suite.mode.inPlace {
 			if err := s.fill(ctx, w, suite.source, tables); err != nil {
 				return err
@@ -112,11 +116,11 @@ func (s *session) onFiles(ctx context.Context, queries []query, tables []dataset
 // fill gives a worker its tables. DuckDB's file is made once, and eau2's directory once in each
 // session. DuckDB in memory copies the file.
 func (s *session) fill(ctx context.Context, w *worker, from source, tables []dataset) (err error) {
-	if w.Side == eau2Memory {
+	if !w.Side.Duck && !w.Side.Stored {
 		_, err = w.run(ctx, loadJob(w.Side, tables))
 		return err
 	}
-	store := s.worker(eau2Dir, from)
+	store := s.worker(w.Side, from)
 	if w.Side.Duck {
 		store = s.worker(duckFile, from)
 	}
@@ -171,7 +175,7 @@ func (s *session) loadLine(ctx context.Context, sides []side, q query) (l line, 
 	}
 	for _, side := range sides {
 		w := s.worker(side, *q.Load)
-		best, err := s.bestOf(false, func() (sample, error) { return s.load(ctx, *w, tables) })
+		best, err := s.bestOn(w, false, func() (sample, error) { return s.load(ctx, *w, tables) })
 		size, errSize := readThrough(w.Path)
 		if err := errors.Join(err, errSize); err != nil {
 			return l, err
@@ -203,6 +207,18 @@ func (o options) bestOf(warmUp bool, run func() (sample, error)) (best sample, e
 	return best, nil
 }
 
+// bestOn is bestOf for runs on w. A side with many threads has a further run, which is traced.
+func (o options) bestOn(w *worker, warmUp bool, run func() (sample, error)) (sample, error) {
+	best, err := o.bestOf(warmUp, run)
+	if err != nil || w.Side.Threads == 0 {
+		return best, err
+	}
+	w.traces = true
+	last, err := run()
+	w.traces, best.Serial = false, last.Serial
+	return best, err
+}
+
 // queryLine measures a query on each side, and compares the answers of the first and the last.
 func (s *session) queryLine(ctx context.Context, workers []*worker, from source, q query) (line, error) {
 	l := line{query: q}
@@ -227,11 +243,11 @@ func (s *session) queryLine(ctx context.Context, workers []*worker, from source,
 		}
 		// DuckDB in memory has nothing to cache.
 		warmUp := !w.Once && (reads || !w.Side.Duck)
-		best, err := s.bestOf(warmUp, run)
+		best, err := s.bestOn(w, warmUp, run)
 		if err != nil && w.Memory > 0 && strings.Contains(err.Error(), "Out of Memory Error") {
 			l.note = fmt.Sprintf("DuckDB ran out of memory in %s, and got twice as much for it.", q.Name)
 			w.Memory *= 2
-			best, err = s.bestOf(warmUp, run)
+			best, err = s.bestOn(w, warmUp, run)
 			w.Memory /= 2
 		}
 		if err != nil {
@@ -261,6 +277,11 @@ func (s *session) runQuery(ctx context.Context, w *worker, q query, answer bool)
 	}
 	defer os.RemoveAll(dir)
 	sql := func(text string) []string { return []string{strings.ReplaceAll(text, "$dir", dir)} }
+	if q.Before != "" {
+		if _, err := w.run(ctx, job{SQL: sql(q.Before)}); err != nil {
+			return took, err
+		}
+	}
 	took, err = w.run(ctx, job{SQL: sql(q.on(w.Side)), Answer: answer && q.Check == ""})
 	if q.Check != "" && answer && err == nil {
 		var check sample

@@ -10,6 +10,8 @@ type query struct {
 	// Check gives the answer of a statement that makes a table, or a file in the folder $dir. Its
 	// first column must be in ascending order. Undo drops the table after each run.
 	Check, Undo string
+	// Before is a statement that precedes each run, and is not timed.
+	Before string
 	// Statistics marks a query that a system can answer without reading rows.
 	Statistics bool
 	// Ties is the column, from 1, by which the rows are ordered, if a LIMIT may choose among equal

@@ -28,10 +28,11 @@ type report struct {
 type mean struct {
 	title          string
 	lines, slower  int
+	limit          float64 // a greater ratio counts as this one; 0 is no limit
 	logs           float64 // the sum of those of the ratios
 	worst          line
-	eau2, duck     time.Duration
-	peak, duckPeak int64
+	eau2, peer     time.Duration
+	peak, peerPeak int64
 }
 
 func (m *mean) add(l line) {
@@ -41,9 +42,9 @@ func (m *mean) add(l line) {
 	if l.ratio() < 1 {
 		m.slower++
 	}
-	m.logs += math.Log(l.ratio())
-	m.eau2, m.duck = m.eau2+l.best[0].Took, m.duck+l.peer().Took
-	m.peak, m.duckPeak = max(m.peak, l.best[0].Peak), max(m.duckPeak, l.peer().Peak)
+	m.logs += math.Log(min(l.ratio(), cmp.Or(m.limit, math.Inf(1))))
+	m.eau2, m.peer = m.eau2+l.best[0].Took, m.peer+l.peer().Took
+	m.peak, m.peerPeak = max(m.peak, l.best[0].Peak), max(m.peerPeak, l.peer().Peak)
 }
 
 func (m mean) geometric() float64 { return math.Exp(m.logs / float64(m.lines)) }
@@ -59,10 +60,17 @@ func (l line) peer() sample {
 
 func (l line) ratio() float64 { return float64(l.peer().Took) / float64(l.best[0].Took) }
 
+// nameWidth is that of a column with the names of queries.
+const nameWidth = 24
+
 // suite writes the table of a suite, with the lines that measure adds.
 func (r *report) suite(s suite, measure func(add func(line, error)) error) {
 	m, sides, name := mean{title: s.title + ", " + s.mode.title}, r.options.sides(s.mode), s.name+"/"+s.mode.name
 	compared, onDisk := len(sides) == len(s.mode.sides), s.source.tables == nil && sides[0].Stored
+	if s.mode.writes {
+		m.limit = 10
+	}
+	showsCores := !r.options.cpu && (s.mode.writes || s.source.tables == nil)
 	head := []string{"ms"}
 	columns := func(suffix string) {
 		for _, side := range sides {
@@ -73,12 +81,15 @@ func (r *report) suite(s suite, measure func(add func(line, error)) error) {
 	if compared {
 		head = append(head, "times faster")
 	}
+	if showsCores {
+		columns(", cores busy")
+	}
 	columns(", MB")
 	if onDisk {
 		columns(", MB on disk")
 	}
 	fmt.Fprintf(r.out, "\n## %s (%s)\n\n", m.title, name)
-	t, notes := newTable(r.out, len("null_sum_float_filter2"), head...), ""
+	t, notes := newTable(r.out, nameWidth, head...), ""
 	err := measure(func(l line, err error) {
 		if err != nil {
 			r.failures = append(r.failures, fmt.Sprintf("%s/%s: %v", name, l.Name, err))
@@ -91,6 +102,9 @@ func (r *report) suite(s suite, measure func(add func(line, error)) error) {
 		}
 		if compared {
 			row = append(row, fmt.Sprintf("%.2f", l.ratio()))
+		}
+		for i := 0; i < len(sides) && showsCores; i++ {
+			row = append(row, ratioText(float64(l.best[i].CPU), float64(l.best[i].Took)))
 		}
 		for _, best := range l.best {
 			row = append(row, fmt.Sprint(best.Peak/1e6))
@@ -137,9 +151,9 @@ func (r *report) summary(ctx context.Context, out io.Writer) error {
 	slices.SortStableFunc(r.means, func(a, b mean) int { return cmp.Compare(a.geometric(), b.geometric()) })
 	t := newTable(out, 54, "suite", "geometric mean", "by total time", "  slower", fmt.Sprintf("%28s", "worst query"), "peak memory")
 	for _, m := range r.means {
-		t.row(m.title, fmt.Sprintf("%.2f", m.geometric()), fmt.Sprintf("%.2f", float64(m.duck)/float64(m.eau2)),
+		t.row(m.title, fmt.Sprintf("%.2f", m.geometric()), fmt.Sprintf("%.2f", float64(m.peer)/float64(m.eau2)),
 			fmt.Sprintf("%d of %d", m.slower, m.lines), fmt.Sprintf("%s: %.2f", m.worst.Name, m.worst.ratio()),
-			ratioText(float64(m.duckPeak), float64(m.peak)))
+			ratioText(float64(m.peerPeak), float64(m.peak)))
 	}
 	for _, failure := range r.failures {
 		fmt.Fprintf(out, "\n**Failed, and in none of the means:** %s\n", failure)

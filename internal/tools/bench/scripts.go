@@ -25,13 +25,17 @@ func script(name string, size any) string {
 
 // queriesIn returns the queries of a script. Each follows a line "-- name: NAME", which may end
 // with "statistics" or with "ties COLUMN". A second statement is its Check. DuckDB's statement,
-// if that differs, comes last, after a line "-- duckdb:".
+// if that differs, comes last, after a line "-- duckdb:". The first line may be "-- before: SQL".
 func queriesIn(name string, size int) (queries []query) {
 	for _, text := range strings.Split(script(name, size), "-- name: ")[1:] {
 		head, text, _ := strings.Cut(text, "\n")
 		text, duck, _ := strings.Cut(text, "-- duckdb:\n")
+		var before string
+		if rest, ok := strings.CutPrefix(text, "-- before: "); ok {
+			before, text, _ = strings.Cut(rest, "\n")
+		}
 		words, statements := strings.Fields(head), strings.Split(text, ";\n")
-		q := query{Name: words[0], SQL: statements[0], Check: strings.TrimSpace(statements[1])}
+		q := query{Name: words[0], SQL: statements[0], Check: strings.TrimSpace(statements[1]), Before: before}
 		q.DuckDB, _, _ = strings.Cut(duck, ";\n")
 		q.Statistics = strings.HasSuffix(head, " statistics")
 		q.Ties, _ = strconv.Atoi(words[len(words)-1])
@@ -46,8 +50,12 @@ func sweep(rows int) (tables source, queries []query) {
 	for _, f := range files {
 		queries = append(queries, queriesIn("sweep/"+strings.TrimSuffix(f.Name(), ".sql"), rows)...)
 	}
-	statements := strings.Split(strings.TrimSuffix(script("sweep/tables", rows), ";\n"), ";\n")
-	return computed("sweep", rows, 0, statements...), queries
+	return tablesIn("sweep", rows), queries
+}
+
+// tablesIn returns the tables that each system computes with tables.sql in a folder.
+func tablesIn(folder string, rows int) source {
+	return computed(folder, rows, 0, strings.Split(strings.TrimSuffix(script(folder+"/tables", rows), ";\n"), ";\n")...)
 }
 
 // generated returns the files that DuckDB writes with a script of sql/make, unless their folder
@@ -78,7 +86,8 @@ func computed(name string, rows, memory int, statements ...string) source {
 	for _, text := range statements {
 		all = append(all, dataset{Create: strings.ReplaceAll(text, "$n", strconv.Itoa(rows))})
 	}
-	return source{fmt.Sprint(name, "_", rows), func(context.Context, options) ([]dataset, error) { return all, nil }, memory}
+	tables := func(context.Context, options) ([]dataset, error) { return all, nil }
+	return source{name: fmt.Sprint(name, "_", rows), tables: tables, memory: memory}
 }
 
 // makeOnce has write make a file or a folder under another name, unless path exists.

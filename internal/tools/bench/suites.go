@@ -12,6 +12,7 @@ import (
 type side struct {
 	Name         string
 	Duck, Stored bool
+	Threads      int // of eau2; 0 is one for each core
 }
 
 var (
@@ -27,6 +28,7 @@ type mode struct {
 	sides       []side // eau2 is the first. Its answers are compared with those of the last.
 	cold        bool   // each run has a new process
 	inPlace     bool   // queries read files, not tables
+	writes      bool   // statements change the stored tables
 }
 
 var (
@@ -35,14 +37,16 @@ var (
 	stored    = mode{name: "disk", title: "a new engine on a directory", sides: []side{eau2Dir, duckFile}, cold: true}
 	inMemory  = mode{name: "memory", title: "a new engine in memory", sides: []side{eau2Memory, duckMemory}, cold: true}
 	fromFiles = mode{name: "file", title: "from files", sides: inMemory.sides, cold: true, inPlace: true}
+	writing   = mode{name: "write", title: "hot on a directory", sides: stored.sides, writes: true}
 	again     = mode{name: "again", title: "from files, read again", sides: inMemory.sides, inPlace: true}
 )
 
 // A source is a group of tables.
 type source struct {
-	name   string // differs for each size
-	tables func(context.Context, options) ([]dataset, error)
-	memory int // the limit of both systems in bytes, or 0 for their defaults
+	name    string // differs for each size
+	tables  func(context.Context, options) ([]dataset, error)
+	memory  int    // the limit of both systems in bytes, or 0 for their defaults
+	dialect string // of eau2
 }
 
 // A suite is a group of queries in one mode, and a line of the summary.
@@ -83,7 +87,9 @@ func (o options) suites() []suite {
 		views, nested = queriesIn("pageviews", o.rows*3/10), queriesIn("events", 0)
 		swept, small  = sweep(max(o.rows/10, 10_000))
 		decisions     = o.tpchQueries(o.scale)
+		warehouse     = tablesIn("pipeline", o.rows/10)
 	)
+	warehouse.dialect = "duckdb"
 	return []suite{
 		{"load", "Loads", inMemory, source{}, []query{
 			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "h2o_csv", Load: &xFromCSV}}},
@@ -121,6 +127,7 @@ func (o options) suites() []suite {
 		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
+		{"pipeline", "Writes and long programs", writing, warehouse, queriesIn("pipeline/pipeline", o.rows/10)},
 		{"sweep", "Small queries of all operators and functions", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}

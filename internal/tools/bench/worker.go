@@ -17,13 +17,14 @@ import (
 
 // A setup says how a side is opened.
 type setup struct {
-	Side   side
-	Path   string // of eau2's directory or DuckDB's file, if the side is stored
-	Writes bool
-	Once   bool // the engine is for one job, which the shell also tells eau2
-	Driver bool // eau2 runs through database/sql, as DuckDB does, whose connection is a session
-	Memory int
-	Temp   string // the folder for rows that spill
+	Side    side
+	Path    string // of eau2's directory or DuckDB's file, if the side is stored
+	Writes  bool
+	Once    bool // the engine is for one job, which the shell also tells eau2
+	Driver  bool // eau2 runs through database/sql, as DuckDB does, whose connection is a session
+	Memory  int
+	Temp    string // the folder for rows that spill
+	Dialect string // of eau2
 }
 
 // A job is statements that are timed together. The first job of a worker also opens its side.
@@ -34,12 +35,14 @@ type job struct {
 	// has been idle for so long.
 	Idle    time.Duration
 	Collect bool // Go returns its garbage to the system first
+	Trace   bool // the sample has Serial
 }
 
 // A sample is one run of a job.
 type sample struct {
 	Took, CPU time.Duration
-	Peak      int64 // resident bytes of the process
+	Serial    time.Duration // see serialTime
+	Peak      int64         // resident bytes of the process
 	Answer    *answer
 	Error     string // on its way from a child process
 }
@@ -49,6 +52,7 @@ type sample struct {
 type worker struct {
 	setup
 	here   bool
+	traces bool // sets Trace in its jobs
 	system system
 
 	child   *exec.Cmd
@@ -87,6 +91,9 @@ func (w *worker) start(ctx context.Context) error {
 	}
 	child := exec.CommandContext(ctx, program)
 	child.Env, child.Stderr = append(os.Environ(), childVariable+"=1"), os.Stderr
+	if w.Side.Threads > 0 {
+		child.Env = append(child.Env, fmt.Sprint("GOMAXPROCS=", w.Side.Threads))
+	}
 	in, errIn := child.StdinPipe()
 	out, errOut := child.StdoutPipe()
 	if err := errors.Join(errIn, errOut, child.Start()); err != nil {
@@ -97,6 +104,10 @@ func (w *worker) start(ctx context.Context) error {
 }
 
 func (w *worker) run(ctx context.Context, j job) (s sample, err error) {
+	j.Trace = j.Trace || w.traces
+	if w.here && j.Trace {
+		return traced(func() (sample, error) { return w.runHere(ctx, j) })
+	}
 	if w.here {
 		return w.runHere(ctx, j)
 	}
@@ -130,6 +141,7 @@ func (w *worker) runHere(ctx context.Context, j job) (s sample, err error) {
 		debug.FreeOSMemory()
 	}
 	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // resets VmHWM, on Linux
+	endRegion := startRegion(ctx)
 	start, before := time.Now(), usedCPU()
 	if w.system == nil {
 		if w.system, err = openEau2(ctx, w.setup); err != nil {
@@ -147,6 +159,7 @@ func (w *worker) runHere(ctx context.Context, j job) (s sample, err error) {
 		}
 	}
 	s.Took = time.Since(start)
+	endRegion()
 	for busy := j.Idle > 0; busy; {
 		used := usedCPU()
 		time.Sleep(j.Idle)
