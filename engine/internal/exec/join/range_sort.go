@@ -16,10 +16,22 @@ const maxSortRows = 1 << 16
 
 // sortSlots sorts the entries of each slot.
 func sortSlots(ctx context.Context, entries []key.Entry, start []uint32, threads int) error {
+	tmp := column.MakeHuge[key.Entry](len(entries))
+	if len(entries) < maxSortRows {
+		sortEach(entries, tmp, start)
+		return nil
+	}
 	g, ctx := task.WithContext(ctx)
 	g.SetLimit(threads)
-	err := beginSorts(ctx, g, entries, column.MakeHuge[key.Entry](len(entries)), start)
+	err := beginSorts(ctx, g, entries, tmp, start)
 	return cmp.Or(g.Wait(), err)
+}
+
+// sortEach is sortSlots on one thread.
+func sortEach(entries, tmp []key.Entry, start []uint32) {
+	for i, end := range start[1:] {
+		key.RadixSort(entries[start[i]:end], tmp[start[i]:end])
+	}
 }
 
 // beginSorts gives runs of slots to g. It first cuts large slots into smaller ones.
@@ -30,9 +42,7 @@ func beginSorts(ctx context.Context, g *task.Group, entries, tmp []key.Entry, st
 		start = start[len(run)-1:]
 		if fit > 1 {
 			g.Go(func() error {
-				for i, end := range run[1:] {
-					key.RadixSort(entries[run[i]:end], tmp[run[i]:end])
-				}
+				sortEach(entries, tmp, run)
 				return nil
 			})
 			continue

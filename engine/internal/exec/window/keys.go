@@ -39,6 +39,15 @@ type coder struct {
 	rows                    [vector.Size]int32
 }
 
+var coders = sync.Pool{New: func() any { return &coder{} }}
+
+func newCoder() *coder { return coders.Get().(*coder) }
+
+func (c *coder) release() {
+	c.vec = vector.Vec{}
+	coders.Put(c)
+}
+
 // fill sets dst to the codes of the rows of a batch.
 func (c *coder) fill(k code, batch int, dst []uint64) []uint64 {
 	clear(dst)
@@ -66,7 +75,8 @@ func (c *coder) column(b *vector.Batch, i int) *vector.Vec {
 func (w *Window) eachBatch(ctx context.Context, workers int, f func(c *coder, worker, batch int)) error {
 	n := min(workers, len(w.batches))
 	return w.each(ctx, n, func(ctx context.Context, _, worker int) error {
-		c := &coder{}
+		c := newCoder()
+		defer c.release()
 		for i := len(w.batches) * worker / n; i < len(w.batches)*(worker+1)/n && ctx.Err() == nil; i++ {
 			f(c, worker, i)
 		}

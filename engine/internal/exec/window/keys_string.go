@@ -42,7 +42,8 @@ func (w *Window) stringsOf(ctx context.Context, col int) (ids []uint32, texts []
 		return nil, nil, err
 	}
 	ids = column.MakeHuge[uint32](w.rows())
-	known, c := map[string]uint32{}, &coder{}
+	known, c := map[string]uint32{}, newCoder()
+	defer c.release()
 	for batch, b := range w.batches {
 		few, room := len(texts) < fewStrings, w.rows()-w.first[batch]
 		if few {

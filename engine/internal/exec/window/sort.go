@@ -3,6 +3,7 @@ package window
 import (
 	"cmp"
 	"context"
+	"math/bits"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
@@ -14,7 +15,8 @@ type entry = radix.Entry
 
 const (
 	entryBytes = radix.EntryBytes
-	digitBits  = 11 // the bits by which all entries are distributed first
+	digitBits  = 11  // the bits by which all entries are distributed first
+	digitRows  = 128 // few entries get fewer bits, so that each digit has about this many
 )
 
 // sorted returns the rows by their partitions and their order. It first drops rows that nobody
@@ -64,20 +66,24 @@ func (w *Window) sort(ctx context.Context, partition, order code) ([]entry, erro
 		return radix.Numbered(nil, w.rows()), nil
 	}
 	// The first digit has the first bits of the partition, and then of the order if there is room.
-	down, up := uint(max(partition.bits()-digitBits, 0)), uint(min(max(digitBits-partition.bits(), 0), order.bits()))
+	width := min(digitBits, bits.Len(uint(w.rows()/digitRows)))
+	down, up := uint(max(partition.bits()-width, 0)), uint(min(max(width-partition.bits(), 0), order.bits()))
 	rest, counted := uint(order.bits())-up, order
 	if up == 0 {
 		counted = nil
 	}
-	next := make([][1 << digitBits]int, w.threads)
+	next := make([][]int, min(w.threads, len(w.batches)))
+	for worker := range next {
+		next[worker] = make([]int, 1<<width)
+	}
 	err := w.eachCoded(ctx, partition, counted, func(worker, _ int, partitions, orders []uint64) {
-		counts := &next[worker]
+		counts := next[worker]
 		for i, p := range partitions {
 			counts[p>>(down&63)<<(up&63)|orders[i]>>rest]++
 		}
 	})
 	n := 0
-	for digit := range 1 << digitBits {
+	for digit := range 1 << width {
 		for worker := range next {
 			next[worker][digit], n = n, n+next[worker][digit]
 		}
@@ -87,7 +93,7 @@ func (w *Window) sort(ctx context.Context, partition, order code) ([]entry, erro
 	}
 	all := column.MakeHuge[entry](n)
 	err = w.eachCoded(ctx, partition, order, func(worker, first int, partitions, orders []uint64) {
-		places := &next[worker]
+		places := next[worker]
 		for i, p := range partitions {
 			at := &places[p>>(down&63)<<(up&63)|orders[i]>>rest]
 			all[*at] = entry{Order: orders[i], Partition: uint32(p), Row: int32(first + i)}
@@ -96,7 +102,7 @@ func (w *Window) sort(ctx context.Context, partition, order code) ([]entry, erro
 	})
 	var parts [][]entry
 	for lo, digit := 0, 0; lo < n && down+rest > 0; digit++ {
-		if hi := next[w.threads-1][digit]; hi > lo {
+		if hi := next[len(next)-1][digit]; hi > lo {
 			parts, lo = append(parts, all[lo:hi]), hi
 		}
 	}

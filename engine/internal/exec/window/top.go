@@ -147,7 +147,8 @@ func (w *Window) prefixField(col int, desc bool) field {
 
 // sampledPrefix returns what the strings of a column begin with in the first and the last batch.
 func (w *Window) sampledPrefix(col int) (prefix string) {
-	c, first := &coder{}, true
+	c, first := newCoder(), true
+	defer c.release()
 	for _, b := range []*vector.Batch{w.batches[0], w.batches[len(w.batches)-1]} {
 		v := c.column(b, col)
 		for i, s := range v.Strings() {

@@ -183,6 +183,9 @@ func (w *Window) load(v *vector.Vec, e plan.Expr, rows []int32) {
 
 // each calls f for the numbers below n, with all workers, until one returns an error.
 func (w *Window) each(ctx context.Context, n int, f func(ctx context.Context, worker, i int) error) error {
+	if n == 1 { // a goroutine would take longer than a small round of a recursion
+		return task.Run(func() error { return f(ctx, 0, 0) })
+	}
 	var next atomic.Int64
 	g, ctx := task.WithContext(ctx)
 	for worker := range min(w.threads, n) {

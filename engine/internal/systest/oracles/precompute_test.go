@@ -57,9 +57,13 @@ func TestFunctionsBelowJoinsReportOnlyTheRowsOfTheResult(t *testing.T) {
 		if err := rows.Close(); err != nil {
 			return []string{err.Error()}
 		}
-		return rows.Warnings()
+		var warnings []string
+		for _, w := range rows.Warnings() {
+			warnings = append(warnings, strings.ReplaceAll(w, "codes.", "")) // projections drop the table
+		}
+		return warnings
 	}
-	for _, value := range []string{"TRIM(code)::INT", "(LENGTH(code) + 3) * big"} {
+	for _, value := range []string{"code::INT", "(LENGTH(code) + 3) * big"} {
 		for cond, reports := range map[string]int{"i % 10 <> 7": 0, "i > 5": 1} {
 			q := "SELECT SUM(" + value + " + i) FROM facts JOIN codes USING (k) WHERE " + cond
 			if got, want := outcome(g.one, q), outcome(g.plain, q); len(got) != reports || !slices.Equal(got, want) {
