@@ -23,6 +23,8 @@ func hasFixedDigits(k collate.Kind) bool { return k.StoresDigits() && !k.AnyScal
 // Suits reports whether a column of the kind k may have the nested array a.
 func Suits(a *column.Array, k collate.Kind) bool {
 	switch {
+	case a.Layout == column.List && a.Children[0].JSON && k.Elem().IsAnyJSON():
+		return false // a Parser finds the structure of the elements, which takes less space
 	case a.Layout != column.Decimals:
 		return k.IsNested()
 	case a.Lengths != nil:

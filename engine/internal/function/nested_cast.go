@@ -42,7 +42,8 @@ func castKernel(from, to *collate.Tree) Kernel {
 // textKernel returns a kernel that casts the texts of its first argument. convert appends the JSON
 // for one of them.
 func (c *caster) textKernel(from, to *collate.Tree, convert func(dst []byte, s string) []byte) Kernel {
-	if r := newTextReader(c, to); r != nil && (!from.IsNested() || from.IsAnyJSON()) {
+	untyped := !from.IsNested() || from.IsAnyJSON() || from.IsList() && from.Inner.IsAnyJSON()
+	if r := newTextReader(c, to); r != nil && untyped {
 		return func(args []*vector.Vec, out *vector.Vec) error { return r.readAll(args[0].Strings(), out, convert) }
 	}
 	if to.IsAnyJSON() && !from.IsNested() {

@@ -93,6 +93,12 @@ func (b *childBuilder) add(s string) bool {
 	return true
 }
 
+// endList adds a list of the elements since the last one.
+func (b *childBuilder) endList() {
+	b.off = append(b.off, int32(b.elements.n))
+	b.n++
+}
+
 // padTo adds NULLs until b has n rows.
 func (b *childBuilder) padTo(n int) {
 	for b.n < n {
@@ -161,6 +167,7 @@ func (b *childBuilder) finish() (a *column.Array) {
 		a = column.Floats(slices.Clone(b.floats), valid)
 	default:
 		a = column.Texts(slices.Clone(b.off), slices.Clone(b.text), valid)
+		a.JSON = b.t.IsAnyJSON()
 	}
 	a.Transient = true
 	return a

@@ -16,6 +16,7 @@ import (
 type textReader struct {
 	*caster
 	root      *childBuilder
+	keepsJSON bool // the type is JSON[]
 	converted bool // the text is JSON whose parts have their types already
 	parts     int  // of the current row
 	text      []byte
@@ -26,6 +27,10 @@ const unread = -1
 
 // newTextReader returns nil for a type with parts that have no childBuilder.
 func newTextReader(c *caster, to *collate.Tree) *textReader {
+	if to.IsList() && to.Inner.IsAnyJSON() {
+		elements := &childBuilder{t: to.Inner, off: []int32{0}}
+		return &textReader{caster: c, root: &childBuilder{t: to, elements: elements, off: []int32{0}}, keepsJSON: true}
+	}
 	if root := newChildBuilder(to); root != nil && to.IsNested() {
 		return &textReader{caster: c, root: root}
 	}
@@ -62,10 +67,32 @@ func (r *textReader) readAll(texts []string, out *vector.Vec, convert func(dst [
 // read adds a row. If it returns false, it may have added parts of one.
 func (r *textReader) read(s string) bool {
 	r.parts = 0
+	if r.keepsJSON && jsontext.First(s) == '[' {
+		return r.jsonElements(s)
+	}
 	if r.root.elements != nil && hasAt(s, 0, '[') {
 		return r.list(r.root, s, 0) == len(s)
 	}
 	return (r.converted || jsontext.BeginsNested(s)) && r.value(r.root, s, 0) == len(s)
+}
+
+// jsonElements is read for an array whose elements stay as they are written.
+func (r *textReader) jsonElements(s string) bool {
+	c, b := jsontext.NewCursor(s), r.root
+	next := c.NextValid
+	if r.converted {
+		next = c.Next
+	}
+	for _, element := next(); element != ""; _, element = next() {
+		r.parts++
+		if element == "null" {
+			b.elements.addNull()
+		} else {
+			b.elements.add(element)
+		}
+	}
+	b.endList()
+	return c.Complete()
 }
 
 // value adds the value at position i to b. It returns the position of the next token, or unread.
@@ -105,8 +132,8 @@ func (r *textReader) value(b *childBuilder, s string, i int) int {
 	return end
 }
 
-// addUsual is textReader.value for the commonest scalars of a plain type: a string in double quotes,
-// and a few digits. It adds nothing for others.
+// addUsual is textReader.value for the commonest scalars of a plain type: a string in double
+// quotes, and a few digits. It adds nothing for others.
 func (b *childBuilder) addUsual(s string, i int) (end int) {
 	switch {
 	case s[i] == '"' && b.t.Storage == column.String:
@@ -141,8 +168,7 @@ func (r *textReader) list(b *childBuilder, s string, i int) int {
 	if !hasAt(s, i, ']') {
 		return unread
 	}
-	b.off = append(b.off, int32(b.elements.n))
-	b.n++
+	b.endList()
 	return skipSpaces(s, i+1)
 }
 

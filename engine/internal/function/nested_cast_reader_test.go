@@ -18,9 +18,9 @@ func sloppyText(r *rand.Rand, t *collate.Tree) string {
 		all := strings.Split(choices, "|")
 		return all[r.IntN(len(all))]
 	}
-	if !t.IsNested() || r.IntN(12) == 0 {
-		return oneOf(`1|-7|007|1.50|1e3|-0|0.1|99999999999999999999|true|t|null|NULL|"null"|'null'|a b|a:b|é||""|" 2"|` +
-			`"a,b"|'a"b'|"a'b"|"a\n"|a'b|"a"b|2024-01-02|"2024-01-02 03:04:05"|[1]|"[1]"|{"a":"]"}|{}|(1)|]|$5`)
+	if t.Depth() == 0 || r.IntN(12) == 0 {
+		return oneOf(`1|-7|007|1.50|1e3|-0|0.1|99999999999999999999|true|t|null|NULL|"null"|'null'|a b|a:b|é||""|` +
+			`" 2"|"a,b"|'a"b'|"a'b"|"a\n"|a'b|"a"b|2024-01-02|"2024-01-02 03:04:05"|[1]|"[1]"|{"a":"]"}|{}|(1)|]|$5`)
 	}
 	var parts []string
 	for range r.IntN(4) {
@@ -41,17 +41,22 @@ func TestTextReaderGivesWhatACastByWayOfJSONGives(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	for _, leaf := range []collate.Type{
 		{Storage: column.Bool}, {Storage: column.Int}, {Storage: column.Float}, {Storage: column.String},
-		collate.Date.Type(),
+		collate.Date.Type(), collate.AnyJSON,
 	} {
 		list := collate.ListOf(leaf)
 		pair := collate.StructOf(collate.Member{Name: "a", Type: leaf}, collate.Member{Name: "b", Type: list})
-		for _, to := range []collate.Type{list, pair, collate.ListOf(list), collate.ListOf(pair)} {
+		types := []collate.Type{list, pair, collate.ListOf(list), collate.ListOf(pair)}
+		if leaf.IsAnyJSON() {
+			types = types[:1]
+		}
+		for _, to := range types {
 			tree, texts := collate.NewTree(to), make([]string, testsize.Of(100, 500, 20000))
 			for i := range texts {
 				texts[i] = sloppyText(r, tree)
 			}
 			checkTextReader(t, tree, texts, func(s string) string { return s })
-			checkTextReader(t, tree, texts, func(s string) string { return string(new(bareReader).append(nil, s, tree)) })
+			var bare bareReader
+			checkTextReader(t, tree, texts, func(s string) string { return string(bare.append(nil, s, tree)) })
 		}
 	}
 }
