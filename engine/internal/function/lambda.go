@@ -52,7 +52,7 @@ type lambda struct {
 	spans    []span
 	elements int
 	adjacent bool        // its elements follow each other in their array
-	values   *vector.Vec // of the body, for each of them; never nested
+	values   *vector.Vec // of the body, for each of them; nested only in LIST_REDUCE
 
 	at, rows    []int32 // for the elements that the body gets next: where they are, and their rows
 	all, text   vector.Vec
@@ -347,11 +347,11 @@ func reduce(result column.Type) Overload {
 		l.loadRound(before, 0, &l.value)
 		l.values = before
 		for k := 1; ; k++ {
-			v, err := l.flat(l.values)
+			going, err := l.endRound(l.values, k)
 			if err != nil {
 				return err
 			}
-			spare.Gather(v, l.endRound(v, k)) // v may be before
+			spare.Gather(l.values, going) // which may be before
 			*before, *spare = *spare, *before
 			before.Const = false
 			if len(l.rows) == 0 {
@@ -383,7 +383,8 @@ func (l *lambda) loadRound(v *vector.Vec, k int, t *collate.Type) {
 
 // endRound gives the lists with k elements their results, and removes them from l.rows. It returns
 // where the others were.
-func (l *lambda) endRound(results *vector.Vec, k int) (going []int32) {
+func (l *lambda) endRound(results *vector.Vec, k int) (going []int32, err error) {
+	var texts *column.Formatter
 	rows, start, end, n := l.rows, l.lists.Start, l.lists.End, 0
 	going = slices.Grow(l.kept[:0], len(rows))[:len(rows)]
 	for i, row := range rows {
@@ -393,6 +394,14 @@ func (l *lambda) endRound(results *vector.Vec, k int) (going []int32) {
 			n++
 		case results.IsNull(i):
 			l.out.SetNull(int(row))
+		case results.IsNested():
+			if texts == nil {
+				texts = column.NewFormatter(results.Nested.Array)
+			}
+			l.out.SetTail(int(row), texts.Append(l.out.Tail(), int(results.Nested.Rows[i])))
+			if err := l.out.Take(len(l.out.Str[row])); err != nil {
+				return nil, err
+			}
 		case results.Type == column.String:
 			l.out.Str[row] = results.Text(i)
 		case results.Type == column.Int:
@@ -404,5 +413,5 @@ func (l *lambda) endRound(results *vector.Vec, k int) (going []int32) {
 		}
 	}
 	l.kept, l.rows = going[:n], rows[:n]
-	return l.kept
+	return l.kept, nil
 }

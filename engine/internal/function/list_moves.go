@@ -152,6 +152,13 @@ var errSliceStep = errors.New("the step of a slice cannot be 0")
 // listSlice has the further arguments from, to and step.
 func listSlice(m *mover) error {
 	return m.ofOneList(func(l *nested.Lists, row int) error {
+		if m.args[3].Int[row] == 1 {
+			n := int64(l.Len(row))
+			first, last := sliceBounds(m.args[1].Int[row], m.args[2].Int[row], 1, n)
+			lo, hi := int32(min(first-1, n)), int32(min(max(last, 0), n))
+			m.Picks = nested.AppendRange(m.Picks, l.Start[row]+lo, l.Start[row]+hi)
+			return nil
+		}
 		return eachOfSlice(m.args, row, l.Len(row), func(at int) { m.Picks = append(m.Picks, l.Start[row]+int32(at)) })
 	})
 }

@@ -40,6 +40,13 @@ func makeList(t collate.Type) Kernel {
 			}
 		}
 		m.Begin(out)
+		if len(parts) == 1 {
+			for row := range rows {
+				m.EndAt(row, row+1)
+			}
+			m.Finish(parts[0])
+			return nil
+		}
 		for row := range rows {
 			for i := range parts {
 				m.Picks = append(m.Picks, int32(i*rows+row))

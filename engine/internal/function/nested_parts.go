@@ -70,6 +70,35 @@ type elementFinder struct {
 	finder nested.Finder
 	lists  nested.Lists
 	parsed vector.Vec
+
+	object  string            // the last constant map
+	entries map[string]string // its values by key; nil if it is no whole object
+}
+
+// indexes reports whether v is a constant map whose entries f has. It is false if they are not
+// worth finding, or too large to keep without a budget.
+func (f *elementFinder) indexes(v *vector.Vec) bool {
+	const fewRows, maxText = 8, 1 << 20
+	if !v.Const || v.IsNested() || len(v.Text(0)) > maxText {
+		return false
+	}
+	if v.Text(0) == f.object {
+		return f.entries != nil
+	}
+	if v.Len() < fewRows {
+		return false
+	}
+	f.object, f.entries = strings.Clone(v.Text(0)), map[string]string{}
+	c := jsontext.NewCursor(f.object)
+	for key, value := c.Next(); value != ""; key, value = c.Next() {
+		if name := jsontext.Text(key); f.entries[name] == "" { // of duplicates, the first counts
+			f.entries[name] = value
+		}
+	}
+	if !c.Complete() || jsontext.First(f.object) != '{' {
+		f.entries = nil
+	}
+	return f.entries != nil
 }
 
 func (f *elementFinder) find(args []*vector.Vec, out *vector.Vec) error {
@@ -96,6 +125,13 @@ func (f *elementFinder) find(args []*vector.Vec, out *vector.Vec) error {
 	case v.IsNested() && v.Nested.Layout == column.Map && by.Type == column.String:
 		f.finder.Begin(v.Nested.Array, v.Nested.Rows, out.Null)
 		f.finder.Key(by.Text)
+	case by.Type == column.String && f.indexes(v):
+		return eachRow(out, func(i int) error {
+			if !nested.Set(out, i, f.entries[by.Text(i)], &f.t) {
+				return errNull
+			}
+			return nil
+		})
 	default:
 		return eachRow(out, func(i int) error {
 			step, ok := StepTo(by.Value(i))

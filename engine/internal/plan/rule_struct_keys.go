@@ -34,8 +34,8 @@ func splitStructKeys(n Node) Node {
 	return n
 }
 
-// memberKeys returns keys that together have the equality of e, if that is the key of a struct whose
-// members are all leaves of in. nonNull says that no member is NULL.
+// memberKeys returns keys that together have the equality of e, if that is the key of a struct
+// whose members are all leaves of in. nonNull says that no member is NULL.
 func memberKeys(in Node, e Expr) (keys []Expr, nonNull bool) {
 	x, kind := NestedIn(function.Key, e)
 	if x == nil || len(kind.Members()) == 0 {

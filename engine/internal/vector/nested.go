@@ -81,6 +81,20 @@ func WeightOf(a *column.Array, rows []int32) (weight int64) {
 		}
 		return weight
 	}
+	if a.Layout == column.Struct && a.Spelling == nil {
+		for k, c := range a.Children {
+			weight += int64(len(a.Names[k]))*int64(len(rows)) + WeightOf(c, rows)
+		}
+		return weight + 8*int64(len(rows))
+	}
+	if a.Layout == column.Plain && a.Spelling == nil {
+		for _, row := range rows {
+			if row >= 0 {
+				weight += 8 + int64(a.Off[row+1]-a.Off[row])
+			}
+		}
+		return weight
+	}
 	for len(rows) > 0 && weight <= shapes.MaxWeight {
 		n := 1
 		for n < len(rows) && rows[n] == rows[0]+int32(n) && rows[0] >= 0 {

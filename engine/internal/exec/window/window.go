@@ -237,8 +237,8 @@ type resultReader struct {
 	push      func(*vector.Batch) error
 }
 
-// readBatch passes on batch i from the row with the number lo on, and returns the number of the next
-// row. Long lists end the batch early.
+// readBatch passes on batch i from the row with the number lo on, and returns the number of the
+// next row. Long lists end the batch early.
 func (w *Window) readBatch(r *resultReader, i, lo int) (hi int, err error) {
 	in, hi := w.batches[i], w.first[i+1]
 	for _, l := range r.lists {

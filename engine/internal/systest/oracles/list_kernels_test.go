@@ -27,8 +27,8 @@ func TestListAndMadOverFramesEqualThoseOfTheirValues(t *testing.T) {
 			for _, x := range []string{"f", "id * id % 37", "DISTINCT id % 11"} {
 				lists, texts = append(lists, "MAD("+x+")"+over), append(texts, "LIST_MAD(LIST("+x+")"+over+")")
 			}
-			const query = "SELECT %s FROM w ORDER BY id"
-			agree(t, nodes[0], fmt.Sprintf(query, strings.Join(lists, ",")), fmt.Sprintf(query, strings.Join(texts, ",")))
+			query := func(xs []string) string { return "SELECT " + strings.Join(xs, ", ") + " FROM w ORDER BY id" }
+			agree(t, nodes[0], query(lists), query(texts))
 		}
 	}
 }
@@ -76,11 +76,24 @@ func TestStructsAreGroupedByLeavesAsByTheirKeys(t *testing.T) {
 func TestSplitStringsJoinToTheirTexts(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, engine.Options{})
-	RowsOf(t, e, `CREATE TABLE t AS SELECT i, NULLIF(SUBSTR(',-a,,bé,a long part of it,,,-x,', 1 + i % 7, i % 33), 'a') AS s
+	RowsOf(t, e, `CREATE TABLE t AS
+		SELECT i, NULLIF(SUBSTR(',-a,,bé,a long part of it,,,-x,', 1 + i % 7, i % 33), 'a') AS s
 		FROM RANGE(3000) r(i)`)
 	for _, separator := range []string{"','", "',,'", "''", "IF(i % 2 = 0, 'a', '-')"} {
 		with := strings.NewReplacer("@", "STRING_SPLIT(s, "+separator+")", "#", separator).Replace
 		agree(t, e, with("SELECT ARRAY_TO_STRING(LIST_FILTER(@, lambda x: i >= 0), #), LEN(@) FROM t ORDER BY i"),
 			with("SELECT s, LEN(LIST_REVERSE(@)) FROM t ORDER BY i"))
+	}
+}
+
+// RAND keeps the map of the reference from being a constant.
+func TestLookupsInConstantMapsEqualThoseInOthers(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, engine.Options{})
+	for _, m := range []string{
+		`MAP {'k1': 1, 'k2': NULL, 'k"': 3}`, `MAP {'k1': [1], 'k3': []}`, `'{"k1": 1, "k1": 2}'::JSON`, `'[1]'::JSON`,
+	} {
+		const query = `SELECT (%s)['k' || ['1', '2', '3', '"'][i %% 5]] FROM RANGE(20) r(i) ORDER BY i`
+		agree(t, e, fmt.Sprintf(query, m), fmt.Sprintf(query, "IF(RAND() < 2, "+m+", NULL)"))
 	}
 }
