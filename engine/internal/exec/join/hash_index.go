@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // hashIndex is the index of build rows by their keys.
@@ -83,43 +82,7 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	for w := range words {
 		words[w] = column.MakeHuge[uint64](n)
 	}
-	first := make([]int, len(all)) // number of the first row of each batch
-	for i := range all[:max(len(all)-1, 0)] {
-		first[i+1] = first[i] + all[i].Len()
-	}
-	var next atomic.Int64
-	g, running := task.WithContext(ctx)
-	for w := range min(j.threads, len(all)) {
-		g.Go(func() error {
-			enc := &j.builders[w].enc
-			row := 0 // the next
-			room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
-				ids, _ := j.stringIDs.Load(b)
-				enc.Surveyed, _ = ids.([][]uint32)
-				if err := enc.Encode(x.layout, b); err != nil {
-					return err
-				}
-				x.slots(enc, at[row:row+b.Len()])
-				for w := range words {
-					copy(words[w][row:], enc.Keys[w])
-				}
-				row += b.Len()
-				return nil
-			})
-			for i := int(next.Add(1)) - 1; i < len(all); i = int(next.Add(1)) - 1 {
-				if err := running.Err(); err != nil {
-					return err
-				}
-				all[i].Stop = running.Err
-				row = first[i]
-				if err := room.Run(all[i]); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	}
-	if err := g.Wait(); err != nil {
+	if err := j.encodeKeys(ctx, x, all, at, words); err != nil {
 		return nil, err
 	}
 	ps, err := newPartitions(ctx, at, int(slots), j.threads)
@@ -127,6 +90,43 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 		return nil, err
 	}
 	return x, j.fillIndex(ctx, x, ps, words)
+}
+
+// encodeKeys sets the slots and the packed keys of the rows of all.
+func (j *Join) encodeKeys(ctx context.Context, x *hashIndex, all []*vector.Batch, at []uint32, words [][]uint64) error {
+	first := make([]int, len(all)) // number of the first row of each batch
+	for i := range all[:max(len(all)-1, 0)] {
+		first[i+1] = first[i] + all[i].Len()
+	}
+	var next atomic.Int64
+	return withWorkers(ctx, min(j.threads, len(all)), func(ctx context.Context, w int) error {
+		enc := &j.builders[w].enc
+		row := 0 // the next
+		room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
+			ids, _ := j.stringIDs.Load(b)
+			enc.Surveyed, _ = ids.([][]uint32)
+			if err := enc.Encode(x.layout, b); err != nil {
+				return err
+			}
+			x.slots(enc, at[row:row+b.Len()])
+			for w := range words {
+				copy(words[w][row:], enc.Keys[w])
+			}
+			row += b.Len()
+			return nil
+		})
+		for i := int(next.Add(1)) - 1; i < len(all); i = int(next.Add(1)) - 1 {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			all[i].Stop = ctx.Err
+			row = first[i]
+			if err := room.Run(all[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // fillIndex chooses the form of x, and fills it with the rows of ps. words has their packed keys.

@@ -43,18 +43,22 @@ const pieceRows = 1 << 16
 // inParallel calls do for the numbers below n. It stops when ctx ends.
 func inParallel(ctx context.Context, threads, n int, do func(i int)) error {
 	var next atomic.Int64
-	work := func() error {
+	return withWorkers(ctx, min(threads, n), func(ctx context.Context, _ int) error {
 		for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
 			do(i)
 		}
 		return ctx.Err()
+	})
+}
+
+// withWorkers calls work for n workers at once. A single one needs no goroutine.
+func withWorkers(ctx context.Context, n int, work func(ctx context.Context, w int) error) error {
+	if n == 1 {
+		return work(ctx, 0)
 	}
-	if min(threads, n) <= 1 {
-		return work()
-	}
-	var g task.Group
-	for range min(threads, n) {
-		g.Go(work)
+	g, ctx := task.WithContext(ctx)
+	for w := range n {
+		g.Go(func() error { return work(ctx, w) })
 	}
 	return g.Wait()
 }
