@@ -235,9 +235,23 @@ func (g *grouping) move(a *Aggregation, recs []uint64) error {
 		g.turn = (g.turn + 1) % partitions
 		return p.addTo(g.turn, recs)
 	}
-	if err := p.add(recs, g.Words); err != nil || settled || p.count < max(4*smallTable, g.reviewed+g.reviewed/2) {
+	if err := p.add(recs, g.Words); err != nil || settled {
 		return err
 	}
+	if p.count >= max(4*smallTable, g.reviewed+g.reviewed/2) {
+		g.review(a)
+	}
+	records := int(g.largeRecords.Load())
+	if records == 0 {
+		return nil
+	}
+	g.large, g.direct = true, 0
+	return g.table.reserve(records)
+}
+
+// review decides for all workers whether shards or large tables take the further rows.
+func (g *grouping) review(a *Aggregation) {
+	p := g.parts
 	// One partition is a sample of the groups. A large table pays if they have several records.
 	var hashes []uint64
 	for _, b := range p.appendBlocks(nil, 0) {
@@ -250,10 +264,9 @@ func (g *grouping) move(a *Aggregation, recs []uint64) error {
 	shared := g.sharing != nil && !reduces && g.sharing.review(hashes[:groups], p.count-g.reviewed)
 	g.reviewed = p.count
 	if shared || 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
-		return nil
+		return
 	}
-	g.large, g.direct = true, 0
-	return g.table.reserve(min(groups*partitions*3/2, a.tableWords/g.stride))
+	g.largeRecords.Store(int64(min(groups*partitions*3/2, a.tableWords/g.stride)))
 }
 
 func (g *grouping) partitioned(stride int) *partitioned {

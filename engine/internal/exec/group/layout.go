@@ -1,6 +1,10 @@
 package group
 
-import "github.com/eau2db/eau2/engine/internal/exec/key"
+import (
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+)
 
 // layout says how the keys of an aggregation become records.
 type layout struct {
@@ -9,6 +13,8 @@ type layout struct {
 	hotPlan *hotPlan // dense: compact form of the records; may be nil
 	fewRows int      // dense: a worker makes its array only when it has more rows
 	sharing *sharing // nil if the workers never share records
+	// largeRecords is the size of a large table, once a worker has found that one pays.
+	largeRecords atomic.Int64
 }
 
 // These are the limits of dense layouts: the number of words of all records of a worker, and the

@@ -35,7 +35,8 @@ const (
 	textCost   = 64   // to send a string
 	byteCost   = 2    // to clear, load and merge a byte of a record
 	hashedCost = 192  // to make and merge a record of a hash table
-	storedCost = 1024 // to make and merge state outside of a record
+	handleCost = 1024 // to keep and merge a string
+	storedCost = 4096 // to make and merge a list or a sketch
 )
 
 // mayShare reports whether the layouts get shards. w has loaded the first batch.
@@ -64,7 +65,7 @@ func (a *Aggregation) newSharing(w *Worker, l *layout) *sharing {
 	for _, i := range w.current.valued() {
 		perRow += valueCost
 		if isSentAsText(&w.operands[i].All) {
-			perRow, perGroup = perRow+textCost, perGroup+storedCost
+			perRow, perGroup = perRow+textCost, perGroup+handleCost
 		}
 	}
 	s := &sharing{rows: plan.Rows(a.input), maxGroups: a.tableWords / l.stride, sample: map[uint64]struct{}{}}
