@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -25,19 +26,24 @@ type File struct {
 	replaces string // the path that gets the file; "" if it is written in place
 	stop     func() bool
 
-	written, flushing int64 // bytes; the system was asked to flush the first of them
+	written, flushed int64      // bytes; the system was asked to flush the first of them
+	flushing         sync.Mutex // is held while it is asked, which may wait for the disk
 }
 
 // flushBytes is the number of bytes after which a file begins to go to the disk, so that Commit
 // need not wait for all of it.
-const flushBytes = 8 << 20
+const flushBytes = 4 << 20
 
 // Write appends b to the file.
 func (f *File) Write(b []byte) (int, error) {
 	n, err := f.File.Write(b)
-	if f.written += int64(n); f.replaces != "" && f.written-f.flushing >= flushBytes {
-		writeback.Start(f.File, f.flushing, f.written-f.flushing)
-		f.flushing = f.written
+	f.written += int64(n)
+	if from, to := f.flushed, f.written; f.replaces != "" && to-from >= flushBytes && f.flushing.TryLock() {
+		f.flushed = to
+		go func() {
+			defer f.flushing.Unlock()
+			writeback.Start(f.File, from, to-from)
+		}()
 	}
 	return n, err
 }
@@ -121,7 +127,7 @@ func (f *File) Commit() error {
 	}
 	err := errors.Join(f.Sync(), f.end())
 	if err == nil {
-		err = os.Rename(f.Name(), f.replaces)
+		err = replace(f.Name(), f.replaces)
 	}
 	if err != nil {
 		os.Remove(f.Name())
@@ -138,6 +144,8 @@ func (f *File) Abort() {
 }
 
 func (f *File) end() error {
+	f.flushing.Lock()
+	defer f.flushing.Unlock()
 	if f.stop != nil {
 		f.stop()
 	}

@@ -22,3 +22,6 @@ func duplicate(fd int) (*os.File, error) {
 
 // copyPermissions gives f the permissions of the file that it replaces.
 func copyPermissions(f *os.File, old fs.FileInfo) error { return f.Chmod(old.Mode().Perm()) }
+
+// replace renames a file.
+func replace(from, to string) error { return os.Rename(from, to) }

@@ -33,3 +33,14 @@ func copyPermissions(f *os.File, old fs.FileInfo) error {
 	}
 	return f.Chmod(old.Mode().Perm())
 }
+
+// replace renames a file. Freeing the blocks of a large old one can take as long as writing them.
+// That happens when it is last closed, for which nobody needs to wait.
+func replace(from, to string) error {
+	if info, err := os.Stat(to); err == nil && info.Size() >= flushBytes {
+		if old, err := os.OpenFile(to, os.O_RDONLY|noWait, 0); err == nil {
+			defer func() { go old.Close() }()
+		}
+	}
+	return os.Rename(from, to)
+}
