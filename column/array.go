@@ -61,6 +61,7 @@ type Array struct {
 	Children []*Array
 	Names    []string
 	Scale    uint8        // of Decimals
+	Padded   bool         // Decimals have Scale digits after the point, also if these are zeros
 	Lengths  *times.Scale // writes Decimals as times of day or intervals; nil for digits
 	JSON     bool         // the strings of this child are JSON texts, and not the contents of JSON strings
 	// Spelling is nil, or has strings for the rows that are not written as a Formatter would write

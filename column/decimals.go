@@ -10,6 +10,7 @@ import "github.com/eau2db/eau2/internal/decimal"
 //	INT       their units: the numbers times 10^Scale
 //	INT, INT  the low and the high word of the units, as a decimal.Split has them
 //
+// If it is Padded, the children are INTs, and the zeros at the end stay.
 // With Lengths, the only child has microseconds, and the text is a time of day or an interval.
 
 // appendDigits appends the text of a row of such an array.
@@ -26,11 +27,19 @@ func (a *Array) appendDigits(dst []byte, i int) []byte {
 		units.High = a.Children[1].int(i)
 	}
 	n, _ := units.Number(int(a.Scale))
+	if a.Padded {
+		return n.AppendFixed(dst, int(a.Scale))
+	}
 	return n.Append(dst)
 }
 
-// lengthsForm returns the number from which times.LengthScale gives a.Lengths.
-func (a *Array) lengthsForm() byte {
+const paddedForm = 0x80
+
+// textForm returns paddedForm, or the number from which times.LengthScale gives a.Lengths.
+func (a *Array) textForm() byte {
+	if a.Padded {
+		return paddedForm
+	}
 	if a.Lengths == nil {
 		return 0
 	}

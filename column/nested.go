@@ -130,7 +130,7 @@ func codedWeight[C uint8 | uint16 | uint32](d *Dict, codes []C) (weight int64) {
 
 // pickParts gives r, which has the rows s of a, their children and spellings.
 func (r *Array) pickParts(a *Array, s selection) {
-	r.Names, r.Scale, r.Lengths, r.JSON = a.Names, a.Scale, a.Lengths, a.JSON
+	r.Names, r.Scale, r.Padded, r.Lengths, r.JSON = a.Names, a.Scale, a.Padded, a.Lengths, a.JSON
 	if a.Spelling != nil {
 		r.Spelling = a.Spelling.pick(s, &Array{})
 	}

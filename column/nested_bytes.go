@@ -19,7 +19,7 @@ import (
 //	its nodeKind, its rows, and the flags JSON, NULLs, dictionary and spelling
 //	List, Map: its children; frames with the validity, if it has NULLs, and with the offsets
 //	Struct: the number of members, and the name and node of each; a frame with the validity
-//	Decimals: a byte each for the scale and the form of Lengths, and then as a Struct
+//	Decimals: a byte each for the scale and the form of the text, and then as a Struct
 //	values: a frame with the array, and one with its dictionary
 //	singles: the digits after the point, or allBits; a frame with integers
 //	the node of its Spelling
@@ -99,7 +99,7 @@ func (w *nestedWriter) node(a *Array) {
 	case structNode:
 		w.description = binary.AppendUvarint(w.description, uint64(len(a.Names)))
 	case decimalsNode:
-		w.description = append(w.description, a.Scale, a.lengthsForm(), byte(len(a.Children)))
+		w.description = append(w.description, a.Scale, a.textForm(), byte(len(a.Children)))
 	}
 	if hasDict && w.err == nil {
 		w.frames, w.err = a.Dict.AppendPaged(w.frames)
@@ -292,7 +292,8 @@ func (r *nestedReader) node(want int, rows []int32, depth int) *Array {
 		a = r.members(NewStruct(picked, valid, nil, nil), n, rows, depth)
 	case decimalsNode:
 		a = (&Array{Layout: Decimals, N: picked, Scale: r.Byte()}).nestedWith(valid)
-		a.Lengths = times.LengthScale(int64(r.Byte()))
+		form := r.Byte()
+		a.Lengths, a.Padded = times.LengthScale(int64(form)), form == paddedForm
 		if !r.members(a, n, rows, depth).hasNumberChildren() {
 			r.Failf("decimals without their numbers")
 		}

@@ -49,7 +49,8 @@ func Concat(parts []*column.Array) *column.Array {
 // AreAlike reports whether Concat keeps the structure of two arrays at their roots.
 func AreAlike(a, b *column.Array) bool {
 	if a.Layout == column.Decimals && b.Layout == column.Decimals {
-		return a.Scale == b.Scale && a.Lengths == b.Lengths && slices.EqualFunc(a.Children, b.Children, AreAlike)
+		sameTexts := a.Scale == b.Scale && a.Padded == b.Padded && a.Lengths == b.Lengths
+		return sameTexts && slices.EqualFunc(a.Children, b.Children, AreAlike)
 	}
 	if a.Layout.IsNested() || b.Layout.IsNested() {
 		return a.Layout == b.Layout && slices.Equal(a.Names, b.Names)
@@ -112,7 +113,7 @@ func (c concatenation) like(model *column.Array) *column.Array {
 			members[k] = child(k)
 		}
 		r := column.NewStruct(c.n, c.valid, model.Names, members)
-		r.Layout, r.Scale, r.Lengths = model.Layout, model.Scale, model.Lengths
+		r.Layout, r.Scale, r.Padded, r.Lengths = model.Layout, model.Scale, model.Padded, model.Lengths
 		return r
 	case model.Type == column.Bool:
 		values := make([]bool, c.n)

@@ -13,12 +13,16 @@ import (
 
 // Digits with a fixed scale, times of day and intervals come from a query as arrays with the layout
 // column.Decimals. A table stores them so, too. The children are then its leaves, and their Names
-// are the paths of these.
+// are the paths of these. Parquet files give their decimals and times of day in this form, too.
 
 // TakesDecimals reports whether a column of the kind k may have such arrays.
 func TakesDecimals(k collate.Kind) bool { return hasFixedDigits(k) || lengthPaths(k.Of) != nil }
 
-func hasFixedDigits(k collate.Kind) bool { return k.StoresDigits() && !k.AnyScale }
+func hasFixedDigits(k collate.Kind) bool { return k.RoundsDigits() && !k.AnyScale }
+
+// keepsSpelling reports whether queries see the digits of a column as they were written. Those from
+// a file with typed decimals are Padded.
+func keepsSpelling(k collate.Kind) bool { return hasFixedDigits(k) && !k.StoresDigits() }
 
 // Suits reports whether a column of the kind k may have the nested array a.
 func Suits(a *column.Array, k collate.Kind) bool {
@@ -30,7 +34,7 @@ func Suits(a *column.Array, k collate.Kind) bool {
 	case a.Lengths != nil:
 		return lengthPaths(k.Of) != nil
 	}
-	return hasFixedDigits(k) && a.Scale == k.Scale
+	return hasFixedDigits(k) && a.Scale == k.Scale && a.Padded == keepsSpelling(k)
 }
 
 // HasManyDigits reports whether it pays to store the digits in a without their text.
@@ -168,7 +172,7 @@ func addDecimals(a *column.Array, leaves []*leafBuilder) {
 // are those of its column, with their finished arrays.
 func storedDecimals(a *column.Array, scale uint8, leaves []*leafBuilder) *column.Array {
 	r := column.NewStruct(a.N, slices.Clone(a.Valid), nil, nil)
-	r.Layout, r.Scale, r.Stats, r.Transient = column.Decimals, scale, a.Stats, false
+	r.Layout, r.Scale, r.Padded, r.Stats, r.Transient = column.Decimals, scale, a.Padded, a.Stats, false
 	for _, b := range leavesForText(leaves) {
 		r.Names, r.Children = append(r.Names, b.Path), append(r.Children, &column.Array{Layout: column.Leaf, N: a.N})
 		r.Lengths, r.Stats.Distinct = b.LengthScale(), max(r.Stats.Distinct, b.finished.Stats.Distinct)

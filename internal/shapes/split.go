@@ -145,7 +145,7 @@ func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column
 		arrays[i] = b.finish(n)
 	}
 	for col, k := range kinds {
-		if a := texts(col); a != nil && TakesDecimals(k) {
+		if a := texts(col); a != nil && TakesDecimals(k) && a.Padded == keepsSpelling(k) {
 			columns[col] = storedDecimals(a, k.Scale, byColumn[col])
 		}
 	}

@@ -146,22 +146,30 @@ func ParseInterval(s string) (sum Interval, ok bool) {
 
 // parsePlainInterval is ParseInterval for the usual texts of Append, without signs.
 func parsePlainInterval(s string) (iv Interval, ok bool) {
-	var counts [3]int32
-	p := parser{s: s}
-	for i, unit := range [...]string{" year", " month", " day"} {
-		if n := p.digits(); n > 0 && n < 7 && strings.HasPrefix(p.s[n:], unit) {
-			counts[i] = int32(p.number(n, n))
-			p.s = p.s[len(unit):]
-			p.eat('s')
-			p.need(p.s == "" || p.eat(' '))
+	const years, months, days = 1, 2, 3
+	for last := 0; s != ""; {
+		n, digits := int32(0), 0
+		for ; digits < min(len(s), 6) && s[digits]-'0' <= 9; digits++ {
+			n = 10*n + int32(s[digits]-'0')
+		}
+		switch rest := s[digits:]; {
+		case digits == 0:
+			return iv, false
+		case last < years && strings.HasPrefix(rest, " year"):
+			iv.Months, s, last = 12*n, rest[len(" year"):], years
+		case last < months && strings.HasPrefix(rest, " month"):
+			iv.Months, s, last = iv.Months+n, rest[len(" month"):], months
+		case last < days && strings.HasPrefix(rest, " day"):
+			iv.Days, s, last = n, rest[len(" day"):], days
+		default:
+			iv.Micros, ok = parsePlainClock(s)
+			return iv, ok
+		}
+		if s, ok = strings.CutPrefix(strings.TrimPrefix(s, "s"), " "); !ok {
+			return iv, s == ""
 		}
 	}
-	iv = Interval{Months: 12*counts[0] + counts[1], Days: counts[2]}
-	ok = s != ""
-	if p.s != "" {
-		iv.Micros, ok = parsePlainClock(p.s)
-	}
-	return iv, ok && !p.bad
+	return iv, ok
 }
 
 // intervalPart reads a number with its unit, or a time of day of any length. In the date of an ISO

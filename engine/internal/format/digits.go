@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -56,16 +57,49 @@ func isDecimal128(k collate.Kind) bool {
 	return !k.AnyScale && (k.Of == column.Decimal || declared)
 }
 
-// TakesWide reports whether the Writer of f takes a column of wide decimals in the form in which a
-// plan has computed it, in place of FLOATs or INTs with Digits: as a STRING vector of keys.
-func (f *Format) TakesWide(o Options, col int) bool {
-	k := o.Kinds.At(col)
-	return f.isText() || f.Name == "parquet" && o.Converts(k) && k.Of == column.Decimal
+// TakesWide reports whether the Writer of f takes wide decimals of a kind as a plan has computed
+// them, in place of FLOATs or INTs with Digits: as STRINGs with keys, or as column.Decimals.
+func (f *Format) TakesWide(y Typing, k collate.Kind) bool {
+	return f.isText() || f.IsParallel() && y.Converts(k) && k.Of == column.Decimal
 }
 
 // wideNumbers returns the numbers of a vector that TakesWide describes.
 func wideNumbers(v *vector.Vec) func(row int) decimal.Number {
-	return func(row int) decimal.Number { return decimal.OfKey(v.Text(row)) }
+	if !v.IsNested() {
+		return func(row int) decimal.Number { return decimal.OfKey(v.Text(row)) }
+	}
+	low, high := wordsIn(v)
+	return func(row int) decimal.Number {
+		n, _ := decimal.Split{High: high[row], Low: low[row]}.Number(int(v.Nested.Scale))
+		return n
+	}
+}
+
+// hasUnits reports whether v has the layout column.Decimals, with INTs as children.
+func hasUnits(v *vector.Vec) bool {
+	return v.IsNested() && v.Nested.Layout == column.Decimals && v.Nested.Children[0].Type == column.Int
+}
+
+// wordsIn returns the shapes.Words for the rows of such a vector.
+func wordsIn(v *vector.Vec) (low, high []int64) { return shapes.Words(v.Nested.Gather(v.Nested.Rows)) }
+
+// storedUnits returns the units of v, if it has them at a scale, and none is near or beyond a
+// precision.
+func storedUnits(v *vector.Vec, precision, scale int) (t parquet.Typed, ok bool) {
+	if !hasUnits(v) || v.Nested.Lengths != nil || int(v.Nested.Scale) != scale {
+		return t, false
+	}
+	low, high := wordsIn(v)
+	t = parquet.Plain(&vector.Vec{Type: column.Int, Int: low, Null: v.Null})
+	t.Words = make([][2]uint64, t.N)
+	limit := math.Pow10(precision) * (1 - 1e-12)
+	for i, word := range low {
+		if math.Abs(float64(float64(high[i])*0x1p64)+float64(word)) > limit {
+			return t, false
+		}
+		t.Words[i][0], t.Words[i][1] = uint64(word), uint64(high[i]+word>>63)
+	}
+	return t, true
 }
 
 // The digits that every FLOAT, and every INT, holds.
@@ -78,6 +112,9 @@ func (c *Converter) decimals(name string, t collate.Type, v *vector.Vec) parquet
 	factor, limit := math.Pow10(scale), math.Pow10(min(precision, floatDigits))
 	if units := shortUnits(v, factor, limit); units != nil {
 		return parquet.Plain(&vector.Vec{Type: column.Int, Int: units, Null: v.Null})
+	}
+	if units, ok := storedUnits(v, precision, scale); ok {
+		return units
 	}
 	var wide func(row int) decimal.Number
 	if v.Type == column.String && t.Storage != column.String {

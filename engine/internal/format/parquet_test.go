@@ -60,7 +60,8 @@ func TestParquetWarnsOfTheFirstLostValue(t *testing.T) {
 	o := Options{GroupRows: 1, Converter: Converter{Typing: Typed, Kinds: collate.Kinds{collate.Date}}}
 	o.Warn = func(text string) { warnings = append(warnings, text) }
 	days := strings.Fields("2024-01-31 first" + strings.Repeat(" later", 50))
-	written(t, "parquet", o, []string{"day"}, vector.NewBatch(len(days), []*vector.Vec{{Type: column.String, Str: days}}))
+	rows := vector.NewBatch(len(days), []*vector.Vec{{Type: column.String, Str: days}})
+	written(t, "parquet", o, []string{"day"}, rows)
 	if len(warnings) != 1 || !strings.Contains(warnings[0], "first") {
 		t.Errorf("the warnings are %q", warnings)
 	}

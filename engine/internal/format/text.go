@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/task"
@@ -39,7 +38,7 @@ func (t *text) Write(b *vector.Batch) error { return t.write(t.columnsOf(b), 0, 
 func (t *text) columnsOf(b *vector.Batch) []*vector.Vec {
 	columns := make([]*vector.Vec, b.Width())
 	for i := range columns {
-		if b.IsNested(i) && b.Nested(i).Nested.Layout != column.Decimals {
+		if b.IsNested(i) {
 			columns[i] = b.Nested(i)
 		} else {
 			columns[i] = b.Native(i)

@@ -145,7 +145,8 @@ func (f *textField) nested(v *vector.Vec) appender {
 
 // hasOwnTexts reports whether a part of a nested array may be written otherwise than compact JSON.
 func hasOwnTexts(a *column.Array) bool {
-	return a.Spelling != nil || a.JSON || slices.ContainsFunc(a.Children, hasOwnTexts)
+	isOwn := a.Spelling != nil || a.JSON || a.Layout == column.Decimals
+	return isOwn || slices.ContainsFunc(a.Children, hasOwnTexts)
 }
 
 // asStrings returns an appender that passes the texts of another to appendString.

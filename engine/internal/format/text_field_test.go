@@ -18,7 +18,7 @@ func TestIntsOfEachLength(t *testing.T) {
 }
 
 func FuzzAppendJSON(f *testing.F) {
-	for _, s := range []string{` {"a \" b": [1, "\\", "\u00e9"] }`, "[NaN]", "[\"\n\"]", "[\"\xff\"]", " 1 ", "", "[1"} {
+	for _, s := range []string{` {"a \" b": [1, "\\", "\u00e9"] }`, "[NaN]", "[\"\n\"]", "[\"\xff\"]", " 1", "", "["} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

@@ -31,6 +31,11 @@ func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *
 		return c.nestedValues(name, t, v)
 	case t.Of == column.Interval:
 		return wordsOf(v, func(dst *[2]uint64, row int) bool { return c.interval(dst, name, v.Text(row)) })
+	case hasUnits(v) && v.Nested.Lengths != nil:
+		micros, _ := wordsIn(v)
+		if !slices.ContainsFunc(micros, func(n int64) bool { return n < 0 || n >= dayMicros }) {
+			return parquet.Plain(&vector.Vec{Type: column.Int, Int: micros, Null: v.Null})
+		}
 	}
 	micros, null := convertRows(v, func(dst *int64, row int) bool { return c.timeOfDay(dst, name, v.Text(row)) })
 	return parquet.Plain(&vector.Vec{Type: column.Int, Int: micros, Null: null})

@@ -25,8 +25,10 @@ func (c *Converter) input(b *vector.Batch, col int) *vector.Vec {
 	if v := c.uuidRows(b, col); v != nil {
 		return v
 	}
-	if k := c.Kinds.At(col); k.IsNested() && c.Converts(k) && b.IsNested(col) && b.Nested(col).IsLight() {
-		return b.Nested(col)
+	if k := c.Kinds.At(col); subtypesInArrow[k.Sub] == nil && c.Converts(k) && b.IsNested(col) {
+		if v := b.Nested(col); hasUnits(v) || k.IsNested() && v.IsLight() {
+			return v
+		}
 	}
 	return b.Col(col)
 }

@@ -11,8 +11,8 @@ import (
 type CachePolicy struct {
 	// KeepColumns caches the decoded columns of Parquet and Arrow files.
 	KeepColumns bool
-	// OnlyRepeated limits KeepColumns to those that were read before: see Copying.
-	OnlyRepeated bool
+	// Copying says that the rows go to a table or a file. It defers KeepColumns to a second read.
+	Copying bool
 	// KeepTables makes a table of a text file that fits in the cache, even if a stream would do.
 	KeepTables bool
 	// AllColumns loads all columns of a small text file or a workbook, even if some would do.
@@ -32,12 +32,13 @@ func Copying(ctx context.Context) context.Context { return context.WithValue(ctx
 // CachePolicyOf returns the policy of the statement of ctx. The last statement of a program leaves
 // nothing for others.
 func CachePolicyOf(ctx context.Context) CachePolicy {
+	copying := ctx.Value(copyingKey{}) != nil
 	if task.IsOnce(ctx) {
-		return CachePolicy{}
+		return CachePolicy{Copying: copying}
 	}
 	return CachePolicy{
 		KeepColumns:      true,
-		OnlyRepeated:     ctx.Value(copyingKey{}) != nil,
+		Copying:          copying,
 		KeepTables:       true,
 		AllColumns:       true,
 		SplitLeaves:      true,

@@ -33,6 +33,7 @@ type ColumnFile struct {
 	memory      *exec.Memory                 // for the cache
 	columns     []atomic.Pointer[fileColumn] // the fields, the leaves, and the fields as numbers of times
 	width       int                          // the number of fields and leaves
+	numbers     func() map[int]*numberColumn // of the wide decimals, by column
 	measured    sync.Map                     // the []column.Stats of the chunks, by column: see WithTimes
 	cachedBytes atomic.Int64                 // bytes reserved from memory
 	refs        atomic.Int64
@@ -52,7 +53,7 @@ type fileColumn struct {
 	builders sync.Pool
 	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
-	copied   sync.Map // the chunks that were read without caching, because of CachePolicy.OnlyRepeated
+	copied   sync.Map // the chunks that were read without caching, because of CachePolicy.Copying
 	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
 	sampled  sync.Once
@@ -85,6 +86,7 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	}
 	f.width = len(f.Fields()) + len(f.Leaves())
 	f.columns = make([]atomic.Pointer[fileColumn], f.width+len(f.Fields()))
+	f.numbers = sync.OnceValue(f.wideDecimals)
 	f.refs.Store(1)
 	f.Evict()
 	return f, nil
@@ -222,7 +224,7 @@ func (c *fileColumn) askedAgain(chunk int) bool {
 
 // keeps reports whether a policy caches a chunk that is read now.
 func (c *fileColumn) keeps(p CachePolicy, chunk int) bool {
-	if !p.OnlyRepeated {
+	if !p.Copying || !p.KeepColumns {
 		return p.KeepColumns
 	}
 	_, again := c.copied.LoadOrStore(chunk, true)

@@ -15,8 +15,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -97,10 +99,15 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		}
 	}
 	c.conformer.casts = true
-	for i := range cols {
+	for i, col := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 		k := fileKinds.At(i)
 		c.isNested = append(c.isNested, k.IsNested() && !k.IsAnyJSON() && c.shapes.At(i) == k)
+		stored := c.shapes.At(i)
+		if o.Append {
+			stored = w.Kinds().At(i)
+		}
+		c.numbers = append(c.numbers, newNumberColumn(r, col, k, stored))
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
@@ -169,6 +176,7 @@ type columnCopy struct {
 	kinds     map[int]column.TextKind
 	shapes    collate.Kinds
 	isNested  []bool                // the file has lists, structs or maps there, and the table keeps them
+	numbers   []*numberColumn       // nil for columns without one
 	dicts     []*column.DictBuilder // nil for columns without strings
 	w         *cluster.Writer
 	progress  func(rows int64)
@@ -193,7 +201,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 		arrays := make([]*column.Array, len(builders))
 		for i, b := range builders {
 			var err error
-			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], storesTimes[i], c.isNested[i], b); err != nil {
+			if arrays[i], err = c.read(ctx, chunk, i, storesTimes[i], b); err != nil {
 				return err
 			}
 		}
@@ -207,4 +215,46 @@ func (c *columnCopy) run(ctx context.Context) error {
 		c.progress(c.rows.Add(int64(c.r.ChunkRows(chunk))))
 	}
 	return nil
+}
+
+// read returns column i of a chunk, without making texts of what a table stores in another form. b
+// is its builder, and storesTimes says that it has a TimeUnit.
+func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b *column.Builder) (
+	a *column.Array, err error,
+) {
+	d, col := parquet.NewDecoder(), c.cols[i]
+	defer d.Close()
+	decode := func(col int) (*column.Array, error) { return c.r.Decode(ctx, d, chunk, col, nil) }
+	switch {
+	case c.numbers[i] != nil:
+		if a, err = c.numbers[i].read(decode); a != nil && shapes.HasManyDigits(a) {
+			return a, err
+		}
+	case c.isNested[i]:
+		if a, err = decode(col); a != nil && a.Layout.IsNested() {
+			return a, err
+		}
+	case b.Type() == column.String && c.r.ChunkStats(chunk, col).Times != nil:
+		if a, err = decode(col); a != nil && a.HasNumbers() {
+			return withTimeStats(a), err
+		}
+	case storesTimes:
+		if a, err = c.r.DecodeTimes(ctx, d, chunk, col, nil); a != nil && a.HasNumbers() {
+			b.AppendArray(a, 0, a.N)
+			return b.Finish(), err
+		}
+	case c.conformer.from.At(i).Sub == collate.UUID:
+		d.KeepsUUIDs = true
+		if a, err = decode(col); a != nil && a.Layout == column.UUIDs {
+			b.AppendArray(a, 0, a.N)
+			return b.Finish(), err
+		}
+	}
+	if err == nil {
+		err = c.r.ReadColumn(ctx, chunk, col, b)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b.Finish(), nil
 }

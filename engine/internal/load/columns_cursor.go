@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // fileCursor is the column.Cursor of a ColumnFile.
@@ -67,6 +68,12 @@ func (r *fileCursor) Close() {
 
 func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	f, c := r.file, r.file.columns[col].Load()
+	if r.policy.Copying && task.TakesChildren(ctx) && f.numbers()[col] != nil {
+		a, err := f.numbers()[col].read(func(leaf int) (*column.Array, error) { return r.Read(ctx, chunk, leaf, rows) })
+		if a != nil || err != nil {
+			return a, err
+		}
+	}
 	a, some := c.cached(chunk), rows
 	if a != nil {
 		c.repeatLosses(ctx, chunk)

@@ -8,8 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -63,51 +61,18 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 	return warnings
 }
 
-// readColumn returns a column of a chunk of a file, for a table. Times that the file has as numbers
-// stay such, and b makes all other arrays. storesTimes says that the column has a TimeUnit.
-func readColumn(ctx context.Context, r format.Reader, chunk, col int, storesTimes, isNested bool, b *column.Builder) (*column.Array, error) {
-	if isNested {
-		d := parquet.NewDecoder()
-		defer d.Close()
-		if a, err := r.Decode(ctx, d, chunk, col, nil); err != nil || a != nil && a.Layout.IsNested() {
-			return a, err
-		}
-	} else if b.Type() == column.String && r.ChunkStats(chunk, col).Times != nil {
-		d := parquet.NewDecoder()
-		defer d.Close()
-		a, err := r.Decode(ctx, d, chunk, col, nil)
-		if err != nil {
-			return nil, err
-		}
-		if a != nil && a.HasNumbers() {
-			return withTimeStats(a), nil
-		}
-	} else if storesTimes {
-		d := parquet.NewDecoder()
-		defer d.Close()
-		a, err := r.DecodeTimes(ctx, d, chunk, col, nil)
-		if err != nil {
-			return nil, err
-		}
-		if a != nil && a.HasNumbers() {
-			b.AppendArray(a, 0, a.N)
-			return b.Finish(), nil
-		}
-	}
-	if err := r.ReadColumn(ctx, chunk, col, b); err != nil {
-		return nil, err
-	}
-	return b.Finish(), nil
-}
-
 // withTimeStats returns a copy of the numbers of times in one form, with exact statistics.
 func withTimeStats(a *column.Array) *column.Array {
-	var v vector.Vec
 	numbers, b, known := *a, column.NewBuilder(column.Int, nil), a.Stats.Times
 	numbers.Type = column.Int
+	v := vector.Vec{Int: b.ExtendInts(a.N)} // so that it is loaded into b
 	vector.Load(&v, &numbers, 0, a.N, nil)
 	unit := typetext.Coarsen(v.Int, known.Unit)
-	v.AppendTo(b, 0, a.N)
+	for row, isNull := range v.Null {
+		if isNull {
+			b.SetNull(row)
+		}
+	}
 	a = b.Finish()
 	n := times.OfOneForm(known.Forms[0], unit, a.Stats.Min.Int, a.Stats.Max.Int, int64(a.N)-a.Stats.Nulls)
 	least, greatest, _ := n.Bounds()

@@ -90,7 +90,7 @@ func (v *values) int96s() {
 // intervals makes strings of numbers of months, days and milliseconds.
 func (v *values) intervals() {
 	t := typetext.Times{Digits: 3}
-	v.formatBytes(20, func(b, value []byte) []byte {
+	v.formatBytes(32, func(b, value []byte) []byte {
 		part := func(i int) int64 { return int64(binary.LittleEndian.Uint32(value[4*i:])) }
 		return t.Interval(b, part(0), part(1), part(2))
 	})

@@ -304,9 +304,9 @@ func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
 }
 
 // WithWordColumns returns an optimized plan with the low words in place of the keys that it makes
-// of whole numbers at its end, for the columns that are wanted. highs has the further column with
-// the high word of each.
-func WithWordColumns(n Node, wanted func(col int) bool) (_ Node, highs map[int]int) {
+// at its end, for the columns that are wanted at the scale of their words. highs has the further
+// column with the high word of each.
+func WithWordColumns(n Node, wanted func(col, scale int) bool) (_ Node, highs map[int]int) {
 	top, ok := n.(*Project)
 	if !ok {
 		return n, nil
@@ -315,7 +315,7 @@ func WithWordColumns(n Node, wanted func(col int) bool) (_ Node, highs map[int]i
 	p.Exprs, p.Names = slices.Clone(p.Exprs), slices.Clip(p.Names)
 	for i, e := range top.Exprs {
 		args := callOf(function.OfWords[function.WideKey], e)
-		if args != nil && constAt(e.(*Call), 2).Int == 0 && wanted(i) {
+		if args != nil && wanted(i, int(constAt(e.(*Call), 2).Int)) {
 			p.Exprs[i], highs[i] = args[0], len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, args[1]), append(p.Names, args[1].String())
 		}

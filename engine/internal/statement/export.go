@@ -51,15 +51,13 @@ func (r *Result) export(ctx context.Context, st *syntax.Copy) (rows int64, err e
 	defer r.Hold()()
 	o := st.Options
 	o.Converter, o.ShowsScales = r.Converter(o.Typing), r.ShowsScales
-	if w, ok := r.Batches.(*wideBatches); ok {
-		w.staysWide = func(col int) bool { return col >= len(st.PartitionBy) && st.Format.TakesWide(o, col) }
-	}
 	if objstore.Is(st.Path.Name) {
 		return r.upload(ctx, st, o)
 	}
 	if st.PartitionBy != nil {
 		write := func(temp string) error {
-			rows, err = (&partitions{Result: r, copy: st, options: o, create: createIn(temp)}).write(runtime.GOMAXPROCS(0) + 1)
+			p := &partitions{Result: r, copy: st, options: o, create: createIn(temp)}
+			rows, err = p.write(runtime.GOMAXPROCS(0) + 1)
 			return err
 		}
 		if st.Overwrites {

@@ -2,14 +2,17 @@ package statement
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -23,6 +26,8 @@ type resultPlan struct {
 	// numerics are the columns whose display scales root has as further columns.
 	numerics    []int
 	holdsArrays bool // see exec.Options
+	// staysWide has the wide columns that the reader converts itself: see format.Format.TakesWide.
+	staysWide map[int]bool
 }
 
 // newResultPlan returns the resultPlan for root, which is the optimized form of bound.
@@ -35,8 +40,23 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 	for i, f := range bound.Fields() {
 		p.schema.Columns[i].Type = f.Type
 	}
-	isInt := func(col int) bool { return wide[col] && p.schema.Columns[col].Type == column.Int }
+	isInt := func(col, scale int) bool { return wide[col] && scale == 0 && p.schema.Columns[col].Type == column.Int }
 	p.root, p.highs = plan.WithWordColumns(root, isInt)
+	return p
+}
+
+// forCopy returns p for a writer that loads and converts the columns on many threads.
+func (p resultPlan) forCopy(st *syntax.Copy) resultPlan {
+	p.holdsArrays, p.staysWide = true, map[int]bool{}
+	for col := len(st.PartitionBy); col < min(len(p.wide), len(p.schema.Columns)); col++ {
+		_, hasWords := p.highs[col]
+		p.staysWide[col] = p.wide[col] && !hasWords && st.Format.TakesWide(st.Options.Typing, p.schema.Kinds.At(col))
+	}
+	root, highs := plan.WithWordColumns(p.root, func(col, scale int) bool {
+		return p.staysWide[col] && scale == int(p.schema.Kinds.At(col).Scale)
+	})
+	maps.Copy(highs, p.highs)
+	p.root, p.highs = root, highs
 	return p
 }
 
@@ -59,7 +79,7 @@ func (s *statement) withDisplayScales(bound plan.Node, optimize func(plan.Node) 
 // result returns a Result with the rows that p.root has computed.
 func (p resultPlan) result(rows Batches) *Result {
 	if p.wide != nil || p.numerics != nil {
-		rows = &wideBatches{Batches: rows, columns: p.schema.Columns, wide: p.wide, highs: p.highs, numerics: p.numerics}
+		rows = &wideBatches{rows, p}
 	}
 	return &Result{Schema: collate.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
 }
@@ -67,13 +87,7 @@ func (p resultPlan) result(rows Batches) *Result {
 // wideBatches turns the keys of wide decimals into the types that their columns have for users.
 type wideBatches struct {
 	Batches
-	columns  []column.Field
-	wide     []bool
-	highs    map[int]int
-	numerics []int
-	// staysWide, unless it is nil, chooses the columns that the reader converts itself, on many
-	// threads. See format.Format.TakesWide.
-	staysWide func(col int) bool
+	resultPlan
 }
 
 // Next returns the next batch, whose vectors may have Digits and Scales.
@@ -82,15 +96,11 @@ func (w *wideBatches) Next() (*vector.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	cols := make([]*vector.Vec, len(w.columns)) // nil for those that stay
+	cols := make([]*vector.Vec, len(w.schema.Columns)) // nil for those that stay
 	err = task.Read(func() error {
 		for i := range cols {
-			if high, ok := w.highs[i]; ok {
-				if cols[i], ok = vector.OfWords(b.Col(i), b.Col(high)); !ok {
-					return function.RangeError(column.Int)
-				}
-			} else if w.wide != nil && w.wide[i] && (w.staysWide == nil || !w.staysWide(i)) {
-				cols[i] = vector.OfKeys(b.Col(i), w.columns[i].Type)
+			if cols[i], err = w.column(b, i); err != nil {
+				return err
 			}
 		}
 		for k, i := range w.numerics {
@@ -105,6 +115,24 @@ func (w *wideBatches) Next() (*vector.Batch, error) {
 		return nil, err
 	}
 	return b, nil
+}
+
+// column returns what replaces a column of b, or nil.
+func (w *wideBatches) column(b *vector.Batch, col int) (v *vector.Vec, _ error) {
+	switch high, hasWords := w.highs[col]; {
+	case hasWords && w.staysWide[col]:
+		low, scale := b.Col(col), int(w.schema.Kinds.At(col).Scale)
+		v = new(vector.Vec)
+		v.SetNested(shapes.OfWords(low.Int, b.Col(high).Int, low.Valid(), scale), 0, b.Len(), nil)
+	case hasWords:
+		var fits bool
+		if v, fits = vector.OfWords(b.Col(col), b.Col(high)); !fits {
+			return nil, function.RangeError(column.Int)
+		}
+	case w.wide != nil && w.wide[col] && !w.staysWide[col]:
+		v = vector.OfKeys(b.Col(col), w.schema.Columns[col].Type)
+	}
+	return v, nil
 }
 
 // batchesOf returns rows as batches, in which numbers have all their digits.

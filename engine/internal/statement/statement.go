@@ -477,7 +477,9 @@ func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.holdsArrays = s.session.Client == nil && st.Format.IsParallel()
+	if s.session.Client == nil && st.Format.IsParallel() {
+		p = p.forCopy(s.session.CopyOf(st))
+	}
 	return s.core.start(load.Copying(s.ctx), p, s.tables, end), nil
 }
 

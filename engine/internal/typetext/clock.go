@@ -1,6 +1,7 @@
 package typetext
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 	"time"
@@ -97,13 +98,10 @@ func (t *Times) clock(b []byte, n uint64) []byte {
 	if fraction == 0 {
 		return b
 	}
-	b = append(b, '.')
-	for fraction > 0 {
-		second /= 10
-		b = append(b, byte('0'+fraction/second))
-		fraction %= second
-	}
-	return b
+	point := len(b)
+	b = strconv.AppendUint(b, second+fraction, 10)
+	b[point] = '.' // in place of the 1 that has kept the leading zeros
+	return bytes.TrimRight(b, "0")
 }
 
 // Interval appends a time that is partly given in months and days, such as 14 months 3 days

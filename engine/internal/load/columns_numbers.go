@@ -1,0 +1,94 @@
+package load
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// numberColumn reads wide decimals or times of day from a file without their text, as an array with
+// the layout column.Decimals.
+type numberColumn struct {
+	children []int // the columns or leaves of the file
+	scale    int
+	padded   bool
+	lengths  *times.Scale
+}
+
+// newNumberColumn returns the numberColumn that gives a column of r, which has the kind from, the
+// texts of the kind to. It returns nil if there is none.
+func newNumberColumn(r format.Reader, col int, from, to collate.Kind) *numberColumn {
+	n := &numberColumn{scale: int(to.Scale)}
+	finds := func(leaves ...shapes.Leaf) bool {
+		n.children = nil
+		for _, l := range slices.Backward(leaves) { // the low word comes first
+			i := slices.Index(r.Leaves(), l)
+			if i < 0 {
+				return false
+			}
+			n.children = append(n.children, len(r.Fields())+i)
+		}
+		return true
+	}
+	switch {
+	case from.Of == column.Time && to.Of == column.Time && finds(shapes.DurationLeaf(col)):
+		n.lengths = times.Durations // as the file's texts, without zeros at the end
+	case !to.RoundsDigits() || to.AnyScale || from.Scale != to.Scale:
+		return nil
+	case finds(shapes.UnitsLeaves(col, n.scale, true)...), finds(shapes.UnitsLeaves(col, n.scale, false)...):
+		n.padded = !to.StoresDigits()
+	case from.Of == column.Decimal && !from.AnyScale && to.StoresDigits():
+		n.children = []int{col}
+	default:
+		return nil
+	}
+	return n
+}
+
+// read returns the array with the children that decode returns. It is nil if these have no values,
+// or some that the array cannot have.
+func (n *numberColumn) read(decode func(col int) (*column.Array, error)) (*column.Array, error) {
+	var children []*column.Array
+	for i, col := range n.children {
+		a, err := decode(col)
+		if err != nil || a == nil {
+			return nil, err
+		}
+		if a.AllNull() || !n.holds(i, a) {
+			return nil, nil
+		}
+		children = append(children, a.Owned())
+	}
+	a := shapes.NewDecimals(n.scale, children...)
+	a.Padded, a.Lengths = n.padded, n.lengths
+	return a, nil
+}
+
+// holds reports whether a can be child i.
+func (n *numberColumn) holds(i int, a *column.Array) bool {
+	const safeHigh = 5e18 // the units have at most 38 digits
+	switch {
+	case a.Type == column.Float: // an untyped file has doubles, which its metadata calls decimals
+		return areRounded(a.F64, n.scale) || areRounded(a.F64, min(n.scale, 4))
+	case i > 0 && a.Layout == column.Int64:
+		lo, hi := kernel.MinMax(a.I64)
+		return -safeHigh < lo && hi < safeHigh
+	}
+	return a.Type == column.Int
+}
+
+// wideDecimals returns the numberColumn, or nil, for each column with digits.
+func (f *ColumnFile) wideDecimals() map[int]*numberColumn {
+	all := map[int]*numberColumn{}
+	for col, k := range f.Kinds() {
+		if k.RoundsDigits() && !k.StoresDigits() {
+			all[col] = newNumberColumn(f.Reader, col, k, k)
+		}
+	}
+	return all
+}
