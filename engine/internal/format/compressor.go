@@ -97,7 +97,8 @@ func (c *compressor) Close() error {
 	for len(c.pending) > 0 {
 		c.writeOldest()
 	}
-	if le := binary.LittleEndian; c.isGzip && c.err == nil {
+	le := binary.LittleEndian
+	if c.isGzip && c.err == nil {
 		_, c.err = c.w.Write(le.AppendUint32(le.AppendUint32(nil, c.sum), uint32(c.size)))
 	}
 	return c.err

@@ -20,6 +20,8 @@ type encoder struct {
 	isJSON bool   // the strings should be JSON, and have been so far
 	stored int    // the next pages that are not worth compressing
 
+	expected int // rows of a full chunk
+
 	// Of the current page. Numbers have only one.
 	levels  pageLevels
 	codes   []uint32
@@ -38,10 +40,10 @@ type encoder struct {
 
 // workspace is the memory that an encoder needs only while it runs.
 type workspace struct {
-	body, packed []byte
-	strings      []string
-	table        []uint32
-	words        [][2]uint64
+	body, packed       []byte
+	strings            []string
+	table, numberCodes []uint32
+	words              [][2]uint64
 }
 
 var (
@@ -82,9 +84,9 @@ func (e *encoder) add(t Typed, at entries) {
 	case boolean:
 		e.plain = appendPresent(e.plain, vector.BoolBytes(t.Bool), t.Null)
 	case floats, doubles:
-		e.floats = appendPresent(e.floats, t.Float, t.Null)
+		e.floats = appendPresent(reserve(e.floats, e.expected), t.Float, t.Null)
 	default:
-		e.ints = appendPresent(e.ints, t.Int, t.Null)
+		e.ints = appendPresent(reserve(e.ints, e.expected), t.Int, t.Null)
 	}
 	if len(e.plain) >= pageBytes && e.chunk.kind != boolean {
 		e.plainPage()
@@ -106,6 +108,15 @@ func (e *encoder) finish() {
 		e.finishInts()
 	}
 	e.chunk.size = int64(len(e.pages))
+}
+
+// reserve makes room for n values once there are many. Growing step by step would leave as much
+// garbage as a row group has bytes.
+func reserve[T any](values []T, n int) []T {
+	if len(values) < vector.Size || cap(values) >= n {
+		return values
+	}
+	return append(make([]T, 0, n+padding), values...)
 }
 
 // appendPresent appends the values that are not null, which may be nil.
@@ -143,13 +154,13 @@ func (e *encoder) plainPage() {
 	}
 }
 
-// dictionaryPages writes a dictionary of n values, and one page with e.codes.
-func (e *encoder) dictionaryPages(dict []byte, n int) {
+// dictionaryPages writes a dictionary of n values, and one page with codes.
+func (e *encoder) dictionaryPages(dict []byte, n int, codes []uint32) {
 	e.page(dictionaryPage, plain, n, dict)
 	e.chunk.dict, e.chunk.data = 0, int64(len(e.pages))
 	width := max(bitsOf(n-1), 1)
 	e.beginPage()
-	e.body = appendPacked(append(e.body, byte(width)), e.codes, width)
+	e.body = appendPacked(append(e.body, byte(width)), codes, width)
 	e.stored = 0
 	e.endPage(rleDictionary)
 	e.stored = 0

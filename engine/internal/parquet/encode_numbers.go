@@ -39,7 +39,7 @@ func (e *encoder) finishInts() {
 	e.chunk.stats.min, e.chunk.stats.max = e.appendInts(nil, lo), e.appendInts(nil, hi)
 	if dict := e.codeInts(lo, uint64(hi-lo)); dict != nil {
 		e.plain = e.appendInts(e.plain, dict...)
-		e.dictionaryPages(e.plain, len(dict))
+		e.dictionaryPages(e.plain, len(dict), e.numberCodes)
 		return
 	}
 	e.beginPage()
@@ -50,14 +50,14 @@ func (e *encoder) finishInts() {
 	e.endPage(plain)
 }
 
-// codeInts sets e.codes for integers from lo to lo+span, and returns their dictionary. That is nil
-// if their range is wide, or if they do not repeat often.
+// codeInts sets e.numberCodes for integers from lo to lo+span, and returns their dictionary. That
+// is nil if their range is wide, or if they do not repeat often.
 func (e *encoder) codeInts(lo int64, span uint64) (dict []int64) {
 	if span >= 1<<16 {
 		return nil
 	}
-	table, codes := resize(e.table[:0], int(span+1)), resize(e.codes, len(e.ints))
-	e.table, e.codes = table, codes
+	table, codes := resize(e.table[:0], int(span+1)), resize(e.numberCodes[:0], len(e.ints))
+	e.table, e.numberCodes = table, codes
 	clear(table)
 	for i, x := range e.ints {
 		code := &table[x-lo]

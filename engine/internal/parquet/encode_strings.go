@@ -92,7 +92,7 @@ func (e *encoder) endDictionary(pays bool) {
 			e.strings = append(e.strings, d.value(uint32(code)))
 		}
 		e.observe(e.strings)
-		e.dictionaryPages(d.page, d.len())
+		e.dictionaryPages(d.page, d.len(), e.codes)
 	} else {
 		for _, code := range e.codes {
 			e.strings = append(e.strings, d.value(code))

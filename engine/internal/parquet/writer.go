@@ -94,7 +94,7 @@ func (w *Writer) Write(b *vector.Batch) error {
 				"a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
 		}
 		if w.current == nil {
-			w.current, w.begun = w.beginGroup(), w.begun+1
+			w.current, w.begun = w.beginGroup(min(w.groupRows, rows*(groupBytes/max(bytes, 1)+1))), w.begun+1
 		}
 		g := w.current
 		n := min(rows-lo, w.groupRows-g.rows, vector.Size)

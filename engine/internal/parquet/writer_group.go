@@ -3,6 +3,7 @@ package parquet
 import (
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -33,12 +34,13 @@ type pendingGroup struct {
 	written     chan struct{}  // is closed
 }
 
-// beginGroup returns a row group whose columns wait for rows.
-func (w *Writer) beginGroup() *pendingGroup {
+// beginGroup returns a row group whose columns wait for rows. It will be full at about so many.
+func (w *Writer) beginGroup(rows int) *pendingGroup {
 	g := &pendingGroup{w: w, stripe: new(stripe), encoders: make([]*encoder, len(w.leaves))}
 	g.encoded, g.written = make(chan struct{}, len(w.columns)), make(chan struct{})
 	for i := range w.leaves {
 		g.encoders[i] = newEncoder(&w.leaves[i], w.codec)
+		g.encoders[i].expected = min(rows, column.ChunkRows)
 	}
 	for col, c := range w.columns {
 		convert := func(b *vector.Batch) Typed { return Plain(b.Col(0)) }
