@@ -15,8 +15,8 @@
 //
 // Morsels are smaller where each row is much work, as before a nested loop or UNNEST. Batches are
 // smaller in plans with many expressions, and are processed in parts if functions make long
-// strings. A recursion runs one plan in each iteration, and reuses the build sides that do not
-// change.
+// strings. A recursion runs one plan in each round. It keeps the workers of streaming operators,
+// and the build sides and rows that do not change (loop.go).
 //
 // # Scans
 //

@@ -14,20 +14,22 @@ type flatSink struct {
 	q    *query
 	node *plan.FlatMap
 	down sink
+	kept keptWorkers
 }
 
 func (q *query) flatMap(n *plan.FlatMap, s sink) error {
-	f := &flatSink{q: q, node: n, down: s}
+	f := streamingSink(q, n, func(kept keptWorkers) *flatSink { return &flatSink{node: n, kept: kept} })
+	f.q, f.down = q, s
 	return q.feed(n.Input, q.observe(n.Input, n, f))
 }
 
-func (f *flatSink) worker(w int) (sinkWorker, error) {
-	down, err := f.down.worker(w)
-	out := flatOutput{sinkWorker: down}
+func (f *flatSink) worker(w int) (sinkWorker, error) { return f.kept.connected(w, f.down, f.newWorker) }
+
+func (f *flatSink) newWorker() streamingWorker {
 	if n := f.node; n.Func != nil {
-		return &flatWorker{out, n.Func.New(collate.Schema{Columns: n.Input.Fields(), Kinds: n.Kinds})}, err
+		return &flatWorker{run: n.Func.New(collate.Schema{Columns: n.Input.Fields(), Kinds: n.Kinds})}
 	}
-	return newUnnestWorker(f, out), err
+	return newUnnestWorker(f)
 }
 
 func (f *flatSink) finish(ctx context.Context) error { return f.down.finish(ctx) }
@@ -38,6 +40,8 @@ type flatOutput struct {
 	sinkWorker // downstream
 	added, out vector.Batch
 }
+
+func (o *flatOutput) connect(down sinkWorker) { o.sinkWorker = down }
 
 // emit passes on some rows of b, each next to a row of o.added.
 func (o *flatOutput) emit(b *vector.Batch, rows []int32) error {

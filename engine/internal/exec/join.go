@@ -15,25 +15,32 @@ func (q *query) join(n *plan.Join, s sink) error {
 		return q.filterBy(n, s)
 	}
 	memory := q.budget(n)
-	build, probe := join.Sides(n)
-	ordered := orderedPrefix(s) > 0
-	j, stays := q.builds[n]
+	build, _ := join.Sides(n)
+	ordered, kept := orderedPrefix(s) > 0, q.loop.operator(n)
+	if kept != nil && kept.built {
+		kept.join.Rewind()
+		kept.join.Interleave = ordered
+		return q.probe(n, kept.join, s, true, memory)
+	}
+	j, stays := join.New(n, q.threads, memory), false
+	if x, ok := build.(*plan.Exchange); ok && q.opt.Inputs[x] != nil {
+		j.Reserved = q.opt.Inputs[x].InMemory()
+	}
+	if kept != nil {
+		if kept.join != nil {
+			j.Inherit(kept.join)
+		}
+		stays = kept.varies && !q.loop.operator(build).varies && !q.hasRuntimeFilter(build)
+		kept.join, kept.built = j, stays
+	}
 	if !stays {
-		j = join.New(n, q.threads, memory)
-		if x, ok := build.(*plan.Exchange); ok && q.opt.Inputs[x] != nil {
-			j.Reserved = q.opt.Inputs[x].InMemory()
-		}
-		if stays = q.builds != nil && j.Reusable() && plan.ReadsWorking(probe) && !plan.ReadsWorking(build) && !q.hasRuntimeFilter(build); stays {
-			q.builds[n] = j
-		} else {
-			defer j.Release()
-		}
-		if fits, err := q.fill(n, build, buildSink{j, ordered}, memory); err != nil {
-			return err
-		} else if !fits {
-			j.Release()
-			return q.spill(n, s)
-		}
+		defer j.Release()
+	}
+	if fits, err := q.fill(n, build, buildSink{j, ordered}, memory); err != nil {
+		return err
+	} else if !fits {
+		j.Release()
+		return q.spill(n, s)
 	}
 	j.Interleave = ordered
 	return q.probe(n, j, s, stays, memory)
@@ -70,6 +77,9 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 	morsels, err := j.Morsels()
 	if err != nil {
 		return err
+	}
+	if morsels == 0 && u.workers[0] != nil {
+		return s.finish(q.ctx)
 	}
 	if err := q.run(n, unmatchedSource{j, morsels}, u); err != nil {
 		return err

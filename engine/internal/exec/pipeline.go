@@ -54,7 +54,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			}
 			return nil
 		}
-		if len(workers) == 1 && q.rounds != nil { // a goroutine would take longer than a small round
+		if len(workers) == 1 && q.loop != nil { // a goroutine would take longer than a small round
 			ended(task.Run(work))
 		} else {
 			task.Go(&all, work, ended)

@@ -9,8 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
@@ -36,9 +34,7 @@ type query struct {
 	result plan.Node   // the operator whose rows go to a Stream, or nil
 	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
 
-	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
-	rounds map[*plan.Working]source
-	builds map[*plan.Join]*join.Join
+	loop *loop // nil unless a recursion runs
 }
 
 // newQuery returns a query. The caller must end it.
@@ -104,17 +100,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Values:
 		return q.run(n, &values{fields: n.Columns, rows: n.Rows}, s)
 	case *plan.Filter:
-		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{eval.Prepare(n.Cond), q.opt.Memory, s}))
+		return q.filter(n, s)
 	case *plan.Project:
-		exprs := n.Exprs
-		if q.result == plan.Node(n) && q.opt.HoldArrays {
-			exprs = plan.WithLengthDigits(exprs)
-		}
-		p := newProject(exprs, q.opt.Memory, s)
-		if q.result == plan.Node(n) {
-			p.times = timeColumns(n.Exprs)
-		}
-		return q.feed(n.Input, q.observe(n.Input, n, p))
+		return q.project(n, s)
 	case *plan.FlatMap:
 		return q.flatMap(n, s)
 	case *plan.Limit:
@@ -131,13 +119,17 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return b, nil
 		})
 	case *plan.Aggregate:
+		if keys := q.loop.withoutDistinct(n); keys != nil {
+			q.opt.Stats.alias(keys, n)
+			return q.project(keys, s)
+		}
 		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(q.withOwnBounds(n), q.threads, m, s) })
 	case *plan.Window:
 		return q.window(n, s)
 	case *plan.Recursion:
 		return q.recursion(n, s)
 	case *plan.Working:
-		return q.run(n, q.rounds[n], s)
+		return q.working(n, s)
 	case *plan.Union:
 		return q.union(n, s, true)
 	case interface{ feed(*query, sink) error }: // made by a top-k, or an operator that spills

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 
-	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -17,13 +16,11 @@ const recursive = "WITH RECURSIVE" // in out-of-memory errors
 // recursion runs the rounds (iterations) of a recursive CTE. It passes on their rows as it goes, so
 // a LIMIT ends it.
 func (q *query) recursion(n *plan.Recursion, s sink) error {
-	if q.rounds == nil {
-		q.rounds, q.builds = map[*plan.Working]source{}, map[*plan.Join]*join.Join{}
+	if q.loop == nil {
+		q.loop = newLoop(n)
 		defer func() {
-			for _, j := range q.builds {
-				j.Release()
-			}
-			q.rounds, q.builds = nil, nil
+			q.loop.release()
+			q.loop = nil
 		}()
 	}
 	var g task.Group // a user-defined function may end its goroutine
@@ -38,6 +35,9 @@ type iteration struct {
 	seen    *key.Set                       // nil for UNION ALL
 	filters map[*plan.Scan][]runtimeFilter // from outside; those of a round are of no use in the next
 
+	working  workingTable
+	perRound []*workingTable // of the plan.RoundTables that each round computes anew
+
 	last, next *round
 	rounds     int
 	burst      *burst // takes the new rows while it is the source of a pipeline
@@ -46,11 +46,11 @@ type iteration struct {
 func (q *query) repeat(n *plan.Recursion, s sink) error {
 	it := &iteration{node: n, memory: q.memory(n).child(), filters: q.runtimeFilters, last: &round{}, next: &round{}}
 	defer it.memory.close()
-	defer func(outer source) { q.rounds[n.Working] = outer }(q.rounds[n.Working])
 	it.seen = key.NewSet(n.Distinct, it.memory, recursive)
 	if err := it.step(q, n.First); err != nil {
 		return err
 	}
+	it.openTables(q.loop)
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	for {
 		rows, failed := it.runAhead(q)
@@ -71,17 +71,39 @@ func (q *query) repeat(n *plan.Recursion, s sink) error {
 	}
 }
 
+// openTables lets the operators of a round find the working table and the plan.RoundTables.
+func (it *iteration) openTables(l *loop) {
+	l.tables[it.node.Working] = &it.working
+	for _, t := range it.node.Tables {
+		l.tables[t.Working] = &workingTable{compute: func(q *query) (source, error) {
+			rows := &round{}
+			return rows, it.collect(q, t.Rows, func(_ int, b *vector.Batch) error { return rows.add(b, it.memory) })
+		}}
+		if plan.ReadsWorking(t.Rows) {
+			it.perRound = append(it.perRound, l.tables[t.Working])
+		}
+	}
+}
+
+// collect passes the rows of an input to add, one batch at a time, in their order.
+func (it *iteration) collect(q *query, in plan.Node, add eachSink) error {
+	return q.feed(in, q.observe(in, it.node, newOrdered(q, -1, 0, add)))
+}
+
 // step runs one round.
 func (it *iteration) step(q *query, in plan.Node) error {
 	if it.rounds > plan.MaxRounds {
 		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", it.node.Working.Name, plan.MaxRounds)
 	}
 	q.runtimeFilters = maps.Clone(it.filters)
-	if it.rounds > 0 {
-		q.rounds[it.node.Working] = it.last
+	it.working.rows = it.last
+	for _, t := range it.perRound {
+		if rows, ok := t.rows.(*round); ok {
+			it.memory.Shrink(rows.bytes)
+		}
+		t.rows = nil
 	}
-	rows := newOrdered(q, -1, 0, eachSink(it.add))
-	if err := q.feed(in, q.observe(in, it.node, rows)); err != nil {
+	if err := it.collect(q, in, it.add); err != nil {
 		return err
 	}
 	it.advance()
@@ -122,8 +144,9 @@ func (it *iteration) add(_ int, b *vector.Batch) error {
 }
 
 // retain adds the rows of b to the next round.
-func (it *iteration) retain(b *vector.Batch) error {
-	r := it.next
+func (it *iteration) retain(b *vector.Batch) error { return it.next.add(b, it.memory) }
+
+func (r *round) add(b *vector.Batch, memory *Memory) error {
 	if n := len(r.batches) - 1; n >= 0 && r.batches[n].Len()+b.Len() <= vector.Size/2 { // else they get smaller in each round
 		r.batches[n] = vector.Concat(r.batches[n], b)
 	} else {
@@ -131,7 +154,7 @@ func (it *iteration) retain(b *vector.Batch) error {
 	}
 	bytes := b.Bytes()
 	r.bytes += bytes
-	return it.memory.Grow(bytes, recursive)
+	return memory.Grow(bytes, recursive)
 }
 
 func (r *round) morsels() int { return len(r.batches) }

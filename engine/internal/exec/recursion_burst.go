@@ -13,9 +13,10 @@ import (
 // ahead, in one pipeline if it can, and passes on their rows as one batch.
 
 const (
-	firstBurst    = 8 // the round after which bursts begin
-	maxSmallRound = 256
-	maxBurstBytes = 256 << 10
+	firstBurst     = 8 // the round after which bursts begin
+	maxSmallRound  = 256
+	maxBurstBytes  = 256 << 10
+	maxBurstNested = 256 // bytes of a round
 )
 
 // burst collects the rows of small rounds.
@@ -43,7 +44,7 @@ func (it *iteration) runAhead(q *query) (rows *round, failed error) {
 	ahead.ctx, ahead.cancel = context.WithCancelCause(q.ctx)
 	defer ahead.cancel(nil)
 	if next := it.node.Next; q.streamsRound(next, it.node.Working) {
-		ahead.rounds[it.node.Working] = b
+		it.working.rows = b
 		failed = ahead.feed(next, ahead.observe(next, it.node, eachSink(it.add)))
 	} else {
 		for failed == nil && b.take() {
@@ -68,14 +69,28 @@ func (q *query) streamsRound(n plan.Node, w *plan.Working) bool {
 		return q.streamsRound(n.Inputs()[0], w)
 	case *plan.Join:
 		_, probe := join.Sides(n)
-		return q.builds[n] != nil && q.streamsRound(probe, w)
+		kept := q.loop.operator(n)
+		streams := kept != nil && kept.built && !n.EmitsBuild()
+		return streams && q.streamsRound(probe, w)
 	}
 	return n == plan.Node(w)
 }
 
 func (b *burst) takesLast() bool {
 	return len(b.last.batches) == 1 && b.last.batches[0].Len() <= min(maxSmallRound, b.room-b.rows) &&
-		b.bytes+b.last.bytes <= maxBurstBytes && b.rounds < b.until
+		b.bytes+b.last.bytes <= maxBurstBytes && b.rounds < b.until && !hasLongNested(b.last.batches[0])
+}
+
+// hasLongNested reports whether the nested values of b cost more as text, which is how a burst
+// keeps them, than it saves.
+func hasLongNested(b *vector.Batch) bool {
+	var weight int64
+	for i := range b.Width() {
+		if b.IsNested(i) {
+			weight += b.Nested(i).Weight()
+		}
+	}
+	return weight > maxBurstNested
 }
 
 // take copies the rows of the last round, and reports false if the burst should end instead.
@@ -133,7 +148,8 @@ func (b *burst) read(_ context.Context, _, _ int, push func(*vector.Batch) error
 
 // add takes rows of the round that read makes. If they do not fit, that round is the last.
 func (b *burst) add(rows *vector.Batch) error {
-	if b.rows+rows.Len() <= min(b.room, b.complete+maxSmallRound) && b.bytes+rows.Bytes() <= maxBurstBytes {
+	fits := b.rows+rows.Len() <= min(b.room, b.complete+maxSmallRound) && b.bytes+rows.Bytes() <= maxBurstBytes
+	if fits && !hasLongNested(rows) {
 		b.append(rows)
 		return nil
 	}

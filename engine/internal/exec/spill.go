@@ -70,7 +70,7 @@ func (q *query) depth(n plan.Node) (depth int) {
 // budget returns the memory for n. It has headroom if n can spill.
 func (q *query) budget(n plan.Node) *Memory {
 	m := q.memory(n)
-	if q.disk == nil || q.opt.Space == nil || q.rounds != nil || q.depth(n) >= maxSpillDepth {
+	if q.disk == nil || q.opt.Space == nil || q.loop != nil || q.depth(n) >= maxSpillDepth {
 		return m
 	}
 	if !spills(n) || q.opt.GlobalSeq && len(n.Inputs()) > 1 { // the rows of a join would lose their Seq

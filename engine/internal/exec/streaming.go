@@ -15,13 +15,25 @@ type filterSink struct {
 	cond   *eval.Program
 	memory *Memory
 	down   sink
+	kept   keptWorkers
+}
+
+func (q *query) filter(n *plan.Filter, s sink) error {
+	f := streamingSink(q, n, func(kept keptWorkers) *filterSink {
+		return &filterSink{cond: eval.Prepare(n.Cond), memory: q.opt.Memory, kept: kept}
+	})
+	f.down = s
+	return q.feed(n.Input, q.observe(n.Input, n, f))
 }
 
 func (f *filterSink) worker(w int) (sinkWorker, error) {
-	down, err := f.down.worker(w)
-	fw := &filterWorker{sinkWorker: down, cond: f.cond.New()}
+	return f.kept.connected(w, f.down, f.newWorker)
+}
+
+func (f *filterSink) newWorker() streamingWorker {
+	fw := &filterWorker{cond: f.cond.New()}
 	fw.room = vector.NewRoom(f.memory, fw.run)
-	return fw, err
+	return fw
 }
 
 func (f *filterSink) finish(ctx context.Context) error { return f.down.finish(ctx) }
@@ -32,6 +44,7 @@ type filterWorker struct {
 	room       *vector.Room
 }
 
+func (f *filterWorker) connect(down sinkWorker)    { f.sinkWorker = down }
 func (f *filterWorker) push(b *vector.Batch) error { return f.room.Run(b) }
 
 func (f *filterWorker) run(b *vector.Batch) error {
@@ -50,6 +63,24 @@ type projectSink struct {
 	times    []*timeColumn   // see timeColumns; nil unless the rows are the result of the query
 	memory   *Memory
 	down     sink
+	kept     keptWorkers
+}
+
+func (q *query) project(n *plan.Project, s sink) error {
+	exprs := n.Exprs
+	if q.result == plan.Node(n) && q.opt.HoldArrays {
+		exprs = plan.WithLengthDigits(exprs)
+	}
+	p := streamingSink(q, n, func(kept keptWorkers) *projectSink {
+		p := newProject(exprs, q.opt.Memory, nil)
+		p.kept = kept
+		return p
+	})
+	p.down = s
+	if q.result == plan.Node(n) {
+		p.times = timeColumns(n.Exprs)
+	}
+	return q.feed(n.Input, q.observe(n.Input, n, p))
 }
 
 func newProject(exprs []plan.Expr, memory *Memory, down sink) *projectSink {
@@ -63,8 +94,12 @@ func newProject(exprs []plan.Expr, memory *Memory, down sink) *projectSink {
 }
 
 func (p *projectSink) worker(w int) (sinkWorker, error) {
-	down, err := p.down.worker(w)
-	pw := &projectWorker{sinkWorker: down, exprs: make([]evaluator, len(p.exprs)), from: make([]int, len(p.exprs)), cols: make([]*vector.Vec, len(p.exprs))}
+	return p.kept.connected(w, p.down, p.newWorker)
+}
+
+func (p *projectSink) newWorker() streamingWorker {
+	width := len(p.exprs)
+	pw := &projectWorker{exprs: make([]evaluator, width), from: make([]int, width), cols: make([]*vector.Vec, width)}
 	for i, e := range p.exprs {
 		if c, ok := e.(*plan.Column); ok {
 			pw.from[i] = c.Index
@@ -75,7 +110,7 @@ func (p *projectSink) worker(w int) (sinkWorker, error) {
 		}
 	}
 	pw.room = vector.NewRoom(p.memory, pw.run)
-	return pw, err
+	return pw
 }
 
 func (p *projectSink) finish(ctx context.Context) error { return p.down.finish(ctx) }
@@ -94,6 +129,7 @@ type projectWorker struct {
 	room       *vector.Room
 }
 
+func (p *projectWorker) connect(down sinkWorker)    { p.sinkWorker = down }
 func (p *projectWorker) push(b *vector.Batch) error { return p.room.Run(b) }
 
 func (p *projectWorker) run(b *vector.Batch) error {

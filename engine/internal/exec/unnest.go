@@ -49,8 +49,8 @@ type listReader struct {
 	located bool // these are set
 }
 
-func newUnnestWorker(f *flatSink, out flatOutput) *unnestWorker {
-	u := &unnestWorker{flatOutput: out, node: f.node, step: f.q.rows}
+func newUnnestWorker(f *flatSink) *unnestWorker {
+	u := &unnestWorker{node: f.node, step: f.q.rows}
 	for _, l := range f.node.Lists {
 		u.lists = append(u.lists, listReader{List: l, eval: eval.New(l.X)})
 	}

@@ -2,6 +2,7 @@ package nested
 
 import (
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -23,7 +24,7 @@ type Lists struct {
 
 	of   *column.Array // the parent of Elements
 	rows []int32       // in it
-	last string        // the constant that was parsed for it, or ""
+	last string        // the only text that was parsed for it, or ""
 	dict parsedDict
 
 	separators vector.Vec // memory for OpenSplit
@@ -35,13 +36,28 @@ func (l *Lists) Open(v, out *vector.Vec) error { return l.open(v, out, column.Li
 // OpenMaps is Open for maps. Other JSON objects count as maps, too.
 func (l *Lists) OpenMaps(v, out *vector.Vec) error { return l.open(v, out, column.Map) }
 
+// hasOnly reports whether all rows of v have a text, as after a join with one row.
+func hasOnly(v *vector.Vec, text string) bool {
+	if v.Len() == 0 || v.IsNested() {
+		return false
+	}
+	for i := range v.Len() {
+		if v.IsNull(i) || !isSame(v.Text(i), v.Text(0)) {
+			return false
+		} else if v.Const {
+			break
+		}
+	}
+	return v.Text(0) == text
+}
+
 func (l *Lists) open(v, out *vector.Vec, layout column.Layout) error {
 	n := v.Len()
 	l.Wrong = l.Wrong[:0]
 	switch {
 	case v.IsNested() && v.Nested.Layout == layout:
 		l.of, l.rows, l.last = v.Nested.Array, append(l.rows[:0], v.Nested.Rows...), ""
-	case v.Const && n > 0 && l.last != "" && !v.IsNull(0) && isSame(v.Text(0), l.last):
+	case l.last != "" && hasOnly(v, l.last):
 		l.rows = append(l.rows[:0], make([]int32, n)...)
 	case v.Dict != nil && l.dict.has(v, layout):
 		l.of, l.rows, l.last = l.dict.values, slices.Grow(l.rows[:0], n)[:n], ""
@@ -125,7 +141,10 @@ func (l *Lists) parse(v, out *vector.Vec, layout column.Layout) error {
 	if l.of = parseAs(texts, layout); l.of == nil {
 		l.split(texts, layout)
 	}
-	if v.Const && len(l.Wrong) == 0 && !v.Borrowed && !v.IsNested() && texts.N == 2 {
+	if len(l.Wrong) == 0 && !v.IsNested() && texts.N == 2 {
+		if !v.Const || v.Borrowed {
+			last = strings.Clone(last)
+		}
 		l.of, l.last = l.of.Slice(1, 1), last
 		clear(l.rows)
 	}

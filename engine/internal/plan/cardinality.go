@@ -249,6 +249,9 @@ func (s *estimator) estimate(n Node) float64 {
 		}
 		return rows
 	case *Working:
+		if n.Number > 0 {
+			return n.Estimate
+		}
 		return unknownDistinct
 	case *Recursion:
 		return s.rows(n.First) + 10*s.rows(n.Next)

@@ -61,6 +61,9 @@ func (o *outer) semiJoin(kind JoinKind, s *Subquery) {
 // those of n.
 func (o *outer) matches(s *Subquery) (n Node, on, test Expr) {
 	n = anyOrder(o.plan(s.Plan), s.Kind == Exists)
+	if s.Kind == Exists && len(s.Args) == 0 {
+		n = &Limit{Input: n, Limit: 1}
+	}
 	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
 	switch s.Kind {
@@ -140,10 +143,25 @@ func (o *outer) scalar(s *Subquery) Expr {
 	if a, value := aggregateOf(n); a != nil {
 		return o.aggregate(a, value, s)
 	}
+	n, value := withoutOuterResult(n, s.Args)
 	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
 	o.rows = &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(conds...)}
-	return ColumnsOf(o.rows)[width]
+	return bind(value, s.Args, width)
+}
+
+// withoutOuterResult returns the rows of a scalar subquery, and its value as an expression over
+// them. If the value has Params, it is computed after the join, which then needs no domain.
+func withoutOuterResult(n Node, args []Expr) (rows Node, value Expr) {
+	p, ok := n.(*Project)
+	varies := Varies(n) || slices.ContainsFunc(args, VariesPerRow)
+	if !ok || !hasParam(p.Exprs[0]) || varies {
+		return n, ColumnsOf(n)[0]
+	}
+	in, t := p.Input, p.Exprs[0].Type()
+	rows = &Project{Input: in, Exprs: append(ColumnsOf(in), boolean(true)), Names: append(NamesOf(in), "found")}
+	found := ColumnsOf(rows)[widthOf(in)]
+	return rows, &Case{Whens: []When{{found, p.Exprs[0]}}, Else: &Const{Value: column.Null(t)}, T: t}
 }
 
 // aggregateOf returns the aggregate without keys from whose single row n computes its only column,

@@ -101,8 +101,9 @@ func (u *unnester) node(n Node) Node {
 	return n
 }
 
-// Nested reports whether Unnest replaces the subquery: it is correlated, or of kind AnyRow.
-func (e *Subquery) Nested() bool { return len(e.Args) > 0 || e.Kind == AnyRow }
+// Nested reports whether Unnest replaces the subquery: it is correlated, PerRound, or of kind
+// AnyRow.
+func (e *Subquery) Nested() bool { return len(e.Args) > 0 || e.PerRound || e.Kind == AnyRow }
 
 func hasCorrelated(e Expr) bool {
 	return anySubexpr(e, func(e Expr) bool { s, ok := e.(*Subquery); return ok && s.Nested() })

@@ -114,8 +114,8 @@ const (
 // with index i stands for Args[i]. So rules that move or change expressions need to know nothing
 // about the Plan. An argument of a subquery within a subquery may be a Param itself.
 //
-// Package exec never sees a subquery. [Unnest] replaces those with Args, and all of kind AnyRow, by
-// joins. The engine runs the others first, and replaces each by a Const or an In.
+// Package exec never sees a subquery. [Unnest] replaces those that are Nested by joins. The engine
+// runs the others first, and replaces each by a Const or an In.
 type Subquery struct {
 	Kind SubqueryKind
 	X    Expr   // for InRows
@@ -125,6 +125,8 @@ type Subquery struct {
 	T    column.Type
 	Step string            // for EXPLAIN, which does not run it: the name of its plan
 	At   func(error) error // adds the position of the subquery in the statement to an error
+
+	PerRound bool // Plan reads the working table of a recursion around it
 }
 
 // Param is an expression of the outer query: Args[Index] of the innermost Subquery in whose Plan or

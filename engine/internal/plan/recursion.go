@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -15,44 +16,87 @@ type Recursion struct {
 	// Distinct has expressions over the rows, for UNION without ALL. A row is left out if an
 	// earlier one had the same values of them.
 	Distinct []Expr
+	// Tables are read by Next and by each other. A bound plan has none.
+	Tables []RoundTable
 }
 
-// Working is the working table: the rows of the last round of the enclosing Recursion.
+// RoundTable has rows that are computed when a round first reads them, and kept for that round. If
+// they depend on no round, they are kept for all.
+type RoundTable struct {
+	Working *Working // reads them
+	Rows    Node
+}
+
+// Working is the working table: the rows of the last round of the enclosing Recursion, or
+// those of one of its Tables.
 type Working struct {
 	Name string
 	collate.Schema
+	Number   int     // of a RoundTable, from 1
+	Estimate float64 // of the rows of a RoundTable
 }
 
 // MaxRounds is the largest number of rounds of a Recursion.
 const MaxRounds = 2_000_000
 
 // ReadsWorking reports whether the rows of n depend on the round of a Recursion around it.
-func ReadsWorking(n Node) bool { return readsWorking(n, nil) }
+func ReadsWorking(n Node) bool { return len(WorkingTables(n)) > 0 }
 
-func readsWorking(n Node, own []*Working) bool {
-	switch n := n.(type) {
-	case *Working:
-		return !slices.Contains(own, n)
-	case *Recursion:
-		own = append(own, n.Working)
+// WorkingTables returns the tables of the recursions around n that it reads, also in subqueries.
+func WorkingTables(n Node) (read []*Working) {
+	all, _ := countReaders(n)
+	for _, n := range all {
+		switch n := n.(type) {
+		case *Working:
+			read = append(read, n)
+		case *Recursion:
+			read = slices.DeleteFunc(read, n.owns)
+		}
 	}
-	return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return readsWorking(in, own) })
+	return read
+}
+
+func (n *Recursion) owns(w *Working) bool {
+	return w == n.Working || slices.ContainsFunc(n.Tables, func(t RoundTable) bool { return t.Working == w })
+}
+
+// newTable returns the next of n.Tables.
+func (n *Recursion) newTable(rows Node, estimate float64) RoundTable {
+	w := &Working{Name: n.Working.Name, Schema: SchemaOf(rows), Number: len(n.Tables) + 1, Estimate: estimate}
+	return RoundTable{w, rows}
 }
 
 // Fields returns the columns of all rounds.
 func (n *Recursion) Fields() []column.Field { return n.Working.Columns }
 
-// Inputs returns First and Next.
-func (n *Recursion) Inputs() []Node { return []Node{n.First, n.Next} }
+// Inputs returns First, Next and the rows of the Tables.
+func (n *Recursion) Inputs() []Node {
+	in := []Node{n.First, n.Next}
+	for _, t := range n.Tables {
+		in = append(in, t.Rows)
+	}
+	return in
+}
 
-// WithInputs returns a copy of n over in[0] and in[1].
-func (n *Recursion) WithInputs(in []Node) Node { c := *n; c.First, c.Next = in[0], in[1]; return &c }
+// WithInputs returns a copy of n over in.
+func (n *Recursion) WithInputs(in []Node) Node {
+	c := *n
+	c.First, c.Next, c.Tables = in[0], in[1], slices.Clone(n.Tables)
+	for i, rows := range in[2:] {
+		c.Tables[i].Rows = rows
+	}
+	return &c
+}
 
 func (n *Recursion) String() string {
+	s := "Recursion " + n.Working.Name
 	if n.Distinct != nil {
-		return "Recursion " + n.Working.Name + ", each row once"
+		s += ", each row once"
 	}
-	return "Recursion " + n.Working.Name
+	if len(n.Tables) > 0 {
+		s += ", with shared rows from its third input on"
+	}
+	return s
 }
 
 // Fields returns the columns of the rows.
@@ -64,4 +108,9 @@ func (n *Working) Inputs() []Node { return nil }
 // WithInputs returns n.
 func (n *Working) WithInputs([]Node) Node { return n }
 
-func (n *Working) String() string { return "Last round of " + n.Name }
+func (n *Working) String() string {
+	if n.Number > 0 {
+		return fmt.Sprintf("Shared rows %d of %s", n.Number, n.Name)
+	}
+	return "Last round of " + n.Name
+}

@@ -9,6 +9,7 @@ const maxInvariantBuild = 1 << 25
 
 func (s *estimator) chooseBuildSides(n Node) Node {
 	bytes := func(n Node) float64 { return s.rows(n) * float64(1+widthOf(n)) }
+	recursive := Has[*Working](n)
 	return Transform(n, func(n Node) Node {
 		j, ok := n.(*Join)
 		if !ok || j.Kind == Mark || j.Kind == Single || j.KeepsNearest() { // these need the rows of Right at hand
@@ -16,6 +17,9 @@ func (s *estimator) chooseBuildSides(n Node) Node {
 		}
 		c := *j
 		c.BuildLeft = bytes(j.Left) < bytes(j.Right)
+		if !recursive {
+			return &c
+		}
 		if left := ReadsWorking(j.Left); left != ReadsWorking(j.Right) && max(bytes(j.Left), bytes(j.Right)) < maxInvariantBuild {
 			c.BuildLeft = !left
 		}

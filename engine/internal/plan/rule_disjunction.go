@@ -95,7 +95,31 @@ func (n *Join) factors(cond Expr) [][]Expr {
 		}
 		all = append(all, choices)
 	}
+	if len(all) > 1 && Has[*Working](n) {
+		return n.byNullSide(all)
+	}
 	return all
+}
+
+// byNullSide returns the factors of a comparison of rows as three alternatives: it is true, the left
+// row has a NULL, or the right one has. NULLs are rare, and a recursion pays for a join in each round.
+func (n *Join) byNullSide(factors [][]Expr) [][]Expr {
+	var isTrue, whole Expr
+	hasNull := map[side]Expr{}
+	for _, choices := range factors {
+		isTrue, whole = And(isTrue, choices[0]), And(whole, Or(choices...))
+		for _, isNull := range choices[1:] {
+			s := sideOf(isNull, widthOf(n.Left))
+			hasNull[s] = Or(hasNull[s], isNull)
+		}
+	}
+	choices := []Expr{isTrue}
+	for s := noSide; s <= bothSides; s++ {
+		if hasNull[s] != nil {
+			choices = append(choices, And(hasNull[s], whole))
+		}
+	}
+	return [][]Expr{choices}
 }
 
 func notFalse(e Expr) Expr { return Or(e, &IsNull{X: e}) }

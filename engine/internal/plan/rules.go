@@ -69,6 +69,7 @@ func init() {
 		{"break ties", plain(BreakTies)},
 		{"drop null keys", everywhere(dropNullKeys)}, // after BreakTies, which must see the columns in the keys
 		{"share subexpressions", everywhere(shareSubexpressions)},
+		{"hoist invariants", func(e *estimator, n Node) Node { return Transform(n, e.hoistInvariants) }},
 		{"unshare", plain(Unshare)},
 	}
 }

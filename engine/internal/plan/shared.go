@@ -15,20 +15,37 @@ import (
 // but not for operators that use the outer query.
 //
 // An operator must run once if it may return other rows each time, which its readers would notice.
-// Others should if they have groups, windows or joins, but only if costly is set.
+// Others should if they have groups, windows, joins or recursions, but only if costly is set.
 func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 	s := sharing{uses: map[Node]*use{}}
 	s.visit(n)
-	for _, n := range s.order {
-		u := s.uses[n]
-		if u.correlated {
+	for _, part := range s.order {
+		u := s.uses[part]
+		if u.correlated || u.readers == 1 || slices.Contains(skip, part) {
 			continue
 		}
-		if u.readers > 1 && !slices.Contains(skip, n) && (u.nondeterministic || costly && u.costly) {
-			return n, u.nondeterministic
+		savesTime := u.costly || u.recursive && !mayStopEarly(n, part, false)
+		if u.nondeterministic || costly && savesTime {
+			return part, u.nondeterministic
 		}
 	}
 	return nil, false
+}
+
+// mayStopEarly reports whether n may need only the first rows of part. limited says that of n.
+func mayStopEarly(n, part Node, limited bool) bool {
+	if n == part {
+		return limited
+	}
+	switch n.(type) {
+	case *Limit:
+		limited = true
+	case *Sort, *Aggregate:
+		limited = false
+	}
+	inSubquery := func(q *Subquery) bool { return mayStopEarly(q.Plan, part, q.Kind == Exists) }
+	return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return mayStopEarly(in, part, limited) }) ||
+		slices.ContainsFunc(Subqueries(n), inSubquery)
 }
 
 // OnlyGroups reports whether all rows of n are groups of aggregates.
@@ -46,6 +63,7 @@ type use struct {
 	readers                  int
 	correlated               bool // it has a Param of an outer query, or reads a round of a recursion
 	nondeterministic, costly bool
+	recursive                bool // it has a recursion that takes longer than storing its rows
 }
 
 type sharing struct {
@@ -69,7 +87,8 @@ func (s *sharing) visit(n Node) *use {
 	case *Working:
 		u.correlated = true
 	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
-		u.correlated, u.costly = ReadsWorking(n), false
+		u.correlated, u.costly = ReadsWorking(n) || HasParams(n), false
+		u.recursive = !slices.ContainsFunc(Kinds(n), collate.Kind.IsNested) || Has[*Aggregate](n.Inputs()[1])
 	}
 	s.uses[n], s.order = u, append(s.order, n)
 	return u
@@ -79,6 +98,7 @@ func (s *sharing) visit(n Node) *use {
 func (s *sharing) below(n Node, u *use) {
 	add := func(v *use) {
 		u.nondeterministic, u.costly = u.nondeterministic || v.nondeterministic, u.costly || v.costly
+		u.recursive = u.recursive || v.recursive
 	}
 	for _, in := range n.Inputs() {
 		v := s.visit(in)
@@ -87,7 +107,12 @@ func (s *sharing) below(n Node, u *use) {
 	}
 	u.correlated = u.correlated || slices.ContainsFunc(Exprs(n), hasParam)
 	for _, q := range Subqueries(n) {
-		add(s.visit(q.Plan))
+		v := s.visit(q.Plan)
+		if q.Kind == AnyRow && v.recursive { // NULLs take further joins: see splitDisjunction
+			v.readers++
+		}
+		add(v)
+		u.correlated = u.correlated || q.PerRound
 	}
 }
 

@@ -137,9 +137,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 }
 
 // reads reports whether n reads w.
-func reads(n plan.Node, w *plan.Working) bool {
-	return n == plan.Node(w) || slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return reads(in, w) })
-}
+func reads(n plan.Node, w *plan.Working) bool { return slices.Contains(plan.WorkingTables(n), w) }
 
 func recursion(first, next plan.Node, w *plan.Working, all bool) plan.Node {
 	n, types := &plan.Recursion{Working: w}, []column.Type(nil)

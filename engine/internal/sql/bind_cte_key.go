@@ -18,7 +18,6 @@ const (
 	roleOld    = iota // an earlier round has made it
 	roleNew           // the last round has made it
 	roleResult        // the recursion has ended
-	roleRead          // a copy of a row that this round has read; if there is none, the recursion ends
 )
 
 // keyedRecursion binds the query of w, which has USING KEY and the first rows first.
@@ -54,7 +53,7 @@ func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, ou
 			continue
 		}
 		state := self.recurring
-		if slices.ContainsFunc(w.Key, isKeyAggregate) { // aggregates need all rows
+		if needsAllRows(w) {
 			state = inRoles(working, cols, "<=", roleNew)
 		}
 		rounds := recursion(withRole(first.node, roleNew), keyedRound(state.node, next.node, self.rel.node), working, true)
@@ -73,39 +72,81 @@ func (b *binder) keyedResult(w *ast.With, rows *rel, outer *scope) (*rel, error)
 // keyedTables returns what a round sees of w. After UNION ALL, the name of w stands for the rows
 // of the last round. After UNION, it stands for the rows of the result that those have changed.
 func (b *binder) keyedTables(w *ast.With, working plan.Node, cols []scopeCol, step ast.SetOperand) (boundCTE, error) {
-	current, err := b.groupByKey(w, inRoles(working, cols, "<=", roleNew))
-	if err != nil || step.All {
-		return boundCTE{rel: inRoles(working, cols, "=", roleNew), recurring: current}, err
-	}
-	before, err := b.groupByKey(w, inRoles(working, cols, "=", roleOld))
+	all, err := b.groupByKey(w, inRoles(working, cols, "<=", roleNew))
 	if err != nil {
 		return boundCTE{}, err
 	}
-	changed, err := b.combine(current, before, ast.SetOperand{Op: "EXCEPT", Body: step.Body})
-	return boundCTE{rel: changed, recurring: current}, err
+	// Only the keys of the last round are grouped again.
+	old, made := inRoles(working, cols, "<", roleNew), inRoles(working, cols, "=", roleNew)
+	touched := joinedByKey(w, plan.Semi, old, made)
+	updated, err := b.groupByKey(w, &rel{node: &plan.Union{Ins: []plan.Node{touched.node, made.node}}, cols: cols})
+	if err != nil {
+		return boundCTE{}, err
+	}
+	if !needsAllRows(w) {
+		all.node = &plan.Union{Ins: []plan.Node{joinedByKey(w, plan.Anti, old, made).node, updated.node}}
+	}
+	if step.All {
+		return boundCTE{rel: made, recurring: all}, nil
+	}
+	before, err := b.groupByKey(w, touched)
+	if err != nil {
+		return boundCTE{}, err
+	}
+	changed, err := b.combine(updated, before, ast.SetOperand{Op: "EXCEPT", Body: step.Body})
+	return boundCTE{rel: changed, recurring: all}, err
+}
+
+// needsAllRows reports whether an aggregate of w cannot go on from its result so far.
+func needsAllRows(w *ast.With) bool {
+	return slices.ContainsFunc(w.Key, func(it *ast.Item) bool {
+		call, ok := it.X.(*ast.Call)
+		if !ok {
+			return false
+		}
+		isExtreme := (call.Name == "MIN" || call.Name == "MAX") && len(call.Args) == 1
+		return !isExtreme || it.Alias != nil || !isPlain(call)
+	})
+}
+
+// joinedByKey returns the rows of left whose key right has (kind is Semi) or lacks (Anti).
+func joinedByKey(w *ast.With, kind plan.JoinKind, left, right *rel) *rel {
+	j, sc := &plan.Join{Left: left.node, Right: right.node}, &scope{cols: left.cols}
+	cols := plan.ColumnsOf(j)
+	for _, it := range w.Key {
+		if name, ok := it.X.(*ast.Name); ok {
+			i, _ := sc.find("", name.Name)
+			j.On = plan.And(j.On, sameKey(plan.KeyOf(cols[i]), plan.KeyOf(cols[len(left.cols)+i])))
+		}
+	}
+	j.Kind = kind
+	return &rel{node: j, cols: left.cols}
+}
+
+// sameKey returns a <=> b for collation keys of one type.
+func sameKey(a, b plan.Expr) plan.Expr {
+	return plan.TypedCall(function.BuiltIn("<=>"), boolType, a, b)
 }
 
 // keyedRound returns the next working table: the state and the rows that the round has made, or the
 // state as the result if the round has read no rows.
 func keyedRound(state, made, read plan.Node) plan.Node {
-	marks := &plan.Project{Input: read, Names: plan.NamesOf(state)}
 	var types []column.Type
-	for _, c := range plan.ColumnsOf(state) {
-		types = append(types, c.Type())
-		marks.Exprs = append(marks.Exprs, &plan.Const{Value: column.Null(c.Type()), Kind: plan.KindOf(c)})
+	for _, f := range state.Fields() {
+		types = append(types, f.Type)
 	}
-	rows := &plan.Union{Ins: []plan.Node{withRole(state, roleOld), withRole(coerce(made, types), roleNew), withRole(marks, roleRead)}}
-	cols, w := plan.ColumnsOf(rows), &plan.Window{Input: rows}
-	role := cols[len(types)]
-	highest := plan.Agg{Func: function.Max, Args: []plan.Expr{role}, T: column.Int}
-	goesOn := compareRole(w.Add(plan.WindowCall{Agg: highest, Frame: plan.DefaultFrame}, w.Result), "=", roleRead)
-	keep := plan.Or(compareRole(role, "=", roleOld), plan.And(goesOn, compareRole(role, "=", roleNew)))
-	cols[len(types)] = &plan.Case{T: column.Int, Whens: []plan.When{{Cond: goesOn, Then: role}}, Else: intConst(roleResult)}
-	return &plan.Project{Input: &plan.Filter{Input: w, Cond: keep}, Exprs: cols, Names: plan.NamesOf(rows)}
+	rows := &plan.Union{Ins: []plan.Node{withRole(state, roleOld), withRole(coerce(made, types), roleNew)}}
+	count := &plan.Aggregate{Input: read, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"read"}}
+	j := &plan.Join{Left: rows, Right: count}
+	cols := plan.ColumnsOf(j)
+	role, goesOn := cols[len(types)], compareInt(cols[len(types)+1], ">", 0)
+	j.On = plan.Or(goesOn, compareInt(role, "=", roleOld))
+	role = &plan.Case{T: column.Int, Whens: []plan.When{{Cond: goesOn, Then: role}}, Else: intConst(roleResult)}
+	return &plan.Project{Input: j, Exprs: append(cols[:len(types)], role), Names: plan.NamesOf(rows)}
 }
 
-func compareRole(x plan.Expr, op string, role int64) plan.Expr {
-	cond, _ := plan.NewCall(op, x, intConst(role))
+func compareInt(x plan.Expr, op string, n int64) plan.Expr {
+	cond, _ := plan.NewCall(op, x, intConst(n))
 	return cond
 }
 
@@ -116,7 +157,7 @@ func withRole(n plan.Node, role int64) plan.Node {
 // inRoles returns the rows of n whose role passes a comparison, without the role.
 func inRoles(n plan.Node, cols []scopeCol, op string, role int64) *rel {
 	all, width := plan.ColumnsOf(n), len(cols)
-	rows := &plan.Filter{Input: n, Cond: compareRole(all[width], op, role)}
+	rows := &plan.Filter{Input: n, Cond: compareInt(all[width], op, role)}
 	return &rel{node: &plan.Project{Input: rows, Exprs: all[:width], Names: plan.NamesOf(n)[:width]}, cols: cols}
 }
 

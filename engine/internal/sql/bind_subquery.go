@@ -21,30 +21,27 @@ func (sc *scope) forSubquery() *scope {
 // subquery binds EXISTS, or a (SELECT …) that is used as a value.
 func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	around := sc.forSubquery()
-	r, err := b.inner(e, around)
+	r, err := b.query(e.Query, around)
 	if err != nil {
 		return nil, err
 	}
 	if e.Exists {
-		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(e)}, nil
+		return b.newSubquery(plan.Subquery{Kind: plan.Exists, Plan: r.node, T: column.Bool}, e, around), nil
 	}
 	if len(r.cols) != 1 {
 		return nil, b.CodedErrorf(sqlstate.SyntaxError, start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
-	q := &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}
+	q := b.newSubquery(plan.Subquery{Kind: plan.Scalar, Plan: r.node, T: r.cols[0].t.Storage}, e, around)
 	if e.Array {
 		return b.array(e, q)
 	}
 	return q, nil
 }
 
-// inner binds the query of a subquery.
-func (b *binder) inner(e *ast.Subquery, around *scope) (*rel, error) {
-	r, err := b.query(e.Query, around)
-	if err == nil && plan.ReadsWorking(r.node) {
-		err = b.Errorf(e.Lo, "join it in FROM", "a recursive query cannot use itself in a subquery")
-	}
-	return r, err
+// newSubquery returns q, which is written as e in the scope around, with what all kinds have.
+func (b *binder) newSubquery(q plan.Subquery, e *ast.Subquery, around *scope) *plan.Subquery {
+	q.Args, q.At, q.PerRound = around.args, b.positioned(e), plan.ReadsWorking(q.Plan)
+	return &q
 }
 
 // positioned returns a function that adds the position of q to an error.
@@ -100,7 +97,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if err != nil {
 		return nil, err
 	}
-	r, err := b.inner(q, around)
+	r, err := b.query(q.Query, around)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +142,8 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		if keys[1] != cols[0] {
 			rows = &plan.Project{Input: rows, Exprs: keys[1:], Names: plan.NamesOf(rows)}
 		}
-		return &plan.Subquery{Kind: plan.InRows, X: plan.Convert(keys[0], t), Args: around.args, Plan: coerce(rows, []column.Type{t}), T: column.Bool, At: b.positioned(q)}, nil
+		x, rows := plan.Convert(keys[0], t), coerce(rows, []column.Type{t})
+		return b.newSubquery(plan.Subquery{Kind: plan.InRows, X: x, Plan: rows, T: column.Bool}, q, around), nil
 	}
 	for i, x := range xs {
 		xs[i] = around.param(x)
@@ -157,5 +155,5 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if not {
 		test = &plan.Not{X: test}
 	}
-	return &plan.Subquery{Kind: plan.AnyRow, Test: test, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(q)}, nil
+	return b.newSubquery(plan.Subquery{Kind: plan.AnyRow, Test: test, Plan: r.node, T: column.Bool}, q, around), nil
 }

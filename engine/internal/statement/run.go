@@ -54,7 +54,7 @@ func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tabl
 func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
-		n, err = c.runShared(ctx, n, true, tables)
+		n, err = c.runShared(ctx, plan.ShareInRounds(n), true, tables)
 	}
 	if err == nil {
 		n, err = c.runSubqueries(ctx, n, false, tables)
@@ -63,7 +63,7 @@ func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 		n, err = plan.Unnest(n)
 	}
 	if err == nil {
-		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
+		n, err = c.runShared(ctx, plan.ShareInRounds(n), false, tables) // Unnest writes operators twice
 	}
 	if err != nil {
 		return nil, err

@@ -544,7 +544,7 @@ func (s *selection) compose(o *selection, sel []int32) {
 	}
 	buf := s.buf[:0]
 	if buf == nil {
-		buf = make([]int32, 0, Size) // not nil, even for no rows
+		buf = make([]int32, 0, min(4*len(sel), Size)) // not nil, even for no rows
 	}
 	if old == nil {
 		buf = append(buf, sel...)

@@ -67,27 +67,26 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
 	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && plan.Rows(j.node) >= 3*float64(n) }
-	g, ctx := task.WithContext(ctx)
-	g.SetLimit(j.threads)
-	for i, f := range fields {
-		g.Go(func() error {
-			if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
+	gather := func(i int) (err error) {
+		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
+			return nil
+		}
+		if fields[i].Type == column.String && !wantsCodes() {
+			if arrays[i] = vector.GatherUUIDs(all, i); arrays[i] != nil {
 				return nil
 			}
-			if f.Type == column.String && !wantsCodes() {
-				if arrays[i] = vector.GatherUUIDs(all, i); arrays[i] != nil {
-					return nil
-				}
-			}
-			var err error
-			arrays[i], vecs[i], err = vector.Gather(all, i, f.Type, ctx.Err)
-			if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= 64*maxDictRows {
-				arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
-			}
-			return err
-		})
+		}
+		arrays[i], vecs[i], err = vector.Gather(all, i, fields[i].Type, ctx.Err)
+		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= 64*maxDictRows {
+			arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
+		}
+		return err
 	}
-	if err := g.Wait(); err != nil {
+	var team *task.Team
+	if n > vector.Size { // else a goroutine takes longer than a column
+		team = task.NewTeam(j.threads)
+	}
+	if err := team.Do(func() error { return team.Each(len(fields), gather) }); err != nil {
 		return err
 	}
 	j.build = vector.NewRows(n, arrays, vecs)

@@ -30,6 +30,7 @@ type Join struct {
 	memory      column.Budget
 	taken       atomic.Int64 // bytes of memory
 	builders    []builder    // by worker
+	probers     []*Prober    // by worker; those of an earlier round of a recursion, or nil
 	build       *vector.Batch
 	index       index
 	on, test    *eval.Program // residual conditions for candidates; nil if there are none
@@ -52,6 +53,7 @@ func (j *Join) IsNestedLoop() bool {
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
+	j.probers = make([]*Prober, threads)
 	keys, residual := n.Keys()
 	if len(keys) > 0 {
 		j.prepareKeys(keys)
@@ -192,9 +194,6 @@ func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
 	}
 	return j.build, by
 }
-
-// Reusable reports whether new Probers may follow those that are done.
-func (j *Join) Reusable() bool { return !j.node.EmitsBuild() }
 
 // missingSides returns the rows of NULLs that stand for a missing row of the probe side, and of
 // the build side.

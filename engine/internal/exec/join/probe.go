@@ -30,7 +30,6 @@ type Prober struct {
 	part  vector.Batch // those for which on is true
 	out   vector.Batch
 	rows  []int32
-	zeros []int32
 	mark  vector.Vec
 
 	between interleaver
@@ -38,19 +37,34 @@ type Prober struct {
 
 var errSecondRow = sqlstate.New(sqlstate.CardinalityViolation, "a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate")
 
-// Prober returns the Prober of worker w, which passes its rows to push.
-func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
-	p := &Prober{j: j, push: push, search: j.index.search(&j.builders[w].memory), zeros: make([]int32, vector.Size)}
+// zeros selects the first row for a whole batch. It never changes.
+var zeros = make([]int32, vector.Size)
+
+func (j *Join) newProber() *Prober {
+	p := &Prober{}
 	p.room, p.pairRoom = vector.NewRoom(j.memory, p.probe), vector.NewRoom(j.memory, p.match)
 	if j.on != nil {
 		p.residual = j.on.New()
 	}
-	if j.beyondRange != nil {
-		p.beyondRange = j.beyondRange.New()
-	}
 	if j.test != nil {
 		p.test = j.test.New()
 	}
+	return p
+}
+
+// Prober returns the Prober of worker w, which passes its rows to push.
+func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
+	if j.probers[w] == nil {
+		j.probers[w] = j.newProber()
+	}
+	p := j.probers[w]
+	if p.j != j || j.matched != nil { // a search may remember which build rows have matched
+		p.search, p.beyondRange = j.index.search(&j.builders[w].memory), nil
+		if j.beyondRange != nil {
+			p.beyondRange = j.beyondRange.New()
+		}
+	}
+	p.j, p.push = j, push
 	if j.matched != nil {
 		p.matched = newBitmap(j.build.Len())
 		j.matched[w] = p.matched
@@ -248,7 +262,7 @@ func (p *Prober) emitByMatch(b *vector.Batch) error {
 		return nil
 	}
 	_, missing := p.j.missingSides()
-	p.j.combine(&p.out, b, p.rows, missing, p.zeros[:len(p.rows)])
+	p.j.combine(&p.out, b, p.rows, missing, zeros[:len(p.rows)])
 	p.out.Seq, p.out.Stop, p.out.Place = b.Seq, b.Stop, b.Place
 	return p.push(&p.out)
 }

@@ -38,7 +38,7 @@ func (j *Join) Morsels() (int, error) {
 // or unmatched (semi, anti and outer joins).
 func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 	want := j.node.Kind == plan.Semi
-	rows := make([]int32, 0, vector.Size)
+	rows := make([]int32, 0, min(vector.Size, j.build.Len()))
 	flush := func() error {
 		if len(rows) == 0 {
 			return nil

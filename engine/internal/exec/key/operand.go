@@ -197,7 +197,7 @@ func Resize[T any](s []T, n int) []T {
 	if cap(s) >= n {
 		return s[:n]
 	}
-	return make([]T, n, max(n, vector.Size))
+	return make([]T, n, max(n, min(8*n, vector.Size)))
 }
 
 // Compact sets Some and Rows. Load must have been called.
