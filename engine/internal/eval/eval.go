@@ -23,6 +23,7 @@ type Program struct {
 	mu    sync.Mutex // protects the fields below
 	dicts map[plan.Expr]*dictValues
 	days  map[plan.Expr]*perDay
+	lets  map[plan.Expr]plan.Expr
 	known map[plan.Expr]traits
 	ranks map[dictPair]*ranks
 }
@@ -60,7 +61,7 @@ func (ev *Evaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 // EvalNested is Eval, but may return a nested vector. An Evaluator serves only one of the two.
 func (ev *Evaluator) EvalNested(b *vector.Batch) (*vector.Vec, error) {
 	if ev.root == nil {
-		ev.root = compiler{p: ev.program}.compileNested(ev.program.e)
+		ev.root = compiler{p: ev.program}.compileNested(ev.program.withLets(ev.program.e))
 	}
 	return ev.evalRoot(b)
 }

@@ -24,7 +24,7 @@ type compiler struct {
 }
 
 // compile returns the node of an expression.
-func (p *Program) compile(e plan.Expr) node { return compiler{p: p}.compile(e) }
+func (p *Program) compile(e plan.Expr) node { return compiler{p: p}.compile(p.withLets(e)) }
 
 func (c compiler) compile(e plan.Expr) node {
 	if col, ok := e.(*plan.Column); ok {
@@ -71,7 +71,10 @@ func (c compiler) op(e plan.Expr) node {
 			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
 		}
 		if e.Func == function.Speculate {
-			return &speculation{x: compiler{c.p, true}.compileNested(e.Args[0]), typ: e.Type()}
+			return &speculation{x: compiler{c.p, true}.compileNested(c.p.withLets(e.Args[0])), typ: e.Type()}
+		}
+		if plan.IsLet(e) {
+			return c.let(e)
 		}
 		if e.Body != nil {
 			return c.lambda(e)
@@ -171,6 +174,7 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()
+		t.lossy = t.lossy || plan.IsLet(e) && p.findTraits(e.Body).lossy
 		if date := plan.DateOf(e); date != nil && !t.constant { // a Go function must see no other days
 			t.day, days = date, true
 		}

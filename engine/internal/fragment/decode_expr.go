@@ -2,6 +2,7 @@ package fragment
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -108,21 +109,33 @@ func (d *decoder) call(fields []column.Field, user bool) plan.Expr {
 	for i, a := range c.Args {
 		types[i] = a.Type()
 	}
-	if c.Overload.Lambda != nil { // the other arguments are for its body
+	hasBody := c.Overload.Lambda != nil || f == function.Let
+	if hasBody { // the other arguments are for its body
 		types = types[:min(len(types), len(c.Overload.Args))]
 	}
 	if d.Err == nil && !c.Overload.Takes(types) {
 		d.Failf("%s does not take %v", f.Name, types)
 	}
-	if d.Err == nil && c.Overload.Lambda != nil {
+	if d.Err == nil && hasBody {
 		fields, err := plan.BodyFields(c.Args)
 		if err != nil {
 			d.Fail(err)
 			return invalidExpr
 		}
 		c.Body = d.typed(fields, fields[function.LambdaResult].Type)
+		if f == function.Let && d.Err == nil {
+			d.checkLet(c)
+		}
 	}
 	return c
+}
+
+// checkLet fails unless the body of a Let has its type, and uses only its values.
+func (d *decoder) checkLet(c *plan.Call) {
+	isParam := func(col int) bool { return col < function.LambdaParams }
+	if c.Body.Type() != c.Type() || slices.ContainsFunc(plan.ColumnsIn(c.Body), isParam) {
+		d.Failf("the body of %s does not fit its arguments", c.Func.Name)
+	}
 }
 
 func (d *decoder) logic(fields []column.Field) plan.Expr {

@@ -20,12 +20,13 @@ func (w *widener) aggregate(n *plan.Aggregate, in relation) relation {
 		key.x = plan.ColumnFor(key.x, i, n.Names[i])
 		cols = append(cols, key)
 	}
+	var index plan.Index
 	for _, written := range n.Aggs {
 		add := func(g plan.Agg) plan.Expr {
 			isPart := written.Func == function.Avg && g.Func != function.Avg
 			at := -1
 			if !sameAgg(g, written) {
-				at = slices.IndexFunc(a.Aggs, func(o plan.Agg) bool { return plan.EqualAgg(g, o) })
+				at = index.Agg(a.Aggs, g)
 			}
 			if at < 0 {
 				name := n.Names[len(cols)]

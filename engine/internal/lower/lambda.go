@@ -58,6 +58,21 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	return plain(&c)
 }
 
+// let returns a call of function.Let. Its values and its result pass as columns do.
+func (s rowScope) let(e *plan.Call, args []number) number {
+	values := make([]plan.Expr, len(args))
+	for i, x := range args {
+		args[i] = x.asColumn()
+		if x.bound != nil { // each use asks for it
+			args[i].bound = once(x.bound)
+		}
+		values[i] = args[i].x
+	}
+	n := s.over(args).number(e.Body).asColumn()
+	n.x, n.units = plan.NewLet(values[function.LambdaParams:], n.x), nil
+	return n
+}
+
 // parameter returns the number of a parameter of a lambda. A wide one comes as its digits, unless
 // it is short.
 func parameter(body plan.Expr, index int, short bool) (n number) {

@@ -117,6 +117,8 @@ func typeAt(e *plan.Call, arg int) collate.Type {
 // them out.
 func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 	switch f, t := e.Func, plan.TypeOf(e); {
+	case f == function.Let:
+		return s.let(e, args), true
 	case e.Body != nil:
 		return s.lambda(e, args), true
 	case f == function.Path || f == function.Element:

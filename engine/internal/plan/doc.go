@@ -29,6 +29,7 @@
 //
 // [Origin] says where the values of a column come from. [Shared] finds the common subplans that
 // should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.
+// [ShareInRounds] is Shared within a recursion, and [WithLets] within an expression.
 //
 // Join order depends on cardinality estimates, which only decide how a query runs. The bounds in
 // statistics.go are guaranteed, so results may depend on them.

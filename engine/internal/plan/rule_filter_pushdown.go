@@ -116,6 +116,10 @@ func size(e Expr, exprs []Expr, limit int) int {
 		}
 	case *In:
 		n += len(e.List) / 8
+	case *Call:
+		if IsLet(e) {
+			n += size(e.Body, nil, limit)
+		}
 	}
 	for _, c := range Children(e) {
 		if n > limit {

@@ -48,6 +48,9 @@ func (e *Call) String() string {
 	if e.Func.Signature != nil {
 		return e.Func.Name + "(" + list(e.Args[1:]) + ")"
 	}
+	if IsLet(e) {
+		return letString(e)
+	}
 	if e.Body != nil {
 		return lambdaString(e)
 	}

@@ -93,6 +93,10 @@ func checkComparison(in Node, e Expr) Expr {
 		}
 	case *Call:
 		switch {
+		case IsLet(e):
+			c := *e
+			c.Body = rewrite(e.Body, func(e Expr) Expr { return checkComparison(nil, e) })
+			return &c
 		case e.Func.IsUser() || len(e.Args) == 0 || e.Args[0].Type() != column.String:
 		case e.Func.Orders:
 			check = func(x Expr) Expr { return checkOrder(in, x) }
@@ -249,6 +253,9 @@ func MayLose(e Expr) bool {
 func Reporters(es ...Expr) (n int) {
 	for _, e := range es {
 		n += Reporters(Children(e)...)
+		if IsLet(e) {
+			n += Reporters(e.(*Call).Body)
+		}
 		if MayLose(e) {
 			n++
 		}

@@ -118,5 +118,5 @@ func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *s
 	if err != nil {
 		return nil, b.within(e.Lo, "function", strings.ToLower(b.NameAt(e.Lo)), err)
 	}
-	return x, nil
+	return b.compacted(x), nil
 }

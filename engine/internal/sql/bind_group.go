@@ -16,6 +16,7 @@ type aggregates struct {
 	names   []string // names of the keys
 	sets    [][]int  // the keys of each grouping set; nil if there is only one
 	list    []plan.Agg
+	cell    *plan.Column // in a PIVOT: see numberCells; may be nil
 
 	keyIndex, listIndex plan.Index
 }
@@ -76,6 +77,9 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 	for _, g := range a.list {
 		n.Names = append(n.Names, g.String())
 	}
+	if a.cell != nil {
+		return plan.Spread(n, a.cell)
+	}
 	return plan.Grouped(n)
 }
 
@@ -106,6 +110,11 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 	}
 	if x := belowKey(e, a); x != nil {
 		return x, nil
+	}
+	if plan.IsLet(e) && len(a.keys) > 0 { // its body may have keys
+		if e = plan.Exposing(e, a.keys); !plan.IsLet(e) {
+			return s.overGroups(e, a)
+		}
 	}
 	switch e := e.(type) {
 	case *aggRef:

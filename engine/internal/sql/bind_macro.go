@@ -153,7 +153,23 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 	if !found {
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	}
-	return x, err
+	if err != nil {
+		return nil, err
+	}
+	return b.compacted(x), nil
+}
+
+// maxRepeating is the size up to which an expression keeps a copy of an argument or an alias at
+// each use, where the rules of the optimizer can see it.
+const maxRepeating = 400
+
+// compacted returns x, which may be used several times itself, without such copies if it is large.
+func (b *binder) compacted(x plan.Expr) plan.Expr {
+	if b.size(x) <= maxRepeating {
+		return x
+	}
+	*b.varies = *b.varies || len(b.params) > 0 // the plan cache would not find them
+	return plan.WithLets(x)
 }
 
 // macroTable binds a call in FROM that is of no function.

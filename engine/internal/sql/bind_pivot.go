@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -14,12 +15,13 @@ import (
 )
 
 // maxPivot is the largest number of values of the column, or of combinations of several ones.
-const maxPivot = 500
+const maxPivot = maxColumns
 
 // pivoted is a combination of values of the keys of a PIVOT.
 type pivoted struct {
-	conds []ast.Expr
-	names []string
+	conds  []ast.Expr
+	names  []string
+	number *plan.Column // see numberCells; may be nil
 }
 
 // boundFrom is a FROM clause that is bound already.
@@ -32,6 +34,7 @@ type boundFrom struct {
 type pivotCell struct {
 	ast.Span
 	x, cond ast.Expr
+	number  *plan.Column // as in pivoted
 }
 
 // pivot binds a PIVOT as a SELECT with a pivotCell for each column.
@@ -44,6 +47,13 @@ func (b *binder) pivot(p *ast.Pivot, around *ast.Query, outer *scope) (*rel, err
 	combinations, err := b.combinations(p, from, outer)
 	if err != nil {
 		return nil, err
+	}
+	if len(combinations) >= minNumberedCells {
+		numbered, err := b.numberCells(in, combinations, outer)
+		if err != nil {
+			return nil, err
+		}
+		from.rel = cmp.Or(numbered, in)
 	}
 	s := &ast.Select{Span: p.Span, From: from, Group: p.Group, GroupAll: p.Group == nil}
 	for _, x := range p.Group {
@@ -66,7 +76,8 @@ func (b *binder) pivot(p *ast.Pivot, around *ast.Query, outer *scope) (*rel, err
 			if a.Alias != nil || len(aggs) > 1 {
 				name += "_" + b.nameOf(a)
 			}
-			s.Items = append(s.Items, &ast.Item{X: &pivotCell{at, a.X, &ast.Logic{Span: at, Args: c.conds}}, Alias: &ast.Name{Name: name}})
+			cell := &pivotCell{at, a.X, &ast.Logic{Span: at, Args: c.conds}, c.number}
+			s.Items = append(s.Items, &ast.Item{X: cell, Alias: &ast.Name{Name: name}})
 		}
 	}
 	return b.selectStmt(s, around, outer)
@@ -75,6 +86,7 @@ func (b *binder) pivot(p *ast.Pivot, around *ast.Query, outer *scope) (*rel, err
 func (b *binder) pivotCell(e *pivotCell, sc *scope) (plan.Expr, error) {
 	inner := *sc
 	inner.cell, inner.named = e.cond, nil
+	sc.aggs.cell = e.number
 	x, err := b.expr(e.x, &inner)
 	if err == nil && !hasAggregate(x) && (!has[*windowRef](x) || len(sc.aggs.list) == 0) {
 		err = b.Errorf(e.Lo, "the statement is "+syntax.PivotUsage, "PIVOT needs aggregates such as SUM(x)")
@@ -147,7 +159,8 @@ func (b *binder) combinations(p *ast.Pivot, from boundFrom, outer *scope) ([]piv
 				if err != nil {
 					return nil, err
 				}
-				next = append(next, pivoted{slices.Concat(c.conds, conds), append(slices.Clip(c.names), b.nameOf(v))})
+				names := append(slices.Clip(c.names), b.nameOf(v))
+				next = append(next, pivoted{conds: slices.Concat(c.conds, conds), names: names})
 			}
 		}
 		all = next

@@ -195,6 +195,10 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 				return nil, err
 			}
 		}
+		x = b.compacted(x)
+		if it.expr != nil || sc.lambdaParams == nil { // for the next use
+			sc.named[i].expr = x
+		}
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
 			return nil, b.CodedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)

@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// spreadBits is the number of bits of a cell's number that one step of Spread turns into columns.
+const spreadBits = 3
+
+// spreadValue is where the result of an aggregate is: in a column, in the rows of a cell.
+type spreadValue struct {
+	col  int
+	cell int64
+}
+
+// Spread is Grouped for the Aggregate of a PIVOT, in which each aggregate sees only the rows with
+// one number in the column cell. It groups by that column, too, so its time does not grow with the
+// rows times the cells. Further Aggregates then turn eight rows into one with eight times the
+// columns, until each group has one row.
+func Spread(a *Aggregate, cell *Column) Node {
+	keys := len(a.Keys)
+	g := &Aggregate{Input: a.Input, Keys: append(slices.Clip(a.Keys), cell)}
+	g.Names = append(slices.Clip(a.Names[:keys]), cell.Name)
+	var index Index
+	values, last := make([]spreadValue, len(a.Aggs)), int64(0)
+	for i, agg := range a.Aggs {
+		agg, number := ofAnyCell(agg, cell)
+		if number < 0 || severalRows(agg) {
+			return Grouped(a)
+		}
+		at := index.Agg(g.Aggs, agg)
+		if at < 0 {
+			at, g.Aggs, g.Names = len(g.Aggs), append(g.Aggs, agg), append(g.Names, agg.String())
+		}
+		values[i], last = spreadValue{keys + 1 + at, number}, max(last, number)
+	}
+	rows := Grouped(g)
+	for more := true; more; last >>= spreadBits {
+		more = last>>spreadBits > 0
+		rows = spreadStep(rows, keys, values, more)
+	}
+	cols := ColumnsOf(rows)
+	p := &Project{Input: rows, Exprs: slices.Clone(cols[:keys]), Names: a.Names}
+	for i, v := range values {
+		x := cols[v.col]
+		if a.Aggs[i].Func.Counts {
+			x = operator("COALESCE", x, integer(0))
+		}
+		p.Exprs = append(p.Exprs, x)
+	}
+	return p
+}
+
+// ofAnyCell returns g for the rows of all cells, and the number of the one that it was for, or -1.
+func ofAnyCell(g Agg, cell *Column) (_ Agg, number int64) {
+	number = -1
+	general := MapExprs(&Aggregate{Aggs: []Agg{g}}, func(e Expr) Expr {
+		return rewrite(e, func(e Expr) Expr {
+			if c, ok := e.(*Call); ok && c.Func.Equality && Equal(c.Args[0], cell) {
+				number = constAt(c, 1).Int
+				return &IsNull{X: cell, Negate: true}
+			}
+			return e
+		})
+	})
+	return general.(*Aggregate).Aggs[0], number
+}
+
+// spreadStep turns the low bits of the cell, which follows the keys of in, into columns, and updates
+// values. more says that there are further bits.
+func spreadStep(in Node, keys int, values []spreadValue, more bool) Node {
+	const mask = 1<<spreadBits - 1
+	low := operator("&", ColumnsOf(in)[keys], integer(mask))
+	in = &Project{Input: in, Exprs: append(ColumnsOf(in), low), Names: append(NamesOf(in), "place")}
+	cols := ColumnsOf(in)
+	a := &Aggregate{Input: in, Keys: slices.Clone(cols[:keys])}
+	if more {
+		a.Keys = append(a.Keys, operator(">>", cols[keys], integer(spreadBits)))
+	}
+	a.Names = NamesOf(in)[:len(a.Keys)]
+	made := map[spreadValue]int{}
+	for i, v := range values {
+		from := spreadValue{v.col, v.cell & mask}
+		if _, ok := made[from]; !ok {
+			x, isHere := cols[v.col], operator("=", cols[len(cols)-1], integer(from.cell))
+			only := &Case{Whens: []When{{isHere, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
+			made[from] = len(a.Names)
+			a.Aggs = append(a.Aggs, Agg{Func: function.AnyValue, Args: []Expr{only}, T: x.Type()})
+			a.Names = append(a.Names, "value")
+		}
+		values[i] = spreadValue{made[from], v.cell >> spreadBits}
+	}
+	return Grouped(a)
+}
