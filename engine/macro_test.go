@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"database/sql"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -73,5 +74,30 @@ func TestVariablesKeepTheirTypes(t *testing.T) {
 		if after := flat(t, db, q); before != "true 6" || after != "NULL 6" {
 			t.Errorf("%s: got %s, and then %s", name, before, after)
 		}
+	}
+}
+
+func TestMacroTakesThePlaceOfReadSor(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE MACRO read_sor(a, b := 2) AS TABLE SELECT a, b")
+	for args, want := range map[string]string{"'x.sor'": "x.sor 2", "1, b := 3": "1 3", "LOWER('A'), 4": "a 4"} {
+		if got := flat(t, e, "FROM read_sor("+args+")"); got != want {
+			t.Errorf("read_sor(%s) gives %s, want %s", args, got, want)
+		}
+	}
+}
+
+func TestSliceUpToANameIsNoParameterWithoutItsValue(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE MACRO head(l, n) AS l[:n]")
+	QueryAll(t, e, "CREATE VIEW v AS SELECT [4, 5, 6] AS l, 2 AS n, l[:n] AS front")
+	const query = "SELECT l[:n], head(l, 1), front FROM v"
+	for range 3 {
+		if got := flat(t, e, query); got != "[4,5] [4] [4,5]" {
+			t.Errorf("without a value: %s", got)
+		}
+	}
+	if got := flat(t, e, query, sql.Named("n", 3)); got != "6 [4] [4,5]" {
+		t.Errorf("with a value: %s", got)
 	}
 }

@@ -51,6 +51,11 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 			return r, err
 		}
 	}
+	if call := e.AsCall; call != nil && (b.hasMacro(call.Name, true) || userTable(call) != nil) {
+		return b.tableFunction(e, call, outer)
+	} else if e.NoReader != nil {
+		return nil, e.NoReader
+	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
 		return b.tableName(e, of, outer)

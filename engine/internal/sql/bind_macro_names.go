@@ -12,7 +12,7 @@ import (
 
 // isFreeForMacro reports whether a macro can have a name in upper case.
 func isFreeForMacro(name string) bool {
-	return !isNeverMacro(name) && !isTableFunction(name) && FreeName(name) == nil
+	return !isNeverMacro(name) && !isReservedInFrom(name) && FreeName(name) == nil
 }
 
 // isNeverMacro reports whether a name in upper case is that of a function that no macro replaces.

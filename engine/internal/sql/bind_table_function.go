@@ -21,13 +21,19 @@ func isTableFunction(name string) bool {
 		"generate_series", "range", "read_text", "glob")
 }
 
+// isReservedInFrom reports whether a table function gives way to no macro and no program's function.
+// Those that are newer than macros do.
+func isReservedInFrom(name string) bool {
+	return isTableFunction(name) && !strings.EqualFold(name, "read_sor")
+}
+
 // tableFunction binds a call in FROM.
 func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *rel, err error) {
 	f := strings.ToLower(call.Name)
 	switch name := aliasOf(e, f); {
 	case b.goCode(call) != nil:
 		r, err = b.goTable(e, call, outer)
-	case !isTableFunction(writtenName(call)) && b.hasMacro(writtenName(call), true):
+	case !isReservedInFrom(writtenName(call)) && b.hasMacro(writtenName(call), true):
 		r, err = b.macroTable(call, outer)
 	case userTable(call) != nil:
 		r, err = b.userTableCall(userTable(call), call, outer)

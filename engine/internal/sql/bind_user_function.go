@@ -101,7 +101,7 @@ func (b *binder) userTableCall(f *function.Table, call *ast.Call, outer *scope) 
 
 // FreeTableName is FreeName for a table function.
 func FreeTableName(name string) error {
-	if isTableFunction(name) {
+	if isReservedInFrom(name) {
 		return fmt.Errorf("%s is a function of SQL", strings.ToUpper(name))
 	}
 	return FreeName(name)

@@ -32,7 +32,7 @@ func parseStored[S syntax.Statement](text string) (s S, err error) {
 	if ok {
 		text = rest
 	}
-	st, err := ParserOf(d).Parse(text)
+	st, err := ParserOf(d).ParseStored(text)
 	if s, ok = st.(S); err == nil && !ok {
 		err = fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}

@@ -10,7 +10,7 @@ import (
 
 // parseExpr parses a stored expression. The tokens of the query are only those of x.
 func parseExpr(d syntax.Dialect, text string) (q *syntax.Query, x ast.Expr, ok bool) {
-	st, err := ParserOf(d).Parse("SELECT (" + text + "\n)")
+	st, err := ParserOf(d).ParseStored("SELECT (" + text + "\n)")
 	s, ok := st.(*syntax.Select)
 	if err != nil || !ok {
 		return nil, nil, false

@@ -90,7 +90,7 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	tables := session.newTables(ReadOnly(ctx))
 	defer tables.release()
 	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
-	st, err := sql.ParserOf(v.dialect).Parse(v.query)
+	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
 	var b *sql.Bound
 	if err == nil {
 		b, err = tables.bind(ctx, st.(*syntax.Select).Query, nil)

@@ -88,6 +88,11 @@ type Source struct {
 	Alias      *Name
 	Columns    []*Name
 	Sample     *Sample
+
+	// AsCall is READ_SOR(…) as a call of what the user has given that name, or nil. NoReader is its
+	// error as a call of the built-in function.
+	AsCall   *Call
+	NoReader error
 }
 
 // Join is a join, or a comma in FROM.

@@ -49,6 +49,10 @@ func (p Parser) ParseWithin(text string, args []Arg, check func(bytes int64) err
 	return p.ParseAlone(text, check)
 }
 
+// ParseStored is Parse for the stored text of a view, a macro or a constraint, which has no
+// parameters.
+func (p Parser) ParseStored(text string) (Statement, error) { return p.ParseWithin(text, nil, nil) }
+
 // ParseAlone is ParseWithin without the values.
 func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
 	p.Limits.check = check

@@ -161,6 +161,8 @@ func (p *queryParser) afterTable(t *ast.Source, lo int) {
 func (p *queryParser) tableFunction(t *ast.Source) {
 	lo := p.i
 	switch name := strings.ToUpper(p.raw(lo)); {
+	case name == "READ_SOR" && !p.readsTwice:
+		p.readerOrCall(t)
 	case Readers[strings.ToLower(name)]:
 		p.reader(t)
 	case p.kind(lo+2) == closeToken && p.functions.IsTable(name): // duckdb_tables()
@@ -174,6 +176,28 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 // Readers has the functions that read a file in FROM.
 var Readers = WordSet("read_sor", "read_csv", "read_csv_auto", "read_parquet", "parquet_scan",
 	"read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx", "iceberg_scan", "delta_scan")
+
+// readerOrCall reads READ_SOR(…) in both ways, because a macro or a program's function may have
+// that name.
+func (p *queryParser) readerOrCall(t *ast.Source) {
+	lo, hi := p.i, p.mate(p.i+1)+1
+	attempt := func(read func(*queryParser)) error {
+		_, err := parseTokens(p.Tokens, lo, hi, func(inner *queryParser) any {
+			inner.with, inner.inMacro, inner.readsTwice = p.with, p.inMacro, true
+			read(inner)
+			return nil
+		})
+		return err
+	}
+	t.NoReader = attempt(func(p *queryParser) { p.reader(t) })
+	if attempt(func(p *queryParser) { t.AsCall = p.call() }) != nil {
+		t.AsCall = nil
+		p.check(t.NoReader)
+	} else if t.NoReader != nil {
+		t.Of, t.Options = t.AsCall, nil
+	}
+	p.i = hi
+}
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
 func (p *queryParser) reader(t *ast.Source) {

@@ -93,21 +93,28 @@ func (p *queryParser) list(lo int) ast.Expr {
 }
 
 // comprehension reads the rest of [e FOR x IN l IF c], which is LIST_TRANSFORM(LIST_FILTER(l,
-// lambda x: c), lambda x: e).
+// lambda x: c), lambda x: e). An index counts the elements before the filter, so with one it is
+// FLATTEN(LIST_TRANSFORM(l, lambda x, i: CASE WHEN c THEN [e] END)).
 func (p *queryParser) comprehension(span ast.Span) ast.Expr {
 	each := &ast.Lambda{Span: span}
 	c := &ast.Call{Span: span, Name: "LIST_TRANSFORM", Args: []ast.Expr{nil, each}}
-	p.expr(&each.Body)
+	element := &ast.Paren{Span: span}
+	each.Body = element
+	p.expr(&element.X)
 	p.expectWord("for")
 	each.Params = p.lambdaNames()
 	p.expectWord("in")
 	from := &ast.Paren{Span: span}
 	c.Args[0] = from
 	p.expr(&from.X)
-	if p.acceptWords("if") {
-		if len(each.Params) > 1 {
-			p.fail(p.i-1, "", "a comprehension cannot have both an index and IF")
-		}
+	switch {
+	case !p.acceptWords("if"):
+	case len(each.Params) > 1:
+		one := &ast.Call{Span: span, Name: "LIST_VALUE", Args: []ast.Expr{each.Body}}
+		kept := &ast.Case{Span: span, Thens: []ast.Expr{one}}
+		p.appendExpr(&kept.Whens)
+		each.Body, c = kept, &ast.Call{Span: span, Name: "FLATTEN", Args: []ast.Expr{c}}
+	default:
 		keep := &ast.Lambda{Span: span, Params: each.Params}
 		c.Args[0] = &ast.Call{Span: span, Name: "LIST_FILTER", Args: []ast.Expr{from, keep}}
 		p.expr(&keep.Body)

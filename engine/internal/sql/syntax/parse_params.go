@@ -81,6 +81,17 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	return of, nil
 }
 
+// endsSlice reports whether the next token, a parameter such as :n, is rather the end of the slice
+// x[:n]. It is if the statement is known to get no values with names.
+func (s *Tokens) endsSlice(param string, args *[]Arg) bool {
+	last := len(s.all) - 1
+	if param[0] != ':' || s.kind(last) != bracketToken || args == nil {
+		return false
+	}
+	isIndex := s.isOperandEnd(last-1) && !s.is(last-1, "array") && !s.is(last-1, beforeOperand...)
+	return isIndex && !s.is(0, "prepare") && !slices.ContainsFunc(*args, func(a Arg) bool { return a.Name != "" })
+}
+
 func (a Arg) at(index int) Arg {
 	a.Index = index
 	return a

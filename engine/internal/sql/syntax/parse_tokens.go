@@ -17,6 +17,8 @@ type queryParser struct {
 	inMacro  bool
 	joins    int
 	operands int
+
+	readsTwice bool // within readerOrCall, whose time must not double with each level
 }
 
 // failure carries the error of fail to parseTokens.

@@ -186,6 +186,10 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 			l.pos = int(t.pos) + 1
 			t = l.tok(colonToken, int(t.pos))
 		}
+		if t.kind == paramToken && s.endsSlice(text[t.pos:t.end], limits.args) {
+			l.pos, s.parsedArgs = int(t.pos)+1, true
+			t = l.tok(colonToken, int(t.pos))
+		}
 		t.up = up
 		if err := g.add(t, text[t.pos:t.end]); err != nil {
 			return nil, NewError(text, int(t.pos), err.Error(), "", err)
