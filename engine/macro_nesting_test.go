@@ -81,3 +81,13 @@ func TestNestedMacrosWithGroupsAndRandomValues(t *testing.T) {
 		}
 	}
 }
+
+func TestEachCTEOfALongChainReadsTheOneBeforeTwice(t *testing.T) {
+	query := "WITH c0 AS (SELECT i, 1 AS v FROM RANGE(3) r(i))"
+	for k := range 20 {
+		query += fmt.Sprintf(", c%d AS (SELECT i, a.v + b.v AS v FROM c%d a JOIN c%[2]d b USING (i))", k+1, k)
+	}
+	if got := flat(t, OpenEngine(t, Options{}), query+" SELECT SUM(v) FROM c20"); got != fmt.Sprint(3<<20) {
+		t.Errorf("got %s", got)
+	}
+}

@@ -13,7 +13,8 @@ import (
 // repeated value and NULL.
 func TestPivotOfManyValuesEqualsFilters(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	QueryAll(t, e, "CREATE TABLE t AS SELECT i % 3 AS g, NULLIF(i * i % 83, 1) AS k, NULLIF(i, 9) AS v FROM RANGE(200) r(i)")
+	QueryAll(t, e, `CREATE TABLE t AS
+		SELECT i % 3 AS g, NULLIF(i * i % 83, 1) AS k, NULLIF(i, 9) AS v FROM RANGE(200) r(i)`)
 	for _, c := range []struct{ key, using string }{ // # is the place of the filter
 		{"%s", "SUM(v)#"},
 		{"%s", "COUNT(*)# + COUNT(DISTINCT v % 2)#"},

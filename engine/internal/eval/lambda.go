@@ -17,7 +17,7 @@ func (c compiler) lambda(e *plan.Call) node {
 	if e.Func == function.BuiltIn("LIST_TRANSFORM") {
 		compile = compiler{p: c.p}.compilePart
 	}
-	n, body := &lambda{}, compile(e.Body)
+	n, body := &lambda{}, compile(c.p.withLets(e.Body))
 	kernel := e.Overload.Lambda(function.Body{Columns: plan.ColumnsIn(e.Body), Eval: func(rows int, cols []*vector.Vec) (*vector.Vec, error) {
 		n.elements.SetCols(rows, cols)
 		return body.eval(&n.elements)

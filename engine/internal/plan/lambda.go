@@ -89,7 +89,7 @@ func (l *Lambda) capture(e Expr, lazy bool) Expr {
 		if i < function.LambdaParams {
 			i, l.args = len(l.args), append(l.args, e)
 		}
-		return ColumnFor(e, i, e.String())
+		return ColumnFor(e, i, ShortName(e))
 	}
 	conditional := false
 	switch e.(type) {

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
@@ -203,6 +204,17 @@ func (w *letWriter) nestLaterConditions(v *vertex) *vertex {
 		}
 	}
 	return v
+}
+
+// ShortName returns a name for a column with the values of e. Whole texts would double with each
+// level of nested expressions.
+func ShortName(e Expr) string {
+	const most = 200
+	name := e.String()
+	if len(name) > most {
+		return strings.ToValidUTF8(name[:most], "") + "…"
+	}
+	return name
 }
 
 // letString returns a Let for EXPLAIN. Its body calls the values #1, #2 and so on.

@@ -102,7 +102,7 @@ func (n *Join) factors(cond Expr) [][]Expr {
 }
 
 // byNullSide returns the factors of a comparison of rows as three alternatives: it is true, the left
-// row has a NULL, or the right one has. NULLs are rare, and a recursion pays for a join in each round.
+// row has a NULL, or the right one has. NULLs are rare, and each round pays for each join.
 func (n *Join) byNullSide(factors [][]Expr) [][]Expr {
 	var isTrue, whole Expr
 	hasNull := map[side]Expr{}

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -54,6 +55,12 @@ func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, 
 	b := newBinder(ctx, q, cat)
 	b.purpose = p
 	bound, err := b.bind(args)
+	_, canRun := cat.(Runner)
+	if canRun && errors.Is(err, errTooLarge) && p == (purpose{}) {
+		again := newBinder(ctx, q, cat)
+		again.tables, again.runsCTEs = b.tables, true
+		return again.bind(args)
+	}
 	if err != nil && b.hasEmpty() {
 		again := newBinder(ctx, q, cat)
 		again.purpose, again.tables, again.untyped = p, b.tables, true
@@ -165,6 +172,7 @@ type binder struct {
 	column      chosenColumn           // what COLUMNS(…) stands for; zero outside its expression
 	depth       int
 	untyped     bool              // STRING columns of tables that have no values fit any type
+	runsCTEs    bool              // see isWorthRunning
 	longNumbers bool              // see allowLongNumbers
 	hasUBigInts bool              // as digits: see asResult
 	inExpr      bool              // the expression to bind is part of another one
@@ -190,7 +198,7 @@ func (b *binder) strictCasts() bool { return b.Dialect.Rules().StrictCasts || b.
 func (b *binder) charge(at, size int) error {
 	if b.budget -= size; b.budget < 0 {
 		return b.CodedErrorf(sqlstate.StatementTooComplex, at, syntax.MaterializeHint,
-			"the query is too large, counting each use of a table, an alias and a WITH query")
+			"the query is too large, counting each use of a table, an alias and a WITH query").Because(errTooLarge)
 	}
 	return nil
 }

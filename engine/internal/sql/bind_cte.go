@@ -78,6 +78,10 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 	if err == nil {
 		r, err = b.rename(r, w.Name, w.Columns)
 	}
+	if err == nil && b.runsCTEs && isWorthRunning(r.node, before-b.budget) {
+		b.budget = before - tableSize
+		r, err = b.materialized(r)
+	}
 	if err != nil {
 		delete(b.ctes, w)
 		return boundCTE{}, err
@@ -87,6 +91,16 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 	}
 	b.ctes[w] = boundCTE{rel: r, size: before - b.budget, outer: outer}
 	return b.ctes[w], nil
+}
+
+// isWorthRunning reports whether a CTE of a size should run while a query is bound that is too large
+// with a copy of it for each use.
+func isWorthRunning(n plan.Node, size int) bool {
+	if size < maxSize/100 || plan.HasParams(n) || plan.ReadsWorking(n) {
+		return false
+	}
+	const maxRows = 1 << 26 // rows that double with each CTE would only fail later
+	return plan.Rows(plan.PushFilters(n)) < maxRows && (plan.Has[*plan.Join](n) || plan.Has[*plan.Aggregate](n))
 }
 
 // withBody binds the query of w, which may use itself.
@@ -120,7 +134,9 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 			return nil, err
 		}
 		if reads(next.node, working) {
-			next = respelled(withLabelLiterals(next, all), all, asAnchor)
+			if next, err = b.likeAnchor(w, withLabelLiterals(next, all), all); err != nil {
+				return nil, err
+			}
 		}
 		before := all.cols
 		switch all, err = b.combine(all, next, last); {
@@ -134,6 +150,26 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: withoutJSON(all.cols, nil)}, w.Query, outer)
 		}
 	}
+}
+
+// likeAnchor converts the rows of a round of w where the dialect keeps the types of the first rows.
+func (b *binder) likeAnchor(w *ast.With, next, anchor *rel) (*rel, error) {
+	for i, c := range anchor.cols[:min(len(anchor.cols), len(next.cols))] {
+		isWhole := c.t.Storage == column.Int && !c.null
+		if !isWhole || next.cols[i].t.Storage != column.Float || !b.Dialect.Rules().RoundsKeepInts {
+			continue
+		}
+		cast := b.Dialect.String() + " CREATE MACRO m(a) AS a::BIGINT"
+		if c.t.IsHuge() {
+			cast = b.Dialect.String() + " CREATE MACRO m(a) AS a::HUGEINT"
+		}
+		x, err := b.builtInMacro(cast, &ast.Call{Span: w.Name.Span}, []plan.Expr{columnOf(next.cols, i)}, &scope{})
+		if err != nil {
+			return nil, err
+		}
+		next = next.withColumn(i, x)
+	}
+	return respelled(next, anchor, asAnchor), nil
 }
 
 // reads reports whether n reads w.

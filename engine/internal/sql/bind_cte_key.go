@@ -42,7 +42,9 @@ func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, ou
 		if err != nil {
 			return nil, err
 		}
-		next = respelled(next, all, asAnchor)
+		if next, err = b.likeAnchor(w, next, all); err != nil {
+			return nil, err
+		}
 		if all, err = b.combine(all, next, ast.SetOperand{Op: "UNION", All: true, Body: step.Body}); err != nil {
 			return nil, err
 		}

@@ -8,6 +8,7 @@ var (
 	errUnknownColumn   = errors.New("unknown column")
 	errUnknownFunction = errors.New("unknown function")
 	errNoFrom          = errors.New("no FROM")
+	errTooLarge        = errors.New("the plan is too large")
 	errUsesItself      = Named(errors.New("a view or macro uses itself"))
 	errMacroCall       = Named(errors.New("wrong call of a macro"))
 )

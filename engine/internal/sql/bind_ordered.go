@@ -209,14 +209,15 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if e.Separator != nil {
 		g.Separator, _ = b.stringOf(e.Separator)
 	} else if len(args) == 2 && f == function.GroupConcat {
-		if isConstant(args[1]) && b.hasTyped(written[1]) {
+		isSeparator := !strings.EqualFold(e.Written, "group_concat") // which also joins several values
+		if isConstant(args[1]) && (isSeparator || b.hasTyped(written[1])) {
 			v, _ := b.constant(written[1], inner)
 			args[1] = &plan.Const{Value: v}
 		}
 		c, ok := args[1].(*plan.Const)
 		if ok = ok && c.Value.Valid && c.Value.Type == column.String; ok {
 			g.Separator, args = c.Value.Str, args[:1]
-		} else if !strings.EqualFold(e.Written, "group_concat") {
+		} else if isSeparator {
 			return nil, b.Errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}

@@ -243,7 +243,7 @@ func (sc *scope) param(x plan.Expr) plan.Expr {
 		i = len(sc.args)
 		sc.args = append(sc.args, x)
 	}
-	return &plan.Param{Index: i, Name: x.String(), T: x.Type(), Kind: plan.TypeOf(x).Kind}
+	return &plan.Param{Index: i, Name: plan.ShortName(x), T: x.Type(), Kind: plan.TypeOf(x).Kind}
 }
 
 // columnOf returns column i. If there are several tables, EXPLAIN and errors show that of the

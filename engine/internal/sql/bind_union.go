@@ -46,7 +46,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if !b.Dialect.Rules().LabelsNeedCasts {
 		l, r = withLabelLiterals(l, r), withLabelLiterals(r, l)
 	}
-	l, r = b.withCommonNumbers(l, r)
+	l, r = b.withCommonNumbers(b.withMemberNames(l, r), b.withMemberNames(r, l))
 	l, r = b.timesBeside(l, r), b.timesBeside(r, l)
 	l, r = b.withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))

@@ -75,7 +75,7 @@ func (b *binder) view(at int, database, name, text string) (*rel, error) {
 func (b *binder) nested(q *syntax.Query, name string) *binder {
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.defining = b.defining
+	v.defining, v.runsCTEs = b.defining, b.runsCTEs
 	v.untyped, v.varies, v.showsTypes, v.allMembers = b.untyped, b.varies, b.showsTypes, b.allMembers
 	return v
 }

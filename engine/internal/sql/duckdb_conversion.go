@@ -198,6 +198,22 @@ func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 	return b.at(at, err)
 }
 
+// withMemberNames returns r, an operand of a UNION, with the names of the other one's structs for
+// its rows.
+func (b *binder) withMemberNames(r, other *rel) *rel {
+	for i, c := range r.cols {
+		if !c.t.IsNested() {
+			continue
+		}
+		own := plan.Expr(columnOf(r.cols, i))
+		xs := []plan.Expr{own, columnOf(other.cols, i)}
+		if b.nestedLiterals(b.Lo, xs) == nil && xs[0] != own {
+			r = r.withColumn(i, xs[0])
+		}
+	}
+	return r
+}
+
 // hasRows reports whether x is a list of structs without names, whose members count by position.
 func hasRows(x plan.Expr) bool {
 	t := plan.TypeOf(x)

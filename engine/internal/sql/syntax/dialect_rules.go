@@ -109,6 +109,7 @@ type Rules struct {
 	RelativeSubstrings  bool // SUBSTRING counts from the end, or backwards, for negative numbers
 	FirstKeepsNull      bool // FIRST and LAST respect NULLs
 	CountIfIsSum        bool // COUNT_IF of no values is NULL
+	RoundsKeepInts      bool // a column of a recursion that begins with whole numbers rounds later ones
 	DiscreteQuantile    bool // QUANTILE is QUANTILE_DISC
 	QuantilesKeepScale  bool // MEDIAN and QUANTILE_CONT of a DECIMAL have its scale
 	SecondsInSmallUnits bool // EPOCH has a fraction, and MICROSECOND includes the seconds
@@ -301,6 +302,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		RelativeSubstrings:  true,
 		FirstKeepsNull:      true,
 		CountIfIsSum:        true,
+		RoundsKeepInts:      true,
 		DiscreteQuantile:    true,
 		QuantilesKeepScale:  true,
 		SecondsInSmallUnits: true,
