@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -41,7 +43,7 @@ const minLetHeight = 6
 func (p *Program) withLets(e plan.Expr) plan.Expr {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if t := p.findTraits(e); t.height < minLetHeight || t.day != nil {
+	if p.findTraits(e).height < minLetHeight || hasTimes(e) {
 		return e
 	}
 	if p.lets == nil {
@@ -51,4 +53,15 @@ func (p *Program) withLets(e plan.Expr) plan.Expr {
 		p.lets[e] = plan.WithLets(e)
 	}
 	return p.lets[e]
+}
+
+// hasTimes reports whether e computes with times, whose fast paths and warnings look at whole
+// expressions.
+func hasTimes(e plan.Expr) bool {
+	if c, ok := e.(*plan.Call); ok {
+		if c.Func.Class == "date" || c.Scale != nil || plan.ConvertsTimes(c) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(plan.Children(e), hasTimes)
 }

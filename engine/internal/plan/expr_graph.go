@@ -200,8 +200,7 @@ func (v *vertex) isShared() bool {
 	if v.uses < 2 || len(v.children) == 0 {
 		return false
 	}
-	isTimeText := v.op.Type() == column.String && DateOf(v.op) != nil // its users take the numbers
-	return v.size > maxRepeatedConstant || !v.constant && !isTimeText
+	return !v.constant || v.size > maxRepeatedConstant
 }
 
 // isConditional reports whether v may leave out its children after the first.

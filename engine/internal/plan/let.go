@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -109,11 +108,7 @@ type letScope struct {
 }
 
 func (s *letScope) bind(v *vertex, x Expr) {
-	name := "#" + strconv.Itoa(len(s.values)+1)
-	if v.input && v.size <= maxRepeatedConstant {
-		name = x.String()
-	}
-	s.columns[v] = ColumnFor(x, function.LambdaParams+len(s.values), name)
+	s.columns[v] = ColumnFor(x, function.LambdaParams+len(s.values), ShortName(x))
 	s.values = append(s.values, x)
 }
 
@@ -215,9 +210,4 @@ func ShortName(e Expr) string {
 		return strings.ToValidUTF8(name[:most], "") + "…"
 	}
 	return name
-}
-
-// letString returns a Let for EXPLAIN. Its body calls the values #1, #2 and so on.
-func letString(c *Call) string {
-	return "LET(" + list(c.Args[function.LambdaParams:]) + " IN " + c.Body.String() + ")"
 }

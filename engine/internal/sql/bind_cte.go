@@ -147,6 +147,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 		case w.Query.Order != nil || last.ByName:
 			return nil, b.Errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
 		case slices.Equal(before, all.cols):
+			first = b.withMemberNames(first, all)
 			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: withoutJSON(all.cols, nil)}, w.Query, outer)
 		}
 	}
@@ -154,7 +155,10 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 
 // likeAnchor converts the rows of a round of w where the dialect keeps the types of the first rows.
 func (b *binder) likeAnchor(w *ast.With, next, anchor *rel) (*rel, error) {
-	for i, c := range anchor.cols[:min(len(anchor.cols), len(next.cols))] {
+	if len(next.cols) != len(anchor.cols) { // the UNION reports that
+		return next, nil
+	}
+	for i, c := range anchor.cols {
 		isWhole := c.t.Storage == column.Int && !c.null
 		if !isWhole || next.cols[i].t.Storage != column.Float || !b.Dialect.Rules().RoundsKeepInts {
 			continue
@@ -169,7 +173,7 @@ func (b *binder) likeAnchor(w *ast.With, next, anchor *rel) (*rel, error) {
 		}
 		next = next.withColumn(i, x)
 	}
-	return respelled(next, anchor, asAnchor), nil
+	return respelled(b.withMemberNames(next, anchor), anchor, asAnchor), nil
 }
 
 // reads reports whether n reads w.

@@ -54,6 +54,7 @@ func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, ou
 		if !slices.Equal(cols, all.cols) {
 			continue
 		}
+		first = b.withMemberNames(first, all)
 		state := self.recurring
 		if needsAllRows(w) {
 			state = inRoles(working, cols, "<=", roleNew)
