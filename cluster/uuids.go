@@ -28,6 +28,21 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 	}
 }
 
+// spellUUIDsForOlder overwrites the bytes of UUIDs among some arrays and their children by texts,
+// while a node may be too old for them. Arrays may be nil.
+func (w *Writer) spellUUIDsForOlder(ctx context.Context, arrays []*column.Array) {
+	for i, a := range arrays {
+		switch {
+		case a == nil:
+		case a.Layout != column.UUIDs:
+			w.spellUUIDsForOlder(ctx, a.Children)
+		case !w.mayStoreBinary(ctx):
+			arrays[i] = a.Texts()
+			arrays[i].Transient, arrays[i].Spelling = false, a.Spelling
+		}
+	}
+}
+
 // mayStoreBinary asks the other nodes once.
 func (w *Writer) mayStoreBinary(ctx context.Context) bool {
 	w.asksForBinary.Do(func() {

@@ -49,10 +49,13 @@ func (a *Array) nestedWith(valid []byte) *Array {
 // AllNull reports whether a has no value.
 func (a *Array) AllNull() bool { return a.N == 0 || a.Valid != nil && onesCount(a.Valid) == 0 }
 
-// Text returns row i of an array with plain strings or codes. It shares the memory of a.
+// Text returns row i of an array with plain strings, codes or UUIDs. It may share the memory of a.
 func (a *Array) Text(i int) string {
 	if a.Layout == Plain {
 		return text(a.Data, a.Off[i], a.Off[i+1])
+	}
+	if a.Layout == UUIDs {
+		return a.Value(i).Str
 	}
 	return a.Dict.Value(a.Code(i))
 }

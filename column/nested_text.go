@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -66,6 +67,10 @@ func (f *Formatter) Append(dst []byte, i int) []byte {
 		return strconv.AppendInt(dst, a.int(i), 10)
 	case Float64:
 		return AppendFloat(dst, a.F64[i])
+	case UUIDs:
+		var text [kernel.UUIDText]byte
+		kernel.FormatUUID(&text, &uuidsIn(a.Data)[i])
+		return append(append(append(dst, '"'), text[:]...), '"')
 	case Decimals:
 		return a.appendDigits(dst, i)
 	case List:

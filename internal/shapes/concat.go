@@ -164,17 +164,19 @@ func (c concatenation) offsets() []int32 {
 	return off
 }
 
-// strings is like for strings. Codes and the numbers of times stay, if all parts have them.
+// strings is like for strings. Codes, times and UUIDs keep a form that all parts have.
 func (c concatenation) strings(model *column.Array) *column.Array {
-	coded, timed, entries := true, true, 0
+	coded, timed, ids, entries := true, true, true, 0
 	dicts := map[*column.Dict][]uint32{}
 	c.each(func(a *column.Array, _ int) {
-		coded, timed = coded && a.Dict != nil, timed && a.HasNumbers()
+		coded, timed, ids = coded && a.Dict != nil, timed && a.HasNumbers(), ids && a.Layout == column.UUIDs
 		if _, known := dicts[a.Dict]; coded && !known {
 			dicts[a.Dict], entries = nil, entries+a.Dict.Len()
 		}
 	})
 	switch {
+	case ids:
+		return c.uuids()
 	case timed:
 		return c.built(column.NewBuilder(column.String, nil).FindTimes(column.Timestamp))
 	case coded && len(dicts) == 1:
@@ -183,6 +185,13 @@ func (c concatenation) strings(model *column.Array) *column.Array {
 		return c.codes(c.mergeDicts(dicts), dicts, model.JSON)
 	}
 	return c.texts(model.JSON, (*column.Array).Texts)
+}
+
+func (c concatenation) uuids() *column.Array {
+	r := column.NewStruct(c.n, c.valid, nil, nil) // for its statistics
+	r.Layout, r.Data = column.UUIDs, column.MakeHuge[byte](c.n*kernel.UUIDBytes)
+	c.each(func(a *column.Array, at int) { copy(r.Data[at*kernel.UUIDBytes:], a.Data) })
+	return r
 }
 
 // built returns the array that an empty builder makes of the parts.

@@ -169,6 +169,8 @@ func (s *Splitter) release(all []*leafBuilder, arrays []*column.Array) {
 	s.idle = append(s.idle, all)
 }
 
+func isInUse(b *leafBuilder) bool { return !b.Unused }
+
 func markUnused(leaves []*leafBuilder) {
 	for _, b := range leaves {
 		b.Unused = true
@@ -289,7 +291,7 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 			t.left = len(leaves)
 		}
 		text := textOf(a, row)
-		if !a.IsNull(row) && !t.Add(text) {
+		if !slices.ContainsFunc(leaves, isInUse) || !a.IsNull(row) && !t.Add(text) {
 			return false
 		}
 		for _, b := range leaves {
@@ -387,17 +389,25 @@ func (b *leafBuilder) add(part string) {
 // finish returns the n rows of a chunk. Those of an Unused leaf are NULL.
 func (b *leafBuilder) finish(n int) *column.Array {
 	b.flush()
-	if last := b.finished; b.Unused {
-		b.Truncate(0)
-		if last != nil && last.N == n && last.AllNull() {
-			return new(*last)
-		}
-		for range n {
-			b.AppendNull()
-		}
+	if !b.Unused {
+		b.finished = b.Finish()
+	} else if last := b.finished; last == nil || last.N != n || !last.AllNull() {
+		b.finished = nullsOf(b.Leaf.Type.Storage, n)
 	}
-	b.finished = b.Finish()
 	return new(*b.finished)
+}
+
+func nullsOf(t column.Type, n int) *column.Array {
+	a := column.NewNulls(n)
+	switch t {
+	case column.Int:
+		return column.NarrowInts(make([]int64, n), a.Valid)
+	case column.Float:
+		return column.Floats(make([]float64, n), a.Valid)
+	case column.String:
+		return column.Texts(make([]int32, n+1), []byte{}, a.Valid)
+	}
+	return a
 }
 
 func (b *leafBuilder) flush() {

@@ -37,10 +37,13 @@ func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.A
 			b.addLengths(a)
 		}
 	case b != nil:
+		if t.Sub == collate.UUID {
+			b.FindUUIDs()
+		}
 		b.addArray(a)
 		r = &column.Array{Layout: column.Leaf, N: a.N}
 	default:
-		r = Compact(a, t.Of)
+		r = compact(a, t.Kind)
 	}
 	if a.Spelling != nil {
 		r.Spelling = Compact(a.Spelling, column.JSON)
@@ -90,6 +93,11 @@ func (s *storer) takeLeaf(a *column.Array, path string) *leafBuilder {
 // Compact returns the values of a child without children in the narrowest layout, with a dictionary
 // of their own. Strings of a kind of times may become numbers.
 func Compact(a *column.Array, of column.TextKind) *column.Array {
+	return compact(a, collate.Kind{Of: of})
+}
+
+// compact is Compact, and UUIDs may become bytes.
+func compact(a *column.Array, k collate.Kind) *column.Array {
 	if a.AllNull() && (a.N > 0 || a.Type != column.String) {
 		return column.NewNulls(a.N)
 	}
@@ -98,8 +106,12 @@ func Compact(a *column.Array, of column.TextKind) *column.Array {
 		dict = column.NewDictBuilder(childDictLimit)
 	}
 	b := column.NewBuilder(a.Type, dict)
-	if of.IsTime() && !a.JSON {
-		b.FindTimes(of)
+	switch {
+	case a.JSON:
+	case k.Of.IsTime():
+		b.FindTimes(k.Of)
+	case k.Sub == collate.UUID:
+		b.FindUUIDs()
 	}
 	b.Brief()
 	b.Reserve(a.N)

@@ -114,6 +114,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
+		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
 		case t.Of == column.Decimal && a.Type == column.Float && areRounded(a.F64, int(t.Scale)):
 		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
 			changed, err = c.converted(col, &a, from)

@@ -23,11 +23,7 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 	if t.Sub == collate.Blob {
 		stays = func(s string) bool { return collate.BlobOfText(s) == s }
 	}
-	row := 0
-	for row < a.N && (a.IsNull(row) || stays(a.Value(row).Str)) {
-		row++
-	}
-	if row == a.N {
+	if allStrings(a, stays) {
 		return nil, nil
 	}
 	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
@@ -45,6 +41,26 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 		}
 		return nil
 	})
+}
+
+// allStrings reports whether ok is true for the values of a. It asks once for each code.
+func allStrings(a *column.Array, ok func(string) bool) bool {
+	var seen []bool
+	if a = a.Texts(); a.Dict != nil && a.Dict.Len() <= 8*a.N {
+		seen = make([]bool, a.Dict.Len())
+	}
+	for row := range a.N {
+		if a.IsNull(row) || seen != nil && seen[a.Code(row)] {
+			continue
+		}
+		if !ok(a.Text(row)) {
+			return false
+		}
+		if seen != nil {
+			seen[a.Code(row)] = true
+		}
+	}
+	return true
 }
 
 // isFloat32 reports whether a column was declared with 32 bits. One that has them only from a file

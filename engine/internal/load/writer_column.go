@@ -23,6 +23,9 @@ func (t *Writer) newColumn(col int) *columnBuilder {
 	return &columnBuilder{Builder: t.Kinds().At(col).NewBuilder(t.fields[col].Type, t.dicts[col]), dict: t.dicts[col]}
 }
 
+// Len returns the number of rows, with those that came as children.
+func (c *columnBuilder) Len() int { return c.Builder.Len() + c.nested.rows }
+
 // put appends the rows lo to hi of column i of b. children is the result of takesChildren.
 func (c *columnBuilder) put(b *vector.Batch, i, lo, hi int, children bool) {
 	switch a, first, sel, isArray := b.AnyArray(i); {

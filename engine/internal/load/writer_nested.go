@@ -7,10 +7,10 @@ import (
 )
 
 // nestedRows has the rows of a column of the current chunk that came as children. The builder of
-// the column has NULLs in their place.
+// the column has the others.
 type nestedRows struct {
 	parts  []*column.Array
-	firsts []int // the row of the chunk at which each begins
+	firsts []int // for each: the number of rows that the builder had before it
 	rows   int
 	weight int64
 }
@@ -36,34 +36,49 @@ func (n *nestedRows) add(v *vector.Vec, to *column.Builder, lo, hi int) {
 	a := rows.Compact()
 	n.parts, n.firsts = append(n.parts, a), append(n.firsts, to.Len())
 	n.rows, n.weight = n.rows+a.N, n.weight+a.Weight(0, a.N)
-	for range a.N {
-		to.AppendNull()
-	}
 }
 
 // finish returns all rows of the column, and forgets them. all is its builder, and dict has
 // the strings of that.
 func (n *nestedRows) finish(all *column.Builder, dict *column.DictBuilder) *column.Array {
 	defer func() { *n = nestedRows{} }()
+	texts := all.Finish()
 	if n.rows == 0 {
-		return all.Finish()
+		return texts
 	}
-	if n.rows == all.Len() && n.weight >= int64(shapes.MinStoredBytes) {
-		if a := shapes.Concat(n.parts); a.Layout.IsNested() {
-			all.Truncate(0)
+	if texts.Layout >= column.Code8 && texts.Layout <= column.Code32 {
+		texts.Dict = dict.Partial()
+	}
+	parts := n.among(texts)
+	if texts.AllNull() && n.weight >= int64(shapes.MinStoredBytes) {
+		if a := shapes.Concat(parts); a.Layout.IsNested() {
 			return a
 		}
 	}
-	texts := all.Finish()
-	if texts.Layout != column.Plain && !texts.HasNumbers() {
-		texts.Dict = dict.Partial()
-	}
-	for i, a := range n.parts {
-		all.AppendArray(texts, all.Len(), n.firsts[i])
-		if a.Layout.IsNested() { // else it has only NULLs
+	for _, a := range parts {
+		if a.Type == column.String {
 			all.AppendArray(a, 0, a.N)
+			continue
+		}
+		for range a.N {
+			all.AppendNull()
 		}
 	}
-	all.AppendArray(texts, all.Len(), texts.N)
 	return all.Finish()
+}
+
+// among returns the parts, and between them the rows of the builder.
+func (n *nestedRows) among(texts *column.Array) (all []*column.Array) {
+	at := 0
+	addTexts := func(end int) {
+		if end > at {
+			all, at = append(all, texts.Slice(at, end-at)), end
+		}
+	}
+	for i, a := range n.parts {
+		addTexts(n.firsts[i])
+		all = append(all, a)
+	}
+	addTexts(texts.N)
+	return all
 }

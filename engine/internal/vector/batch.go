@@ -448,7 +448,7 @@ func (b *Batch) Retain() *Batch {
 		if b.IsNested(i) && (!ok || sel != nil) && k.rows[0].lo == 0 && b.Nested(i).IsLight() {
 			a, lo, sel = b.Nested(i).Compact(), 0, nil
 			ok = a.Layout.IsNested()
-		} else if ok && !a.Layout.IsNested() && len(sel) > 0 && a.Valid == nil && a.Layout != column.Plain && a.Layout != column.Bits && k.rows[0].lo == 0 {
+		} else if ok && len(sel) > 0 && isGatheredFast(a) && k.rows[0].lo == 0 {
 			a, lo, sel = a.Slice(lo, a.N-lo).Gather(sel), 0, nil
 		}
 		if !ok || sel != nil || ranges && lo != k.rows[0].lo {
@@ -462,6 +462,12 @@ func (b *Batch) Retain() *Batch {
 		k.unload(len(b.cols))
 	}
 	return k
+}
+
+// isGatheredFast reports whether some rows of a cost less as an array than as a vector.
+func isGatheredFast(a *column.Array) bool {
+	hasWords := !a.Layout.IsNested() && a.Layout != column.Plain && a.Layout != column.Bits
+	return hasWords && a.Valid == nil || a.Layout == column.UUIDs
 }
 
 // KeptBytes returns the memory that a reference to a range of n rows of a keeps from being freed.

@@ -73,6 +73,9 @@ func WeightOf(a *column.Array, rows []int32) (weight int64) {
 	if a.Type != column.String && a.Spelling == nil {
 		return 8 * int64(len(rows))
 	}
+	if a.Layout == column.Decimals { // all rows weigh the same
+		return a.Weight(0, len(rows))
+	}
 	if a.Layout == column.List && a.Spelling == nil && a.Children[0].Type != column.String && a.Children[0].Spelling == nil {
 		for _, row := range rows {
 			if row >= 0 {

@@ -87,6 +87,13 @@ func (v *Vec) IsInstant(i int) bool {
 	return v.Int[i] >= t.Lo && v.Int[i] <= t.Hi && t.Form(i).Len != 0
 }
 
+// areInstants is a quick test that IsInstant holds for the rows lo to hi.
+func (v *Vec) areInstants(lo, hi int) bool {
+	least, greatest := kernel.MinMax(v.Int[lo:hi])
+	isText := func(f times.Form) bool { return f.Len == 0 }
+	return least >= v.Times.Lo && greatest <= v.Times.Hi && !slices.ContainsFunc(v.Times.Forms, isText)
+}
+
 // AppendTime appends the text of row i of a vector with Times. The row must not be NULL.
 func (v *Vec) AppendTime(dst []byte, i int) []byte {
 	t := v.Times
@@ -116,22 +123,10 @@ func (v *Vec) format(numbers *Vec) {
 func (v *Vec) appendTimesTo(b *column.Builder, lo, hi int) {
 	a := &column.Array{Type: column.String, Layout: column.Int64, N: hi, I64: v.Int[:hi], Forms: v.Times.Codes}
 	a.Stats.Times = &times.Notes{Unit: v.Times.Unit, Forms: v.Times.Forms}
-	if t := v.Times; t.Codes == nil && v.Null == nil && lo < hi {
-		if least, most := kernel.MinMax(v.Int[lo:hi]); least >= t.Lo && most <= t.Hi && v.IsInstant(lo) {
-			b.AppendArray(a, lo, hi)
-			return
-		}
-	}
-	valid := make([]byte, (hi+7)/8)
-	if v.Null != nil {
-		a.Valid = valid
-	}
-	for row := lo; row < hi; row++ {
-		if v.IsNull(row) {
-			continue
-		}
-		valid[row>>3] |= 1 << (row & 7)
-		if !v.IsInstant(row) {
+	a.Valid = v.Valid()
+	mayHaveTexts := lo < hi && !v.areInstants(lo, hi)
+	for row := lo; row < hi && mayHaveTexts; row++ {
+		if !v.IsNull(row) && !v.IsInstant(row) {
 			b.AppendArray(a, lo, row)
 			b.AppendString(v.TimeText(row))
 			lo = row + 1

@@ -80,7 +80,7 @@ type argument struct {
 // Retain returns the rows of b, which must not be empty. Workers may call it at the same time.
 func (p *Pipeline) Retain(b *vector.Batch) Piece {
 	b = b.Retain()
-	piece := Piece{Bytes: int64(keptBytes(b)) + 512, batch: b, args: make([]argument, len(p.node.Calls))}
+	piece := Piece{Bytes: int64(keptBytes(b, p.node)) + 512, batch: b, args: make([]argument, len(p.node.Calls))}
 	for i, c := range p.node.Calls {
 		if len(c.Args) == 0 {
 			continue

@@ -74,20 +74,29 @@ func (w *Window) Release() { w.memory.Shrink(w.taken.Swap(0)) }
 func (w *Window) Keep(worker int, b *vector.Batch) error {
 	b = b.Retain()
 	w.kept[worker] = append(w.kept[worker], b)
-	return w.grow(keptBytes(b))
+	return w.grow(keptBytes(b, w.node))
 }
 
-// keptBytes returns the memory of a retained batch.
-func keptBytes(b *vector.Batch) int {
+// keptBytes returns the memory of a retained batch. Children and UUIDs get their texts only if n
+// reads them.
+func keptBytes(b *vector.Batch, n *plan.Window) int {
 	bytes := 0
 	for i := range b.Width() {
-		if a, _, _, stored := b.Array(i); stored {
+		_, _, _, isFlat := b.Array(i)
+		if a, _, _, stored := b.AnyArray(i); isFlat || stored && !readsColumn(n, i) {
 			bytes += int(vector.KeptBytes(a, b.Len()))
 		} else {
 			bytes += 12*b.Len() + int(b.Col(i).TextLen())
 		}
 	}
 	return bytes + 256*b.Width()
+}
+
+func readsColumn(n *plan.Window, col int) bool {
+	return slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool {
+		c, ok := e.(*plan.Column)
+		return ok && c.Index == col
+	})
 }
 
 func (w *Window) rows() int { return w.first[len(w.batches)] }

@@ -88,3 +88,19 @@ func TestSortOrdersUUIDsAsTheirTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestUUIDsWithinStoredValues(t *testing.T) {
+	const source = `SELECT i, [md5('a' || i)::UUID, CASE WHEN i % 3 > 0 THEN md5('b' || i)::UUID END] AS ids,
+		{id: md5('c' || i)::UUID, n: i} AS owner FROM RANGE(17000) r(i)`
+	e := OpenEngine(t, Options{Dialect: "duckdb", Dir: t.TempDir()})
+	QueryAll(t, e, "CREATE TABLE loaded AS "+source)
+	QueryAll(t, e, "CREATE TABLE t AS SELECT *, RANK() OVER (ORDER BY i % 7) AS place FROM loaded ORDER BY i DESC")
+	for _, query := range []string{
+		"SELECT ids, owner, owner.id, ids[2], TO_JSON(owner), LIST_SORT(ids), ids || [owner.id] FROM $t",
+		"SELECT LIST_CONTAINS(ids, md5('a7')::UUID), MAP(ids[:1], [i]), ids::TEXT[], UNNEST(ids) FROM $t",
+		"SELECT ids, MAX(owner) FROM $t GROUP BY ids",
+	} {
+		over := func(rows string) string { return strings.Replace(query, "$t", "("+rows+" WHERE i < 30)", 1) }
+		sameTexts(t, e, over("FROM t"), over(source))
+	}
+}

@@ -1,0 +1,45 @@
+package cluster
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
+	low, high := make([]int64, 1100), make([]int64, 1100)
+	low[7], high[7] = 4, 1
+	ctx, first := t.Context(), firstProtocol[feature.BinaryValues]
+	m := startMeshOf(t, first-1, 2, 2, true)
+	m.protocol = first
+	for upgraded, want := range []column.Layout{column.Plain, column.Decimals} {
+		m.stop(upgraded)
+		name := fmt.Sprint("t", upgraded)
+		w, err := m.start(upgraded).Create(ctx, name)
+		must(t, err)
+		w.Declare([]collate.Declaration{{Kind: collate.Decimal(38, 18).Stored().Kind}})
+		must(t, w.Write(ctx, 0, []*column.Array{shapes.OfWords(low, high, nil, 18)}))
+		table, err := w.Commit(ctx, []column.Field{{Name: "x", Type: column.String}}, []*column.Dict{nil})
+		must(t, err)
+		must(t, table.Release())
+
+		table, err = m.nodes[1-upgraded].Table(ctx, name)
+		must(t, err)
+		stored, err := table.Column(task.WithChildren(ctx), 0, 0)
+		must(t, err)
+		seen, err := table.Column(ctx, 0, 0)
+		must(t, err)
+		if stored.Layout != want || table.content.manifest.HasBinary != (want == column.Decimals) {
+			t.Errorf("%s has the layout %d, or its manifest does not tell it", name, stored.Layout)
+		}
+		if seen.Layout != column.Plain || seen.Value(7).Str != "18.44674407370955162" {
+			t.Errorf("programs see %v in the layout %d", seen.Value(7), seen.Layout)
+		}
+		must(t, table.Release())
+	}
+}
