@@ -101,7 +101,7 @@
 //	8      the commit log
 //	9, 10  the children of lists, structs and maps; 10 has a commit log
 //	11     a commit log that can be replicated; strict tables and comments, which are in the log
-//	12     tagged fields; UUIDs in 16 bytes; patches
+//	12     tagged fields; UUIDs in 16 bytes; column.Decimals; patches
 //
 // # Tagged fields
 //

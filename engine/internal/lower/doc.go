@@ -18,9 +18,9 @@
 // SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (plan/rule_words.go), and a table
 // gets them without text. A SUM that may pass 64 bits yields two INTs, too.
 //
-// CREATE TABLE AS first tries to store such sums as INTs, and starts again with
-// digits if one overflows. With 128 bits, products of two long numbers, %, ROUND, and the
-// keys of joins and groups take several times as long as in DuckDB.
+// CREATE TABLE AS first tries to store such sums as INTs, and starts again with digits if one
+// overflows. With 128 bits, products of two long numbers, %, ROUND, and the keys of joins and
+// groups take several times as long as in DuckDB.
 //
 // The zeros at the end of a NUMERIC are only in its text. A plan that shows them carries the
 // display scale as a further column (display_scales.go).

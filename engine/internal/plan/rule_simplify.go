@@ -420,7 +420,9 @@ func foldExpr(e Expr, eval func(Expr) (column.Value, error)) Expr {
 		if !v.Valid {
 			v = column.Null(e.Type())
 		}
-		if c, ok := e.(*Call); ok && c.Func.Class == function.ClassWide && !c.Func.WritesDigits() && v.Type == column.String {
+		c, ok := e.(*Call)
+		isWide := ok && c.Func.Class == function.ClassWide && !c.Func.WritesDigits()
+		if isWide && v.Type == column.String {
 			return &Const{Value: v, Shown: e.String()}
 		}
 		return &Const{Value: v}

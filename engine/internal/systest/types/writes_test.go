@@ -6,6 +6,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // writtenColumns have the types that reach a table without their text.
@@ -44,11 +45,11 @@ func TestTablesHaveTheValuesOfTheirQueries(t *testing.T) {
 		OpenEngine(t, Options{Dialect: "duckdb", Dir: t.TempDir()}),
 		OpenNodes(t, 2, 1, Options{Dialect: "duckdb", Threads: 2})[0],
 	}
-	for k, e := range engines {
+	for _, e := range engines[:testsize.Of(1, 1, 2)] {
 		QueryAll(t, e, "CREATE TABLE t AS "+source)
 		sameTexts(t, e, "FROM t", source)
 		for i, query := range writtenQueries {
-			if !InShare(i*k, 7, 7) {
+			if !InShare(i, 6, 3) {
 				continue
 			}
 			QueryAll(t, e, "CREATE OR REPLACE TABLE made AS "+query)
