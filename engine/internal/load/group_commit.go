@@ -47,10 +47,7 @@ type waitingCommit struct {
 func (t *Writer) isSmall() bool {
 	text := 0
 	for _, b := range t.builders {
-		if b.nested.rows > 0 {
-			return false
-		}
-		text += b.TextLen()
+		text += b.TextLen() + int(b.nested.weight)
 	}
 	return t.w.Plain() && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows
 }
