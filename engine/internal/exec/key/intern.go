@@ -296,7 +296,7 @@ func (s *stringIDs) resize(n int, memory *Account) error {
 }
 
 // rehash moves the slots of a table to one that is at least twice as large. All workers wait for
-// that, so it takes as many goroutines. Each has a range between two free slots: the strings of such
+// that, so it takes as many goroutines. Each has a range between two free slots: strings of such
 // ranges lie apart in the larger table, too.
 func rehash(to, from []uint64, workers int) error {
 	workers = min(workers, len(from)/cachedSlots)
