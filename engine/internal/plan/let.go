@@ -44,7 +44,8 @@ func WithLets(e Expr) Expr {
 		return e
 	}
 	w := letWriter{graph: g, budget: before}
-	if x := w.region(root, nil); w.budget > 0 {
+	x := w.region(root, nil)
+	if w.budget > 0 {
 		return withTypeOf(e, x)
 	}
 	return e
