@@ -28,6 +28,11 @@ func (o overlay) order() []int32 {
 	return order
 }
 
+// keepsPlainText reports whether most rows keep strings for which a dictionary has not paid.
+func (o overlay) keepsPlainText() bool {
+	return o.old != nil && o.old.Layout == column.Plain && 2*(len(o.rows)+int(o.old.Stats.Nulls)) < o.n
+}
+
 // merge returns an overlay as the array of column i of a patch.
 func (p *patchWriter) merge(i int, o overlay) *column.Array {
 	a := o.values
@@ -35,7 +40,11 @@ func (p *patchWriter) merge(i int, o overlay) *column.Array {
 	if isWhole && a.Type != column.String {
 		return a
 	}
-	to := p.w.Kinds().At(i).NewBuilder(a.Type, p.dicts[i])
+	dict := p.dicts[i]
+	if o.keepsPlainText() {
+		dict = nil
+	}
+	to := p.w.Kinds().At(i).NewBuilder(a.Type, dict)
 	to.Reserve(o.n)
 	switch {
 	case a.Type == column.Int:
@@ -47,6 +56,9 @@ func (p *patchWriter) merge(i int, o overlay) *column.Array {
 	}
 	if a.Layout.IsNested() {
 		return a
+	}
+	if dict == nil && a.Layout == column.Plain {
+		to.ReserveText(a.N, len(a.Data))
 	}
 	for lo := 0; lo < a.N; lo += vector.Size {
 		to.AppendArray(a, lo, min(a.N, lo+vector.Size))
@@ -88,17 +100,37 @@ func (p *patchWriter) concat(i int, first, second *column.Array) *column.Array {
 		parsed = cmp.Or(parseChildren(first, p.w.Kinds().At(i)), first)
 	}
 	if hasNoText(parsed) && hasNoText(second) {
-		if a := shapes.Concat([]*column.Array{parsed, second}); a.Layout.IsNested() {
+		if a := shapes.Concat(alike(parsed, second)); a.Layout.IsNested() {
 			return a
 		}
 	}
 	b := p.rows.newScratch(p.cols[i], first.N+second.N, second.Dict != nil)
 	if second.Layout == column.Plain {
+		b.Builder = column.NewBuilder(column.String, nil)
+		b.Brief()
 		b.ReserveText(first.N+second.N, len(first.Data)+len(second.Data))
 	}
 	b.AppendArray(first, 0, first.N)
 	b.AppendArray(second, 0, second.N)
 	return b.finishScratch()
+}
+
+// alike returns two nested arrays. If they have decimals in different forms, both get two words.
+func alike(a, b *column.Array) []*column.Array {
+	both := []*column.Array{a, b}
+	lacksDigits := func(a *column.Array) bool { return a.Layout != column.Decimals || a.Lengths != nil }
+	sameType := func(x, y *column.Array) bool { return x.Type == y.Type }
+	if slices.ContainsFunc(both, lacksDigits) || slices.EqualFunc(a.Children, b.Children, sameType) {
+		return both
+	}
+	for i, a := range both {
+		if low, high := shapes.Words(a); low != nil {
+			words, same := shapes.OfWords(low, high, a.Valid, int(a.Scale)), *a
+			same.Children, same.Names = words.Children, words.Names
+			both[i] = &same
+		}
+	}
+	return both
 }
 
 // parseChildren returns texts of the kind k as a nested array, or nil.
