@@ -14,9 +14,19 @@ import (
 // Query runs an optimized plan, and adds its rows in their order. The caller's goroutine only
 // assigns batches to chunks, and others read them.
 func (t *Writer) Query(ctx context.Context, n plan.Node, o exec.Options) error {
+	return t.QueryWith(ctx, n, o, func(*vector.Batch) error { return nil })
+}
+
+// QueryWith is Query, and first shows each batch to see. The plan may have further columns for it.
+func (t *Writer) QueryWith(ctx context.Context, n plan.Node, o exec.Options, see func(*vector.Batch) error) error {
 	o.HoldArrays = true
 	q := &queryWriter{t: t}
-	err := exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return q.add(ctx, b) })
+	err := exec.InOrder(ctx, n, o, func(b *vector.Batch) error {
+		if err := see(b); err != nil {
+			return err
+		}
+		return q.add(ctx, b)
+	})
 	switch {
 	case err != nil || q.open == nil:
 	case t.chunk == 0 && q.open.rows <= smallRows: // they may join a group commit

@@ -24,12 +24,12 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 	}
 	keys := exec.NewTable("keys", schema.Columns, m.core.Runner.Options(m.ctx))
 	m.tables.hold(keys)
-	err := m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+	err := m.applyAll(n, func(b *vector.Batch) error {
 		var cols []*vector.Vec
 		for _, col := range m.InsertedKey {
 			cols = append(cols, b.Col(col))
 		}
-		return cmp.Or(keys.Add(vector.NewBatch(b.Len(), cols)), m.apply(b))
+		return keys.Add(vector.NewBatch(b.Len(), cols))
 	})
 	if err != nil || m.inserted < 2 {
 		return err

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -356,7 +357,19 @@ func (m *modifier) stream(bound plan.Node) error {
 	} else if m.Keys != nil {
 		return m.applyFirst(n)
 	}
-	return m.core.runStep(m.ctx, &step{plan: n}, m.apply)
+	return m.applyAll(n, func(*vector.Batch) error { return nil })
+}
+
+// applyAll applies the rows of an optimized query, and first shows each batch to see.
+func (m *modifier) applyAll(n plan.Node, see func(*vector.Batch) error) error {
+	writesAll := m.Width > 0 && m.Writes < 0 && m.updater == nil
+	if !writesAll || m.Returning != nil || m.target.Identity >= 0 {
+		return m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error { return cmp.Or(see(b), m.apply(b)) })
+	}
+	o := m.core.Runner.Options(m.ctx)
+	ctx, stop := m.core.report(m.ctx, n, &o)
+	defer stop()
+	return m.w.QueryWith(ctx, n, o, func(b *vector.Batch) error { return cmp.Or(see(b), m.count(b)) })
 }
 
 // deleteChunks deletes the chunks whose statistics show that n returns all their rows, without
@@ -384,8 +397,8 @@ func (m *modifier) deleteChunks(n plan.Node) plan.Node {
 	})
 }
 
-// apply applies some rows of the query.
-func (m *modifier) apply(b *vector.Batch) (err error) {
+// count adds some rows of the query to those that are matched or inserted.
+func (m *modifier) count(b *vector.Batch) error {
 	var ids []int64
 	if m.ID >= 0 {
 		v := b.Col(m.ID)
@@ -402,6 +415,14 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 	m.inserted += int64(b.Len() - len(ids))
 	if m.matched.Add(ids) && !m.Repeats {
 		return m.changedTwice("")
+	}
+	return nil
+}
+
+// apply applies some rows of the query.
+func (m *modifier) apply(b *vector.Batch) (err error) {
+	if err := m.count(b); err != nil {
+		return err
 	}
 	if m.Writes < 0 {
 		return m.add(b, m.Width > 0)
