@@ -15,6 +15,8 @@ type background struct {
 	team    *task.Team
 	memory  *exec.Memory
 	bytes   atomic.Int64  // reserved for chunks
+	enough  int64         // only a single chunk may have more bytes
+	ended   chan struct{} // gets an element, unless it has one, after a chunk has ended
 	running chan struct{} // has an element for each chunk
 	all     sync.WaitGroup
 
@@ -24,22 +26,27 @@ type background struct {
 
 func newBackground(threads int, memory *exec.Memory) *background {
 	// The columns of a chunk keep several threads busy, and each further chunk takes memory.
-	return &background{team: task.NewTeam(threads), memory: memory, running: make(chan struct{}, 2+threads/4)}
+	return &background{
+		team: task.NewTeam(threads), memory: memory, enough: int64(threads) * 32 << 20,
+		running: make(chan struct{}, 2+threads/4), ended: make(chan struct{}, 1),
+	}
 }
 
-// reserve takes memory for a chunk, and reports whether the budget can spare it. If not at once,
-// it first waits for the earlier chunks.
+// reserve takes memory for a chunk, and reports whether the budget can spare it. It first waits for
+// as many of the earlier chunks as that needs.
 func (b *background) reserve(ctx context.Context, bytes int64) bool {
-	share := b.memory.Limit() / 8
-	try := func() bool {
+	for {
+		isAlone := len(b.running) == 0
 		all := b.bytes.Load() + bytes
-		return all <= share && b.memory.GrowLeaving(bytes, 2*all, "a new table") == nil // the query needs some, too
+		mayGrow := all <= b.memory.Limit()/8 && (isAlone || all <= b.enough)
+		if mayGrow && b.memory.GrowLeaving(bytes, 2*all, "a new table") == nil { // the query needs some, too
+			b.bytes.Add(bytes)
+			return true
+		}
+		if isAlone || b.await(ctx, b.ended) != nil {
+			return false
+		}
 	}
-	ok := try() || b.wait(ctx) == nil && try()
-	if ok {
-		b.bytes.Add(bytes)
-	}
-	return ok
 }
 
 func (b *background) release(bytes int64) {
@@ -61,6 +68,10 @@ func (b *background) start(ctx context.Context, bytes int64, store func(context.
 		}
 		b.release(bytes)
 		<-b.running
+		select {
+		case b.ended <- struct{}{}:
+		default:
+		}
 	})
 	return context.Cause(b.ctx)
 }
@@ -74,10 +85,10 @@ func (b *background) cancelWith(ctx context.Context) (stop func() bool) {
 	return context.AfterFunc(ctx, cancel)
 }
 
-// await waits until a chunk that was started closes a channel.
-func (b *background) await(ctx context.Context, closed <-chan struct{}) error {
+// await waits for a signal from a chunk that was started.
+func (b *background) await(ctx context.Context, signal <-chan struct{}) error {
 	defer b.cancelWith(ctx)()
-	return receive(b.ctx, closed)
+	return receive(b.ctx, signal)
 }
 
 // wait waits until all chunks are stored.
@@ -99,10 +110,10 @@ func (b *background) stop() {
 	b.release(b.bytes.Load())
 }
 
-// receive waits until a channel is closed, or ctx ends.
-func receive(ctx context.Context, closed <-chan struct{}) error {
+// receive waits for a signal, or until ctx ends.
+func receive(ctx context.Context, signal <-chan struct{}) error {
 	select {
-	case <-closed:
+	case <-signal:
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
