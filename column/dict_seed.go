@@ -54,7 +54,7 @@ func ranksAmong(d *Dict, codes []uint32, n int) []uint32 {
 	return ranks
 }
 
-// noteOrigins says that some codes of from have become own codes. If all strings come from one large
+// noteOrigins says that some codes of from are now own codes. If all strings come from one large
 // dictionary that has its ranks, they need not be sorted again.
 func (d *DictBuilder) noteOrigins(from *Dict, codes, own []uint32) {
 	if !from.Ranked() || from.Len() < batchRows {

@@ -31,7 +31,7 @@ func (b *Builder) joinTrial() {
 	}
 }
 
-// passesTrial turns the plain strings of a chunk into codes if that pays, and reports whether it has.
+// passesTrial gives a chunk of plain strings codes if that pays, and reports whether it has.
 func (b *Builder) passesTrial() bool {
 	var sample []uint64
 	for i, end := range b.off[1:] {

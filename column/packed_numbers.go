@@ -105,7 +105,7 @@ func appendBits(dst []byte, v []int64, lo, hi int64) []byte {
 	return append(dst, bytesOf(v)[:size]...)
 }
 
-// joinNarrow overwrites v with fewer and wider numbers that have the same bits when they are packed.
+// joinNarrow overwrites v with fewer and wider numbers that have the same bits when packed.
 // It returns them with their lo and width.
 func joinNarrow(v []int64, lo int64, width int) ([]int64, int64, int) {
 	switch by := int64(1) << width; {
