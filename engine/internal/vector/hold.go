@@ -23,6 +23,9 @@ func (b *Batch) Hold() *Batch {
 		if !k.SharesStrings(i) {
 			k.bytes += text
 		}
+		if k.vecs != nil && k.vecs[i] != nil { // a string takes two words
+			k.bytes += 8 * int64(len(k.vecs[i].Str))
+		}
 	}
 	return k
 }
