@@ -28,17 +28,13 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 	}
 }
 
-// spellUUIDsForOlder overwrites the bytes of UUIDs among some arrays and their children by texts,
-// while a node may be too old for them. Arrays may be nil.
-func (w *Writer) spellUUIDsForOlder(ctx context.Context, arrays []*column.Array) {
-	for i, a := range arrays {
-		switch {
-		case a == nil:
-		case a.Layout != column.UUIDs:
-			w.spellUUIDsForOlder(ctx, a.Children)
-		case !w.mayStoreBinary(ctx):
-			arrays[i] = a.Texts()
-			arrays[i].Transient, arrays[i].Spelling = false, a.Spelling
+// spellUUIDsForOlder overwrites the bytes of UUIDs among some leaves by texts, while a node may be
+// too old for them.
+func (w *Writer) spellUUIDsForOlder(ctx context.Context, leaves []*column.Array) {
+	for i, a := range leaves {
+		if a.Layout == column.UUIDs && !w.mayStoreBinary(ctx) {
+			leaves[i] = a.Texts()
+			leaves[i].Transient = false
 		}
 	}
 }

@@ -37,13 +37,13 @@ func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.A
 			b.addLengths(a)
 		}
 	case b != nil:
-		if t.Sub == collate.UUID {
+		if t.Sub == collate.UUID { // not within lists, whose functions need the text
 			b.FindUUIDs()
 		}
 		b.addArray(a)
 		r = &column.Array{Layout: column.Leaf, N: a.N}
 	default:
-		r = compact(a, t.Kind)
+		r = Compact(a, t.Of)
 	}
 	if a.Spelling != nil {
 		r.Spelling = Compact(a.Spelling, column.JSON)
@@ -93,11 +93,6 @@ func (s *storer) takeLeaf(a *column.Array, path string) *leafBuilder {
 // Compact returns the values of a child without children in the narrowest layout, with a dictionary
 // of their own. Strings of a kind of times may become numbers.
 func Compact(a *column.Array, of column.TextKind) *column.Array {
-	return compact(a, collate.Kind{Of: of})
-}
-
-// compact is Compact, and UUIDs may become bytes.
-func compact(a *column.Array, k collate.Kind) *column.Array {
 	if a.AllNull() && (a.N > 0 || a.Type != column.String) {
 		return column.NewNulls(a.N)
 	}
@@ -106,12 +101,8 @@ func compact(a *column.Array, k collate.Kind) *column.Array {
 		dict = column.NewDictBuilder(childDictLimit)
 	}
 	b := column.NewBuilder(a.Type, dict)
-	switch {
-	case a.JSON:
-	case k.Of.IsTime():
-		b.FindTimes(k.Of)
-	case k.Sub == collate.UUID:
-		b.FindUUIDs()
+	if of.IsTime() && !a.JSON {
+		b.FindTimes(of)
 	}
 	b.Brief()
 	b.Reserve(a.N)

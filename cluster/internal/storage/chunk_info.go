@@ -3,7 +3,6 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -36,7 +35,7 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		if a.N != c.Rows {
 			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.Rows)
 		}
-		c.hasBinary = c.hasBinary || isBinary(a)
+		c.hasBinary = c.hasBinary || a.Layout == column.UUIDs || a.Layout == column.Decimals
 		c.Bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
@@ -44,11 +43,6 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		c.columns[i] = columnInfo{typ: a.Type, coded: IsCoded(a.Layout), dict: a.Dict, stats: s}
 	}
 	return c, nil
-}
-
-// isBinary reports whether a or a child has a layout of Manifest.HasBinary.
-func isBinary(a *column.Array) bool {
-	return a.Layout == column.UUIDs || a.Layout == column.Decimals || slices.ContainsFunc(a.Children, isBinary)
 }
 
 // HasCodes reports whether some of the chunks have codes in a column.
