@@ -30,7 +30,8 @@ func (s *estimator) precompute(n Node) Node {
 			return n
 		}
 		h := hoister{estimator: s, input: in, evaluations: func() float64 { return s.rows(in) }}
-		if m := MapExprs(n, h.hoist); h.input != in {
+		m := MapExprs(n, h.hoist)
+		if h.input != in {
 			return firstColumns(m.WithInputs([]Node{h.input}), widthOf(n))
 		}
 	}

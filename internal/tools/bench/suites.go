@@ -128,6 +128,7 @@ func (o options) suites() []suite {
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
 		{"pipeline", "Writes and long programs", writing, warehouse, queriesIn("pipeline/pipeline", o.rows/10)},
+		{"steps", "Further writes, lists and programs", writing, warehouse, queriesIn("pipeline/steps", o.rows/10)},
 		{"sweep", "Small queries of all operators and functions", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}

@@ -42,7 +42,8 @@ func (o options) benchThreads(ctx context.Context, head, out io.Writer) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if failures = errors.Join(failures, err); sum.lines > 0 {
+		failures = errors.Join(failures, err)
+		if sum.lines > 0 {
 			all = append(all, sum)
 		}
 	}
