@@ -37,7 +37,6 @@ type waitingCommit struct {
 	*Writer
 	ctx    context.Context
 	arrays []*column.Array
-	dicts  []*column.Dict
 	woken  chan struct{}
 	leads  bool // set before woken is closed, as err is
 	err    error
@@ -63,12 +62,6 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	}
 	me := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}
 	table, q := tableKey{t.w.Of(), t.w.SchemaVersion()}, &t.loader.queues
-	me.dicts = dictionaries(t.dicts)
-	for i, d := range me.dicts {
-		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
-			a.Dict = d
-		}
-	}
 	if q.add(table, me) {
 		select {
 		case <-me.woken:
@@ -97,7 +90,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 
 // lead commits the rows of c and of the others. It gives up only when none of them waits any more.
 func (c *waitingCommit) lead(others []*waitingCommit) error {
-	ctx, arrays, dicts := c.ctx, c.arrays, c.dicts
+	ctx, arrays := c.ctx, c.arrays
 	if len(others) > 0 {
 		all := append([]*waitingCommit{c}, others...)
 		var cancel context.CancelFunc
@@ -111,20 +104,20 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 				}
 			})()
 			for col, a := range o.arrays {
+				addDict(a, col, o.dicts)
 				c.builders[col].AppendArray(a, 0, a.N)
 			}
 		}
 		arrays = c.finish()
-		dicts = dictionaries(c.Writer.dicts)
 	}
-	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.Writer.dicts); err != nil {
+	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.dicts); err != nil {
 		return err
 	}
 	var conformers []*conformer
 	for _, o := range others {
 		conformers = append(conformers, o.conformer)
 	}
-	table, err := c.commit(ctx, dicts, conformers...)
+	table, err := c.commit(ctx, dictionaries(c.dicts), conformers...)
 	if err != nil {
 		return err
 	}

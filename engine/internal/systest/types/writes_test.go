@@ -67,6 +67,18 @@ func TestTablesHaveTheValuesOfTheirQueries(t *testing.T) {
 	}
 }
 
+// Decimals may be enough to travel without their text, and too few to be stored so.
+func TestGroupCommitsOfFewDecimals(t *testing.T) {
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	const columns = "(i % 5)::DECIMAL(38, 4) AS tip, i::HUGEINT * 9000000000000000001 AS huge"
+	for _, rows := range []string{"1", "2", "3", "4", "20"} {
+		query := "SELECT " + columns + " FROM RANGE(" + rows + ") r(i)"
+		QueryAll(t, e, "CREATE OR REPLACE TABLE t AS "+query+" LIMIT 0")
+		QueryAll(t, e, "INSERT INTO t "+query)
+		sameTexts(t, e, "FROM t", query)
+	}
+}
+
 func TestInsertRoundsManyLongDecimals(t *testing.T) {
 	const source = "SELECT i * 0.001 AS x, 12345678901234567890 + i * 0.001 AS y FROM RANGE(1100) r(i)"
 	e := OpenEngine(t, Options{})
