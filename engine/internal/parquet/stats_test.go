@@ -99,6 +99,19 @@ func TestLargeNumbersWithoutStatistics(t *testing.T) {
 	}
 }
 
+func TestLargeNumbersInListsWithAsManyNullsAsRows(t *testing.T) {
+	const schema = "optional group a (LIST) { repeated group list { optional int64 element (UINT_64) } }"
+	elements := madeColumn{pages: []madePage{{reps: "01", defs: "32", values: ints64(-1)}}, stats: madeStats{nulls: 1}}
+	file := made{rows: 1, schema: schema, columns: []madeColumn{elements}}.file(t)
+	f, err := Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := texts(f, 0); err != nil || got[0] != "[18446744073709551615,null]" {
+		t.Errorf("%v, %v", got, err)
+	}
+}
+
 func TestLargeNumbersThatWereComparedWithASign(t *testing.T) {
 	stats := madeStats{min: ints64(-1), max: ints64(1)}
 	file := made{order: typeOrder, rows: 2, schema: "optional int64 a (UINT_64)", columns: []madeColumn{flat("11", ints64(1, -1), stats)}}.file(t)

@@ -51,8 +51,8 @@ func (f *File) widen(n *node) {
 
 // widenByBounds reports whether the statistics of a row group tell the width of all its numbers.
 func (f *File) widenByBounds(n *node, group int) bool {
-	g := &f.groups[group]
-	s := &g.columns[n.leaf].stats
+	c := &f.groups[group].columns[n.leaf]
+	s := &c.stats
 	known := f.ordered(n) && !f.quirks.badBounds
 	// Some writers compared numbers as signed ones, or their bytes, so both bounds count.
 	for _, b := range [][]byte{s.min, s.max} {
@@ -64,7 +64,7 @@ func (f *File) widenByBounds(n *node, group int) bool {
 		known = known && n.width < typetext.WideDigits && n.readBound(&v, b) && n.convert(&v) == nil &&
 			(n.scale == 0 || math.Abs(v.floats[0])*math.Pow10(n.scale) < 1e15)
 	}
-	return known || s.nulls == g.rows || n.width == typetext.WideDigits
+	return known || s.nulls == c.values || n.width == typetext.WideDigits
 }
 
 func (f *File) widenByValues(n *node, group int) {
