@@ -22,6 +22,7 @@ func TestPivotOfManyValuesEqualsFilters(t *testing.T) {
 		{"%s", "FIRST(v ORDER BY v DESC)#"},
 		{"%s", "MAX(DATE '2024-01-01' + v)#"},
 		{"%s", "SUM(v::DECIMAL(38, 2) * 12345678901234567)#"},
+		{"%s::HUGEINT + 100000000000000000000", "SUM(v)#"},
 		{"'k' || %s", "COALESCE(AVG(v)#, 0)"},
 		{"DATE '2024-01-01' + %s", "MEDIAN(v)#"},
 		{"%s::DECIMAL(38, 2) + 12345678901234567890", "STRING_AGG(v, '-' ORDER BY v)#"},
@@ -38,6 +39,24 @@ func TestPivotOfManyValuesEqualsFilters(t *testing.T) {
 		if want := flat(t, e, "SELECT g, "+strings.Join(filters, ", ")+" FROM t GROUP BY g ORDER BY g"); got != want {
 			t.Errorf("%s by %s:\n got %s\nwant %s", c.using, key, got, want)
 		}
+	}
+}
+
+func TestPivotOfManyValuesKeepsTheOrderOfItsInput(t *testing.T) {
+	const query = `SELECT "7" FROM
+		(PIVOT (SELECT i % 30 AS k, i FROM RANGE(90) r(i) ORDER BY i DESC) ON k USING LIST(i))`
+	if got := flat(t, OpenEngine(t, Options{}), query); got != "[67,37,7]" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestPivotOfManyValuesTellsHugeIntegersApart(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "SET dialect = 'duckdb'")
+	const query = `SELECT "100000000000000000007" FROM
+		(PIVOT (SELECT i + 100000000000000000000 AS k, i FROM RANGE(30) r(i)) ON k USING MAX(i))`
+	if got := flat(t, e, query); got != "7" {
+		t.Errorf("got %s", got)
 	}
 }
 

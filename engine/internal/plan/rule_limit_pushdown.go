@@ -25,6 +25,9 @@ func PushLimits(n Node) Node {
 				break
 			}
 			return mapInputs(n, func(in Node) Node {
+				if n.Kind == Single && in == n.Left { // it keeps their order
+					return in
+				}
 				if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
 					return s.Input
 				}
