@@ -96,8 +96,8 @@ func TestSliceUpToANameIsNoParameterWithoutItsValue(t *testing.T) {
 		if got := flat(t, e, query); got != "[4,5] [4] [4,5]" {
 			t.Errorf("without a value: %s", got)
 		}
-	}
-	if got := flat(t, e, query, sql.Named("n", 3)); got != "6 [4] [4,5]" {
-		t.Errorf("with a value: %s", got)
+		if got := flat(t, e, query, sql.Named("n", 3)); got != "6 [4] [4,5]" {
+			t.Errorf("with a value: %s", got)
+		}
 	}
 }

@@ -55,7 +55,7 @@ func (s *Session) ParseIn(ctx context.Context, d syntax.Dialect, text string, ar
 		return Parse(ctx, nil, d, text, args)
 	}
 	key := statementKey{dialect: d, text: text}
-	if k := c.plans.find(key); k == nil {
+	if k := c.plans.find(key); k == nil || !k.Suits(args) {
 		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, s.Memory), d, text, args); err == nil {
 			c.plans.add(key, st, len(args) > 0)
 		}

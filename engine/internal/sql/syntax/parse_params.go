@@ -43,7 +43,7 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	if len(names) > 0 {
 		return s.assignNames(names, args)
 	}
-	if slices.ContainsFunc(args, func(a Arg) bool { return a.Name != "" }) {
+	if hasNamedArg(args) {
 		return nil, s.Errorf(-1, "", "named values were given, but the statement has no :name")
 	}
 	of := make(map[int]Arg, len(marks)+len(numbers))
@@ -81,15 +81,18 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 	return of, nil
 }
 
-// endsSlice reports whether the next token, a parameter such as :n, is rather the end of the slice
-// x[:n]. It is if the statement is known to get no values with names.
-func (s *Tokens) endsSlice(param string, args *[]Arg) bool {
+// mayEndSlice reports whether the next token, a parameter such as :n, may rather be the end of the
+// slice x[:n]. It is if the statement is known to get no values with names.
+func (s *Tokens) mayEndSlice(param string) bool {
 	last := len(s.all) - 1
-	if param[0] != ':' || s.kind(last) != bracketToken || args == nil {
+	if param[0] != ':' || s.kind(last) != bracketToken || s.is(0, "prepare") {
 		return false
 	}
-	isIndex := s.isOperandEnd(last-1) && !s.is(last-1, "array") && !s.is(last-1, beforeOperand...)
-	return isIndex && !s.is(0, "prepare") && !slices.ContainsFunc(*args, func(a Arg) bool { return a.Name != "" })
+	return s.isOperandEnd(last-1) && !s.is(last-1, "array") && !s.is(last-1, beforeOperand...)
+}
+
+func hasNamedArg(args []Arg) bool {
+	return slices.ContainsFunc(args, func(a Arg) bool { return a.Name != "" })
 }
 
 func (a Arg) at(index int) Arg {

@@ -32,6 +32,7 @@ type Tokens struct {
 	locks      bool // it has FOR UPDATE
 	parsed     bool
 	parsedArgs bool // the parser has looked at the value of a parameter
+	namedIndex bool // it has x[:n] with a parameter: see mayEndSlice
 }
 
 // Limits limit a statement, so that hostile or generated text fails fast. A field that is 0 has its
@@ -186,9 +187,12 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 			l.pos = int(t.pos) + 1
 			t = l.tok(colonToken, int(t.pos))
 		}
-		if t.kind == paramToken && s.endsSlice(text[t.pos:t.end], limits.args) {
-			l.pos, s.parsedArgs = int(t.pos)+1, true
-			t = l.tok(colonToken, int(t.pos))
+		if t.kind == paramToken && s.mayEndSlice(text[t.pos:t.end]) {
+			s.namedIndex = limits.args == nil || hasNamedArg(*limits.args)
+			if !s.namedIndex {
+				l.pos, s.parsedArgs = int(t.pos)+1, true
+				t = l.tok(colonToken, int(t.pos))
+			}
 		}
 		t.up = up
 		if err := g.add(t, text[t.pos:t.end]); err != nil {

@@ -16,6 +16,9 @@ func Reuse(st Statement) (r Reusable, ok bool) {
 	return Reusable{withTokens(st, func(s *Tokens) { s.Args, s.given = nil, nil })}, true
 }
 
+// Suits reports whether the text means the same statement with these values.
+func (r Reusable) Suits(args []Arg) bool { return !queryOf(r.st).namedIndex || hasNamedArg(args) }
+
 // With returns the statement as ParseWithin returns it for these values.
 func (r Reusable) With(args []Arg) (Statement, error) {
 	assigned, err := queryOf(r.st).Assign(args)
