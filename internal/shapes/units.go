@@ -74,16 +74,17 @@ func UnitsLeavesOf(col int, k collate.Kind) []Leaf {
 // WithUnits returns leaves with the units leaves that some columns lack. A column gets none if its
 // first chunk is large and suggests that the number leaf will do. For first, see ValueLeaves.
 func WithUnits(leaves []Leaf, kinds collate.Kinds, first func(col int) *column.Array) []Leaf {
+	all := slices.Clip(leaves)
 	for col, k := range kinds {
 		own := UnitsLeavesOf(col, k)
 		if own == nil || slices.Contains(leaves, own[0]) {
 			continue
 		}
 		if first == nil || !hasManyShortNumbers(first(col), k) {
-			leaves = slices.Concat(leaves, own)
+			all = append(all, own...)
 		}
 	}
-	return leaves
+	return slices.Clip(all)
 }
 
 // hasManyShortNumbers reports whether a, which may be nil, has many values, of which a sample fits

@@ -32,10 +32,10 @@ type Batch struct {
 	n    int
 	cols []*Vec // nil if not loaded yet
 	mine []*Vec // backing memory of cols
-	own  []Vec  // backing memory of loaded columns
+	own  []*Vec // backing memory of loaded columns; see vecAt
 
 	gathered []*Vec // by column: what Native has returned for a selection; may be nil
-	nested   []Vec  // by column: what Nested has returned, if it IsNested
+	nested   []*Vec // by column: what Nested has returned, if it IsNested
 
 	arrays []*column.Array // by column; nil for computed ones, and if all are computed
 	vecs   []*Vec          // by column; nil for those of arrays, and if all are
@@ -219,13 +219,24 @@ func (b *Batch) sourceOf(i int) uint8 {
 // unload forgets which of the width columns are loaded.
 func (b *Batch) unload(width int) {
 	if len(b.own) < width {
-		b.own, b.mine = make([]Vec, width), make([]*Vec, width)
+		b.own, b.mine = make([]*Vec, width), make([]*Vec, width)
 	}
 	b.cols, b.gathered, b.textBounds = b.mine[:width], nil, nil
 	clear(b.cols)
-	for i := range b.nested {
-		b.nested[i].Nested.Array = nil
+	for _, v := range b.nested {
+		if v != nil {
+			v.Nested.Array = nil
+		}
 	}
+}
+
+// vecAt returns vecs[i], which it makes at the first use. Each CASE has a batch of its own, and
+// reads few of what may be thousands of columns.
+func vecAt(vecs []*Vec, i int) *Vec {
+	if vecs[i] == nil {
+		vecs[i] = new(Vec)
+	}
+	return vecs[i]
 }
 
 // Len returns the number of rows.
@@ -252,7 +263,7 @@ func (b *Batch) Nulls(i int) []bool {
 
 // load is Col for a column that is not loaded yet.
 func (b *Batch) load(i int) *Vec {
-	b.cols[i] = b.fill(i, &b.own[i])
+	b.cols[i] = b.fill(i, vecAt(b.own, i))
 	return b.cols[i]
 }
 

@@ -200,9 +200,9 @@ func (b *Batch) Nested(i int) *Vec {
 		return b.vecs[i]
 	}
 	if len(b.nested) < b.Width() {
-		b.nested = make([]Vec, b.Width())
+		b.nested = make([]*Vec, b.Width())
 	}
-	v := &b.nested[i]
+	v := vecAt(b.nested, i)
 	switch {
 	case v.IsNested():
 		return v
