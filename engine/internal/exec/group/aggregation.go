@@ -92,7 +92,7 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 func (a *Aggregation) Worker(w int) *Worker { return a.workers[w] }
 
 // arrange chooses the layouts, only once. It uses statistics and the first batch. w must have
-// loaded the keys of this batch.
+// loaded the keys of this batch. It is nil if there are neither keys nor rows.
 func (a *Aggregation) arrange(w *Worker) {
 	comps := make([]key.Component, len(a.keys))
 	for i, k := range a.keys {
@@ -104,14 +104,18 @@ func (a *Aggregation) arrange(w *Worker) {
 	if shares {
 		copies = minSharers - 1
 	}
-	first := a.chooseLayout(comps, copies)
+	rows, isSmallRound := a.rows, a.isSmallRound(w)
+	if isSmallRound {
+		rows = int64(w.rows)
+	}
+	first := a.chooseLayout(comps, copies, rows)
 	if !first.Dense && !a.useRows {
 		// Only dense records need the count, because it says which of them exist.
 		a.active = a.accumulators[1:]
 		a.place()
 		first.stride = first.Words + a.words
 	}
-	if first.Dense && first.Slots > 1 {
+	if first.Dense && first.Slots > 1 && !isSmallRound {
 		first.hotPlan = a.planHot(w, first.Slots, a.hotRows)
 	}
 	// If the first batch of a scan is full, its runtime filters cannot be very selective.
@@ -133,6 +137,15 @@ func (a *Aggregation) arrange(w *Worker) {
 	if first.Slots >= first.sharing.minGroups { // there will be one array for all workers
 		first.fewRows /= len(a.workers)
 	}
+}
+
+// isSmallRound reports whether the first batch, that of w, is probably all of a round of a
+// recursion. Rounds have no bound for their rows, and each pays for all slots of a large array.
+func (a *Aggregation) isSmallRound(w *Worker) bool {
+	if w == nil || w.rows >= vector.Size {
+		return false
+	}
+	return plan.Has[*plan.Working](a.input) && plan.ReadsWorking(a.input) // Has allocates less
 }
 
 func (a *Aggregation) place() {

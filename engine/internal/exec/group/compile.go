@@ -424,9 +424,8 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		}
 		return p.extreme(ph, a), nil
 	case function.AnyValue:
-		o := p.operand(a.Args[0])
-		f := share(p, ph, &anyValue{args: p.carry(ph, o)})
-		return &anyResult{of: &f.slot, operand: o}, nil
+		f := share(p, ph, &anyValue{args: p.carry(ph, p.filteredColumn(ph, a.Args[0])...)})
+		return &anyResult{of: &f.slot, operand: f.args[0]}, nil
 	case function.Quantile:
 		if !(a.Param >= 0 && a.Param <= 1) {
 			return nil, fmt.Errorf("%s: the quantile must be from 0 to 1", a)

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -14,12 +15,34 @@ import (
 // the value as a plain word.
 type anyValue struct {
 	slot
-	args []int
+	args []int // see filteredColumn
+}
+
+// filteredColumn returns the operand of e. If e is CASE WHEN c THEN column END, it returns that of
+// the column, and a filter that is NULL unless c is true. The many aggregates of a plan.Spread share
+// both, and copy no values.
+func (p *program) filteredColumn(ph int, e plan.Expr) []int {
+	c, ok := e.(*plan.Case)
+	takesOnlyRows := p.local && ph == 0
+	if !ok || len(c.Whens) != 1 || !takesOnlyRows {
+		return []int{p.operand(e)}
+	}
+	col, _ := c.Whens[0].Then.(*plan.Column)
+	other, _ := c.Else.(*plan.Const)
+	if col == nil || other == nil || other.Value.Valid {
+		return []int{p.operand(e)}
+	}
+	when := plan.When{Cond: c.Whens[0].Cond, Then: &plan.Const{Value: column.IntValue(1)}}
+	filter := &plan.Case{Whens: []plan.When{when}, Else: &plan.Const{Value: column.Null(column.Int)}, T: column.Int}
+	return []int{p.operand(col), p.operand(filter)}
 }
 
 func (*anyValue) words() int { return 2 }
 
 func (f *anyValue) update(w *Worker, state []uint64, off []uint32) error {
+	if len(f.args) > 1 {
+		return f.updateFiltered(w, state, off)
+	}
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
 	v := vs[0]
@@ -28,6 +51,24 @@ func (f *anyValue) update(w *Worker, state []uint64, off []uint32) error {
 			continue
 		}
 		x, err := w.replaceWord(p[o+1], v, f.args[0], i)
+		if err != nil {
+			return err
+		}
+		p[o], p[o+1] = w.position(i)+1, x
+	}
+	return nil
+}
+
+// updateFiltered is update for the rows that pass the filter.
+func (f *anyValue) updateFiltered(w *Worker, state []uint64, off []uint32) error {
+	_, off = w.args(f.args[1:], off)
+	p, col := state[f.at:], w.operands[f.args[0]]
+	for i, o := range off {
+		row := w.rowInBatch(i)
+		if col.Null != nil && col.Null[row] || !w.isBefore(i, p[o]) {
+			continue
+		}
+		x, err := w.replaceWord(p[o+1], &col.All, f.args[0], row)
 		if err != nil {
 			return err
 		}

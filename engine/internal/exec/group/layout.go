@@ -22,15 +22,16 @@ type layout struct {
 const (
 	maxDenseWords   = 1 << 21
 	maxGuessedSlots = 1 << 16
+	maxGuessedWords = 64 // of one record; most slots of a guessed range stay unused
 	// maxOpenWords is the limit for the records of all workers in an open layout, which has few unused
 	// slots.
 	maxOpenWords = 1 << 25
 )
 
 // chooseLayout returns the layout for components with known ranges. copies is the number of
-// records that a group is expected to have.
-func (a *Aggregation) chooseLayout(comps []key.Component, copies int) *layout {
-	dense := fitsDense(comps, a.words, a.rows)
+// records that a group is expected to have, and rows that of the input.
+func (a *Aggregation) chooseLayout(comps []key.Component, copies int, rows int64) *layout {
+	dense := fitsDense(comps, a.words, rows)
 	switch {
 	case len(comps) == 1 && a.isText(a.keys[0]) && (dense || comps[0].Interned()):
 		limit := max(maxDenseWords, maxOpenWords/copies) / a.words
@@ -49,6 +50,9 @@ func packed(l *key.Layout, stateWords int) *layout {
 func fitsDense(comps []key.Component, stateWords int, rows int64) bool {
 	n, guessed := key.Slots(comps)
 	if n == 0 || n > maxDenseWords || n*uint64(stateWords) > maxDenseWords || guessed && n > maxGuessedSlots {
+		return false
+	}
+	if guessed && stateWords > maxGuessedWords {
 		return false
 	}
 	few := max(1024, min(4*rows, 1<<16), rows/2)
