@@ -31,7 +31,7 @@ type vertex struct {
 
 	uses   int
 	level  int     // the longest chain of shared vertices from here down
-	strict big.Int // by id: the shared vertices that every evaluation of this one evaluates
+	strict big.Int // a bit set of the ids of the shared vertices that this one always evaluates
 }
 
 type vertexKey struct {
@@ -77,7 +77,8 @@ func (g *exprGraph) intern(e Expr, children []*vertex) *vertex {
 	case *Call:
 		g.volatile = g.volatile || e.Func.Varies == function.PerRow || e.Func.IsUser()
 		g.volatile = g.volatile || e.Func == function.Speculate // it catches the errors of its argument
-		if e.Func == function.Path && children[0].input && KindOf(children[0].op).IsStruct() { // a scan may have it
+		isMemberOfInput := e.Func == function.Path && children[0].input && KindOf(children[0].op).IsStruct()
+		if isMemberOfInput { // a scan may read it without its struct
 			v.op, v.input = withChildren(e, []Expr{children[0].op, e.Args[1], e.Args[2]}), true
 		}
 	default:

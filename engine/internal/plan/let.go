@@ -28,8 +28,8 @@ func NewLet(values []Expr, body Expr) *Call {
 // argument of a Let. That stands where the subexpression is sure to be needed, so it is computed
 // for no row that a CASE guards it from. Struct literals whose members are taken are not made.
 //
-// WithLets returns e itself if that would save less than a third of its work, or if e has a function
-// such as RAND, of which each use has its own value.
+// WithLets returns e itself if Lets would save less than a third of its work, or if e has a
+// function such as RAND, of which each use has its own value.
 func WithLets(e Expr) Expr {
 	g, root := graphOf(e)
 	if g.volatile {
@@ -51,7 +51,8 @@ func WithLets(e Expr) Expr {
 	return e
 }
 
-// Exposing returns a Let with its subexpressions that equal one of parts outside of all bodies.
+// Exposing rewrites a Let so that its subexpressions that equal one of parts are outside of all
+// bodies. That is where the binder looks for the keys of a GROUP BY.
 func Exposing(let Expr, parts []Expr) Expr {
 	g, root := graphOf(let)
 	for _, x := range parts {
