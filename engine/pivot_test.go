@@ -45,7 +45,7 @@ func TestPivotOfManyValuesEqualsFilters(t *testing.T) {
 func TestPivotOfManyValuesKeepsTheOrderOfItsInput(t *testing.T) {
 	const query = `SELECT "7" FROM
 		(PIVOT (SELECT i % 30 AS k, i FROM RANGE(90) r(i) ORDER BY i DESC) ON k USING LIST(i))`
-	if got := flat(t, OpenEngine(t, Options{}), query); got != "[67,37,7]" {
+	if got := flat(t, OpenEngine(t, Options{}), query); got != "[67, 37, 7]" {
 		t.Errorf("got %s", got)
 	}
 }
