@@ -28,6 +28,10 @@ func (c compiler) fused(e *plan.Call) node {
 		if n := c.partOfMultiple(e); n != nil {
 			return n
 		}
+	case e.Func.IsComparison():
+		if n := c.nestedComparison(e); n != nil {
+			return n
+		}
 	case e.Func == function.BuiltIn("CONCAT"):
 		args = c.appendOperands(nil, e)
 	case e.Func == function.BuiltIn("LIKE"):

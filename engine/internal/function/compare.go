@@ -66,7 +66,20 @@ var (
 	greaterEq = comparison{ge[int64], ge[float64], geStrings, nil, [3]bool{false, true, true}}
 )
 
-func eq[T cmp.Ordered](r []bool, a, b []T) {
+var comparisons = map[string]*comparison{
+	"=": &equals, "<>": &differs, "<": &less, "<=": &lessEq, ">": &greater, ">=": &greaterEq,
+}
+
+// ResultsOfComparison returns what f gives if its first argument is less than, equal to and greater
+// than its second. ok is false unless f is one of the six comparison operators.
+func ResultsOfComparison(f *Func) (results [3]bool, ok bool) {
+	if c := comparisons[f.Name]; c != nil {
+		return c.result, true
+	}
+	return results, false
+}
+
+func eq[T comparable](r []bool, a, b []T) {
 	a, b = a[:len(r)], b[:len(r)]
 	for i := range r {
 		r[i] = a[i] == b[i]
@@ -131,6 +144,10 @@ func nullEqual[T value]() Overload {
 	t := typeOf[T]()
 	return Overload{Args: []column.Type{t, t}, Result: column.Bool, NullSafe: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		a, b := of[T](args[0]), of[T](args[1])
+		if args[0].Null == nil && args[1].Null == nil {
+			eq(out.Bool, a, b)
+			return nil
+		}
 		for i := range out.Bool {
 			m, n := args[0].IsNull(i), args[1].IsNull(i)
 			out.Bool[i] = m == n && (m || a[i] == b[i])

@@ -14,7 +14,8 @@
 //	err := l.Open(lists, out) // parses them if they are texts
 //	nested.Load(&values, l.Elements, int(l.Start[0]), l.Len(0), nil, &elementType)
 //
-// A [Finder] follows paths, [Child] makes a child of a vector, and a [Maker] makes lists.
+// A [Finder] follows paths, [Child] makes a child of a vector, and a [Maker] makes lists. An
+// [Order] compares nested values.
 //
 // Any text may occur in any column, and the structure of an array is that of its values. So a part
 // that does not fit its type is NULL, and is noted for a warning.
