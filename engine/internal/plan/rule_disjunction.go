@@ -146,7 +146,12 @@ func (n *Join) filteringRight() Node {
 // antiJoins returns the left rows that have a match by none of conds.
 func antiJoins(left, right Node, conds []Expr) Node {
 	for _, c := range conds {
-		left = (&Join{Kind: Anti, Left: left, Right: right, On: c}).filteringRight()
+		j := &Join{Kind: Anti, Left: left, Right: right, On: c}
+		needsOneRow := sideOf(c, widthOf(left)) != bothSides
+		left = j.filteringRight()
+		if needsOneRow && ReadsWorking(right) { // or each round would index its left rows
+			j.Right = &Limit{Input: j.Right, Limit: 1}
+		}
 	}
 	return left
 }
