@@ -150,16 +150,17 @@ func (c concatenation) inner(byRow bool, of func(a *column.Array) *column.Array)
 }
 
 func (c concatenation) offsets() []int32 {
-	off := make([]int32, 1, c.n+1)
+	off := make([]int32, c.n+1)
+	rest := off
 	for i, a := range c.parts {
-		first := off[len(off)-1]
-		for row := range a.N {
-			if c.null[i] {
-				off = append(off, first)
-			} else {
-				off = append(off, first+a.Off[row+1])
-			}
+		first, ends := rest[0], rest[1:a.N+1]
+		if !c.null[i] {
+			copy(ends, a.Off[1:])
 		}
+		for row := range ends {
+			ends[row] += first
+		}
+		rest = rest[a.N:]
 	}
 	return off
 }
@@ -297,19 +298,4 @@ func jsonOf(a *column.Array) *column.Array {
 		panic(column.ErrTooMuchText)
 	}
 	return column.Texts(off, text, a.Valid)
-}
-
-// Pick is a.Gather for rows of which some may be negative. Those become NULL.
-func Pick(a *column.Array, rows []int32) *column.Array {
-	if !slices.ContainsFunc(rows, func(row int32) bool { return row < 0 }) {
-		return a.Gather(rows)
-	}
-	present, places := make([]int32, 0, len(rows)), make([]int32, len(rows))
-	for i, row := range rows {
-		if row >= 0 {
-			present = append(present, row)
-			places[i] = int32(len(present))
-		}
-	}
-	return Concat([]*column.Array{column.NewNulls(1), a.Gather(present)}).Gather(places)
 }

@@ -98,6 +98,15 @@ func asBytes(b []bool) []byte { return reinterpret[byte](b) }
 // merge applies the value of an argument to the undecided rows.
 func (n *logic) merge(v *vector.Vec) {
 	left := 0
+	if v.Null == nil && n.out.Null == nil {
+		rows, out := n.undecided, n.out.Bool
+		for k, row := range rows {
+			rows[left], out[row] = row, v.Bool[k]
+			left += int(bit(v.Bool[k] != n.or)) // a branch would often be mispredicted
+		}
+		n.undecided = rows[:left]
+		return
+	}
 	for k, row := range n.undecided {
 		n.undecided[left] = row
 		switch {

@@ -164,10 +164,10 @@ func (l *lambda) evalGroup(take func(lo int, v *vector.Vec) error) error {
 // of the group from lo up to hi.
 func (l *lambda) locate(lo, hi int) {
 	if !l.adjacent || l.needsIndex {
-		l.at = l.numberElements(l.at, lo, hi, 1)
+		l.findPlaces(lo, hi)
 	}
 	if l.needsRows || l.needsIndex {
-		l.rows = l.numberElements(l.rows, lo, hi, 0)
+		l.findRows(lo, hi)
 	}
 	if l.needsIndex {
 		indexes := l.cols[LambdaIndex]
@@ -178,24 +178,35 @@ func (l *lambda) locate(lo, hi int) {
 	}
 }
 
-// numberElements returns a number for each element from lo up to hi, in the memory of dst: its
-// place if step is 1, and its row if step is 0.
-func (l *lambda) numberElements(dst []int32, lo, hi int, step int32) []int32 {
-	const atOnce = 4 // a short list needs no loop; the next span overwrites what is too much
-	dst = slices.Grow(dst[:0], hi-lo+atOnce)[:hi-lo+atOnce]
-	for k := range l.spans {
-		s := &l.spans[k]
-		from, x := max(s.lo, lo), int32(s.row)
-		if step != 0 {
-			x = s.place(int32(from))
-		}
-		for i, end := from-lo, min(s.hi, hi)-lo; i < end; i += atOnce {
-			to := dst[i : i+atOnce : i+atOnce]
-			to[0], to[1], to[2], to[3] = x, x+step, x+2*step, x+3*step
-			x += atOnce * step
+// elementBlock has a number for each of some elements. With whole blocks a short list needs one
+// step, and the next span overwrites what is too much.
+type elementBlock [blockElements]int32
+
+const blockElements = 8
+
+// findPlaces sets l.at for the elements from lo up to hi.
+func (l *lambda) findPlaces(lo, hi int) {
+	at := slices.Grow(l.at[:0], hi-lo+blockElements)[:hi-lo+blockElements]
+	for _, s := range l.spans {
+		for i, end := max(s.lo, lo), min(s.hi, hi); i < end; i += blockElements {
+			to, x := (*elementBlock)(at[i-lo:]), s.place(int32(i))
+			to[0], to[1], to[2], to[3] = x, x+1, x+2, x+3
+			to[4], to[5], to[6], to[7] = x+4, x+5, x+6, x+7
 		}
 	}
-	return dst[:hi-lo]
+	l.at = at[:hi-lo]
+}
+
+// findRows sets l.rows for the elements from lo up to hi.
+func (l *lambda) findRows(lo, hi int) {
+	rows := slices.Grow(l.rows[:0], hi-lo+blockElements)[:hi-lo+blockElements]
+	for _, s := range l.spans {
+		for i, end := max(s.lo, lo), min(s.hi, hi); i < end; i += blockElements {
+			to, x := (*elementBlock)(rows[i-lo:]), int32(s.row)
+			to[0], to[1], to[2], to[3], to[4], to[5], to[6], to[7] = x, x, x, x, x, x, x, x
+		}
+	}
+	l.rows = rows[:hi-lo]
 }
 
 // eval evaluates the body for n elements, which are loaded, and belong to l.rows.

@@ -27,6 +27,9 @@ var (
 	SplitLength = withKind("LENGTH OF SPLIT", fn2(nested.SplitLength))
 	// Spaced returns a list with the CollectedComma.
 	Spaced = withKind("SPACED LIST", moving(spaced, column.String))
+	// ZipRows is LIST_ZIP with rows in place of structs.
+	ZipRows = &Func{Name: "LIST_ZIP TO ROWS", Class: ClassList, Protocol8: true,
+		Overloads: overloads(movingSeveral(zipRows, column.Bool))}
 	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false, false)), withKind("ALL REGEXP GROUPS", regexpGroups(true, false))
 )
@@ -83,7 +86,7 @@ var listFunctions = append([]*Func{
 	{Name: "LIST_CONTAINS", Aliases: []string{"LIST_HAS", "ARRAY_CONTAINS", "ARRAY_HAS"}, Params: "lx", Usage: "LIST_CONTAINS(l, x) or x IN l", Doc: "whether an element equals x",
 		Overloads: overloads(withLambda(column.Bool, listContains, column.Bool))},
 	{Name: "LIST_POSITION", Aliases: []string{"LIST_INDEXOF", "ARRAY_POSITION", "ARRAY_INDEXOF"}, Params: "lx", Harmless: true, Usage: "LIST_POSITION(l, x)", Doc: "the position of the first element that is x, from 1; NULL if there is none",
-		Overloads: overloads(fold(column.Int, listPosition))},
+		Overloads: overloads(withLambda(column.Int, listPosition))},
 	{Name: "LIST_HAS_ANY", Aliases: []string{"ARRAY_HAS_ANY"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ANY(a, b)", Doc: "whether the lists have a common element"},
 	{Name: "LIST_HAS_ALL", Aliases: []string{"ARRAY_HAS_ALL"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ALL(a, b)", Doc: "whether a has all elements of b that are not NULL",
 		Overloads: overloads(fold(column.Bool, listHasAll, column.Int))},
@@ -154,7 +157,7 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 
 func init() {
 	SplitLength.Protocol8, Spaced.Protocol8 = true, true
-	hide(AnyElement, DistinctElements, SplitElement, SplitLength, Spaced, RegexpStruct, RegexpStructs)
+	hide(AnyElement, DistinctElements, SplitElement, SplitLength, Spaced, ZipRows, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
 		f.Class = ClassList
 	}

@@ -19,8 +19,6 @@ import (
 // The functions in this file compute one row from its elements and the values of the body: see
 // fold and picking.
 
-func (l *lambda) isTrue(i int) bool { return l.values.Bool[i] && !l.values.IsNull(i) }
-
 func filter(l *lambda, s span, picks []int32) []int32 {
 	n, keep := len(picks), vector.BoolBytes(l.values.Bool)
 	picks = slices.Grow(picks, s.hi-s.lo)[:n+s.hi-s.lo]
@@ -33,21 +31,18 @@ func filter(l *lambda, s span, picks []int32) []int32 {
 	return picks[:n]
 }
 
-// firstTrue returns the position of the first element for which the body is true, from 1, or 0.
-func (l *lambda) firstTrue(s span) int {
-	for i := s.lo; i < s.hi; i++ {
-		if l.isTrue(i) {
-			return i - s.lo + 1
-		}
+func listPosition(l *lambda) error {
+	positions := l.out.Int
+	clear(positions)
+	err := l.foldGroups(func() error {
+		l.eachFirstTrue(func(row, position int) { positions[row] = int64(position) })
+		return nil
+	})
+	null := l.out.Nulls()
+	for row, position := range positions {
+		null[row] = position == 0
 	}
-	return 0
-}
-
-func listPosition(l *lambda, s span) error {
-	if l.out.Int[s.row] = int64(l.firstTrue(s)); l.out.Int[s.row] == 0 {
-		return errAbsent
-	}
-	return nil
+	return err
 }
 
 // markTrue sets each row of the group to whether the body is true for one of its elements.
@@ -55,6 +50,12 @@ func (l *lambda) markTrue() {
 	for _, s := range l.spans {
 		l.out.Bool[s.row] = false
 	}
+	l.eachFirstTrue(func(row, _ int) { l.out.Bool[row] = true })
+}
+
+// eachFirstTrue calls f for each row of the group that has an element for which the body is true,
+// with the position of the first one, from 1.
+func (l *lambda) eachFirstTrue(f func(row, position int)) {
 	values, k := vector.BoolBytes(l.values.Bool), 0
 	for at := 0; ; {
 		n := bytes.IndexByte(values[at:], 1)
@@ -69,7 +70,9 @@ func (l *lambda) markTrue() {
 		for l.spans[k].hi <= at {
 			k++
 		}
-		l.out.Bool[l.spans[k].row], at = true, l.spans[k].hi
+		s := &l.spans[k]
+		f(s.row, at-s.lo+1)
+		at = s.hi
 	}
 }
 

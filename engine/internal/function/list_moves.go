@@ -108,6 +108,11 @@ func listConcat(m *mover) error {
 	if err != nil {
 		return err
 	}
+	if m.out.Len() == 1 && elements.N == m.totalLen(0) { // they are in their order already
+		m.EndAt(0, elements.N)
+		m.Finish(elements)
+		return nil
+	}
 	n := 0
 	for row := range m.out.Len() {
 		n += m.totalLen(row)
@@ -201,17 +206,24 @@ func flatten(m *mover) error {
 		m.Finish(inner.Elements.Slice(int(first), int(end)))
 		return nil
 	}
+	start, end := inner.Start, inner.End
 	err := eachRow(m.out, func(row int) error {
 		lo, hi := outer.Start[row], outer.End[row]
 		if k, _ := slices.BinarySearch(inner.Wrong, lo); k < len(inner.Wrong) && inner.Wrong[k] < hi {
 			return errNull
 		}
+		n := 0
 		for i := lo; i < hi; i++ {
-			if err := m.Reserve(inner.Len(int(i))); err != nil {
-				return err
-			}
-			m.Picks = nested.AppendRange(m.Picks, inner.Start[i], inner.End[i])
+			n += int(end[i] - start[i])
 		}
+		if err := m.Reserve(n); err != nil {
+			return err
+		}
+		picks := m.Picks
+		for i := lo; i < hi; i++ {
+			picks = nested.AppendRange(picks, start[i], end[i])
+		}
+		m.Picks = picks
 		m.End(row)
 		return nil
 	})
@@ -224,8 +236,13 @@ func flatten(m *mover) error {
 // ZipMember returns the name of the member of LIST_ZIP's structs for list n, from 1.
 func ZipMember(n int) string { return "list_" + strconv.Itoa(n) }
 
-// listZip has a first argument that says whether it ends with the shortest list.
-func listZip(m *mover) error {
+func listZip(m *mover) error { return m.zip(func(i int) string { return ZipMember(i + 1) }) }
+
+func zipRows(m *mover) error { return m.zip(collate.RowMember) }
+
+// zip has a first argument that says whether it ends with the shortest list. name returns that of
+// the member for a list, from 0.
+func (m *mover) zip(name func(i int) string) error {
 	if err := m.open(1, len(m.args), (*nested.Lists).Open); err != nil {
 		return err
 	}
@@ -262,7 +279,7 @@ func listZip(m *mover) error {
 		if err != nil {
 			return err
 		}
-		names, members = append(names, ZipMember(i+1)), append(members, member)
+		names, members = append(names, name(i)), append(members, member)
 	}
 	m.Finish(column.NewStruct(len(m.Picks), nil, names, members))
 	return nil

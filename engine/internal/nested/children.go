@@ -90,6 +90,9 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 		a = column.Floats(vector.ZeroNulls(slices.Clone(v.Float), v.Null), valid)
 	case (t.IsNested() || t.Of == column.JSON) && v.Const && v.Len() > 1 && v.Null == nil:
 		return repeatedChild(v, t), nil
+	case t.IsNested() && hasDictOfValues(v, t):
+		a = column.NarrowCodes(vector.ZeroNulls(slices.Clone(v.Code), v.Null), valid, v.Dict)
+		a.JSON = true
 	case t.IsNested() || t.Of == column.JSON:
 		return jsonChild(v, t), nil
 	case t.Sub == collate.Blob:
@@ -101,6 +104,16 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 	}
 	a.Transient = true
 	return a, nil
+}
+
+// hasDictOfValues reports whether v has a small dictionary whose texts a child can have as they
+// are, such as that of a CASE with constant lists.
+func hasDictOfValues(v *vector.Vec, t *collate.Type) bool {
+	needsChange := func(s string) bool { return s == "null" || !isValue(s, t.Kind) }
+	if v.Dict == nil || v.Dict.Len() == 0 || v.Dict.Len() > v.Len()/2 {
+		return false
+	}
+	return !slices.ContainsFunc(v.Dict.Strings(), needsChange)
 }
 
 // weightOf returns the column.Array.Weight that the values of v have as a child.

@@ -210,7 +210,9 @@ func (l *Lists) Compact(out *vector.Vec) error {
 		for i := range l.Start {
 			l.Start[i], l.End[i] = l.Start[i]-lo, l.End[i]-lo
 		}
-		l.change(func(a *column.Array) *column.Array { return a.Slice(int(lo), int(hi-lo)) })
+		if int(hi-lo) < l.Elements.N {
+			l.change(func(a *column.Array) *column.Array { return a.Slice(int(lo), int(hi-lo)) })
+		}
 		return out.TakeElements(l.Elements.Weight(0, l.Elements.N))
 	}
 	picks := make([]int32, 0, all)
@@ -276,8 +278,10 @@ func (m *Maker) EndAt(row, n int) { m.off[row+1] = int32(n) }
 
 // Offsets returns those of all rows.
 func (m *Maker) Offsets() []int32 {
-	for i, start := range m.off[:len(m.off)-1] {
-		m.off[i+1] = max(m.off[i+1], start)
+	off, last := m.off, int32(0)
+	for i, end := range off {
+		last = max(last, end)
+		off[i] = last
 	}
 	return m.off
 }
@@ -287,7 +291,21 @@ func (m *Maker) Picked(from *column.Array) (*column.Array, error) {
 	if err := m.out.TakeElements(vector.WeightOf(from, m.Picks)); err != nil {
 		return nil, err
 	}
+	if 2*len(m.Picks) > from.N && isRange(m.Picks) { // a smaller part would keep too much memory alive
+		return from.Slice(int(m.Picks[0]), len(m.Picks)), nil
+	}
 	return shapes.Pick(from, m.Picks), nil
+}
+
+// isRange reports whether some picks, at least one, are consecutive rows.
+func isRange(picks []int32) bool {
+	first := picks[0]
+	for i, row := range picks {
+		if row != first+int32(i) {
+			return false
+		}
+	}
+	return first >= 0
 }
 
 // FinishPicked is Finish with the Picks of an array.

@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -166,19 +165,15 @@ func formattedTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 
 // zippedRows returns the result x of LIST_ZIP with rows in place of structs.
 func zippedRows(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
-	elem := plan.TypeOf(x).Elem()
-	l := plan.NewLambda(elem, true)
-	var keys []string
-	var values []plan.Expr
-	for i, m := range elem.Members() {
-		keys = append(keys, collate.RowMember(i))
-		values = append(values, newPath(l.Element("x"), jsontext.Step{Key: m.Name}, m.Type))
+	members := slices.Clone(plan.TypeOf(x).Elem().Members())
+	for i := range members {
+		members[i].Name = collate.RowMember(i)
 	}
-	row, err := plan.StructLiteral(keys, values)
-	if err != nil {
-		return nil, err
+	zip, ok := x.(*plan.Call)
+	if !ok {
+		return x, nil
 	}
-	return l.Transform(x, row)
+	return plan.TypedCall(function.ZipRows, collate.ListOf(collate.StructOf(members...)), zip.Args...), nil
 }
 
 // invoke binds INVOKE(lambda, arguments…).
