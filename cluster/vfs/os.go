@@ -103,3 +103,5 @@ func (osFS) Remove(name string) error { return os.Remove(name) }
 type osFile struct{ *os.File }
 
 func (f osFile) StartWriteBack(off, n int64) { writeback.Start(f.File, off, n) }
+
+func (f osFile) Sync() error { return writeback.Sync(f.File) }

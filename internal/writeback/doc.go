@@ -1,2 +1,3 @@
-// Package writeback starts writing a file to the disk early, so that a later sync waits for less.
+// Package writeback lets the disk work while the cores do: [Start] begins to write a file early, so
+// that a later sync waits for less, and [Sync] waits without holding a core.
 package writeback

@@ -6,3 +6,6 @@ import "os"
 
 // Start does nothing, except on Linux.
 func Start(*os.File, int64, int64) {}
+
+// Sync is f.Sync.
+func Sync(f *os.File) error { return f.Sync() }
