@@ -263,6 +263,9 @@ func (s *session) queryLine(ctx context.Context, workers []*worker, from source,
 			return l, fmt.Errorf("the answers differ: %w", err)
 		}
 	}
+	if s.threads > 0 {
+		return l, s.takeTurns(ctx, workers, l)
+	}
 	return l, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"runtime"
+	"slices"
 	"time"
 )
 
@@ -72,6 +73,26 @@ func (s *session) scalingOf(ctx context.Context, out io.Writer, name string, sui
 		}
 	})
 	return sum, errors.Join(failures, err)
+}
+
+// takeTurns runs the query of l on one worker after the other, and sets the times in l to the
+// medians. So a machine whose speed drifts is as fast for each.
+func (s *session) takeTurns(ctx context.Context, workers []*worker, l line) error {
+	all := make([][]time.Duration, len(workers))
+	for round, began := 0, time.Now(); round < s.runs || time.Since(began) < s.patience; round++ {
+		for i, w := range workers {
+			took, err := s.runQuery(ctx, w, l.query, false)
+			if err != nil {
+				return err
+			}
+			all[i] = append(all[i], took.CPU)
+		}
+	}
+	for i, times := range all {
+		slices.Sort(times)
+		l.best[i].Took, l.best[i].CPU = times[len(times)/2], times[len(times)/2]
+	}
+	return nil
 }
 
 func (o options) summarizeScaling(out io.Writer, all []scaling) {
