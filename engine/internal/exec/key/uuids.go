@@ -65,18 +65,25 @@ func (s *stringIDs) makeBinary(memory *Account) error {
 	return memory.Use(int64(16*n + cap(all)))
 }
 
-// numberUUIDs is numbers for the form UUIDs.
+// numberUUIDs is numbers for the form UUIDs. Of equal neighbours, it looks up only the first.
 func (w *internWorker) numberUUIDs(ids []UUID, null []bool) ([]uint32, error) {
 	w.strs = Resize(w.strs, len(ids))
-	rows, strs := w.some, w.strs
+	firsts, repeats := w.some[:0], w.missing[:0]
 	for i := range ids {
-		rows[i], strs[i] = int32(i), stringOf(ids[i][:])
+		switch {
+		case null != nil && null[i]:
+		case i > 0 && ids[i] == ids[i-1] && (null == nil || !null[i-1]):
+			repeats = append(repeats, int32(i))
+		default:
+			firsts, w.strs[i] = append(firsts, int32(i)), stringOf(ids[i][:])
+		}
 	}
-	if null != nil {
-		rows = NotNull(rows, null)
-		w.some = rows
+	w.missing = repeats
+	err := w.intern(w.buf, w.strs, w.sift(w.strs, firsts), true)
+	for _, i := range repeats {
+		w.buf[i] = w.buf[i-1]
 	}
-	return w.buf, w.intern(w.buf, strs, w.sift(strs, rows), true)
+	return w.buf, err
 }
 
 // inOtherForm returns strs with appendOther of some rows. It is valid until the next call.

@@ -117,3 +117,11 @@ func TestUUIDsWithinStoredValues(t *testing.T) {
 		sameTexts(t, e, over("FROM t"), over(source))
 	}
 }
+
+func TestRunsOfUUIDsAreGroupedAsTheirTexts(t *testing.T) {
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	QueryAll(t, e, `CREATE TABLE t AS SELECT i, CASE WHEN i % 33 > 0 THEN md5((i // 3)::TEXT)::UUID END AS id
+		FROM RANGE(20000) r(i)`)
+	const sums = "SELECT COUNT(*), SUM(s * s) FROM (SELECT SUM(i) AS s FROM t GROUP BY "
+	sameTexts(t, e, sums+"id)", sums+"id::TEXT || '.')")
+}
