@@ -16,7 +16,7 @@ func TestParallelWriteKeepsTheRowsAndTheirOrder(t *testing.T) {
 	for _, limit := range []struct {
 		memory int64
 		text   int
-	}{{0, 0}, {8 << 20, 0}, {0, 30_000}} {
+	}{{0, 0}, {int64(testsize.Of(8, 8, 32)) << 20, 0}, {0, 30_000}} {
 		e := OpenEngine(t, Options{Threads: 4, Dir: t.TempDir(), Memory: limit.memory})
 		RowsOf(t, e, fmt.Sprintf(`CREATE TABLE t AS SELECT i, NULLIF('k' || i %% 9, 'k3') k, MD5('' || i)::UUID id,
 			IF(i %% 7 > 0, REPEAT('x', IF(i = 2500, 40000, 3)) || i, NULL) s, [i, 1] l, DATE '2020-01-01' + i d
