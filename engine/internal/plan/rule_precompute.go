@@ -123,8 +123,7 @@ func isMovable(e Expr) bool {
 	if c, ok := e.(*Call); ok && c.Type() == column.String && (c.Implicit || !c.Func.IsCostly()) {
 		return false
 	}
-	hasSubquery := anySubexpr(e, func(e Expr) bool { _, is := e.(*Subquery); return is })
-	return !hasSubquery && !volatile(e) && len(ColumnsIn(e)) > 0
+	return !hasSubquery(e) && !volatile(e) && len(ColumnsIn(e)) > 0
 }
 
 // withColumn returns n with e as a further column, which is computed as far down as it pays. It

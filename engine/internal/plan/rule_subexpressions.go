@@ -98,7 +98,7 @@ func isShareable(e Expr) bool {
 	if !ok || c.Func.Class != "string" && c.Func.Class != function.ClassList || c.Type() != column.String {
 		return false
 	}
-	return !isUnrepeatable(e) && !anySubexpr(e, func(e Expr) bool { _, is := e.(*Subquery); return is })
+	return !isUnrepeatable(e) && !hasSubquery(e)
 }
 
 // isPerDictionary reports whether e depends on one column with so few strings that it is probably
