@@ -14,7 +14,7 @@ type livePiece struct {
 	Homes    int // see stored.homes
 }
 
-// homes returns the number of nodes that should store each chunk of a piece, if there are so many.
+// homes returns the number of nodes that should store each chunk of a piece, given enough nodes.
 // A patch is on all, and so wherever its chunk is.
 func (s *stored) homes(replicas int) int {
 	if s.isPatch.Load() {

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	trialStrings = 1 << 13 // a trial begins if hardly any of so many first strings repeat
-	trialSample  = 32      // it looks at one in so many distinct strings
+	trialStrings = 1 << 13 // a trial begins if hardly any of this many first strings repeat
+	trialSample  = 32      // it looks at one in this many distinct strings
 
 	// mostUseful is the number of equally frequent strings above which a dictionary fails its checks.
 	mostUseful = 3 * firstCheck

@@ -61,7 +61,7 @@ func (r *sortedRows) marks(order []key.Entry, step int) (all []mark) {
 	return all
 }
 
-// firstRows returns the first n rows in their order. r must have so many.
+// firstRows returns the first n rows in their order. r must have at least n.
 func (r *sortedRows) firstRows(n int, stop func() error) ([]key.Entry, error) {
 	if err := r.number(); err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (r *sortedRows) firstRows(n int, stop func() error) ([]key.Entry, error) {
 	return order[:n], c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop)
 }
 
-// add merges the marks of a run. It returns the n-th of all, if there are so many.
+// add merges the marks of a run. It returns the n-th of all, if there are at least n.
 func (m *marks) add(by []plan.SortKey, run []mark, n int) (nth mark, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -34,7 +34,7 @@ type pendingGroup struct {
 	written     chan struct{}  // is closed
 }
 
-// beginGroup returns a row group whose columns wait for rows. It will be full at about so many.
+// beginGroup returns a row group whose columns wait for rows. Its capacity is an estimate.
 func (w *Writer) beginGroup(rows int) *pendingGroup {
 	g := &pendingGroup{w: w, stripe: new(stripe), encoders: make([]*encoder, len(w.leaves))}
 	g.encoded, g.written = make(chan struct{}, len(w.columns)), make(chan struct{})

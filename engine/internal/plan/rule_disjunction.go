@@ -101,7 +101,7 @@ func (n *Join) factors(cond Expr) [][]Expr {
 	return all
 }
 
-// byNullSide returns the factors of a comparison of rows as three alternatives: it is true, the left
+// byNullSide returns the factors of a row comparison as three alternatives: it is true, the left
 // row has a NULL, or the right one has. NULLs are rare, and each round pays for each join.
 func (n *Join) byNullSide(factors [][]Expr) [][]Expr {
 	var isTrue, whole Expr

@@ -69,7 +69,7 @@ func ofAnyCell(g Agg, cell *Column) (_ Agg, number int64) {
 	return general.(*Aggregate).Aggs[0], number
 }
 
-// spreadStep turns the low bits of the cell, which follows the keys of in, into columns, and updates
+// spreadStep turns the low bits of a cell, which follows the keys of in, into columns, and updates
 // values. more says that there are further bits.
 func spreadStep(in Node, keys int, values []spreadValue, more bool) Node {
 	const mask = 1<<spreadBits - 1

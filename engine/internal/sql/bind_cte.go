@@ -93,7 +93,7 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 	return b.ctes[w], nil
 }
 
-// isWorthRunning reports whether a CTE of a size should run while a query is bound that is too large
+// isWorthRunning reports whether a CTE should run while a query is bound that is too large
 // with a copy of it for each use.
 func isWorthRunning(n plan.Node, size int) bool {
 	if size < maxSize/100 || plan.HasParams(n) || plan.ReadsWorking(n) {

@@ -21,7 +21,7 @@ func isTableFunction(name string) bool {
 		"generate_series", "range", "read_text", "glob")
 }
 
-// isReservedInFrom reports whether a table function gives way to no macro and no program's function.
+// isReservedInFrom reports whether a table function gives way to no macro and no Go function.
 // Those that are newer than macros do.
 func isReservedInFrom(name string) bool {
 	return isTableFunction(name) && !strings.EqualFold(name, "read_sor")

@@ -128,12 +128,12 @@
 //
 // These figures estimate on a small machine how eau2 would use a large one. Each query runs in two
 // processes: one as usual, and one with that many threads and as great a GOMAXPROCS. Their answers
-// must agree. They then take turns for -runs runs, or until -patience is over. The work ratio divides
+// must agree. They then take turns for -runs runs, or until -patience ends. The work ratio divides
 // the median processor time of the second by that of the first. Of loads, the best runs count.
 //
 // A further run with many threads is traced. Its serial time is that during which at most one
 // goroutine could run or was in a system call, such as a sync. The serial share divides it by the
-// processor time. With a share s, no number of cores is more than 1/s times as fast as one (Amdahl's
+// processor time. At a share s, no number of cores is more than 1/s times as fast as one (Amdahl's
 // law). Threads that take turns on few cores neither wait for memory nor contend for locks as on
 // many, so both figures are optimistic.
 //

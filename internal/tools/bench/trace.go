@@ -44,7 +44,7 @@ type execution struct {
 }
 
 // serialTime returns for how much of the region of a trace at most one goroutine was running,
-// runnable or in a system call. Those of the runtime, such as the garbage collector's, do not count.
+// runnable or in a system call. Those of the runtime, such as GC workers, do not count.
 func serialTime(events io.Reader) (serial time.Duration, err error) {
 	x, err := readExecution(events)
 	if err != nil {

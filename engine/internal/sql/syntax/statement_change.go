@@ -44,7 +44,7 @@ type Target struct {
 	Always   bool // it refuses given values
 	Keys     []Key
 	Rows     contract.Table // the table, with the ids of its rows as a last column
-	// Patches reports whether an update of some columns in about so many rows can do without the
+	// Patches reports whether an update of some columns in about this many rows can do without the
 	// values of the other columns. It may be nil.
 	Patches func(cols []int, rows float64) (bool, error)
 }
