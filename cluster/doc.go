@@ -113,8 +113,9 @@
 //	change     any      log      log       rewrite  refused       refused
 //	several    any      log      log       refused  refused       refused
 //
-// A star means that it is refused for types, sequences and schemas. A transaction that has taken a
-// write lock counts as a change; only if it cannot use the log does it matter what it has done.
+// A star means that it is refused for types, sequences and schemas. A table for which
+// storage.NeedsLog holds has no provisional changes. A transaction that has taken a write lock
+// counts as a change; only if it cannot use the log does it matter what it has done.
 // Entries override what the log says of their table (log_override.go). A provisional change waits
 // for a majority to confirm it (provisional.go). There is no log in a [Mesh] whose program lacks
 // package cluster/replicate (tx_legacy.go).

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -71,31 +73,66 @@ func (n *Node) readManifest(frame []byte) (*storage.Manifest, error) {
 	return m, err
 }
 
+// How long a write waits for allConfirm.
+const (
+	confirmTimeout         = time.Second // if it can do without the answers
+	requiredConfirmTimeout = 10 * time.Second
+)
+
 // enableFields reports whether the node may write tagged fields, and if so keeps older nodes out.
 func (n *Node) enableFields(ctx context.Context) bool {
-	if !n.usesFields() && !n.allConfirm(ctx, feature.TaggedFields) {
+	return n.enableFieldsWithin(ctx, confirmTimeout)
+}
+
+func (n *Node) enableFieldsWithin(ctx context.Context, timeout time.Duration) bool {
+	if !n.usesFields() && !n.allConfirm(ctx, feature.TaggedFields, timeout) {
 		return false
 	}
 	n.requireFields() // before looking at the members again
 	return !AnyLacks(n.Members(), feature.TaggedFields)
 }
 
-// tagEdits decides how the edits of a record are written.
-func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) {
-	hasPatches := slices.ContainsFunc(edits, storage.Edit.HasPatches) // Tx.Patch has enabled fields
-	if hasPatches || slices.ContainsFunc(edits, storage.Edit.HasFields) && n.enableFields(ctx) {
-		for i := range edits {
-			edits[i].Tagged = true
-		}
+var errNeedsFields = sqlstate.New(sqlstate.CannotConnectNow,
+	"older releases cannot read this change, so all nodes must be upgraded, and be up when it is first made")
+
+// needFields is enableFields for a change that has no older form.
+func (n *Node) needFields(ctx context.Context) error {
+	if n.enableFieldsWithin(ctx, requiredConfirmTimeout) {
+		return nil
 	}
+	return cmp.Or(ctx.Err(), errNeedsFields)
 }
 
-// confirmTimeout is short, because a write waits for it, and can do without the answers.
-const confirmTimeout = time.Second
+// tagEdits decides how the edits of a record are written, or refuses them.
+func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) error {
+	switch {
+	case slices.ContainsFunc(edits, storage.Edit.HasPatches): // Tx.Patch has enabled fields
+	case slices.ContainsFunc(edits, storage.Edit.NeedsFields):
+		if err := n.needFields(ctx); err != nil {
+			return err
+		}
+	case !slices.ContainsFunc(edits, storage.Edit.HasFields) || !n.enableFields(ctx):
+		return nil
+	}
+	for i := range edits {
+		edits[i].Tagged = true
+	}
+	return nil
+}
+
+// tagManifest is tagEdits for a manifest.
+func (n *Node) tagManifest(ctx context.Context, m *storage.Manifest) error {
+	if m.HasBinary || storage.NeedsFields(m.Schema) {
+		m.Tagged = true
+		return n.needFields(ctx)
+	}
+	m.Tagged = m.HasFields() && n.enableFields(ctx)
+	return nil
+}
 
 // allConfirm reports whether no member knows a node that may lack a feature. This node alone cannot
 // tell: it may have joined while an older one was away.
-func (n *Node) allConfirm(ctx context.Context, f feature.Feature) bool {
+func (n *Node) allConfirm(ctx context.Context, f feature.Feature, timeout time.Duration) bool {
 	if n.net == nil {
 		return !n.hasPeers()
 	}
@@ -103,7 +140,7 @@ func (n *Node) allConfirm(ctx context.Context, f feature.Feature) bool {
 	if n.confirmProtocol(request) != nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var g task.Group
 	for _, m := range n.Members() {

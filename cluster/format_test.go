@@ -2,9 +2,11 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
 )
@@ -64,4 +66,24 @@ func TestFieldsAreWrittenOnlyWhenAllNodesReadThem(t *testing.T) {
 	if got := byte(net.oldest.Load()); got != first {
 		t.Errorf("a node that has received fields requires protocol %d", got)
 	}
+}
+
+func TestRequiredFieldsAreRefusedUntilAllNodesReadThem(t *testing.T) {
+	first := firstProtocol[feature.TaggedFields]
+	m := startMeshOf(t, first-1, 2, 2, true)
+	m.protocol = first
+	m.stop(0)
+	n, s := m.start(0), &Schema{Materialized: storage.Materialized{Query: "FROM t"}}
+	check := func(when string, want error) {
+		ofRecord := n.tagEdits(t.Context(), []storage.Edit{{New: &storage.TableState{Schema: s}}})
+		ofManifest := n.tagManifest(t.Context(), &storage.Manifest{Schema: s})
+		if !errors.Is(ofRecord, want) || !errors.Is(ofManifest, want) {
+			t.Errorf("%s: got %v and %v, want %v", when, ofRecord, ofManifest, want)
+		}
+	}
+	check("beside an older node", errNeedsFields)
+	m.stop(1)
+	check("while it is absent", errNeedsFields)
+	m.start(1)
+	check("after the upgrade", nil)
 }

@@ -24,8 +24,9 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	n.change.Lock() // which orders a local commit among the changes of entries
 	r, err := n.buildRecord(ctx, mode, build)
 	if err == nil && mode == localLog {
-		n.tagEdits(ctx, r.edits)
-		err = n.commitLocally(r.edits, pieces)
+		if err = n.tagEdits(ctx, r.edits); err == nil {
+			err = n.commitLocally(r.edits, pieces)
+		}
 	}
 	if err != nil {
 		n.requireLog(n.hasLog())
@@ -38,7 +39,9 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	if err != nil {
 		return err
 	}
-	n.tagEdits(ctx, r.edits)
+	if err := n.tagEdits(ctx, r.edits); err != nil {
+		return err
+	}
 	return g.Commit(ctx, storage.Proposal{Reads: r.reads, Record: storage.EncodeEdits(r.edits)})
 }
 

@@ -63,7 +63,8 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 		return []storage.Edit{n.ending(mode, now, name, false)}, nil
 	})
 	undecided := errors.Is(err, ErrUnknownOutcome) && n.Snapshot().ids.Get(name) == id
-	if way == byProvisional || undecided && n.needsMajority(name) { // no harm if it is committed after all
+	lacksMajority := way == byProvisional || errors.Is(err, ErrNoMajority)
+	if lacksMajority || undecided && n.needsMajority(name) { // no harm if it is committed after all
 		way = n.routeOf(opDrop, name, n.lackingQuorum(ctx))
 	}
 	switch {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -56,6 +57,7 @@ type situation struct {
 	// needsCheck is set for a type, sequence or schema. If it lost its name provisionally, nothing
 	// could check later what uses it.
 	needsCheck bool
+	needsLog   bool // see storage.NeedsLog
 }
 
 // route is the one decision between gossip and the log.
@@ -85,6 +87,8 @@ func (s situation) routeOfName() route {
 		return refused
 	case s.quorum == stalledMajority && s.op == opDrop: // nothing else can make room
 		return byEntries
+	case s.quorum != hasMajority && s.needsLog:
+		return refused
 	case s.quorum != hasMajority:
 		return byProvisional
 	case s.mode == noLog, s.mode == localLog && s.op == opReplace:
@@ -101,8 +105,8 @@ func (s situation) routeOfName() route {
 // routeOf returns the route of a change of the table with a name.
 func (n *Node) routeOf(op operation, name string, q quorum) route {
 	s := situation{op: op, quorum: q, needsCheck: !names.Table.Has(name) && !names.Macro.Has(name)}
-	if n.Snapshot().isLogged(name) {
-		s.table = loggedTable
+	if now := n.Snapshot(); now.isLogged(name) {
+		s.table, s.needsLog = loggedTable, storage.NeedsLog(now.LoggedSchema(name))
 	} else if n.needsMajority(name) {
 		s.table = sharedTable
 	}

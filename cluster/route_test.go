@@ -33,8 +33,9 @@ func TestEverySituationTakesTheDocumentedRoute(t *testing.T) {
 			}
 			for mode := localLog; mode <= noLog; mode++ {
 				for q := range stalledMajority + 1 {
-					for _, needsCheck := range []bool{false, true} {
-						checkRoute(t, situation{operation(op), standing(table), mode, q, needsCheck}, rows[at][2:])
+					for _, s := range []situation{{}, {needsCheck: true}, {needsLog: true}} {
+						s.op, s.table, s.mode, s.quorum = operation(op), standing(table), mode, q
+						checkRoute(t, s, rows[at][2:])
 					}
 				}
 			}
@@ -48,7 +49,7 @@ func checkRoute(t *testing.T, s situation, cells []string) {
 		cell = cells[2+s.quorum]
 	}
 	want, starred := strings.CutSuffix(cell, "*")
-	if starred && s.needsCheck {
+	if starred && s.needsCheck || want == "provisional" && s.needsLog {
 		want = "refused"
 	}
 	if got := []string{"log", "entries", "provisional", "rewrite", "refused"}[s.route()]; got != want {

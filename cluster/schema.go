@@ -163,13 +163,15 @@ func chunksOfPiece(p *Table, piece *storage.Piece) []storage.Chunk {
 
 // isConstrained reports whether s says more than the names and types of columns. s may be nil.
 func isConstrained(s *Schema) bool {
-	return s != nil && (s.Enforced || len(s.Keys) > 0 || staysInLog(s) ||
+	return s != nil && (s.Enforced || len(s.Keys) > 0 || staysInLog(s) || storage.NeedsFields(s) ||
 		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.NotNull || c.Default != "" || c.Identity != NoIdentity }))
 }
 
 // staysInLog reports whether a table must be in the log from the start. There it is found without
 // being opened, and keeps older releases away.
-func staysInLog(s *Schema) bool { return s.Retain != "" || storage.IsExtended(s) }
+func staysInLog(s *Schema) bool {
+	return s.Retain != "" || storage.IsExtended(s) || storage.NeedsLog(s)
+}
 
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
 func needsTx(s *Schema) bool {

@@ -85,6 +85,8 @@ func checkShared(name string, s *Schema) error {
 	switch {
 	case s == nil:
 		return nil
+	case storage.NeedsFields(s):
+		return errNeedsFields
 	case slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }):
 		what = "an identity column"
 	case storage.IsExtended(s):

@@ -278,9 +278,8 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
 	m.Declared, m.Leaves = w.declared, leaves
-	m.Tagged = m.HasFields() && w.node.enableFields(ctx)
-	if m.HasBinary && !m.Tagged {
-		return nil, errMayBeOlder
+	if err := w.node.tagManifest(ctx, m); err != nil {
+		return nil, err
 	}
 	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)

@@ -36,7 +36,7 @@ const tagBinary tag = 3<<1 | required
 const tagPatches tag = 4<<1 | required
 
 func (t tag) isKnown() bool {
-	return slices.Contains([]tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches}, t)
+	return slices.Contains([]tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches}, t) || schemaFieldOf(t) != nil
 }
 
 type field struct {
@@ -88,7 +88,7 @@ func (m *Manifest) taggedFields() []field {
 	if m.HasBinary {
 		fields = append(fields, field{tag: tagBinary})
 	}
-	return fields
+	return append(fields, fieldsOfSchema(m.Schema)...)
 }
 
 // fields reads the fields at the end of a manifest.
@@ -98,15 +98,20 @@ func (r *manifestReader) fields(m *Manifest) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if f.tag == tagBinary {
 				m.HasBinary = true
-				return
+			} else if part := schemaFieldOf(f.tag); part != nil {
+				part.read(value, m.Schema)
+			} else {
+				readTypeField(value, f.tag, len(m.Fields), m.declarationAt)
 			}
-			readTypeField(value, f.tag, len(m.Fields), m.declarationAt)
 		})
 	}
 }
 
 // HasFields reports whether Tagged makes a difference to e.
 func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
+
+// NeedsFields reports whether e must be Tagged.
+func (e Edit) NeedsFields() bool { return e.New != nil && NeedsFields(e.New.Schema) }
 
 // taggedFields returns the fields for what differs from a state of the table, which may be nil.
 func (e Edit) taggedFields(old *TableState) (fields []field) {
@@ -117,7 +122,7 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
 		return fields
 	}
-	return append(fields, typeFields(declarationsOf(e.New.Schema))...)
+	return slices.Concat(fields, typeFields(declarationsOf(e.New.Schema)), fieldsOfSchema(e.New.Schema))
 }
 
 // appendRecordFields begins a tagged record: with a zero, which alone is a record without edits,
@@ -157,6 +162,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)
 	if schema == nil || old != nil && old.Schema == schema { // that of s must not change
 		value.Failf("edit %d has no schema", i)
+		return
+	}
+	if part := schemaFieldOf(t); part != nil {
+		part.read(value, schema)
 		return
 	}
 	declaration := func(col int) *collate.Declaration { return &schema.Columns[col].Declared }

@@ -72,6 +72,26 @@ func TestFieldsReplaceHiddenDetails(t *testing.T) {
 	}
 }
 
+func TestTheFieldsOfASchemaAreStored(t *testing.T) {
+	m, e := taggedManifest(), taggedEdit()
+	m.Schema = &Schema{Materialized: Materialized{Query: "FROM t", Unpopulated: true}}
+	e.New.Schema = m.Schema
+	read, err := ReadManifest(m.Encode())
+	must(t, err)
+	s, _, err := apply(&State{}, EncodeEdits([]Edit{e}))
+	must(t, err)
+	s, err = DecodeState(s.Encode())
+	must(t, err)
+	for _, got := range []*Schema{read.Schema, s.Tables.Get(e.ID).Schema} {
+		if !reflect.DeepEqual(got, m.Schema) {
+			t.Errorf("got %+v", got)
+		}
+	}
+	if _, err := ReadManifest(manifestWith(appendFields(nil, fieldsOfSchema(m.Schema)))); !errors.Is(err, ErrCorrupt) {
+		t.Errorf("fields without their schema: %v", err)
+	}
+}
+
 func TestUnknownFieldsAreSkippedUnlessRequired(t *testing.T) {
 	for want, f := range map[error]field{
 		nil: unknownIgnorable, ErrVersion: unknownRequired, ErrCorrupt: {tagTypeNames, []byte{3, 1, 'x'}},

@@ -26,6 +26,16 @@ type Schema struct {
 	ForeignKeys []ForeignKey
 	Indexes     []Index
 	Comment     string
+
+	// The rest is stored as schemaFields.
+
+	Materialized Materialized
+}
+
+// Materialized makes a table a materialized view, unless it is the zero value.
+type Materialized struct {
+	Query       string // as the text of a view
+	Unpopulated bool   // it cannot be read until it is refreshed
 }
 
 // Check is a CHECK constraint.
