@@ -45,7 +45,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 		if err != nil {
 			return err
 		}
-		if !c.MayWrite && statement.WithoutSecrets(s.Core.Node.Snapshot(), t.Name(), t.View()) != t.View() {
+		if c.Principal.ReadOnly && statement.WithoutSecrets(s.Core.Node.Snapshot(), t.Name(), t.View()) != t.View() {
 			t.Release()
 			return errSecrets
 		}
@@ -66,7 +66,7 @@ func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender
 			return err
 		}
 		defer held.Release()
-		if !c.MayWrite {
+		if c.Principal.ReadOnly {
 			if omitted := held.OmitSecrets(); omitted && string(request) != takesWarnings {
 				return errSecrets
 			}

@@ -221,7 +221,7 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		return nil, err
 	}
 	defer func() { end(err) }()
-	if !c.MayWrite {
+	if c.Principal.ReadOnly {
 		return nil, fmt.Errorf("%w: to create a table takes a token that may write", wire.ErrDenied)
 	}
 	release, err := c.Reserve(loadBytes, "a table of a client")

@@ -186,7 +186,9 @@ func (s *service) conn(ctx context.Context) *server.Conn {
 		}
 	}
 	c := *stored.(*server.Conn)
-	c.MayWrite = caller.Right >= wire.RightWrite
+	if caller.Right >= wire.RightWrite {
+		c.Principal = statement.WriteToken
+	}
 	joinTransaction(ctx, &c)
 	return &c
 }

@@ -51,7 +51,8 @@ func (q *query) configure(session *statement.Session) (err error) {
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
 	session.Private = q.Private
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
-	session.Defaults.Strict, session.MayWrite = *cmp.Or(q.Strict, &session.Defaults.Strict), session.MayWrite && !q.ReadOnly
+	session.Defaults.Strict = *cmp.Or(q.Strict, &session.Defaults.Strict)
+	session.Principal.ReadOnly = session.Principal.ReadOnly || q.ReadOnly
 	session.Defaults.Lenient = q.Strict != nil && !*q.Strict
 	if q.MySQL {
 		session.Defaults.Dialect = syntax.MySQL
@@ -264,7 +265,7 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 		} else {
 			list = c.Tables(ctx)
 		}
-		if !c.MayWrite {
+		if c.Principal.ReadOnly {
 			now := s.Core.Node.SnapshotOf(ctx)
 			for i, t := range list {
 				list[i].View = statement.WithoutSecrets(now, t.Name, t.View)

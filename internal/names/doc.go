@@ -10,6 +10,6 @@
 // A name as a statement has written it has the same form, but may also have the schema public.
 // Without a schema it is looked up in the search path.
 //
-// Macros, sequences, types and the schemas themselves are stored as views, whose names begin with
-// their [Kind]. Lists of tables leave these out.
+// Macros, sequences, types, roles and the schemas themselves are stored as views, whose names begin
+// with their [Kind]. Lists of tables leave these out.
 package names

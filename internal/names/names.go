@@ -138,16 +138,17 @@ func Show(text string) string {
 // Kind is a kind of object, and the beginning of the stored names of such objects.
 type Kind string
 
-// The kinds. Macros and schemas are in no schema.
+// The kinds. Macros, roles and schemas are in no schema.
 const (
 	Table    Kind = "" // also a view
 	Macro    Kind = "macro" + mark
+	Role     Kind = "role" + mark
 	Schema   Kind = "schema" + mark
 	Sequence Kind = "sequence" + mark
 	Type     Kind = "type" + mark
 )
 
-var hidden = [...]Kind{Macro, Schema, Sequence, Type}
+var hidden = [...]Kind{Macro, Role, Schema, Sequence, Type}
 
 // KindOf returns the kind of a name, and the rest of it.
 func KindOf(name string) (_ Kind, rest string) {
@@ -169,7 +170,7 @@ func (k Kind) Has(name string) bool {
 }
 
 // HasSchema reports whether objects of the kind k belong to a schema.
-func (k Kind) HasSchema() bool { return k != Macro && k != Schema }
+func (k Kind) HasSchema() bool { return k != Macro && k != Role && k != Schema }
 
 // String returns the word for k in SQL, in lower case.
 func (k Kind) String() string {

@@ -177,7 +177,10 @@ func (c *conn) flushIfFull() error {
 // ends its context.
 func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
 	right := c.server.Tokens.RightOf(c.token)
-	c.MayWrite = right >= wire.RightWrite
+	c.Principal = statement.ReadToken
+	if right >= wire.RightWrite {
+		c.Principal = statement.WriteToken
+	}
 	if right == wire.RightNone {
 		c.end(errorf("28P01", "the token of this connection is no longer valid"))
 		return c.lost(nil)

@@ -19,7 +19,7 @@ type Conn struct {
 }
 
 // NewConn returns the session of a new connection from addr. It may not write until the protocol
-// has checked a token and set MayWrite. Call Close when the connection has ended.
+// has checked a token and set Principal. Call Close when the connection has ended.
 func (s *Server) NewConn(addr string) *Conn {
 	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
 	c.Defaults.Strict = s.Core.Session().Defaults.Strict
@@ -30,7 +30,7 @@ func (s *Server) NewConn(addr string) *Conn {
 
 // Run runs an admitted statement, if the client has the right to.
 func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*statement.Result, error) {
-	if p := st.Properties(); p.Access == syntax.Writes && !c.MayWrite {
+	if p := st.Properties(); p.Access == syntax.Writes && c.Principal.ReadOnly {
 		return nil, fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, p.Kind)
 	}
 	if c.tx != nil && st.Properties().Kind == syntax.Begin {

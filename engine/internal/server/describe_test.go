@@ -37,7 +37,7 @@ func newClients(t *testing.T) (a, b client) {
 	t.Cleanup(func() { core.Close() })
 	open := func() client {
 		s := statement.NewSession(core)
-		s.Defaults.Dialect, s.Defaults.Constraints, s.Tx, s.Memory, s.MayWrite = syntax.Postgres, true, new(statement.Transaction), core.Memory, true
+		s.Defaults.Dialect, s.Defaults.Constraints, s.Tx, s.Memory, s.Principal = syntax.Postgres, true, new(statement.Transaction), core.Memory, statement.WriteToken
 		return client{t, s}
 	}
 	return open(), open()

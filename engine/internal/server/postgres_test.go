@@ -6,13 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // login returns another connection to the server of c, as PostgreSQL's protocol makes it.
 func login(t *testing.T, c *Conn, params map[string]string) *Conn {
 	c = c.server.NewConn("client")
-	c.MayWrite = true
+	c.Principal = statement.WriteToken
 	c.NewTransaction("")
 	if _, err := c.Login(params); err != nil {
 		t.Fatal(err)
@@ -70,7 +71,7 @@ func play(t *testing.T, a, b *Conn, script string) {
 func TestSettingsOfALogin(t *testing.T) {
 	first := openConn(t, Options{})
 	a := login(t, first, map[string]string{"user": "ann", "client_encoding": "'utf-8'", "options": `-c application_name=my\ app --my.tenant=7 -cjit=on`})
-	a.MayWrite = false
+	a.Principal = statement.ReadToken
 	play(t, a, login(t, first, nil), `
 		SHOW application_name => my app
 		SELECT current_setting('My.Tenant') || current_setting('JIT') => 7on

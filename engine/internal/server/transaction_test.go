@@ -18,7 +18,7 @@ func openConn(t *testing.T, o Options) *Conn {
 	}
 	t.Cleanup(func() { core.Close() })
 	c := New(core, o).NewConn("client")
-	c.MayWrite = true
+	c.Principal = statement.WriteToken
 	return c
 }
 

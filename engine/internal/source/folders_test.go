@@ -80,7 +80,7 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	if _, err := reader.Fields(t.Context(), "FROM v", nil); !errors.Is(err, access.ErrDenied) {
 		t.Errorf("a client that may not write gets %v", err)
 	}
-	reader.MayWrite = true
+	reader.Principal = statement.WriteToken
 	if _, err := reader.Fields(t.Context(), "FROM v", nil); err != nil {
 		t.Error(err)
 	}

@@ -71,7 +71,7 @@ type sessionLocks struct {
 func (s sessionLocks) Lock(key string, wait bool) (bool, error) {
 	if s.dry {
 		return false, nil
-	} else if !s.session.MayWrite {
+	} else if s.session.Principal.ReadOnly {
 		return false, fmt.Errorf("%w: an advisory lock needs the right to write", access.ErrDenied)
 	}
 	for {

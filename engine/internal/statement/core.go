@@ -61,6 +61,8 @@ type Core struct {
 	sequences    blocks
 	advisory     advisoryLocks
 	attached     attachments
+	latestRoles  rolesCache
+	txRoles      rolesCache // in the snapshots of transactions
 
 	mu          sync.Mutex
 	closed      bool
@@ -95,7 +97,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		}
 	}
 	c.local = NewSession(c)
-	c.local.Defaults, c.local.Memory, c.local.MayWrite = o.Settings, memory, true
+	c.local.Defaults, c.local.Memory, c.local.Principal = o.Settings, memory, WriteToken
 	c.Runner = &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
 	c.temp = new(tempfile.Space)
 	if o.Space != nil {

@@ -26,7 +26,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 	s.catalog = pgcatalog.New(ctx, pgcatalog.Source{
 		Node: s.core.Node, Snapshot: s.snapshot(), Sees: s.session.sees, Cache: &s.core.definitions,
 		Path: s.session.lookupPath(), Explicit: s.session.searchPath(), Strict: s.strict,
-		Database: cmp.Or(login["database"], "eau2"), User: cmp.Or(login["session_authorization"], "eau2"), MayWrite: s.session.MayWrite,
+		Database: cmp.Or(login["database"], "eau2"), User: cmp.Or(login["session_authorization"], "eau2"), MayWrite: !s.session.Principal.ReadOnly,
 		Settings: func() (all [][2]string) {
 			for _, setting := range syntax.Settings {
 				value, _ := s.session.Setting(setting.Name)
@@ -56,7 +56,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if s.dry {
 				return false, nil
-			} else if IsReadOnly(ctx) || !s.session.MayWrite {
+			} else if IsReadOnly(ctx) || s.session.Principal.ReadOnly {
 				return false, fmt.Errorf("%w: ending the work of a connection needs the right to write", access.ErrDenied)
 			}
 			return s.core.signal(pid, terminate), nil

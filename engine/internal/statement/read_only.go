@@ -34,7 +34,7 @@ func (s *Tables) CheckTableFunc(ctx context.Context) error {
 	switch {
 	case IsReadOnly(ctx):
 		return errors.New("a table function is not allowed here: statements can only read tables")
-	case !s.session.MayWrite:
+	case s.session.Principal.ReadOnly:
 		return fmt.Errorf("%w: a table function needs a token that may write", access.ErrDenied)
 	}
 	return nil

@@ -43,11 +43,12 @@ func (s Settings) Zone() string { return s.Dialect.Rules().Zone(s.TimeZone) }
 type Session struct {
 	Defaults Settings            // apply until SET overrides them
 	Client   *Client             // nil if the statements come from this process
-	MayWrite bool                // the client may run statements that write; package server checks it
 	Memory   *exec.Memory        // budget of all its statements together
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
 	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
 	Private  bool                // it comes from Fork, and has TEMPORARY objects also unless it is strict
+
+	Principal Principal // see also CurrentRole
 
 	core  *Core
 	set   *overrides
@@ -69,7 +70,9 @@ type overrides struct {
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
-func NewSession(c *Core) *Session { return &Session{core: c, set: new(overrides)} }
+func NewSession(c *Core) *Session {
+	return &Session{Principal: ReadToken, core: c, set: new(overrides)}
+}
 
 // Fork returns a private session that begins with the settings of s, and shares nothing with it.
 func (s *Session) Fork() *Session {
@@ -132,7 +135,7 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
 	} else if s.Client != nil {
 		t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders
-		if !s.MayWrite {
+		if s.Principal.ReadOnly {
 			t.noNodeFiles = fmt.Errorf("%w: a file of the node needs a token that may write", access.ErrDenied)
 		}
 	}
@@ -145,7 +148,7 @@ func (s *Session) checkWrite(ctx context.Context, what string) error {
 	switch {
 	case IsReadOnly(ctx):
 		return fmt.Errorf("%s is not allowed here: statements can only read tables", what)
-	case !s.MayWrite:
+	case s.Principal.ReadOnly:
 		return fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, what)
 	case s.readsOnly():
 		return sqlstate.Errorf(sqlstate.ReadOnlyTransaction, "%s is not allowed in a READ ONLY transaction", what)

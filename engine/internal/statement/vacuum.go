@@ -32,7 +32,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 		}
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) })
-	mayWrite := s.session.MayWrite && !IsReadOnly(s.ctx)
+	mayWrite := !s.session.Principal.ReadOnly && !IsReadOnly(s.ctx)
 	if len(names) == 0 {
 		if mayWrite {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {

@@ -1,0 +1,55 @@
+package catalog
+
+import "time"
+
+// RoleID identifies a role, whatever its name, and is its OID. No id is used twice.
+type RoleID uint32
+
+// The roles that always exist. They have PostgreSQL's OIDs.
+const (
+	Public       RoleID = 0    // stands for all roles, and has no Role
+	Superuser    RoleID = 10   // of the local process and of write tokens
+	ReadAllData  RoleID = 6181 // reads all tables; also the role of read tokens
+	WriteAllData RoleID = 6182 // changes the rows of all tables
+
+	firstRoleID RoleID = 16384 // the least of those that CREATE ROLE gives
+)
+
+// IsBuiltIn reports whether the role always exists, and cannot be changed.
+func (id RoleID) IsBuiltIn() bool { return id < firstRoleID }
+
+var builtInRoles = []Role{
+	{
+		ID: Superuser, Name: "eau2",
+		Super: true, Login: true, CreateRole: true, CreateDB: true, Replication: true, BypassRLS: true,
+	},
+	{ID: ReadAllData, Name: "pg_read_all_data"},
+	{ID: WriteAllData, Name: "pg_write_all_data"},
+}
+
+// Role is a user or a group. Its slices and maps are never changed in place.
+type Role struct {
+	ID   RoleID
+	Name string
+
+	Super      bool `json:",omitzero"`
+	Login      bool `json:",omitzero"`
+	CreateRole bool `json:",omitzero"`
+	NoInherit  bool `json:",omitzero"` // it has the rights of its groups only after SET ROLE
+
+	// These are only shown: there is one database, and neither WAL nor row policies.
+	CreateDB, Replication, BypassRLS bool `json:",omitzero"`
+
+	Verifier        string    `json:",omitzero"` // of the password, for SCRAM; "" if there is none
+	ValidUntil      time.Time `json:",omitzero"` // of the password; zero is for ever
+	ConnectionLimit *int      `json:",omitzero"` // on each node; nil if there is none
+
+	MemberOf []Membership `json:",omitempty"`
+}
+
+// Membership makes a role a direct member of another.
+type Membership struct {
+	Of      RoleID
+	Grantor RoleID
+	Admin   bool `json:",omitzero"` // the member may grant and revoke Of
+}
