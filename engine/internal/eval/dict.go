@@ -64,6 +64,7 @@ type dictValue struct {
 	rows    atomic.Int64               // that were evaluated while it waited
 	busy    sync.RWMutex               // held for reading by the workers that compute a step
 	tables  [2]codeTable               // of a condition, and of its negation
+	search  dictSearch                 // of a textIs
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
@@ -265,10 +266,15 @@ func entryCost(e plan.Expr) float64 {
 // lookup returns the values for the strings of d, the dictionary of b's column, or nil if they are
 // not all there yet.
 func (n *dictNode) lookup(d *column.Dict, b *vector.Batch) *vector.Vec {
+	return n.valuesOf(d, b).get(n, b)
+}
+
+// valuesOf returns what the workers have computed for d, and makes it n.last.
+func (n *dictNode) valuesOf(d *column.Dict, b *vector.Batch) *dictValue {
 	if n.last == nil || n.last.dict != d {
 		n.last = n.values.of(d, b)
 	}
-	return n.last.get(n, b)
+	return n.last
 }
 
 func (n *dictNode) compute(strs []string, null bool) (*vector.Vec, error) {

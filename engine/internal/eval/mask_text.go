@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"sync"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -14,8 +16,22 @@ const searchedPerRow = 256
 type textIs struct {
 	dictMask
 	text string
-	dict *column.Dict
-	code int // of text in dict, or how far it has been searched
+	dict *column.Dict // for which runs is set
+}
+
+// dictSearch is the search for one string in a dictionary, which all workers share.
+type dictSearch struct {
+	mu   sync.Mutex
+	code int // of the string, or how far the search has come
+}
+
+// advance looks at up to n further strings. Once it is done, code is that of text, or else d.Len().
+func (s *dictSearch) advance(d *column.Dict, text string, n int) (code int, done bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	end := min(s.code+n, d.Len())
+	s.code = d.Index(text, s.code, end)
+	return s.code, s.code < end || s.code == d.Len()
 }
 
 // textMask returns the textIs for e, which depends only on the column of k, or else k.
@@ -39,16 +55,17 @@ func (k *textIs) ready(b *vector.Batch) bool {
 		_, _, _, stored := b.Array(k.node.col)
 		return stored
 	}
-	code, n := k.code, d.Len()
-	if d != k.dict {
-		code = 0
+	if d == k.dict {
+		return true
 	}
-	end := min(code+searchedPerRow*b.Len(), n)
-	code = d.Index(k.text, code, end)
-	k.dict, k.code = d, code
-	equal := codeRun{uint32(code), uint32(code), min(n-code, 1)}
+	code, done := k.node.valuesOf(d, b).search.advance(d, k.text, searchedPerRow*b.Len())
+	if !done {
+		return false
+	}
+	equal := codeRun{uint32(code), uint32(code), min(d.Len()-code, 1)}
 	k.runs[bit64(!k.negate)], k.runs[bit64(k.negate)] = equal, codeRun{count: 2} // not consecutive
-	return code < end || code == n
+	k.dict = d
+	return true
 }
 
 func (k *textIs) narrow(b *vector.Batch, m bitmap) {
