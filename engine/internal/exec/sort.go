@@ -93,11 +93,7 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		if b.Len() == 0 {
 			return nil
 		}
-		filter := w.limit.later
-		if b.Seq < w.limit.seq {
-			filter = w.limit.earlier
-		}
-		sel, err := filter.Filter(b)
+		sel, err := w.limit.filter(b)
 		if err != nil || len(sel) == 0 {
 			return err
 		}

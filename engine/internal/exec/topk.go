@@ -32,6 +32,18 @@ func newThreshold(keys []plan.SortKey, m *mark) *threshold {
 	}
 }
 
+// filter returns the rows of b that pass. A stricter threshold may follow after any batch, so no
+// further rows are expected, for which it would pay to compare all strings of a dictionary.
+func (t *threshold) filter(b *vector.Batch) ([]int32, error) {
+	expected := b.Expected
+	b.Expected = int64(b.Len())
+	defer func() { b.Expected = expected }()
+	if b.Seq < t.seq {
+		return t.earlier.Filter(b)
+	}
+	return t.later.Filter(b)
+}
+
 // thresholdKeys is the number of keys that a threshold compares. Rows with the same first keys pass
 // it, and are discarded later.
 const thresholdKeys = 8
