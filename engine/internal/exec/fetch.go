@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A top-k over a table that is not cached sorts only the columns that it must read anyway, and the
@@ -155,8 +156,8 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 		cursors[i] = newCursor(ctx, f.scan.Table.(contract.CursorTable), int64(len(ids)))
 		defer cursors[i].Close()
 	}
-	return values, withCursors(cursors, len(values)*len(parts), func(c column.Cursor, job int) error {
-		k, p := job/len(parts), parts[job%len(parts)]
+	return values, task.ForEach(ctx, len(cursors), len(values)*len(parts), func(_ context.Context, w, job int) error {
+		c, k, p := cursors[w], job/len(parts), parts[job%len(parts)]
 		taken, fits := memory.reserveChunk(unpackedSize(f.scan, p.chunk, f.scan.Cols[f.late[k]]), len(cursors), 1)
 		defer memory.Shrink(taken)
 		if !fits {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -292,8 +291,8 @@ func (r *chunkReader) load(ctx context.Context, cols []int) error {
 	if r.narrowed && len(r.sel) <= s.node.Table.ChunkRows(r.chunk)/fewRows && !s.cached(r.chunk, cols) {
 		r.compact()
 	}
-	return withCursors(r.cursors, len(cols), func(c column.Cursor, k int) (err error) {
-		r.arrays[cols[k]], err = readColumn(ctx, s.node, c, r.chunk, cols[k], r.rows)
+	return task.ForEach(ctx, len(r.cursors), len(cols), func(_ context.Context, w, k int) (err error) {
+		r.arrays[cols[k]], err = readColumn(ctx, s.node, r.cursors[w], r.chunk, cols[k], r.rows)
 		return err
 	})
 }
@@ -313,25 +312,6 @@ func readColumn(ctx context.Context, n *plan.Scan, c column.Cursor, chunk, i int
 		return nil, err
 	}
 	return n.Viewed(i, a)
-}
-
-// withCursors calls f for the numbers below n, with a goroutine for each cursor.
-func withCursors(cursors []column.Cursor, n int, f func(c column.Cursor, k int) error) error {
-	var next atomic.Int64
-	work := func(c column.Cursor) (err error) {
-		for k := int(next.Add(1)) - 1; k < n && err == nil; k = int(next.Add(1)) - 1 {
-			err = f(c, k)
-		}
-		return err
-	}
-	if len(cursors) == 1 || n <= 1 {
-		return work(cursors[0])
-	}
-	var g task.Group
-	for _, c := range cursors[:min(len(cursors), n)] {
-		g.Go(func() error { return work(c) })
-	}
-	return g.Wait()
 }
 
 // borrows reports whether s copies whatever it retains, so that it may get Reused arrays.

@@ -141,17 +141,7 @@ func (s *Selection) checkAssumed() error {
 // InParallel calls f with the numbers below n, several at a time, until one fails.
 func InParallel(ctx context.Context, n int, f func(i int) error) error {
 	const requests = 16
-	var next atomic.Int64
-	g, failed := task.WithContext(ctx)
-	for range min(n, requests) {
-		g.Go(func() (err error) {
-			for i := int(next.Add(1) - 1); i < n && err == nil && failed.Err() == nil; i = int(next.Add(1) - 1) {
-				err = f(i)
-			}
-			return err
-		})
-	}
-	return cmp.Or(g.Wait(), ctx.Err())
+	return task.ForEach(ctx, requests, n, func(_ context.Context, _, i int) error { return f(i) })
 }
 
 // Digest distinguishes the selections that have the same Commit. It is the same on all nodes.

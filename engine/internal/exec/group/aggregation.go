@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // operator is the name of the operator in errors.
@@ -174,7 +175,8 @@ func (a *Aggregation) finishChild(ctx context.Context, i int) error {
 		return err
 	}
 	defer child.Release()
-	return a.inParallel(ctx, child.Morsels(), func(ctx context.Context, w *Worker, m int) error {
+	return task.ForEach(ctx, len(a.workers), child.Morsels(), func(ctx context.Context, worker, m int) error {
+		w := a.workers[worker]
 		if w.phase != i {
 			w.enter(i)
 		}

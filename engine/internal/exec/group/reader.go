@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // morsel is a piece of the result.
@@ -120,7 +121,7 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 		a.morsels = append(a.morsels, p)
 		return nil
 	}
-	err := a.inParallel(ctx, len(groups), func(ctx context.Context, _ *Worker, i int) error {
+	err := task.ForEach(ctx, len(a.workers), len(groups), func(ctx context.Context, _, i int) error {
 		g := groups[i]
 		for recs := range slices.Chunk(g.table.recs, checkRecords*g.stride) {
 			if err := ctx.Err(); err != nil {

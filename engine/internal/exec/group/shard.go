@@ -129,8 +129,8 @@ func (a *Aggregation) settle(ctx context.Context, l *layout, groups []*grouping)
 	if outboxes == nil {
 		return nil
 	}
-	return a.inParallel(ctx, shardCount, func(ctx context.Context, w *Worker, i int) error {
-		s := &l.sharing.shards[i]
+	return task.ForEach(ctx, len(a.workers), shardCount, func(ctx context.Context, worker, i int) error {
+		w, s := a.workers[worker], &l.sharing.shards[i]
 		for _, o := range outboxes {
 			if o.rows[i] == 0 {
 				continue
@@ -147,23 +147,6 @@ func (a *Aggregation) settle(ctx context.Context, l *layout, groups []*grouping)
 		r, parcels := s.take(a, l)
 		return r.addAll(w, parcels, ctx.Err)
 	})
-}
-
-// inParallel calls do for the numbers below n, with a goroutine for each worker.
-func (a *Aggregation) inParallel(ctx context.Context, n int, do func(context.Context, *Worker, int) error) error {
-	var next atomic.Int64
-	g, ctx := task.WithContext(ctx)
-	for _, w := range a.workers[:min(len(a.workers), n)] {
-		g.Go(func() error {
-			for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				if err := do(ctx, w, i); err != nil {
-					return err
-				}
-			}
-			return ctx.Err()
-		})
-	}
-	return g.Wait()
 }
 
 // mergeShards merges the records that the shards have for the slots of p into recs.

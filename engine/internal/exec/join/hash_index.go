@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"math/bits"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -12,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // hashIndex is the index of build rows by their keys.
@@ -98,10 +98,9 @@ func (j *Join) encodeKeys(ctx context.Context, x *hashIndex, all []*vector.Batch
 	for i := range all[:max(len(all)-1, 0)] {
 		first[i+1] = first[i] + all[i].Len()
 	}
-	var next atomic.Int64
-	return withWorkers(ctx, min(j.threads, len(all)), func(ctx context.Context, w int) error {
+	return task.ForEach(ctx, j.threads, len(all), func(ctx context.Context, w, i int) error {
 		enc := &j.builders[w].enc
-		row := 0 // the next
+		row := first[i] // the next
 		room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
 			ids, _ := j.stringIDs.Load(b)
 			enc.Surveyed, _ = ids.([][]uint32)
@@ -115,17 +114,8 @@ func (j *Join) encodeKeys(ctx context.Context, x *hashIndex, all []*vector.Batch
 			row += b.Len()
 			return nil
 		})
-		for i := int(next.Add(1)) - 1; i < len(all); i = int(next.Add(1)) - 1 {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			all[i].Stop = ctx.Err
-			row = first[i]
-			if err := room.Run(all[i]); err != nil {
-				return err
-			}
-		}
-		return nil
+		all[i].Stop = ctx.Err
+		return room.Run(all[i])
 	})
 }
 

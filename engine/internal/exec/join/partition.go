@@ -40,27 +40,12 @@ type partitions struct {
 // pieceRows is the number of rows that a worker takes at a time. No more are worth partitioning.
 const pieceRows = 1 << 16
 
-// inParallel calls do for the numbers below n. It stops when ctx ends.
+// inParallel is task.ForEach for work that cannot fail.
 func inParallel(ctx context.Context, threads, n int, do func(i int)) error {
-	var next atomic.Int64
-	return withWorkers(ctx, min(threads, n), func(ctx context.Context, _ int) error {
-		for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-			do(i)
-		}
-		return ctx.Err()
+	return task.ForEach(ctx, threads, n, func(_ context.Context, _, i int) error {
+		do(i)
+		return nil
 	})
-}
-
-// withWorkers calls work for n workers at once. A single one needs no goroutine.
-func withWorkers(ctx context.Context, n int, work func(ctx context.Context, w int) error) error {
-	if n == 1 {
-		return work(ctx, 0)
-	}
-	g, ctx := task.WithContext(ctx)
-	for w := range n {
-		g.Go(func() error { return work(ctx, w) })
-	}
-	return g.Wait()
 }
 
 // inPieces is inParallel for the ranges of pieceRows of n rows.

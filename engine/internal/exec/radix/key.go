@@ -107,17 +107,21 @@ func CommonPrefix(rows []Entry, texts []string, known int) int {
 	}
 	prefix := texts[rows[0].Row][known:]
 	for i := 1; i < len(rows) && prefix != ""; i++ {
-		s := texts[rows[i].Row][known:]
-		if strings.HasPrefix(s, prefix) {
-			continue
-		}
-		n := 0
-		for n < len(s) && s[n] == prefix[n] {
-			n++
-		}
-		prefix = prefix[:n]
+		prefix = SharedPrefix(prefix, texts[rows[i].Row][known:])
 	}
 	return known + len(prefix)
+}
+
+// SharedPrefix returns the part of prefix with which s begins.
+func SharedPrefix(prefix, s string) string {
+	if strings.HasPrefix(s, prefix) {
+		return prefix
+	}
+	n := 0
+	for n < len(s) && s[n] == prefix[n] {
+		n++
+	}
+	return prefix[:n]
 }
 
 // wordBytes is the number of bytes of a string in its word.

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // field is a part of a key: a number for each row, with the order of the rows.
@@ -74,7 +75,7 @@ func (c *coder) column(b *vector.Batch, i int) *vector.Vec {
 // eachBatch calls f for all batches. Each worker has a range of them, in the order of the workers.
 func (w *Window) eachBatch(ctx context.Context, workers int, f func(c *coder, worker, batch int)) error {
 	n := min(workers, len(w.batches))
-	return w.each(ctx, n, func(ctx context.Context, _, worker int) error {
+	return task.ForEach(ctx, w.threads, n, func(ctx context.Context, _, worker int) error {
 		c := newCoder()
 		defer c.release()
 		for i := len(w.batches) * worker / n; i < len(w.batches)*(worker+1)/n && ctx.Err() == nil; i++ {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 const (
@@ -88,7 +89,8 @@ func (w *Window) sortStrings(ctx context.Context, texts []string, anyOrder bool)
 	if !anyOrder {
 		word, common = radix.TextWord, radix.CommonPrefix(sorted, texts, 0)
 	}
-	err := w.each(ctx, (len(texts)+runRows-1)/runRows, func(_ context.Context, _, part int) error {
+	parts := (len(texts) + runRows - 1) / runRows
+	err := task.ForEach(ctx, w.threads, parts, func(_ context.Context, _, part int) error {
 		for i := part * runRows; i < min((part+1)*runRows, len(texts)); i++ {
 			sorted[i].Order = word(texts[i][common:])
 		}
@@ -102,7 +104,7 @@ func (w *Window) sortStrings(ctx context.Context, texts []string, anyOrder bool)
 		sorted[i].Partition = sorted[i-1].Partition + uint32(min(sorted[i].Order-sorted[i-1].Order, 1))
 	}
 	runs, sorters, keys := runsOf(sorted), make([]radix.Sorter, w.threads), []radix.Key{{Texts: texts}}
-	return sorted, w.each(ctx, len(runs), func(ctx context.Context, worker, i int) (err error) {
+	return sorted, task.ForEach(ctx, w.threads, len(runs), func(ctx context.Context, worker, i int) (err error) {
 		for rows := runs[i]; len(rows) > 0 && err == nil; {
 			n, partition := 1, rows[0].Partition
 			for n < len(rows) && rows[n].Partition == partition {

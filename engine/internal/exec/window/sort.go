@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // entry is a row with the codes of its keys.
@@ -117,7 +118,7 @@ func (w *Window) sort(ctx context.Context, partition, order code) ([]entry, erro
 func (w *Window) sortParts(ctx context.Context, parts [][]entry) (err error) {
 	sorters := make([]radix.Sorter, w.threads)
 	for len(parts) > 0 && err == nil {
-		err = w.each(ctx, len(parts), func(_ context.Context, worker, i int) error {
+		err = task.ForEach(ctx, w.threads, len(parts), func(_ context.Context, worker, i int) error {
 			s := &sorters[worker]
 			if err := w.grow(max(entryBytes*len(parts[i])-s.Bytes(), 0)); err != nil {
 				return err

@@ -8,9 +8,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // maxTop is the largest plan.Window.Top for which dropRows is worthwhile.
@@ -75,7 +77,8 @@ func (w *Window) limits(ctx context.Context, partition, order code) ([]uint64, e
 		}
 	})
 	limits := make([]uint64, partitions)
-	return limits, cmp.Or(err, w.each(ctx, (partitions+runRows-1)/runRows, func(_ context.Context, _, part int) error {
+	parts := (partitions + runRows - 1) / runRows
+	return limits, cmp.Or(err, task.ForEach(ctx, w.threads, parts, func(_ context.Context, _, part int) error {
 		for p := part * runRows; p < min((part+1)*runRows, partitions); p++ {
 			all := best[0][p*k:][:k]
 			for _, other := range best[1:] {
@@ -158,11 +161,7 @@ func (w *Window) sampledPrefix(col int) (prefix string) {
 			if first {
 				prefix, first = strings.Clone(s), false
 			}
-			n := 0
-			for n < min(len(s), len(prefix)) && s[n] == prefix[n] {
-				n++
-			}
-			prefix = prefix[:n]
+			prefix = radix.SharedPrefix(prefix, s)
 		}
 	}
 	return prefix

@@ -129,7 +129,7 @@ func (w *Window) Finish(ctx context.Context) error {
 	}
 	defer w.shrink(entryBytes * len(sorted))
 	runs, workers := w.sections(sorted), make([]run, w.threads)
-	return w.each(ctx, len(runs), func(ctx context.Context, worker, i int) error {
+	return task.ForEach(ctx, w.threads, len(runs), func(ctx context.Context, worker, i int) error {
 		return workers[worker].compute(ctx, w, runs[i])
 	})
 }
@@ -188,26 +188,6 @@ func (w *Window) load(v *vector.Vec, e plan.Expr, rows []int32) {
 	} else {
 		v.Gather(all.vec, rows)
 	}
-}
-
-// each calls f for the numbers below n, with all workers, until one returns an error.
-func (w *Window) each(ctx context.Context, n int, f func(ctx context.Context, worker, i int) error) error {
-	if n == 1 { // a goroutine would take longer than a small round of a recursion
-		return task.Run(func() error { return f(ctx, 0, 0) })
-	}
-	var next atomic.Int64
-	g, ctx := task.WithContext(ctx)
-	for worker := range min(w.threads, n) {
-		g.Go(func() (err error) {
-			for i := int(next.Add(1)) - 1; i < n && err == nil; i = int(next.Add(1)) - 1 {
-				if err = ctx.Err(); err == nil {
-					err = f(ctx, worker, i)
-				}
-			}
-			return err
-		})
-	}
-	return g.Wait()
 }
 
 // morselBatches is the number of batches that a worker takes at a time.

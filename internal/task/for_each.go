@@ -1,0 +1,32 @@
+package task
+
+import (
+	"context"
+	"sync/atomic"
+)
+
+// ForEach calls f for the numbers below n, until a call fails or ctx ends. Each of up to workers
+// goroutines takes the next number when it is free, and tells f which worker it is. A single worker
+// runs in the caller's goroutine, since a new one would take longer than a small job.
+func ForEach(ctx context.Context, workers, n int, f func(ctx context.Context, worker, i int) error) error {
+	var next atomic.Int64
+	work := func(ctx context.Context, worker int) error {
+		for {
+			i := int(next.Add(1)) - 1
+			if err := ctx.Err(); err != nil || i >= n {
+				return err
+			}
+			if err := f(ctx, worker, i); err != nil {
+				return err
+			}
+		}
+	}
+	if min(workers, n) <= 1 {
+		return Run(func() error { return work(ctx, 0) })
+	}
+	g, ctx := WithContext(ctx)
+	for worker := range min(workers, n) {
+		g.Go(func() error { return work(ctx, worker) })
+	}
+	return g.Wait()
+}
