@@ -78,7 +78,7 @@ func progressParts(at engine.Progress) (parts []string) {
 	switch {
 	case at.Total > 0:
 		done = min(1, float64(at.Bytes)/float64(at.Total))
-	case at.Statement == "BACKUP" && at.TotalRows > 0:
+	case (at.Statement == "BACKUP" || at.Statement == "RESTORE") && at.TotalRows > 0:
 		done = min(1, float64(at.Rows)/float64(at.TotalRows))
 	}
 	switch {

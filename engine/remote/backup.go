@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -160,16 +161,21 @@ func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sen
 	return nil
 }
 
-// backup copies the tables of the node into a directory of the client.
-func (c *Client) backup(ctx context.Context, st *syntax.Backup, text string) (*statement.Result, error) {
-	r, err := statement.Backup(ctx, st.Dir.Name, c.snapshot)
+// backup runs a statement that writes or reads a backup of the client, except RESTORE.
+func (c *Client) backup(ctx context.Context, st syntax.BackupStatement, q query) (*statement.Result, error) {
+	r, err := q.session.RunBackup(ctx, st, c.snapshot)
 	if errors.Is(err, wire.ErrNoHandler) {
-		r, err = statement.Backup(ctx, st.Dir.Name, c.separateTables)
+		r, err = q.session.RunBackup(ctx, st, c.separateTables)
 	}
+	return r, atPlace(ctx, string(q.Text), st.Location(), err)
+}
+
+// atPlace gives an error, which may be nil, the position of a backup's location in a statement.
+func atPlace(ctx context.Context, text string, place syntax.Ref, err error) error {
 	if err != nil && ctx.Err() == nil && !errors.As(err, new(*syntax.Error)) {
-		err = syntax.NewError(text, st.Dir.Pos, err.Error(), "", err)
+		return syntax.NewError(text, place.Pos, err.Error(), "", err)
 	}
-	return r, err
+	return err
 }
 
 // snapshot is a statement.StoredTables that a node sends in one stream.
@@ -205,7 +211,7 @@ func (s *snapshot) List() []statement.TableInfo { return s.list }
 func (s *snapshot) Warnings() []string          { return s.warnings }
 func (s *snapshot) Release()                    { s.in.Close() }
 
-func (s *snapshot) Table(ctx context.Context, _ string) (statement.StoredTable, error) {
+func (s *snapshot) Table(ctx context.Context, _ string) (backup.Table, error) {
 	return s.client.receiveTable(ctx, s.in, func() {})
 }
 
@@ -230,7 +236,7 @@ func (s *separateTables) Warnings() []string {
 		"a transaction that ran meanwhile may be in the backup in part"}
 }
 
-func (s *separateTables) Table(ctx context.Context, name string) (statement.StoredTable, error) {
+func (s *separateTables) Table(ctx context.Context, name string) (backup.Table, error) {
 	in, err := s.client.conn.Stream(ctx, nameStored, []byte(name))
 	if err != nil {
 		return nil, s.client.refine(ctx, err, "")
@@ -240,7 +246,7 @@ func (s *separateTables) Table(ctx context.Context, name string) (statement.Stor
 
 // receiveTable begins to receive the next table of a stream. It calls release when the table is
 // released, or after an error.
-func (c *Client) receiveTable(ctx context.Context, in *wire.Receiver, release func()) (statement.StoredTable, error) {
+func (c *Client) receiveTable(ctx context.Context, in *wire.Receiver, release func()) (backup.Table, error) {
 	t := &storedTable{in: in, release: release, refine: func(err error) error { return c.refine(ctx, unexpectedEnd(err), "") }}
 	if err := t.begin(); err != nil {
 		release()
@@ -249,7 +255,7 @@ func (c *Client) receiveTable(ctx context.Context, in *wire.Receiver, release fu
 	return t, nil
 }
 
-// storedTable is a statement.StoredTable that a node sends.
+// storedTable is a backup.Table that a node sends.
 type storedTable struct {
 	in      *wire.Receiver
 	release func()

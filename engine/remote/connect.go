@@ -329,8 +329,10 @@ func (c *Client) run(ctx context.Context, st syntax.Statement, q query) (*statem
 		return c.session.SetVariable(st.Name, rows)
 	case *syntax.Copy:
 		return c.copyTo(ctx, st, q)
-	case *syntax.Backup:
-		return c.backup(ctx, st, string(q.Text))
+	case *syntax.RestoreBackup:
+		return c.restore(ctx, st, q)
+	case syntax.BackupStatement:
+		return c.backup(ctx, st, q)
 	}
 	return c.stream(ctx, q)
 }

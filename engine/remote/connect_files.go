@@ -57,13 +57,7 @@ func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement
 
 // send runs a LOAD with its file. at gives an error of the file its position in the statement.
 func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) error) (*statement.Result, error) {
-	progress := exec.ProgressOf(ctx)
-	put, err := c.conn.Put(ctx, nameLoad+q.suffix, cluster.Encode(q), func(b []byte) {
-		var n note
-		if cluster.Decode(b, &n) == nil && n.Progress != nil {
-			progress(*n.Progress)
-		}
-	})
+	put, err := c.conn.Put(ctx, nameLoad+q.suffix, cluster.Encode(q), passProgress(ctx))
 	if err != nil {
 		return nil, c.refine(ctx, err, string(q.Text))
 	}
@@ -82,6 +76,17 @@ func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) e
 		return nil, at(err)
 	}
 	return c.finishUpload(ctx, put, string(q.Text))
+}
+
+// passProgress returns a function that reports the progress in the notes of a node.
+func passProgress(ctx context.Context) func([]byte) {
+	progress := exec.ProgressOf(ctx)
+	return func(b []byte) {
+		var n note
+		if cluster.Decode(b, &n) == nil && n.Progress != nil {
+			progress(*n.Progress)
+		}
+	}
 }
 
 // finishUpload ends the upload of a statement, and returns its outcome.

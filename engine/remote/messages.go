@@ -27,10 +27,11 @@ const (
 	nameAppend    = "sql/append"    // put: receives an appendRequest and its rows, returns the outcome
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
 	nameSnapshot  = "sql/snapshot"  // stream: sends a list of all tables, and then each as nameStored does
+	nameRestore   = "sql/restore"   // put: receives a RESTORE and its backup, returns the outcome
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
 
-	inTransaction = "/transaction" // after nameQuery, nameLoad and nameAppend
+	inTransaction = "/transaction" // after nameQuery, nameLoad, nameAppend and nameRestore
 )
 
 // query is a statement as it is sent to a node.

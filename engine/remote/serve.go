@@ -142,6 +142,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 		s.HandleStream(nameQuery+suffix, sv.query)
 		s.HandlePut(nameLoad+suffix, sv.load)
 		s.HandlePut(nameAppend+suffix, sv.appendRows)
+		s.HandlePut(nameRestore+suffix, sv.restore)
 	}
 	s.HandleStream(nameStored, sv.stored)
 	s.HandleStream(nameSnapshot, sv.snapshot)

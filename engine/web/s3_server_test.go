@@ -88,6 +88,7 @@ func TestS3(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *engine.Engine){
 		"write and read":    testS3Files,
 		"globs":             testS3Globs,
+		"backups":           testS3Backups,
 		"Delta":             testS3Delta,
 		"Iceberg":           testS3Iceberg,
 		"wrong credentials": testS3WrongCredentials,
@@ -162,7 +163,7 @@ func testS3WrongCredentials(t *testing.T, e *engine.Engine) {
 		t.Setenv("AWS_SECRET_ACCESS_KEY", secret)
 		for _, statement := range []string{
 			"FROM '@/a.csv'", "FROM '@/*.csv'", "FROM delta_scan('@')", "FROM iceberg_scan('@')",
-			"COPY (SELECT 1) TO '@/a.csv'",
+			"COPY (SELECT 1) TO '@/a.csv'", "BACKUP INTO '@'", "VERIFY BACKUP '@'", "RESTORE ALL FROM '@'",
 		} {
 			ask(statement, "AWS_PROFILE")
 		}

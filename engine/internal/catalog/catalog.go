@@ -36,7 +36,7 @@ func New(store Store, index *Index) Catalog { return Catalog{store, index} }
 
 // Sequence returns the sequence with a stored name.
 func (c Catalog) Sequence(name string) (q Sequence, ok bool) {
-	return decode[Sequence](c.store.Text(name))
+	return DecodeSequence(c.store.Text(name))
 }
 
 // Enum returns the type with a stored name.

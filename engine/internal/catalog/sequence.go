@@ -23,6 +23,9 @@ type Sequence struct {
 // Encode implements Definition.
 func (q Sequence) Encode() (string, []column.Field) { return encode(q) }
 
+// DecodeSequence undoes Encode. ok is false for other texts, such as "".
+func DecodeSequence(text string) (q Sequence, ok bool) { return decode[Sequence](text) }
+
 // NewSequence returns a sequence that counts up from 1.
 func NewSequence() Sequence {
 	return Sequence{Type: "bigint", Start: 1, Increment: 1, Min: 1, Max: math.MaxInt64, Last: 1}
@@ -45,6 +48,21 @@ func (q *Sequence) Reserve(n int64) (first, count int64) {
 	first, more := q.Last, int64(min(uint64(n-1), q.remaining()))
 	q.Last, q.Called = first+more*q.Increment, true
 	return first, more + 1
+}
+
+// AdvanceTo moves q forward to where another sequence is, unless it is further. It returns false if
+// the two count in different directions, or if q would leave its range.
+func (q *Sequence) AdvanceTo(other Sequence) bool {
+	ascends := q.Increment > 0
+	switch {
+	case ascends != (other.Increment > 0):
+		return false
+	case other.Last == q.Last:
+		q.Called = q.Called || other.Called
+	case ascends == (other.Last > q.Last):
+		q.Last, q.Called = other.Last, other.Called
+	}
+	return q.Min <= q.Last && q.Last <= q.Max
 }
 
 // remaining returns the number of values between Last and the end.

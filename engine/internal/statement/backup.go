@@ -15,10 +15,9 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -32,7 +31,7 @@ type StoredTables interface {
 	// List returns their names and numbers of rows.
 	List() []TableInfo
 	// Table returns one of them. Call it once for each, in the order of List.
-	Table(ctx context.Context, name string) (StoredTable, error)
+	Table(ctx context.Context, name string) (backup.Table, error)
 	// Warnings says what the snapshot lacks.
 	Warnings() []string
 	Release()
@@ -71,7 +70,7 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
 	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}, now: now}
 	for _, name := range now.Tables() {
-		if names.IsTemp(names.SchemaOf(name)) {
+		if !backup.Includes(name) {
 			continue
 		}
 		t, err := now.Table(ctx, name)
@@ -112,7 +111,7 @@ func (h *HeldTables) OmitSecrets() bool {
 }
 
 // Table implements StoredTables.
-func (h *HeldTables) Table(_ context.Context, name string) (StoredTable, error) {
+func (h *HeldTables) Table(_ context.Context, name string) (backup.Table, error) {
 	return h.Take(name), nil
 }
 
@@ -131,83 +130,103 @@ func (h *HeldTables) Release() {
 	clear(h.tables)
 }
 
-// StoredTable is one version of a table, as it is stored; see cluster.Table. A backup first reads
-// the dictionaries and then the arrays, in their order.
-type StoredTable interface {
-	View() string
-	Schema() cluster.Schema
-	Logged() bool
-	Declared() []collate.Declaration
-	Fields() []column.Field
-	Chunks() int
-	Dict(ctx context.Context, col int) (*column.Dict, error)
-	Column(ctx context.Context, chunk, col int) (*column.Array, error)
-	Release() error
-}
-
-// backup copies all tables of this engine into a new directory.
-func (s *statement) backup(st *syntax.Backup) (*Result, error) {
-	if s.session.Client != nil {
-		return nil, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
+// runBackup runs a statement that writes or reads a backup. A node never opens one for a client.
+func (s *statement) runBackup(st syntax.BackupStatement) (r *Result, err error) {
+	if client := s.session.Client; client != nil && client.Backup == nil {
+		return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "this client cannot use a directory: "+
+			"%s works in eau2's own shell and with remote.Connect", st.Properties().Kind)
 	}
-	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, func(ctx context.Context) (StoredTables, error) { return s.core.HoldAll(ctx) })
+	if restore, ok := st.(*syntax.RestoreBackup); ok {
+		r, err = s.restoreBackup(restore)
+	} else {
+		from := func(ctx context.Context) (StoredTables, error) { return s.core.HoldAll(ctx) }
+		r, err = s.session.RunBackup(cluster.Once(s.ctx), st, from)
+	}
 	if err != nil {
-		return nil, s.at(st.Dir, err)
+		return nil, s.at(st.Location(), err)
 	}
 	return r, nil
+}
+
+// RunBackup runs such a statement, except RESTORE. It needs no engine, so a client calls it itself,
+// with its own files and credentials.
+func (s *Session) RunBackup(ctx context.Context, st syntax.BackupStatement, from Source) (*Result, error) {
+	switch st := st.(type) {
+	case *syntax.Backup:
+		return backupTo(ctx, st.Dir.Name, from)
+	case *syntax.BackupInto:
+		return backupInto(ctx, st.Place.Name, from)
+	case *syntax.VerifyBackup:
+		return s.verifyBackup(ctx, st)
+	}
+	return showBackups(ctx, st.Location().Name)
 }
 
 // tries is how often a backup takes a snapshot. Nodes that are short of space may remove a table of
 // it that was dropped or replaced since.
 const tries = 3
 
-// Backup copies one snapshot of all tables into a new directory, which Open can open. After an
+func lostTable(err error) bool {
+	return errors.Is(err, cluster.ErrNoTable) || errors.Is(err, cluster.ErrNoValue)
+}
+
+// backupTo copies one snapshot of all tables into a new directory, which Open can open. After an
 // error, nothing is left of the directory.
-func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
+func backupTo(ctx context.Context, dir string, from Source) (*Result, error) {
 	dir = objstore.Canonical(dir)
 	if objstore.Is(dir) {
-		return nil, fmt.Errorf("BACKUP TO %s: a backup needs a local directory", objstore.Parse(dir))
+		return nil, fmt.Errorf("BACKUP TO %s: it needs a local directory, unlike BACKUP INTO", objstore.Parse(dir))
 	}
-	var b *backup
+	var b *fullBackup
 	var err error
 	begun := time.Now()
 	for range tries {
-		b = &backup{begun: begun, progress: exec.ProgressOf(ctx)}
+		b = new(fullBackup)
 		err = newDirectory(dir, 0o700, func(temp string) error { return b.run(ctx, from, temp) })
-		if !errors.Is(err, cluster.ErrNoTable) && !errors.Is(err, cluster.ErrNoValue) {
+		if !lostTable(err) {
 			break
 		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("BACKUP TO %s: %w", dir, err)
 	}
-	views := ""
-	if b.views > 0 {
-		views = " and " + plan.Plural(b.views, "view")
-	}
-	if b.macros > 0 {
-		views += " and " + plan.Plural(b.macros, "macro")
-	}
-	r := done("%s: %s%s with %s, %s, written in %v", dir, plan.Plural(b.tables, "table"), views,
-		plan.Plural(b.rows, "row"), plan.Plural(b.bytes, "byte"), time.Since(b.begun).Round(time.Millisecond))
-	r.Affected = b.rows
+	r := done("%s: %s, %s, written in %v", dir, describeTotals(b.Totals), plan.Plural(b.Bytes, "byte"),
+		time.Since(begun).Round(time.Millisecond))
+	r.Affected = b.Rows
 	r.Warnings = b.warnings
 	return r, nil
 }
 
-// backup is a running BACKUP.
-type backup struct {
-	to       *cluster.Node
-	begun    time.Time
-	progress func(exec.Progress)
-	total    int64 // rows of all tables when the backup began
-	warnings []string
+// describeTotals returns a text such as "2 tables and 1 view with 20 rows".
+func describeTotals(t backup.Totals) string {
+	text := plan.Plural(t.Tables, "table")
+	if t.Views > 0 {
+		text += " and " + plan.Plural(t.Views, "view")
+	}
+	if t.Macros > 0 {
+		text += " and " + plan.Plural(t.Macros, "macro")
+	}
+	return text + " with " + plan.Plural(t.Rows, "row")
+}
 
-	tables, views, macros, rows, bytes int64 // that have been copied
+func totalRows(snapshot StoredTables) (rows int64) {
+	for _, t := range snapshot.List() {
+		rows += t.Rows
+	}
+	return rows
+}
+
+// fullBackup is a running BACKUP TO.
+type fullBackup struct {
+	backup.Totals // of what it has copied
+
+	to       *cluster.Node
+	progress backup.Progress
+	warnings []string
 }
 
 // run copies a snapshot of the tables into a directory.
-func (b *backup) run(ctx context.Context, from Source, dir string) (err error) {
+func (b *fullBackup) run(ctx context.Context, from Source, dir string) (err error) {
 	if b.to, err = cluster.Open(ctx, cluster.Options{Dir: dir}); err != nil {
 		return err
 	}
@@ -218,11 +237,8 @@ func (b *backup) run(ctx context.Context, from Source, dir string) (err error) {
 	}
 	defer snapshot.Release()
 	b.warnings = snapshot.Warnings()
-	list := snapshot.List()
-	for _, t := range list {
-		b.total += t.Rows
-	}
-	for _, t := range list {
+	b.progress = rowProgress(ctx, "BACKUP", totalRows(snapshot))
+	for _, t := range snapshot.List() {
 		if err := b.copy(ctx, snapshot, t.Name); err != nil {
 			return err
 		}
@@ -231,7 +247,7 @@ func (b *backup) run(ctx context.Context, from Source, dir string) (err error) {
 }
 
 // copy copies a table or view.
-func (b *backup) copy(ctx context.Context, snapshot StoredTables, name string) error {
+func (b *fullBackup) copy(ctx context.Context, snapshot StoredTables, name string) error {
 	from, err := snapshot.Table(ctx, name)
 	if err != nil {
 		return err
@@ -239,9 +255,9 @@ func (b *backup) copy(ctx context.Context, snapshot StoredTables, name string) e
 	defer from.Release()
 	if from.View() != "" {
 		if names.Macro.Has(name) { // an error ends the backup
-			b.macros++
+			b.Macros++
 		} else if names.Table.Has(name) {
-			b.views++
+			b.Views++
 		}
 		return b.to.CreateView(ctx, name, from.View(), from.Fields(), false)
 	}
@@ -251,7 +267,7 @@ func (b *backup) copy(ctx context.Context, snapshot StoredTables, name string) e
 
 // copyRows copies a table. One from the log gets new dictionaries and statistics, without the
 // values of deleted rows.
-func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) error {
+func (b *fullBackup) copyRows(ctx context.Context, name string, from backup.Table) error {
 	w, err := b.to.Create(ctx, name)
 	if err != nil {
 		return err
@@ -268,7 +284,6 @@ func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) er
 			fresh[col] = column.NewDictBuilder(0)
 		}
 	}
-	rows := int64(0)
 	for chunk := range from.Chunks() {
 		arrays := make([]*column.Array, len(dicts))
 		for col := range arrays {
@@ -285,8 +300,8 @@ func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) er
 		if err := w.WriteNested(ctx, chunk, arrays, nil, fresh); err != nil {
 			return err
 		}
-		rows += int64(arrays[0].N)
-		b.progress(exec.Progress{Statement: "BACKUP", Rows: b.rows + rows, TotalRows: b.total, Elapsed: time.Since(b.begun)})
+		b.Rows += int64(arrays[0].N)
+		b.progress(arrays[0].N)
 	}
 	for col, d := range fresh {
 		if d != nil {
@@ -297,9 +312,8 @@ func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) er
 	if err != nil {
 		return err
 	}
-	b.tables++
-	b.rows += rows
-	b.bytes += copied.Bytes()
+	b.Tables++
+	b.Bytes += copied.Bytes()
 	return copied.Release()
 }
 

@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 	"errors"
+	"io"
 
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -16,6 +17,8 @@ type Client struct {
 	ProcessID uint32       // for pg_backend_pid()
 	Folders   load.Folders // of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
+	// Backup returns the stream that it sends with a RESTORE, which fails when ctx ends. It may be nil.
+	Backup func(ctx context.Context) io.Reader
 }
 
 // Upload is the file that a client sends with a LOAD.

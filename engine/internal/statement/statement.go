@@ -236,8 +236,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 			return s.copyTo(st)
 		}
 		return s.restarting(func() (*Result, error) { return s.copyTo(st) })
-	case *syntax.Backup:
-		return s.backup(st)
+	case syntax.BackupStatement:
+		return s.runBackup(st)
 	case *syntax.Explain:
 		s.tables.dry = !st.Analyze
 		return s.explain(st)

@@ -21,9 +21,11 @@ import (
 // tempPrefix returns the beginning of the temporary schemas of this node's sessions.
 func (c *Core) tempPrefix() string { return names.Temp + "_" + c.Node.ID() + "_" }
 
+func (c *Core) newTemporarySchema() string { return c.tempPrefix() + strings.ToLower(rand.Text()[:12]) }
+
 // temporaryName is newName in the temporary schema, which it makes if the session has none.
 func (s *statement) temporaryName(kind names.Kind, ref syntax.Ref) (string, syntax.Ref, error) {
-	schema := s.core.tempPrefix() + strings.ToLower(rand.Text()[:12])
+	schema := s.core.newTemporarySchema()
 	if s.session.set.temp.CompareAndSwap(nil, &schema) {
 		s.core.temporary.Store(schema, nil)
 	}

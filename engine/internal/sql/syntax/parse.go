@@ -235,6 +235,10 @@ func (p *parser) statement() (Statement, error) {
 		return p.detach()
 	case "backup":
 		return p.backup()
+	case "verify":
+		return p.verify()
+	case "restore":
+		return p.restore()
 	case "explain":
 		return p.explain()
 	case "describe", "desc":
@@ -365,6 +369,8 @@ func (p *parser) show() (Statement, error) {
 		return p.finish(&ShowNodes{}, showUsage)
 	case p.accept("queries", "processlist"):
 		return p.finish(&ShowQueries{}, showUsage)
+	case p.accept("backups"):
+		return p.showBackups()
 	case p.accept("replicas"):
 		return p.finish(&ShowReplicas{}, showUsage)
 	case p.accept("chunks"):

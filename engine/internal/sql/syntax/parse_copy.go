@@ -69,19 +69,6 @@ func (p *parser) copy() (Statement, error) {
 	return p.finish(st, copyUsage)
 }
 
-const backupUsage = "BACKUP TO 'directory'"
-
-func (p *parser) backup() (Statement, error) {
-	if !p.accept("to") {
-		return nil, p.expected("TO", backupUsage)
-	}
-	dir, err := p.file(backupUsage)
-	if err != nil {
-		return nil, err
-	}
-	return p.finish(&Backup{Dir: dir}, backupUsage)
-}
-
 const copyFromUsage = "COPY t FROM 'file' [(option value, …)]"
 
 // copyFrom reads the rest of COPY t FROM 'file', which is LOAD 'file' INTO t WITH (append=true).

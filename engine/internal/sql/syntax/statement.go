@@ -103,12 +103,6 @@ type Copy struct {
 // Properties implements Statement.
 func (*Copy) Properties() Properties { return Properties{Kind: "COPY", Access: NoWrites} }
 
-// Backup is BACKUP TO 'directory', which copies all tables.
-type Backup struct{ Dir Ref }
-
-// Properties implements Statement.
-func (*Backup) Properties() Properties { return Properties{Kind: "BACKUP", Access: NoWrites} }
-
 // Explain is EXPLAIN [ANALYZE] query.
 type Explain struct {
 	Analyze bool

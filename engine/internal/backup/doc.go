@@ -1,0 +1,51 @@
+// Package backup writes and reads incremental backups. Package statement runs the statements.
+//
+// A [Place] is a directory, or a prefix in a bucket. A [Writer] adds a backup to it, and a [Reader]
+// returns the definitions and chunks of one: from a place, from the directory of a BACKUP TO, or
+// from the stream of a client.
+//
+//	p, err := backup.Create(ctx, "s3://bucket/shop")
+//	w := p.NewWriter(time.Now(), progress)
+//	err = w.Add(ctx, "orders", table) // and further objects
+//	name, err := w.Commit(ctx)
+//
+// # Files
+//
+//	columns/HASH     one column of one chunk, named by its SHA-256 in hexadecimal
+//	index/TIME-SUM   one backup, as in 20240131T020000.000000Z-0123456789abcdef
+//
+// A file is written atomically, and never changes. An index is written after all its columns are
+// durable, and needs no other index. So a backup is complete or absent, and several may be written
+// at once without a lock. Nothing is ever removed, and other files are ignored.
+//
+// # The index, format 1
+//
+// Numbers are unsigned varints. A text or a list begins with its length.
+//
+//	"eau2 backup\n"
+//	the number of the format
+//	the time, in microseconds since 1970
+//	a list of warnings, which say what the backup lacks
+//	a list of objects, each with
+//		its stored name (see package names)
+//		its text, which is empty for a table (see package catalog)
+//		its schema with the tagged fields, as a text (see package schemacodec)
+//		a list of chunks, each with
+//			its number of rows
+//			for each column of the schema, the size of its file and the 32 bytes of its hash
+//	the SHA-256 of all bytes before it, whose first 8 bytes are the SUM in the name
+//
+// Later formats must keep the first two items and the last, so that this release can tell them from
+// damage. A new part of a schema is a tagged field, and needs no new format. An index has hashes
+// and no paths, so it cannot name a file outside its place.
+//
+// # A column
+//
+// The file has the packed frame of a dictionary as a text, which is empty if there is none, zeros
+// up to a multiple of 8 bytes, and the packed frame of the array (see package column). Nested
+// values are JSON text.
+//
+// The bytes depend only on the type and on the values of the live rows. A table's own dictionaries
+// would not do: appends change them, and they have the strings of deleted rows. If a release
+// encodes differently, its first backup writes all files again, and nothing else happens.
+package backup

@@ -1,0 +1,131 @@
+package backup
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/schemacodec"
+)
+
+const (
+	magic  = "eau2 backup\n"
+	format = 1
+
+	maxFileBytes = math.MaxInt32 // of an index or a column
+)
+
+// Index says what one backup has.
+type Index struct {
+	Time     time.Time
+	Warnings []string // what it lacks
+	Objects  []Object
+}
+
+// Totals are the sums of an Index.
+type Totals struct {
+	Tables, Views, Macros, Rows int64
+	Bytes                       int64 // of its columns, also of those that it shares
+}
+
+// Totals adds up the objects of x.
+func (x *Index) Totals() (t Totals) {
+	for _, o := range x.Objects {
+		switch {
+		case o.IsTable():
+			t.Tables++
+		case names.Table.Has(o.Name):
+			t.Views++
+		case names.Macro.Has(o.Name):
+			t.Macros++
+		}
+		for _, c := range o.Chunks {
+			t.Rows += int64(c.Rows)
+			for _, f := range c.files {
+				t.Bytes += f.size
+			}
+		}
+	}
+	return t
+}
+
+func appendNumber[T int | int64](b []byte, n T) []byte { return binary.AppendUvarint(b, uint64(n)) }
+
+func (x *Index) encode() []byte {
+	b := appendNumber(appendNumber([]byte(magic), format), max(x.Time.UnixMicro(), 0))
+	b = appendNumber(b, len(x.Warnings))
+	for _, w := range x.Warnings {
+		b = codec.AppendText(b, w)
+	}
+	b = appendNumber(b, len(x.Objects))
+	for _, o := range x.Objects {
+		b = codec.AppendText(codec.AppendText(b, o.Name), o.Text)
+		b = codec.AppendText(b, string(schemacodec.Encode(o.Schema)))
+		b = appendNumber(b, len(o.Chunks))
+		for _, c := range o.Chunks {
+			b = appendNumber(b, c.Rows)
+			for _, f := range c.files {
+				b = append(appendNumber(b, f.size), f.hash[:]...)
+			}
+		}
+	}
+	return withChecksum(b)
+}
+
+func withChecksum(b []byte) []byte {
+	sum := sha256.Sum256(b)
+	return append(b, sum[:]...)
+}
+
+// decodeIndex reads what encode wrote. The error wraps column.ErrCorrupt or column.ErrVersion.
+func decodeIndex(b []byte) (*Index, error) {
+	end := len(b) - sha256.Size
+	if end < len(magic) || !bytes.HasPrefix(b, []byte(magic)) || sha256.Sum256(b[:end]) != hash(b[end:]) {
+		return nil, errChecksum
+	}
+	r := &codec.Reader{B: b[len(magic):end]}
+	if number := r.Uvarint(); number > format {
+		return nil, fmt.Errorf("%w: it has format %d, and this program reads %d", column.ErrVersion, number, format)
+	}
+	x := &Index{Time: time.UnixMicro(r.Size()).UTC()}
+	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
+		x.Warnings = append(x.Warnings, r.Text())
+	}
+	seen := map[string]bool{}
+	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
+		o := newObject(r.Text(), r.Text())
+		if err := schemacodec.Decode(r.Bytes(), o.Schema); err != nil {
+			return nil, fmt.Errorf("%s: %w", o, err)
+		}
+		o.Chunks = readChunks(r, len(o.Schema.Columns))
+		if seen[o.Name] || !o.isValid() {
+			r.Failf("%q cannot be among its objects", o.Name)
+		}
+		seen[o.Name], x.Objects = true, append(x.Objects, o)
+	}
+	if err := r.End(); err != nil {
+		return nil, fmt.Errorf("%w: %w", column.ErrCorrupt, err)
+	}
+	return x, nil
+}
+
+func readChunks(r *codec.Reader, columns int) (chunks []Chunk) {
+	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
+		c := Chunk{Rows: r.Count(math.MaxInt32), files: make([]file, columns)}
+		for col := range c.files {
+			f := &c.files[col]
+			f.size = int64(r.Count(maxFileBytes))
+			for i := range f.hash {
+				f.hash[i] = r.Byte()
+			}
+		}
+		chunks = append(chunks, c)
+	}
+	return chunks
+}

@@ -1,0 +1,84 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/eau2db/eau2/cluster/vfs"
+)
+
+// localFolder is the objstore.Folder of a directory. It follows no link that leads out of it.
+type localFolder struct{ root *os.Root }
+
+// makeDirectories makes those of a place, durably. Only their owner may read them.
+func makeDirectories(dir string) error {
+	for _, sub := range []string{indexDir, columnsDir} {
+		if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
+			return err
+		}
+	}
+	_ = vfs.OS.SyncDir(filepath.Join(dir, "..")) // the user may not be allowed to open it
+	return vfs.OS.SyncDir(dir)
+}
+
+func (f localFolder) Names(_ context.Context, dir string) (names []string, _ error) {
+	entries, err := fs.ReadDir(f.root.FS(), dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		names = append(names, e.Name())
+	}
+	return names, err
+}
+
+func (f localFolder) Size(ctx context.Context, name string) (int64, error) {
+	info, err := f.root.Lstat(name)
+	if err != nil {
+		return 0, err
+	} else if !info.Mode().IsRegular() { // a pipe would block its reader
+		return 0, fs.ErrNotExist
+	}
+	return info.Size(), ctx.Err()
+}
+
+func (f localFolder) Get(ctx context.Context, name string, limit int64) ([]byte, error) {
+	size, err := f.Size(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	in, err := f.root.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	content := make([]byte, min(size, limit))
+	_, err = io.ReadFull(in, content)
+	return content, err
+}
+
+func (f localFolder) Put(ctx context.Context, name string, content []byte) error {
+	temp := name + ".unfinished-" + rand.Text()
+	out, err := f.root.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = out.Write(content)
+	if err = cmp.Or(err, out.Sync(), out.Close(), ctx.Err()); err == nil {
+		err = f.root.Rename(temp, name)
+	}
+	if err != nil {
+		return errors.Join(err, f.root.Remove(temp))
+	}
+	return nil
+}
+
+func (f localFolder) Sync(dir string) error { return vfs.OS.SyncDir(filepath.Join(f.root.Name(), dir)) }
+
+func (f localFolder) Close() { _ = f.root.Close() } // nothing is buffered

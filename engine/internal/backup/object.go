@@ -1,0 +1,90 @@
+package backup
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// Table is one version of a table or of another object, as it is stored; see cluster.Table. A
+// backup first reads the dictionaries and then the arrays, in their order.
+type Table interface {
+	View() string
+	Schema() cluster.Schema
+	Logged() bool
+	Declared() []collate.Declaration
+	Fields() []column.Field
+	Chunks() int
+	Dict(ctx context.Context, col int) (*column.Dict, error)
+	Column(ctx context.Context, chunk, col int) (*column.Array, error)
+	Release() error
+}
+
+// Includes reports whether backups have the object with a stored name.
+func Includes(name string) bool { return !names.IsTemp(names.SchemaOf(name)) }
+
+// Object is a table, a view or another object of the catalogue in a backup. Each has a Schema.
+type Object struct {
+	catalog.Object
+	Chunks []Chunk
+}
+
+// Chunk is some rows of a table.
+type Chunk struct {
+	Rows  int
+	files []file // by column
+}
+
+func newObject(name, text string) Object {
+	return Object{Object: catalog.Object{Name: name, Text: text, Schema: new(cluster.Schema)}}
+}
+
+// definitionOf returns t as an Object without chunks.
+func definitionOf(name string, t Table) Object {
+	o, fields := newObject(name, t.View()), t.Fields()
+	*o.Schema = t.Schema()
+	if len(o.Schema.Columns) != len(fields) { // an older node sends no schema
+		o.Schema.Columns = make([]cluster.Column, len(fields))
+		declared := t.Declared()
+		for col := range min(len(declared), len(fields)) {
+			o.Schema.Columns[col].Declared = declared[col]
+		}
+	}
+	for col, f := range fields {
+		c := &o.Schema.Columns[col]
+		c.ID, c.Field, c.Fill = col+1, f, column.Value{} // the chunks have all values
+	}
+	return o
+}
+
+// IsTable reports whether o has rows of its own.
+func (o Object) IsTable() bool { return o.Text == "" }
+
+// Fields returns the columns of o.
+func (o Object) Fields() []column.Field {
+	fields := make([]column.Field, len(o.Schema.Columns))
+	for col, c := range o.Schema.Columns {
+		fields[col] = c.Field
+	}
+	return fields
+}
+
+// String returns the kind and the name of o, for messages.
+func (o Object) String() string {
+	kind, name := names.KindOf(o.Name)
+	if kind == names.Table && !o.IsTable() {
+		return "view " + names.Show(name)
+	}
+	return kind.String() + " " + names.Show(name)
+}
+
+func (o Object) isValid() bool {
+	if !o.IsTable() {
+		return Includes(o.Name) && len(o.Chunks) == 0
+	}
+	return Includes(o.Name) && names.Table.Has(o.Name) && (len(o.Schema.Columns) > 0 || len(o.Chunks) == 0)
+}

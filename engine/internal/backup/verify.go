@@ -1,0 +1,161 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Report is what Verify has found intact.
+type Report struct {
+	Backups int64
+	Latest  *Index
+}
+
+// Verify reads and decodes the files of a backup, or with the zero Choice those of all backups at a
+// location. The error names the files that are missing or damaged.
+func Verify(ctx context.Context, location string, c Choice, progress Progress) (Report, error) {
+	p, err := Open(ctx, location)
+	if errors.Is(err, errIsDirectory) {
+		return verifyDirectory(ctx, location, c, progress)
+	} else if err != nil {
+		return Report{}, err
+	}
+	defer p.Close()
+	chosen, err := p.choose(ctx, c)
+	all := []string{chosen}
+	if err == nil && c == (Choice{}) {
+		all, err = p.Backups(ctx)
+	}
+	if err != nil {
+		return Report{}, err
+	}
+	v := &verifier{place: p, progress: progress, damaged: map[string]string{}}
+	for _, name := range all {
+		if err := v.checkBackup(ctx, name); err != nil {
+			return Report{}, err
+		}
+	}
+	return Report{int64(len(all)), v.latest}, v.damage(len(all))
+}
+
+func verifyDirectory(ctx context.Context, dir string, c Choice, progress Progress) (Report, error) {
+	r, err := NewReader(ctx, dir, c)
+	if err != nil {
+		return Report{}, err
+	}
+	defer r.Close()
+	for _, o := range r.Objects {
+		for seq, chunk := range o.Chunks {
+			if _, err := r.Chunk(ctx, o, seq); err != nil {
+				return Report{}, err
+			}
+			progress(chunk.Rows)
+		}
+	}
+	return Report{1, &r.Index}, nil
+}
+
+// expectation is a file with what an index says of its values.
+type expectation struct {
+	file
+	typ  column.Type
+	rows int
+}
+
+// verifier checks the backups of a place, oldest first.
+type verifier struct {
+	place    *Place
+	progress Progress
+	latest   *Index
+	checked  map[expectation]bool // the files of the backup before, most of which the next one shares
+	intact   []string             // backups
+
+	mu      sync.Mutex
+	damaged map[string]string // a message for each file
+}
+
+// checkBackup notes the damage of a backup, and returns other errors.
+func (v *verifier) checkBackup(ctx context.Context, name string) (err error) {
+	if v.latest, err = v.place.Index(ctx, name); err != nil {
+		return v.note(err)
+	}
+	before := v.checked
+	v.checked = map[expectation]bool{}
+	for _, o := range v.latest.Objects {
+		if err := v.checkObject(ctx, o, before); err != nil {
+			return err
+		}
+	}
+	for e := range v.checked {
+		if len(v.damaged) > 0 && v.damaged[e.name()] != "" {
+			return nil
+		}
+	}
+	v.intact = append(v.intact, name)
+	return nil
+}
+
+func (v *verifier) checkObject(ctx context.Context, o Object, before map[expectation]bool) error {
+	g, ctx := task.WithContext(ctx)
+	g.SetLimit(parallelFiles)
+	for _, c := range o.Chunks {
+		for col, f := range c.files {
+			e := expectation{f, o.Schema.Columns[col].Type, c.Rows}
+			if !before[e] && !v.checked[e] {
+				g.Go(func() error { return v.note(v.checkFile(ctx, o, col, e)) })
+			}
+			v.checked[e] = true
+		}
+		v.progress(c.Rows)
+	}
+	return g.Wait()
+}
+
+func (v *verifier) checkFile(ctx context.Context, o Object, col int, e expectation) error {
+	content, err := v.place.read(ctx, e.file)
+	if err != nil {
+		return inColumn(o, col, err)
+	}
+	if _, err := decodeColumn(content, e.typ, e.rows); err != nil {
+		return inColumn(o, col, &Damage{e.name(), fmt.Errorf("unreadable: %w", err)})
+	}
+	return nil
+}
+
+// note keeps err if it is Damage, and else returns it.
+func (v *verifier) note(err error) error {
+	d, ok := errors.AsType[*Damage](err)
+	if !ok {
+		return err
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.damaged[d.File] = err.Error()
+	return nil
+}
+
+// maxListed is the number of damaged files that an error names.
+const maxListed = 100
+
+// damage returns the error for all that was noted in some backups, or nil.
+func (v *verifier) damage(backups int) error {
+	lines := slices.Sorted(maps.Values(v.damaged))
+	if len(lines) == 0 {
+		return nil
+	} else if len(lines) > maxListed {
+		lines = append(lines[:maxListed], fmt.Sprintf("and %d more", len(lines)-maxListed))
+	}
+	if len(v.intact) > 0 {
+		lines = append(lines, "the latest intact backup is "+v.intact[len(v.intact)-1])
+	}
+	return fmt.Errorf("%w: %d of %d backups cannot be restored in full\n%s",
+		column.ErrCorrupt, backups-len(v.intact), backups, strings.Join(lines, "\n"))
+}

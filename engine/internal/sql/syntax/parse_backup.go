@@ -1,0 +1,162 @@
+package syntax
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/readoptions"
+)
+
+// BackupStatement writes or reads a backup, whose files are those of the client.
+type BackupStatement interface {
+	Statement
+	Location() Ref
+}
+
+// Backup is BACKUP TO 'directory', which copies all tables.
+type Backup struct{ Dir Ref }
+
+// Properties implements Statement.
+func (*Backup) Properties() Properties { return Properties{Kind: "BACKUP", Access: NoWrites} }
+
+// Location implements BackupStatement.
+func (b *Backup) Location() Ref { return b.Dir }
+
+// InPlace is the part of a statement that names a place of incremental backups.
+type InPlace struct{ Place Ref }
+
+// Location implements BackupStatement.
+func (p InPlace) Location() Ref { return p.Place }
+
+// BackupInto is BACKUP INTO 'place', which adds an incremental backup to a place.
+type BackupInto struct{ InPlace }
+
+// Properties implements Statement.
+func (*BackupInto) Properties() Properties { return Properties{Kind: "BACKUP", Access: NoWrites} }
+
+// ShowBackups is SHOW BACKUPS IN 'place'.
+type ShowBackups struct{ InPlace }
+
+// Properties implements Statement.
+func (*ShowBackups) Properties() Properties {
+	return Properties{Kind: "SHOW BACKUPS", Access: NoWrites, ReturnsRows: true}
+}
+
+// BackupRef is 'place' [AT (VERSION => 'name') | AT (TIMESTAMP => 'time')].
+type BackupRef struct {
+	InPlace
+	Version, Time string // at most one is not ""
+}
+
+// VerifyBackup is VERIFY BACKUP 'place' [AT (…)].
+type VerifyBackup struct{ BackupRef }
+
+// Properties implements Statement.
+func (*VerifyBackup) Properties() Properties {
+	return Properties{Kind: "VERIFY BACKUP", Access: NoWrites}
+}
+
+// RestoreBackup is RESTORE {TABLE t [AS u] | ALL} FROM 'place' [AT (…)] [REPLACE].
+type RestoreBackup struct {
+	All       bool
+	Table, As Ref // As may be zero
+	BackupRef
+	Replace bool
+}
+
+// Properties implements Statement.
+func (*RestoreBackup) Properties() Properties { return Properties{Kind: "RESTORE", Uploads: true} }
+
+const (
+	backupUsage        = "BACKUP TO 'directory'"
+	anyBackupUsage     = backupUsage + " or BACKUP INTO 'place'"
+	showBackupsUsage   = "SHOW BACKUPS IN 'place'"
+	verifyUsage        = "VERIFY BACKUP 'place' [AT (…)]"
+	restoreBackupUsage = "RESTORE {TABLE t [AS u] | ALL} FROM 'place' [AT (…)] [REPLACE]"
+	atBackupHint       = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
+)
+
+func (p *parser) backup() (Statement, error) {
+	into := p.accept("into")
+	if !into && !p.accept("to") {
+		return nil, p.expected("TO or INTO", anyBackupUsage)
+	}
+	place, err := p.file(anyBackupUsage)
+	if err != nil {
+		return nil, err
+	} else if into {
+		return p.finish(&BackupInto{InPlace{place}}, anyBackupUsage)
+	}
+	return p.finish(&Backup{Dir: place}, anyBackupUsage)
+}
+
+func (p *parser) showBackups() (Statement, error) {
+	if !p.accept("in", "from") {
+		return nil, p.expected("IN", showBackupsUsage)
+	}
+	place, err := p.file(showBackupsUsage)
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&ShowBackups{InPlace{place}}, showBackupsUsage)
+}
+
+func (p *parser) verify() (Statement, error) {
+	if !p.accept("backup") {
+		return nil, p.expected("BACKUP", verifyUsage)
+	}
+	ref, err := p.backupRef(verifyUsage)
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&VerifyBackup{ref}, verifyUsage)
+}
+
+func (p *parser) restore() (_ Statement, err error) {
+	st := &RestoreBackup{All: p.accept("all")}
+	if !st.All {
+		if !p.accept("table") {
+			return nil, p.expected("TABLE or ALL", restoreBackupUsage)
+		}
+		if st.Table, err = p.table(restoreBackupUsage); err != nil {
+			return nil, err
+		}
+		if p.accept("as") {
+			if st.As, err = p.table(restoreBackupUsage); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if !p.accept("from") {
+		return nil, p.expected("FROM", restoreBackupUsage)
+	}
+	if st.BackupRef, err = p.backupRef(restoreBackupUsage); err != nil {
+		return nil, err
+	}
+	st.Replace = p.accept("replace")
+	return p.finish(st, restoreBackupUsage)
+}
+
+// backupRef takes no expression in AT, because a client chooses the backup without an engine.
+func (p *parser) backupRef(usage string) (ref BackupRef, err error) {
+	if ref.Place, err = p.file(usage); err != nil || !p.accept("at") {
+		return ref, err
+	}
+	key := p.i + 1
+	hasKey := p.acceptKind(openToken) && p.accept("version", "timestamp") && p.acceptKind(assignToken)
+	if !hasKey || p.i >= p.end {
+		return ref, p.Errorf(p.i, atBackupHint, "AT needs a version or a time")
+	}
+	given := option{name: strings.ToLower(p.raw(key)), at: key, of: p.i, value: p.value(p.i)}
+	if given.name == "version" && (!p.isString(p.i) || given.value == "") {
+		return ref, p.Errorf(p.i, atBackupHint, "the version of a backup is its name in quotes")
+	}
+	p.i++
+	var chosen readoptions.Table
+	if err := p.setSnapshot(&chosen, given, given.name == "timestamp"); err != nil {
+		return ref, err
+	} else if !p.acceptKind(closeToken) {
+		return ref, p.Errorf(p.i, atBackupHint, "AT takes only a literal")
+	}
+	ref.Version, ref.Time = chosen.Snapshot, chosen.Time
+	return ref, nil
+}

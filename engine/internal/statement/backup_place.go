@@ -1,0 +1,180 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/backup"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// inPlace adds the name of a place to an error, without its secrets.
+func inPlace(place string, err error) error {
+	return fmt.Errorf("'%s': %w", objstore.Parse(place), err)
+}
+
+// rowProgress reports the progress of a statement with a total of rows, which is 0 if not known.
+func rowProgress(ctx context.Context, statement string, total int64) backup.Progress {
+	report, begun, done := exec.ProgressOf(ctx), time.Now(), int64(0)
+	return func(rows int) {
+		done += int64(rows)
+		report(exec.Progress{Statement: statement, Rows: done, TotalRows: total, Elapsed: time.Since(begun)})
+	}
+}
+
+// backupInto adds one snapshot of all tables to a place.
+func backupInto(ctx context.Context, place string, from Source) (r *Result, err error) {
+	for range tries {
+		if r, err = tryBackupInto(ctx, place, from); err == nil {
+			return r, nil
+		} else if !lostTable(err) {
+			break
+		}
+	}
+	return nil, inPlace(place, err)
+}
+
+func tryBackupInto(ctx context.Context, place string, from Source) (*Result, error) {
+	snapshot, err := from(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Release()
+	taken := time.Now() // so that the backup has nothing later than its time
+	p, err := backup.Create(ctx, place)
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	others, err := p.Backups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	w := p.NewWriter(taken, rowProgress(ctx, "BACKUP", totalRows(snapshot)))
+	name, err := writeBackup(ctx, w, snapshot)
+	if err != nil {
+		return nil, err
+	}
+	totals := w.Totals()
+	r := done("backup %s: %s, %s written in %v", name, describeTotals(totals),
+		plan.Plural(w.Written.Load(), "byte"), time.Since(taken).Round(time.Millisecond))
+	r.Affected, r.Warnings = totals.Rows, w.Warnings
+	if last := len(others) - 1; last >= 0 && others[last] > name {
+		r.Warnings = append(r.Warnings, "RESTORE takes the backup "+others[last]+" for later: is a clock wrong?")
+	}
+	return r, nil
+}
+
+func writeBackup(ctx context.Context, w *backup.Writer, snapshot StoredTables) (name string, err error) {
+	add := func(name string) error {
+		t, err := snapshot.Table(ctx, name)
+		if err != nil {
+			return err
+		}
+		defer t.Release()
+		return w.Add(ctx, name, t)
+	}
+	for _, t := range snapshot.List() {
+		if err := add(t.Name); err != nil {
+			return "", err
+		}
+	}
+	w.Warnings = snapshot.Warnings()
+	return w.Commit(ctx)
+}
+
+// backupTime is the layout for the time of a backup, in UTC. AT takes it in any time zone.
+const backupTime = "2006-01-02 15:04:05.000000+00"
+
+// showBackups lists the backups of a place. One whose index cannot be read has no numbers.
+func showBackups(ctx context.Context, place string) (*Result, error) {
+	p, err := backup.Open(ctx, place)
+	if err != nil {
+		return nil, inPlace(place, err)
+	}
+	defer p.Close()
+	all, err := p.Backups(ctx)
+	if err != nil {
+		return nil, inPlace(place, err)
+	}
+	var rows [][]any
+	var warnings []string
+	for _, name := range all {
+		at := backup.TimeOf(name).Format(backupTime)
+		switch x, err := p.Index(ctx, name); {
+		case errors.As(err, new(*backup.Damage)):
+			rows, warnings = append(rows, []any{name, at, nil, nil, nil}), append(warnings, err.Error())
+		case err != nil:
+			return nil, inPlace(place, err)
+		default:
+			t := x.Totals()
+			rows = append(rows, []any{name, at, t.Tables, t.Rows, t.Bytes})
+		}
+	}
+	r := table([]column.Field{
+		{Name: "backup", Type: column.String}, {Name: "time", Type: column.String},
+		{Name: "tables", Type: column.Int}, {Name: "rows", Type: column.Int}, {Name: "bytes", Type: column.Int},
+	}, rows...)
+	r.Warnings = warnings
+	return r, nil
+}
+
+func (s *Session) verifyBackup(ctx context.Context, st *syntax.VerifyBackup) (*Result, error) {
+	found, err := backup.Verify(ctx, st.Place.Name, s.choiceOf(st.BackupRef), rowProgress(ctx, "VERIFY", 0))
+	if err != nil {
+		return nil, inPlace(st.Place.Name, err)
+	}
+	totals := found.Latest.Totals()
+	r := done("the backup is intact: %s", describeTotals(totals))
+	if found.Backups > 1 {
+		r = done("%d backups are intact; the latest has %s", found.Backups, describeTotals(totals))
+	}
+	r.Affected, r.Warnings = totals.Rows, warningsOfBackup(found.Latest)
+	return r, nil
+}
+
+func warningsOfBackup(x *backup.Index) (all []string) {
+	for _, w := range x.Warnings {
+		all = append(all, "BACKUP has warned: "+w)
+	}
+	return all
+}
+
+// choiceOf returns what the AT of a statement means in the time zone of s.
+func (s *Session) choiceOf(ref syntax.BackupRef) backup.Choice {
+	at, isTime := collate.Timestamp.Time(ref.Time)
+	if !isTime {
+		return backup.Choice{Name: ref.Version}
+	}
+	var zone times.Zone
+	if !times.HasZone(ref.Time) && zone.Choose(s.Settings().Zone()) == nil {
+		if instant, ok := zone.FromLocal(at); ok {
+			at = instant
+		}
+	}
+	return backup.Choice{Time: new(at.UTC())}
+}
+
+// OpenBackup returns the objects that a RESTORE brings back. The caller must close the Reader.
+func (s *Session) OpenBackup(ctx context.Context, st *syntax.RestoreBackup) (*backup.Reader, error) {
+	r, err := backup.NewReader(ctx, st.Place.Name, s.choiceOf(st.BackupRef))
+	if err != nil {
+		return nil, inPlace(st.Place.Name, err)
+	} else if st.All {
+		return r, nil
+	}
+	if err := r.Select(ctx, st.Table.Name, s.creationPath(), sql.RewriteNames); err != nil {
+		r.Close()
+		return nil, err
+	}
+	return r, nil
+}

@@ -1,0 +1,200 @@
+package statement
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/backup"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// A RESTORE from a backup first writes the rows to staging tables, and holds no lock meanwhile.
+// Then one transaction gives these their names and definitions, and stores the other objects. So
+// all have new ids, and a RESTORE that fails or is killed leaves only temporary tables.
+
+// restorer is a running RESTORE … FROM.
+type restorer struct {
+	s       *statement
+	st      *syntax.RestoreBackup
+	objects []restoredObject
+	has     map[string]bool // their names
+}
+
+// restoredObject is an object of a backup, with the names that it and others get.
+type restoredObject struct {
+	backup.Object
+	original backup.Object
+	staging  string // the table with its rows
+}
+
+// restoreBackup runs RESTORE … FROM.
+func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
+	from, err := s.backupOf(st)
+	if err != nil {
+		return nil, err
+	}
+	defer from.Close()
+	r := &restorer{s: s, st: st, has: map[string]bool{}}
+	if err := r.prepare(from.Objects); err != nil {
+		return nil, err
+	}
+	s.core.dropAbandoned() // what a killed RESTORE has left may fill the disks
+	schema := s.core.newTemporarySchema()
+	s.core.temporary.Store(schema, nil)
+	defer s.core.dropTemporary(schema)
+	if err := r.stage(from, schema); err != nil {
+		return nil, err
+	}
+	totals := from.Totals()
+	result := done("%s restored", describeTotals(totals))
+	if !from.Time.IsZero() {
+		result.Message += " from the backup of " + from.Time.Format(backupTime)
+	}
+	result.Affected, result.Warnings = totals.Rows, warningsOfBackup(&from.Index)
+	return s.changeWith(noLock, syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx, _ string) (*Result, error) {
+		return orError(new(*result), r.install(tx))
+	})
+}
+
+// backupOf opens the backup of st, or receives it from the client.
+func (s *statement) backupOf(st *syntax.RestoreBackup) (*backup.Reader, error) {
+	if client := s.session.Client; client != nil {
+		return backup.Receive(s.ctx, client.Backup(s.ctx), exec.MemoryOf(s.ctx, s.core.Memory))
+	}
+	return s.session.OpenBackup(s.ctx, st)
+}
+
+// prepare names the objects, and returns the errors that show before any row is read.
+func (r *restorer) prepare(objects []backup.Object) error {
+	s, node := r.s, r.s.core.Node
+	if err := node.CatchUp(s.ctx); err != nil {
+		return err
+	} else if cluster.AnyLacks(node.Members(), feature.TaggedFields) || !node.CanCommit(s.ctx) {
+		return sqlstate.New(sqlstate.CannotConnectNow, "RESTORE needs a majority, and no node of an older release")
+	}
+	renamed := map[string]string{}
+	if i := slices.IndexFunc(objects, backup.Object.IsTable); i >= 0 && r.st.As.Name != "" {
+		name, err := r.newName()
+		if err != nil {
+			return err
+		}
+		renamed[objects[i].Name] = name
+	}
+	for _, original := range objects {
+		o := restoredObject{Object: original, original: original}
+		if len(renamed) > 0 {
+			o.Object.Object, _ = o.Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
+			o.Name = cmp.Or(renamed[o.Name], o.Name)
+		}
+		r.objects, r.has[o.Name] = append(r.objects, o), true
+	}
+	r.objects = slices.DeleteFunc(slices.Clone(r.objects), r.isNeedlessSchema)
+	return r.checkConflicts()
+}
+
+// newName returns the stored name for the one after AS.
+func (r *restorer) newName() (string, error) {
+	name, ref, err := r.s.newName(names.Table, r.st.As, false)
+	if err != nil {
+		return "", err
+	} else if !backup.Includes(name) {
+		return "", r.s.at(ref, errors.New("RESTORE cannot make a temporary table"))
+	}
+	return r.s.nameOf(ref.Name)
+}
+
+// isNeedlessSchema reports whether o is the schema of a table that AS moves to another one.
+func (r *restorer) isNeedlessSchema(o restoredObject) bool {
+	isMember := func(other restoredObject) bool { return names.SchemaOf(other.Name) == names.Own(o.Name) }
+	return !r.st.All && names.Schema.Has(o.Name) && !slices.ContainsFunc(r.objects, isMember)
+}
+
+// install is the transaction of r. It may run several times.
+func (r *restorer) install(tx *cluster.Tx) error {
+	s := r.s
+	for _, o := range r.objects {
+		if err := tx.LockSchema(s.ctx, o.Name); err != nil {
+			return err
+		}
+	}
+	if err := r.checkConflicts(); err != nil {
+		return err
+	}
+	views, err := r.otherViews()
+	if err != nil {
+		return err
+	}
+	for _, o := range r.objects {
+		if err := r.store(tx, o); err != nil {
+			return err
+		}
+	}
+	for _, o := range r.objects { // all are there now, so their order does not matter
+		if err := r.checkConstraints(tx, o); err != nil {
+			return err
+		}
+		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Table, false); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// otherViews returns the views that are not restored, by the objects that they must outlast.
+func (r *restorer) otherViews() (map[string][]boundView, error) {
+	all := map[string][]boundView{}
+	for _, o := range r.objects {
+		if !names.Table.Has(o.Name) || !r.s.now().Has(o.Name) {
+			continue
+		}
+		views, err := r.s.viewsOn(o.Name)
+		if err != nil {
+			return nil, err
+		}
+		all[o.Name] = slices.DeleteFunc(views, func(v boundView) bool { return r.has[v.name] })
+	}
+	return all, nil
+}
+
+// store puts an object into the catalogue, in the place of any that has its name.
+func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
+	s := r.s
+	switch {
+	case o.IsTable():
+		return r.storeTable(tx, o)
+	case names.Role.Has(o.Name):
+		return nil
+	case names.Sequence.Has(o.Name):
+		return r.storeSequence(o)
+	case s.now().Lookup(o.Name).View == o.Text:
+		return nil
+	}
+	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))
+}
+
+func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
+	s, schema := r.s, *o.Schema
+	if s.now().Has(o.Name) {
+		if old, err := s.peek(o.Name); err == nil { // a damaged table can be replaced, too
+			schema.NextIdentity = max(schema.NextIdentity, old.Schema().NextIdentity)
+			old.Release()
+		}
+		if err := s.core.Node.Drop(s.ctx, o.Name); err != nil {
+			return err
+		}
+	}
+	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
+		return err
+	}
+	if err := tx.Alter(s.ctx, o.Name, schema); err != nil {
+		return err
+	}
+	return r.disownSequences(o)
+}

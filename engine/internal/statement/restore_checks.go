@@ -1,0 +1,131 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// checkConflicts returns an error if an object of the backup does not fit the present ones.
+func (r *restorer) checkConflicts() (err error) {
+	for _, o := range r.objects {
+		switch kind, _ := names.KindOf(o.Name); kind {
+		case names.Table, names.Macro:
+			err = cmp.Or(r.checkNameFree(o), r.checkParentsExist(o))
+		case names.Type:
+			err = r.checkEnum(o)
+		case names.Schema:
+			err = r.checkSchema(names.Own(o.Name))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// refuse returns the error for a conflict.
+func (r *restorer) refuse(code, hint, format string, args ...any) error {
+	why := "nothing was restored: " + fmt.Sprintf(format, args...)
+	return syntax.NewCodedError(code, r.s.text, r.st.Table.Pos, why, hint, nil)
+}
+
+func (r *restorer) checkNameFree(o restoredObject) error {
+	at := cmp.Or(r.st.As, r.st.Table).Pos
+	switch {
+	case !r.s.now().Has(o.Name), r.st.Replace && r.st.All:
+		return nil
+	case r.st.Replace:
+		return r.s.isView(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, false)
+	}
+	return syntax.NewError(r.s.text, at, fmt.Sprintf("nothing was restored: %s exists already", o),
+		"REPLACE at the end of the statement replaces it, and RESTORE TABLE t AS u makes a copy", cluster.ErrTableExists)
+}
+
+func (r *restorer) checkParentsExist(o restoredObject) error {
+	for _, k := range o.Schema.ForeignKeys {
+		if !r.has[k.Table] && !r.s.now().Has(k.Table) {
+			return r.refuse(sqlstate.UndefinedTable, "restore that table first",
+				"the foreign key %s of %s refers to the missing table %s", k.Name, o.Name, k.Table)
+		}
+	}
+	return nil
+}
+
+// checkEnum lets a type get other labels only if all that uses it is replaced, too.
+func (r *restorer) checkEnum(o restoredObject) error {
+	saved, _ := catalog.DecodeEnum(o.Text)
+	if present, exists := r.s.catalog().Enum(o.Name); !exists || slices.Equal(present.Labels, saved.Labels) {
+		return nil
+	}
+	seen := r.s.dependentsOf(o.Name, false)
+	stays := func(d catalog.Dependency) bool { return !r.has[d.Object] && !r.isStaging(d.Object) }
+	if !r.st.All || !r.st.Replace || slices.ContainsFunc(seen.all, stays) {
+		return r.refuse(sqlstate.DatatypeMismatch, "ALTER TYPE … RENAME TO makes room for the type of the backup",
+			"%s has other labels than in the backup", o)
+	}
+	if cluster.TxOf(r.s.ctx) != nil {
+		r.s.core.Node.Guard(r.s.ctx, seen.check)
+	}
+	return nil
+}
+
+func (r *restorer) isStaging(name string) bool {
+	return slices.ContainsFunc(r.objects, func(o restoredObject) bool { return o.staging == name })
+}
+
+func (r *restorer) checkSchema(schema string) error {
+	switch present := r.s.catalog().FindSchema(schema); present {
+	case schema:
+		return nil
+	case "":
+		return r.s.checkSchemaName(syntax.Ref{Name: schema})
+	default:
+		return r.refuse(sqlstate.DuplicateSchema, "rename it", "schema %s is spelt %s in the backup", present, schema)
+	}
+}
+
+// checkConstraints checks the foreign keys from and to an object that was just stored. Its other
+// constraints have held for the same rows in the backup, so they are only bound.
+func (r *restorer) checkConstraints(tx *cluster.Tx, o restoredObject) error {
+	s := r.s
+	keys := slices.DeleteFunc(s.referringTo(o.Name), func(k childKey) bool { return r.has[k.child] })
+	for _, k := range o.Schema.ForeignKeys {
+		keys = append(keys, childKey{o.Name, k})
+	}
+	for _, k := range keys {
+		if err := r.checkReferencedKey(tx, k); err != nil {
+			return err
+		}
+	}
+	immediate := (*pendingKeys)(nil).context(s.ctx)
+	if err := s.core.checkForeignKeys(immediate, keys); err != nil || !o.Schema.Strict {
+		return err
+	}
+	t, err := s.peek(o.Name)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	return s.core.checkRows(immediate, t, t.Chunks())
+}
+
+// checkReferencedKey locks both tables of k, and checks that the parent has its key. It changes the
+// parent, so that a transaction that does not see the child cannot delete rows there.
+func (r *restorer) checkReferencedKey(tx *cluster.Tx, k childKey) error {
+	if err := tx.Lock(r.s.ctx, k.child); err != nil {
+		return err
+	}
+	found := false
+	err := r.s.editSchema(k.Table, func(parent *cluster.Schema) { found = hasKey(*parent, k.Referenced) })
+	if err == nil && !found {
+		return r.refuse(sqlstate.InvalidForeignKey, "", "%s would lack the key that %s of %s needs", k.Table, k.Name, k.child)
+	}
+	return err
+}

@@ -1,0 +1,223 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tools/testsize"
+)
+
+// shopToRestore has an object of each kind, and each constraint.
+const shopToRestore = `
+	SET strict = true
+	CREATE SCHEMA shop
+	CREATE TYPE shop.state AS ENUM ('open', 'done')
+	CREATE SEQUENCE numbers START 100
+	CREATE MACRO twice(x) AS 2 * x
+	CREATE TABLE people (id INT GENERATED ALWAYS AS IDENTITY (START WITH 5) PRIMARY KEY, name VARCHAR(9) UNIQUE)
+	ALTER TABLE people ADD boss INT REFERENCES people
+	CREATE UNIQUE INDEX lower_name ON people (LOWER(name)) WHERE id > 0
+	INSERT INTO people (name, boss) VALUES ('Ann', NULL), ('Bob', 5), ('gone', 5)
+	DELETE FROM people WHERE name = 'gone'
+	CREATE TABLE shop.orders (n BIGINT DEFAULT NEXTVAL('numbers'), old INT, who INT NOT NULL, state shop.state)
+	ALTER TABLE shop.orders ADD FOREIGN KEY (who) REFERENCES people ON DELETE CASCADE DEFERRABLE
+	ALTER SEQUENCE numbers OWNED BY shop.orders.n
+	INSERT INTO shop.orders (who, state) VALUES (5, 'open'), (6, 'done')
+	ALTER TABLE shop.orders DROP old, ADD total DECIMAL(38, 9) DEFAULT 1234567890123456789.012345678 CHECK (total > 0)
+	COMMENT ON TABLE shop.orders IS 'all orders'
+	COMMENT ON COLUMN people.name IS 'in full'
+	CREATE VIEW open_orders AS SELECT n FROM shop.orders WHERE state = 'open'`
+
+const typesToRestore = `
+	CREATE TABLE more (u UUID PRIMARY KEY, h HUGEINT UNIQUE, j JSONB, z TIMESTAMPTZ, b BYTEA, s SMALLINT, r REAL)
+	INSERT INTO more SELECT UUID(), 1e30::HUGEINT + i, '{"a": 1}', NOW(), 'x', i, 0.1 FROM RANGE(3) g(i)
+	ALTER TABLE more ADD states shop.state[] DEFAULT ['done'], ADD c CHAR(3) DEFAULT 'a', ADD n NUMERIC DEFAULT 1.50
+	ALTER TABLE more SET (retain = '30 days', retain_by = z)
+	SET strict = false`
+
+// checkRestored checks that two engines have the same objects, definitions and rows.
+func checkRestored(t *testing.T, e, restored *Engine) {
+	t.Helper()
+	all := Core(e).Node.Tables()
+	WaitFor(t, func() bool { return slices.Equal(all, Core(restored).Node.Tables()) })
+	for _, table := range TablesOf(t, e) {
+		name := sqltext.QuoteName(table.Name)
+		for _, text := range []string{"SHOW CREATE TABLE " + name, "FROM " + name} {
+			got, want := Text(t, restored, text, false), Text(t, e, text, false)
+			if got != want || strings.HasPrefix(want, "error") && table.Name != "broken" {
+				t.Errorf("%s: %.600s\nnot %.600s", text, got, want)
+			}
+		}
+	}
+	for _, c := range typedColumns {
+		if slices.Contains(all, c.name) {
+			c.check(t, restored, c.name)
+		}
+	}
+}
+
+func TestRestoreKeepsRowsAndDefinitions(t *testing.T) {
+	p, full, e := newBackupPlace(t), newBackupPlace(t), OpenEngine(t, Options{})
+	tablesToCopy(t, e)
+	for i, c := range typedColumns {
+		if InShare(i, 6, 2) {
+			c.create(t, e)
+		}
+	}
+	p.expect(e, shopToRestore+typesToRestore+"\nBACKUP INTO @")
+
+	nodes := OpenNodes(t, 3, 2, Options{})
+	p.expect(ServeTo(t, nodes[0], remote.ServeOptions{}), "RESTORE ALL FROM @")
+	checkRestored(t, e, nodes[1])
+	p.expect(ServeTo(t, nodes[2], remote.ServeOptions{}), "BACKUP INTO @")
+
+	dir := t.TempDir()
+	one := OpenEngine(t, Options{Dir: dir})
+	p.expect(one, "RESTORE ALL FROM @")
+	p.check(one.Close())
+	one = OpenEngine(t, Options{Dir: dir})
+	checkRestored(t, e, one)
+	p.expect(one, `
+		INSERT INTO people (name) VALUES ('ANN') => error: lower_name
+		INSERT INTO people (name) VALUES ('Cy') RETURNING twice(id) => 16
+		INSERT INTO more (u) SELECT u FROM more => error: PRIMARY KEY
+		INSERT INTO more (u, h) SELECT UUID(), h FROM more => error: UNIQUE
+		INSERT INTO shop.orders (who) VALUES (99) => error: foreign key
+		DELETE FROM people WHERE id = 6
+		SELECT n FROM shop.orders => 100`)
+	if testsize.Of(false, false, true) {
+		full.expect(e, "BACKUP TO @")
+		full.expect(nodes[1], "RESTORE ALL FROM @ REPLACE")
+		checkRestored(t, e, nodes[1])
+	}
+}
+
+func TestATableBringsWhatItNeeds(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	Expect(t, e, shopToRestore)
+	for how, q := range map[string]Querier{
+		"INTO": OpenEngine(t, Options{}), "TO": ServeTo(t, OpenEngine(t, Options{}), remote.ServeOptions{}),
+	} {
+		p := newBackupPlace(t)
+		p.expect(e, "BACKUP "+how+" @")
+		p.expect(q, `
+			VERIFY BACKUP @
+			RESTORE TABLE orders FROM @ => error: the backup has no table orders
+			RESTORE TABLE open_orders FROM @ => error: view open_orders is no table
+			RESTORE TABLE shop.orders FROM @ => error: the missing table people
+			RESTORE TABLE PEOPLE AS staff FROM @
+			DELETE FROM staff WHERE id = 5 => error: foreign key
+			RESTORE TABLE people AS staff FROM @ => error: table staff exists already
+			RESTORE TABLE people AS nowhere.t FROM @ => error: unknown schema
+			RESTORE TABLE people FROM @
+			SHOW SCHEMAS => main
+			SET search_path = shop
+			RESTORE TABLE orders FROM @
+			INSERT INTO orders (who, state) VALUES (5, 'done') RETURNING n => 102
+			RESTORE TABLE orders FROM @ REPLACE
+			INSERT INTO orders (who) VALUES (5) RETURNING n => 103
+			SELECT SETVAL('numbers', 1)
+			RESTORE TABLE orders AS earlier FROM @
+			SELECT NEXTVAL('numbers'), COUNT(*) FROM earlier => 102 2
+			ALTER TYPE state ADD VALUE 'lost'
+			RESTORE TABLE orders FROM @ REPLACE => error: type shop.state has other labels
+			RESTORE ALL FROM @ REPLACE => error: type shop.state has other labels
+			DROP TABLE earlier
+			FROM open_orders => error: unknown table
+			RESTORE ALL FROM @ => error: exists already
+			RESTORE ALL FROM @ REPLACE
+			INSERT INTO orders (who, state) VALUES (5, 'lost') => error: lost
+			SELECT COUNT(*) FROM staff, open_orders => 2`)
+	}
+}
+
+func TestRestoreChecksWhatDependsOnATable(t *testing.T) {
+	for _, e := range []*Engine{OpenEngine(t, Options{}), OpenNodes(t, 3, 2, Options{})[1]} {
+		newBackupPlace(t).expect(e, shopToRestore+`
+			BACKUP INTO @
+			INSERT INTO people (name) VALUES ('Cy')
+			INSERT INTO shop.orders (who) VALUES (8)
+			RESTORE TABLE people FROM @ REPLACE => error: would refer to (8)
+			DELETE FROM people WHERE id > 5
+			RESTORE TABLE shop.orders FROM @ REPLACE => error: would refer to (6)
+			ALTER TABLE people ADD code INT UNIQUE
+			CREATE TABLE badges (code INT REFERENCES people (code))
+			RESTORE TABLE people FROM @ REPLACE => error: would lack the key
+			DROP TABLE badges
+			CREATE VIEW codes AS SELECT code FROM people
+			RESTORE TABLE people FROM @ REPLACE => error: view codes depends
+			RESTORE TABLE people AS codes FROM @ REPLACE => error: is a view
+			DROP VIEW codes
+			SELECT COUNT(*) FROM people => 1
+			RESTORE TABLE people FROM @ REPLACE
+			INSERT INTO people (name) VALUES ('Di') RETURNING id => 9
+			RESTORE TABLE shop.orders FROM @ REPLACE
+			FROM open_orders => 100`)
+		if all := strings.Join(Core(e).Node.Tables(), " "); strings.Contains(all, "pg_temp") {
+			t.Errorf("the tables are %q", all)
+		}
+	}
+}
+
+func TestRestoreIsPartOfATransaction(t *testing.T) {
+	p, e := newBackupPlace(t), OpenNodes(t, 3, 2, Options{})[0]
+	p.expect(e, shopToRestore+"\nBACKUP INTO @")
+	for _, begin := range []func(context.Context) (*Tx, error){e.Begin, ServeTo(t, e, remote.ServeOptions{}).Begin} {
+		p.expect(e, "DELETE FROM shop.orders")
+		for _, c := range [][2]string{{"ROLLBACK", "0"}, {"COMMIT", "3"}} {
+			tx, err := begin(t.Context())
+			p.check(err)
+			p.expect(tx, "RESTORE ALL FROM @ REPLACE\nINSERT INTO shop.orders (who) VALUES (5)")
+			p.expect(e, "SELECT COUNT(*) FROM shop.orders => 0")
+			p.expect(tx, c[0])
+			p.expect(e, "SELECT COUNT(DISTINCT n) FROM shop.orders => "+c[1])
+		}
+	}
+}
+
+// The files must never change: later releases have to read them.
+func TestAPlaceOfFormat1IsRestored(t *testing.T) {
+	backupPlace{t, "internal/backup/testdata/format1"}.expect(OpenEngine(t, Options{}), `
+		VERIFY BACKUP @
+		RESTORE ALL FROM @
+		FROM v => 1 open 9.95 2024-01-31 [1,2]; 2 NULL NULL NULL NULL
+		SELECT SUM(i), COUNT(DISTINCT word) FROM packed => 12497500 7
+		INSERT INTO s.t (id) VALUES (1) => error: PRIMARY KEY
+		SELECT NEXTVAL('q') => 7`)
+}
+
+// A copy of the directory is what a kill would leave.
+func TestAnInterruptedRestoreLeavesNothing(t *testing.T) {
+	p, dir, killed := newBackupPlace(t), t.TempDir(), t.TempDir()
+	p.expect(OpenEngine(t, Options{}), "CREATE TABLE a (n INT)\nCREATE TABLE b AS SELECT 1 AS n\nBACKUP INTO @")
+	e := OpenEngine(t, Options{Dir: dir})
+	p.expect(e, "CREATE TABLE b AS SELECT 2 AS n")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	interrupt := sync.OnceFunc(func() {
+		if staged := Core(e).Node.Tables(); len(staged) != 2 || len(TablesOf(t, e)) != 1 {
+			t.Errorf("the tables are %q", staged)
+		}
+		p.check(os.CopyFS(killed, os.DirFS(dir)))
+		cancel()
+	})
+	_, err := e.Exec(WithProgress(ctx, func(Progress) { interrupt() }), "RESTORE ALL FROM ? REPLACE", p.dir)
+	if !errors.Is(err, context.Canceled) {
+		t.Fatal(err)
+	}
+	for _, e := range []*Engine{e, OpenEngine(t, Options{Dir: killed})} {
+		p.expect(e, "FROM b => 2")
+		if all := Core(e).Node.Tables(); len(all) != 1 {
+			t.Errorf("the tables are %q", all)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package web
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// folder is the objstore.Folder of the keys with a prefix. All its requests share a client.
+type folder struct {
+	*bucket
+	prefix string // is empty, or ends with a slash
+}
+
+// Folder implements objstore.FolderStore.
+func (buckets) Folder(ctx context.Context, address objstore.Address) (objstore.Folder, error) {
+	b, prefix, err := connect(ctx, address.Join("/"))
+	return folder{b, prefix}, err
+}
+
+func (f folder) Names(ctx context.Context, dir string) (names []string, err error) {
+	prefix := f.prefix + dir + "/"
+	err = f.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		names = nil
+		for info := range c.ListObjectsIter(ctx, f.name, minio.ListObjectsOptions{Prefix: prefix}) {
+			if info.Err != nil {
+				return info.Err
+			}
+			names = append(names, strings.TrimPrefix(info.Key, prefix))
+		}
+		return ctx.Err()
+	})
+	return names, err
+}
+
+func (f folder) Size(ctx context.Context, name string) (int64, error) {
+	objects, err := f.stat(ctx, f.prefix+name)
+	if err != nil {
+		return 0, err
+	}
+	return objects[0].Size, nil
+}
+
+func (f folder) Get(ctx context.Context, name string, limit int64) (content []byte, err error) {
+	err = f.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		var o minio.GetObjectOptions
+		o.Set("Accept-Encoding", "identity")
+		body, _, _, err := c.GetObject(ctx, f.name, f.prefix+name, o)
+		if err != nil {
+			return err
+		}
+		defer body.Close()
+		content, err = io.ReadAll(io.LimitReader(body, limit))
+		return err
+	})
+	return content, err
+}
+
+func (f folder) Put(ctx context.Context, name string, content []byte) error {
+	return f.put(ctx, f.prefix+name, io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content))))
+}
+
+func (folder) Sync(string) error { return nil } // a PUT is durable
+func (folder) Close()            {}
