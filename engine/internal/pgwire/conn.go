@@ -277,6 +277,19 @@ func (c *conn) warn(warnings []string) {
 	}
 }
 
+// noteDatabase tells a client that has asked for another database that there is only one.
+func (c *conn) noteDatabase(name string) {
+	if name == "" || name == "eau2" {
+		return
+	}
+	c.send(&pgproto3.NoticeResponse{
+		Severity: "NOTICE", SeverityUnlocalized: "NOTICE", Code: "00000",
+		Message: clean("database " + name + " is another name for the only database, eau2: " +
+			"all names have the same tables, so a DROP here drops for all"),
+		Hint: "schemas keep tables apart",
+	})
+}
+
 // passWarnings sends the warnings that r has got since the last call.
 func (c *conn) passWarnings(r *statement.Result) {
 	c.warn(r.Warnings)

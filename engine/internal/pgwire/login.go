@@ -71,6 +71,7 @@ func (c *conn) login() error {
 	c.Client.ProcessID = c.key.ProcessID
 	warnings, err := c.Login(settings)
 	c.warn(warnings)
+	c.noteDatabase(settings["database"])
 	return err
 }
 

@@ -228,7 +228,7 @@ func TestPsql(t *testing.T) {
 		t.Skip("psql is not installed")
 	}
 	n := serve(t, enginetest.OpenEngine(t, engine.Options{}), remote.ServeOptions{Token: writer})
-	out, err := exec.Command("psql", n.url(writer), "-XAtw", "-v", "FETCH_COUNT=1", "-c", "CREATE TABLE t AS SELECT 7 AS a", "-c", "SELECT a FROM t").CombinedOutput()
+	out, err := exec.Command("psql", n.url(writer), "-XAtw", "-v", "FETCH_COUNT=1", "-c", "CREATE TABLE t AS SELECT 7 AS a", "-c", "SELECT a FROM t").Output()
 	if string(out) != "SELECT 1\n7\n" {
 		t.Errorf("%s: %v", out, err)
 	}

@@ -116,7 +116,7 @@ func TestWhatPgDumpWritesCanBeReadBack(t *testing.T) {
 		CREATE TABLE a.k (n bigint DEFAULT nextval('z'), p int REFERENCES p ON DELETE CASCADE, s a.state DEFAULT 'done' CHECK (n > 0));
 		CREATE VIEW y AS SELECT mail, n, s FROM p JOIN a.k ON k.p = p.id; CREATE VIEW x AS SELECT * FROM y; COMMENT ON VIEW x IS 'last';
 		INSERT INTO p (mail) VALUES ('ann'); INSERT INTO a.k (p) VALUES (1)`)
-	dump, err := exec.CommandContext(t.Context(), "pg_dump", from.url("")).CombinedOutput()
+	dump, err := exec.CommandContext(t.Context(), "pg_dump", from.url("")).Output()
 	if err != nil {
 		t.Fatalf("%v: %s", err, dump)
 	}
