@@ -547,10 +547,11 @@ func (s *statement) at(ref syntax.Ref, err error) error {
 	return syntax.NewError(s.text, ref.Pos, err.Error(), "", err)
 }
 
-// underReplicated returns a warning if a new table has fewer replicas than it should have.
+// underReplicated returns a warning if a new table has fewer replicas than it should have. A node
+// without peers is meant to have one.
 func (s *statement) underReplicated(table string) []string {
 	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
-	if live >= want || task.IsStarting(s.ctx) {
+	if live >= want || !s.core.Node.Clustered() || task.IsStarting(s.ctx) {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes", table, plan.Plural(int64(live), "node"), want)}

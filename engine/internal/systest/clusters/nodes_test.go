@@ -290,7 +290,11 @@ func TestNoOperatorTakesNegativeTime(t *testing.T) {
 
 func TestTablesWithFewCopiesAreWarnedOf(t *testing.T) {
 	nodes := OpenNodes(t, 2, 3, Options{})
-	for e, want := range map[*Engine]string{nodes[0]: "warning: t has copies on 2 nodes instead of 3", OpenEngine(t, Options{}): ""} {
+	for e, want := range map[*Engine]string{
+		nodes[0]:                         "warning: t has copies on 2 nodes instead of 3",
+		OpenNodes(t, 1, 2, Options{})[0]: "",
+		OpenEngine(t, Options{}):         "",
+	} {
 		got := Text(t, e, "CREATE TABLE t AS SELECT 1 a", false)
 		if !strings.Contains(got, want) || want == "" && strings.Contains(got, "warning") {
 			t.Errorf("CREATE TABLE gives %s", got)
