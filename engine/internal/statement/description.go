@@ -211,10 +211,7 @@ func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text st
 	case *syntax.Summarize:
 		return collate.Schema{Columns: summaryFields()}, nil
 	case *syntax.Explain:
-		if st.Analyze {
-			return collate.Schema{Columns: analyzed}, nil
-		}
-		return collate.Schema{Columns: analyzed[:1:1]}, nil
+		return explainColumns(st), nil
 	}
 	if p := st.Properties(); !p.ReturnsRows || p.Access == syntax.Writes {
 		return collate.Schema{}, nil

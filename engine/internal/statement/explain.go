@@ -2,6 +2,7 @@ package statement
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // explain returns the plan of a query, with a row for each operator and its inputs below it. With
@@ -19,7 +21,42 @@ import (
 // the memory for the rows that it retained.
 func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
-	start, q := time.Now(), st.Query
+	start := time.Now()
+	root, err := s.explainedPlan(st)
+	if err != nil {
+		return nil, err
+	}
+	last, planning, total := s.tables.addStep(root), time.Since(start), int64(0)
+	if st.Analyze {
+		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
+			total += int64(b.Len())
+			return nil
+		})
+	}
+	elapsed := time.Since(start)
+	steps := make([]*operator, len(s.tables.steps))
+	for i := 0; i < len(steps) && err == nil; i++ {
+		steps[i], err = s.tables.steps[i].operators(s.ctx, st.Analyze)
+	}
+	if err != nil {
+		return nil, err
+	} else if st.JSON {
+		return explainJSON(st, steps, planning, elapsed-planning)
+	}
+	r := s.explainText(st, steps)
+	if st.Analyze {
+		threads := s.core.Runner.Options(s.ctx).ThreadCount()
+		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), threads)
+		if n := loss.From(s.ctx).TakeTimeTexts(); n > 0 {
+			r.Message += "; " + plan.Plural(n, "time") + " parsed or formatted"
+		}
+	}
+	return r, nil
+}
+
+// explainedPlan returns the optimized plan of the query or the change of st.
+func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
+	q := st.Query
 	if st.Change != nil {
 		t, err := s.tables.changed(s.ctx, st.Change.Table)
 		if err != nil {
@@ -32,103 +69,134 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 		return nil, err
 	}
 	p, err := s.optimizedResult(bound)
-	if err != nil {
-		return nil, err
-	}
-	last, total := s.tables.addStep(p.root), int64(0)
-	if st.Analyze {
-		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
-			total += int64(b.Len())
-			return nil
-		})
-	}
-	elapsed, columns := time.Since(start), analyzed
-	if !st.Analyze {
-		columns = analyzed[:1:1]
-	}
+	return p.root, err
+}
+
+// explainText returns the plans of the steps in the text format.
+func (s *statement) explainText(st *syntax.Explain, steps []*operator) *Result {
 	var rows [][]any
-	for _, step := range s.tables.steps {
-		depth := 0
-		if step != last {
-			rows, depth = append(rows, []any{"First, as " + step.name, nil, nil, nil}[:len(columns)]), 1
-		}
-		if !st.Analyze && err == nil {
-			err = step.trace.Estimate(s.ctx, step.plan)
-		}
-		walkPlan(cmp.Or(step.trace.Plan, step.plan), depth, func(n plan.Node, depth int) {
-			text := strings.Repeat("  ", depth) + strings.ReplaceAll(n.String(), cluster.RowIDName, "rowid")
-			if st.Analyze {
-				rows = append(rows, step.analyzeRow(n, text))
-				return
-			}
-			where := ""
-			if err == nil {
-				where, err = step.trace.Planned(s.ctx, n)
-			}
-			rows = append(rows, []any{text + where})
-		})
+	for _, op := range steps[:len(steps)-1] {
+		rows = op.appendRows(append(rows, []any{"First, as " + op.step.name, nil, nil, nil}), 1)
 	}
-	if err != nil {
-		return nil, err
+	last := steps[len(steps)-1]
+	rows = last.appendRows(rows, 0)
+	forPostgres := s.tables.strict && s.session.set.login != nil
+	if forPostgres && st.Costs && !st.Analyze {
+		rows[0][0] = fmt.Sprintf("%s  %s", rows[0][0], estimateOf(last.step.plan))
 	}
-	if s.tables.strict && s.session.set.login != nil && !st.Analyze {
-		rows[0][0] = rows[0][0].(string) + postgresCost(p.root)
+	columns := explainColumns(st).Columns
+	for i := range rows {
+		rows[i] = rows[i][:len(columns)]
 	}
-	r := table(columns, rows...)
+	return table(columns, rows...)
+}
+
+// explainColumns returns the columns of the result of st.
+func explainColumns(st *syntax.Explain) (columns collate.Schema) {
+	if st.JSON {
+		columns.Add("QUERY PLAN", collate.AnyJSON)
+		return columns
+	}
+	columns.Columns = []column.Field{{Name: "plan", Type: column.String}}
 	if st.Analyze {
-		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.core.Runner.Options(s.ctx).ThreadCount())
-		if n := loss.From(s.ctx).TakeTimeTexts(); n > 0 {
-			r.Message += "; " + plan.Plural(n, "time") + " parsed or formatted"
+		columns.Columns = append(columns.Columns, column.Field{Name: "rows", Type: column.Int},
+			column.Field{Name: "cpu_ms", Type: column.Float}, column.Field{Name: "memory", Type: column.Int})
+	}
+	return columns
+}
+
+// operator is a node of a plan, with what EXPLAIN says of it.
+type operator struct {
+	step   *step
+	node   plan.Node
+	text   string
+	inputs []*operator
+
+	// If it has run:
+	rows, memory int64
+	busy         time.Duration // without its inputs
+}
+
+// operators returns the root of those of s.
+func (s *step) operators(ctx context.Context, hasRun bool) (*operator, error) {
+	if !hasRun {
+		if err := s.trace.Estimate(ctx, s.plan); err != nil {
+			return nil, err
 		}
 	}
-	return r, nil
+	return s.operator(ctx, cmp.Or(s.trace.Plan, s.plan), hasRun)
 }
 
-// postgresCost returns the end of the first line of a plan as PostgreSQL has it, where postgres_fdw
-// and some tools read the estimates. The unit is the cost of reading a hundred rows.
-func postgresCost(n plan.Node) string {
-	return fmt.Sprintf("  (cost=0.00..%.2f rows=%.0f width=%d)", float64(scanRows(n))/100, plan.Rows(n), 8*len(n.Fields()))
+func (s *step) operator(ctx context.Context, n plan.Node, hasRun bool) (*operator, error) {
+	op := &operator{step: s, node: n, text: withRowID(n.String())}
+	if hasRun {
+		op.addStats()
+	} else {
+		where, err := s.trace.Planned(ctx, n)
+		if err != nil {
+			return nil, err
+		}
+		op.text += where
+	}
+	inputs := n.Inputs()
+	if x, ok := n.(*plan.Exchange); ok && x.Shows() {
+		inputs = append([]plan.Node{x.Input}, inputs...)
+	}
+	for _, in := range inputs {
+		input, err := s.operator(ctx, in, hasRun)
+		if err != nil {
+			return nil, err
+		}
+		op.inputs = append(op.inputs, input)
+	}
+	return op, nil
 }
 
-// analyzed are the columns of EXPLAIN ANALYZE. EXPLAIN has the first.
-var analyzed = []column.Field{
-	{Name: "plan", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "cpu_ms", Type: column.Float}, {Name: "memory", Type: column.Int},
-}
+// withRowID gives the hidden column of row ids a readable name in the text of a plan.
+func withRowID(text string) string { return strings.ReplaceAll(text, cluster.RowIDName, "rowid") }
 
-// analyzeRow returns the row of EXPLAIN ANALYZE for an operator of s, whose line is text.
-func (s *step) analyzeRow(n plan.Node, text string) []any {
-	text += s.trace.Ran(n)
-	f := s.stats.Node(n)
+// addStats adds what was measured while op ran.
+func (op *operator) addStats() {
+	op.text += op.step.trace.Ran(op.node)
+	f := op.step.stats.Node(op.node)
 	for _, cond := range f.RuntimeFilters {
 		in, ok := cond.(*plan.In)
 		if !ok {
-			text += ", narrowed to " + cond.String()
+			op.text += ", narrowed to " + cond.String()
 			continue
 		}
 		values := int64(len(in.List))
 		if in.Set != nil {
 			values = in.Set.Len()
 		}
-		text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
+		op.text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
 	}
 	if b := f.Spilled.Load(); b > 0 {
-		text += fmt.Sprintf(", %.1f MB to disk", float64(b)/1e6)
+		op.text += fmt.Sprintf(", %.1f MB to disk", float64(b)/1e6)
 	}
+	op.rows, op.memory, op.busy = f.Rows.Load(), f.Memory.Load(), time.Duration(max(0, f.Busy.Load()))
+}
+
+// totalBusy returns the time of op and of all operators below it.
+func (op *operator) totalBusy() time.Duration {
+	total := op.busy
+	for _, input := range op.inputs {
+		total += input.totalBusy()
+	}
+	return total
+}
+
+// appendRows appends the rows of EXPLAIN ANALYZE for op and its inputs.
+func (op *operator) appendRows(rows [][]any, depth int) [][]any {
 	var memory any // NULL if it took none
-	if b := f.Memory.Load(); b > 0 {
-		memory = b
+	if op.memory > 0 {
+		memory = op.memory
 	}
-	return []any{text, f.Rows.Load(), milliseconds(time.Duration(max(0, f.Busy.Load()))), memory}
+	rows = append(rows, []any{strings.Repeat("  ", depth) + op.text, op.rows, milliseconds(op.busy), memory})
+	for _, input := range op.inputs {
+		rows = input.appendRows(rows, depth+1)
+	}
+	return rows
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
-
-func walkPlan(n plan.Node, depth int, f func(plan.Node, int)) {
-	f(n, depth)
-	if x, ok := n.(*plan.Exchange); ok && x.Shows() {
-		walkPlan(x.Input, depth+1, f)
-	}
-	for _, in := range n.Inputs() {
-		walkPlan(in, depth+1, f)
-	}
-}

@@ -327,25 +327,6 @@ const (
 	noPrivileges = "there are no roles or privileges, only tokens, which may be for reading only"
 )
 
-const explainUsage = "EXPLAIN [ANALYZE] SELECT …"
-
-func (p *parser) explain() (Statement, error) {
-	if p.accept("query") { // EXPLAIN QUERY PLAN of SQLite
-		p.accept("plan")
-	}
-	st := &Explain{Analyze: p.accept("analyze", "analyse")}
-	var err error
-	if !st.Analyze && p.isChange(p.i) {
-		st.Change, err = p.change()
-	} else {
-		st.Query, err = p.query(explainUsage)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return st, nil
-}
-
 const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
 
 func (p *parser) show() (Statement, error) {

@@ -103,11 +103,14 @@ type Copy struct {
 // Properties implements Statement.
 func (*Copy) Properties() Properties { return Properties{Kind: "COPY", Access: NoWrites} }
 
-// Explain is EXPLAIN [ANALYZE] query.
+// Explain is EXPLAIN [ANALYZE] query, or EXPLAIN (option, …) query.
 type Explain struct {
 	Analyze bool
 	Query   *Query  // nil if Change is set
 	Change  *Change // it does not run
+
+	JSON, Costs              bool
+	Verbose, Timing, Summary bool // only JSON heeds these
 }
 
 // Properties implements Statement.

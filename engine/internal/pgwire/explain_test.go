@@ -1,0 +1,38 @@
+package pgwire_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+)
+
+func TestExplainAsJSONHasTheKeysOfPostgres(t *testing.T) {
+	nodes := enginetest.OpenNodes(t, 2, 1, engine.Options{})
+	enginetest.ForcePlans(nodes)
+	const query = "SELECT t.a, count(*) FROM t JOIN t u USING (a) WHERE a > (SELECT avg(a) FROM t) GROUP BY 1"
+	for _, n := range []*node{strictNode(t), serve(t, nodes[0], remote.ServeOptions{})} {
+		c := n.connect(t, "", "CREATE TABLE t AS SELECT * FROM generate_series(1, 9) g (a)")
+		for _, test := range []struct{ options, has, lacks string }{
+			{"", "Node Type:Hash Join|Relation Name:t|Total Cost:|Plan Rows:|Plans:[", "Actual"},
+			{", ANALYZE, BUFFERS true, COSTS off", "Actual Rows:4|Actual Total Time:|Execution Time:", "Cost"},
+			{", ANALYZE, TIMING 0, SUMMARY false, VERBOSE", "Actual Loops:1|Output:[a count]", "Time"},
+		} {
+			var plan any // it is decoded only if its type is json
+			must(t, c.QueryRow(t.Context(), "EXPLAIN (FORMAT JSON"+test.options+") "+query).Scan(&plan))
+			for key := range strings.SplitSeq("Plan:map[|"+test.has, "|") {
+				if got := fmt.Sprint(plan); !strings.Contains(got, key) || strings.Contains(got, test.lacks) {
+					t.Errorf("%q: want %s and no %s in %s", test.options, key, test.lacks, got)
+				}
+			}
+		}
+		wantRows(t, c, "EXPLAIN (COSTS OFF) (SELECT 1)", "[[Values 1 rows]]")
+		for options, code := range map[string]string{"FORMAT XML": "0A000", "FAST": "42601", "COSTS 7": "42601"} {
+			_, err := c.Exec(t.Context(), "EXPLAIN ("+options+") SELECT 1")
+			wantCode(t, err, code)
+		}
+	}
+}
