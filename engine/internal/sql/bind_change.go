@@ -352,17 +352,17 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 }
 
 // BindDefault binds the default of a column as INSERT does, and returns its present value unless
-// that varies from row to row. It must not use macros, which may change.
-// zone is that of the session, as Rules.Zone returns it.
+// that varies from row to row. It must not use macros, which may change, so it gets only the types
+// and the time zone from cat.
 func BindDefault(
-	ctx context.Context, d syntax.Dialect, text, name string, t collate.Type, zone string,
+	ctx context.Context, d syntax.Dialect, text, name string, t collate.Type, cat Catalogue,
 ) (v column.Value, varies bool, err error) {
 	target := &syntax.Target{Defaults: []string{text}}
 	target.Add(name, t)
 	b := newBinder(ctx, &syntax.Query{Tokens: &syntax.Tokens{}, Change: &syntax.Change{}, Target: target},
-		EmptyCatalogue{})
+		typeCatalogue{of: cat})
 	if d.Rules().SessionZones {
-		b.zone = sessionZone{zone, d.Rules()}
+		b.zone = sessionZone{cat.Session().Zone(), d.Rules()}
 	}
 	x, err := b.assigned(nil, 0, nil)
 	if c, ok := x.(*plan.Const); ok && err == nil {

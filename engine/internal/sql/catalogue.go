@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -121,4 +122,17 @@ func (EmptyCatalogue) ParquetMetadata(context.Context, []string) (*plan.Values, 
 
 func (EmptyCatalogue) Values(context.Context, plan.Node) ([]column.Value, error) {
 	return nil, errCannotRun
+}
+
+// typeCatalogue has only the enum types of another Catalogue.
+type typeCatalogue struct {
+	EmptyCatalogue
+	of Catalogue
+}
+
+func (c typeCatalogue) Table(ctx context.Context, name string) (plan.Table, error) {
+	if !names.Type.Has(name) {
+		return nil, ErrNoTable
+	}
+	return c.of.Table(ctx, name)
 }

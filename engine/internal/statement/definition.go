@@ -291,8 +291,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	dialect := d.s.session.Settings().Dialect
-	fill, varies, err := sql.BindDefault(d.s.ctx, dialect, c.Default, c.Name, a.Type.Base(), d.s.tables.Zone())
+	fill, varies, err := d.bindDefault(c, a.Type.Base())
 	switch {
 	case err != nil:
 		return err
@@ -304,6 +303,17 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
 	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
 	return err
+}
+
+// bindDefault is sql.BindDefault for a column of the type t.
+func (d *definition) bindDefault(c *cluster.Column, t collate.Type) (v column.Value, varies bool, err error) {
+	tables := d.s.definitionTables()
+	defer tables.release()
+	err = tables.lookUp(func() (err error) {
+		v, varies, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, tables)
+		return err
+	})
+	return v, varies, err
 }
 
 // newColumn returns a column of the type that a gives.
@@ -375,7 +385,8 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 }
 
 // withStoredNames returns an expression with the schemas of its sequences and types. Sequences must
-// exist. The binder reports an unknown type. A type of public stays as it is written.
+// exist. The binder reports an unknown type. A type of public stays as it is written, except in a
+// default.
 func (d *definition) withStoredNames(expr catalog.SQL, at syntax.Ref) (text string, err error) {
 	text = sql.RewriteNames(expr, func(written string) string {
 		if names.Macro.Has(written) {
@@ -389,7 +400,7 @@ func (d *definition) withStoredNames(expr catalog.SQL, at syntax.Ref) (text stri
 			return ""
 		}
 		d.needs = append(d.needs, name)
-		if names.Type.Has(name) && names.SchemaOf(name) == names.Public {
+		if names.Type.Has(name) && names.SchemaOf(name) == names.Public && expr.Part != catalog.Default {
 			return ""
 		}
 		return names.Absolute(name)
@@ -420,7 +431,7 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 		return nil
 	}
 	c.Default = syntax.DefaultFor(c.Default, t)
-	v, _, err := sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, d.s.tables.Zone())
+	v, _, err := d.bindDefault(c, t)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}

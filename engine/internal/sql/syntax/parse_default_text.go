@@ -51,6 +51,8 @@ func (p *parser) defaultText(usage string) (string, error) {
 			return "", p.Errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
 		case p.is(i, "uuid_generate_v4") && p.kind(i+1) == openToken:
 			raw = "gen_random_uuid"
+		case p.kind(i) == doubleQuotedToken && p.namesType(i):
+			raw = Name(p.value(i))
 		case p.kind(i) == stringToken, p.kind(i) == doubleQuotedToken:
 			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
 				raw = fmt.Sprintf("x'%x'", p.value(i))
@@ -62,6 +64,14 @@ func (p *parser) defaultText(usage string) (string, error) {
 		text.WriteString(raw)
 	}
 	return text.String(), p.checkExpr(lo)
+}
+
+// namesType reports whether token i is in the name of the type of a cast.
+func (s *Tokens) namesType(i int) bool {
+	for s.kind(i-1) == dotToken {
+		i -= 2
+	}
+	return s.isOp(i-1, "::") || s.is(i-1, "as")
 }
 
 // PlainNumber matches a number without an exponent.
