@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -54,7 +55,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	if n.commitsAlone() {
+	if n.commitsAlone() && !names.IsTemp(names.SchemaOf(name)) { // its session may know it by its id
 		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)

@@ -46,7 +46,8 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 		if err != nil {
 			return err
 		}
-		if c.Principal.ReadOnly && statement.WithoutSecrets(s.Core.Node.Snapshot(), t.Name(), t.View()) != t.View() {
+		text := statement.StoredText(t)
+		if c.Principal.ReadOnly && statement.WithoutSecrets(s.Core.Node.Snapshot(), t.Name(), text) != text {
 			t.Release()
 			return errSecrets
 		}

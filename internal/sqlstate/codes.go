@@ -41,6 +41,7 @@ const (
 	DuplicatePreparedStatement   = "42P05"
 	DuplicateSchema              = "42P06"
 	InvalidColumnReference       = "42P10"
+	InvalidTableDefinition       = "42P16"
 	WindowingError               = "42P20"
 	ProgramLimitExceeded         = "54000"
 	ObjectNotInPrerequisiteState = "55000"

@@ -95,7 +95,8 @@ func (c Catalog) Members(schema string) []string {
 }
 
 // Dependents returns what refers to a stored name, in the order of the objects. Views are left out
-// unless views is set. Macros always are: their names are looked up at each call.
+// unless views is set, but materialized ones never. Macros always are: their names are looked up at
+// each call.
 func (c Catalog) Dependents(ctx context.Context, name string, views bool) (all []Dependency) {
 	if names.Sequence.Has(name) { // nothing else can be needed by a table that is not strict
 		c.index.openTables(ctx, c.store)

@@ -29,7 +29,11 @@ const (
 	ForeignKey
 	Check
 	IndexExpr
+	MaterializedQuery // it also stands for the types of the view's columns
 )
+
+// IsQuery reports whether p is the query of a view, materialized or not.
+func (p Part) IsQuery() bool { return p == Query || p == MaterializedQuery }
 
 // Dependency says that a part of an object cannot stay as it is without another object.
 type Dependency struct {
@@ -44,6 +48,8 @@ func (d Dependency) String() string {
 	switch d.Part {
 	case Query:
 		return "view " + d.Object
+	case MaterializedQuery:
+		return "materialized view " + d.Object
 	case Body:
 		return "macro " + d.Object
 	case Owner:
@@ -61,11 +67,11 @@ func (d Dependency) means(name string, exists func(string) bool) bool {
 	if d.On == name || exists(d.On) {
 		return d.On == name
 	}
-	isSequenceInFrom := d.Part == Query && strings.EqualFold(names.Sequence.Of(d.On), name)
+	isSequenceInFrom := d.Part.IsQuery() && strings.EqualFold(names.Sequence.Of(d.On), name)
 	return isSequenceInFrom || strings.EqualFold(d.On, name)
 }
 
-// SQL is the text of a part. Unless that is Query or Body, it is an expression.
+// SQL is the text of a part. Unless that is a query or Body, it is an expression.
 type SQL struct {
 	Part    Part
 	Dialect string // of an expression
@@ -178,11 +184,16 @@ func (m mapper) schema(s cluster.Schema) *cluster.Schema {
 		}
 		m.text(IndexExpr, x.Name, x.Dialect, &x.Where)
 	}
+	typePart := ColumnType
+	if IsMaterialized(&s) {
+		typePart = MaterializedQuery
+		m.text(MaterializedQuery, "", "", &s.Materialized.Query)
+	}
 	for i := range s.Columns {
 		c := &s.Columns[i]
 		m.text(Default, c.Name, "", &c.Default)
 		c.Declared = c.Declared.RenameEnums(func(name string) string {
-			m.name(ColumnType, c.Name, &name)
+			m.name(typePart, c.Name, &name)
 			return name
 		})
 	}

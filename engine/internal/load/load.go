@@ -152,7 +152,7 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 		o.InOrder = true // the names of columns may be new, but not those of others in the file
 		return l.Runner.Node.CreateAt(ctx, name, o.Home)
 	}
-	w, err := l.Runner.Node.Append(ctx, name)
+	w, err := l.newSegment(ctx, name)
 	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
 		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
 			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())

@@ -82,7 +82,7 @@ func (l *Loader) Replace(ctx context.Context, r *cluster.Replacement, fields []c
 
 // Append returns a Writer whose rows become the last of a table.
 func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
-	w, err := l.Runner.Node.Append(ctx, name)
+	w, err := l.newSegment(ctx, name)
 	if err != nil {
 		return nil, err
 	}

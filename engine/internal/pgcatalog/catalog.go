@@ -93,6 +93,19 @@ type relation struct {
 func (r *relation) isTable() bool { return r.kind == names.Table && r.View == "" }
 func (r *relation) isView() bool  { return r.kind == names.Table && r.View != "" }
 
+// isMaterialized reports whether r is a materialized view, for which isTable holds, too.
+func (r *relation) isMaterialized() bool {
+	return catalog.IsMaterialized(r.c.Snapshot.LoggedSchema(r.Name))
+}
+
+// query returns the stored one of a view or materialized view, and "" for other relations.
+func (r *relation) query() string {
+	if r.isMaterialized() {
+		return r.c.Snapshot.LoggedSchema(r.Name).Materialized.Query
+	}
+	return choose(r.isView(), r.View, "")
+}
+
 // list returns all tables, views and sequences, by stored name.
 func (c *Catalog) list() []*relation {
 	c.listed.Do(func() {

@@ -30,7 +30,8 @@ func (r *relation) keys() (keys []*key) {
 		for stored(r.c.relations, names.Join(r.schema, x.Name)) != nil || slices.ContainsFunc(keys, func(k *key) bool { return k.Index.Name == x.Name }) {
 			x.Name += "1"
 		}
-		keys = append(keys, &key{relation: r, Index: x, columns: k.Columns, primary: k.Primary, isConstraint: !k.IsIndex})
+		isConstraint := !k.IsIndex && !r.isMaterialized()
+		keys = append(keys, &key{relation: r, Index: x, columns: k.Columns, primary: k.Primary, isConstraint: isConstraint})
 	}
 	for _, x := range d.Indexes {
 		keys = append(keys, &key{relation: r, Index: x, columns: mapped(x.Keys, d.columnCalled)})

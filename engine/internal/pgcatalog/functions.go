@@ -136,7 +136,7 @@ var routines = []routine{
 		}},
 	{"pg_get_viewdef", "(view[, pretty])", "the query of a view",
 		1, 2, column.String, ofRelation(nil, func(r *relation) any {
-			return choose(r.isView(), r.get("definition"), nil)
+			return choose(r.query() != "", r.get("definition"), nil)
 		})},
 	{"pg_get_expr", "(expression, table)", "the text of an expression in the catalogue",
 		2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},

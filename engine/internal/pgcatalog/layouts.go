@@ -106,7 +106,7 @@ var layouts = []layout{
 	{"pg_foreign_table", 3118, noRows, "ftrelid# ftserver# ftoptions["},
 	{"pg_inherits", 2611, noRows, "inhrelid# inhparent# inhseqno# inhdetachpending?"},
 	{"pg_language", 2612, noRows, "oid# lanname lanowner# lanispl? lanpltrusted? lanplcallfoid# laninline# lanvalidator# lanacl["},
-	{"pg_matviews", 12038, noRows, "schemaname matviewname matviewowner tablespace hasindexes? ispopulated? definition"},
+	{"pg_matviews", 12038, materializedRows, "schemaname matviewname matviewowner tablespace hasindexes? ispopulated? definition"},
 	{"pg_opclass", 2616, noRows, "oid# opcmethod# opcname opcnamespace# opcowner# opcfamily# opcintype# opcdefault? opckeytype#"},
 	{"pg_partitioned_table", 3350, noRows, "partrelid# partstrat partnatts# partdefid# partattrs{ partclass{ partcollation{ partexprs"},
 	{"pg_policies", 12018, noRows, "schemaname tablename policyname permissive roles[ cmd qual with_check"},

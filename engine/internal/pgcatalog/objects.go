@@ -121,12 +121,12 @@ func (r *relation) appendDependencies(rows []row) []row {
 	add := func(class, oid, refClass, ref int64, column int, how string) {
 		rows = append(rows, record{"classid": class, "objid": oid, "refclassid": refClass, "refobjid": ref, "refobjsubid": column, "deptype": how})
 	}
-	if r.schema != names.Public {
+	if r.schema != names.Public || r.isMaterialized() { // pg_dump finds the order of refreshes from this row
 		add(classOID, r.oid, namespaceOID, r.c.schemas[r.schema], 0, "n")
 	}
-	if r.isView() {
+	if r.query() != "" {
 		add(rewriteOID, r.oid+ruleOffset, classOID, r.oid, 0, "i")
-		for _, name := range r.c.Uses(r.View) {
+		for _, name := range r.c.Uses(r.query()) {
 			if used := stored(r.c.relations, name); used != nil {
 				add(rewriteOID, r.oid+ruleOffset, classOID, used.oid, 0, "n")
 			}

@@ -37,6 +37,7 @@ const (
 	viewRows
 	relationRows // both
 	classRows    // both, and the indexes and sequences
+	materializedRows
 	sequenceRows
 	indexRows
 	constraintRows
@@ -105,6 +106,14 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 }
 
 func (r *relation) appendRows(rows []row, kind rowKind) []row {
+	if r.isMaterialized() {
+		switch kind {
+		case materializedRows:
+			return append(rows, r)
+		case tableRows, relationRows, columnRows: // as in PostgreSQL
+			return rows
+		}
+	}
 	if r.kind == names.Table && (kind == relationRows || kind == classRows || kind == choose(r.isTable(), tableRows, viewRows)) {
 		rows = append(rows, r)
 	}
@@ -132,7 +141,7 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 	case keyColumnRows:
 		rows = r.appendColumnUsage(rows, false)
 	case ruleRows:
-		if r.isView() {
+		if r.query() != "" {
 			rows = append(rows, record{"oid": r.oid + ruleOffset, "ev_class": r.oid})
 		}
 	case dependencyRows:
@@ -163,7 +172,7 @@ func (c *Catalog) common(column string) any {
 	switch column {
 	case "datname", "catalog_name", "table_catalog", "constraint_catalog", "udt_catalog", "unique_constraint_catalog", "sequence_catalog":
 		return c.Database
-	case "rolname", "usename", "tableowner", "viewowner", "schema_owner", "sequenceowner":
+	case "rolname", "usename", "tableowner", "viewowner", "matviewowner", "schema_owner", "sequenceowner":
 		return c.User
 	}
 	return nil
@@ -176,7 +185,7 @@ func (r *relation) get(column string) any {
 	switch column {
 	case "oid", "relid", "indrelid", "conrelid", "attrelid", "adrelid":
 		return r.oid
-	case "relname", "tablename", "viewname", "table_name":
+	case "relname", "tablename", "viewname", "matviewname", "table_name":
 		return r.own
 	case "schemaname", "table_schema", "constraint_schema":
 		return r.schema
@@ -189,7 +198,9 @@ func (r *relation) get(column string) any {
 	case "relhastriggers": // clients ask only then for foreign keys
 		return table && r.hasForeignKeys()
 	case "relkind":
-		return choose(table, "r", "v")
+		return choose(r.isMaterialized(), "m", choose(table, "r", "v"))
+	case "relispopulated", "ispopulated":
+		return !r.isMaterialized() || !r.definition().Materialized.Unpopulated
 	case "table_type":
 		return choose(table, "BASE TABLE", "VIEW")
 	case "relam":
@@ -205,7 +216,7 @@ func (r *relation) get(column string) any {
 	case "relpages":
 		return (r.definition().bytes + 8191) / 8192
 	case "definition", "view_definition":
-		return " " + r.c.Query(r.View) + ";"
+		return " " + r.c.Query(r.query()) + ";"
 	}
 	return nil
 }

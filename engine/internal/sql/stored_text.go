@@ -28,7 +28,7 @@ func ViewTextWith(q *syntax.Query, rename func(written string) string) string {
 // the text is not bound, and its tables and files need not exist.
 func RewriteNames(stored catalog.SQL, rename func(written string) string) string {
 	switch stored.Part {
-	case catalog.Query:
+	case catalog.Query, catalog.MaterializedQuery:
 		if q, err := ParseView(stored.Text); err == nil {
 			return ViewTextWith(q, rename)
 		}

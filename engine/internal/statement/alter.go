@@ -25,6 +25,9 @@ import (
 
 // alter runs ALTER TABLE, one part after the other.
 func (s *statement) alter(st *syntax.AlterTable) (*Result, error) {
+	if err := s.checkAltered(st.Table, st.Materialized); err != nil {
+		return nil, err
+	}
 	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
 		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
@@ -70,6 +73,9 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 	}
 	before, a := d.old.Schema(), parts[0]
 	d.Schema = d.old.Schema()
+	if err := d.checkMaterialized(a); err != nil {
+		return false, err
+	}
 	if first { // the setting counts for the first constraint of a table
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
 		d.strict = d.Strict || s.tables.strict

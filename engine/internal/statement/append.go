@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -98,6 +99,9 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 		return AppendTarget{}, errViewChanged(name)
 	}
 	schema := t.Schema()
+	if err := catalog.CheckWritable(name, &schema); err != nil {
+		return AppendTarget{}, err
+	}
 	isGenerated := func(c cluster.Column) bool { return c.Identity == cluster.IdentityAlways }
 	return AppendTarget{
 		Schema:    collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()},

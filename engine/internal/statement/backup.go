@@ -95,7 +95,7 @@ func (h *HeldTables) Warnings() []string { return h.warnings }
 func (h *HeldTables) OmitSecrets() bool {
 	all := len(h.list)
 	h.list = slices.DeleteFunc(h.list, func(t TableInfo) bool {
-		text := h.tables[t.Name].View()
+		text := StoredText(h.tables[t.Name])
 		if WithoutSecrets(h.now, t.Name, text) == text {
 			return false
 		}

@@ -63,6 +63,8 @@ func commentStatements(t *cluster.Table) (text string) {
 		for i := range schema.Columns {
 			schema.Columns[i].Comment = c.Columns[schema.Columns[i].Name]
 		}
+	} else if catalog.IsMaterialized(&schema) {
+		what = "MATERIALIZED VIEW"
 	}
 	if schema.Comment != "" {
 		text = ";\nCOMMENT ON " + what + " " + syntax.Name(t.Name()) + " IS " + syntax.QuoteString(schema.Comment)

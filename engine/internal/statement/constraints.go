@@ -207,6 +207,9 @@ func (d *definition) parent(ref syntax.Ref) (*definition, error) {
 	if sameName && names.SameSchema(schema, names.SchemaOf(d.table)) {
 		return d, nil
 	}
+	if catalog.IsMaterialized(d.s.now().LoggedSchema(name)) {
+		return nil, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a materialized view, not a table", name)
+	}
 	t, err := d.s.peek(name)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,15 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// createTable makes a table of the rows of a query.
+// createAs makes a table of the rows of a query.
+func (s *statement) createAs(st *syntax.CreateTableAs) (*Result, error) {
+	if st.Replace || st.NoData {
+		return s.createTable(st)
+	}
+	return s.restarting(func() (*Result, error) { return s.createTable(st) })
+}
+
+// createTable is one attempt of createAs.
 func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
 	if err != nil {
@@ -49,7 +57,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		if st.Replace {
 			return s.replaceTable(st, ref, forms)
 		}
-		rows, schema, err := s.bindForTable(st.Query, forms)
+		rows, schema, err := s.rowsForTable(st, forms)
 		if err != nil {
 			return name, 0, err
 		}
@@ -85,6 +93,29 @@ func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collat
 	return rows, w.Commit(ctx)
 }
 
+// rowsForTable is bindForTable for the query of st. With NO DATA, no part of that runs.
+func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (plan.Node, collate.Schema, error) {
+	if !st.NoData {
+		return s.bindForTable(st.Query, forms)
+	}
+	columns, err := s.columnsForTable(st.Query)
+	return &plan.Values{Schema: collate.Schema{Columns: columns.Columns}}, columns, err
+}
+
+// columnsForTable returns the columns that a table of the rows of a query would have.
+func (s *statement) columnsForTable(q *syntax.Query) (columns collate.Schema, err error) {
+	s.tables.dry = true
+	_, err = s.tables.files.Describe(func() error {
+		b, err := s.tables.bind(s.ctx, q, s.args)
+		if err == nil {
+			_, columns = s.core.Loader.ForTable(b.Plan)
+		}
+		return err
+	})
+	s.tables.assigned = nil
+	return s.domainsForTable(columns), err
+}
+
 // bindForTable returns the optimized plan of a query, and its columns.
 func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node, schema collate.Schema, err error) {
 	if n, err = s.boundPlan(q); err != nil {
@@ -102,6 +133,11 @@ func (s *statement) domainsForTable(schema collate.Schema) collate.Schema {
 	if !s.tables.strict {
 		return schema.Base()
 	}
+	return s.withOwnEnums(schema)
+}
+
+// withOwnEnums returns some columns with text for the enum types that this database lacks.
+func (s *statement) withOwnEnums(schema collate.Schema) collate.Schema {
 	schema.Kinds = slices.Clone(schema.Kinds)
 	for i, k := range schema.Kinds {
 		schema.Kinds[i] = k.MapEnums(func(name string) collate.Type {
@@ -144,7 +180,7 @@ func (s *statement) replaceTable(
 			return "", 0, err
 		}
 	}
-	rows, schema, err := s.bindForTable(st.Query, forms)
+	rows, schema, err := s.rowsForTable(st, forms)
 	if err != nil {
 		return "", 0, err
 	}
@@ -219,7 +255,7 @@ func (s *statement) replaceable(ref syntax.Ref) (string, error) {
 	if err != nil {
 		return "", s.at(ref, err)
 	}
-	return name, s.isView(ref, false)
+	return name, s.checkRelation(ref, plainTable)
 }
 
 // replacing locks a table in order to replace it. No foreign key may refer to it then.

@@ -52,9 +52,13 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 		return done("%s exists already", name), nil
 	}
 	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.tables.strict}
-	d.decide(st.Parts)
+	parts, err := d.expandLike(st.Parts)
+	if err != nil {
+		return nil, err
+	}
+	d.decide(parts)
 	d.Strict = d.strict
-	if err = d.apply(d.foreignKeysLast(st.Parts)...); err == nil {
+	if err = d.apply(d.foreignKeysLast(parts)...); err == nil {
 		err = d.checkRetention()
 	}
 	if err == nil && st.Replace {
@@ -274,7 +278,7 @@ func (d *definition) constrain(text string) {
 }
 
 func (d *definition) addColumn(a syntax.Alteration) error {
-	if d.old == nil { // the parser has refused equal names
+	if d.old == nil { // checkDistinct has refused equal names
 		d.added[a.Name.Name] = len(d.Columns)
 	} else if col := d.find(a.Name.Name); col >= 0 {
 		if a.Optional {
@@ -287,6 +291,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		a.Type = a.Type.Seen() // it counts in an INT
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
+	d.Columns[len(d.Columns)-1].Comment = a.Text
 	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
 		return err
 	}
@@ -454,7 +459,7 @@ func (d *definition) renameColumn(col int, a syntax.Alteration) error {
 	for _, k := range d.Keys {
 		replace(k.Columns, old, a.Text)
 	}
-	return nil
+	return d.renameInQuery()
 }
 
 // addKey adds a key. One that it cannot store is an error only if it should be enforced.

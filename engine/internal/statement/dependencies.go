@@ -33,13 +33,13 @@ func (s *statement) dependentsOf(name string, views bool) dependents {
 	core, tx, now := s.core, cluster.TxOf(s.ctx), s.catalog()
 	all, queries := now.Dependents(s.ctx, name, views), map[catalog.Dependency]string{}
 	for _, d := range all {
-		queries[d] = now.View(d.Object).Query
+		queries[d] = now.Query(d.Object)
 	}
 	return dependents{all, func(ctx context.Context, latest cluster.Snapshot) error {
 		c := core.catalog(latest)
 		for _, d := range c.Dependents(ctx, name, views) {
 			query, seen := queries[d]
-			replaced := d.Part == catalog.Query && query != c.View(d.Object).Query
+			replaced := d.Part.IsQuery() && query != c.Query(d.Object)
 			own := tx != nil && tx.Preview(true).Uncommitted(d.Object)
 			if !own && (!seen || replaced) {
 				return fmt.Errorf("%w: %s depends on %s", errNewDependent, d, name)

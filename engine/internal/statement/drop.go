@@ -96,7 +96,7 @@ func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 				continue
 			case d.Part != catalog.Owner && !st.Cascade:
 				return s.stillNeeded(ref, d.String()+" depends on "+d.On)
-			case d.Part == catalog.Owner, d.Part == catalog.Query:
+			case d.Part == catalog.Owner, d.Part.IsQuery():
 				p.objects[d.Object], queue = ref, append(queue, d.Object)
 			default:
 				p.altered = append(p.altered, d)
@@ -195,7 +195,7 @@ func (s *statement) nameToDrop(st *syntax.Drop, ref syntax.Ref) (name string, er
 	case names.Macro:
 		name = syntax.MacroName(names.Own(ref.Name))
 	case names.Table:
-		err = s.isView(ref, st.View)
+		err = s.checkRelation(ref, droppedKind(st))
 	}
 	if err == nil && len(st.Names) > 1 && !s.now().Has(name) { // Drop checks a single one
 		err = cluster.ErrNoTable

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -141,6 +142,8 @@ func (s *Tables) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, e
 	s.hold(t)
 	if t.View() != "" {
 		return nil, errViewChanged(name)
+	} else if err := catalog.CheckWritable(name, s.snapshot().LoggedSchema(name)); err != nil {
+		return nil, err
 	}
 	warnOfRecovered(ctx, s.snapshot(), name)
 	return t, nil

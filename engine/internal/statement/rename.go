@@ -23,6 +23,9 @@ func (s *statement) rename(st *syntax.Rename) (*Result, error) {
 	if st.Of == names.Table && !s.exists(ref.Name) && s.exists(names.Sequence.Of(ref.Name)) {
 		ref.Name = names.Sequence.Of(ref.Name)
 	}
+	if err := s.checkAltered(ref, st.Materialized); err != nil {
+		return nil, err
+	}
 	return s.replanning(func() (*Result, error) {
 		p, err := s.planRename(st, ref)
 		if err != nil {

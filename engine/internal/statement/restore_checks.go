@@ -42,7 +42,11 @@ func (r *restorer) checkNameFree(o restoredObject) error {
 	case !r.s.now().Has(o.Name), r.st.Replace && r.st.All:
 		return nil
 	case r.st.Replace:
-		return r.s.isView(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, false)
+		kind := plainTable
+		if catalog.IsMaterialized(o.Schema) {
+			kind = materializedView
+		}
+		return r.s.checkRelation(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, kind)
 	}
 	return syntax.NewError(r.s.text, at, fmt.Sprintf("nothing was restored: %s exists already", o),
 		"REPLACE at the end of the statement replaces it, and RESTORE TABLE t AS u makes a copy", cluster.ErrTableExists)

@@ -23,19 +23,23 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Res
 		comments = commentStatements(stored)
 		if view = catalog.DecodeView(stored.View()).Query; view == "" {
 			s = stored.Schema()
+			view = s.Materialized.Query
 		}
 	}
 	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(columns, s)
-	for _, x := range s.Indexes {
-		text += ";\n" + pgcatalog.IndexText(x, syntax.Name(x.Name), syntax.Name(t.Name()))
-	}
 	var warnings []string
 	if view != "" {
 		query := redact(now, view)
 		text = "CREATE VIEW " + syntax.Name(t.Name()) + " AS " + query
+		if catalog.IsMaterialized(&s) {
+			text = materializedText(t.Name(), query, s)
+		}
 		if query != view {
 			warnings = []string{redactedWarning}
 		}
+	}
+	for _, x := range s.Indexes {
+		text += ";\n" + pgcatalog.IndexText(x, syntax.Name(x.Name), syntax.Name(t.Name()))
 	}
 	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{names.Show(t.Name()), text + comments})
 	r.Warnings = warnings

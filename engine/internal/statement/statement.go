@@ -201,12 +201,15 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.Load:
 		return s.loadFile(st)
 	case *syntax.CreateTable:
-		return s.createEmpty(st)
+		return s.creatingWith(st.OnCommit, st.Name, func() (*Result, error) { return s.createEmpty(st) })
 	case *syntax.CreateTableAs:
-		if st.Replace {
-			return s.createTable(st)
-		}
-		return s.restarting(func() (*Result, error) { return s.createTable(st) })
+		return s.creatingWith(st.OnCommit, st.Name, func() (*Result, error) { return s.createAs(st) })
+	case *syntax.CreateMaterializedView:
+		return s.createMaterializedView(st)
+	case *syntax.ExecuteEach:
+		return s.executeEach(st)
+	case *syntax.Refresh:
+		return s.refresh(st)
 	case *syntax.CreateView:
 		s.tables.dry = true
 		return s.createView(st)

@@ -84,9 +84,12 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 		return given, nil
 	}
 	if t, _, err := s.attachedTable(ctx, name); t != nil || err != nil {
-		return t, err
+		return t, cmp.Or(err, s.checkPopulated(t))
 	}
 	t, err := s.table(ctx, name)
+	if err == nil {
+		err = s.checkPopulated(t)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {

@@ -17,8 +17,10 @@ const newTableRows = "SELECT INTO"
 
 // kindOf returns the kind of a statement for Tag.
 func kindOf(st syntax.Statement) string {
-	if _, ok := st.(*syntax.CreateTableAs); ok {
+	if as, ok := st.(*syntax.CreateTableAs); ok && as.NoData {
 		return "CREATE TABLE AS"
+	} else if ok {
+		return newTableRows
 	}
 	return st.Properties().Kind
 }

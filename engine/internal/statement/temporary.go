@@ -43,6 +43,7 @@ func (s *statement) warnNotTemporary(what, stored string, temporary bool) {
 // DropTemporary drops the temporary objects of s, which must have no open transaction.
 func (s *Session) DropTemporary() {
 	if schema := s.set.temp.Swap(nil); schema != nil {
+		s.set.emptied.Clear()
 		s.core.dropTemporary(*schema)
 	}
 }

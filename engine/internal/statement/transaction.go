@@ -39,6 +39,7 @@ type Transaction struct {
 	savepoints []savepoint
 	pending    pendingKeys
 	sequences  []string // see noteSequence
+	dropped    []string // the ids of the tables with ON COMMIT DROP
 	id         string   // on the node, if the session is a client's; see Forward
 
 	settings atomic.Pointer[assignments] // that end with it; see assigned
@@ -83,7 +84,7 @@ func (t *Transaction) rollBack(next error) {
 		t.core.transactions.Delete(t)
 	}
 	t.tx, t.savepoints, t.failed = nil, nil, next
-	t.pending, t.sequences = pendingKeys{}, nil
+	t.pending, t.sequences, t.dropped = pendingKeys{}, nil, nil
 }
 
 // begin opens t with the settings of s.
@@ -188,6 +189,9 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 				r = nil
 			}
 		}
+		if tx == nil && p.Access == syntax.Writes {
+			s.afterAutocommit()
+		}
 		return err
 	})
 	return r, err
@@ -244,10 +248,8 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 		if t.seesLatest() {
 			commit = t.tx.CommitLatest
 		}
-		if t.pending.keys != nil {
-			if err := cmp.Or(t.refresh(), t.checkPending(s)); err != nil {
-				return nil, err
-			}
+		if err := s.beforeCommit(t); err != nil {
+			return nil, err
 		}
 		if err := commit(s.ctx); err != nil {
 			return nil, err

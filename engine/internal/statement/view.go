@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // createView stores a query under a name. Its tables must exist, so that mistakes show at once.
@@ -41,7 +40,7 @@ func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref
 		return nil, err
 	}
 	if st.Replace {
-		if err := s.isView(ref, true); err != nil && !errors.Is(err, cluster.ErrNoTable) {
+		if err := s.checkRelation(ref, plainView); err != nil && !errors.Is(err, cluster.ErrNoTable) {
 			return nil, err
 		}
 		if name, err = s.nameOf(ref.Name); err != nil {
@@ -140,29 +139,4 @@ func (s *statement) editView(name string, edit func(*catalog.View)) error {
 	view.Columns = t.Fields()
 	edit(&view)
 	return s.core.define(s.ctx, name, view, true)
-}
-
-// isView returns an error if ref is a view and should be a table, or the other way round.
-func (s *statement) isView(ref syntax.Ref, view bool) error {
-	name, err := s.nameOf(ref.Name)
-	if err != nil {
-		return s.at(ref, err)
-	}
-	t, err := s.peek(name)
-	if err != nil {
-		if view {
-			return err
-		}
-		return nil // DROP removes damaged tables too
-	}
-	defer t.Release()
-	switch {
-	case view && t.View() == "":
-		return syntax.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos,
-			fmt.Sprintf("%s is a table, not a view", name), "DROP TABLE removes it", nil)
-	case !view && t.View() != "":
-		return syntax.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos,
-			fmt.Sprintf("%s is a view, not a table", name), "DROP VIEW removes it", nil)
-	}
-	return nil
 }

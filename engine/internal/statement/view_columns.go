@@ -42,29 +42,32 @@ func (s *statement) isTransient(err error) bool {
 // boundView is a view as it was before a change of columns.
 type boundView struct {
 	name, query string
+	title       string // for messages
 	*sql.Resolution
 }
 
 // viewsOn binds the views that must outlast a change of the columns of a table or view. Each comes
-// after those that it uses.
+// after those that it uses. Materialized views keep their columns in all sessions.
 func (s *statement) viewsOn(table string) (all []boundView, _ error) {
-	if !s.keepsViewColumns() || cluster.TxOf(s.ctx) == nil {
+	if cluster.TxOf(s.ctx) == nil {
 		return nil, nil
 	}
-	seen := s.dependentsOf(table, true)
-	s.core.Node.Guard(s.ctx, seen.check)
+	seen := s.dependentsOf(table, s.keepsViewColumns())
+	if s.keepsViewColumns() || seen.all != nil {
+		s.core.Node.Guard(s.ctx, seen.check)
+	}
 	for _, d := range seen.all {
-		if d.Part != catalog.Query {
+		if !d.Part.IsQuery() {
 			continue
 		}
-		query := s.catalog().View(d.Object).Query
+		query := s.catalog().Query(d.Object)
 		switch r, err := s.resolveView(query); {
 		case s.isTransient(err):
 			return nil, err
 		case err != nil:
 			s.warnings = append(s.warnings, d.String()+" cannot be read now, so it does not follow the change")
 		default:
-			all = append(all, boundView{d.Object, query, r})
+			all = append(all, boundView{d.Object, query, d.String(), r})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b boundView) int { return cmp.Compare(a.Rank(), b.Rank()) })
@@ -84,7 +87,7 @@ func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref syntax.
 		case err != nil && cascade:
 			err = s.dropWith(v.name, ref, true)
 		case err != nil:
-			why, hint := "view "+v.name+" depends on "+c.Table+" as it is", "drop the view first"
+			why, hint := v.title+" depends on "+c.Table+" as it is", "drop the view first"
 			err = syntax.NewCodedError(sqlstate.DependentObjectsStillExist, s.text, ref.Pos, why, hint, nil)
 		case query != "":
 			err = s.replaceQuery(v, query)
@@ -100,8 +103,10 @@ func (s *statement) keepViews(views []boundView, c sql.ColumnChange, ref syntax.
 func (s *statement) replaceQuery(v boundView, query string) error {
 	if err := cluster.TxOf(s.ctx).Lock(s.ctx, v.name); err != nil {
 		return err
-	} else if s.catalog().View(v.name).Query != v.query {
-		return fmt.Errorf("%w: view %s has changed meanwhile", cluster.ErrConflict, v.name)
+	} else if s.catalog().Query(v.name) != v.query {
+		return fmt.Errorf("%w: %s has changed meanwhile", cluster.ErrConflict, v.title)
+	} else if catalog.IsMaterialized(s.now().LoggedSchema(v.name)) {
+		return s.editSchema(v.name, func(schema *cluster.Schema) { schema.Materialized.Query = query })
 	}
 	return s.editView(v.name, func(view *catalog.View) { view.Query = query })
 }
@@ -109,7 +114,9 @@ func (s *statement) replaceQuery(v boundView, query string) error {
 // dropWith drops a view or sequence that cannot stay without the column or key that ref names.
 func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	kind, written := names.KindOf(names.Absolute(name))
-	st := &syntax.Drop{Of: kind, View: kind == names.Table, IfExists: true, Cascade: cascade}
+	st := &syntax.Drop{Of: kind, IfExists: true, Cascade: cascade}
+	st.Materialized = catalog.IsMaterialized(s.now().LoggedSchema(name))
+	st.View = kind == names.Table && !st.Materialized
 	st.Names = []syntax.Ref{{Name: written, Pos: ref.Pos}}
 	r, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
 		inner.text = s.text
@@ -118,8 +125,9 @@ func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	if err != nil {
 		return err
 	}
-	if st.View {
-		s.warnings = append(s.warnings, "view "+name+" was dropped with "+cmp.Or(ref.Name, "the key"))
+	if kind == names.Table {
+		with := cmp.Or(ref.Name, "the key")
+		s.warnings = append(s.warnings, fmt.Sprintf("%s %s was dropped with %s", droppedKind(st), name, with))
 	}
 	s.warnings = append(s.warnings, r.Warnings...)
 	return nil
@@ -159,7 +167,7 @@ func (d *definition) dropViewsOf(column string, a syntax.Alteration, views []bou
 		if !v.Uses(d.table, column) || !d.s.now().Has(v.name) {
 			continue
 		} else if !a.Cascade {
-			return d.s.stillNeeded(a.Name, "view "+v.name+" depends on column "+column+" of "+d.table)
+			return d.s.stillNeeded(a.Name, v.title+" depends on column "+column+" of "+d.table)
 		} else if err := d.s.dropWith(v.name, a.Name, true); err != nil {
 			return err
 		}

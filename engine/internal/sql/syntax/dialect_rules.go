@@ -29,7 +29,8 @@ type Rules struct {
 	ScalarsInFrom    bool // a scalar function in FROM is a table
 	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are accepted, and do nothing
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
-	shorthands       bool // name: x, FILTER (c), TABLE t, more final commas, and richer macros
+	shorthands       bool // name: x, FILTER (c), more final commas, and richer macros
+	tableQueries     bool // TABLE t within a statement
 	textKeywords     bool // s GLOB pattern
 	columnsInWhere   bool // a condition with COLUMNS(…) must hold for all of them
 	HavingGroups     bool // HAVING makes one group, also without an aggregate
@@ -192,6 +193,7 @@ var dialects = [...]Rules{
 		ScalarsInFrom:    true,
 		ownersAndGrants:  true,
 		cursors:          true,
+		tableQueries:     true,
 
 		postgresPrecedence: true,
 
@@ -251,6 +253,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		keywordOperands:  true,
 		LimitExpressions: true,
 		shorthands:       true,
+		tableQueries:     true,
 		textKeywords:     true,
 		columnsInWhere:   true,
 		HavingGroups:     true,

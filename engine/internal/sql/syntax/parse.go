@@ -284,11 +284,18 @@ func (p *parser) statement() (Statement, error) {
 		return p.vacuum(), nil
 	case "alter":
 		return p.alter()
+	case "refresh":
+		return p.refresh()
+	case "listen":
+		return &NoOp{What: "LISTEN", Why: noOps["unlisten"], Warns: true}, nil
 	case "truncate":
 		return p.truncate()
 	default:
 		if op := cursorOps[first]; op != "" && p.Dialect.Rules().cursors {
 			return p.cursor(op)
+		}
+		if st := p.executeEach(); st != nil {
+			return st, nil
 		}
 		if why := noOps[first]; why != "" {
 			return &NoOp{What: strings.ToUpper(first), Why: why}, nil
@@ -316,6 +323,7 @@ var refused = map[string]struct{ why, hint string }{
 	"grant":   {"", readTokens},
 	"revoke":  {"", readTokens},
 	"call":    {"", "write the SELECT"},
+	"notify":  {": " + noOps["unlisten"], ""},
 	"do":      {": there is no procedural language", ""},
 	"export":  {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
 	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
@@ -364,7 +372,7 @@ func (p *parser) show() (Statement, error) {
 		}
 		return p.finish(&ShowChunks{Table: t}, showUsage)
 	case p.accept("create"):
-		p.accept("table", "view")
+		p.acceptRelation()
 		t, err := p.table(showUsage)
 		if err != nil {
 			return nil, err
@@ -441,6 +449,8 @@ func (p *parser) drop() (Statement, error) {
 		st.Of = names.Type
 	case p.accept("view"):
 		st.View = true
+	case p.acceptWords("materialized", "view"):
+		st.Materialized = true
 	case !p.accept("table"):
 		return nil, p.expected(objectWords, dropUsage)
 	}

@@ -12,11 +12,13 @@ type AlterTable struct {
 	Table    Ref
 	IfExists bool
 	Parts    []Alteration
+
+	Materialized bool // it is ALTER MATERIALIZED VIEW
 }
 
 // Properties implements Statement.
-func (*AlterTable) Properties() Properties {
-	return Properties{Kind: "ALTER TABLE", RetryOnConflict: true}
+func (s *AlterTable) Properties() Properties {
+	return Properties{Kind: alterKind(s.Materialized), RetryOnConflict: true}
 }
 
 // Vacuum is VACUUM [table, …].
@@ -67,17 +69,17 @@ func (p *parser) alter() (_ Statement, err error) {
 		return p.renameIndex()
 	}
 	sequence, view := p.accept("sequence"), p.accept("view")
-	if !sequence && !view && !p.accept("table") {
+	if !sequence && !view && !p.acceptRelation() {
 		return nil, p.expected("TABLE", alterUsage)
 	}
-	st := &AlterTable{IfExists: p.acceptWords("if", "exists")}
+	st := &AlterTable{Materialized: p.is(1, "materialized"), IfExists: p.acceptWords("if", "exists")}
 	if p.is(p.i, "only") && !p.is(p.i+1, "rename") { // no table inherits from another
 		p.i++
 	}
 	if st.Table, err = p.table(alterUsage); err != nil {
 		return nil, err
 	}
-	rename := &Rename{From: st.Table, IfExists: st.IfExists}
+	rename := &Rename{From: st.Table, IfExists: st.IfExists, Materialized: st.Materialized}
 	if sequence {
 		rename.Of = names.Sequence
 	}

@@ -39,6 +39,8 @@ func (p *parser) create() (Statement, error) {
 		return p.createSequence(st.Replace, st.Temporary)
 	case p.accept("type"):
 		return p.createType()
+	case p.acceptWords("materialized", "view"):
+		return p.createMaterializedView(st)
 	case p.accept("extension"):
 		return p.createExtension()
 	}
@@ -67,26 +69,22 @@ func (p *parser) create() (Statement, error) {
 	if view {
 		return p.createView(st)
 	}
-	if p.is(p.i, "like") {
-		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
-	}
-	if p.i < p.end && p.kind(p.i) == openToken && !p.startsQuery(p.i+1) && p.kind(p.i+1) != openToken && !p.startsColumnNames(p.i) {
+	startsQuery := p.startsQuery(p.i+1) || p.kind(p.i+1) == openToken || p.startsColumnNames(p.i)
+	if p.is(p.i, "like") || p.kind(p.i) == openToken && !startsQuery {
 		return p.createEmpty(st)
 	}
-	if st.Query, err = p.definingQuery(true); err != nil {
-		return nil, err
-	}
-	return st, nil
+	return p.createAs(st)
 }
 
-// startsColumnNames reports whether the (a, b) of (a, b) AS SELECT … opens at token i.
+// startsColumnNames reports whether the (a, b) of (a, b) … AS SELECT … opens at token i.
 func (s *Tokens) startsColumnNames(i int) bool {
-	next := s.kind(i + 2)
-	return s.kind(i) == openToken && (next == commaToken || next == closeToken) && s.is(s.mate(i)+1, "as")
+	isName := s.kind(i+2) == commaToken || s.kind(i+2) == closeToken
+	return s.kind(i) == openToken && isName && s.is(s.next(i, "as"), "as")
 }
 
-// definingQuery reads [(column, …)] AS SELECT … after the name of a new table or view.
-func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
+// definingQuery reads [(column, …)] AS SELECT … after the name of a new table or view. clauses
+// reads what may come before AS.
+func (p *parser) definingQuery(optionalAs bool, clauses func() error) (*Query, error) {
 	name := &ast.Name{Span: ast.Span{Lo: p.i - 1, Hi: p.i - 1}, Name: p.value(p.i - 1)}
 	var columns []*ast.Name
 	if p.startsColumnNames(p.i) {
@@ -95,6 +93,9 @@ func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
 			return nil, err
 		}
 		p.i = p.skip(p.i)
+	}
+	if err := clauses(); err != nil {
+		return nil, err
 	}
 	if !p.accept("as") && (!optionalAs || !p.startsQuery(p.i)) {
 		return nil, p.expected("AS SELECT", createUsage)
@@ -113,7 +114,16 @@ func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
 
 // createView reads what follows the name of a view. head has what was read before.
 func (p *parser) createView(head *CreateTableAs) (Statement, error) {
-	q, err := p.definingQuery(false)
+	q, err := p.viewQuery(func() error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	return &CreateView{Name: head.Name, Replace: head.Replace, IfNotExists: head.IfNotExists, Temporary: head.Temporary, Query: q}, nil
+}
+
+// viewQuery is definingQuery for a query that is stored.
+func (p *parser) viewQuery(clauses func() error) (*Query, error) {
+	q, err := p.definingQuery(false, clauses)
 	if err != nil {
 		return nil, err
 	}
@@ -122,45 +132,55 @@ func (p *parser) createView(head *CreateTableAs) (Statement, error) {
 			return nil, p.Errorf(i, "a macro takes arguments", "a view cannot have parameters")
 		}
 	}
-	return &CreateView{Name: head.Name, Replace: head.Replace, IfNotExists: head.IfNotExists, Temporary: head.Temporary, Query: q}, nil
+	return q, nil
 }
 
 // createEmpty reads the columns, constraints and options of CREATE TABLE.
 func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 	st := &CreateTable{Name: as.Name, IfNotExists: as.IfNotExists, Replace: as.Replace, Temporary: as.Temporary}
-	seen := map[string]bool{}
-	var keys, options []Alteration
-	for p.i++; ; {
-		if p.startsKey(p.i) {
-			keys = append(keys, p.constraint(Ref{}))
-		} else {
-			at := p.i
-			c, err := p.newColumn(createUsage)
-			if err != nil {
-				return nil, err
-			}
-			if seen[c.Name.Name] {
-				return nil, p.CodedErrorf(sqlstate.DuplicateColumn, at, "", "two columns are called %s", c.Name.Name)
-			}
-			seen[c.Name.Name] = true
-			st.Parts = append(st.Parts, c)
-		}
-		if p.acceptKind(closeToken) {
-			break
-		}
-		if !p.acceptKind(commaToken) {
-			return nil, p.expected(", or ) in the list of columns", createUsage)
-		}
-		if p.Dialect.Rules().shorthands && p.acceptKind(closeToken) {
-			break
-		}
+	if st.Parts, err = p.tableElements(); err != nil {
+		return nil, err
 	}
 	if p.accept("with") {
-		if options, err = p.tableOptions(false, createUsage); err != nil {
+		options, err := p.tableOptions(false, createUsage)
+		if err != nil {
 			return nil, err
 		}
+		st.Parts = append(st.Parts, options...)
 	}
-	p.acceptPhrase("on commit preserve rows")
-	st.Parts = slices.Concat(st.Parts, keys, options)
+	if st.OnCommit, err = p.onCommit(&st.Name, st.Temporary); err != nil {
+		return nil, err
+	}
 	return p.finish(st, createUsage)
+}
+
+// tableElements reads the list of CREATE TABLE, and returns the columns before the constraints.
+func (p *parser) tableElements() (_ []Alteration, err error) {
+	if !p.acceptKind(openToken) { // MySQL's CREATE TABLE t LIKE other
+		like, err := p.likeTable(includingAll)
+		return []Alteration{like}, err
+	}
+	var columns, keys []Alteration
+	for {
+		var a Alteration
+		switch {
+		case p.startsKey(p.i):
+			keys = append(keys, p.constraint(Ref{}))
+		case p.startsLikeTable(p.i):
+			a, err = p.likeTable(0)
+			columns = append(columns, a)
+		default:
+			a, err = p.newColumn(createUsage)
+			columns = append(columns, a)
+		}
+		if err != nil {
+			return nil, err
+		}
+		more := p.acceptKind(commaToken)
+		if (!more || p.Dialect.Rules().shorthands) && p.acceptKind(closeToken) {
+			return slices.Concat(columns, keys), nil
+		} else if !more {
+			return nil, p.expected(", or ) in the list of columns", createUsage)
+		}
+	}
 }

@@ -29,6 +29,7 @@ type Alteration struct {
 	Check      Check
 	Index      *Index
 	References References
+	Including  Including
 }
 
 // Action says what an Alteration does.
@@ -36,7 +37,7 @@ type Action uint8
 
 // The actions. A constraint has its Text as it was written.
 const (
-	AddColumn    Action = iota // Type; Parts has its constraints, default and identity
+	AddColumn    Action = iota // Type; Parts has its constraints, default and identity; Text is its comment
 	DropColumn                 //
 	RenameColumn               // Text is the new name
 	SetType                    // Type; Query returns all columns, the new values, and their sources
@@ -54,6 +55,7 @@ const (
 	ValidateConstraint
 	DropIdentity
 	RenameKey // or another constraint or index; Text is the new name
+	LikeTable // only in CREATE TABLE; Name is that of the other table; Including
 )
 
 // columnType reads the type of a column into a.

@@ -44,8 +44,7 @@ func (p *parser) explainOptions(st *Explain) error {
 			hasSummary = hasSummary || o.name == "summary"
 			*flags[o.name], err = p.flag(o, "")
 		case o.name != "format":
-			err = p.Errorf(o.at, "it has ANALYZE, VERBOSE, COSTS, TIMING, SUMMARY and FORMAT",
-				"EXPLAIN has no option %s", o.name)
+			err = p.Errorf(o.at, "", "EXPLAIN has no option %s", o.name)
 		case KeywordIn(o.value, "text", "json"):
 			st.JSON = strings.EqualFold(o.value, "json")
 		default:

@@ -15,8 +15,8 @@ func (s *Tokens) startsQuery(i int) bool {
 
 // startsTable reports whether TABLE t, which is SELECT * FROM t, starts at token i, within a query.
 func (s *Tokens) startsTable(i int) bool {
-	return s.Dialect.Rules().shorthands && s.is(i, "table") && s.isName(i+1) && !s.isReserved(i+1) &&
-		(s.kind(i-1) == openToken || s.kind(i-1) == closeToken || s.is(i-1, "union", "all", "except", "intersect"))
+	return s.Dialect.Rules().tableQueries && s.is(i, "table") && s.isName(i+1) && !s.isReserved(i+1) &&
+		(s.kind(i-1) == openToken || s.kind(i-1) == closeToken || s.is(i-1, "as", "union", "all", "except", "intersect"))
 }
 
 // startsClause reports whether token i ends a SELECT list or FROM clause.

@@ -101,7 +101,7 @@ func (p *parser) comment() (_ Statement, err error) {
 		p.i = is
 	case p.is(p.i-1, "column"):
 		return nil, p.expected("table.column", commentUsage)
-	case p.accept("table", "view"):
+	case p.acceptRelation():
 		if st.Table, err = p.table(commentUsage); err != nil {
 			return nil, err
 		}

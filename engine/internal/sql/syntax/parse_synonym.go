@@ -33,15 +33,15 @@ func (p *parser) rewritten() string {
 	if p.is(0, "table") { // TABLE t is FROM t
 		return "FROM " + p.rest(1)
 	}
-	if p.end == 2 && p.is(0, "do") && p.isString(1) && p.Dialect.Rules().ServerFunctions {
-		if m := guardedType().FindStringSubmatch(p.value(1)); m != nil {
+	if block := p.doBlock(); block != "" {
+		if m := guardedType().FindStringSubmatch(block); m != nil {
 			return "CREATE TYPE IF NOT EXISTS " + m[1]
 		}
 	}
 	if p.selectsSeries() {
 		return "SELECT * FROM " + p.rest(1)
 	}
-	return ""
+	return p.selectInto()
 }
 
 // longestSynonym is the largest number of tokens in a key of synonyms.

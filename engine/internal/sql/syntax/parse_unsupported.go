@@ -46,7 +46,8 @@ func (p *parser) unsupported(after bool) error {
 	case s.is(i, "for") && s.is(i+1, "read"):
 		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, noLocks, "FOR READ ONLY is not supported")
 	case s.is(i, "into") && after:
-		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, "write CREATE TABLE "+s.raw(i+1)+" AS SELECT …, or COPY (SELECT …) TO 'file'", "SELECT … INTO is not supported")
+		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, "write SELECT … INTO t FROM …, or COPY (SELECT …) TO 'file'",
+			"this form of INTO is not supported")
 	case s.is(i, "use", "force", "ignore") && s.is(i+1, "index", "key"):
 		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, "", "eau2 has no indexes: index hints are not supported")
 	}

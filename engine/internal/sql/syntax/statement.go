@@ -204,6 +204,7 @@ type CreateTable struct {
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool
+	OnCommit    OnCommit
 	Parts       []Alteration // the columns, then the constraints of the table, then its options
 }
 
@@ -216,6 +217,8 @@ type CreateTableAs struct {
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool
+	OnCommit    OnCommit
+	NoData      bool // the table only gets the columns of the query
 	Query       *Query
 }
 
@@ -243,12 +246,16 @@ type Drop struct {
 	View     bool // Of is names.Table then
 	IfExists bool
 	Cascade  bool
+
+	Materialized bool // like View, for materialized views
 }
 
 // Properties implements Statement.
 func (s *Drop) Properties() Properties {
 	if s.View {
 		return writer("DROP VIEW")
+	} else if s.Materialized {
+		return writer("DROP MATERIALIZED VIEW")
 	}
 	return writer("DROP " + strings.ToUpper(s.Of.String()))
 }
@@ -258,6 +265,8 @@ type Rename struct {
 	From, To Ref // To may lack the schema, or have nothing else: the missing part stays
 	Of       names.Kind
 	IfExists bool
+
+	Materialized bool // it is ALTER MATERIALIZED VIEW
 }
 
 // Properties implements Statement.
@@ -265,7 +274,7 @@ func (s *Rename) Properties() Properties {
 	if s.Of == names.Type || s.Of == names.Schema {
 		return writer("ALTER " + strings.ToUpper(s.Of.String()))
 	}
-	return writer("ALTER TABLE")
+	return writer(alterKind(s.Materialized))
 }
 
 // NoOp is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.

@@ -1,0 +1,131 @@
+package statement
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// A materialized view is a table in the log whose schema has a query. It is made without rows, and
+// only a refresh writes to it: see refresh.go.
+
+func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*Result, error) {
+	name, ref, err := s.newName(names.Table, st.Name, false)
+	if err != nil {
+		return nil, err
+	}
+	if st.IfNotExists && s.exists(ref.Name) { // without waiting for a refresh
+		return done("%s exists already", name), nil
+	}
+	return s.change(ref, false, func(tx *cluster.Tx, _ string) (*Result, error) {
+		if st.IfNotExists && s.exists(ref.Name) {
+			return done("%s exists already", name), nil
+		} else if err := s.storeMaterializedView(st, name); err != nil {
+			return nil, s.at(st.Name, err)
+		} else if st.NoData {
+			return done("materialized view %s created", name), nil
+		}
+		r, err := s.populate(tx, name)
+		if err != nil {
+			return nil, s.at(st.Name, err)
+		}
+		r.kind, r.Warnings = newTableRows, s.underReplicated(name)
+		return r, nil
+	})
+}
+
+// storeMaterializedView makes the view of st, without rows.
+func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, name string) error {
+	s.tables.locks, s.tables.peeks = false, true
+	columns, err := s.columnsForTable(st.Query)
+	if err != nil {
+		return err
+	}
+	query, temporary := s.viewText(st.Query)
+	if temporary {
+		return sqlstate.New(sqlstate.FeatureNotSupported, "a materialized view cannot use a temporary table")
+	}
+	schema := cluster.Schema{Strict: s.tables.strict}
+	schema.Materialized.Query, schema.Materialized.Unpopulated = s.withoutStars(query), true
+	if err := s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Schema: &schema})...); err != nil {
+		return err
+	}
+	w, err := s.core.Loader.NewWriter(s.ctx, name, "", columns.Columns, columns.OfResult()...)
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	w.Define(schema)
+	return w.Commit(s.ctx)
+}
+
+// checkPopulated returns an error if t is a materialized view that cannot be read yet. A statement
+// that only binds its query may use one.
+func (s *Tables) checkPopulated(t plan.Table) error {
+	stored, ok := t.(interface{ Schema() cluster.Schema }) // also in an attached directory
+	mayBeUnpopulated := ok && t.Chunks() == 0 && t.Traits().View == ""
+	if s.dry || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
+		return nil
+	}
+	return sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
+		"materialized view %s has not been populated: REFRESH MATERIALIZED VIEW does that", t.Name())
+}
+
+// checkMaterialized returns an error if d is a materialized view, and a changes more than its
+// indexes or the name of a column.
+func (d *definition) checkMaterialized(a syntax.Alteration) error {
+	allowed := []syntax.Action{syntax.DropKey, syntax.RenameKey, syntax.RenameColumn}
+	if !catalog.IsMaterialized(&d.Schema) || a.Index != nil || slices.Contains(allowed, a.Action) {
+		return nil
+	}
+	return sqlstate.Errorf(sqlstate.WrongObjectType,
+		"%s is a materialized view: only its names and indexes can be altered", d.table)
+}
+
+// renameInQuery gives the query of d, if that is a materialized view, the names of d's columns.
+func (d *definition) renameInQuery() error {
+	if !catalog.IsMaterialized(&d.Schema) {
+		return nil
+	}
+	q, err := sql.ParseView(d.Materialized.Query)
+	if err != nil {
+		return err
+	}
+	var columns []string
+	for _, c := range d.Columns {
+		columns = append(columns, q.Dialect.QuoteName(c.Name))
+	}
+	alias := q.Dialect.QuoteName(names.Own(d.table))
+	renamed := fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", q.Text(), alias, strings.Join(columns, ", "))
+	d.Materialized.Query = q.EditedViewText([]syntax.Edit{q.Replacing(q.Lo, q.Hi-1, renamed)})
+	return nil
+}
+
+// materializedText returns the statements that make a materialized view and its keys. query takes
+// the place of that in s.
+func materializedText(name, query string, s cluster.Schema) string {
+	if q, err := sql.ParseView(query); err == nil {
+		query = q.Text()
+	}
+	text := "CREATE MATERIALIZED VIEW " + syntax.Name(name) + " AS " + query
+	if s.Materialized.Unpopulated {
+		text += " WITH NO DATA"
+	}
+	for _, k := range s.Keys {
+		x := cluster.Index{Unique: true}
+		for _, column := range k.Columns {
+			x.Keys = append(x.Keys, syntax.Name(column))
+		}
+		text += ";\n" + pgcatalog.IndexText(x, syntax.Name(catalog.KeyName(name, k)), syntax.Name(name))
+	}
+	return text
+}

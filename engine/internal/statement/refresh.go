@@ -1,0 +1,124 @@
+package statement
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// refresh replaces the rows of a materialized view in one transaction. So readers never wait, and
+// CONCURRENTLY only adds PostgreSQL's preconditions.
+func (s *statement) refresh(st *syntax.Refresh) (*Result, error) {
+	return s.change(st.Name, false, func(tx *cluster.Tx, name string) (r *Result, err error) {
+		switch err = s.checkRefresh(st, name); {
+		case err != nil:
+		case st.NoData:
+			r, err = done("%s is unpopulated", name), s.unpopulate(tx, name)
+		default:
+			r, err = s.populate(tx, name)
+		}
+		if err != nil {
+			return nil, s.at(st.Name, err)
+		}
+		return r, nil
+	})
+}
+
+func (s *statement) checkRefresh(st *syntax.Refresh, name string) error {
+	switch schema := s.now().LoggedSchema(name); {
+	case !s.now().Has(name):
+		return cluster.ErrNoTable
+	case !catalog.IsMaterialized(schema):
+		return sqlstate.Errorf(sqlstate.FeatureNotSupported, "%s is not a materialized view", name)
+	case st.Concurrently && schema.Materialized.Unpopulated:
+		return sqlstate.Errorf(sqlstate.FeatureNotSupported, "CONCURRENTLY cannot be used until %s is populated", name)
+	case st.Concurrently && len(schema.Keys) == 0:
+		return sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
+			"CONCURRENTLY needs a unique index on columns of %s; readers do not wait without it, either", name)
+	}
+	return nil
+}
+
+func (s *statement) unpopulate(tx *cluster.Tx, name string) error {
+	if _, err := tx.Truncate(s.ctx, name); err != nil {
+		return err
+	}
+	return s.editSchema(name, func(schema *cluster.Schema) { schema.Materialized.Unpopulated = true })
+}
+
+// populate gives a locked materialized view the rows of its query.
+func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
+	schema := *s.now().LoggedSchema(name)
+	q, err := sql.ParseView(schema.Materialized.Query)
+	if err != nil {
+		return nil, err
+	}
+	q.UniqueNames = true
+	s.renewTables(false)
+	s.tables.strict = schema.Strict
+	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict
+	rows, columns, err := s.bindForTable(q, s.core.Loader.ForTable)
+	if err != nil {
+		return nil, err
+	} else if _, err := tx.Truncate(s.ctx, name); err != nil {
+		return nil, err
+	} else if err := s.adoptColumns(tx, name, schema, columns); err != nil {
+		return nil, err
+	}
+	w, err := s.core.Loader.Populate(s.ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer w.Abort()
+	if err := s.core.write(s.ctx, w, rows); err != nil {
+		return nil, err
+	}
+	r := done("%s: %s", name, plan.Plural(w.Len(), "row"))
+	r.Affected = w.Len()
+	return orError(r, w.Commit(s.ctx))
+}
+
+// adoptColumns marks an emptied materialized view as populated, and gives it the columns that its
+// query has now. A PIVOT, a file or a replaced table may have changed these.
+func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Schema, columns collate.Schema) error {
+	old, next := schema.Columns, columnsInPlaceOf(schema.Columns, columns)
+	if slices.Equal(old, next) && !schema.Materialized.Unpopulated {
+		return nil
+	}
+	if !slices.EqualFunc(old, next, func(a, b cluster.Column) bool { return a.Name == b.Name }) {
+		why := fmt.Sprintf("the query of %s has other columns now", name)
+		if len(schema.Keys)+len(schema.Indexes) > 0 {
+			return sqlstate.New(sqlstate.DependentObjectsStillExist, why+": drop its indexes first")
+		} else if !schema.Materialized.Unpopulated {
+			s.warnings = append(s.warnings, why)
+		}
+	}
+	schema.Columns, schema.Materialized.Unpopulated = next, false
+	return tx.Alter(s.ctx, name, schema)
+}
+
+// columnsInPlaceOf returns the columns of a query for Tx.Alter. Each keeps the comment of the old
+// one with its name, and is that column if it has the same type.
+func columnsInPlaceOf(old []cluster.Column, columns collate.Schema) (next []cluster.Column) {
+	byName := map[string]cluster.Column{}
+	for _, c := range old {
+		byName[c.Name] = c
+	}
+	for i, declared := range columns.OfResult() {
+		f := columns.Columns[i]
+		c := byName[f.Name]
+		if c.Field != f || c.Declared != declared {
+			c = cluster.Column{Field: f, Declared: declared, Fill: column.Null(f.Type), Comment: c.Comment}
+		}
+		next = append(next, c)
+	}
+	return next
+}
