@@ -294,6 +294,9 @@ func (n *Node) Replace(ctx context.Context, name string) (*Writer, error) {
 // CreateView stores a query under a name, as a table without rows that has the columns of the
 // query. Table.View returns it. If replace is set, it may replace another view or table.
 func (n *Node) CreateView(ctx context.Context, name, query string, columns []column.Field, replace bool) error {
+	if names.Role.Has(name) {
+		return n.storeRoles(ctx, name, query, columns)
+	}
 	if len(query) > storage.MaxView {
 		return failDefinition(name, fmt.Errorf("its definition is longer than %d bytes", storage.MaxView))
 	}
@@ -307,6 +310,10 @@ func (n *Node) CreateView(ctx context.Context, name, query string, columns []col
 	if replace {
 		e.Replaces = anyTable
 	}
+	return n.writeView(ctx, e, columns)
+}
+
+func (n *Node) writeView(ctx context.Context, e Entry, columns []column.Field) error {
 	w, err := n.create(ctx, e, "")
 	if err != nil {
 		return err

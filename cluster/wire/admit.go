@@ -54,7 +54,13 @@ type rightKey struct{}
 func (s *Server) identify(ctx context.Context, _ *tap.Info) (context.Context, error) {
 	secret := secretOf(ctx)
 	right := s.tokens.right(secret)
-	if right == RightNone && secret != "" {
+	users, knowsUsers := s.flight.(authenticator)
+	if header := userHeader(ctx, secret); knowsUsers && header != "" { // see admitUser
+		ctx = context.WithValue(ctx, userHeaderKey{}, header)
+	} else if right == RightNone && secret != "" {
+		if knowsUsers {
+			users.WrongToken(ctx)
+		}
 		s.wrongSecret(CallerOf(ctx).Addr)
 	}
 	return context.WithValue(ctx, rightKey{}, right), nil
@@ -107,6 +113,9 @@ func (s *Server) admitName(ctx context.Context, name string) error {
 // admitStream runs before any message of a call is read.
 func (s *Server) admitStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
 	defer s.recovered(info.FullMethod, &err)
+	if stream, err = s.admitUser(stream); err != nil {
+		return err
+	}
 	if err := s.admit(stream.Context()); err != nil {
 		return err
 	}

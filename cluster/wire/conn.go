@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,12 +22,13 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/access"
 )
 
 // ClientOptions say how to connect to a node. The zero value connects without TLS.
 type ClientOptions struct {
 	TLS   *tls.Config
-	Token string // the token of a client
+	Token string // the token of a client, or "Basic …" with a name and a password (RFC 7617)
 	// Key is the secret of the cluster, for nodes. It is never sent.
 	Key  []byte
 	Keys *Keys // in place of Key, if the cluster has no key of its own
@@ -275,7 +277,9 @@ func (c *Conn) open(ctx context.Context, method string) (*call, error) {
 	if c.opt.Keys != nil {
 		token = c.opt.Keys.secretsFor(c.addr)[0]
 	}
-	if token != "" {
+	if strings.HasPrefix(token, access.Basic) {
+		inner = metadata.AppendToOutgoingContext(inner, "authorization", token)
+	} else if token != "" {
 		inner = metadata.AppendToOutgoingContext(inner, "authorization", "Bearer "+token)
 	}
 	var err error

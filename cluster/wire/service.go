@@ -361,7 +361,7 @@ func (s *service) ListActions(e *flight.Empty, stream flight.FlightService_ListA
 }
 
 // Handshake accepts clients that send a handshake before their first call. It checks nothing,
-// because every call has the token.
+// because admitStream does so for every call.
 func (s *service) Handshake(stream flight.FlightService_HandshakeServer) error {
 	if _, err := stream.Recv(); err != nil && err != io.EOF {
 		return err

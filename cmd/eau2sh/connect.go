@@ -19,6 +19,9 @@ type node struct {
 	addr      string
 	caFile    string
 	tokenFile string
+
+	user, passwordFile string
+	password           string // see readPassword
 }
 
 func (n *node) flags(f *pflag.FlagSet) {
@@ -26,6 +29,8 @@ func (n *node) flags(f *pflag.FlagSet) {
 		"be a client of a node that runs 'eau2sh serve' at `HOST:PORT`,…: of the first that answers")
 	f.StringVar(&n.caFile, "tls-ca", "", "with --connect: use TLS; `FILE` holds the authority for the nodes' certificates")
 	f.StringVar(&n.tokenFile, "token-file", "", "with --connect: `FILE` holds the token for the node")
+	f.StringVar(&n.user, "user", "", "with --connect: log in as `NAME`, with the password of $EAU2_PASSWORD or the prompt")
+	f.StringVar(&n.passwordFile, "password-file", "", "with --user: `FILE` holds the password")
 }
 
 // check returns an error if flags conflict.
@@ -35,6 +40,12 @@ func (n *node) check(o engine.Options) error {
 		return errors.New("--tls-ca is for --connect")
 	case n.addr == "" && n.tokenFile != "":
 		return errors.New("--token-file is for --connect")
+	case n.addr == "" && n.user != "":
+		return errors.New("--user is for --connect")
+	case n.user == "" && n.passwordFile != "":
+		return errors.New("--password-file is for --user")
+	case n.user != "" && n.tokenFile != "":
+		return errors.New("--user does not go with --token-file")
 	case n.addr == "":
 		return nil
 	case o.Dir != "":
@@ -55,7 +66,7 @@ const connectTime = 10 * time.Second
 
 // connect returns a client of the node.
 func (n *node) connect(ctx context.Context) (*remote.Client, error) {
-	o := remote.ConnectOptions{TokenFile: n.tokenFile}
+	o := remote.ConnectOptions{TokenFile: n.tokenFile, User: n.user, Password: n.password}
 	if n.caFile != "" {
 		var err error
 		if o.TLS, err = remote.ClientTLS(n.caFile); err != nil {

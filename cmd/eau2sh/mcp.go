@@ -60,6 +60,9 @@ themselves. The model can list the tables and query them. It can change nothing,
 func (o *options) serveMCP(env environment, open opener) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
+	if err := o.node.readPassword(env); err != nil {
+		return err
+	}
 	if o.node.addr != "" {
 		open = o.node.open
 	}

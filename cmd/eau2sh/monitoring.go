@@ -31,6 +31,8 @@ type web struct {
 	ready  atomic.Bool
 	server *http.Server // nil without --http
 	ended  chan struct{}
+
+	lostLines *atomic.Int64 // of the query log
 }
 
 // maxHTTPConns is the greatest number of connections at a time. Further ones wait, so that
@@ -39,7 +41,7 @@ const maxHTTPConns = 64
 
 // startWeb starts the server of --http, if the flag is set.
 func (o *serveOptions) startWeb(e *engine.Engine, node *remote.Member, stats *remote.ServeStats, log *slog.Logger) (*web, error) {
-	w := &web{ended: make(chan struct{})}
+	w := &web{ended: make(chan struct{}), lostLines: &o.queryLog.lost}
 	if o.http == "" {
 		return w, nil
 	}
@@ -106,7 +108,7 @@ func (w *web) handler(e *engine.Engine, node *remote.Member, stats *remote.Serve
 		}
 		answer(out, "replicated", err)
 	})
-	mux.Handle("/metrics", promhttp.HandlerFor(metrics(e, node, stats), promhttp.HandlerOpts{}))
+	mux.Handle("/metrics", promhttp.HandlerFor(w.metrics(e, node, stats), promhttp.HandlerOpts{}))
 	if profiles {
 		mux.HandleFunc("/debug/pprof/", pprof.Index)
 		mux.HandleFunc("/debug/pprof/cmdline", commandLine(os.Args))
@@ -159,7 +161,7 @@ func missing(ctx context.Context, node *remote.Member) error {
 var errNotYet = errors.New("repair will make them")
 
 // metrics returns the metrics that /metrics shows.
-func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *prometheus.Registry {
+func (w *web) metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	total := func(name, help string, f func() int64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: "eau2", Name: name, Help: help}, func() float64 { return float64(f()) }))
@@ -173,6 +175,7 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 	counter("rows_sent_total", "Rows sent to clients.", &stats.Rows)
 	counter("row_bytes_sent_total", "Bytes of the rows sent to clients.", &stats.RowBytes)
 	counter("load_bytes_received_total", "Bytes of files received from clients.", &stats.LoadBytes)
+	counter("query_log_lost_total", "Lines that could not be written to the query log.", w.lostLines)
 	gauge("statements_running", "Statements that run now.", stats.Running.Load)
 	gauge("clients_running", "Clients with running statements.", stats.Clients.Load)
 	gauge("memory_used_bytes", "Memory that statements and tables in memory use now.", func() int64 { used, _ := e.MemoryUsed(); return used })

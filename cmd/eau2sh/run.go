@@ -100,6 +100,10 @@ func start(o options, env environment, open opener) (err error) {
 	}
 
 	sh := newShell(env, nil, set)
+	if err := o.node.readPassword(env); err != nil {
+		sh.report(err)
+		return err
+	}
 	sh.interactive, sh.node, sh.splitter.Dialect = interactive, o.node, o.engine.Dialect
 	defer sh.watchSignals()()
 	ctx, done := sh.interruptible(context.Background())

@@ -54,6 +54,7 @@ type serveOptions struct {
 	files     []string
 	attach    attachments
 	insecure  bool
+	queryLog  queryLog
 }
 
 // commandError is an error of a command other than the shell, but not an error of usage.
@@ -136,6 +137,7 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.StringVar(&o.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
 	f.StringVar(&o.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")
 	f.StringVar(&o.tokenFile, "token-file", "", "`FILE` with the tokens for clients; each line is TOKEN or read TOKEN")
+	f.StringVar(&o.queryLog.path, "query-log", "", "write a line of JSON to `FILE` for each statement, login and refusal")
 	f.BoolVar(&o.insecure, "insecure", false, "accept anybody who can reach the addresses")
 	return c
 }
@@ -175,6 +177,13 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	serve, err := o.serveOptions(log)
 	if err != nil {
 		return err
+	}
+	if o.queryLog.path != "" {
+		o.queryLog.limit, o.queryLog.log, serve.QueryLog = queryLogBytes, log, &o.queryLog
+		if err := o.queryLog.open(); err != nil {
+			return fmt.Errorf("--query-log: %w", err)
+		}
+		defer o.queryLog.close()
 	}
 	var postgres *postgresListener
 	if o.postgres != "" {

@@ -88,6 +88,9 @@ func (n *node) ask(c *cobra.Command, within time.Duration, set settings, texts .
 	}
 	env := systemEnvironment()
 	env.stdin, env.stdout, env.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
+	if err := n.readPassword(env); err != nil {
+		return commandError{err}
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if within > 0 {

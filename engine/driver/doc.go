@@ -10,6 +10,7 @@
 //	db, err := sql.Open("eau2", "dialect=duckdb&typed=true")       // recommended for new programs
 //	db, err := sql.Open("eau2", "eau2://host:3282,host2:3282")     // on the first node that answers
 //	db, err := sql.Open("eau2", "eau2://host:3282?token-file=token&tls-ca=ca.pem")
+//	db, err := sql.Open("eau2", "eau2://ann:password@host:3282?tls-ca=ca.pem")
 //
 // Options have the names and meanings of eau2sh's flags. In their values, %26 is & and %25 is %.
 // A dialect does not change the Go types of results: typed=true does.

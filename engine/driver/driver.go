@@ -41,7 +41,9 @@ func (eau2) OpenConnector(name string) (driver.Connector, error) {
 	if err == nil && s.nodes != "" && statement.Remote.Connect == nil {
 		err = errors.New(`a program that connects to nodes must import _ "github.com/eau2db/eau2/engine/remote"`)
 	}
-	if err != nil {
+	if err != nil && mayHavePassword(name) {
+		return nil, fmt.Errorf("data source: %w", err)
+	} else if err != nil {
 		return nil, fmt.Errorf("data source %q: %w", name, err)
 	}
 	if s.nodes != "" {
@@ -118,7 +120,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 func (c *connector) open(ctx context.Context) (_ *engine.Conn, own io.Closer, err error) {
 	db := c.db
 	if c.source.nodes != "" {
-		client, err := statement.Remote.Connect(ctx, c.source.nodes, c.source.tokenFile, c.source.caFile)
+		client, err := statement.Remote.Connect(ctx, c.source.nodes, c.source.login)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -12,16 +12,17 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
 // source is a data source, read from its name.
 type source struct {
-	engine            engine.Options // see assignments, too
-	nodes             string         // HOST:PORT,…
-	times, typed      bool           // see format.TypingOf
-	scripts           bool           // Exec takes several statements
-	sessions          bool           // each connection has its own
-	tokenFile, caFile string         // for nodes
+	engine       engine.Options        // see assignments, too
+	nodes        string                // HOST:PORT,…
+	times, typed bool                  // see format.TypingOf
+	scripts      bool                  // Exec takes several statements
+	sessions     bool                  // each connection has its own
+	login        statement.Credentials // for nodes
 }
 
 // setters are functions by the names of options. Each one stores the value of its option.
@@ -36,9 +37,12 @@ func parseSource(name string) (s source, err error) {
 	nodes, isRemote := strings.CutPrefix(place, "eau2://")
 	switch {
 	case isRemote:
-		s.nodes = nodes
-		own := setters{"token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile)}
-		err = cmp.Or(checkNodes(nodes), s.parse(options, own))
+		own := setters{"token-file": text(&s.login.TokenFile), "tls-ca": text(&s.login.CAFile)}
+		err = s.parseNodes(nodes)
+		if err != nil && mayHavePassword(name) { // the error may quote a part of it
+			return s, errors.New("it must be eau2://USER:PASSWORD@HOST:PORT, with %3F for ? and %25 for %")
+		}
+		err = cmp.Or(err, s.parse(options, own))
 	case place == inMemory:
 		own := s.engineSetters()
 		delete(own, "dir")
@@ -49,6 +53,24 @@ func parseSource(name string) (s source, err error) {
 		err = errors.New(`it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`)
 	}
 	return s, err
+}
+
+func mayHavePassword(name string) bool {
+	return strings.Contains(name, "password=") || strings.Contains(name, "://") && strings.Contains(name, "@")
+}
+
+// parseNodes reads [USER[:PASSWORD]@]HOST:PORT,….
+func (s *source) parseNodes(text string) (err error) {
+	at := strings.LastIndexByte(text, '@')
+	user, password, _ := strings.Cut(text[:max(at, 0)], ":")
+	if s.login.User, err = url.PathUnescape(user); err != nil {
+		return err
+	}
+	if s.login.Password, err = url.PathUnescape(password); err != nil {
+		return err
+	}
+	s.nodes = text[at+1:]
+	return checkNodes(s.nodes)
 }
 
 func checkNodes(nodes string) error {

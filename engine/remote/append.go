@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -144,6 +145,7 @@ func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, e
 	}
 	t, err := c.AppendTarget(ctx, into.Table)
 	if err != nil {
+		c.Log(server.KindUpload, into.Table)(0, err)
 		return nil, err
 	}
 	reply := appendTarget{[]byte(t.Absolute), newColumns(t.Columns), t.Kinds.Bytes(), t.Generated, t.Locks}

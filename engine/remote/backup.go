@@ -93,7 +93,11 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 	if err != nil {
 		return err
 	}
-	defer func() { end(err) }()
+	logged := c.Log(server.KindBackup, "")
+	defer func() {
+		logged(0, err)
+		end(err)
+	}()
 	ctx, done, err := s.Core.Begin(ctx)
 	if err != nil {
 		return err

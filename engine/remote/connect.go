@@ -32,7 +32,10 @@ type ConnectOptions struct {
 	Token string
 	// TokenFile is a file whose first token takes the place of Token; see ServeOptions.TokenFile.
 	TokenFile string
-	Dial      func(ctx context.Context, addr string) (net.Conn, error) // nil connects over TCP
+	// User and Password log in as a role, in place of a token. That needs TLS or loopback.
+	User, Password string
+
+	Dial func(ctx context.Context, addr string) (net.Conn, error) // nil connects over TCP
 }
 
 // ServerTLS returns the TLS configuration of a node, from the files with its certificate and key.
@@ -52,11 +55,11 @@ var _ engine.DB = (*Client)(nil)
 
 func init() {
 	statement.Remote.Unavailable = ErrUnavailable
-	statement.Remote.Connect = func(ctx context.Context, nodes, tokenFile, caFile string) (any, error) {
-		o := ConnectOptions{TokenFile: tokenFile}
-		if caFile != "" {
+	statement.Remote.Connect = func(ctx context.Context, nodes string, with statement.Credentials) (any, error) {
+		o := ConnectOptions{TokenFile: with.TokenFile, User: with.User, Password: with.Password}
+		if with.CAFile != "" {
 			var err error
-			if o.TLS, err = ClientTLS(caFile); err != nil {
+			if o.TLS, err = ClientTLS(with.CAFile); err != nil {
 				return nil, err
 			}
 		}
@@ -89,6 +92,11 @@ type Client struct {
 // Connect tries them in this order until one answers, even with an error, and stays with that node.
 // If none answers, the error names all of them.
 func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error) {
+	if o.User == "" && o.Password != "" {
+		return nil, errors.New("connect: a password needs a user")
+	} else if o.User != "" && o.Token+o.TokenFile != "" {
+		return nil, errors.New("connect: give a user or a token, not both")
+	}
 	if o.TokenFile != "" {
 		var err error
 		if o.Token, err = wire.ReadToken(o.TokenFile); err != nil {
@@ -153,7 +161,7 @@ func dialShare(ctx context.Context, addr string, left int, o ConnectOptions) (*w
 		ctx, cancel = context.WithTimeout(ctx, share)
 		defer cancel()
 	}
-	return wire.Dial(ctx, addr, wire.ClientOptions{TLS: o.TLS, Token: o.Token, Dial: o.Dial})
+	return wire.Dial(ctx, addr, o.transport())
 }
 
 // Close closes the connection, and ends the statements that use it.
@@ -267,7 +275,10 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
-	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // only the node knows its schemas
+	set, isSet := st.(*syntax.Set)
+	if !isSet && dependsOnRoles(st) {
+		return c.submit(ctx, st, q)
+	} else if isSet && (set.Uses.Name != "" || dependsOnRoles(st)) { // only the node knows its schemas and roles
 		if _, err := c.submit(ctx, st, q); err != nil {
 			return nil, err
 		}

@@ -14,9 +14,11 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -75,7 +77,7 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 			s.builders = append(s.builders, column.NewBuilder(f.Type, nil))
 		}
 		var err error
-		s.put, err = c.conn.Put(ctx, nameCreate, cluster.Encode(t), func([]byte) {})
+		s.put, err = c.conn.Put(withIdentity(c.session.Detach(ctx)), nameCreate, cluster.Encode(t), func([]byte) {})
 		return s, err
 	})
 	if err != nil {
@@ -221,6 +223,12 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		return nil, err
 	}
 	defer func() { end(err) }()
+	var t newTable
+	if err := cluster.Decode(request, &t); err != nil {
+		return nil, err
+	}
+	logged, rows := c.Log(server.KindUpload, names.Show(string(t.Name))), int64(0)
+	defer func() { logged(rows, err) }()
 	if c.Principal.ReadOnly {
 		return nil, fmt.Errorf("%w: to create a table takes a token that may write", wire.ErrDenied)
 	}
@@ -234,10 +242,6 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		return nil, err
 	}
 	defer over()
-	var t newTable
-	if err := cluster.Decode(request, &t); err != nil {
-		return nil, err
-	}
 	fields, err := columnsOf(t.Columns)
 	if err != nil || len(fields) == 0 {
 		return nil, cluster.ErrGarbled
@@ -263,9 +267,11 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 			return nil, err
 		}
 		s.Stats.LoadBytes.Add(int64(len(m.Block)))
-		if err := writeBlock(ctx, w, m.Block, types); err != nil {
+		n, err := writeBlock(ctx, w, m.Block, types)
+		if err != nil {
 			return nil, err
 		}
+		rows += int64(n)
 	}
 }
 
@@ -280,14 +286,14 @@ func (s *service) writer(ctx context.Context, t newTable, fields []column.Field)
 	return w, err
 }
 
-// writeBlock adds the rows of a block to a table.
-func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []column.Type) error {
+// writeBlock adds the rows of a block to a table, and returns their number.
+func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []column.Type) (int, error) {
 	arrays, err := column.ReadRows(block, types, func(int) (*column.Dict, error) { return nil, cluster.ErrGarbled })
 	if err != nil {
-		return fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
+		return 0, fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
 	}
 	rows := exec.WindowRun(0, arrays, 0, arrays[0].N)
-	return rows.Read(func(b *vector.Batch) error {
+	return arrays[0].N, rows.Read(func(b *vector.Batch) error {
 		if err := checkFinite(b, types); err != nil {
 			return err
 		}

@@ -134,7 +134,7 @@ func (f *flightSQL) schemaOf(ctx context.Context, text string, params []syntax.A
 		return nil, err
 	}
 	r, err := c.Fields(ctx, text, params)
-	end(err)
+	end(c.LogFailure(text, err))
 	if err != nil || r.Columns == nil {
 		return nil, err
 	}
@@ -293,7 +293,7 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 	}
 	st, err := sql.ParserOf(c.Settings().Dialect).Parse(p.Text)
 	if err != nil {
-		return out, err
+		return out, c.LogFailure(p.Text, err)
 	}
 	if len(p.Names) == 0 {
 		if out.DatasetSchema, err = f.schemaOf(withHeader(ctx, resumeHeader, p.Transaction), p.Text, nil); err != nil {

@@ -158,7 +158,7 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 		all := c.keys.All()
 		key, further = all[0], all[1:]
 	}
-	err = core.Join(ctx, peers.Join(peers.Options{
+	join := peers.Join(peers.Options{
 		Server: s,
 		Client: wire.ClientOptions{TLS: c.NodeTLS, Key: c.GossipKey, Keys: c.keys},
 		Gossip: gossip.Options{
@@ -174,7 +174,15 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 			core.Stop(err)
 			ended(err)
 		},
-	}))
+	})
+	err = core.Join(ctx, func(ctx context.Context, self cluster.Local) (cluster.Network, error) {
+		if self.Cluster == "" && len(c.Join) > 0 {
+			if err := core.PrepareToJoin(ctx); err != nil {
+				return nil, err
+			}
+		}
+		return join(ctx, self)
+	})
 	if err != nil {
 		s.Close()
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -39,8 +40,12 @@ type ServeOptions struct {
 	Files []string
 
 	// Postgres is a second listener, for clients of PostgreSQL's protocol. It may be nil. Their
-	// password is a token, and the other options hold for them, too. The server closes it.
+	// password is a user's or a token, and the other options hold for them, too. The server closes it.
 	Postgres net.Listener
+
+	// QueryLog gets a line of JSON for each statement, login and refusal; see docs/users.md. It may be
+	// nil. Each line is one Write, and one runs at a time. Statements wait for it, and ignore its errors.
+	QueryLog io.Writer
 
 	MaxStatements int           // most that run at the same time, of all clients; 0 means 256
 	ClientMemory  int64         // bytes for the statements of a client; 0 means 3/4 of Options.Memory
@@ -135,8 +140,9 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 // register makes s answer the requests of clients, once ready is closed if it is not nil. After s
 // has been closed, wait for feeding.
 func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.Folders, ready <-chan struct{}) *service {
-	sv := &service{transport: s, Server: server.New(core, server.Options{
+	sv := &service{transport: s, encrypted: o.TLS != nil, Server: server.New(core, server.Options{
 		MaxStatements: o.MaxStatements, ClientMemory: o.ClientMemory, Folders: files, Stats: (*server.Stats)(o.Stats), Ready: ready,
+		QueryLog: o.QueryLog, NoTokens: s.RightOf("") != wire.RightNone,
 	})}
 	for _, suffix := range []string{"", inTransaction} {
 		s.HandleStream(nameQuery+suffix, sv.query)
@@ -150,7 +156,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	s.HandleCall(nameTarget, sv.appendTarget)
 	s.HandleCall(nameTables, sv.tables)
 	s.HandleCall(nameFunctions, sv.functions)
-	s.HandleFlight(newFlightSQL(sv), flightStatus)
+	s.HandleFlight(flightWithUsers{newFlightSQL(sv), sv}, flightStatus)
 	return sv
 }
 
@@ -169,29 +175,44 @@ func (s *service) servePostgres(o ServeOptions) error {
 type service struct {
 	*server.Server
 	transport *wire.Server
+	encrypted bool
 	postgres  *pgwire.Server // may be nil
 	feeding   sync.WaitGroup // goroutines that send Flight SQL results, or read uploaded files
 }
 
-// connKey is the key under which a connection stores its *server.Conn.
+// connKey is the key under which a connection stores the *server.Conn of its tokens.
 type connKey struct{}
 
 // conn returns a copy of the session of the connection that ctx comes from, with the rights and
 // the transaction of this call. Each call has its own token.
 func (s *service) conn(ctx context.Context) *server.Conn {
+	var c server.Conn
+	if session, isUser := ctx.Value(sessionKey{}).(*server.Conn); isUser {
+		c = *session
+	} else {
+		c = s.tokenConn(ctx)
+	}
+	c.Defaults.Identity = identityOf(ctx)
+	joinTransaction(ctx, &c)
+	return &c
+}
+
+// tokenConn returns a copy of the session that the calls with tokens share.
+func (s *service) tokenConn(ctx context.Context) server.Conn {
 	state, caller := wire.Settings(ctx), wire.CallerOf(ctx)
-	stored, ok := state.Load(connKey{})
-	if !ok {
-		if stored, ok = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr)); !ok {
-			wire.OnClose(ctx, stored.(*server.Conn).Close)
-		}
+	stored, known := state.Load(connKey{})
+	if !known {
+		stored, known = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr))
 	}
 	c := *stored.(*server.Conn)
 	if caller.Right >= wire.RightWrite {
 		c.Principal = statement.WriteToken
 	}
-	joinTransaction(ctx, &c)
-	return &c
+	if !known {
+		wire.OnClose(ctx, stored.(*server.Conn).Close)
+		s.LogLogin(caller.Addr, c.LoggedUser(), nil)
+	}
+	return c
 }
 
 // close refuses further statements, and waits for those that run until ctx ends.

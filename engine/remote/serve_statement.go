@@ -39,6 +39,8 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	st, release, err = session.Parse(ctx, string(q.Text), params)
 	if set, ok := st.(*syntax.Set); ok && set.Uses.Name != "" { // the client keeps its search path
 		set.Assignments = nil
+	} else if ok {
+		set.OnlyChecks = dependsOnRoles(set)
 	}
 	return q, st, params, release, err
 }
@@ -75,7 +77,7 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 	q, st, params, release, err := parse(ctx, &c.Session, request)
 	defer release()
 	if err != nil {
-		return err
+		return c.LogFailure(string(q.Text), err)
 	}
 	if q.Progress {
 		var stop func()
@@ -196,7 +198,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	q, st, params, free, err := parse(ctx, &c.Session, request)
 	defer free()
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure(string(q.Text), err)
 	}
 	load, ok := st.(*syntax.Load)
 	if !ok {

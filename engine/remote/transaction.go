@@ -39,6 +39,7 @@ const rollbackTime = 2 * time.Second
 // node without transactions, which has taken the place of the first, refuses them.
 func (c *Client) forward(ctx context.Context, st syntax.Statement, run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
 	ctx, session := c.session.Detach(ctx)
+	ctx = withIdentity(ctx, session)
 	return session.Forward(ctx, st, func(id string, begins bool) (*statement.Result, error) {
 		switch {
 		case id == "":

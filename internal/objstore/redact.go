@@ -3,7 +3,7 @@ package objstore
 import "strings"
 
 // Redact returns a string, such as a statement or a message, with *** for the secrets of the URLs,
-// connection strings and options of ATTACH in it.
+// connection strings and options of ATTACH in it, and for the passwords of roles.
 func Redact(text string) string {
 	text, _ = RedactAt(text, 0)
 	return text
@@ -12,7 +12,7 @@ func Redact(text string) string {
 // RedactAt is like Redact, and also returns the offset that byte pos has in the result.
 func RedactAt(text string, pos int) (string, int) {
 	if mayHaveLogin(text) {
-		for _, find := range []finder{findInOptions, findInConnectionStrings, findInDatabaseURLs} {
+		for _, find := range []finder{findInRoles, findInOptions, findInConnectionStrings, findInDatabaseURLs} {
 			text, pos = find.redact(text, pos)
 		}
 	}

@@ -25,10 +25,10 @@ var (
 // mayHaveLogin spares most texts the regular expressions.
 func mayHaveLogin(text string) bool {
 	for i := 0; i+6 <= len(text); i++ {
-		if c := text[i] | ' '; c != 'a' && c != 'p' && c != 's' {
+		if c := text[i] | ' '; strings.IndexByte("aips", c) < 0 {
 			continue
 		}
-		for _, word := range [...]string{"attach", "passwo", "postgr", "secret"} {
+		for _, word := range [...]string{"attach", "identi", "passwd", "passwo", "passwr", "paswor", "postgr", "secret"} {
 			if text[i+2]|' ' == word[2] && strings.EqualFold(text[i:i+6], word) {
 				return true
 			}

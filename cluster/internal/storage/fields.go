@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // From TaggedFormat on, a manifest or a record of the log may have a list of fields: their number,
@@ -35,8 +36,12 @@ const tagBinary tag = 3<<1 | required
 // tagPatches has no value, and is only for records: the table has Chunk.Patches.
 const tagPatches tag = 4<<1 | required
 
+// tagRoles marks an edit of the roles, which a node must enforce, and not show. It has no value.
+const tagRoles tag = 9<<1 | required
+
 func (t tag) isKnown() bool {
-	return slices.Contains([]tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches}, t) || schemaFieldOf(t) != nil
+	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagRoles}
+	return slices.Contains(own, t) || schemaFieldOf(t) != nil
 }
 
 type field struct {
@@ -111,12 +116,17 @@ func (r *manifestReader) fields(m *Manifest) {
 func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
 
 // NeedsFields reports whether e must be Tagged.
-func (e Edit) NeedsFields() bool { return e.New != nil && NeedsFields(e.New.Schema) }
+func (e Edit) NeedsFields() bool { return e.hasRoles() || e.New != nil && NeedsFields(e.New.Schema) }
+
+func (e Edit) hasRoles() bool { return e.New != nil && names.Role.Has(e.New.Name) }
 
 // taggedFields returns the fields for what differs from a state of the table, which may be nil.
 func (e Edit) taggedFields(old *TableState) (fields []field) {
 	if e.HasPatches() {
 		fields = append(fields, field{tag: tagPatches})
+	}
+	if e.hasRoles() {
+		fields = append(fields, field{tag: tagRoles})
 	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
@@ -156,7 +166,7 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		value.Failf("edit %d has no table", i)
 		return
 	}
-	if t == tagPatches {
+	if t == tagPatches || t == tagRoles {
 		return
 	}
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)

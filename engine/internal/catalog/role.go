@@ -1,6 +1,9 @@
 package catalog
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // RoleID identifies a role, whatever its name, and is its OID. No id is used twice.
 type RoleID uint32
@@ -15,12 +18,15 @@ const (
 	firstRoleID RoleID = 16384 // the least of those that CREATE ROLE gives
 )
 
+// SuperuserName is the name of Superuser.
+const SuperuserName = "eau2"
+
 // IsBuiltIn reports whether the role always exists, and cannot be changed.
 func (id RoleID) IsBuiltIn() bool { return id < firstRoleID }
 
 var builtInRoles = []Role{
 	{
-		ID: Superuser, Name: "eau2",
+		ID: Superuser, Name: SuperuserName,
 		Super: true, Login: true, CreateRole: true, CreateDB: true, Replication: true, BypassRLS: true,
 	},
 	{ID: ReadAllData, Name: "pg_read_all_data"},
@@ -44,7 +50,8 @@ type Role struct {
 	ValidUntil      time.Time `json:",omitzero"` // of the password; zero is for ever
 	ConnectionLimit *int      `json:",omitzero"` // on each node; nil if there is none
 
-	MemberOf []Membership `json:",omitempty"`
+	MemberOf []Membership      `json:",omitempty"`
+	Settings map[string]string `json:",omitempty"` // of ALTER ROLE … SET
 }
 
 // Membership makes a role a direct member of another.
@@ -52,4 +59,26 @@ type Membership struct {
 	Of      RoleID
 	Grantor RoleID
 	Admin   bool `json:",omitzero"` // the member may grant and revoke Of
+}
+
+// MembershipIn returns the direct membership of r in a group.
+func (r Role) MembershipIn(group RoleID) (_ Membership, ok bool) {
+	for _, m := range r.MemberOf {
+		if m.Of == group {
+			return m, true
+		}
+	}
+	return Membership{}, false
+}
+
+// Joining returns r with a membership, in place of any in the same group.
+func (r Role) Joining(m Membership) Role {
+	r.MemberOf = append(r.Leaving(m.Of).MemberOf, m)
+	return r
+}
+
+// Leaving returns r without its membership in a group.
+func (r Role) Leaving(group RoleID) Role {
+	r.MemberOf = slices.DeleteFunc(slices.Clone(r.MemberOf), func(m Membership) bool { return m.Of == group })
+	return r
 }

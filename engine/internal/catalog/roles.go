@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 
@@ -135,11 +136,36 @@ func (r *Roles) With(role Role) *Roles {
 func (r *Roles) Without(id RoleID) *Roles {
 	next := r.next()
 	next.Roles = slices.DeleteFunc(next.Roles, func(role Role) bool { return role.ID == id })
-	isGone := func(m Membership) bool { return m.Of == id }
 	for i, role := range next.Roles {
-		next.Roles[i].MemberOf = slices.DeleteFunc(slices.Clone(role.MemberOf), isGone)
+		next.Roles[i] = role.Leaving(id)
 	}
 	return newRoles(next)
+}
+
+// Merged returns r with the roles of a backup, and the new id for each id there. Roles are matched
+// by name. One that exists stays as it is, unless replace is set.
+func (r *Roles) Merged(backup *Roles, replace bool) (merged *Roles, ids map[RoleID]RoleID) {
+	merged, ids = r, map[RoleID]RoleID{Public: Public}
+	unused := r.NextID()
+	for _, role := range backup.All() {
+		if present, exists := r.ByName(role.Name); exists {
+			ids[role.ID] = present.ID
+		} else {
+			ids[role.ID] = unused
+			unused++
+		}
+	}
+	for _, role := range backup.stored.Roles {
+		if _, exists := r.ByName(role.Name); exists && !replace {
+			continue
+		}
+		role.ID, role.MemberOf = ids[role.ID], slices.Clone(role.MemberOf)
+		for i, m := range role.MemberOf {
+			role.MemberOf[i] = Membership{Of: ids[m.Of], Grantor: cmp.Or(ids[m.Grantor], Superuser), Admin: m.Admin}
+		}
+		merged = merged.With(role)
+	}
+	return merged, ids
 }
 
 // next returns a copy of the stored form, for the next version.

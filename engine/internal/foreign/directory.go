@@ -83,6 +83,9 @@ func (s *snapshot) Object(ctx context.Context, kind names.Kind, name Name) (Tabl
 		}
 		stored = same[0].Name
 	}
+	if names.Role.Has(stored) {
+		return Table{}, ErrNoTable
+	}
 	t, err := s.now.Table(ctx, stored)
 	if err != nil {
 		return Table{}, err

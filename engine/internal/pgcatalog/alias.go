@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -94,8 +95,8 @@ func (c *Catalog) nameOf(alias string, oid int64) string {
 			return quote(name)
 		}
 	case "regrole":
-		if oid == userOID {
-			return quote(c.User)
+		if name := c.roleName(catalog.RoleID(oid)); name != "" {
+			return quote(name)
 		}
 	}
 	return choose(oid == 0, "-", strconv.FormatInt(oid, 10))
@@ -150,8 +151,8 @@ func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
 			}
 		}
 	case "regrole":
-		if name == c.User {
-			return userOID, nil
+		if id, ok := c.roleNamed(name); ok {
+			return int64(id), nil
 		}
 	}
 	return 0, &pgtype.Error{Code: aliases[alias][1], Message: fmt.Sprintf("unknown %s %.100s", aliases[alias][0], v.Str)}

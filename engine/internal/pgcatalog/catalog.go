@@ -28,7 +28,10 @@ type Source struct {
 	Strict   bool                     // clients get the declared types
 	Cache    *Cache
 
-	Database, User string
+	Roles                    *catalog.Roles
+	CurrentRole, SessionRole catalog.RoleID
+
+	Database, User string // the latter is what the session calls catalog.Superuser
 	MayWrite       bool
 	// Settings returns the name and the value of each setting.
 	Settings func() [][2]string

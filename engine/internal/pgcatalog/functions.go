@@ -48,8 +48,12 @@ func ofRelation(ofKey any, f func(*relation) any) func(*Catalog, arguments) any 
 var routines = []routine{
 	{"current_database current_catalog", "()", "the name of the database",
 		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.Database }},
-	{"current_user session_user current_role", "()", "the name with which the client has logged in, or eau2",
-		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"current_user current_role", "()", "the role whose rights the statement has",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.userName(c.CurrentRole) }},
+	{"session_user", "()", "the name with which the client has logged in, or eau2",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return c.userName(c.SessionRole) }},
+	{"pg_has_role", "([user, ]role, privilege)", "whether the user is a MEMBER of the role, or has the USAGE of its rights",
+		2, 4, column.Bool, (*Catalog).hasRole},
 	{"pg_get_userbyid", "(oid)", "CURRENT_USER, who owns everything",
 		1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
 	{"current_schema", "()", "the first schema of the search path",
@@ -113,7 +117,7 @@ var routines = []routine{
 	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", "(oid)", "always true",
 		1, 1, column.Bool, always(true)},
 	{"has_table_privilege has_any_column_privilege has_column_privilege has_schema_privilege has_database_privilege has_function_privilege " +
-		"has_sequence_privilege pg_has_role",
+		"has_sequence_privilege",
 		"(…, privilege)", "true for reading, and else whether the session may write",
 		2, 4, column.Bool, (*Catalog).hasPrivilege},
 	{"acldefault shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +

@@ -45,9 +45,16 @@ var layouts = []layout{
 		datminmxid# dattablespace#1663 datcollate=C datctype=C daticulocale datcollversion datacl[`},
 	{"pg_tablespace", 1213, oneRow, "oid#1663 spcname=pg_default spcowner#10 spcacl[ spcoptions["},
 	{"pg_am", 2601, methodRows, "oid# amname amhandler=- amtype"},
-	{"pg_roles", 12000, oneRow, `rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t rolreplication? rolconnlimit#-1
+	{"pg_roles", 12000, roleRows, `rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t rolreplication? rolconnlimit#-1
 		rolpassword=******** rolvaliduntil@ rolbypassrls? rolconfig[ oid#10`},
-	{"pg_user", 12014, oneRow, "usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd=******** valuntil@ useconfig["},
+	{"pg_authid", 1260, roleRows, `oid#10 rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t
+		rolreplication? rolbypassrls? rolconnlimit#-1 rolpassword rolvaliduntil@`},
+	{"pg_shadow", 12005, userRows, `usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd valuntil@
+		useconfig[`},
+	{"pg_group", 12010, groupRows, "groname grosysid# grolist{"},
+	{"pg_auth_members", 1261, membershipRows, "roleid# member# grantor# admin_option?"},
+	{"pg_db_role_setting", 2964, roleSettingRows, "setdatabase# setrole# setconfig["},
+	{"pg_user", 12014, userRows, "usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd=******** valuntil@ useconfig["},
 	{"pg_settings", 12104, settingRows, `name setting unit category= short_desc extra_desc context=user vartype=string source=default min_val max_val
 		enumvals[ boot_val reset_val sourcefile sourceline~ pending_restart?`},
 	{"pg_tables", 12033, tableRows, "schemaname=public tablename tableowner tablespace hasindexes? hasrules? hastriggers? rowsecurity?"},
@@ -92,12 +99,10 @@ var layouts = []layout{
 	{"pg_aggregate", 2600, noRows, `aggfnoid aggkind aggnumdirectargs# aggtransfn aggfinalfn aggcombinefn aggserialfn aggdeserialfn aggmtransfn
 		aggminvtransfn aggmfinalfn aggfinalextra? aggmfinalextra? aggfinalmodify aggmfinalmodify aggsortop# aggtranstype# aggtransspace# aggmtranstype#
 		aggmtransspace# agginitval aggminitval`},
-	{"pg_auth_members", 1261, noRows, "roleid# member# grantor# admin_option?"},
 	{"pg_available_extensions", 12081, noRows, "name default_version installed_version comment"},
 	{"pg_collation", 3456, noRows, `oid# collname collnamespace# collowner# collprovider collisdeterministic? collencoding# collcollate collctype
 		colliculocale collversion`},
 	{"pg_conversion", 2607, noRows, "oid# conname connamespace# conowner# conforencoding# contoencoding# conproc condefault?"},
-	{"pg_db_role_setting", 2964, noRows, "setdatabase# setrole# setconfig["},
 	{"pg_default_acl", 826, noRows, "oid# defaclrole# defaclnamespace# defaclobjtype defaclacl["},
 	{"pg_event_trigger", 3466, noRows, "oid# evtname evtevent evtowner# evtfoid# evtenabled evttags["},
 	{"pg_extension", 3079, noRows, "oid# extname extowner# extnamespace# extrelocatable? extversion extconfig{ extcondition["},

@@ -53,7 +53,6 @@ const (
 	catalogOID = 11
 	publicOID  = 2200
 	schemaOID  = 13000 // information_schema
-	userOID    = 10
 	heapOID    = 2
 	btreeOID   = 403
 

@@ -30,6 +30,11 @@ const (
 	enumRows
 	procRows
 	activityRows
+	roleRows
+	userRows  // the roles with LOGIN
+	groupRows // the others
+	membershipRows
+	roleSettingRows
 	usedColumnRows // the columns of keys, and those that foreign keys refer to
 
 	// The rows of the others each belong to a table of the engine.
@@ -68,6 +73,8 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 		for _, name := range slices.SortedFunc(maps.Keys(c.schemas), func(a, b string) int { return cmp.Compare(c.schemas[a], c.schemas[b]) }) {
 			rows = append(rows, record{"oid": c.schemas[name], "nspname": name, "schema_name": name})
 		}
+	case roleRows, userRows, groupRows, membershipRows, roleSettingRows:
+		rows = c.roleRows(kind)
 	case enumRows:
 		rows = c.labels()
 	case procRows:

@@ -15,11 +15,11 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // conn is a connection of a client.
@@ -173,23 +173,21 @@ func (c *conn) flushIfFull() error {
 	return c.answer()
 }
 
-// admit calls f as a statement of the node, with the rights that the token has now. A CancelRequest
-// ends its context.
+// admit calls f as a statement of the node, with the rights that the client has now. A
+// CancelRequest ends its context.
 func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
-	right := c.server.Tokens.RightOf(c.token)
-	c.Principal = statement.ReadToken
-	if right >= wire.RightWrite {
-		c.Principal = statement.WriteToken
-	}
-	if right == wire.RightNone {
-		c.end(errorf("28P01", "the token of this connection is no longer valid"))
+	if err := c.checkToken(); err != nil {
+		c.end(c.LogFailure(c.at.Text, err))
 		return c.lost(nil)
 	}
 	ctx, cancel := context.WithCancelCause(c.ctx)
 	defer cancel(nil)
 	c.cancel.Store(&cancel)
 	ctx, end, err := c.Admit(ctx, bytes)
-	if err != nil {
+	if sqlstate.Of(err) == sqlstate.InvalidAuthorization {
+		c.end(err)
+		return c.lost(nil)
+	} else if err != nil {
 		return err
 	}
 	defer func() { end(err) }()

@@ -3,11 +3,8 @@ package pgwire
 import (
 	"bufio"
 	"bytes"
-	"crypto/hmac"
-	"crypto/pbkdf2"
 	"crypto/rand"
 	"crypto/sha256"
-	"crypto/subtle"
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/binary"
@@ -21,6 +18,8 @@ import (
 	"golang.org/x/net/http2/hpack"
 
 	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/scram"
+	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
 const loginTime = 10 * time.Second
@@ -56,13 +55,10 @@ func (c *conn) login() error {
 		c.send(&pgproto3.NegotiateProtocolVersion{NewestMinorProtocol: pgproto3.ProtocolVersion30, UnrecognizedOptions: unknown})
 	}
 	c.in = bufio.NewReaderSize(c.net, 16)
-	if c.server.Tokens.RightOf("") == wire.RightNone {
-		err = c.authenticate()
-	}
-	if err == nil {
-		err = c.server.add(c)
-	}
-	if err != nil {
+	if err := c.enter(settings["user"]); err != nil {
+		if c.ctx.Err() == nil { // psql hangs up to ask for the password
+			c.server.Server.LogLogin(c.Client.Addr, settings["user"], err)
+		}
 		return err
 	}
 	c.raw.SetDeadline(time.Time{})
@@ -72,7 +68,44 @@ func (c *conn) login() error {
 	warnings, err := c.Login(settings)
 	c.warn(warnings)
 	c.noteDatabase(settings["database"])
+	c.server.Server.LogLogin(c.Client.Addr, c.LoggedUser(), err)
 	return err
+}
+
+// enter finds out who the client with a name is, and counts its connection.
+func (c *conn) enter(name string) error {
+	node := c.server.Server
+	user, isUser := node.User(name)
+	if c.server.Tokens.RightOf("") == wire.RightNone || user.Verifier != "" {
+		if err := c.authenticate(name, node.Verifier(name, user)); err != nil {
+			return err
+		}
+	}
+	if isUser && c.token == "" {
+		if err := c.LogIn(c.ctx, user.ID); err != nil {
+			return err
+		}
+		c.budget = c.Memory
+	} else if err := c.checkToken(); err != nil {
+		return err
+	}
+	return c.server.add(c)
+}
+
+// checkToken gives a client that is no user the rights that its token has now.
+func (c *conn) checkToken() error {
+	if !c.Principal.IsToken() {
+		return nil
+	}
+	switch c.server.Tokens.RightOf(c.token) {
+	case wire.RightNone:
+		return errorf("28P01", "the token of this connection is no longer valid")
+	case wire.RightRead:
+		c.Principal = statement.ReadToken
+	default:
+		c.Principal = statement.WriteToken
+	}
+	return nil
 }
 
 // startup answers the requests that come before the startup message, and returns that one. It reads
@@ -144,21 +177,17 @@ func (c *conn) refuseGRPC(text string) {
 	}
 }
 
-const (
-	mechanism  = "SCRAM-SHA-256"
-	iterations = 4096
-)
+var errSCRAM = errorf("08P01", "the client does not follow %s without channel binding", scram.Mechanism)
 
-var errSCRAM = errorf("08P01", "the client does not follow %s without channel binding", mechanism)
-
-// authenticate finds the token that the client knows, by SCRAM (RFC 5802 and 7677).
-func (c *conn) authenticate() error {
+// authenticate checks by SCRAM (RFC 5802 and 7677) that the client knows the password of v, or else
+// a token, which it keeps in c.token.
+func (c *conn) authenticate(name string, v scram.Verifier) error {
 	encode := base64.StdEncoding.EncodeToString
-	body, err := c.challenge(&pgproto3.AuthenticationSASL{AuthMechanisms: []string{mechanism}})
+	body, err := c.challenge(&pgproto3.AuthenticationSASL{AuthMechanisms: []string{scram.Mechanism}})
 	var initial pgproto3.SASLInitialResponse
 	if err != nil {
 		return err
-	} else if initial.Decode(body) != nil || initial.AuthMechanism != mechanism {
+	} else if initial.Decode(body) != nil || initial.AuthMechanism != scram.Mechanism {
 		return errSCRAM
 	}
 	first := strings.Split(string(initial.Data), ",") // channel binding, identity, user, nonce
@@ -166,7 +195,7 @@ func (c *conn) authenticate() error {
 		return errSCRAM
 	}
 	nonce := first[3] + rand.Text()
-	challenge := fmt.Sprintf("%s,s=%s,i=%d", nonce, encode([]byte(c.server.salt)), iterations)
+	challenge := fmt.Sprintf("%s,s=%s,i=%d", nonce, encode(v.Salt), v.Iterations)
 	if body, err = c.challenge(&pgproto3.AuthenticationSASLContinue{Data: []byte(challenge)}); err != nil {
 		return err
 	}
@@ -176,16 +205,14 @@ func (c *conn) authenticate() error {
 		return errSCRAM
 	}
 	signed := strings.Join(first[2:], ",") + "," + challenge + "," + final
-	c.token = c.server.Tokens.FindToken(c.Client.Addr, func(token string) bool {
-		key := sign(c.server.salted(token), "Client Key")
-		stored := sha256.Sum256(key)
-		subtle.XORBytes(key, key, sign(stored[:], signed))
-		return hmac.Equal(key, proof)
-	})
-	if c.token == "" {
-		return errorf("28P01", "password authentication failed: the password must be a token of the node")
+	if !v.Accepts(proof, signed) {
+		proves := func(token string) bool { return c.server.verifierOf(token, v).Accepts(proof, signed) }
+		if c.token = c.server.Tokens.FindToken(c.Client.Addr, proves); c.token == "" {
+			return c.server.Server.WrongPassword(name)
+		}
+		v = c.server.verifierOf(c.token, v)
 	}
-	c.send(&pgproto3.AuthenticationSASLFinal{Data: []byte("v=" + encode(sign(sign(c.server.salted(c.token), "Server Key"), signed)))})
+	c.send(&pgproto3.AuthenticationSASLFinal{Data: []byte("v=" + encode(v.Signature(signed)))})
 	return nil
 }
 
@@ -200,21 +227,13 @@ func (c *conn) challenge(m pgproto3.BackendMessage) ([]byte, error) {
 	return body, err
 }
 
-// salted returns SCRAM's salted password for a token.
-func (s *Server) salted(token string) []byte {
-	key, ok := s.keys.Load(token)
-	if !ok {
-		b, err := pbkdf2.Key(sha256.New, token, []byte(s.salt), iterations, sha256.Size)
-		if err != nil {
-			panic(err) // cannot happen for these lengths
-		}
-		key, _ = s.keys.LoadOrStore(token, b)
+// verifierOf returns the verifier of a token, with the salt and the iterations of another.
+func (s *Server) verifierOf(token string, like scram.Verifier) scram.Verifier {
+	last, _ := s.verifiers.Load(token)
+	v, _ := last.(scram.Verifier)
+	if v.Iterations != like.Iterations || !bytes.Equal(v.Salt, like.Salt) {
+		v = like.For(token)
+		s.verifiers.Store(token, v)
 	}
-	return key.([]byte)
-}
-
-func sign(key []byte, text string) []byte {
-	h := hmac.New(sha256.New, key)
-	io.WriteString(h, text)
-	return h.Sum(nil)
+	return v
 }

@@ -79,7 +79,7 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	st, release, err := c.Prepare(ctx, text)
 	defer release()
 	if err != nil {
-		return err
+		return c.LogFailure(text, err)
 	}
 	if cursor, ok := st.(*syntax.Cursor); ok && cursor.Op == syntax.Declare {
 		if err = c.prepare(ctx, p, cursor.Query); err == nil {
@@ -97,7 +97,7 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 		}
 	}
 	if p.Description, err = c.Describe(ctx, st, text, declared); err != nil {
-		return err
+		return c.LogFailure(text, err)
 	}
 	change, _ := st.(*syntax.Change)
 	p.appends = change != nil && change.OnlyValues() && len(p.Params) > 0

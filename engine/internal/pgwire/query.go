@@ -100,7 +100,7 @@ func (c *conn) parseAhead(ctx context.Context, s *script) error {
 			c.at = at
 			_, ended := c.server.Server.Core.Watch(ctx, "", part.Text)
 			ended(0, err)
-			return err
+			return c.LogFailure(part.Text, err)
 		}
 		if set, ok := st.(*syntax.Set); ok && set.Kind == "SET" {
 			dialects = slices.DeleteFunc(dialects, func(d syntax.Dialect) bool { return d == set.Dialect })

@@ -35,8 +35,8 @@ type Server struct {
 	ctx     context.Context // ends with Close
 	stop    context.CancelCauseFunc
 	running sync.WaitGroup
-	salt    string   // for SCRAM
-	keys    sync.Map // the salted password of each token
+
+	verifiers sync.Map // the last scram.Verifier of each token
 
 	mu      sync.Mutex
 	pending []net.Conn       // that are logging in, oldest first
@@ -46,7 +46,7 @@ type Server struct {
 
 // Start returns a server that accepts connections until Close.
 func Start(o Options) *Server {
-	s := &Server{Options: o, salt: rand.Text(), conns: map[uint32]*conn{}}
+	s := &Server{Options: o, conns: map[uint32]*conn{}}
 	s.ctx, s.stop = context.WithCancelCause(context.Background())
 	s.running.Go(func() {
 		for s.ctx.Err() == nil {
@@ -139,6 +139,8 @@ func (s *Server) add(c *conn) error {
 	defer s.mu.Unlock()
 	if len(s.conns) >= s.MaxConns {
 		return errorf("53300", "too many connections: the node has %d and may not have more", len(s.conns))
+	} else if len(s.conns) >= s.MaxConns-server.Reserved && !c.HasReserve() {
+		return errorf("53300", "too many connections: the remaining ones are reserved for superusers")
 	}
 	for c.key.ProcessID == 0 || s.conns[c.key.ProcessID] != nil {
 		s.lastID = s.lastID%math.MaxInt32 + 1

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
@@ -16,20 +17,39 @@ type Conn struct {
 	server *Server
 	all    *transactions // of the connection
 	tx     *transaction  // has Session.Tx; may be nil
+
+	// These are set by LogIn.
+	account    *account
+	userName   string
+	userMemory *exec.Memory // of which Session.Memory is a part
 }
 
 // NewConn returns the session of a new connection from addr. It may not write until the protocol
-// has checked a token and set Principal. Call Close when the connection has ended.
+// has checked a token and set Principal, or has called LogIn. Call Close when it has ended.
 func (s *Server) NewConn(addr string) *Conn {
 	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
 	c.Defaults.Strict = s.Core.Session().Defaults.Strict
-	c.Client = &statement.Client{Addr: addr, Folders: s.Folders}
+	c.Client = &statement.Client{Addr: addr, Folders: s.Folders, NoTokens: s.NoTokens}
 	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
 	return c
 }
 
 // Run runs an admitted statement, if the client has the right to.
 func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*statement.Result, error) {
+	if c.server.QueryLog == nil {
+		return c.run(ctx, st, text, args)
+	}
+	ended := c.Log(st.Properties().Kind, text)
+	r, err := c.run(ctx, st, text, args)
+	logResult(ended, r, err)
+	return r, err
+}
+
+func (c *Conn) run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*statement.Result, error) {
+	if err := checkOverLimit(ctx, st); err != nil {
+		c.Tx.Fail()
+		return nil, err
+	}
 	if p := st.Properties(); p.Access == syntax.Writes && c.Principal.ReadOnly {
 		return nil, fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, p.Kind)
 	}

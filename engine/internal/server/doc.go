@@ -1,5 +1,5 @@
-// Package server has what all client protocols share: admission control, rights, and the classes
-// of errors. It knows no transport.
+// Package server has what all client protocols share: logins, admission control, the limits of
+// users, the query log, and the classes of errors. It knows no transport.
 //
 // A node has one [Server]. A protocol makes a [Conn] for each connection, and runs a statement so:
 //
@@ -9,4 +9,7 @@
 //
 // It sends the rows, closes the result, and calls release and end. [ClassOf] tells which of its
 // own codes an error gets. BEGIN needs [Conn.NewTransaction] first.
+//
+// For a user, the protocol first checks the password with [Server.Verifier], and calls [Conn.LogIn].
+// Admit then looks up the role again for each statement. Work that bypasses Run needs [Conn.Log].
 package server

@@ -3,7 +3,9 @@ package server
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
+	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,6 +21,8 @@ type Options struct {
 	ClientMemory  int64        // bytes for the statements of a connection; 0 means 3/4 of all
 	Folders       load.Folders // from which clients may load files of the node
 	Stats         *Stats       // may be nil
+	QueryLog      io.Writer    // may be nil
+	NoTokens      bool         // a client that is no user needs no password, and is a superuser
 
 	// Ready is closed when the node has joined its cluster, and so knows all tables. nil means that
 	// it is ready now.
@@ -39,6 +43,10 @@ type Server struct {
 	// handle on another connection.
 	prepared statement.PreparedStatements
 
+	secret   string     // signs bearer tokens
+	accounts sync.Map   // the *account of each catalog.RoleID
+	logging  sync.Mutex // held while a line is written to QueryLog
+
 	mu           sync.Mutex
 	clients      map[string]int // running statements, by the address of their connection
 	running      int
@@ -52,7 +60,7 @@ func New(core *statement.Core, o Options) *Server {
 	o.MaxStatements = cmp.Or(o.MaxStatements, 256)
 	o.ClientMemory = cmp.Or(o.ClientMemory, core.Memory.Limit()/4*3)
 	o.Stats = cmp.Or(o.Stats, new(Stats))
-	return &Server{Options: o, Core: core, clients: map[string]int{}, idle: make(chan struct{})}
+	return &Server{Options: o, Core: core, secret: rand.Text(), clients: map[string]int{}, idle: make(chan struct{})}
 }
 
 // StartTime is how long a statement waits until the node has joined its cluster. Only tests change
@@ -96,17 +104,37 @@ const requestCopies = 3
 // which has the memory budget of c. Its request takes some of that. Call end with the error of the
 // statement when it is over.
 func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, end func(error), err error) {
-	s, stats, addr := c.server, c.server.Stats, c.Client.Addr
-	if err := s.WaitReady(ctx); err != nil {
-		return nil, nil, err
+	if err := c.server.WaitReady(ctx); err != nil {
+		return nil, nil, c.LogFailure("", err)
 	}
+	if c.account != nil {
+		ctx, end, err = c.admitUser(ctx, requestBytes)
+	} else {
+		ctx, end, err = c.admitAtNode(ctx, requestBytes)
+	}
+	return ctx, end, c.LogFailure("", err)
+}
+
+// isFull reports whether the node runs too many statements for another of c. Where there are users,
+// a superuser can still end theirs. The caller holds Server.mu.
+func (c *Conn) isFull() bool {
+	beyond := c.server.running - c.server.MaxStatements
+	if beyond >= 0 && c.server.roles().Any() && c.HasReserve() {
+		return beyond >= Reserved
+	}
+	return beyond >= 0
+}
+
+// admitAtNode applies the limits that all clients share.
+func (c *Conn) admitAtNode(ctx context.Context, requestBytes int) (_ context.Context, end func(error), err error) {
+	s, stats, addr := c.server, c.server.Stats, c.Client.Addr
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.draining {
 		return nil, nil, ErrEnding
 	}
 	// Those that run may wait for the locks of an open transaction, so that one must go on.
-	if s.running >= s.MaxStatements && (!c.Tx.Open() || c.tx.running > 0) {
+	if c.isFull() && (!c.Tx.Open() || c.tx.running > 0) {
 		stats.Failed.Add(1)
 		return nil, nil, fmt.Errorf("%w: the node runs %d and may not run more; try again later", ErrTooMany, s.running)
 	}

@@ -63,6 +63,9 @@ func (c *Conn) Close() {
 	}
 	c.DropTemporary()
 	c.ReleaseAdvisoryLocks()
+	if c.account != nil {
+		c.account.connections.release()
+	}
 }
 
 // register counts the transaction of c as open, before its BEGIN.

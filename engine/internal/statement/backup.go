@@ -90,14 +90,18 @@ func (h *HeldTables) List() []TableInfo { return h.list }
 // Warnings implements StoredTables.
 func (h *HeldTables) Warnings() []string { return h.warnings }
 
-// OmitSecrets leaves out the views and macros that have secrets, each with a warning. It reports
-// whether there were any.
+// OmitSecrets leaves out the roles, and the views and macros that have secrets, each with a
+// warning. It reports whether there were any.
 func (h *HeldTables) OmitSecrets() bool {
 	all := len(h.list)
 	h.list = slices.DeleteFunc(h.list, func(t TableInfo) bool {
 		text := StoredText(h.tables[t.Name])
 		if WithoutSecrets(h.now, t.Name, text) == text {
 			return false
+		}
+		if names.Role.Has(t.Name) {
+			h.warnings = append(h.warnings, "the roles are left out: only a superuser gets them")
+			return true
 		}
 		what := "view " + names.Show(t.Name)
 		if kind, name := names.KindOf(t.Name); kind == names.Macro {

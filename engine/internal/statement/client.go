@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
@@ -19,6 +20,9 @@ type Client struct {
 	Upload    *Upload      // nil if the client has not sent a file
 	// Backup returns the stream that it sends with a RESTORE, which fails when ctx ends. It may be nil.
 	Backup func(ctx context.Context) io.Reader
+
+	User     catalog.RoleID // who has logged in; 0 for a token
+	NoTokens bool           // the node lets anybody in
 }
 
 // Upload is the file that a client sends with a LOAD.

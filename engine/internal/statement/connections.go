@@ -25,8 +25,9 @@ func (c *Core) AddConnection(conn *Connection) (remove func()) {
 	return func() { c.connections.Delete(conn) }
 }
 
-// activity returns the connections of this node. Untrusted SQL does not get their statements.
-func (c *Core) activity(ctx context.Context) (all []pgcatalog.Activity) {
+// activity returns the connections of this node. Untrusted SQL does not get their statements, nor
+// does a viewer those of other users.
+func (c *Core) activity(ctx context.Context, viewer *Session) (all []pgcatalog.Activity) {
 	c.mu.Lock()
 	byClient := map[string]*running{}
 	for r := range c.running {
@@ -47,6 +48,9 @@ func (c *Core) activity(ctx context.Context) (all []pgcatalog.Activity) {
 				a.Query = oneLine(objstore.Redact(r.text))
 			}
 		}
+		if !viewer.seesWorkOf(ctx, s.Client.User) {
+			a.Query = "<insufficient privilege>"
+		}
 		all = append(all, a)
 	}
 	slices.SortFunc(all, func(a, b pgcatalog.Activity) int { return cmp.Compare(a.ProcessID, b.ProcessID) })
@@ -55,17 +59,21 @@ func (c *Core) activity(ctx context.Context) (all []pgcatalog.Activity) {
 
 // signal ends the statement of a connection of this node, or all of it. It reports whether there is
 // one with this process id.
-func (c *Core) signal(pid int64, terminate bool) bool {
-	for key := range c.connections.Range {
-		switch conn := key.(*Connection); {
-		case int64(conn.Session.Client.ProcessID) != pid:
+func (s *Session) signal(ctx context.Context, pid int64, terminate bool) (bool, error) {
+	for key := range s.core.connections.Range {
+		conn := key.(*Connection)
+		if int64(conn.Session.Client.ProcessID) != pid {
 			continue
-		case terminate:
+		}
+		if err := s.checkEndsWorkOf(ctx, conn.Session.Client.User); err != nil {
+			return false, err
+		}
+		if terminate {
 			conn.Terminate()
-		default:
+		} else {
 			conn.Cancel()
 		}
-		return true
+		return true, nil
 	}
-	return false
+	return false, nil
 }

@@ -192,12 +192,14 @@ var Inside struct {
 	Arg     func(arg any) any // returns the inner value of an *engine.Set or engine.Value
 }
 
+// Credentials are those of Remote.Connect. Each may be "".
+type Credentials struct{ User, Password, TokenFile, CAFile string }
+
 // Remote connects engine and engine/driver to nodes. Package engine/remote sets it, so that
 // programs without that package do not link gRPC.
 var Remote struct {
-	// Connect returns a *remote.Client of the first node that answers. nodes is HOST:PORT,…;
-	// tokenFile and caFile may be "".
-	Connect func(ctx context.Context, nodes, tokenFile, caFile string) (client any, err error)
+	// Connect returns a *remote.Client of the first node that answers. nodes is HOST:PORT,….
+	Connect func(ctx context.Context, nodes string, with Credentials) (client any, err error)
 	// Fork returns a second *remote.Client of the same node, with a Fork of the session. It returns
 	// nil if client is something else.
 	Fork func(ctx context.Context, client any) (any, error)

@@ -150,11 +150,8 @@ func (s *statement) atomically(at syntax.Ref, f func() (*Result, error)) (*Resul
 	if cluster.TxOf(s.ctx) == nil && !s.core.Node.CanCommit(s.ctx) {
 		return f()
 	}
-	return s.changeWith(noLock, at, func(*cluster.Tx, string) (*Result, error) { return f() })
+	return s.transact(at, func(*cluster.Tx) (*Result, error) { return f() })
 }
-
-// noLock makes changeWith leave the locks to its function.
-func noLock(*cluster.Tx, context.Context, string) error { return nil }
 
 // editSchema changes the definition of a table in a way that concerns no rows.
 func (s *statement) editSchema(name string, edit func(*cluster.Schema)) error {

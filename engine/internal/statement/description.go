@@ -123,6 +123,7 @@ func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(conte
 	if err != nil {
 		return err
 	}
+	ctx, end = s.limitTime(ctx, end)
 	defer end()
 	tables := s.newTables(ctx)
 	defer tables.release()

@@ -22,11 +22,13 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 	if s.catalog != nil {
 		return s.catalog
 	}
-	login := s.session.set.login
+	login, roles := s.session.set.login, s.core.Roles(ctx)
 	s.catalog = pgcatalog.New(ctx, pgcatalog.Source{
 		Node: s.core.Node, Snapshot: s.snapshot(), Sees: s.session.sees, Cache: &s.core.definitions,
 		Path: s.session.lookupPath(), Explicit: s.session.searchPath(), Strict: s.strict,
-		Database: cmp.Or(login["database"], "eau2"), User: cmp.Or(login["session_authorization"], "eau2"), MayWrite: !s.session.Principal.ReadOnly,
+		Database: cmp.Or(login["database"], "eau2"), User: s.session.superuserName(roles),
+		Roles: roles, CurrentRole: s.session.CurrentRole(ctx), SessionRole: s.session.sessionRole(ctx),
+		MayWrite: !s.session.Principal.ReadOnly,
 		Settings: func() (all [][2]string) {
 			for _, setting := range syntax.Settings {
 				value, _ := s.session.Setting(setting.Name)
@@ -52,14 +54,14 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		},
 		AttachedColumns: func(name string) collate.Schema { return s.describeAttached(ctx, name) },
 		Locks:           sessionLocks{ctx, s.session, s.dry},
-		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx) },
+		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx, s.session) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if s.dry {
 				return false, nil
 			} else if IsReadOnly(ctx) || s.session.Principal.ReadOnly {
 				return false, fmt.Errorf("%w: ending the work of a connection needs the right to write", access.ErrDenied)
 			}
-			return s.core.signal(pid, terminate), nil
+			return s.session.signal(ctx, pid, terminate)
 		},
 	})
 	return s.catalog

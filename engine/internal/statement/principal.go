@@ -1,11 +1,14 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -28,15 +31,33 @@ func (p Principal) IsToken() bool { return p.Role == WriteToken.Role || p.Role =
 // CurrentRole returns the role whose rights the statements of s have. If the role of SET ROLE has
 // been dropped or revoked since, that is catalog.Public.
 func (s *Session) CurrentRole(ctx context.Context) catalog.RoleID {
-	name, ok := s.changed("role")
-	if !ok || name == "none" {
-		return s.Principal.Role
+	user, name := s.sessionRole(ctx), s.Identity().Role
+	if name == "" || name == noRole {
+		return user
 	}
 	role, err := s.roleNamed(ctx, name)
-	if err != nil || !s.core.Roles(ctx).IsMember(s.Principal.Role, role.ID) {
+	if err != nil || !s.core.Roles(ctx).IsMember(user, role.ID) {
 		return catalog.Public
 	}
 	return role.ID
+}
+
+// sessionRole is CurrentRole without regard to SET ROLE.
+func (s *Session) sessionRole(ctx context.Context) catalog.RoleID {
+	name := s.Identity().User
+	if name == "" {
+		return s.Principal.Role
+	}
+	role, err := s.roleNamed(ctx, name)
+	if err != nil || !s.mayBecome(s.core.Roles(ctx), role.ID) {
+		return catalog.Public
+	}
+	return role.ID
+}
+
+// mayBecome reports whether SET SESSION AUTHORIZATION may choose a role.
+func (s *Session) mayBecome(roles *catalog.Roles, id catalog.RoleID) bool {
+	return id == s.Principal.Role || roles.IsSuper(s.Principal.Role)
 }
 
 // IsSuperuser reports whether the current role is a superuser. The principal may still be ReadOnly.
@@ -45,18 +66,58 @@ func (s *Session) IsSuperuser(ctx context.Context) bool {
 	return id == catalog.Superuser || s.core.Roles(ctx).IsSuper(id)
 }
 
-// roleNamed returns the role with a name. A client with a token may log in under any name, which
-// then stands for the superuser unless a role has it.
+// roleNamed returns the role with a name.
 func (s *Session) roleNamed(ctx context.Context, name string) (catalog.Role, error) {
-	roles := s.core.Roles(ctx)
-	role, ok := roles.ByName(name)
-	if !ok && s.Principal.IsToken() && name == s.set.login["session_authorization"] {
-		role, ok = roles.ByID(catalog.Superuser)
-	}
+	role, ok := s.findRole(s.core.Roles(ctx), name)
 	if !ok {
-		return role, sqlstate.Errorf(sqlstate.UndefinedObject, "role %q does not exist", name)
+		return role, errNoRole(sqlstate.UndefinedObject, name)
 	}
 	return role, nil
+}
+
+func (s *Session) findRole(roles *catalog.Roles, name string) (catalog.Role, bool) {
+	if name == s.superuserName(roles) {
+		return roles.ByID(catalog.Superuser)
+	}
+	return roles.ByName(name)
+}
+
+// superuserName returns what s calls catalog.Superuser. A client with a token may log in under any
+// name, which then stands for that role, unless another has it.
+func (s *Session) superuserName(roles *catalog.Roles) string {
+	name := s.set.login[syntax.SessionAuthorization]
+	_, taken := roles.ByName(name)
+	isSuperuser := s.Principal.Role == catalog.Superuser || !roles.Any()
+	if name == "" || taken || !isSuperuser {
+		return catalog.SuperuserName
+	}
+	return name
+}
+
+// UserName returns the name of the principal.
+func (s *Session) UserName() string {
+	roles := s.core.Roles(context.Background())
+	if s.Principal.Role == catalog.Superuser || !roles.Any() {
+		return s.superuserName(roles)
+	}
+	user, _ := roles.ByID(s.Principal.Role)
+	return user.Name
+}
+
+// seesWorkOf reports whether s may read the statements of a Client.User.
+func (s *Session) seesWorkOf(ctx context.Context, user catalog.RoleID) bool {
+	current := s.CurrentRole(ctx)
+	isToken := s.Principal.IsToken() && current == s.Principal.Role
+	return isToken || s.core.Roles(ctx).HasRightsOf(current, cmp.Or(user, catalog.Superuser))
+}
+
+// checkEndsWorkOf returns an error unless s may end the statements of a Client.User.
+func (s *Session) checkEndsWorkOf(ctx context.Context, user catalog.RoleID) error {
+	roles, user := s.core.Roles(ctx), cmp.Or(user, catalog.Superuser)
+	if s.IsSuperuser(ctx) || !roles.IsSuper(user) && roles.HasRightsOf(s.CurrentRole(ctx), user) {
+		return nil
+	}
+	return access.Deniedf("only a superuser may end the work of another user")
 }
 
 // Roles returns the roles as the last commit has left them, so that a REVOKE also reaches open

@@ -15,8 +15,10 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -30,8 +32,9 @@ type running struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	text   string // "" if SHOW QUERIES does not list the statement; then nothing below is set
-	client string // its address, or "local"
+	text   string         // "" if SHOW QUERIES does not list the statement; then nothing below is set
+	client string         // its address, or "local"
+	user   catalog.RoleID // see Client.User
 	begun  time.Time
 	memory *exec.Memory
 	number int // of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
@@ -59,7 +62,7 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	if text != "" {
 		r.begun, r.client = time.Now(), "local"
 		if client != nil {
-			r.client = client.Addr
+			r.client, r.user = client.Addr, client.User
 		}
 		all := exec.MemoryOf(ctx, c.Memory)
 		r.memory = all.Part(all.Limit())
@@ -131,6 +134,7 @@ type query struct {
 	Seconds float64 // since it began
 	Memory  int64   // bytes that it has taken
 	Text    string
+	User    catalog.RoleID `json:",omitzero"` // see Client.User
 }
 
 // queries returns the running statements of this node.
@@ -150,7 +154,8 @@ func (c *Core) queries() []query {
 			c.numbered++
 			r.number = c.numbered
 		}
-		all[i] = query{r.number, r.client, time.Since(r.begun).Seconds(), r.memory.Used(), oneLine(objstore.Redact(r.text))}
+		text := oneLine(objstore.Redact(r.text))
+		all[i] = query{r.number, r.client, time.Since(r.begun).Seconds(), r.memory.Used(), text, r.user}
 	}
 	return all
 }
@@ -213,12 +218,9 @@ func (s *statement) showQueries() (*Result, error) {
 	lists, errs := make([][]query, len(members)), make([]error, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
-		if m.ID == s.core.Node.ID() {
-			lists[i] = s.core.queries()
-			continue
-		}
-		task.Go(&asking, func() error {
-			return s.core.Node.Fetch(ctx, m, kindQueries, nil, func(b []byte) error { return cluster.Decode(b, &lists[i]) })
+		task.Go(&asking, func() (err error) {
+			lists[i], err = s.core.queriesOf(ctx, m)
+			return err
 		}, func(err error) { errs[i] = err })
 	}
 	asking.Wait()
@@ -232,6 +234,11 @@ func (s *statement) showQueries() (*Result, error) {
 			warnings = append(warnings, fmt.Sprintf("node %s (%s) does not answer, so its statements are missing", m, m.Addr))
 		}
 		for _, q := range lists[i] {
+			if !s.session.seesWorkOf(s.ctx, q.User) {
+				continue
+			} else if user, ok := s.core.Roles(s.ctx).ByID(q.User); ok {
+				q.Client = user.Name + "@" + q.Client
+			}
 			id := prefix(m, members) + strconv.Itoa(q.Number)
 			rows = append(rows, []any{id, m.String(), q.Client, math.Round(q.Seconds*1000) / 1000, q.Memory, q.Text})
 		}
@@ -245,12 +252,37 @@ func (s *statement) showQueries() (*Result, error) {
 	return r, nil
 }
 
+// queriesOf returns the running statements of a node.
+func (c *Core) queriesOf(ctx context.Context, m cluster.Member) (all []query, err error) {
+	if m.ID == c.Node.ID() {
+		return c.queries(), nil
+	}
+	err = c.Node.Fetch(ctx, m, kindQueries, nil, func(b []byte) error { return cluster.Decode(b, &all) })
+	return all, err
+}
+
+// checkKill returns an error unless a node runs a statement with a number, which s may end.
+func (s *statement) checkKill(m cluster.Member, number int) error {
+	all, err := s.core.queriesOf(s.ctx, m)
+	for _, q := range all {
+		if q.Number == number {
+			return s.session.checkEndsWorkOf(s.ctx, q.User)
+		}
+	}
+	return cmp.Or(err, access.Deniedf("none of your statements has this id"))
+}
+
 // killQuery ends a statement, on whichever node it runs.
 func (s *statement) killQuery(st *syntax.Kill) (*Result, error) {
 	id := strings.ToLower(st.ID)
 	first := strings.TrimRight(id, "0123456789")
 	number, _ := strconv.Atoi(id[len(first):]) // no statement has the number 0
 	nodes := slices.DeleteFunc(slices.Clone(s.core.Node.Members()), func(m cluster.Member) bool { return !strings.HasPrefix(letters(m), first) })
+	if len(nodes) == 1 && !s.session.IsSuperuser(s.ctx) {
+		if err := s.checkKill(nodes[0], number); err != nil {
+			return nil, err
+		}
+	}
 	killed := false
 	if len(nodes) == 1 && nodes[0].ID == s.core.Node.ID() {
 		killed = s.core.kill(number)

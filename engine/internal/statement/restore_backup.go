@@ -58,7 +58,7 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 		result.Message += " from the backup of " + from.Time.Format(backupTime)
 	}
 	result.Affected, result.Warnings = totals.Rows, warningsOfBackup(&from.Index)
-	return s.changeWith(noLock, syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx, _ string) (*Result, error) {
+	return s.transact(syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx) (*Result, error) {
 		return orError(new(*result), r.install(tx))
 	})
 }

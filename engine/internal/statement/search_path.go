@@ -48,6 +48,14 @@ func (s *Session) resolve(now cluster.Snapshot, written string) (string, error) 
 
 // resolveOwn is resolve as if no database were attached.
 func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, error) {
+	stored, err := s.findInPath(now, written)
+	if names.Role.Has(stored) { // it has the verifiers of passwords
+		return "", cluster.ErrNoTable
+	}
+	return stored, err
+}
+
+func (s *Session) findInPath(now cluster.Snapshot, written string) (string, error) {
 	kind, name := names.KindOf(written)
 	schema, own := names.Split(name)
 	if temp := s.set.temp.Load(); schema == names.Temp && temp != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -20,6 +21,9 @@ func StoredText(t *cluster.Table) string { return cmp.Or(t.View(), t.Schema().Ma
 
 // WithoutSecrets returns the text of the object with a stored name, as a read token may see it.
 func WithoutSecrets(now cluster.Snapshot, name, text string) string {
+	if names.Role.Has(name) {
+		text, _ = catalog.NoRoles.Encode()
+	}
 	if !names.Table.Has(name) && !names.Macro.Has(name) {
 		return text
 	}

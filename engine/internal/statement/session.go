@@ -30,6 +30,8 @@ type Settings struct {
 	Lenient    bool   // the client has turned Strict off, so the dialect does not imply it
 	SearchPath string // as in SET search_path; "" is its first value
 	TimeZone   string // likewise
+
+	Identity Identity // only of Session.Defaults; see Session.Identity
 }
 
 // Zone returns the time zone, as package times names it.
@@ -63,6 +65,7 @@ type overrides struct {
 	variables atomic.Pointer[[]syntax.Arg]
 	generator atomic.Pointer[function.Generator]
 	login     map[string]string // see Login; nil for other sessions
+	ofRole    map[string]string // see LogInAs
 
 	temp      atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
 	named     namedStatements

@@ -27,20 +27,26 @@ func (l assignments) with(a syntax.Assignment) assignments {
 	return append(slices.DeleteFunc(slices.Clone(l), func(b syntax.Assignment) bool { return b.Name == a.Name && (b.Local || !a.Local) }), a)
 }
 
-// changed returns the value that SET or the login has given to a setting.
+// changed returns the value that SET, the login or ALTER ROLE has given to a setting.
 func (s *Session) changed(name string) (value string, ok bool) {
+	if value, ok = s.assigned(name); ok {
+		return value, true
+	} else if value, ok = s.set.login[name]; ok {
+		return value, true
+	}
+	return s.settingOfRole(name)
+}
+
+// assigned returns the value that SET has given to a setting.
+func (s *Session) assigned(name string) (value string, ok bool) {
 	for _, l := range [...]*assignments{s.Tx.assigned(), s.set.values.Load()} {
 		for i := len(*cmp.Or(l, &none)) - 1; i >= 0; i-- {
-			if a := &(*l)[i]; a.Name == name && !a.Reset {
-				return a.Value, true
-			} else if a.Name == name {
-				value, ok = s.set.login[name]
-				return value, ok
+			if a := &(*l)[i]; a.Name == name {
+				return a.Value, !a.Reset
 			}
 		}
 	}
-	value, ok = s.set.login[name]
-	return value, ok
+	return "", false
 }
 
 var none assignments
@@ -114,7 +120,9 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 	case "transaction_read_only":
 		return syntax.OnOrOff(s.readsOnly()), true
 	}
-	if value, ok = s.changed(name); ok {
+	if value, ok = s.roleSetting(name); ok {
+		return value, true
+	} else if value, ok = s.changed(name); ok {
 		return value, true
 	}
 	setting, err := syntax.FindSetting(name)
@@ -142,7 +150,11 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 	maps.Copy(all, params)
 	user := cmp.Or(all["user"], "eau2")
 	s.Defaults.Dialect = syntax.Postgres
-	s.set.login = map[string]string{"session_authorization": user, "database": cmp.Or(all["database"], user), "default_transaction_isolation": "read committed"}
+	const isolation = "default_transaction_isolation"
+	s.set.login = map[string]string{
+		syntax.SessionAuthorization: user, "database": cmp.Or(all["database"], user),
+		isolation: cmp.Or(s.set.ofRole[isolation], "read committed"),
+	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if name == "user" || name == "database" || name == "options" || strings.HasPrefix(name, "_pq_.") {
 			continue
@@ -151,8 +163,11 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 		if err != nil {
 			return nil, err
 		}
+		if setting.Name == syntax.SessionAuthorization {
+			return nil, syntax.SettingError("55P02", "%s cannot be set at the login", setting.Name)
+		}
 		a, err := setting.Assign(all[name])
-		if err != nil {
+		if err = cmp.Or(err, s.checkAssignments(context.Background(), a)); err != nil {
 			return nil, err
 		} else if a.Warning != "" {
 			warnings = append(warnings, a.Warning)
@@ -168,7 +183,10 @@ func (s *Session) Reported(yield func(name, value string) bool) {
 		if !setting.Reported {
 			continue
 		}
-		value, ok := s.changed(setting.Name)
+		value, ok := s.roleSetting(setting.Name)
+		if !ok {
+			value, ok = s.changed(setting.Name)
+		}
 		if !ok {
 			value = setting.Default
 		}
@@ -206,7 +224,9 @@ func (s *Session) Set(st syntax.Statement) (*Result, error) {
 		r, all := done("the settings are reset"), st.Assignments
 		if st.Kind == "RESET" && all == nil {
 			for _, a := range slices.Concat(*cmp.Or(s.set.values.Load(), &none), *cmp.Or(s.Tx.assigned(), &none)) {
-				all = append(all, syntax.Assignment{Name: a.Name, Reset: true})
+				if !syntax.IsIdentity(a.Name) {
+					all = append(all, syntax.Assignment{Name: a.Name, Reset: true})
+				}
 			}
 		}
 		if err := s.assign(r, all); err != nil {
@@ -262,6 +282,9 @@ func (s *Session) assign(r *Result, all []syntax.Assignment) error {
 			} else if a.Name == "times" {
 				other.Name, other.Value = "typed", "off"
 				next = next.with(other)
+			} else if a.Name == syntax.SessionAuthorization {
+				other.Name, other.Value = syntax.RoleSetting, noRole
+				next = next.with(other)
 			}
 			if len(next) > maxAssignments {
 				return errors.New("a session can change 300 settings")
@@ -313,9 +336,9 @@ func (s *Session) show(name string) (*Result, error) {
 	return table([]column.Field{text("name"), text("setting"), text("description")}, rows...), nil
 }
 
-// limitTime returns a context that ends after statement_timeout, and an end that also frees it.
+// limitTime returns a context that ends after timeLimit, and an end that also frees it.
 func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, func()) {
-	limit := s.timeout("statement_timeout", 0)
+	limit := s.timeLimit(ctx)
 	if limit == 0 {
 		return ctx, end
 	}
@@ -356,6 +379,8 @@ func (s *statement) setConfig(st syntax.Statement, r *Result) error {
 	if s.tables.assigned == nil {
 		return nil
 	} else if err := CheckReadOnly(s.ctx, &syntax.Set{Kind: "set_config"}); err != nil {
+		return err
+	} else if err := s.session.checkAssignments(s.ctx, s.tables.assigned...); err != nil {
 		return err
 	}
 	return s.session.assign(r, s.tables.assigned)

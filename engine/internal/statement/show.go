@@ -395,7 +395,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 	var infos []TableInfo
 	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
 	for _, name := range c.Node.SnapshotOf(ctx).Tables() {
-		if keep != nil && !keep(name) {
+		if names.Role.Has(name) || keep != nil && !keep(name) {
 			continue
 		}
 		t, err := c.Node.Table(ctx, name)

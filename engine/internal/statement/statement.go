@@ -270,6 +270,13 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		if st.Uses.Name != "" {
 			return s.use(st)
 		}
+		return s.setSettings(st)
+	case *syntax.DefineRole:
+		return s.defineRole(st)
+	case *syntax.DropRole:
+		return s.dropRoles(st)
+	case *syntax.GrantRole:
+		return s.grantRoles(st)
 	case *syntax.Attach:
 		return s.attach(st)
 	case *syntax.Detach:

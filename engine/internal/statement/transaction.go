@@ -324,7 +324,7 @@ func (s *statement) change(table syntax.Ref, alters bool, f func(tx *cluster.Tx,
 
 // changeWith is change with a method of Tx that takes the lock.
 func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table syntax.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
-	locked := func(tx *cluster.Tx) (*Result, error) {
+	return s.transact(table, func(tx *cluster.Tx) (*Result, error) {
 		name, err := s.nameOf(table.Name)
 		if err == nil {
 			err = lock(tx, s.ctx, name)
@@ -336,7 +336,11 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 			return nil, s.at(table, err)
 		}
 		return f(tx, name)
-	}
+	})
+}
+
+// transact is change for a function that takes its own locks. Errors of the commit point at table.
+func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result, error)) (*Result, error) {
 	if tx := cluster.TxOf(s.ctx); tx != nil {
 		s.renewTables(s.tables.locks)
 		return locked(tx)

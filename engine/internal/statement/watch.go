@@ -44,19 +44,25 @@ func (c *Core) watched(ctx context.Context, kind, text string, run func(context.
 	}
 	ctx, ended := c.Watch(ctx, kind, text)
 	r, err := run(ctx)
-	switch {
-	case err != nil:
+	if err != nil {
 		ended(0, err)
-	case r.Batches == nil:
-		ended(r.Affected, nil)
-	default:
-		release := r.End
-		r.End = func() {
-			if release != nil {
-				release()
-			}
-			ended(r.returned, r.err)
-		}
+	} else {
+		r.AtEnd(ended)
 	}
 	return r, err
+}
+
+// AtEnd calls f when the statement of r has ended, which may be now.
+func (r *Result) AtEnd(f func(rows int64, err error)) {
+	if r.Batches == nil {
+		f(r.Affected, nil)
+		return
+	}
+	release := r.End
+	r.End = func() {
+		if release != nil {
+			release()
+		}
+		f(r.returned, r.err)
+	}
 }

@@ -223,6 +223,9 @@ func (p *parser) statement() (Statement, error) {
 	if st := p.builtIn(); st != nil {
 		return st, nil
 	}
+	if p.isAboutRoles() {
+		return p.roleStatement()
+	}
 	p.i = 1
 	switch first := strings.ToLower(p.raw(0)); first {
 	case "load":

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/machine"
 )
 
 // Setting is a setting of a session: one of eau2, or one of PostgreSQL that its clients use.
@@ -30,8 +31,30 @@ const (
 	ignored                     // another value gets a warning
 	fixed                       // another value is refused
 	timeZone                    // see zoneSetting; another value gets a warning
+	count                       // a whole number
+	byteSize                    // see machine.ParseSize, or 0
 	readOnly
 )
+
+// The settings that choose a role, and those that are the limits of a user.
+const (
+	RoleSetting          = "role"
+	SessionAuthorization = "session_authorization"
+
+	MaxStatements = "max_user_statements"
+	MaxMemory     = "max_user_memory"
+	MaxTime       = "max_statement_time"
+)
+
+// IsIdentity reports whether the value of a setting is the name of a role.
+func IsIdentity(setting string) bool {
+	return setting == RoleSetting || setting == SessionAuthorization
+}
+
+// IsLimit reports whether only ALTER ROLE changes a setting.
+func IsLimit(setting string) bool {
+	return setting == MaxStatements || setting == MaxMemory || setting == MaxTime
+}
 
 const isolationLevels = "read committed|read uncommitted|repeatable read|serializable"
 
@@ -65,13 +88,17 @@ var Settings = []Setting{
 	{"lock_timeout", "0", false, ignored, "0ms|0s"},
 	{"max_identifier_length", "63", false, readOnly, ""},
 	{"max_index_keys", "32", false, readOnly, ""},
-	{"role", "none", false, fixed, ""},
+	{MaxTime, "0", false, duration, ""},
+	{MaxMemory, "0", false, byteSize, ""},
+	{MaxStatements, "0", false, count, ""},
+	{"password_encryption", "scram-sha-256", false, fixed, ""},
+	{RoleSetting, "none", false, anyText, ""},
 	{"row_security", "on", false, onOrOff, ""},
 	{"search_path", DefaultSearchPath, false, anyText, ""},
 	{"server_encoding", "UTF8", true, readOnly, ""},
 	{"server_version", "15.0 (" + function.Version() + ")", true, readOnly, ""},
 	{"server_version_num", "150000", false, readOnly, ""},
-	{"session_authorization", "eau2", true, readOnly, ""},
+	{SessionAuthorization, "eau2", true, anyText, ""},
 	{"standard_conforming_strings", "on", true, fixed, "true|1"},
 	{"statement_timeout", "0", false, duration, ""},
 	{"strict", "off", false, onOrOff, ""},
@@ -140,8 +167,17 @@ func (s Setting) Assign(value string) (Assignment, error) {
 			want = "one of " + strings.ReplaceAll(s.values, "|", ", ")
 		}
 	case s.kind == duration:
+		a.Value = strings.Trim(a.Value, "' ")
 		if _, ok := ParseTimeout(plain); !ok {
 			want = "a time such as '500ms', '30s' or '5min'"
+		}
+	case s.kind == count:
+		if _, err := strconv.ParseUint(value, 10, 31); err != nil {
+			want = "a whole number"
+		}
+	case s.kind == byteSize:
+		if n, _ := machine.ParseSize(value); n < 1e6 && !known {
+			want = "0, or a size of at least '1MB'"
 		}
 	case s.kind == onOrOff:
 		on := slices.Contains([]string{"on", "true", "yes", "1"}, plain)
@@ -181,6 +217,7 @@ type Set struct {
 	Assignments []Assignment // none for RESET ALL
 	Dialect     Dialect      // of the statements after a SET
 	Uses        Ref          // the schema of USE, which must exist
+	OnlyChecks  bool         // the client keeps the settings, and sends them with each request
 }
 
 // Properties implements Statement.
@@ -270,6 +307,9 @@ func (p *parser) set() (Statement, error) {
 			value := p.between(from, p.i) + p.value(p.i)
 			if s.Name == "search_path" && p.kind(p.i) != wordToken && p.isName(p.i) {
 				value = function.QuoteIdent(value)
+			}
+			if IsIdentity(s.Name) && p.kind(p.i) == wordToken {
+				value = Folded(value)
 			}
 			if interval {
 				value = hoursOfInterval(value)

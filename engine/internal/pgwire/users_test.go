@@ -1,0 +1,215 @@
+package pgwire_test
+
+import (
+	"bytes"
+	_ "embed"
+	"errors"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/pgwire"
+	"github.com/eau2db/eau2/engine/internal/server"
+	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/tools/proctest/pgtest"
+)
+
+//go:embed testdata/roles.txt
+var rolesScript string
+
+func TestRoles(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) { newTeam(t, d, remote.ServeOptions{}).play(rolesScript) })
+}
+
+func TestPostgreSQLAgreesOnRoles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts PostgreSQL")
+	}
+	peer, err := pgtest.Start("scram-sha-256", "")
+	if errors.Is(err, pgtest.ErrNotInstalled) {
+		t.Skip(err)
+	}
+	must(t, err)
+	t.Cleanup(peer.Stop)
+	n := &node{addr: "127.0.0.1:" + peer.Port}
+	root, err := postgresDoor(t, n, "postgres", peer.Password)
+	must(t, err)
+	if version, _ := root("SHOW server_version"); !strings.HasPrefix(version, "15.") {
+		t.Skip("the rules are those of version 15, not", version)
+	}
+	(&team{n, t, postgresDoor, map[string]session{"root": root}}).play(rolesScript)
+}
+
+func TestOpenConnectionsFollowTheirRoles(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		newTeam(t, d, remote.ServeOptions{}).play(`
+			root: CREATE USER ann PASSWORD 'ann'
+			root: CREATE ROLE admin CREATEROLE ROLE ann
+			ann: SET ROLE admin
+			ann: CREATE ROLE a
+			root: REVOKE admin FROM ann
+			ann: CREATE ROLE b => 42501
+			ann: RESET ROLE
+			ann/2: SELECT 1 => 1
+			root: ALTER USER ann NOLOGIN
+			ann: SELECT 1 => 28000
+			root: DROP USER ann
+			root: CREATE USER ann PASSWORD 'ann'
+			ann/2: SELECT 1 => 28000
+			ann/3: SELECT 1 => 1`)
+	})
+}
+
+func TestANewPasswordEndsOnlyBearers(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		m, outcome := newTeam(t, d, remote.ServeOptions{}), "1"
+		if strings.HasSuffix(t.Name(), "flight") {
+			outcome = "28000"
+		}
+		m.play(`root: CREATE USER ann PASSWORD 'ann'
+			ann: ALTER USER ann PASSWORD 'it''s: 100% @new? ä'
+			ann/2: SELECT 1 => 28P01
+			ann: SELECT 1 => ` + outcome)
+		_, err := d(t, m.node, "ann", "it's: 100% @new? a\u0308")
+		must(t, err)
+	})
+}
+
+func TestUsersOfOneConnectionShareNothing(t *testing.T) {
+	m := newTeam(t, nil, remote.ServeOptions{})
+	c := flightClient(t, m.node)
+	m.door = func(t *testing.T, _ *node, user, password string) (session, error) {
+		return flightSession(t, c, user, password)
+	}
+	m.play(`root: CREATE USER ann PASSWORD 'ann'
+		root: CREATE USER bob PASSWORD 'bob'
+		ann: SET application_name = mine
+		bob: SHOW application_name
+		root: SHOW application_name
+		ann: SHOW application_name => mine`)
+}
+
+func TestRolesInTransactions(t *testing.T) {
+	newTeam(t, postgresDoor, remote.ServeOptions{}).play(`
+		root: BEGIN
+		root: CREATE ROLE a
+		root: CREATE ROLE b IN ROLE a
+		root: SET LOCAL ROLE b
+		root: SELECT current_user => b
+		root/2: SET ROLE a => 22023
+		root: ROLLBACK
+		root: SELECT count(*) FROM pg_roles => 1
+		root: CREATE USER ann CREATEROLE PASSWORD 'ann'
+		ann: BEGIN ISOLATION LEVEL REPEATABLE READ
+		ann: SELECT count(*) FROM pg_user => 2
+		root: ALTER USER ann NOCREATEROLE
+		ann: CREATE ROLE a => 42501`)
+}
+
+func TestLimitsOfAUser(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		const large = "SELECT length(string_agg(repeat('x', 1000) || i, '')) FROM range(4000) t(i)"
+		newTeam(t, d, remote.ServeOptions{}).play(`
+			root: CREATE USER ann CREATEROLE PASSWORD 'ann' CONNECTION LIMIT 1
+			ann: SHOW max_user_memory => 0
+			ann/2: SELECT 1 => 53300
+			root: ALTER USER ann SET max_user_memory = 'much' => 22023
+			root: ALTER USER ann SET max_user_memory = '2MB'
+			ann: SET max_user_memory = 0 => 42501
+			ann: SELECT set_config('max_user_memory', '0', false) => 42501
+			ann: ALTER USER ann RESET max_user_memory => 42501
+			ann: ALTER USER ann CONNECTION LIMIT -1 => 42501
+			ann: ALTER USER ann RESET ALL
+			ann: ` + large + ` => 53200
+			root: ALTER USER ann RESET ALL
+			ann: ` + large + ` => 4014890
+			ann: SELECT set_config('statement_timeout', '1h', false) => 1h
+			root: ALTER USER ann SET max_statement_time = '10ms'
+			ann: ` + endless + ` => 57014`)
+	})
+}
+
+func TestRunningStatementsBelongToTheirUser(t *testing.T) {
+	t.Parallel()
+	m := newTeam(t, postgresDoor, remote.ServeOptions{})
+	m.play(`root: CREATE USER ann PASSWORD 'ann'
+		root: CREATE USER bob PASSWORD 'bob'
+		root: ALTER USER ann SET max_user_statements = 1
+		ann: SELECT 1 => 1
+		ann/2: BEGIN
+		root: SELECT pg_advisory_lock(1)`)
+	ann, ended := m.sessions["ann"], make(chan error, 1)
+	go func() {
+		_, err := ann("SELECT pg_advisory_lock(1)")
+		ended <- err
+	}()
+	const active = " FROM pg_stat_activity WHERE usename = 'ann' AND state = 'active'"
+	enginetest.WaitFor(t, func() bool { n, _ := m.run("root", "SELECT count(*)"+active); return n == "1" })
+	if oldest, err := m.run("bob", "SHOW QUERIES"); oldest == "1" || err != nil {
+		t.Errorf("bob sees statement %s: %v", oldest, err)
+	}
+	m.play(`root: SHOW QUERIES => 1
+		bob: SELECT query` + active + ` => <insufficient privilege>
+		bob: SELECT pg_cancel_backend(pid)` + active + ` => 42501
+		bob: KILL 1 => 42501
+		ann/2: SELECT 1 => 53300
+		ann/2: ROLLBACK
+		ann/2: SELECT 1 => 53300
+		root: ALTER USER ann SET max_user_statements = 2
+		ann/2: KILL 1`)
+	wantCode(t, <-ended, "57014")
+}
+
+func TestConnectionsAreReservedForSuperusers(t *testing.T) {
+	l := listen(t)
+	tokens, err := wire.New(wire.Options{Listener: l})
+	must(t, err)
+	defer tokens.Close()
+	s := server.New(enginetest.Core(enginetest.OpenEngine(t, engine.Options{})).Core, server.Options{})
+	defer pgwire.Start(pgwire.Options{Server: s, Listener: l, Tokens: tokens, MaxConns: 5}).Close()
+	(&team{&node{addr: l.Addr().String()}, t, postgresDoor, map[string]session{}}).play(`
+		root: CREATE USER ann
+		root: CREATE USER god SUPERUSER
+		ann: SELECT 1 => 1
+		ann/2: SELECT 1 => 53300
+		god: SELECT 1 => 1
+		god/2: SELECT 1 => 1
+		root/2: SELECT 1 => 1
+		root/3: SELECT 1 => 53300`)
+}
+
+func TestQueryLog(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		var log bytes.Buffer
+		m := newTeam(t, d, remote.ServeOptions{QueryLog: &log})
+		m.play(`root: CREATE USER ann SUPERUSER PASSWORD 'ann'
+			root: CREATE USER bob PASSWORD 'hunter2'
+			root: ALTER USER bob PASSWORD hunter2 => 42601
+			ann: CREATE TABLE t AS SELECT * FROM range(3)
+			ann: DELETE FROM t
+			ann: SELECT * FROM u => 42P01
+			ann: SET ROLE bob
+			ann: DROP USER ann => 42501
+			bob: SELECT 1 => 28P01`)
+		m.stop()
+		for _, want := range []string{
+			`"user":"ann","address":"127.0.0.1:\d+","kind":"login".*"00000"`,
+			`"user":"eau2".*"CREATE USER bob PASSWORD '\*\*\*'"`,
+			`"ALTER USER bob PASSWORD \*\*\*".*"42601"`,
+			`"user":"ann".*"kind":"DELETE","text":"DELETE FROM t","rows":3,"duration":[\d.]+,"sqlstate":"00000"`,
+			`FROM u".*"42P01"`,
+			`"user":"ann","role":"bob".*"DROP USER ann".*"42501"`,
+			`"user":"bob".*"kind":"login".*"28P01"`,
+		} {
+			if n := len(regexp.MustCompile(want).FindAll(log.Bytes(), -1)); n != 1 {
+				t.Errorf("%d lines match %s in\n%s", n, want, &log)
+			}
+		}
+		if strings.Contains(log.String(), "hunter2") || strings.Contains(log.String(), rootToken) {
+			t.Errorf("a secret is in\n%s", &log)
+		}
+	})
+}
