@@ -15,8 +15,8 @@ import (
 
 // authenticator is a handler of HandleFlight that knows users with passwords.
 type authenticator interface {
-	// Authenticate checks the header authorization of a call. It returns the context for the handler,
-	// and the caller's right.
+	// Authenticate checks the header authorization of a call. It returns the context for the
+	// handler, and the caller's right.
 	Authenticate(ctx context.Context, authorization string) (context.Context, Right, error)
 	// WrongToken is told of a call that was refused for its token.
 	WrongToken(ctx context.Context)

@@ -29,7 +29,8 @@ func (n *node) flags(f *pflag.FlagSet) {
 		"be a client of a node that runs 'eau2sh serve' at `HOST:PORT`,…: of the first that answers")
 	f.StringVar(&n.caFile, "tls-ca", "", "with --connect: use TLS; `FILE` holds the authority for the nodes' certificates")
 	f.StringVar(&n.tokenFile, "token-file", "", "with --connect: `FILE` holds the token for the node")
-	f.StringVar(&n.user, "user", "", "with --connect: log in as `NAME`, with the password of $EAU2_PASSWORD or the prompt")
+	f.StringVar(&n.user, "user", "",
+		"with --connect: log in as `NAME`, with the password of $EAU2_PASSWORD or the prompt")
 	f.StringVar(&n.passwordFile, "password-file", "", "with --user: `FILE` holds the password")
 }
 

@@ -137,7 +137,8 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.StringVar(&o.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
 	f.StringVar(&o.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")
 	f.StringVar(&o.tokenFile, "token-file", "", "`FILE` with the tokens for clients; each line is TOKEN or read TOKEN")
-	f.StringVar(&o.queryLog.path, "query-log", "", "write a line of JSON to `FILE` for each statement, login and refusal")
+	f.StringVar(&o.queryLog.path, "query-log", "",
+		"write a line of JSON to `FILE` for each statement, login and refusal")
 	f.BoolVar(&o.insecure, "insecure", false, "accept anybody who can reach the addresses")
 	return c
 }

@@ -21,10 +21,10 @@ import (
 )
 
 // A call has a user's password in its header authorization, or the bearer token that Handshake has
-// exchanged it for. eau2's own client always sends the password, so that it can connect again at any
-// time. The node checks that once for each connection.
+// exchanged it for. eau2's own client always sends the password, so that it can connect again at
+// any time. The node checks that once for each connection.
 
-// flightWithUsers is the handler of Flight SQL, with the methods by which package wire lets users in.
+// flightWithUsers is the handler of Flight SQL, and also authenticates users for package wire.
 type flightWithUsers struct {
 	flight.FlightServer
 	*service
@@ -32,7 +32,7 @@ type flightWithUsers struct {
 
 // logins are the users of one connection.
 type logins struct {
-	mu       sync.Mutex                           // held during a check, so that a connection tries one password at a time
+	mu       sync.Mutex                           // a connection tries one password at a time
 	verified map[catalog.RoleID][sha256.Size]byte // the hash of the last header with the right password
 	sessions map[catalog.RoleID]*server.Conn
 }

@@ -40,11 +40,11 @@ type ServeOptions struct {
 	Files []string
 
 	// Postgres is a second listener, for clients of PostgreSQL's protocol. It may be nil. Their
-	// password is a user's or a token, and the other options hold for them, too. The server closes it.
+	// password is a user's or a token, and the other options hold for them. The server closes it.
 	Postgres net.Listener
 
-	// QueryLog gets a line of JSON for each statement, login and refusal; see docs/users.md. It may be
-	// nil. Each line is one Write, and one runs at a time. Statements wait for it, and ignore its errors.
+	// QueryLog gets a line of JSON for each statement, login and refusal. It may be nil. Each line
+	// is one Write, and one runs at a time. Statements wait for it, and ignore its errors.
 	QueryLog io.Writer
 
 	MaxStatements int           // most that run at the same time, of all clients; 0 means 256

@@ -22,13 +22,16 @@ var (
 	locationEnd = match.Regexp(`(?i)('|"|\$\$)(\s+as\s|\s*\(\s*(type|read_only)\b|\s*;?\s*$)|\x00`)
 )
 
+// loginWords are the first six letters of the words that go with secrets.
+var loginWords = []string{"attach", "identi", "passwd", "passwo", "passwr", "paswor", "postgr", "secret"}
+
 // mayHaveLogin spares most texts the regular expressions.
 func mayHaveLogin(text string) bool {
 	for i := 0; i+6 <= len(text); i++ {
 		if c := text[i] | ' '; strings.IndexByte("aips", c) < 0 {
 			continue
 		}
-		for _, word := range [...]string{"attach", "identi", "passwd", "passwo", "passwr", "paswor", "postgr", "secret"} {
+		for _, word := range loginWords {
 			if text[i+2]|' ' == word[2] && strings.EqualFold(text[i:i+6], word) {
 				return true
 			}

@@ -14,6 +14,12 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
+// ListsRoles reports whether a virtual table is pg_roles, or one of its relatives.
+func ListsRoles(schema, name string) bool {
+	l := layoutOf(schema, name)
+	return l != nil && l.rows >= roleRows && l.rows <= roleSettingRows
+}
+
 // roleName returns the name of a role, or "" if there is none.
 func (c *Catalog) roleName(id catalog.RoleID) string {
 	if id == catalog.Superuser {
@@ -55,7 +61,8 @@ func (c *Catalog) roleRows(kind rowKind) (rows []row) {
 		case kind == membershipRows:
 			for _, m := range role.MemberOf {
 				rows = append(rows, record{
-					"roleid": int64(m.Of), "member": int64(role.ID), "grantor": int64(m.Grantor), "admin_option": m.Admin,
+					"roleid": int64(m.Of), "member": int64(role.ID), "grantor": int64(m.Grantor),
+					"admin_option": m.Admin,
 				})
 			}
 		}
@@ -154,7 +161,7 @@ func (c *Catalog) hasRole(a arguments) any {
 		case "USAGE WITH ADMIN OPTION", "MEMBER WITH ADMIN OPTION":
 			has = has || c.Roles.IsAdmin(user, role)
 		default:
-			return &pgtype.Error{Code: sqlstate.InvalidParameterValue, Message: "the privileges of a role are USAGE and MEMBER"}
+			return &pgtype.Error{Code: sqlstate.InvalidParameterValue, Message: "the privilege is USAGE or MEMBER"}
 		}
 	}
 	return has

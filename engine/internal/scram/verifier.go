@@ -57,12 +57,13 @@ func (v Verifier) For(password string) Verifier {
 // prepare normalizes a password as SASLprep does (RFC 4013). Like PostgreSQL, it takes one with
 // prohibited characters as it is.
 func prepare(password string) string {
+	const invisible = "\u00AD\u034F\u1806\u200C\u200D\u2060\uFEFF"
 	const firstEmoji = 0x1F000 // SASLprep knows only Unicode 3.2
 	mapped := strings.Map(func(r rune) rune {
 		switch {
 		case unicode.Is(unicode.Zs, r), r == '\u200B':
 			return ' '
-		case unicode.Is(unicode.Variation_Selector, r), strings.ContainsRune("\u00AD\u034F\u1806\u200C\u200D\u2060\uFEFF", r):
+		case unicode.Is(unicode.Variation_Selector, r), strings.ContainsRune(invisible, r):
 			return -1
 		}
 		return r
@@ -77,7 +78,8 @@ func prepare(password string) string {
 // String returns the text that Parse reads.
 func (v Verifier) String() string {
 	encode := base64.StdEncoding.EncodeToString
-	return fmt.Sprintf("%s$%d:%s$%s:%s", Mechanism, v.Iterations, encode(v.Salt), encode(v.storedKey), encode(v.serverKey))
+	return fmt.Sprintf("%s$%d:%s$%s:%s",
+		Mechanism, v.Iterations, encode(v.Salt), encode(v.storedKey), encode(v.serverKey))
 }
 
 var errMalformed = errors.New("the verifier is malformed, or has more than 100,000 iterations")

@@ -82,7 +82,7 @@ func (c *Conn) admitUser(ctx context.Context, requestBytes int) (context.Context
 	}, nil
 }
 
-// checkOverLimit returns an error if admitUser has let st begin only in case it was a COMMIT or such.
+// checkOverLimit returns an error if admitUser has let st in only in case it ends a transaction.
 func checkOverLimit(ctx context.Context, st syntax.Statement) error {
 	if _, controls := st.(*syntax.Transaction); controls {
 		return nil

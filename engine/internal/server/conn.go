@@ -45,7 +45,9 @@ func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args [
 	return r, err
 }
 
-func (c *Conn) run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*statement.Result, error) {
+func (c *Conn) run(
+	ctx context.Context, st syntax.Statement, text string, args []syntax.Arg,
+) (*statement.Result, error) {
 	if err := checkOverLimit(ctx, st); err != nil {
 		c.Tx.Fail()
 		return nil, err

@@ -10,6 +10,6 @@
 // It sends the rows, closes the result, and calls release and end. [ClassOf] tells which of its
 // own codes an error gets. BEGIN needs [Conn.NewTransaction] first.
 //
-// For a user, the protocol first checks the password with [Server.Verifier], and calls [Conn.LogIn].
+// For a user, the protocol checks the password with [Server.Verifier], and calls [Conn.LogIn].
 // Admit then looks up the role again for each statement. Work that bypasses Run needs [Conn.Log].
 package server

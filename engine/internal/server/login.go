@@ -51,7 +51,8 @@ func (s *Server) WrongPassword(name string) error {
 	case !s.isReady(): // it may not have heard of the user yet
 		return ErrStarting
 	}
-	return loginError(sqlstate.InvalidPassword, "password authentication failed: the password must be a token of the node")
+	return loginError(sqlstate.InvalidPassword,
+		"password authentication failed: the password must be a token of the node")
 }
 
 func (s *Server) isReady() bool {

@@ -58,7 +58,11 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
-		return b.tableName(e, of, outer)
+		r, err := b.tableName(e, of, outer)
+		if errors.Is(err, ErrNoTable) && pgcatalog.ListsRoles(strings.Join(of.Qualifiers, "."), of.Name) {
+			return b.catalogTable(e) // all dialects have roles
+		}
+		return r, err
 	case *ast.Call:
 		return b.tableFunction(e, of, outer)
 	}

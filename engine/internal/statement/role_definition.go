@@ -145,7 +145,8 @@ func (e *roleEdit) checkName(spec syntax.RoleSpec) error {
 	case spec.Keyword, name == "public", name == noRole, strings.HasPrefix(name, "pg_"):
 		return e.errorf(sqlstate.ReservedName, spec, "role name %q is reserved", name)
 	case name == "", len(name) > maxRoleName, strings.ContainsFunc(name, isForbidden):
-		return e.errorf(sqlstate.InvalidName, spec, "the name of a role has 1 to 63 bytes, and no colon or control character")
+		return e.errorf(sqlstate.InvalidName, spec,
+			"the name of a role has 1 to 63 bytes, and no colon or control character")
 	case taken:
 		return e.errorf(sqlstate.DuplicateObject, spec, "role %q already exists", name)
 	}

@@ -55,7 +55,8 @@ func (e *roleEdit) grantOne(spec syntax.RoleSpec, st syntax.GrantRole) error {
 		case st.Revokes:
 			e.removeMember(group, member, st.Admin)
 		case e.BelongsTo(group.ID, member.ID):
-			return e.errorf(sqlstate.InvalidGrantOperation, spec, "role %q is a member of role %q", group.Name, member.Name)
+			return e.errorf(sqlstate.InvalidGrantOperation, spec,
+				"role %q is a member of role %q", group.Name, member.Name)
 		default:
 			e.addMember(member, catalog.Membership{Of: group.ID, Grantor: grantor, Admin: st.Admin})
 		}

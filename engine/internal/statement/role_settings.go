@@ -16,8 +16,8 @@ import (
 // noRole is the value of the setting role that stands for the role of the session.
 const noRole = "none"
 
-// Identity is what SET SESSION AUTHORIZATION and SET ROLE have chosen; "" is nothing. These are only
-// names: each use checks that the principal may take them.
+// Identity is what SET SESSION AUTHORIZATION and SET ROLE have chosen; "" is nothing. These are
+// only names: each use checks that the principal may take them.
 type Identity struct{ User, Role string }
 
 // String returns the name whose rights count, or "".

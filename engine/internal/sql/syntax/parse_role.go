@@ -156,7 +156,7 @@ func (p *parser) roleOption(st *DefineRole) (err error) {
 	case !st.Alters && p.accept("role", "user", "admin"):
 		err = p.roleMembers(st, GrantRole{Admin: p.is(p.i-1, "admin")})
 	default: // the message does not quote the token, which may be a password
-		const hint = "the main ones are LOGIN, SUPERUSER, CREATEROLE, CONNECTION LIMIT n, VALID UNTIL '…' and PASSWORD '…'"
+		const hint = "there are LOGIN, SUPERUSER, CREATEROLE, CONNECTION LIMIT n, VALID UNTIL '…' and PASSWORD '…'"
 		err = p.Errorf(p.i, hint, "expected an option of a role")
 	}
 	return err
