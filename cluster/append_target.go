@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // A plain append holds no lock while it writes, so its table may be rewritten meanwhile: by Vacuum,
@@ -45,7 +46,7 @@ func (n *Node) removeTarget(t *appendTarget) {
 // one has got its name in the same step.
 func (c *catalogue) resolveTargets() {
 	for t := range c.targets {
-		if c.isNamed(t.id) {
+		if c.isNamed(t.id) && !names.Dropped.Has(c.name(t.id)) {
 			t.name = c.name(t.id)
 		} else if t.id != "" {
 			t.id = c.ids.Get(t.name)
@@ -146,6 +147,7 @@ func (w *Writer) fits(t *Table) bool {
 type constraints struct {
 	enforced bool
 	strict   bool
+	history  bool
 	keys     []UniqueKey
 	columns  []Column // those with a constraint or a default
 }
@@ -156,6 +158,7 @@ func constraintsOf(s *Schema) (all constraints) {
 		return all
 	}
 	all.enforced, all.strict, all.keys = s.Enforced, storage.ChecksRows(s), append(all.keys, s.Keys...)
+	all.history = s.History != ""
 	for col, c := range s.Columns {
 		if c.NotNull || c.Default != "" || c.Identity != NoIdentity {
 			all.columns = append(all.columns, Column{ID: col, NotNull: c.NotNull, Default: c.Default, Identity: c.Identity})

@@ -27,6 +27,8 @@ type catalogue struct {
 	targets    map[*appendTarget]bool // of the running appends
 	clock      uint64                 // the greatest counter of all stamps so far
 
+	lastVersion int64 // the latest time of a version so far, in microseconds
+
 	provisional []provisionalChange // in their order; the slice never changes
 	overlay     map[string]Entry    // what these make of the entries of tables, by id
 }
@@ -110,6 +112,7 @@ func (c *catalogue) setLogged(id string, t *storage.TableState) {
 		}
 	}
 	setOrDelete(&c.logged, id, t)
+	c.lastVersion = max(c.lastVersion, storage.HistoryOf(t).Present.Time.UnixMicro())
 	if t != nil {
 		for _, k := range t.Schema.ForeignKeys {
 			c.children.Set(childKey(k.Table, id), id)

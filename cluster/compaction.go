@@ -361,7 +361,7 @@ func (n *Node) compactAll(ctx context.Context) {
 			merged, err = n.compact(ctx, of)
 			rewritten, failed := n.compactLogged(ctx, of)
 			merged = merged || rewritten
-			return cmp.Or(err, failed)
+			return cmp.Or(err, failed, n.thinIfDue(ctx, of))
 		})
 		t.mu.Lock()
 		if merged {

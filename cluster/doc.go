@@ -86,6 +86,19 @@
 // that at once get no patch, and none do until all nodes read format 12. A compaction starts again
 // if one of its chunks has got a patch meanwhile.
 //
+// # History
+//
+// A table whose Schema has a History takes no plain appends, so the log orders all its changes. Its
+// state has the earlier versions as reverse deltas (see the type storage.History). The proposer of
+// a commit adds one, with its time (history_commit.go). Compaction and Vacuum add none, and rewrite
+// only the newest. The pieces and patches of all versions are live, so they are repaired like any
+// other. No piece belongs to two tables.
+//
+// If such a table is dropped or replaced, it keeps its id and its versions. It loses its rows and
+// columns, and gets a hidden name that no list of tables has. Each version records its name, so
+// [Snapshot.Versions] finds the predecessors of a table without links. [Tx.Restore] commits the
+// chunks of a version again, and [Node.ExpireVersions] removes old ones.
+//
 // # The log in a cluster
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate

@@ -22,12 +22,12 @@ func (m Snapshot) List() []Listed { return m.ListOnly(func(string) bool { return
 func (m Snapshot) ListOnly(keep func(name string) bool) []Listed {
 	var all []Listed
 	for name := range m.ids.All() {
-		if !m.changed.Has(name) && keep(name) && m.Has(name) {
+		if !m.changed.Has(name) && m.lists(name) && keep(name) {
 			all = append(all, m.Lookup(name))
 		}
 	}
 	for name := range m.changed.All() {
-		if keep(name) && m.Has(name) {
+		if m.lists(name) && keep(name) {
 			all = append(all, m.Lookup(name))
 		}
 	}

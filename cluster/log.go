@@ -205,8 +205,11 @@ func (n *Node) isGone(m Member) bool {
 // Hooks are what a node tells its engine. Each may be nil, and must not call the node.
 type Hooks struct {
 	Warn      func(ctx context.Context, text string) // about the change that runs with ctx
-	Retention func()                                 // a table with retention was committed, by any node
+	Retention func()                                 // a table with retention or a history was committed
 	Uses      func(view, table string) bool          // whether the text of a view names a table
+
+	// Needs returns the objects that a table refers to or owns. It may use the Snapshot.
+	Needs func(ctx context.Context, in Snapshot, table string) []string
 }
 
 // SetHooks sets the hooks. Call it before Join, and before the first change.

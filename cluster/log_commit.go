@@ -9,12 +9,15 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // record is a commit to the log.
 type record struct {
 	edits []storage.Edit
 	reads []storage.Read // of other tables
+	notes versionNotes
+	trims bool // the edits only remove earlier versions
 }
 
 // commitRecord commits the record that build returns, and makes it visible. This is the only way
@@ -55,7 +58,11 @@ func (n *Node) buildRecord(ctx context.Context, mode logMode, build func() (reco
 	case mode == noLog || n.logMode() != mode:
 		return record{}, fmt.Errorf("%w: %w", ErrConflict, errMembersChanged)
 	}
-	return build()
+	r, err := build()
+	if err != nil {
+		return r, err
+	}
+	return r, n.addVersions(r)
 }
 
 // commitLocally is commitRecord for a node without peers. n.change must be held.
@@ -104,7 +111,9 @@ func (n *Node) changing(old *storage.TableState, next storage.TableState) storag
 func (n *Node) ending(mode logMode, in nameIndex, name string, replaced bool) storage.Edit {
 	id := in.ids.Get(name)
 	old := in.logged.Get(id)
-	if mode == localLog {
+	if in.hasHistory(name) && !names.Dropped.Has(name) {
+		return n.hiding(old)
+	} else if mode == localLog {
 		return storage.Edit{ID: id, Old: old}
 	}
 	last := *cmp.Or(old, &storage.TableState{ID: id})
@@ -194,7 +203,8 @@ func (n *Node) logged(id string) *storage.TableState {
 	return n.catalogue.logged.Get(id)
 }
 
-// Logged returns the schemas of the tables in the log, by name. The caller must not change them.
+// Logged returns the schemas of the tables in the log, by name, also of the dropped ones that have
+// a history. The caller must not change them.
 func (n *Node) Logged() map[string]*Schema {
 	all, now := map[string]*Schema{}, n.Snapshot()
 	for name, id := range now.ids.All() {

@@ -74,7 +74,7 @@ func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) erro
 	return err
 }
 
-var errOutdated = errors.New("the rewritten rows are all deleted by now, or some are updated")
+var errOutdated = errors.New("the rewritten rows are all deleted by now, or some are updated or restored")
 
 // record returns the commit of r to the present state of its table, which may be nil.
 func (r *rewritten) record(ctx context.Context, old *storage.TableState) (record, error) {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -59,7 +60,8 @@ func (n *Node) installState(state *storage.State, pending map[string]*stored, co
 		n.repairer().notifySuperseded()
 	}
 	for _, e := range edits {
-		if e.New != nil && e.New.Schema.Retain != "" && n.hooks.Retention != nil {
+		expires := e.New != nil && (e.New.Schema.Retain != "" || e.New.History != nil)
+		if expires && n.hooks.Retention != nil {
 			n.hooks.Retention()
 		}
 	}
@@ -96,8 +98,10 @@ func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
 
 func (in *installation) apply(edits []storage.Edit) {
 	for _, e := range edits {
-		for _, p := range piecesOf(e.Old) {
-			in.unused[p.ID] = true
+		for _, p := range piecesBeyond(e.Old, e.New) {
+			if !storage.HistoryOf(e.New).HasPiece(p.ID) {
+				in.unused[p.ID] = true
+			}
 		}
 		if s := in.tables[e.ID]; s != nil && !s.head { // the table enters the log
 			in.pieces[e.ID], in.unused[e.ID] = s, true
@@ -108,7 +112,7 @@ func (in *installation) apply(edits []storage.Edit) {
 		if e.New == nil {
 			in.removeTable(e)
 		} else {
-			in.putTable(e.New)
+			in.putTable(e.Old, e.New)
 		}
 		if in.replicated && e.Old != nil {
 			in.revisions.add(e.Old)
@@ -157,7 +161,7 @@ func (in *installation) removeTable(e storage.Edit) {
 	}
 }
 
-func (in *installation) putTable(t *storage.TableState) {
+func (in *installation) putTable(old, t *storage.TableState) {
 	c := &in.catalogue
 	own, _ := c.entries.Get(t.ID)
 	entry := t.EntryWith(own)
@@ -168,7 +172,7 @@ func (in *installation) putTable(t *storage.TableState) {
 	if in.tables[t.ID] == nil {
 		in.tables[t.ID], in.reshaped = newHead(t.ID, in.Node), true
 	}
-	for _, p := range piecesOf(t) {
+	for _, p := range piecesBeyond(t, old) {
 		delete(in.unused, p.ID)
 		if in.pieces[p.ID] == nil {
 			in.pieces[p.ID] = in.takePiece(p.ID)
@@ -176,6 +180,15 @@ func (in *installation) putTable(t *storage.TableState) {
 		in.pieces[p.ID].of = t.ID
 		in.pieces[p.ID].isPatch.Store(p.IsPatch)
 	}
+}
+
+// piecesBeyond returns the pieces of t, and those of its history that the history of another state
+// lacks. Both may be nil.
+func piecesBeyond(t, other *storage.TableState) []*storage.Piece {
+	if t == nil || t.History == nil {
+		return piecesOf(t)
+	}
+	return slices.AppendSeq(piecesOf(t), t.History.PiecesBeyond(storage.HistoryOf(other)))
 }
 
 // takePiece returns a piece that enters the log, with a reference.

@@ -112,6 +112,7 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 	schema, first := storage.CloneSchema(*t.Schema), storage.WithSuffix(next.Name, recoveredSuffix)
 	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // so that it takes late rows, and keeps all
 	schema.Strict, schema.Checks, schema.ForeignKeys, schema.Indexes = false, nil, nil, nil
+	schema.History = ""
 	for col := range schema.Columns {
 		schema.Columns[col].Identity = NoIdentity
 	}

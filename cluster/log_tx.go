@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // commitRecord commits tx byLog.
@@ -22,18 +23,22 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 			return err
 		}
 	}
-	var names heldLocks
-	defer names.release()
-	if err := tx.lockNewNames(ctx, &names); err != nil {
+	notes, err := tx.versionNotes(ctx)
+	if err != nil {
+		return err
+	}
+	var newNames heldLocks
+	defer newNames.release()
+	if err := tx.lockNewNames(ctx, &newNames); err != nil {
 		return err
 	}
 	pieces := tx.takeUsedPieces()
-	err := n.withReplicas(ctx, mode, pieces, func() error {
+	err = n.withReplicas(ctx, mode, pieces, func() error {
 		defer tx.guard.held.release()
 		if err := tx.guard.check(ctx, n); err != nil {
 			return err
 		}
-		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return tx.record(mode) })
+		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return tx.record(mode, notes) })
 	})
 	for _, s := range pieces {
 		if !mayHaveCommitted(err) {
@@ -91,7 +96,7 @@ func (tx *Tx) takeUsedPieces() map[string]*stored {
 }
 
 // record returns the changes of tx for the log, unless they conflict with others.
-func (tx *Tx) record(mode logMode) (r record, err error) {
+func (tx *Tx) record(mode logMode, notes versionNotes) (r record, err error) {
 	n := tx.node
 	now, changed, reads, err := tx.checkCommit(mode)
 	if err != nil {
@@ -99,7 +104,8 @@ func (tx *Tx) record(mode logMode) (r record, err error) {
 	}
 	byID := changesByID(changed)
 	for name, c := range changed.All() {
-		if id := now.ids.Get(name); id != "" && byID[id] == nil {
+		// A dropped table that tx has restored and dropped again stays as it is.
+		if id := now.ids.Get(name); id != "" && byID[id] == nil && !names.Dropped.Has(name) {
 			r.edits = append(r.edits, n.ending(mode, now, name, c != nil))
 		}
 		if c != nil {
@@ -110,7 +116,7 @@ func (tx *Tx) record(mode logMode) (r record, err error) {
 			r.edits = append(r.edits, e)
 		}
 	}
-	r.reads = reads
+	r.reads, r.notes = reads, notes
 	return r, nil
 }
 

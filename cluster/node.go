@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -357,7 +358,10 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	w := &Writer{node: n, name: name, home: home, entry: e}
 	if tx != nil {
 		w.deliver, w.buffered = tx.create, true
+	} else if n.touchesHistory(ctx, e) {
+		w.deliver = n.Begin().createAndCommit
 	}
+	w.history = history.OptionOf(ctx)
 	if err := w.begin(ctx); err != nil {
 		return nil, failTable("load", name, err)
 	}
@@ -435,6 +439,9 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 			return ErrClosed
 		}
 		e.Replaces = n.catalogue.ids.Get(e.Name)
+		if n.catalogue.hasHistory(e.Name) { // it has got it since w began
+			return ErrReplaced
+		}
 		if r := w.replacement; r != nil && r.seen != "" && r.seen != n.catalogue.versionID(e.Name) {
 			return ErrReplaced
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // Drop removes a table, as soon as no transaction has locked it. Queries that hold it can finish.
@@ -66,6 +67,9 @@ func (n *Node) dropLocked(ctx context.Context, name string) error {
 	lacksMajority := way == byProvisional || errors.Is(err, ErrNoMajority)
 	if lacksMajority || undecided && n.needsMajority(name) { // no harm if it is committed after all
 		way = n.routeOf(opDrop, name, n.lackingQuorum(ctx))
+	}
+	if way == byEntries && names.Table.Has(name) && n.Snapshot().hasHistory(name) {
+		n.warn(ctx, "the disks are too full for a commit, so "+name+" is dropped with its history")
 	}
 	switch {
 	case way == byLog || way == refused:

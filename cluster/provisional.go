@@ -17,7 +17,7 @@ import (
 type provisionalChange struct {
 	storage.Provisional
 	entry   Entry
-	applies bool // the table still has its name, and no foreign key refers to it
+	applies bool // the table still has its name and no history, and no foreign key refers to it
 }
 
 // ids returns those of the entries that must travel together. The successor comes first: without
@@ -54,7 +54,9 @@ func (c *catalogue) resolveProvisional() {
 		p := &c.provisional[i]
 		e := c.effective(p.Next.ID)
 		exists := e.ID != "" && storage.HasValues(e)
-		p.applies = exists && e.Named == p.Named && !c.isReferenced(p.Name, ending)
+		hasHistory := c.logged.Has(e.ID) && c.logged.Get(e.ID).History != nil
+		needsMajority := hasHistory || c.isReferenced(p.Name, ending)
+		p.applies = exists && e.Named == p.Named && !needsMajority
 		if p.applies {
 			next := p.Next
 			next.View = cmp.Or(next.View, e.View)

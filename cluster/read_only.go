@@ -68,8 +68,10 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	n.catalogue.put(entries...)
 	for id, state := range n.catalogue.logged.All() {
 		n.tables[id], n.catalogue.clock = newHead(id, n), max(n.catalogue.clock, state.Adopted)
-		for _, p := range piecesOf(state) {
-			n.pieces[p.ID] = piece(p.ID)
+		for _, p := range piecesBeyond(state, nil) {
+			if n.pieces[p.ID] == nil {
+				n.pieces[p.ID] = piece(p.ID)
+			}
 			n.pieces[p.ID].of = id
 			n.pieces[p.ID].isPatch.Store(p.IsPatch)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/legacy"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -160,6 +161,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	}
 	if int64(len(skip)) < t.Rows() {
 		name := storage.WithSuffix(strings.TrimSuffix(table.Name, storage.SupersededSuffix), recoveredSuffix)
+		name = strings.TrimPrefix(name, string(names.Dropped))
 		if err := n.copyLate(ctx, t, skip, name); err != nil {
 			return err
 		}

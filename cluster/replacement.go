@@ -29,6 +29,7 @@ type Replacement struct {
 	version uint64 // of that in the log
 	holds   bool   // others wait before they append
 	inTx    bool   // which has the locks, and checks for appends at its commit
+	ownTx   *Tx    // nil unless r has begun it; see Node.touchesHistory
 	locks   heldLocks
 
 	// For commitCopy:
@@ -62,7 +63,9 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 		return r, nil
 	}
 	err := r.lock(ctx)
-	if err == nil {
+	if err == nil && n.touchesHistory(ctx, Entry{Name: name, Replaces: anyTable}) {
+		err = r.beginTx(ctx)
+	} else if err == nil {
 		err = r.hold(ctx, lockCompacting)
 	}
 	if err != nil {
@@ -157,11 +160,18 @@ func (r *Replacement) Later(ctx context.Context) (*Table, error) {
 // Create starts the new table. Writer.Commit returns ErrReplaced if the new table was made from the
 // old one, and that has changed since the last call of Later.
 func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
-	w, err := r.node.Replace(ctx, r.name)
-	if err == nil {
-		w.replacement = r
+	if r.ownTx != nil {
+		ctx = r.ownTx.Context(ctx)
 	}
-	return w, err
+	w, err := r.node.Replace(ctx, r.name)
+	if err != nil {
+		return nil, err
+	}
+	w.replacement = r
+	if r.ownTx != nil {
+		w.deliver = r.ownTx.createAndCommit
+	}
+	return w, nil
 }
 
 // createLike starts a table with the name and the home of t, or a view with its query.

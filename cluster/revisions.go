@@ -36,15 +36,39 @@ func (r *revisions) add(t *storage.TableState) {
 	}
 }
 
+func (r *revisions) get(id string) *storage.TableState {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.all[id].Value()
+}
+
+// of returns a revision of a table: the present one, one in r, or that of an earlier version.
+// present may be nil.
+func (r *revisions) of(present *storage.TableState, revision uint64) (*storage.TableState, error) {
+	if present == nil {
+		return nil, ErrNoTable
+	} else if present.Revision == revision {
+		return present, nil
+	} else if t := r.get(revisionID(&storage.TableState{ID: present.ID, Revision: revision})); t != nil {
+		return t, nil
+	}
+	t, err := present.Earlier(revision)
+	if err == nil {
+		r.add(t)
+	}
+	return t, err
+}
+
 // localRevision returns the state with a revisionID, or nil.
 func (n *Node) localRevision(id string) *storage.TableState {
-	table, _, _ := strings.Cut(id, revisionSeparator)
-	if t := n.logged(table); t != nil && revisionID(t) == id {
-		return t
+	table, number, _ := strings.Cut(id, revisionSeparator)
+	present := n.logged(table)
+	revision, err := strconv.ParseUint(number, 10, 64)
+	if present == nil || err != nil {
+		return n.revisions.get(id)
 	}
-	n.revisions.mu.Lock()
-	defer n.revisions.mu.Unlock()
-	return n.revisions.all[id].Value()
+	t, _ := n.revisions.of(present, revision) // another node may have it
+	return t
 }
 
 // revision is localRevision for all members.

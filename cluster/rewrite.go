@@ -181,8 +181,9 @@ func addChunk(runs []chunkRange, chunk int) []chunkRange {
 
 // rewritten is a new piece that has the live rows of some chunks of a table.
 type rewritten struct {
-	piece *Table // has no entry
-	runs  []rewrittenRun
+	piece        *Table // has no entry
+	runs         []rewrittenRun
+	oldestSchema uint64 // of the table then; Tx.Restore raises it
 }
 
 // rewrittenRun has neighbouring chunks as they were read, and those that take their place.
@@ -216,7 +217,7 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 	if err != nil {
 		return nil, err
 	}
-	g, r := t.version, &rewritten{piece: piece}
+	g, r := t.version, &rewritten{piece: piece, oldestSchema: t.state().OldestSchema}
 	chunks, first := chunksOf(piece, g.state.Schema), 0
 	for i, run := range runs {
 		done := rewrittenRun{from: g.state.Chunks[run.lo:run.hi], to: chunks[first:ends[i]]}
@@ -236,8 +237,12 @@ type chunkKey struct {
 func chunkKeyOf(c storage.Chunk) chunkKey { return chunkKey{c.Piece.ID, c.Index} }
 
 // apply returns a later state of the table with the new chunks in place of the old ones. Rows that
-// were deleted meanwhile are deleted in them, too. After a new patch the error is errOutdated.
+// were deleted meanwhile are deleted in them, too. After a new patch, or if deleted rows may be
+// back, the error is errOutdated.
 func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*storage.TableState, error) {
+	if state.OldestSchema != r.oldestSchema {
+		return nil, errOutdated
+	}
 	runs, left := map[chunkKey]*rewrittenRun{}, map[chunkKey]*storage.Deletions{}
 	copied := map[chunkKey]storage.Chunk{}
 	for i, run := range r.runs {

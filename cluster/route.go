@@ -104,7 +104,8 @@ func (s situation) routeOfName() route {
 
 // routeOf returns the route of a change of the table with a name.
 func (n *Node) routeOf(op operation, name string, q quorum) route {
-	s := situation{op: op, quorum: q, needsCheck: !names.Table.Has(name) && !names.Macro.Has(name)}
+	needsCheck := !names.Table.Has(name) && !names.Macro.Has(name) && !names.Dropped.Has(name)
+	s := situation{op: op, quorum: q, needsCheck: needsCheck}
 	if now := n.Snapshot(); now.isLogged(name) {
 		s.table, s.needsLog = loggedTable, storage.NeedsLog(now.LoggedSchema(name))
 	} else if n.needsMajority(name) {

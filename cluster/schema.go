@@ -175,13 +175,17 @@ func staysInLog(s *Schema) bool {
 
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
 func needsTx(s *Schema) bool {
-	return s != nil && (len(storage.EnforcedKeys(s)) > 0 || storage.ChecksRows(s) ||
-		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
+	if s == nil {
+		return false
+	}
+	isChecked := len(storage.EnforcedKeys(s)) > 0 || storage.ChecksRows(s)
+	isIdentity := func(c Column) bool { return c.Identity != NoIdentity }
+	return isChecked || s.History != "" || slices.ContainsFunc(s.Columns, isIdentity)
 }
 
 // AppendsNeedTx reports whether each append to the table takes its lock, because it has an enforced
-// key, an identity column, or is strict and has something to check. Outside a transaction,
-// Writer.Commit then begins one.
+// key, an identity column or a history, or is strict and has something to check. Outside a
+// transaction, Writer.Commit then begins one.
 func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // Snapshot is the catalogue as it was at one time. The tables and views that it returns are
@@ -61,8 +62,11 @@ func (m Snapshot) Tables() []string {
 		all = append(all, name)
 	}
 	slices.Sort(all)
-	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !m.Has(name) })
+	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !m.lists(name) })
 }
+
+// lists is Has, but false for a dropped table that stays for its history.
+func (m Snapshot) lists(name string) bool { return m.Has(name) && !names.Dropped.Has(name) }
 
 // Has reports whether there is a table with exactly this name.
 func (m Snapshot) Has(name string) bool {
@@ -94,6 +98,13 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	if state != nil {
 		ids = append(pieceIDs(state), ids...)
 	}
+	return m.openPieces(ctx, name, state, ids)
+}
+
+// openPieces opens the table with a name, given its state, which may be nil, and all its pieces.
+func (m Snapshot) openPieces(
+	ctx context.Context, name string, state *storage.TableState, ids []string,
+) (*Table, error) {
 	all, err := m.find(name, state, ids)
 	if errors.Is(err, ErrNoTable) {
 		err = m.node.damageByName(ctx, name)

@@ -302,6 +302,9 @@ func (tx *Tx) rename(ctx context.Context, from, to string) error {
 		if err := tx.claim(ctx, to, false); err != nil {
 			return failTable("to", to, err)
 		}
+		if err := tx.inheritHistory(ctx, from, to); err != nil {
+			return err
+		}
 	}
 	return tx.edit(ctx, from, false, func(_ *Table, next *storage.TableState) error {
 		next.Name = to
@@ -321,6 +324,7 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 	}
 	state := p.newState()
 	state.Name, state.View = w.name, w.entry.View
+	state.Schema.History = tx.snapshot().periodFor(w.name, state, w.history)
 	return tx.set(w.name, &change{TableState: state})
 }
 

@@ -186,7 +186,7 @@ func alterColumns(ctx context.Context, tx *Tx, name string, columns []int) error
 	}
 	defer t.Release()
 	old := t.Schema().Columns
-	var s Schema
+	s := Schema{History: t.Schema().History}
 	for _, col := range columns {
 		c := Column{Field: modelField(col), Fill: modelValue(0, col)}
 		if at := slices.IndexFunc(old, func(o Column) bool { return o.Name == c.Name }); at >= 0 {

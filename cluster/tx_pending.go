@@ -174,6 +174,7 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 	now := tx.snapshot()
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
 		copied := make([]bool, len(g.pieces))
+		earlier := storage.HistoryOf(now.logged.Get(g.state.ID))
 		var logged map[string]bool
 		if mode != localLog {
 			logged = map[string]bool{g.state.ID: true}
@@ -185,7 +186,7 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 			o := now.origins.Get(p.ID())
 			if tx.isPending(p.ID()) {
 				copied[i] = onDisk && !p.content.values.InPacks()
-			} else if mode != localLog && !logged[p.ID()] {
+			} else if mode != localLog && !logged[p.ID()] && !earlier.HasPiece(p.ID()) {
 				copied[i] = !isLarge(p.Rows(), 0, 0) && (o == nil || !o.Final)
 			}
 		}

@@ -14,7 +14,8 @@ import (
 
 // Vacuum returns when the values that were deleted from a table have left the directories, and so
 // have the files that were set aside as damaged. On a single node a table of the log becomes a
-// plain one, with another id, unless it has retention. The error may be that of Purge.
+// plain one, with another id, unless it has retention or a history. Earlier versions keep their
+// values. The error may be that of Purge.
 func (n *Node) Vacuum(ctx context.Context, name string) error {
 	if n.txOf(ctx) != nil {
 		return failTable("vacuum", name, sqlstate.New(sqlstate.ActiveTransaction, "that is not possible within a transaction"))
@@ -34,7 +35,7 @@ func (n *Node) NeedsVacuum(name string) bool { return n.Snapshot().needsVacuum(n
 
 func (n nameIndex) needsVacuum(name string) bool {
 	state := n.logged.Get(n.ids.Get(name))
-	if state == nil {
+	if state == nil || names.Dropped.Has(name) {
 		return false
 	}
 	return state.Vacuumed != state.Version ||
@@ -55,7 +56,8 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
-	if n.commitsAlone() && !names.IsTemp(names.SchemaOf(name)) { // its session may know it by its id
+	keepsID := now.hasHistory(name) || names.IsTemp(names.SchemaOf(name)) // a session may know it by that
+	if n.commitsAlone() && !keepsID {
 		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)
@@ -94,6 +96,9 @@ func (n *Node) makePlain(ctx context.Context, name string) error {
 		return err
 	}
 	defer r.End()
+	if n.Snapshot().hasHistory(name) {
+		return errChanged(name)
+	}
 	t, err := n.Table(ctx, name)
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -39,6 +40,7 @@ type Writer struct {
 	leaves         *leafWriter
 
 	schema        *Schema            // see Schema
+	history       history.Option     // of a new table
 	schemaVersion uint64             // of the table to which it appends
 	columnIDs     []int              // likewise; see storage.Origin
 	mergedRows    []storage.RowRange // of a merged segment

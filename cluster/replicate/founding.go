@@ -160,7 +160,7 @@ func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
 			}
 		}
 		taken[imported.Name], renamed[t.Name] = true, imported.Name
-		edits = append(edits, storage.Edit{ID: id, New: &imported})
+		edits = append(edits, storage.Edit{ID: id, New: &imported, Tagged: storage.NeedsFields(t.Schema)})
 	}
 	for _, e := range edits {
 		schema := storage.CloneSchema(*e.New.Schema)

@@ -138,9 +138,10 @@ func Show(text string) string {
 // Kind is a kind of object, and the beginning of the stored names of such objects.
 type Kind string
 
-// The kinds. Macros, roles and schemas are in no schema.
+// The kinds. Only tables, sequences and types are in a schema.
 const (
-	Table    Kind = "" // also a view
+	Table    Kind = ""               // also a view
+	Dropped  Kind = "dropped" + mark // a table that stays for its history
 	Macro    Kind = "macro" + mark
 	Role     Kind = "role" + mark
 	Schema   Kind = "schema" + mark
@@ -148,7 +149,7 @@ const (
 	Type     Kind = "type" + mark
 )
 
-var hidden = [...]Kind{Macro, Role, Schema, Sequence, Type}
+var hidden = [...]Kind{Dropped, Macro, Role, Schema, Sequence, Type}
 
 // KindOf returns the kind of a name, and the rest of it.
 func KindOf(name string) (_ Kind, rest string) {
@@ -170,7 +171,7 @@ func (k Kind) Has(name string) bool {
 }
 
 // HasSchema reports whether objects of the kind k belong to a schema.
-func (k Kind) HasSchema() bool { return k != Macro && k != Role && k != Schema }
+func (k Kind) HasSchema() bool { return k == Table || k == Sequence || k == Type }
 
 // String returns the word for k in SQL, in lower case.
 func (k Kind) String() string {

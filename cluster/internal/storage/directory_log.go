@@ -27,8 +27,8 @@ type commitLog struct {
 
 const logSize = 128 << 10
 
-// logReserve returns the bytes at the end of a half that only commits that drop tables may use, so
-// that these work on a full disk.
+// logReserve returns the bytes at the end of a half that only commits that drop tables or versions
+// may use, so that these work on a full disk.
 func (d *Directory) logReserve(s *State) int { return d.LogSize/8 + 128*s.Tables.Len() }
 
 func (d *Directory) State() *State { return d.log.current.Load() }
@@ -58,7 +58,7 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	}
 	if l.replica != nil {
 		err = d.commitAsSole(record)
-	} else if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
+	} else if slices.ContainsFunc(edits, func(e Edit) bool { return !e.makesRoom() }) {
 		err = d.appendToLog(record, d.logReserve(next))
 	} else {
 		err = d.appendToLog(record, 0)
@@ -273,6 +273,9 @@ func (d *Directory) loggedPieces() map[string]bool {
 		}
 		for id := range piecesOf(Flatten(t.Chunks)) {
 			ids[id] = true
+		}
+		for p := range HistoryOf(t).Pieces() {
+			ids[p.ID] = true
 		}
 	}
 	return ids

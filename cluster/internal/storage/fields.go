@@ -40,7 +40,7 @@ const tagPatches tag = 4<<1 | required
 const tagRoles tag = 9<<1 | required
 
 func (t tag) isKnown() bool {
-	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagRoles}
+	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
 }
 
@@ -128,6 +128,9 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	if e.hasRoles() {
 		fields = append(fields, field{tag: tagRoles})
 	}
+	if e.New != nil && e.New.History != nil {
+		fields = append(fields, field{tagVersions, encodeVersions(HistoryOf(old), e.New.History)})
+	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
 		return fields
@@ -170,6 +173,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		return
 	}
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)
+	if t == tagVersions {
+		edits[i].New.History = readVersions(value, HistoryOf(old))
+		return
+	}
 	if schema == nil || old != nil && old.Schema == schema { // that of s must not change
 		value.Failf("edit %d has no schema", i)
 		return

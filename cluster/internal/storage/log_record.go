@@ -278,6 +278,7 @@ func (r *recordReader) edit(s *State) Edit {
 		return e
 	}
 	t := *cmp.Or(s.Tables.Get(e.ID), &TableState{ID: e.ID})
+	t.History = nil // see tagVersions
 	if kind == clusterState {
 		r.clusterFields(&t)
 	}

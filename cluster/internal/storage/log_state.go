@@ -45,6 +45,7 @@ type TableState struct {
 	// a network raises it, because no segment can reach that late.
 	Adopted uint64
 	Chunks  []Chunk
+	History *History // nil unless the Schema has one
 
 	// For a cluster:
 	Entry        Entry  // without Name and View; zero if the table has never been served

@@ -30,6 +30,8 @@ type Schema struct {
 	// The rest is stored as schemaFields.
 
 	Materialized Materialized
+	// History is an interval such as "7 days" for which earlier versions are kept, or "".
+	History string
 }
 
 // Materialized makes a table a materialized view, unless it is the zero value.

@@ -21,6 +21,12 @@ const tagMaterialized tag = 5<<1 | required
 
 var schemaFields = []schemaField{
 	{
+		tag: tagHistory, logged: true,
+		isSet:  func(s *Schema) bool { return s.History != "" },
+		encode: func(s *Schema) []byte { return codec.AppendText(nil, s.History) },
+		decode: func(value *codec.Reader, s *Schema) { s.History = value.Text() },
+	},
+	{
 		tag: tagMaterialized, logged: true,
 		isSet: func(s *Schema) bool { return s.Materialized.Query != "" },
 		encode: func(s *Schema) []byte {

@@ -1,0 +1,106 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/history"
+)
+
+// hasHistory reports whether the committed table with a name keeps its versions.
+func (n nameIndex) hasHistory(name string) bool {
+	state := n.logged.Get(n.ids.Get(name))
+	return state != nil && state.History != nil
+}
+
+// Versions returns the committed versions that had a name, of whichever tables. If no other table
+// had it, they include those of the present one from before it got the name. For "" it returns the
+// last version of each table with a history, also of the dropped ones. Versions is for package
+// engine.
+func (m Snapshot) Versions(name string) (all history.Timeline) {
+	own, inherited := m.Lookup(name).BaseID, false
+	changed := changesByID(m.changed)
+	for id, state := range m.logged.All() {
+		h := storage.HistoryOf(state)
+		if name != "" && id != own && !h.HasName(name) {
+			continue
+		}
+		inherited = inherited || name != "" && id != own
+		table := m.nameOf(id)
+		if c := changed[id]; c != nil {
+			table = c.Name
+		}
+		for v := range h.Versions {
+			v.TableID, v.Table = id, table
+			all = append(all, v)
+			if name == "" {
+				break
+			}
+		}
+	}
+	if inherited {
+		all = slices.DeleteFunc(all, func(v history.Version) bool { return v.Name != name })
+	}
+	slices.SortFunc(all, func(a, b history.Version) int {
+		return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Name, b.Name))
+	})
+	return all
+}
+
+// TableAt opens one of the Versions of m, and returns the objects that are kept for it. A
+// transaction does not conflict with later changes of the table. The error may be ErrStaleSnapshot.
+// TableAt is for package engine.
+func (m Snapshot) TableAt(ctx context.Context, v history.Version) (*Table, []history.Object, error) {
+	m.node.warnIfStale(ctx)
+	present := m.logged.Get(v.TableID)
+	state, err := m.node.revisions.of(present, present.RevisionOf(v.Number))
+	if err != nil {
+		return nil, nil, failTable("open", v.Name, err)
+	}
+	m.changed = changes{}
+	t, err := m.openPieces(ctx, m.nameOf(v.TableID), state, pieceIDs(state))
+	if m.tx != nil && errors.Is(err, ErrStaleSnapshot) {
+		err = errChanged(v.Name)
+	}
+	if err != nil {
+		return nil, nil, failTable("open", v.Name, err)
+	}
+	t.name = v.Name
+	return t, present.History.ObjectsOf(v.Number), nil
+}
+
+// Restore gives the table of v the rows of that version, a name, and the schema s. That must have
+// the columns of the version. Another table with the name is dropped. Restore copies and checks no
+// rows. It is for package engine.
+func (tx *Tx) Restore(ctx context.Context, v history.Version, name string, s Schema) error {
+	return failTable("restore", name, tx.restore(ctx, v, name, storage.CloneSchema(s)))
+}
+
+func (tx *Tx) restore(ctx context.Context, v history.Version, name string, s Schema) error {
+	if err := cmp.Or(storage.CheckName(name), tx.LockSchema(ctx, name)); err != nil {
+		return err
+	} else if err := tx.Lock(ctx, v.Table); err != nil {
+		return err
+	}
+	now := tx.snapshot()
+	present := now.logged.Get(v.TableID)
+	revision := present.RevisionOf(v.Number)
+	if revision == 0 || now.Lookup(v.Table).BaseID != v.TableID {
+		return errChanged(v.Name)
+	}
+	old, err := tx.node.revisions.of(present, revision)
+	if err != nil {
+		return err
+	}
+	return tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
+		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
+		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
+		next.SchemaVersion++
+		next.OldestSchema = next.SchemaVersion // so a running compaction starts again
+		return nil
+	})
+}

@@ -1,0 +1,169 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// versionNotes are what a transaction knows of the versions that it makes and ends, by table id.
+type versionNotes struct {
+	made    map[string]history.Version  // only Rows and Deleted
+	objects map[string][]history.Object // of the versions that end
+}
+
+// addVersions gives the new states of r their histories. The log checks the revisions of the old
+// states, so the proposer can decide on all of it.
+func (n *Node) addVersions(r record) error {
+	var at time.Time
+	for _, e := range r.edits {
+		if e.New == nil || r.trims {
+			continue
+		} else if e.New.Schema.History == "" {
+			e.New.History = nil
+			continue
+		}
+		if at.IsZero() {
+			at = n.commitTime()
+		}
+		if err := n.addVersion(e, r.notes, at); err != nil {
+			return failTable("commit to", e.New.Name, err)
+		}
+	}
+	return nil
+}
+
+func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) error {
+	last := storage.HistoryOf(e.Old).Present
+	takesName := last.Number == 0 || e.Old.Name != e.New.Name
+	v, changes := notes.made[e.ID]
+	if !changes && !takesName {
+		return e.KeepVersion()
+	}
+	v.Name, v.Time, v.Number = e.New.Name, at, last.Number+1
+	if names.Dropped.Has(v.Name) {
+		v.Number, v.Deleted = last.Number, last.Rows
+	} else if takesName {
+		v.Number = max(v.Number, n.Snapshot().lastNumberOf(v.Name)+1)
+	}
+	if !changes {
+		v.Rows = last.Rows - v.Deleted
+	}
+	return e.AddVersion(v, notes.objects[e.ID])
+}
+
+// commitTime returns the present time, or more if a commit has that already: clocks may differ.
+func (n *Node) commitTime() time.Time {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	return time.UnixMicro(max(time.Now().UnixMicro(), n.catalogue.lastVersion+1)).UTC()
+}
+
+// lastNumberOf returns the greatest number among the versions with a name, or 0.
+func (n nameIndex) lastNumberOf(name string) (number uint64) {
+	for _, state := range n.logged.All() {
+		if !storage.HistoryOf(state).HasName(name) {
+			continue
+		}
+		for v := range state.History.Versions {
+			if v.Name == name {
+				number = max(number, v.Number)
+				break
+			}
+		}
+	}
+	return number
+}
+
+// hiding returns the edit that drops a table with a history. What stays has a name of its own, and
+// neither rows nor columns, so that it depends on nothing.
+func (n *Node) hiding(old *storage.TableState) storage.Edit {
+	next := *old
+	suffix := fmt.Sprintf("@dropped-%s-%d", old.ID, old.Version)
+	next.Name = storage.WithSuffix(names.Dropped.Of(names.Show(old.Name)), suffix)
+	next.Schema, next.Chunks, next.Vacuumed = &Schema{History: old.Schema.History}, nil, old.Version+1
+	next.SchemaVersion++
+	next.OldestSchema = next.SchemaVersion
+	return n.changing(old, next)
+}
+
+// versionNotes returns the notes for the commit of tx.
+func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
+	now := tx.snapshot()
+	for name, c := range now.changed.All() {
+		if c == nil || c.Schema.History == "" || c.Vacuumed > c.Version { // Vacuum makes no version
+			continue
+		}
+		t, err := now.unobserved().Table(ctx, name)
+		if err != nil {
+			return notes, err
+		}
+		if notes.made == nil {
+			notes.made = map[string]history.Version{}
+		}
+		notes.made[c.ID] = history.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(now.logged.Get(c.ID))}
+		_ = t.Release() // tx or the node holds its pieces
+	}
+	notes.objects = now.changedObjects(ctx)
+	return notes, nil
+}
+
+// deletedSince returns the history.Version.Deleted of l, after a state that may be nil.
+func (l *layout) deletedSince(old *storage.TableState) int64 {
+	rows := storage.HistoryOf(old).Present.Rows
+	if rows == 0 || l.state == nil || dropsColumn(old.Schema, l.state.Schema) {
+		return rows
+	}
+	before := make(map[chunkKey]*storage.Chunk, len(old.Chunks))
+	for i, c := range old.Chunks {
+		before[chunkKeyOf(c)] = &old.Chunks[i]
+	}
+	for i, c := range l.state.Chunks {
+		if was := before[chunkKeyOf(c)]; was != nil && samePatches(*was, c) {
+			restored := max(was.Deleted.Len()-c.Deleted.Len(), 0)
+			rows -= int64(l.liveRows(l.chunks[i]) - restored)
+		}
+	}
+	return max(rows, 0)
+}
+
+func dropsColumn(old, next *Schema) bool {
+	return old != next && slices.ContainsFunc(old.Columns, func(was Column) bool {
+		return !slices.ContainsFunc(next.Columns, func(c Column) bool { return c.ID == was.ID })
+	})
+}
+
+// changedObjects returns the sequences and types that the transaction of m drops or changes, as
+// they were, by the ids of the changed tables with a history that need them.
+func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Object {
+	isObject := func(name string) bool { return names.Sequence.Has(name) || names.Type.Has(name) }
+	var tables []string
+	changesObject := false
+	for name := range m.changed.All() {
+		changesObject = changesObject || isObject(name)
+		if m.hasHistory(name) {
+			tables = append(tables, name)
+		}
+	}
+	if !changesObject || tables == nil || m.node.hooks.Needs == nil {
+		return nil
+	}
+	before, byID, all := m, changesByID(m.changed), map[string][]history.Object{}
+	before.changed = changes{}
+	for _, table := range tables {
+		id := m.ids.Get(table)
+		for _, name := range m.node.hooks.Needs(ctx, before, table) {
+			next := byID[m.ids.Get(name)]
+			isRenamed := next != nil && next.Name != name
+			if isObject(name) && m.changed.Has(name) && !isRenamed {
+				all[id] = append(all[id], history.Object{Name: name, Text: before.Lookup(name).View})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,125 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/tools/testsize"
+)
+
+func startHistory(t *testing.T, n *Node) {
+	must(t, txStep("", func(ctx context.Context, n *Node, tx *Tx) error {
+		table, err := n.Table(ctx, "t")
+		if err != nil {
+			return err
+		}
+		defer table.Release()
+		s := table.Schema()
+		s.History = "7 days"
+		return tx.Alter(ctx, "t", s)
+	}).run(t.Context(), n))
+}
+
+func deleteAndCommit(t *testing.T, n *Node, match func(at int) bool) {
+	step := txStep("", func(ctx context.Context, _ *Node, tx *Tx) error { return deleteAt(ctx, tx, "t", match) })
+	must(t, step.run(t.Context(), n))
+}
+
+func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
+	ctx, n := t.Context(), open(t, Options{})
+	createNumbers(t, withHistory(ctx), n, 2000)
+	deleteAndCommit(t, n, func(at int) bool { return at%100 > 0 })
+	for i := range testsize.Of(520, 520, 2500) {
+		appendNumbers(t, ctx, n, i, i+1)
+		deleteAndCommit(t, n, func(at int) bool { return at == 0 })
+	}
+	must(t, n.ExpireVersions(ctx, "t", time.Time{}))
+	all := n.Snapshot().Versions("t")
+	last := len(all) - 1
+	if last > maxVersions+thinningBatch || all[last].Number-all[last-sparedVersions].Number != sparedVersions {
+		t.Errorf("%d earlier versions are left, or the newest have a gap", last)
+	}
+	_, err := all.Find(history.Point{Time: &all[0].Until})
+	if err == nil || !strings.Contains(err.Error(), "version 1 ended at") || !strings.Contains(err.Error(), "began at") {
+		t.Errorf("a time in a gap: %v", err)
+	}
+	must(t, restoreVersion(ctx, n, all[0]))
+	wantNumbers(t, ctx, n, 2000, func(int64) bool { return false })
+}
+
+func TestAVersionTakesTheRoomOfItsChange(t *testing.T) {
+	const chunks, versions = 500, 20
+	n := open(t, Options{})
+	n.compactor.close()
+	must(t, rowsFrom(0, 2*chunks).store(withHistory(t.Context()), n.Create, "t", 2))
+	before := len(n.backend.State().Encode())
+	for i := range versions {
+		deleteAndCommit(t, n, func(at int) bool { return at == 10*i })
+	}
+	if each := (len(n.backend.State().Encode()) - before) / versions; each > 100 {
+		t.Errorf("a version of %d chunks takes %d bytes", chunks, each)
+	}
+}
+
+func TestCompactionKeepsTheRowsThatWereRestoredMeanwhile(t *testing.T) {
+	n := open(t, Options{})
+	m := newHistoryModel(t, n)
+	deleteAndCommit(t, n, func(at int) bool { return at%2 == 1 })
+	commit := m.startCompaction(n)
+	must(t, restoreVersion(t.Context(), n, n.Snapshot().Versions("t")[0]))
+	commit()
+	m.present.wantPieces(t, n, 1)
+}
+
+func TestHistoryIsErasedOnAFullDisk(t *testing.T) {
+	ctx, disk := t.Context(), vfstest.NewDisk()
+	n := serveDisk(t, disk)
+	defer n.Close()
+	must(t, rowsFrom(0, 100).store(withHistory(ctx), n.Create, "t", 10))
+	must(t, rowsFrom(0, 100).store(ctx, n.Replace, "t", 10))
+	deleteAndCommit(t, n, func(int) bool { return true })
+	fillDisk(disk)
+	wantErr(t, rowsFrom(0, 1).store(ctx, n.Create, "u", 10), syscall.ENOSPC)
+	eraseVersions(t, n)
+	if ids, _ := n.retainedTables(); len(ids) > 0 {
+		t.Errorf("%v still take space", ids)
+	}
+}
+
+func TestRunningAppendsNeverBypassAHistory(t *testing.T) {
+	ctx, n := t.Context(), open(t, Options{})
+	must(t, rowsFrom(0, 1).store(ctx, n.Create, "t", 10))
+	for _, change := range []func(){func() { startHistory(t, n) }, func() { must(t, n.Drop(ctx, "t")) }} {
+		w, err := n.Append(ctx, "t")
+		must(t, err)
+		change()
+		wantErr(t, rowsFrom(1, 1).write(ctx, w, 10), ErrReplaced)
+	}
+}
+
+func TestATableWithAHistoryChangesOnlyWithAMajority(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		ctx, n, rows := t.Context(), m[2].node, rowsFrom(0, 1)
+		must(t, rows.store(withHistory(ctx), n.Create, "u", 10))
+		w.cutOff(m[2])
+		for i, err := range []error{
+			rows.store(ctx, n.Append, "u", 10), rows.store(ctx, n.Replace, "u", 10),
+			rows.store(withHistory(ctx), n.Create, "v", 10), n.Rename(ctx, "u", "v"), n.Drop(ctx, "u"),
+		} {
+			if !errors.Is(err, ErrNoMajority) {
+				t.Errorf("change %d: %v", i, err)
+			}
+		}
+		startHistory(t, m[0].node)
+		must(t, n.Drop(ctx, "t")) // it has not heard of that
+		must(t, m[0].node.Drop(ctx, "u"))
+		w.heal()
+		w.wantTables("t[0 1 2 3]")
+	})
+}

@@ -1,0 +1,223 @@
+package storage
+
+import (
+	"encoding/binary"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/immutable"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// History has the versions of a table. It never changes, and shares its memory with the History
+// from which it was made.
+//
+// An earlier version is stored as a reverse delta: the record that makes it of its successor. So it
+// takes about as much room as the commit that ended it. To read it, all later ones are undone.
+type History struct {
+	Present history.Version // that of the TableState. For a dropped table it only has the DROP
+
+	earlier immutable.Map[*delta]    // by versionKey
+	pieces  immutable.Map[pieceUses] // of the deltas, by id
+	names   immutable.Map[int]       // counts the earlier versions with each name
+}
+
+// delta is an earlier version. Its successor is the next one that is kept.
+type delta struct {
+	history.Version
+	revision uint64 // the last one of the version
+	lost     int64  // the Deleted of the commit that ended it
+	objects  []history.Object
+	record   []byte
+	pieces   []Piece // those that its successor lacks, without their Columns
+}
+
+type pieceUses struct {
+	count   int
+	isPatch bool
+}
+
+// versionKey sorts the newest version first.
+func versionKey(number uint64) string { return string(binary.BigEndian.AppendUint64(nil, ^number)) }
+
+var noHistory History
+
+// HistoryOf returns the History of t, or an empty one. t may be nil.
+func HistoryOf(t *TableState) *History {
+	if t == nil || t.History == nil {
+		return &noHistory
+	}
+	return t.History
+}
+
+// Len returns the number of earlier versions.
+func (h *History) Len() int { return h.earlier.Len() }
+
+// Versions yields all versions, newest first.
+func (h *History) Versions(yield func(history.Version) bool) {
+	if h.Present.Number == 0 || !names.Dropped.Has(h.Present.Name) && !yield(h.Present) {
+		return
+	}
+	for _, d := range h.earlier.All() {
+		if !yield(d.Version) {
+			return
+		}
+	}
+}
+
+// HasName reports whether a version has a name.
+func (h *History) HasName(name string) bool { return h.Present.Name == name || h.names.Has(name) }
+
+// HasPiece reports whether h keeps a piece. It need not keep those of the present version.
+func (h *History) HasPiece(id string) bool { return h.pieces.Has(id) }
+
+// PiecesBeyond yields the pieces that h keeps and other does not, without their Columns. Its time
+// depends on the differences between the two.
+func (h *History) PiecesBeyond(other *History) iter.Seq[*Piece] {
+	return func(yield func(*Piece) bool) {
+		for id := range h.pieces.Diff(other.pieces) {
+			if !other.pieces.Has(id) && !yield(&Piece{ID: id, IsPatch: h.pieces.Get(id).isPatch}) {
+				return
+			}
+		}
+	}
+}
+
+// Pieces is PiecesBeyond an empty History.
+func (h *History) Pieces() iter.Seq[*Piece] { return h.PiecesBeyond(&noHistory) }
+
+// set replaces an earlier version in a History that is being made, or removes it if d is nil.
+func (h *History) set(key string, d *delta) {
+	if old := h.earlier.Get(key); old != nil {
+		h.count(old, -1)
+		h.earlier.Delete(key)
+	}
+	if d != nil {
+		h.count(d, 1)
+		h.earlier.Set(key, d)
+	}
+}
+
+func (h *History) count(d *delta, by int) {
+	if count := h.names.Get(d.Name) + by; count > 0 {
+		h.names.Set(d.Name, count)
+	} else {
+		h.names.Delete(d.Name)
+	}
+	for _, p := range d.pieces {
+		if count := h.pieces.Get(p.ID).count + by; count > 0 {
+			h.pieces.Set(p.ID, pieceUses{count, p.IsPatch})
+		} else {
+			h.pieces.Delete(p.ID)
+		}
+	}
+}
+
+// versioned returns the part of t that deltas have.
+func (t *TableState) versioned() *TableState { return &TableState{Schema: t.Schema, Chunks: t.Chunks} }
+
+// between returns d for the state own, and a successor.
+func (d delta) between(own, successor *TableState) *delta {
+	d.record = EncodeEdits([]Edit{{Old: successor.versioned(), New: own.versioned(), Tagged: true}})
+	d.pieces = nil
+	later := piecesOf(Flatten(successor.Chunks))
+	for id, p := range piecesOf(Flatten(own.Chunks)) {
+		if later[id] == nil {
+			d.pieces = append(d.pieces, Piece{ID: id, IsPatch: p.IsPatch})
+		}
+	}
+	return &d
+}
+
+// undo returns the schema and the chunks of d.
+func (d *delta) undo(successor *TableState) (*TableState, error) {
+	_, edits, err := apply(StateOf(successor.versioned()), d.record)
+	hasState := len(edits) == 1 && edits[0].New != nil && edits[0].New.Schema != nil
+	if err != nil || !hasState {
+		return nil, fmt.Errorf("%w: version %d does not fit the later ones", ErrCorrupt, d.Number)
+	}
+	return edits[0].New, nil
+}
+
+// AddVersion makes e.New the version v, and e.Old an earlier one with some objects.
+func (e Edit) AddVersion(v history.Version, objects []history.Object) error {
+	h := *HistoryOf(e.Old)
+	if names.Dropped.Has(h.Present.Name) {
+		if err := e.KeepVersion(); err != nil {
+			return err
+		}
+		h = *e.New.History
+	} else if h.Present.Number > 0 {
+		d := delta{Version: h.Present, revision: e.Old.Revision, lost: v.Deleted, objects: objects}
+		d.Until = v.Time
+		h.set(versionKey(d.Number), d.between(e.Old, e.New))
+	}
+	h.Present, e.New.History = v, &h
+	return nil
+}
+
+// KeepVersion gives e.New the versions of e.Old, although it may have other chunks.
+func (e Edit) KeepVersion() error {
+	h := *e.Old.History
+	e.New.History = &h
+	for key, newest := range h.earlier.All() {
+		own, err := newest.undo(e.Old)
+		if err == nil {
+			h.set(key, newest.between(own, e.New))
+		}
+		return err
+	}
+	return nil
+}
+
+// RevisionOf returns the last revision of a version of t, or 0 if that is not kept.
+func (t *TableState) RevisionOf(number uint64) uint64 {
+	h := HistoryOf(t)
+	if d := h.earlier.Get(versionKey(number)); d != nil {
+		return d.revision
+	} else if number > 0 && number == h.Present.Number {
+		return t.Revision
+	}
+	return 0
+}
+
+// Earlier returns what a reader needs of the earlier version with a revision. The error is
+// ErrNoValue if none has it. t may be nil.
+func (t *TableState) Earlier(revision uint64) (_ *TableState, err error) {
+	state := t
+	for _, d := range HistoryOf(t).earlier.All() {
+		if d.revision < revision {
+			break
+		}
+		if state, err = d.undo(state); err != nil {
+			return nil, err
+		} else if d.revision == revision {
+			state.ID, state.Name, state.Revision = t.ID, d.Name, revision
+			return state, nil
+		}
+	}
+	return nil, ErrNoValue
+}
+
+// ObjectsOf returns the objects that were kept with a version or a later one.
+func (h *History) ObjectsOf(number uint64) (objects []history.Object) {
+	for _, d := range h.earlier.All() {
+		if d.Number >= number {
+			objects = d.objectsWith(objects)
+		}
+	}
+	return objects
+}
+
+// objectsWith returns the objects of d, and those of later versions that have other names.
+func (d *delta) objectsWith(later []history.Object) []history.Object {
+	all := slices.Clip(d.objects)
+	for _, o := range later {
+		if !slices.ContainsFunc(d.objects, func(own history.Object) bool { return own.Name == o.Name }) {
+			all = append(all, o)
+		}
+	}
+	return all
+}

@@ -1,0 +1,58 @@
+package history
+
+import (
+	"context"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Off is how a user writes the period "".
+const Off = "off"
+
+// ParsePeriod checks a value of the option history. It returns "" for "" and Off.
+func ParsePeriod(text string) (string, error) {
+	if text == "" || strings.EqualFold(text, Off) {
+		return "", nil
+	}
+	iv, ok := times.ParseInterval(text)
+	isPositive := iv != times.Interval{} && min(int64(iv.Months), int64(iv.Days), iv.Micros) >= 0
+	if !ok || !isPositive || !strings.ContainsFunc(text, unicode.IsLetter) {
+		return "", sqlstate.Errorf(sqlstate.InvalidParameterValue,
+			"history is a positive interval such as '7 days', or 'off', not '%.100s'", text)
+	}
+	return strings.Clone(text), nil
+}
+
+// Start returns the beginning of a valid period that ends now. A month has 30 days.
+func Start(period string) time.Time {
+	iv, _ := times.ParseInterval(period)
+	days, micros := iv.Length()
+	const maxDays = 100 * 365 // no version is older, and a Duration holds it
+	return time.Now().Add(-time.Duration(min(days, maxDays)*times.DayMicros+micros) * time.Microsecond)
+}
+
+// Option is the history of a new table.
+type Option struct {
+	Period string
+	Given  bool // by the statement. Otherwise the period of a replaced table comes first
+}
+
+type optionKey struct{}
+
+// WithOption returns a context in which new, permanent tables get o.
+func WithOption(ctx context.Context, o Option) context.Context {
+	if o == (Option{}) {
+		return ctx
+	}
+	return context.WithValue(ctx, optionKey{}, o)
+}
+
+// OptionOf returns what WithOption has added to ctx, or the zero value.
+func OptionOf(ctx context.Context) Option {
+	o, _ := ctx.Value(optionKey{}).(Option)
+	return o
+}

@@ -1,0 +1,86 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// Point is the value of AT (…). The zero value stands for the last version.
+type Point struct {
+	Version string
+	Time    *time.Time
+}
+
+type pointKey struct{}
+
+// WithPoint returns a context in which a table that is looked up by its name is read as it was.
+func WithPoint(ctx context.Context, p Point) context.Context {
+	return context.WithValue(ctx, pointKey{}, p)
+}
+
+// PointOf returns what WithPoint has added to ctx.
+func PointOf(ctx context.Context) (p Point, ok bool) {
+	p, ok = ctx.Value(pointKey{}).(Point)
+	return p, ok
+}
+
+// place reports whether v comes before p, or after it. If it does neither, it is the version at p.
+func (p Point) place(v Version) (before, after bool) {
+	if p.Time != nil {
+		return !v.Until.IsZero() && !v.Until.After(*p.Time), v.Time.After(*p.Time)
+	}
+	number, _ := strconv.ParseUint(p.Version, 10, 64) // no version has the number 0
+	return v.Number < number, v.Number > number
+}
+
+// Timeline is a list of versions, oldest first.
+type Timeline []Version
+
+// Find returns the version at p. If there is none, the error names its neighbours. l must not be
+// empty.
+func (l Timeline) Find(p Point) (Version, error) {
+	last := l[len(l)-1]
+	if p == (Point{}) {
+		return last, nil
+	}
+	var previous, found, next *Version
+	for i, v := range l {
+		switch before, after := p.place(v); {
+		case before:
+			previous = &l[i]
+		case after && next == nil:
+			next = &l[i]
+		case after:
+		case found == nil || v.Table == v.Name: // a node may have joined with a namesake
+			found = &l[i]
+		}
+	}
+	if found != nil {
+		return *found, nil
+	}
+	wanted := p.Version
+	if p.Time != nil {
+		wanted = "of " + FormatTime(*p.Time) + " UTC"
+	}
+	return Version{}, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%s has no version %.100s: %s",
+		last.Name, wanted, describeGap(previous, next))
+}
+
+// describeGap names the versions around a gap. One of them may be nil.
+func describeGap(previous, next *Version) string {
+	var parts []string
+	if previous != nil && previous.Until.IsZero() {
+		parts = append(parts, fmt.Sprintf("version %d is the present one", previous.Number))
+	} else if previous != nil {
+		parts = append(parts, fmt.Sprintf("version %d ended at %s UTC", previous.Number, FormatTime(previous.Until)))
+	}
+	if next != nil {
+		parts = append(parts, fmt.Sprintf("version %d began at %s UTC", next.Number, FormatTime(next.Time)))
+	}
+	return strings.Join(parts, ", and ")
+}

@@ -1,0 +1,32 @@
+package history
+
+import (
+	"time"
+
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// Version is a table between two commits that changed it.
+type Version struct {
+	Number      uint64    // ascends in a table, and among the tables that have a name in turn
+	Name        string    // the stored name that the table had
+	Time, Until time.Time // of the two commits, in UTC; Until is zero for the present version
+	Rows        int64
+	Deleted     int64 // rows of the version before that lost values; a patch counts whole chunks
+
+	// These are not stored:
+	TableID string
+	Table   string // the stored name that the table has now
+}
+
+// IsDropped reports whether the table of v is dropped by now.
+func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
+
+// Object is a sequence or a type as a version had it. It is kept if the commit that ends the
+// version also drops or changes the object.
+type Object struct {
+	Name, Text string // as they are stored
+}
+
+// FormatTime returns t as a TIMESTAMP.
+func FormatTime(t time.Time) string { return t.UTC().Format(time.DateTime + ".999999") }
