@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -60,6 +61,9 @@ type Options struct {
 	// that fails is an error, results and files get real types as with Typed, and TEMPORARY tables end
 	// with their session. It is also the default for the clients of a node.
 	Strict bool
+	// History is SET history: an interval such as "7 days", for which new tables keep their earlier
+	// versions. "" keeps none. It is also the default for the clients of a node.
+	History string
 
 	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
 	// been read or closed. It is called concurrently. It may be nil.
@@ -155,7 +159,11 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints, Strict: o.Strict}})
+	period, err := history.ParsePeriod(o.History)
+	if err != nil {
+		return nil, err
+	}
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints, Strict: o.Strict, History: period}})
 	if err != nil {
 		return nil, err
 	}

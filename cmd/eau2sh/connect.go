@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // node is the node given with --connect, and the files needed to connect to it.
@@ -98,6 +99,9 @@ func (n *node) open(ctx context.Context, o engine.Options) (session, error) {
 	}
 	if o.Strict {
 		settings = append(settings, "strict = true")
+	}
+	if o.History != "" {
+		settings = append(settings, "history = "+sqltext.DoubleQuote(o.History))
 	}
 	for _, setting := range settings {
 		if _, err := client.Exec(ctx, "SET "+setting); err != nil {

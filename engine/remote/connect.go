@@ -298,6 +298,7 @@ func (c *Client) newQuery(ctx context.Context, text string) (q query, err error)
 		Constraints: settings.Constraints, Digits: true}
 	q.session, q.Private = session, session.Private
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
+	q.History = settings.History
 	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict
 	}

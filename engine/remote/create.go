@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ type newTable struct {
 	Name    []byte      `json:"name"`
 	Columns []newColumn `json:"columns"`
 	Append  bool        `json:"append,omitzero"`
+	History string      `json:"history,omitempty"` // see query
 }
 
 type newColumn struct {
@@ -38,7 +40,7 @@ type newColumn struct {
 // Create starts a new table on the node, as Engine.Create does on an Engine. If the name is taken,
 // Commit returns engine.ErrTableExists at the latest.
 func (c *Client) Create(ctx context.Context, name string, columns []engine.Column) (*engine.TableWriter, error) {
-	return c.write(ctx, newTable{Name: []byte(name)}, columns, nil)
+	return c.write(ctx, newTable{Name: []byte(name), History: c.session.Settings().History}, columns, nil)
 }
 
 // Append starts appending rows to a table on the node, as Engine.Append does on an Engine.
@@ -277,7 +279,9 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 
 func (s *service) writer(ctx context.Context, t newTable, fields []column.Field) (*load.Writer, error) {
 	if !t.Append {
-		return s.Core.Loader.NewWriter(ctx, string(t.Name), "", fields)
+		session := s.conn(ctx).Session
+		session.Defaults.History = cmp.Or(t.History, session.Defaults.History)
+		return s.Core.Loader.NewWriter(session.WithHistory(ctx), string(t.Name), "", fields)
 	}
 	w, err := s.Core.Loader.Append(ctx, string(t.Name))
 	if err == nil && !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // it was replaced

@@ -51,6 +51,7 @@ type query struct {
 	Constraints bool   `json:"constraints,omitempty"` // the setting
 	Strict      *bool  `json:"strict,omitempty"`      // likewise; nil leaves it to the node
 	SearchPath  string `json:"search_path,omitempty"` // likewise
+	History     string `json:"history,omitempty"`     // likewise; "" leaves it to the node
 	ReadOnly    bool   `json:"read_only,omitempty"`   // the node must not let the statement write
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	Private     bool   `json:"private,omitempty"`     // see statement.Session; older nodes warn of TEMPORARY

@@ -55,6 +55,7 @@ func (q *query) configure(session *statement.Session) (err error) {
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict = *cmp.Or(q.Strict, &session.Defaults.Strict)
 	session.Principal.ReadOnly = session.Principal.ReadOnly || q.ReadOnly
+	session.Defaults.History = cmp.Or(q.History, session.Defaults.History)
 	session.Defaults.Lenient = q.Strict != nil && !*q.Strict
 	if q.MySQL {
 		session.Defaults.Dialect = syntax.MySQL

@@ -118,6 +118,9 @@ func (c Catalog) MayHaveIndex(ctx context.Context, name string) []string {
 	return c.index.withIndex(c.store, name)
 }
 
+// Dependencies returns all that o refers to, without macros. The objects need not exist.
+func (c Catalog) Dependencies(o Object) []Dependency { return o.dependencies(c.index.rewrite) }
+
 // Needs returns the stored names of the existing objects to which o refers, without macros.
 func (c Catalog) Needs(o Object) (all []string) {
 	for _, d := range o.dependencies(c.index.rewrite) {

@@ -29,6 +29,7 @@ type Conn struct {
 func (s *Server) NewConn(addr string) *Conn {
 	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
 	c.Defaults.Strict = s.Core.Session().Defaults.Strict
+	c.Defaults.History = s.Core.Session().Defaults.History
 	c.Client = &statement.Client{Addr: addr, Folders: s.Folders, NoTokens: s.NoTokens}
 	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
 	return c

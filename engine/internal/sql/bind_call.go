@@ -157,10 +157,12 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	v, err := eval.Constant(x)
 	if err != nil {
 		return nil, b.Wrap(tok, "", err)
-	} else if f == function.BuiltIn("NOW") && b.isStrict() { // with microseconds
+	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.inAt) { // with microseconds
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
-	if r, ok := b.cat.(rebinder); ok {
+	if r, ok := b.cat.(rebinder); ok && b.inAt {
+		v = r.FirstValue("AT "+x.String(), v)
+	} else if ok {
 		v = r.FirstValue(x.String(), v)
 	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}

@@ -111,7 +111,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
-	if e.Options != nil && !n.IsFile() {
+	if e.At != nil {
 		return b.tableAt(e, n, written)
 	}
 	if r := b.recurring(e.With, n); r != nil {

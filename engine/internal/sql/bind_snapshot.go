@@ -1,12 +1,18 @@
 package sql
 
 import (
+	"context"
 	"errors"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // rebinder is a Catalogue that chooses the files of a table by one binding of a query, and runs the
@@ -15,17 +21,73 @@ type rebinder interface {
 	FirstValue(call string, v column.Value) column.Value
 }
 
-// tableAt binds a table with AT (…), which must be one of an attached catalogue.
+// tableAt binds a table with AT (…): one with a history, or one of an attached catalogue.
 func (b *binder) tableAt(e *ast.Source, n *ast.Name, written string) (*rel, error) {
 	at := n.Hi
-	t, err := b.cat.Table(readoptions.WithTable(b.ctx, e.Options.SQL.Table), b.inPath(written))
-	switch {
-	case errors.Is(err, ErrNoTable):
-		return nil, b.Wrap(at, syntax.OnlyLakehouse, err)
-	case err != nil:
-		return nil, b.Wrap(at, "", err)
-	case !t.Traits().Typed:
-		return nil, b.Errorf(at, "", syntax.OnlyLakehouse)
+	ctx, err := b.contextAt(e.At)
+	if err != nil {
+		return nil, err
 	}
-	return scanOf(t, t.Kinds()).as(aliasOf(e, n.Name)), b.charge(at, len(t.Fields()))
+	t, err := b.cat.Table(ctx, b.inPath(written))
+	if errors.Is(err, ErrNoTable) {
+		unknown := b.CodedErrorf(sqlstate.UndefinedTable, at, syntax.AtIsFor, "unknown table %s", written)
+		unknown.Err = err
+		return nil, unknown
+	} else if err != nil {
+		return nil, b.Wrap(at, "", err)
+	}
+	r, err := b.declaredScan(t)
+	if err != nil {
+		return nil, b.Wrap(at, "", err)
+	}
+	return r.as(aliasOf(e, n.Name)).ofTable(t), b.charge(at, len(t.Fields()))
+}
+
+// contextAt returns a context in which the catalogue opens the version that AT (…) chooses. Without
+// the values of its parameters, that is the last one.
+func (b *binder) contextAt(at *ast.At) (context.Context, error) {
+	x, v, err := b.valueAt(at)
+	switch {
+	case err != nil:
+		return nil, err
+	case b.noValues && b.hasTyped(at.X):
+		return history.WithPoint(b.ctx, history.Point{}), nil
+	case !v.Valid || v.String() == "":
+		return nil, b.CodedErrorf(sqlstate.InvalidParameterValue, start(at.X), "", "the value of AT is NULL or empty")
+	case !at.ByTime:
+		ctx := readoptions.WithTable(b.ctx, readoptions.Table{Snapshot: v.String()})
+		return history.WithPoint(ctx, history.Point{Version: v.String()}), nil
+	}
+	instant, err := eval.Constant(b.inZone(x, zonedType))
+	t, isTime := plan.KindOf(x).Time(instant.Str)
+	if err != nil || !isTime {
+		return nil, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, start(at.X), "",
+			"AT needs a time such as '2024-01-31 12:00:00', not %.100s", v)
+	}
+	ctx := readoptions.WithTable(b.ctx, readoptions.Table{Time: v.Str})
+	return history.WithPoint(ctx, history.Point{Time: new(t.UTC())}), nil
+}
+
+// valueAt binds and computes the expression of AT (…).
+func (b *binder) valueAt(at *ast.At) (plan.Expr, column.Value, error) {
+	once, inAt := b.once, b.inAt
+	defer func() { b.once, b.inAt = once, inAt }()
+	b.once, b.inAt = map[*function.Func]plan.Expr{}, true
+	if b.inference != nil && at.ByTime {
+		b.want(zonedType, at.X)
+	} else if b.inference != nil {
+		b.want(intType, at.X)
+	}
+	x, err := b.expr(at.X, &scope{clause: inFrom})
+	if err != nil {
+		return nil, column.Value{}, err
+	} else if !isConstant(x) {
+		return nil, column.Value{}, b.Errorf(start(at.X), "SET VARIABLE can store the result of a query",
+			"the value of AT must be a constant")
+	}
+	v, err := eval.Constant(x)
+	if err != nil {
+		return nil, v, b.Wrap(start(at.X), "", err)
+	}
+	return x, v, nil
 }

@@ -142,6 +142,8 @@ func QueryIn(st syntax.Statement) (*syntax.Query, *syntax.Change) {
 		return st.Query, nil
 	case *syntax.Summarize:
 		return st.Query, nil
+	case *syntax.RestoreVersion:
+		return st.Query, nil
 	case *syntax.SetVariable:
 		return st.Query, nil
 	}

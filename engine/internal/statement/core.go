@@ -76,7 +76,7 @@ type Core struct {
 	files       *source.Cache
 	closing     []func() // the functions given to OnClose
 
-	retention *time.Timer // nil until a table has retention
+	retention *time.Timer // nil until a table has retention or a history
 }
 
 // Open opens a Core, with the tables in its directory. It removes what an interrupted load has left
@@ -117,8 +117,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
-	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention, Uses: viewUses})
-	if !o.ReadOnly && c.retaining() != nil {
+	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention, Uses: viewUses, Needs: c.objectsOf})
+	if !o.ReadOnly && (c.retaining() != nil || len(c.periods()) > 0) {
 		c.startRetention()
 	}
 	if !o.ReadOnly && c.Node.LogStatus().Voters <= 1 && !c.Node.Clustered() {

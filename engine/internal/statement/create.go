@@ -31,6 +31,9 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
+	if err := checkHistory(name, st.History.Period); err != nil {
+		return nil, s.at(st.Name, err)
+	}
 	name, n, err := s.fillTable(st, ref, name)
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster

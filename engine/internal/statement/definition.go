@@ -547,6 +547,8 @@ func (d *definition) setOption(a syntax.Alteration) error {
 		for i := range d.Keys {
 			d.Keys[i].IsIndex = d.Keys[i].IsIndex && d.Strict
 		}
+	case a.Name.Name == "history":
+		return d.setHistory(a.Text)
 	case a.Text == "":
 		d.Retain, d.RetainBy = "", ""
 	case a.Name.Name == "retain":

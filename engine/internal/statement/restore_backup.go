@@ -193,6 +193,7 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}
+	schema.History = cmp.Or(s.now().LoggedSchema(o.Name).History, schema.History) // so it can be undone
 	if err := tx.Alter(s.ctx, o.Name, schema); err != nil {
 		return err
 	}

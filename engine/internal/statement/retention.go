@@ -61,8 +61,8 @@ func (c *Core) startRetention() {
 	}
 }
 
-// expire deletes the old rows of all tables with retention, unless the process is about to end. In
-// a cluster only the leader does.
+// expire deletes the old rows of all tables with retention, and old versions, unless the process is
+// about to end. In a cluster only the leader does.
 func (c *Core) expire() {
 	ctx, end, err := c.Begin(context.Background())
 	if err != nil {
@@ -81,6 +81,7 @@ func (c *Core) expire() {
 	if c.Node.LogStatus().Role != cluster.RoleLeader {
 		return
 	}
+	c.expireVersions(ctx)
 	for _, name := range c.retaining() {
 		if err := task.Run(func() error { return c.expireRows(ctx, name) }); err != nil && ctx.Err() == nil {
 			c.Logger.Error("retention has not deleted the old rows", "table", name, "error", err.Error())

@@ -61,7 +61,9 @@ func (s *Session) findInPath(now cluster.Snapshot, written string) (string, erro
 	if temp := s.set.temp.Load(); schema == names.Temp && temp != nil {
 		schema = *temp
 	}
-	if !kind.HasSchema() {
+	if kind == names.Dropped {
+		return "", cluster.ErrNoTable
+	} else if !kind.HasSchema() {
 		return s.core.nameIn(now, written)
 	} else if schema != "" {
 		return s.core.nameIn(now, kind.Of(names.Join(schema, own)))

@@ -30,6 +30,7 @@ type Settings struct {
 	Lenient    bool   // the client has turned Strict off, so the dialect does not imply it
 	SearchPath string // as in SET search_path; "" is its first value
 	TimeZone   string // likewise
+	History    string // likewise
 
 	Identity Identity // only of Session.Defaults; see Session.Identity
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -71,6 +72,9 @@ func (s *Session) Settings() Settings {
 	if zone, ok := s.changed("TimeZone"); ok {
 		now.TimeZone = zone
 	}
+	if period, ok := s.changed("history"); ok {
+		now.History = period
+	}
 	if s.standard {
 		now.Dialect = syntax.Standard
 	}
@@ -108,6 +112,8 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 		return cmp.Or(s.Settings().SearchPath, syntax.DefaultSearchPath), true
 	case "TimeZone":
 		return cmp.Or(s.Settings().TimeZone, "UTC"), true
+	case "history":
+		return cmp.Or(s.Settings().History, history.Off), true
 	case "times":
 		return syntax.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":

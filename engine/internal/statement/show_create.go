@@ -99,6 +99,9 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 	if (s.Enforced || constrained(s)) && !slices.ContainsFunc(s.Keys, func(k cluster.UniqueKey) bool { return k.Unchecked }) {
 		options = append(options, fmt.Sprint("constraints = ", s.Enforced))
 	}
+	if s.History != "" {
+		options = append(options, "history = "+syntax.QuoteString(s.History))
+	}
 	if s.Retain != "" {
 		options = append(options, "retain = "+syntax.QuoteString(s.Retain), "retain_by = "+syntax.Name(s.RetainBy))
 	}

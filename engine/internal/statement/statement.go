@@ -42,7 +42,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	}
 	ctx, end = session.limitTime(ctx, end)
 	late := new(warnings)
-	ctx = late.attach(ctx)
+	ctx = session.withHistoryOf(late.attach(ctx), st)
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
@@ -289,6 +289,12 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.dropIndex(st)
 	case *syntax.RenameIndex:
 		return s.renameIndex(st)
+	case *syntax.RestoreVersion:
+		return s.restoreVersion(st)
+	case *syntax.Undrop:
+		return s.undrop(st)
+	case *syntax.ShowHistory:
+		return s.showHistory(st)
 	case *syntax.Vacuum:
 		return s.vacuum(st)
 	case *syntax.Describe:

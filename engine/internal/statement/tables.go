@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
@@ -35,6 +36,8 @@ type Tables struct {
 	named  map[string]source.Table
 	held   []source.Table
 	calls  map[string]column.Value // see FirstValue
+
+	version *openVersion // the last one that AT (…) has chosen, or nil
 
 	attachedMu sync.Mutex
 	attached   []openCatalog
@@ -83,8 +86,14 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	if given := s.session.given; given != nil && name == givenTable {
 		return given, nil
 	}
-	if t, _, err := s.attachedTable(ctx, name); t != nil || err != nil {
+	point, isEarlier := history.PointOf(ctx)
+	switch t, _, err := s.attachedTable(ctx, name); {
+	case t != nil && isEarlier && !t.Traits().Typed:
+		return nil, errors.New("in an attached database, AT is for Iceberg and Delta tables")
+	case t != nil || err != nil:
 		return t, cmp.Or(err, s.checkPopulated(t))
+	case isEarlier:
+		return s.tableAt(ctx, name, point)
 	}
 	t, err := s.table(ctx, name)
 	if err == nil {

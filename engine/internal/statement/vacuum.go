@@ -20,6 +20,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
 		return nil, sqlstate.New(sqlstate.ActiveTransaction, "VACUUM is not possible within a transaction")
 	}
+	histories := s.historiesOf(st)
 	logged, names := s.core.Node.Logged(), []string(nil)
 	if st.Tables == nil {
 		names = slices.Sorted(maps.Keys(logged))
@@ -27,12 +28,19 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	for _, ref := range st.Tables {
 		if name, _ := s.nameOf(ref.Name); logged[name] != nil {
 			names = append(names, name)
-		} else if !s.exists(ref.Name) {
+		} else if _, _, err := s.session.timeline(s.now(), ref.Name); errors.Is(err, cluster.ErrNoTable) {
 			s.warnings = append(s.warnings, "there is no table "+ref.Name)
 		}
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) })
 	mayWrite := !s.session.Principal.ReadOnly && !IsReadOnly(s.ctx)
+	if st.History {
+		if err := s.eraseHistory(histories); err != nil {
+			return nil, err
+		}
+	} else if mayWrite {
+		s.expireHistory(histories)
+	}
 	if len(names) == 0 {
 		if mayWrite {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {

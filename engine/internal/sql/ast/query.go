@@ -82,6 +82,7 @@ type Source struct {
 	Of         Node         // *Name, also of a file; *Call or *Query
 	With       *With        // the innermost one that a Name may refer to, or nil
 	Options    *sor.Options // how to read a file, or nil
+	At         *At          // after the name of a table, or nil. That of a file is in Options
 	FromNode   bool         // the file is one of the node, not of the client
 	Lateral    bool
 	Ordinality bool // WITH ORDINALITY follows a *Call
@@ -93,6 +94,12 @@ type Source struct {
 	// error as a call of the built-in function.
 	AsCall   *Call
 	NoReader error
+}
+
+// At is AT (VERSION => X) or AT (TIMESTAMP => X).
+type At struct {
+	ByTime bool
+	X      Expr
 }
 
 // Join is a join, or a comma in FROM.

@@ -283,6 +283,8 @@ func (p *parser) statement() (Statement, error) {
 		return p.execute()
 	case "deallocate":
 		return p.cursor(Deallocate)
+	case "undrop":
+		return p.undrop()
 	case "vacuum":
 		return p.vacuum(), nil
 	case "alter":
@@ -357,6 +359,8 @@ func (p *parser) show() (Statement, error) {
 			return nil, err
 		}
 		return p.finish(&ShowFunctions{Like: like}, showUsage)
+	case p.accept("history"):
+		return p.showHistory()
 	case p.accept("nodes"):
 		return p.finish(&ShowNodes{}, showUsage)
 	case p.accept("queries", "processlist"):

@@ -21,11 +21,20 @@ func (s *AlterTable) Properties() Properties {
 	return Properties{Kind: alterKind(s.Materialized), RetryOnConflict: true}
 }
 
-// Vacuum is VACUUM [table, …].
-type Vacuum struct{ Tables []Ref }
+// Vacuum is VACUUM [(HISTORY)] [table, …].
+type Vacuum struct {
+	Tables  []Ref
+	History bool
+}
 
-// Properties implements Statement. It asks for the right to write when it finds something to do.
-func (*Vacuum) Properties() Properties { return Properties{Kind: "VACUUM", Access: ReadsTables} }
+// Properties implements Statement. A plain VACUUM asks for the right to write when it finds
+// something to do.
+func (s *Vacuum) Properties() Properties {
+	if s.History {
+		return Properties{Kind: "VACUUM"}
+	}
+	return Properties{Kind: "VACUUM", Access: ReadsTables}
+}
 
 // ForgetNodes is ALTER CLUSTER FORGET node, …, which removes nodes that are lost for good.
 type ForgetNodes struct{ Names []string }
@@ -246,6 +255,10 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 // vacuum reads the tables of VACUUM, and skips all that other databases allow around them.
 func (p *parser) vacuum() Statement {
 	st := &Vacuum{}
+	for i := p.i; p.kind(p.i) == openToken && i < p.mate(p.i); i++ {
+		isOn := p.kind(i+1) == commaToken || p.kind(i+1) == closeToken || p.is(i+1, "true", "on")
+		st.History = st.History || p.is(i, "history") && isOn
+	}
 	for ; p.i < p.end; p.i = p.skip(p.i) {
 		if p.is(p.i, "into") {
 			return &NoOp{What: "VACUUM", Why: backupUsage + " copies all tables"}

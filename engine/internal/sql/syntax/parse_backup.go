@@ -120,6 +120,9 @@ func (p *parser) restore() (_ Statement, err error) {
 		if st.Table, err = p.table(restoreBackupUsage); err != nil {
 			return nil, err
 		}
+		if p.is(p.i, "at") {
+			return p.restoreVersion(st.Table)
+		}
 		if p.accept("as") {
 			if st.As, err = p.table(restoreBackupUsage); err != nil {
 				return nil, err

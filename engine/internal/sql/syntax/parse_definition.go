@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/history"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table
@@ -291,7 +292,7 @@ func (s *Tokens) keyColumns(i int) (columns []Ref) {
 	return columns
 }
 
-const tableOptions = "(constraints = true, strict = true, retain = '30 days', retain_by = column)"
+const tableOptions = "(constraints = true, strict = true, history = '7 days', retain = '30 days', retain_by = column)"
 
 // tableOptions reads the options in parentheses after WITH, SET or RESET.
 func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err error) {
@@ -302,10 +303,16 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 		switch {
 		case KeywordIn(o.name, "fillfactor", "autovacuum_enabled"): // of PostgreSQL's storage
 			return nil
-		case !KeywordIn(o.name, "constraints", "strict", "retain", "retain_by"):
+		case !KeywordIn(o.name, "constraints", "strict", "history", "retain", "retain_by"):
 			return p.Errorf(o.at, "", "a table has no option %s, only %s", o.name, tableOptions)
 		case reset:
 			o.value = ""
+		case o.name == "history":
+			period, err := history.ParsePeriod(o.value)
+			if err != nil {
+				return p.Wrap(o.of, "", err)
+			}
+			o.value = period
 		case o.name == "constraints", o.name == "strict":
 			on, err := p.flag(o, "")
 			o.value = strconv.FormatBool(on)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/machine"
 )
 
@@ -27,6 +28,7 @@ const (
 	anyText  settingKind = iota // it changes no answer
 	onOrOff                     // it is shown as on or off
 	duration                    // see ParseTimeout
+	period                      // see history.ParsePeriod
 	oneOf                       // one of values
 	ignored                     // another value gets a warning
 	fixed                       // another value is refused
@@ -75,6 +77,7 @@ var Settings = []Setting{
 	{"default_transaction_read_only", "off", true, onOrOff, ""},
 	{"dialect", "standard", false, oneOf, strings.Join(dialectNames(), "|")},
 	{"extra_float_digits", "1", false, anyText, ""},
+	{"history", history.Off, false, period, ""},
 	{"idle_in_transaction_session_timeout", "1min", false, duration, ""},
 	{"in_hot_standby", "off", true, readOnly, ""},
 	{"integer_datetimes", "on", true, readOnly, ""},
@@ -165,6 +168,12 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		a.Value = strings.Clone(plain)
 		if !known {
 			want = "one of " + strings.ReplaceAll(s.values, "|", ", ")
+		}
+	case s.kind == period:
+		text, err := history.ParsePeriod(plain)
+		a.Value = cmp.Or(text, history.Off)
+		if err != nil {
+			want = "a positive interval such as '7 days', or off"
 		}
 	case s.kind == duration:
 		a.Value = strings.Trim(a.Value, "' ")

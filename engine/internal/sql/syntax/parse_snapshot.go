@@ -24,7 +24,7 @@ func tableFormatOf(function string) string {
 const (
 	icebergOptionsHint = "the options are snapshot_from_id=id, snapshot_from_timestamp=time, version=name of the metadata, allow_moved_paths=true|false and filename=true|false|name"
 	deltaOptionsHint   = "the options are version=number and filename=true|false|name"
-	OnlyLakehouse      = "AT is for Iceberg and Delta tables"
+	AtIsFor            = "AT is for Iceberg and Delta tables, and for those with the option history"
 	atHint             = "write AT (VERSION => 12) or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
@@ -76,28 +76,37 @@ func (p *parser) setSnapshot(o *readoptions.Table, given option, byTime bool) er
 
 // isAt reports whether AT (VERSION => …) or AT (TIMESTAMP => …) follows. Without the arrow, AT is
 // an alias with the names of columns.
-func (p *queryParser) isAt() bool {
+func (p *parser) isAt() bool {
 	return p.is(p.i, "at") && p.kind(p.i+1) == openToken && p.kind(p.i+3) == assignToken
 }
 
-// atSnapshot reads what isAt has found into the options of t.
+// atSnapshot reads what isAt has found into t.
 func (p *queryParser) atSnapshot(t *ast.Source) {
 	given := option{name: strings.ToLower(p.raw(p.i + 2)), at: p.i + 2, of: p.i + 4, value: p.value(p.i + 4)}
 	if !p.is(given.at, "version", "timestamp") {
 		p.fail(given.at, atHint, "unexpected %s", p.raw(given.at))
 	}
 	if !p.hasSnapshots(t) {
-		p.fail(p.i, "", OnlyLakehouse)
+		p.fail(p.i, "", AtIsFor)
+	}
+	if name, ok := t.Of.(*ast.Name); ok && !name.IsFile() {
+		if t.At != nil {
+			p.fail(given.at, "leave out one of them", "the snapshot is chosen twice")
+		}
+		t.At, p.i = &ast.At{ByTime: given.name == "timestamp"}, given.of
+		p.expr(&t.At.X)
+		p.expectKind(closeToken)
+		return
 	}
 	t.Options = cmp.Or(t.Options, &sor.Options{})
 	p.i = given.of + 1
 	p.check(p.setSnapshot(&t.Options.SQL.Table, given, given.name == "timestamp"))
 	if !p.acceptKind(closeToken) {
-		p.fail(p.i, atHint, "AT takes only a literal")
+		p.fail(p.i, atHint, "after a file, AT takes only a literal")
 	}
 }
 
-// hasSnapshots reports whether t may be an Iceberg or Delta table.
+// hasSnapshots reports whether t may have a history, or be an Iceberg or Delta table.
 func (p *queryParser) hasSnapshots(t *ast.Source) bool {
 	switch of := t.Of.(type) {
 	case *ast.Name:

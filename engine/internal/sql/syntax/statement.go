@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/sor"
 )
@@ -214,6 +215,7 @@ func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
 // CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name [(column, …)] AS query.
 type CreateTableAs struct {
 	Name        Ref
+	History     history.Option
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool

@@ -1,0 +1,99 @@
+package syntax
+
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/history"
+)
+
+// RestoreVersion is RESTORE TABLE t AT (…).
+type RestoreVersion struct {
+	Table Ref
+	Query *Query // FROM t AT (…)
+}
+
+// Properties implements Statement.
+func (*RestoreVersion) Properties() Properties { return writer("RESTORE") }
+
+// Undrop is UNDROP TABLE t [AS u].
+type Undrop struct{ Table, As Ref }
+
+// Properties implements Statement.
+func (*Undrop) Properties() Properties { return writer("UNDROP TABLE") }
+
+// ShowHistory is SHOW HISTORY [t].
+type ShowHistory struct{ Table Ref }
+
+// Properties implements Statement.
+func (*ShowHistory) Properties() Properties { return reader("SHOW HISTORY") }
+
+const restoreVersionUsage = "RESTORE TABLE t AT (VERSION => 12), or AT (TIMESTAMP => '2024-01-31 12:00:00')"
+
+// restoreVersion reads what follows RESTORE TABLE t.
+func (p *parser) restoreVersion(table Ref) (Statement, error) {
+	if !p.isAt() {
+		return nil, p.expected("AT (… => …)", restoreVersionUsage)
+	}
+	const name = 2 // its first token
+	body, err := parseTokens(p.Tokens, name, p.end, func(q *queryParser) *ast.Query {
+		t := &ast.Source{Of: q.qualified()}
+		q.atSnapshot(t)
+		t.Span = q.span(name)
+		return selectAll(t)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &RestoreVersion{table, &Query{Tokens: p.Tokens, Body: body, Lo: name, Hi: p.end}}, nil
+}
+
+func (p *parser) undrop() (_ Statement, err error) {
+	const usage = "UNDROP TABLE t [AS u]"
+	if !p.accept("table") {
+		return nil, p.expected("TABLE", usage)
+	}
+	st := &Undrop{}
+	if st.Table, err = p.table(usage); err == nil && p.accept("as") {
+		st.As, err = p.table(usage)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(st, usage)
+}
+
+func (p *parser) showHistory() (_ Statement, err error) {
+	const usage = "SHOW HISTORY [t]"
+	st := &ShowHistory{}
+	if p.accept("from") || p.i < p.end {
+		if st.Table, err = p.table(usage); err != nil {
+			return nil, err
+		}
+	}
+	return p.finish(st, usage)
+}
+
+// HistoryOption returns the option history among the parts of a definition, or the zero value.
+func HistoryOption(parts []Alteration) history.Option {
+	for _, a := range parts {
+		if a.Action == SetOption && a.Name.Name == "history" {
+			return history.Option{Period: a.Text, Given: true}
+		}
+	}
+	return history.Option{}
+}
+
+// historyOption reads the WITH (history = …) of CREATE TABLE … AS, if it follows.
+func (p *parser) historyOption() (history.Option, error) {
+	at := p.i
+	if p.kind(at+1) != openToken || !p.accept("with") {
+		return history.Option{}, nil
+	}
+	options, err := p.tableOptions(false, createUsage)
+	for _, o := range options {
+		if o.Name.Name != "history" {
+			err = p.Errorf(at, "ALTER TABLE … SET (…) gives it afterwards",
+				"CREATE TABLE … AS has no option %s", o.Name.Name)
+		}
+	}
+	return HistoryOption(options), err
+}

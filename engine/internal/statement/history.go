@@ -1,0 +1,141 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// openVersion is a version of a table that a statement holds.
+type openVersion struct {
+	history.Version
+	rows    *cluster.Table
+	objects []history.Object
+}
+
+// candidates returns the stored names that a table may have had, in the order of the search path.
+func (s *Session) candidates(written string) (all []string) {
+	schema, own := names.Split(written)
+	if schema != "" {
+		return []string{names.Join(schema, own)}
+	}
+	for _, schema := range s.creationPath() {
+		all = append(all, names.Join(schema, own))
+	}
+	return all
+}
+
+// lastDropped returns the last version of the table that was last dropped under a written name.
+func (s *Session) lastDropped(now cluster.Snapshot, written string) (_ history.Version, ok bool) {
+	dropped := slices.DeleteFunc(now.Versions(""), func(v history.Version) bool { return !v.IsDropped() })
+	slices.Reverse(dropped)
+	for _, name := range s.candidates(written) {
+		at := slices.IndexFunc(dropped, func(v history.Version) bool { return v.Name == name })
+		if at < 0 {
+			at = slices.IndexFunc(dropped, func(v history.Version) bool { return strings.EqualFold(v.Name, name) })
+		}
+		if at >= 0 {
+			return dropped[at], true
+		}
+	}
+	return history.Version{}, false
+}
+
+// timeline returns the stored name for a written one, which no table need have now, and its
+// versions. The error wraps cluster.ErrNoTable if there is neither a table nor a version.
+func (s *Session) timeline(now cluster.Snapshot, written string) (string, history.Timeline, error) {
+	name, err := s.resolve(now, written)
+	if err != nil {
+		return "", nil, err
+	} else if now.Has(name) {
+		return name, now.Versions(name), nil
+	} else if v, ok := s.lastDropped(now, written); ok {
+		return v.Name, now.Versions(v.Name), nil
+	}
+	for _, name := range s.candidates(written) {
+		if versions := now.Versions(name); versions != nil && name != "" {
+			return name, versions, nil
+		}
+	}
+	return "", nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
+}
+
+// tableAt returns the table that had a written name at p, as it was.
+func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (plan.Table, error) {
+	s.uncacheable = true
+	name, versions, err := s.session.timeline(s.snapshot(), written)
+	if err != nil {
+		return nil, err
+	} else if versions == nil {
+		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "%s has no history: %s", name, syntax.AtIsFor)
+	}
+	v, err := versions.Find(p)
+	if err != nil {
+		return nil, err
+	}
+	if p.Time != nil && v.Until.Truncate(time.Second).Equal(*p.Time) {
+		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
+			"and SHOW HISTORY lists the others", name, v.Number))
+	}
+	if s.version, err = s.openVersion(ctx, v); err != nil {
+		return nil, err
+	}
+	return s.version.rows, nil
+}
+
+func (s *Tables) openVersion(ctx context.Context, v history.Version) (*openVersion, error) {
+	t, objects, err := s.snapshot().TableAt(ctx, v)
+	if err != nil {
+		s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
+		return nil, err
+	}
+	s.hold(t)
+	return &openVersion{v, t, objects}, nil
+}
+
+func (s *statement) showHistory(st *syntax.ShowHistory) (_ *Result, err error) {
+	var versions history.Timeline
+	if st.Table.Name == "" {
+		versions = s.now().Versions("")
+		slices.SortStableFunc(versions, func(a, b history.Version) int { return cmp.Compare(a.Name, b.Name) })
+	} else if _, versions, err = s.session.timeline(s.now(), st.Table.Name); err != nil {
+		return nil, s.at(st.Table, err)
+	} else if versions == nil {
+		s.warnings = append(s.warnings, st.Table.Name+" has no history: "+startHistoryHint(st.Table.Name))
+	}
+	var rows [][]any
+	for _, v := range versions {
+		var until any
+		if !v.Until.IsZero() {
+			until = history.FormatTime(v.Until)
+		}
+		began := history.FormatTime(v.Time)
+		rows = append(rows, []any{names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped()})
+	}
+	r := table([]column.Field{
+		{Name: "table", Type: column.String}, {Name: "version", Type: column.Int},
+		{Name: "time", Type: column.String}, {Name: "until", Type: column.String},
+		{Name: "rows", Type: column.Int}, {Name: "deleted", Type: column.Int}, {Name: "dropped", Type: column.Bool},
+	}, rows...)
+	r.Kinds.Set(2, collate.Instant)
+	r.Kinds.Set(3, collate.Instant)
+	return r, nil
+}
+
+func startHistoryHint(table string) string {
+	return "ALTER TABLE " + syntax.Name(table) + " SET (history = '7 days') starts one"
+}

@@ -1,0 +1,131 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// WithHistory returns a context in which new tables follow the setting history.
+func (s *Session) WithHistory(ctx context.Context) context.Context {
+	period, _ := history.ParsePeriod(s.Settings().History) // it was checked when it was set
+	return history.WithOption(ctx, history.Option{Period: period})
+}
+
+// withHistoryOf returns the context for a statement that may make a table.
+func (s *Session) withHistoryOf(ctx context.Context, st syntax.Statement) context.Context {
+	switch st := st.(type) {
+	case *syntax.CreateTable:
+		return history.WithOption(s.WithHistory(ctx), syntax.HistoryOption(st.Parts))
+	case *syntax.CreateTableAs:
+		return history.WithOption(s.WithHistory(ctx), st.History)
+	case *syntax.Load, *Ingest:
+		return s.WithHistory(ctx)
+	}
+	return ctx
+}
+
+// checkHistory returns an error if the table with a stored name cannot have a period.
+func checkHistory(table, period string) error {
+	if period != "" && names.IsTemp(names.SchemaOf(table)) {
+		return sqlstate.New(sqlstate.FeatureNotSupported, "a temporary table cannot have a history")
+	}
+	return nil
+}
+
+func (d *definition) setHistory(period string) error {
+	if period != "" && d.Materialized.Query != "" {
+		return sqlstate.New(sqlstate.WrongObjectType, "a materialized view cannot have a history")
+	} else if period == "" && d.History != "" {
+		d.s.warnings = append(d.s.warnings, "the earlier versions of "+d.table+" are erased with the option history")
+	}
+	d.History = period
+	return checkHistory(d.table, period)
+}
+
+// periods returns those of the tables with a history, also of the dropped ones, by name.
+func (c *Core) periods() map[string]string {
+	all := map[string]string{}
+	for name, s := range c.Node.Logged() {
+		if s.History != "" {
+			all[name] = s.History
+		}
+	}
+	return all
+}
+
+// expireVersions removes the versions of all tables that are older than their periods.
+func (c *Core) expireVersions(ctx context.Context) {
+	for name := range c.periods() {
+		err := task.Run(func() error { return c.expireVersionsOf(ctx, name) })
+		if err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrConflict) {
+			c.Logger.Error("old versions are not removed", "error", names.Show(err.Error()))
+		}
+	}
+}
+
+func (c *Core) expireVersionsOf(ctx context.Context, name string) error {
+	s := c.Node.Snapshot().LoggedSchema(name)
+	if s == nil || s.History == "" {
+		return nil
+	}
+	return c.Node.ExpireVersions(ctx, name, history.Start(s.History))
+}
+
+// historiesOf returns the tables that VACUUM names, or all, as far as they have a history. These
+// include the dropped ones that have had such a name.
+func (s *statement) historiesOf(st *syntax.Vacuum) []string {
+	if st.Tables == nil {
+		return slices.Sorted(maps.Keys(s.core.periods()))
+	}
+	tables := map[string]bool{}
+	for _, ref := range st.Tables {
+		name, versions, _ := s.session.timeline(s.now(), ref.Name) // VACUUM warns of an unknown name
+		for _, v := range versions {
+			if v.Table == name || v.IsDropped() {
+				tables[v.Table] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(tables))
+}
+
+// endOfTime is after all versions, whatever the clocks of their nodes said.
+var endOfTime = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// eraseHistory removes all earlier versions of some tables, and frees their space. It writes no
+// rows.
+func (s *statement) eraseHistory(tables []string) error {
+	for _, name := range tables {
+		if err := s.core.Node.ExpireVersions(s.ctx, name, endOfTime); err != nil {
+			return err
+		}
+	}
+	if err := s.core.Node.Purge(s.ctx); !errors.Is(err, cluster.ErrUnavailable) { // VACUUM warns of that
+		return err
+	}
+	return nil
+}
+
+// expireHistory removes the expired versions of some tables, and warns of those that stay.
+func (s *statement) expireHistory(tables []string) {
+	for _, name := range tables {
+		_ = s.core.expireVersionsOf(s.ctx, name) // they stay then
+		versions := s.now().Versions(name)
+		isEarlier := func(v history.Version) bool { return v.Table == name && !v.Until.IsZero() }
+		if slices.ContainsFunc(versions, isEarlier) {
+			Warn(s.ctx, fmt.Sprintf("the history of %s keeps deleted values: VACUUM (HISTORY) erases it",
+				versions[len(versions)-1].Name))
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package statement
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"strconv"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// A version keeps the sequences and types that were dropped or restarted with it: by DROP TABLE,
+// DROP COLUMN, CASCADE or TRUNCATE. They come back when it is restored.
+
+// objectsOf is cluster.Hooks.Needs.
+func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string) []string {
+	objects := c.catalog(in)
+	all := objects.Needs(catalog.Object{Name: table, Schema: in.LoggedSchema(table)})
+	for _, d := range objects.Dependents(ctx, table, false) {
+		if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
+			all = append(all, d.Object)
+		}
+	}
+	return all
+}
+
+func (u *undo) object() catalog.Object { return catalog.Object{Name: u.table, Schema: &u.Schema} }
+
+// restoreObjects restores the objects that the version needs or owns, and makes its definition use
+// their new names.
+func (u *undo) restoreObjects() (err error) {
+	renamed, uses := map[string]string{u.from.Name: u.table}, u.s.catalog().Dependencies(u.object())
+	for _, o := range u.from.objects {
+		q, _ := catalog.DecodeSequence(o.Text)
+		isUsed := slices.ContainsFunc(uses, func(d catalog.Dependency) bool { return d.On == o.Name })
+		isOwned := q.Table == u.from.Name && u.find(q.Column) >= 0
+		switch {
+		case !isUsed && !isOwned:
+		case names.Type.Has(o.Name):
+			renamed[o.Name], err = u.restoreType(o)
+		default:
+			renamed[o.Name], err = u.restoreSequence(o, q, isOwned)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	followed, _ := u.object().Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
+	u.Schema = *followed.Schema
+	return nil
+}
+
+// restoreType returns the name that the type has afterwards. One that exists stays as it is.
+func (u *undo) restoreType(o history.Object) (string, error) {
+	if name := u.placeOf(o); u.s.now().Has(name) {
+		return name, nil
+	}
+	e, _ := catalog.DecodeEnum(o.Text)
+	return u.recreate(o, e)
+}
+
+// restoreSequence returns the name that the sequence has afterwards. One that exists is moved
+// forward, unless another table owns it by now.
+func (u *undo) restoreSequence(o history.Object, old catalog.Sequence, isOwned bool) (string, error) {
+	name := u.placeOf(o)
+	old.Table, old.Epoch = u.table, rand.Text()
+	if !isOwned {
+		old.Table, old.Column = "", ""
+	}
+	present, exists := u.s.catalog().Sequence(name)
+	if !exists || isOwned && present.Table != u.table {
+		return u.recreate(o, old)
+	}
+	u.s.noteSequence(name)
+	_, err := u.s.core.editSequence(u.s.ctx, name, func(q *catalog.Sequence) error {
+		q.Epoch = old.Epoch // nodes may have reserved values that the rows have
+		if !q.AdvanceTo(old) {
+			return sqlstate.Errorf(sqlstate.InvalidParameterValue,
+				"sequence %s was altered, and cannot go on after %d", name, old.Last)
+		}
+		return nil
+	})
+	return name, err
+}
+
+// placeOf returns the name of an object, but in the schema of the table if its own is gone.
+func (u *undo) placeOf(o history.Object) string {
+	if u.s.catalog().FindSchema(names.SchemaOf(o.Name)) != "" {
+		return o.Name
+	}
+	kind, _ := names.KindOf(o.Name)
+	return kind.Of(names.Join(names.SchemaOf(u.table), names.Own(o.Name)))
+}
+
+// recreate stores an object under a free name, which it returns.
+func (u *undo) recreate(o history.Object, d catalog.Definition) (string, error) {
+	name := u.placeOf(o)
+	for n := 1; u.s.now().Has(name); n++ {
+		name = u.placeOf(o) + strconv.Itoa(n)
+	}
+	kind, written := names.KindOf(names.Absolute(name))
+	name, _, err := u.s.newName(kind, syntax.Ref{Name: written, Pos: u.ref.Pos}, false)
+	if err != nil {
+		return "", err
+	} else if name != o.Name {
+		u.s.warnings = append(u.s.warnings, kind.String()+" "+o.Name+" is restored as "+name)
+	}
+	u.s.noteSequence(name)
+	return name, u.s.core.define(u.s.ctx, name, d, false)
+}
+
+// checkNeeds returns an error if the definition refers to an object that is gone.
+func (u *undo) checkNeeds() error {
+	for _, d := range u.s.catalog().Dependencies(u.object()) {
+		switch name, _ := u.s.catalog().Find(d.On); {
+		case d.On == u.table:
+		case !u.s.now().Has(name):
+			return u.codedErrorf(sqlstate.UndefinedObject, u.ref, "bring that back first, under this name",
+				"in version %d, %s needs %s, which does not exist", u.from.Number, d, d.On)
+		case d.Part != catalog.ForeignKey:
+			u.needs = append(u.needs, name)
+		}
+	}
+	return u.s.core.need(u.s.ctx, u.needs...)
+}
+
+// reassignSequences gives each sequence whose column is gone to the one that uses it, or to none.
+func (u *undo) reassignSequences() error {
+	for _, owned := range u.s.ownedSequences(u.table) {
+		if u.find(owned.Name) >= 0 {
+			continue
+		}
+		var user catalog.Dependency
+		for _, d := range u.s.catalog().Dependencies(u.object()) {
+			if d.Part == catalog.Default && d.On == owned.Object {
+				user = d
+			}
+		}
+		if err := u.s.setOwner(owned.Object, user.Object, user.Name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
