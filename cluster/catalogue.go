@@ -56,10 +56,11 @@ type nameIndex struct {
 	// watermarks has the Made.Count of the last segment of each table, by its id.
 	watermarks immutable.Map[uint64]
 	// commits has the greatest commit mark among the segments of each table, by its id.
-	commits  immutable.Map[uint64]
-	logged   immutable.Map[*storage.TableState] // the tables of the log, by id
-	children immutable.Map[string]              // ids of the tables with foreign keys, by childKey
-	origins  immutable.Map[*storage.Origin]     // of the segments that have one, by id
+	commits   immutable.Map[uint64]
+	logged    immutable.Map[*storage.TableState] // the tables of the log, by id
+	versioned immutable.Map[bool]                // the ids of those with a history
+	children  immutable.Map[string]              // ids of the tables with foreign keys, by childKey
+	origins   immutable.Map[*storage.Origin]     // of the segments that have one, by id
 
 	recovering  map[string]bool // the names of the replaced tables that have late segments
 	unconfirmed map[string]bool // the names that provisional changes have given or freed
@@ -112,6 +113,7 @@ func (c *catalogue) setLogged(id string, t *storage.TableState) {
 		}
 	}
 	setOrDelete(&c.logged, id, t)
+	setOrDelete(&c.versioned, id, t != nil && t.History != nil)
 	c.lastVersion = max(c.lastVersion, storage.HistoryOf(t).Present.Time.UnixMicro())
 	if t != nil {
 		for _, k := range t.Schema.ForeignKeys {

@@ -12,10 +12,10 @@ import (
 )
 
 // hasHistory reports whether the committed table with a name keeps its versions.
-func (n nameIndex) hasHistory(name string) bool {
-	state := n.logged.Get(n.ids.Get(name))
-	return state != nil && state.History != nil
-}
+func (n nameIndex) hasHistory(name string) bool { return n.versioned.Has(n.ids.Get(name)) }
+
+// HasVersions reports whether any table has a history. It is for package engine.
+func (m Snapshot) HasVersions() bool { return m.versioned.Len() > 0 }
 
 // Versions returns the committed versions that had a name, of whichever tables. If no other table
 // had it, they include those of the present one from before it got the name. For "" it returns the
@@ -24,8 +24,8 @@ func (n nameIndex) hasHistory(name string) bool {
 func (m Snapshot) Versions(name string) (all history.Timeline) {
 	own, inherited := m.Lookup(name).BaseID, false
 	changed := changesByID(m.changed)
-	for id, state := range m.logged.All() {
-		h := storage.HistoryOf(state)
+	for id := range m.versioned.All() {
+		h := m.logged.Get(id).History
 		if name != "" && id != own && !h.HasName(name) {
 			continue
 		}

@@ -66,11 +66,12 @@ func (n *Node) commitTime() time.Time {
 
 // lastNumberOf returns the greatest number among the versions with a name, or 0.
 func (n nameIndex) lastNumberOf(name string) (number uint64) {
-	for _, state := range n.logged.All() {
-		if !storage.HistoryOf(state).HasName(name) {
+	for id := range n.versioned.All() {
+		h := n.logged.Get(id).History
+		if !h.HasName(name) {
 			continue
 		}
-		for v := range state.History.Versions {
+		for v := range h.Versions {
 			if v.Name == name {
 				number = max(number, v.Number)
 				break
@@ -138,10 +139,10 @@ func dropsColumn(old, next *Schema) bool {
 	})
 }
 
-// changedObjects returns the sequences and types that the transaction of m drops or changes, as
-// they were, by the ids of the changed tables with a history that need them.
+// changedObjects returns the sequences, types and schemas that the transaction of m drops or
+// changes, as they were, by the ids of the changed tables with a history that need them.
 func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Object {
-	isObject := func(name string) bool { return names.Sequence.Has(name) || names.Type.Has(name) }
+	isObject := func(name string) bool { return !names.Table.Has(name) }
 	var tables []string
 	changesObject := false
 	for name := range m.changed.All() {

@@ -54,8 +54,7 @@ func (c *catalogue) resolveProvisional() {
 		p := &c.provisional[i]
 		e := c.effective(p.Next.ID)
 		exists := e.ID != "" && storage.HasValues(e)
-		hasHistory := c.logged.Has(e.ID) && c.logged.Get(e.ID).History != nil
-		needsMajority := hasHistory || c.isReferenced(p.Name, ending)
+		needsMajority := c.versioned.Has(e.ID) || c.isReferenced(p.Name, ending)
 		p.applies = exists && e.Named == p.Named && !needsMajority
 		if p.applies {
 			next := p.Next

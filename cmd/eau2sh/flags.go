@@ -291,6 +291,6 @@ func tempFlags(f *pflag.FlagSet, o *engine.Options) {
 }
 
 func strictFlag(f *pflag.FlagSet, o *engine.Options) {
-	f.StringVar(&o.History, "history", "", "let new tables keep their versions for an `interval` such as '7 days'")
+	f.StringVar(&o.History, "history", "", "let new tables keep their versions for an `INTERVAL` such as '7 days'")
 	f.BoolVar(&o.Strict, "strict", false, "enforce declared types and all constraints, fail on bad casts, and give files and clients real types")
 }

@@ -65,7 +65,7 @@ func (l Timeline) Find(p Point) (Version, error) {
 	}
 	wanted := p.Version
 	if p.Time != nil {
-		wanted = "of " + FormatTime(*p.Time) + " UTC"
+		wanted = "of " + FormatTime(*p.Time) + "+00"
 	}
 	return Version{}, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%s has no version %.100s: %s",
 		last.Name, wanted, describeGap(previous, next))
@@ -77,10 +77,10 @@ func describeGap(previous, next *Version) string {
 	if previous != nil && previous.Until.IsZero() {
 		parts = append(parts, fmt.Sprintf("version %d is the present one", previous.Number))
 	} else if previous != nil {
-		parts = append(parts, fmt.Sprintf("version %d ended at %s UTC", previous.Number, FormatTime(previous.Until)))
+		parts = append(parts, fmt.Sprintf("version %d ended at %s+00", previous.Number, FormatTime(previous.Until)))
 	}
 	if next != nil {
-		parts = append(parts, fmt.Sprintf("version %d began at %s UTC", next.Number, FormatTime(next.Time)))
+		parts = append(parts, fmt.Sprintf("version %d began at %s+00", next.Number, FormatTime(next.Time)))
 	}
 	return strings.Join(parts, ", and ")
 }

@@ -22,7 +22,7 @@ type Version struct {
 // IsDropped reports whether the table of v is dropped by now.
 func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
 
-// Object is a sequence or a type as a version had it. It is kept if the commit that ends the
+// Object is a sequence, type or schema as a version had it. It is kept if the commit that ends the
 // version also drops or changes the object.
 type Object struct {
 	Name, Text string // as they are stored

@@ -160,7 +160,6 @@ type binder struct {
 	allMembers  *bool                        // see Bound
 	defining    bool                         // the first of views is a macro that is being created
 	trying      bool                         // within TRY(…)
-	inAt        bool                         // within AT (…), where NOW() has microseconds
 	infinite    bool                         // the query has an infinite FLOAT, under the rule FiniteResults
 	varies      *bool                        // see Bound
 	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil

@@ -157,12 +157,10 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	v, err := eval.Constant(x)
 	if err != nil {
 		return nil, b.Wrap(tok, "", err)
-	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.inAt) { // with microseconds
+	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // with microseconds
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
-	if r, ok := b.cat.(rebinder); ok && b.inAt {
-		v = r.FirstValue("AT "+x.String(), v)
-	} else if ok {
+	if r, ok := b.cat.(rebinder); ok {
 		v = r.FirstValue(x.String(), v)
 	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}

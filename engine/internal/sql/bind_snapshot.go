@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -19,6 +18,12 @@ import (
 // next. Calls such as NOW() must have the same value in both.
 type rebinder interface {
 	FirstValue(call string, v column.Value) column.Value
+}
+
+// hasVersions reports whether any table has a history. NOW() must then tell its versions apart.
+func (b *binder) hasVersions() bool {
+	c, ok := b.cat.(interface{ HasVersions() bool })
+	return ok && c.HasVersions()
 }
 
 // tableAt binds a table with AT (…): one with a history, or one of an attached catalogue.
@@ -70,9 +75,6 @@ func (b *binder) contextAt(at *ast.At) (context.Context, error) {
 
 // valueAt binds and computes the expression of AT (…).
 func (b *binder) valueAt(at *ast.At) (plan.Expr, column.Value, error) {
-	once, inAt := b.once, b.inAt
-	defer func() { b.once, b.inAt = once, inAt }()
-	b.once, b.inAt = map[*function.Func]plan.Expr{}, true
 	if b.inference != nil && at.ByTime {
 		b.want(zonedType, at.X)
 	} else if b.inference != nil {

@@ -41,8 +41,7 @@ func (s *Session) candidates(written string) (all []string) {
 
 // lastDropped returns the last version of the table that was last dropped under a written name.
 func (s *Session) lastDropped(now cluster.Snapshot, written string) (_ history.Version, ok bool) {
-	dropped := slices.DeleteFunc(now.Versions(""), func(v history.Version) bool { return !v.IsDropped() })
-	slices.Reverse(dropped)
+	dropped := droppedTables(now)
 	for _, name := range s.candidates(written) {
 		at := slices.IndexFunc(dropped, func(v history.Version) bool { return v.Name == name })
 		if at < 0 {
@@ -76,7 +75,18 @@ func (s *Session) timeline(now cluster.Snapshot, written string) (string, histor
 
 // tableAt returns the table that had a written name at p, as it was.
 func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (plan.Table, error) {
-	s.uncacheable = true
+	s.uncacheable, s.point = true, &p
+	v, err := s.versionAt(ctx, written, p)
+	if err != nil {
+		return nil, err
+	}
+	return v.rows, nil
+}
+
+// HasVersions reports whether any table has a history.
+func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
+
+func (s *Tables) versionAt(ctx context.Context, written string, p history.Point) (*openVersion, error) {
 	name, versions, err := s.session.timeline(s.snapshot(), written)
 	if err != nil {
 		return nil, err
@@ -91,10 +101,7 @@ func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}
-	if s.version, err = s.openVersion(ctx, v); err != nil {
-		return nil, err
-	}
-	return s.version.rows, nil
+	return s.openVersion(ctx, v)
 }
 
 func (s *Tables) openVersion(ctx context.Context, v history.Version) (*openVersion, error) {
@@ -115,15 +122,20 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (_ *Result, err error) {
 	} else if _, versions, err = s.session.timeline(s.now(), st.Table.Name); err != nil {
 		return nil, s.at(st.Table, err)
 	} else if versions == nil {
-		s.warnings = append(s.warnings, st.Table.Name+" has no history: "+startHistoryHint(st.Table.Name))
+		Warn(s.ctx, fmt.Sprintf("%s has no history: ALTER TABLE %s SET (history = '7 days') starts one",
+			st.Table.Name, syntax.Name(st.Table.Name)))
+	}
+	offset := ""
+	if s.session.Settings().Dialect.Rules().SessionZones { // or AT would read the times in its zone
+		offset = "+00"
 	}
 	var rows [][]any
 	for _, v := range versions {
 		var until any
 		if !v.Until.IsZero() {
-			until = history.FormatTime(v.Until)
+			until = history.FormatTime(v.Until) + offset
 		}
-		began := history.FormatTime(v.Time)
+		began := history.FormatTime(v.Time) + offset
 		rows = append(rows, []any{names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped()})
 	}
 	r := table([]column.Field{
@@ -134,8 +146,4 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (_ *Result, err error) {
 	r.Kinds.Set(2, collate.Instant)
 	r.Kinds.Set(3, collate.Instant)
 	return r, nil
-}
-
-func startHistoryHint(table string) string {
-	return "ALTER TABLE " + syntax.Name(table) + " SET (history = '7 days') starts one"
 }

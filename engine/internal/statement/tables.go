@@ -37,7 +37,7 @@ type Tables struct {
 	held   []source.Table
 	calls  map[string]column.Value // see FirstValue
 
-	version *openVersion // the last one that AT (…) has chosen, or nil
+	point *history.Point // of the last AT (…) after a table of the engine, or nil
 
 	attachedMu sync.Mutex
 	attached   []openCatalog

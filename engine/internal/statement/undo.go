@@ -2,13 +2,16 @@ package statement
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -16,107 +19,82 @@ import (
 // definition is that of the version.
 type undo struct {
 	definition
-	from *openVersion
-	ref  syntax.Ref
+	from   *openVersion
+	ref    syntax.Ref
+	before *cluster.Schema // see present
 }
 
 func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
-	return s.change(st.Table, true, func(tx *cluster.Tx, name string) (_ *Result, err error) {
+	return s.change(st.Tables[0], true, func(tx *cluster.Tx, _ string) (*Result, error) {
 		if _, err := s.bindWithWarnings(st.Query); err != nil {
 			return nil, err
-		} else if s.tables.version == nil { // a table of the catalogue
-			return nil, s.at(st.Table, sqlstate.New(sqlstate.WrongObjectType, syntax.AtIsFor))
+		} else if s.tables.point == nil { // it is not a table of the engine
+			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
-		from := s.tables.version
-		if !s.now().Has(name) {
-			if name, err = s.freeName(tx, syntax.Ref{Name: names.Absolute(from.Name), Pos: st.Table.Pos}); err != nil {
-				return nil, err
+		var all []*undo
+		for _, ref := range st.Tables {
+			u, err := s.restoreAt(tx, ref, *s.tables.point)
+			if err != nil {
+				return nil, s.at(ref, err)
 			}
+			all = append(all, u)
 		}
-		return s.undo(tx, from, name, st.Table)
+		return s.finishUndo(all)
 	})
 }
 
-func (s *statement) undrop(st *syntax.Undrop) (*Result, error) {
-	return s.change(cmp.Or(st.As, st.Table), true, func(tx *cluster.Tx, _ string) (*Result, error) {
-		if s.hasDropped(st.Table.Name) {
-			return nil, syntax.NewCodedError(sqlstate.ActiveTransaction, s.text, st.Table.Pos,
-				"this transaction has dropped "+st.Table.Name, "ROLLBACK undoes that", nil)
-		}
-		v, ok := s.session.lastDropped(s.now(), st.Table.Name)
-		if !ok {
-			return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, st.Table.Pos,
-				"no dropped table is called "+st.Table.Name,
-				"only a table with a history is kept, and SHOW HISTORY lists those", cluster.ErrNoTable)
-		}
-		name, err := s.freeName(tx, cmp.Or(st.As, syntax.Ref{Name: names.Absolute(v.Name), Pos: st.Table.Pos}))
-		if err != nil {
-			return nil, err
-		}
-		from, err := s.tables.openVersion(s.ctx, v)
-		if err != nil {
-			return nil, s.at(st.Table, err)
-		}
-		return s.undo(tx, from, name, st.Table)
-	})
-}
-
-// hasDropped reports whether the transaction of s has dropped or replaced a table with a history.
-// That becomes a dropped table only at the commit.
-func (s *statement) hasDropped(written string) bool {
-	_, versions, _ := s.session.timeline(s.now(), written)
-	last := len(versions) - 1
-	return last >= 0 && s.now().Lookup(versions[last].Table).BaseID != versions[last].TableID
-}
-
-// freeName locks the name under which a dropped table comes back, and returns its stored form.
-func (s *statement) freeName(tx *cluster.Tx, ref syntax.Ref) (string, error) {
-	name, _, err := s.newName(names.Table, ref, false)
+func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p history.Point) (*undo, error) {
+	name, err := s.nameOf(ref.Name)
 	if err != nil {
-		return "", err
+		return nil, err
 	} else if err := tx.LockSchema(s.ctx, name); err != nil {
-		return "", s.at(ref, err)
-	} else if s.now().Has(name) {
-		return "", syntax.NewError(s.text, ref.Pos, "table "+name+" exists already",
-			"UNDROP TABLE … AS gives the dropped one another name", cluster.ErrTableExists)
+		return nil, err
 	}
-	return name, nil
-}
-
-// undo restores a version under a stored name, which tx has locked. Errors refer to ref.
-func (s *statement) undo(tx *cluster.Tx, from *openVersion, name string, ref syntax.Ref) (*Result, error) {
-	u := &undo{definition{Schema: from.rows.Schema(), s: s, table: name}, from, ref}
-	if err := u.run(tx); err != nil {
-		return nil, s.at(ref, err)
-	}
-	r := done("%s restored from version %d: %s", name, from.Number, plan.Plural(from.Rows, "row"))
-	r.Affected = from.Rows
-	return r, nil
-}
-
-func (u *undo) run(tx *cluster.Tx) error {
-	s := u.s
-	present, err := u.present()
+	from, err := s.tables.versionAt(s.ctx, ref.Name, p)
 	if err != nil {
-		return err
+		return nil, err
+	} else if !s.now().Has(name) {
+		return s.undropVersion(tx, from, ref, syntax.Ref{})
 	}
-	u.History = present.History
-	views, err := s.viewsOn(u.table)
-	if err = cmp.Or(err, checkHistory(u.table, u.History)); err != nil {
-		return err
+	return s.startUndo(tx, from, name, ref)
+}
+
+// startUndo restores a version under a stored name, which tx has locked. Errors refer to ref.
+func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, ref syntax.Ref) (_ *undo, err error) {
+	u := &undo{definition: definition{Schema: from.rows.Schema(), s: s, table: name}, from: from, ref: ref}
+	if u.before, err = u.present(); err != nil {
+		return nil, err
+	}
+	u.History = u.before.History
+	views, err := s.viewsOn(name)
+	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
+		return nil, err
 	} else if err := u.restoreObjects(); err != nil {
-		return err
-	} else if err := cmp.Or(u.checkNeeds(), u.checkChildren()); err != nil {
-		return err
-	}
-	if err := tx.Restore(s.ctx, u.from.Version, u.table, u.Schema); err != nil {
-		return err
-	} else if err := s.keepViews(views, sql.ColumnChange{Table: u.table}, u.ref, false); err != nil {
-		return err
+		return nil, err
+	} else if err := tx.Restore(s.ctx, from.Version, name, u.Schema); err != nil {
+		return nil, err
 	} else if err := u.reassignSequences(); err != nil {
-		return err
+		return nil, err
 	}
-	return u.checkReferences(present)
+	return u, s.keepViews(views, sql.ColumnChange{Table: name}, ref, false)
+}
+
+// finishUndo checks restored tables when all are there, because they may refer to each other.
+func (s *statement) finishUndo(all []*undo) (*Result, error) {
+	var messages []string
+	r := &Result{}
+	for _, u := range all {
+		if err := cmp.Or(u.checkNeeds(), u.checkChildren()); err != nil {
+			return nil, s.at(u.ref, err)
+		} else if err := u.checkReferences(); err != nil {
+			return nil, s.at(u.ref, err)
+		}
+		rows := plan.Plural(u.from.Rows, "row")
+		messages = append(messages, fmt.Sprintf("%s restored from version %d: %s", u.table, u.from.Number, rows))
+		r.Affected += u.from.Rows
+	}
+	r.Message = strings.Join(messages, "; ")
+	return r, nil
 }
 
 // present returns the schema of the table that has the name, or else that of the dropped one. It
@@ -124,10 +102,11 @@ func (u *undo) run(tx *cluster.Tx) error {
 func (u *undo) present() (*cluster.Schema, error) {
 	now, v := u.s.now(), u.from
 	schema := now.LoggedSchema(u.table)
-	switch {
+	switch err := checkCommitted(now, v.Version); {
+	case err != nil:
+		return nil, err
 	case now.Lookup(v.Table).BaseID != v.TableID:
-		return nil, u.codedErrorf(sqlstate.ActiveTransaction, u.ref, "ROLLBACK undoes that",
-			"this transaction has dropped %s", v.Name)
+		return nil, fmt.Errorf("%w: %s was dropped, renamed or restored meanwhile", cluster.ErrConflict, v.Name)
 	case v.Table == u.table:
 	case !v.IsDropped():
 		return nil, u.codedErrorf(sqlstate.ObjectNotInPrerequisiteState, u.ref, "rename it back first",
@@ -154,10 +133,12 @@ func (u *undo) checkChildren() error {
 
 // checkReferences checks the restored rows against their types and their parents, and the rows of
 // the children against them. No action of a foreign key runs.
-func (u *undo) checkReferences(before *cluster.Schema) error {
+func (u *undo) checkReferences() error {
 	for _, k := range u.ForeignKeys {
-		isSame := func(b cluster.ForeignKey) bool { return b.Table == k.Table && slices.Equal(b.Referenced, k.Referenced) }
-		if k.Table != u.table && !slices.ContainsFunc(before.ForeignKeys, isSame) {
+		isSame := func(b cluster.ForeignKey) bool {
+			return b.Table == k.Table && slices.Equal(b.Referenced, k.Referenced)
+		}
+		if k.Table != u.table && !slices.ContainsFunc(u.before.ForeignKeys, isSame) {
 			u.parents = append(u.parents, k.Table)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// A version keeps the sequences and types that were dropped or restarted with it: by DROP TABLE,
-// DROP COLUMN, CASCADE or TRUNCATE. They come back when it is restored.
+// A version keeps the sequences, types and schema that were dropped or restarted with it: by DROP
+// TABLE, DROP COLUMN, CASCADE or TRUNCATE. They come back when it is restored.
 
 // objectsOf is cluster.Hooks.Needs.
 func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string) []string {
@@ -27,7 +27,17 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 			all = append(all, d.Object)
 		}
 	}
-	return all
+	return append(all, names.Schema.Of(names.SchemaOf(table)))
+}
+
+// restoreSchema makes the schema of a version again, if it is gone.
+func (s *statement) restoreSchema(from *openVersion, ref syntax.Ref) error {
+	ref.Name = names.SchemaOf(from.Name)
+	if s.catalog().FindSchema(ref.Name) != "" {
+		return nil
+	}
+	_, err := s.createSchema(&syntax.CreateSchema{Name: ref})
+	return err
 }
 
 func (u *undo) object() catalog.Object { return catalog.Object{Name: u.table, Schema: &u.Schema} }
@@ -35,7 +45,8 @@ func (u *undo) object() catalog.Object { return catalog.Object{Name: u.table, Sc
 // restoreObjects restores the objects that the version needs or owns, and makes its definition use
 // their new names.
 func (u *undo) restoreObjects() (err error) {
-	renamed, uses := map[string]string{u.from.Name: u.table}, u.s.catalog().Dependencies(u.object())
+	uses := u.s.catalog().Dependencies(u.object())
+	renamed := u.renamedSince(uses)
 	for _, o := range u.from.objects {
 		q, _ := catalog.DecodeSequence(o.Text)
 		isUsed := slices.ContainsFunc(uses, func(d catalog.Dependency) bool { return d.On == o.Name })
@@ -54,6 +65,23 @@ func (u *undo) restoreObjects() (err error) {
 	followed, _ := u.object().Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
 	u.Schema = *followed.Schema
 	return nil
+}
+
+// renamedSince returns the present names of the table, and of the missing objects that it used. The
+// same part of the present definition has followed these.
+func (u *undo) renamedSince(uses []catalog.Dependency) map[string]string {
+	renamed := map[string]string{}
+	for _, is := range u.s.catalog().Dependencies(catalog.Object{Name: u.table, Schema: u.before}) {
+		kind, _ := names.KindOf(is.On)
+		for _, was := range uses {
+			isSamePart := was.Part == is.Part && was.Name == is.Name
+			if isSamePart && kind.Has(was.On) && !u.s.now().Has(was.On) {
+				renamed[was.On] = is.On
+			}
+		}
+	}
+	renamed[u.from.Name] = u.table
+	return renamed
 }
 
 // restoreType returns the name that the type has afterwards. One that exists stays as it is.
@@ -121,7 +149,7 @@ func (u *undo) checkNeeds() error {
 		switch name, _ := u.s.catalog().Find(d.On); {
 		case d.On == u.table:
 		case !u.s.now().Has(name):
-			return u.codedErrorf(sqlstate.UndefinedObject, u.ref, "bring that back first, under this name",
+			return u.codedErrorf(sqlstate.UndefinedObject, u.ref, "restore or create that, too",
 				"in version %d, %s needs %s, which does not exist", u.from.Number, d, d.On)
 		case d.Part != catalog.ForeignKey:
 			u.needs = append(u.needs, name)

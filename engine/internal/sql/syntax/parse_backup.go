@@ -120,7 +120,7 @@ func (p *parser) restore() (_ Statement, err error) {
 		if st.Table, err = p.table(restoreBackupUsage); err != nil {
 			return nil, err
 		}
-		if p.is(p.i, "at") {
+		if p.is(p.i, "at") || p.kind(p.i) == commaToken {
 			return p.restoreVersion(st.Table)
 		}
 		if p.accept("as") {

@@ -5,20 +5,23 @@ import (
 	"github.com/eau2db/eau2/internal/history"
 )
 
-// RestoreVersion is RESTORE TABLE t AT (…).
+// RestoreVersion is RESTORE TABLE t, … AT (…).
 type RestoreVersion struct {
-	Table Ref
-	Query *Query // FROM t AT (…)
+	Tables []Ref
+	Query  *Query // FROM t AT (…), with the last of them
 }
 
 // Properties implements Statement.
 func (*RestoreVersion) Properties() Properties { return writer("RESTORE") }
 
-// Undrop is UNDROP TABLE t [AS u].
-type Undrop struct{ Table, As Ref }
+// Undrop is UNDROP TABLE t, …, UNDROP TABLE t AS u, or UNDROP SCHEMA s.
+type Undrop struct {
+	Tables     []Ref
+	As, Schema Ref
+}
 
 // Properties implements Statement.
-func (*Undrop) Properties() Properties { return writer("UNDROP TABLE") }
+func (*Undrop) Properties() Properties { return writer("UNDROP") }
 
 // ShowHistory is SHOW HISTORY [t].
 type ShowHistory struct{ Table Ref }
@@ -30,10 +33,18 @@ const restoreVersionUsage = "RESTORE TABLE t AT (VERSION => 12), or AT (TIMESTAM
 
 // restoreVersion reads what follows RESTORE TABLE t.
 func (p *parser) restoreVersion(table Ref) (Statement, error) {
+	tables, name := []Ref{table}, 2 // the first token of the last name
+	for p.acceptKind(commaToken) {
+		name = p.i
+		next, err := p.table(restoreVersionUsage)
+		if err != nil {
+			return nil, err
+		}
+		tables = append(tables, next)
+	}
 	if !p.isAt() {
 		return nil, p.expected("AT (… => …)", restoreVersionUsage)
 	}
-	const name = 2 // its first token
 	body, err := parseTokens(p.Tokens, name, p.end, func(q *queryParser) *ast.Query {
 		t := &ast.Source{Of: q.qualified()}
 		q.atSnapshot(t)
@@ -43,16 +54,25 @@ func (p *parser) restoreVersion(table Ref) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &RestoreVersion{table, &Query{Tokens: p.Tokens, Body: body, Lo: name, Hi: p.end}}, nil
+	return &RestoreVersion{tables, &Query{Tokens: p.Tokens, Body: body, Lo: name, Hi: p.end}}, nil
 }
 
 func (p *parser) undrop() (_ Statement, err error) {
-	const usage = "UNDROP TABLE t [AS u]"
-	if !p.accept("table") {
-		return nil, p.expected("TABLE", usage)
-	}
+	const usage = "UNDROP TABLE t [AS u], UNDROP TABLE t, u, or UNDROP SCHEMA s"
 	st := &Undrop{}
-	if st.Table, err = p.table(usage); err == nil && p.accept("as") {
+	switch {
+	case p.accept("schema"):
+		st.Schema, err = p.plainName("a schema", usage)
+	case p.accept("table"):
+		for more := true; more; more = err == nil && p.acceptKind(commaToken) {
+			var table Ref
+			table, err = p.table(usage)
+			st.Tables = append(st.Tables, table)
+		}
+	default:
+		err = p.expected("TABLE or SCHEMA", usage)
+	}
+	if err == nil && len(st.Tables) == 1 && p.accept("as") {
 		st.As, err = p.table(usage)
 	}
 	if err != nil {

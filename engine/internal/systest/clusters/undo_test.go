@@ -94,7 +94,8 @@ var undoScripts = map[string]string{
 		DROP SCHEMA s CASCADE
 		SHOW SCHEMAS => main
 		SELECT m FROM s.t AT (VERSION=>2) => glad; sad
-		UNDROP TABLE s.t => error: unknown schema s
+		UNDROP TABLE s.t
+		DROP SCHEMA s CASCADE
 		UNDROP TABLE s.t AS u => warning: is restored as
 		INSERT INTO u (m) VALUES ('glad')
 		SELECT id FROM u ORDER BY m, n => 2; 3; 1; 4
@@ -131,6 +132,29 @@ var undoScripts = map[string]string{
 		INSERT INTO d VALUES (2, 1, 7) => error: which d would not have
 		DELETE FROM p
 		SELECT COUNT(*) FROM d => 0`,
+	"tables that refer to each other": `
+		CREATE SCHEMA s
+		CREATE TABLE s.earlier (id INT)
+		DROP TABLE s.earlier
+		SET strict = true
+		CREATE TABLE s.a (id INT PRIMARY KEY, b INT)
+		CREATE TABLE s.b (id INT PRIMARY KEY, a INT REFERENCES s.a)
+		INSERT INTO s.a VALUES (1, 2)
+		INSERT INTO s.b VALUES (2, 1)
+		ALTER TABLE s.a ADD FOREIGN KEY (b) REFERENCES s.b
+		SET strict = false
+		SET VARIABLE before = NOW()
+		TRUNCATE s.a, s.b
+		DROP TABLE s.a, s.b
+		UNDROP TABLE s.a, s.b
+		DROP SCHEMA s CASCADE
+		UNDROP SCHEMA s => warning: views
+		SELECT table_name FROM information_schema.tables ORDER BY 1 => a; b
+		ALTER SCHEMA s RENAME TO r
+		RESTORE TABLE r.a AT (TIMESTAMP=>getvariable('before')) => error: would refer to
+		RESTORE TABLE r.a, r.b AT (TIMESTAMP=>getvariable('before'))
+		FROM r.a, r.b => 1 2 2 1
+		DELETE FROM r.b => error: would refer to`,
 }
 
 func TestUndo(t *testing.T) {
@@ -182,6 +206,18 @@ func TestWritersOfGoMakeVersions(t *testing.T) {
 	_, err = client.Exec(t.Context(), "RESTORE TABLE t AT (TIMESTAMP => ?)", between)
 	check(err)
 	enginetest.Expect(t, e, "FROM t => 1; 1")
+}
+
+func TestShownTimesFindTheirVersions(t *testing.T) {
+	for _, dialect := range []string{"standard", "mysql", "postgres", "duckdb"} {
+		e := enginetest.OpenEngine(t, engine.Options{Dialect: dialect, History: "1 day"})
+		enginetest.Expect(t, e, "SET TimeZone = 'Asia/Tokyo'\nCREATE TABLE t (a INT)\nINSERT INTO t VALUES (1)")
+		now := enginetest.RowsOf(t, e, "SELECT NOW()")[0][0]
+		enginetest.Expect(t, e, "DELETE FROM t")
+		for _, shown := range []engine.Value{now, enginetest.RowsOf(t, e, "SHOW HISTORY t")[1][2]} {
+			enginetest.Expect(t, e, "SELECT a FROM t AT (TIMESTAMP=>'"+shown.String()+"') => 1")
+		}
+	}
 }
 
 func TestAJoiningNodeBringsItsHistory(t *testing.T) {

@@ -1,0 +1,113 @@
+package statement
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+const onlyWithHistory = "only a table with a history is kept, and SHOW HISTORY lists those"
+
+func (s *statement) undrop(st *syntax.Undrop) (*Result, error) {
+	if err := s.core.Node.CatchUp(s.ctx); err != nil { // another node may have dropped them
+		return nil, err
+	}
+	return s.transact(syntax.Ref{Pos: -1}, func(tx *cluster.Tx) (*Result, error) {
+		tables, err := s.tablesToUndrop(st)
+		if err != nil {
+			return nil, err
+		}
+		var all []*undo
+		for _, ref := range tables {
+			u, err := s.undropTable(tx, ref, st.As)
+			if err != nil {
+				return nil, s.at(ref, err)
+			}
+			all = append(all, u)
+		}
+		return s.finishUndo(all)
+	})
+}
+
+// tablesToUndrop returns those that st names, or those of its schema that were dropped last.
+func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ error) {
+	if st.Tables != nil {
+		return st.Tables, nil
+	}
+	schema, last := st.Schema, time.Time{}
+	if s.catalog().FindSchema(schema.Name) != "" {
+		return nil, syntax.NewCodedError(sqlstate.DuplicateSchema, s.text, schema.Pos,
+			"schema "+schema.Name+" exists already", "UNDROP TABLE restores tables in it", nil)
+	}
+	for _, v := range droppedTables(s.now()) {
+		if names.SameSchema(names.SchemaOf(v.Name), schema.Name) && !v.Until.Before(last) {
+			tables, last = append(tables, syntax.Ref{Name: v.Name, Pos: schema.Pos}), v.Until
+		}
+	}
+	if tables == nil {
+		return nil, syntax.NewCodedError(sqlstate.InvalidSchemaName, s.text, schema.Pos,
+			"no dropped table was in a schema "+schema.Name, onlyWithHistory, nil)
+	}
+	s.warnings = append(s.warnings, "views, and tables without a history, are not restored")
+	return tables, nil
+}
+
+// droppedTables returns the last version of each dropped table, beginning with the last DROP.
+func droppedTables(now cluster.Snapshot) []history.Version {
+	dropped := slices.DeleteFunc(now.Versions(""), func(v history.Version) bool { return !v.IsDropped() })
+	slices.SortStableFunc(dropped, func(a, b history.Version) int { return b.Until.Compare(a.Until) })
+	return dropped
+}
+
+func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, error) {
+	if _, versions, _ := s.session.timeline(s.now(), ref.Name); versions != nil {
+		if err := checkCommitted(s.now(), versions[len(versions)-1]); err != nil {
+			return nil, err
+		}
+	}
+	v, ok := s.session.lastDropped(s.tables.snapshot(), ref.Name)
+	if !ok {
+		return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos,
+			"no dropped table is called "+ref.Name, onlyWithHistory, cluster.ErrNoTable)
+	}
+	from, err := s.tables.openVersion(s.ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	return s.undropVersion(tx, from, ref, as)
+}
+
+// checkCommitted returns an error if the transaction of now has dropped or replaced the table of v.
+// That becomes a dropped table only at the commit.
+func checkCommitted(now cluster.Snapshot, v history.Version) error {
+	if now.Lookup(v.Table).BaseID == v.TableID || !now.Uncommitted(v.Table) {
+		return nil
+	}
+	return sqlstate.Errorf(sqlstate.ActiveTransaction, "this transaction has dropped %s: ROLLBACK undoes that", v.Name)
+}
+
+// undropVersion is startUndo under a free name: as, or else that of the version.
+func (s *statement) undropVersion(tx *cluster.Tx, from *openVersion, ref, as syntax.Ref) (*undo, error) {
+	target := cmp.Or(as, syntax.Ref{Name: names.Absolute(from.Name), Pos: ref.Pos})
+	if target != as {
+		if err := s.restoreSchema(from, ref); err != nil {
+			return nil, err
+		}
+	}
+	name, _, err := s.newName(names.Table, target, false)
+	if err != nil {
+		return nil, err
+	} else if err := tx.LockSchema(s.ctx, name); err != nil {
+		return nil, err
+	} else if s.now().Has(name) {
+		return nil, syntax.NewError(s.text, target.Pos, "table "+name+" exists already",
+			"UNDROP TABLE … AS gives the dropped one another name", cluster.ErrTableExists)
+	}
+	return s.startUndo(tx, from, name, ref)
+}
