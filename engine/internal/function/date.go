@@ -88,7 +88,7 @@ var dateFunctions = []*Func{
 	{Name: "STRFTIME", Class: classDate, KeepsInfinity: true, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
 		Overloads: cFormats.writing()},
 	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: cFormats, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(cFormats.reading())},
-	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: patternFormats.writing()},
+	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(x, format)", Doc: "a date, interval or number in a format of PostgreSQL, such as YYYY-MM-DD HH24:MI:SS or FM999,990.00", Overloads: patternFormats.writing()},
 	{Name: "TO_DATE", Class: classDate, format: patternFormats, strictError: notATime, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(patternFormats.reading())},
 	{Name: "TO_TIMESTAMP", Class: classDate, format: patternFormats, Returns: column.Timestamp, Zone: MakesInstant, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
 		Overloads: overloads(fromUnits(second), fromSeconds, patternFormats.reading())},

@@ -32,6 +32,12 @@ func init() {
 	OfPostgres("PG_SLEEP").Varies = PerRow
 }
 
+// addPostgres adds a function for OfPostgres that came with protocol 8.
+func addPostgres(name string, os ...Overload) {
+	hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(…)", Overloads: os,
+		Partial: true, Protocol8: true})
+}
+
 // OfPostgres returns the hidden function that computes one of PostgreSQL, or nil.
 func OfPostgres(name string) *Func { return byName["POSTGRES "+name] }
 

@@ -295,6 +295,12 @@ func intervalField(iv times.Interval, pattern string) (n int64, ok bool) {
 	switch pattern {
 	case "YYYY":
 		return months / 12, true
+	case "CC":
+		return months / 1200, true
+	case "W":
+		return (days-1)/7 + 1, true
+	case "WW":
+		return (30*months+days-1)/7 + 1, true
 	case "Y", "YY", "YYY":
 		return months / 12 % [...]int64{10, 100, 1000}[len(pattern)-1], true
 	case "MM":

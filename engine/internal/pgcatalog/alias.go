@@ -126,7 +126,8 @@ var otherTypeNames = map[string]string{"int": "int4", "float": "float8", "decima
 
 // resolve returns the OID of an object of an alias type. v is that OID, or a name as in SQL.
 func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
-	if v.Type != column.String || number(v) != 0 || v.Str == "0" {
+	isNone := v.Str == "0" || v.Str == "-"
+	if v.Type != column.String || number(v) != 0 || isNone {
 		return number(v), nil
 	}
 	schema, name := splitName(v.Str)

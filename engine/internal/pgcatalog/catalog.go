@@ -134,11 +134,22 @@ func (c *Catalog) list() []*relation {
 			}
 			c.schemas[r.schema] = cmp.Or(c.schemas[r.schema], oidOf(names.Schema.Of(r.schema), 0))
 		}
+		if temp := c.tempSchema(); temp != "" { // it outlasts its objects
+			c.schemas[temp] = oidOf(names.Schema.Of(temp), 0)
+		}
 		c.listAttached()
 		c.byOID = assignOIDs(slices.Concat(c.relations, c.types))
 		c.Cache.prune(c.relations)
 	})
 	return c.relations
+}
+
+// tempSchema returns the schema of the session's temporary objects, or "" before the first.
+func (c *Catalog) tempSchema() string {
+	if len(c.Path) > 0 && names.IsTemp(c.Path[0]) {
+		return c.Path[0]
+	}
+	return ""
 }
 
 // listAttached adds the tables of attached databases.

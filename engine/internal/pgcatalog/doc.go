@@ -13,6 +13,6 @@
 // them, and computes a column when it is scanned. A table of the engine is opened only if the
 // conditions of the plan admit it, and its definition is cached until it changes.
 //
-// layouts.go has the columns of all virtual tables, and rows.go, constraints.go and objects.go
-// their values. lists.go has the short lists of the dialects without a Catalog.
+// layouts.go and monitoring.go have the columns of the virtual tables, and rows.go, constraints.go
+// and objects.go their values. lists.go has the short lists of the dialects without a Catalog.
 package pgcatalog

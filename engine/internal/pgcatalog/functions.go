@@ -111,8 +111,11 @@ var routines = []routine{
 		0, 0, column.String, always("UTF8")},
 	{"pg_is_in_recovery", "()", "always false",
 		0, 0, column.Bool, always(false)},
-	{"pg_my_temp_schema", "()", "always 0",
-		0, 0, column.Int, always(0)},
+	{"pg_my_temp_schema", "()", "the OID of the schema with the session's temporary objects, or 0",
+		0, 0, column.Int, func(c *Catalog, _ arguments) any {
+			c.list()
+			return c.schemas[c.tempSchema()]
+		}},
 	{"pg_relation_is_publishable pg_is_other_temp_schema", "(oid)", "always false",
 		1, 1, column.Bool, always(false)},
 	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", "(oid)", "always true",
@@ -131,7 +134,7 @@ var routines = []routine{
 		1, 1, column.Int, always(0)},
 	{"pg_table_size pg_relation_size pg_total_relation_size", "(table)", "the bytes of a table",
 		1, 2, column.Int, ofRelation(0, func(r *relation) any { return r.definition().bytes })},
-	{"pg_database_size", "(name)", "the bytes of all tables",
+	{"pg_database_size pg_tablespace_size", "(name)", "the bytes of all tables",
 		1, 1, column.Int, func(c *Catalog, _ arguments) any {
 			var sum int64
 			for _, r := range c.list() {
@@ -211,6 +214,8 @@ func lockKey(a arguments) string {
 func (c *Catalog) Warning(name string) string {
 	if strings.HasSuffix(strings.ToLower(name), "_advisory_lock") && c.Node.Clustered() {
 		return "an advisory lock excludes only the sessions of the same node"
+	} else if strings.EqualFold(name, "txid_current") {
+		return "txid_current() is the time in seconds, and does not identify a transaction"
 	}
 	return ""
 }
@@ -246,6 +251,13 @@ func Functions() iter.Seq2[string, string] {
 	}
 }
 
+// resultTypes has the functions whose STRING has a logical type.
+var resultTypes = map[string]collate.Type{
+	"current_schemas":          collate.ListOf(collate.Type{Storage: column.String}),
+	"pg_blocking_pids":         collate.ListOf(collate.Type{Storage: column.Int}),
+	"pg_postmaster_start_time": collate.WithZone.Type(),
+}
+
 // Call returns a call of a function that Functions lists.
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
@@ -253,8 +265,8 @@ func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 		return nil, &pgtype.Error{Code: "42883", Message: fmt.Sprintf("wrong number of arguments for %s", name)}
 	}
 	x, err := c.call(name, r, args...)
-	if err == nil && name == "current_schemas" {
-		x = plan.WithKind(x, collate.ListOf(collate.Type{Storage: column.String}).Kind)
+	if t, ok := resultTypes[name]; ok && err == nil {
+		x = plan.WithKind(x, t.Kind)
 	}
 	return x, err
 }

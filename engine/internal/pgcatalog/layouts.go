@@ -7,7 +7,8 @@ package pgcatalog
 //
 //	=  text, by default ''       #  INT, by default 0       [  a list of texts, NULL
 //	?  BOOL, false unless ?t     ~  INT, NULL               {  a list of INTs, NULL
-//	%  FLOAT, 0                  @  TIMESTAMP, NULL
+//	%  FLOAT, 0                  @  TIMESTAMP, NULL         +  INTERVAL, 0
+//	$  BLOB, NULL
 type layout struct {
 	name    string
 	oid     int64
@@ -44,7 +45,7 @@ var layouts = []layout{
 	{"pg_database", 1262, oneRow, `oid#5 datname datdba#10 encoding#6 datlocprovider=c datistemplate? datallowconn?t datconnlimit#-1 datfrozenxid#
 		datminmxid# dattablespace#1663 datcollate=C datctype=C daticulocale datcollversion datacl[`},
 	{"pg_tablespace", 1213, oneRow, "oid#1663 spcname=pg_default spcowner#10 spcacl[ spcoptions["},
-	{"pg_am", 2601, methodRows, "oid# amname amhandler=- amtype"},
+	{"pg_am", 2601, methodRows, "oid# amname amhandler# amtype"},
 	{"pg_roles", 12000, roleRows, `rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t rolreplication? rolconnlimit#-1
 		rolpassword=******** rolvaliduntil@ rolbypassrls? rolconfig[ oid#10`},
 	{"pg_authid", 1260, roleRows, `oid#10 rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t
@@ -67,7 +68,7 @@ var layouts = []layout{
 	{"pg_sequence", 2224, sequenceRows, "seqrelid# seqtypid# seqstart# seqincrement# seqmax# seqmin# seqcache#1 seqcycle?"},
 	{"pg_sequences", 12048, sequenceRows, `schemaname sequencename sequenceowner data_type start_value# min_value# max_value# increment_by# cycle?
 		cache_size#1 last_value~`},
-	{"pg_proc", 1255, procRows, `oid# proname pronamespace#11 proowner#10 prolang#12 procost% prorows% provariadic# prosupport prokind=f prosecdef?
+	{"pg_proc", 1255, procRows, `oid# proname pronamespace#11 proowner#10 prolang#12 procost% prorows% provariadic# prosupport=- prokind=f prosecdef?
 		proleakproof? proisstrict?t proretset? provolatile=i proparallel=s pronargs# pronargdefaults# prorettype# proargtypes{ proallargtypes{
 		proargmodes[ proargnames[ proargdefaults protrftypes{ prosrc probin prosqlbody proconfig[ proacl[`},
 	{"pg_stat_activity", 12222, activityRows, `datid#5 datname pid# leader_pid~ usesysid#10 usename application_name client_addr client_hostname
@@ -96,7 +97,7 @@ var layouts = []layout{
 		numeric_precision_radix#2 numeric_scale# start_value minimum_value maximum_value increment cycle_option`},
 
 	// eau2 has nothing of what the others list.
-	{"pg_aggregate", 2600, noRows, `aggfnoid aggkind aggnumdirectargs# aggtransfn aggfinalfn aggcombinefn aggserialfn aggdeserialfn aggmtransfn
+	{"pg_aggregate", 2600, noRows, `aggfnoid# aggkind aggnumdirectargs# aggtransfn aggfinalfn aggcombinefn aggserialfn aggdeserialfn aggmtransfn
 		aggminvtransfn aggmfinalfn aggfinalextra? aggmfinalextra? aggfinalmodify aggmfinalmodify aggsortop# aggtranstype# aggtransspace# aggmtranstype#
 		aggmtransspace# agginitval aggminitval`},
 	{"pg_available_extensions", 12081, noRows, "name default_version installed_version comment"},
@@ -121,13 +122,9 @@ var layouts = []layout{
 	{"pg_publication_rel", 6106, noRows, "oid# prpubid# prrelid# prqual prattrs{"},
 	{"pg_range", 3541, noRows, "rngtypid# rngsubtype# rngmultitypid# rngcollation# rngsubopc# rngcanonical rngsubdiff"},
 	{"pg_shdescription", 2396, noRows, "objoid# classoid# description"},
-	{"pg_stat_user_tables", 12161, noRows, `relid# schemaname relname seq_scan# seq_tup_read# idx_scan# idx_tup_fetch# n_tup_ins# n_tup_upd# n_tup_del#
-		n_tup_hot_upd# n_live_tup# n_dead_tup# n_mod_since_analyze# n_ins_since_vacuum# last_vacuum@ last_autovacuum@ last_analyze@ last_autoanalyze@
-		vacuum_count# autovacuum_count# analyze_count# autoanalyze_count#`},
-	{"pg_statio_all_tables", 12171, tableRows, "relid# schemaname relname"},
 	{"pg_statistic_ext", 3381, noRows, "oid# stxrelid# stxname stxnamespace# stxowner# stxstattarget# stxkeys{ stxkind[ stxexprs"},
 	{"pg_trigger", 2620, noRows, `oid# tgrelid# tgparentid# tgname tgfoid# tgtype# tgenabled tgisinternal? tgconstrrelid# tgconstrindid# tgconstraint#
-		tgdeferrable? tginitdeferred? tgnargs# tgattr{ tgargs tgqual tgoldtable tgnewtable`},
+		tgdeferrable? tginitdeferred? tgnargs# tgattr{ tgargs$ tgqual tgoldtable tgnewtable`},
 	{"pg_amop", 2602, noRows, "oid# amopfamily# amoplefttype# amoprighttype# amopstrategy# amoppurpose amopopr# amopmethod# amopsortfamily#"},
 	{"pg_amproc", 2603, noRows, "oid# amprocfamily# amproclefttype# amprocrighttype# amprocnum# amproc"},
 	{"pg_cast", 2605, noRows, "oid# castsource# casttarget# castfunc# castcontext castmethod"},

@@ -117,6 +117,7 @@ func (w *narrowing) conditions(cond plan.Expr, origin func(plan.Expr) *Table, fi
 		} else if k, ok := Unwrap(equal).(*plan.Const); ok {
 			values = append(values, k.Value)
 		}
+		origin(x).admit(values)
 		if only := w.owners(values); only != nil {
 			w.only[origin(x)] = only
 		}
@@ -132,6 +133,15 @@ func (w *narrowing) conditions(cond plan.Expr, origin func(plan.Expr) *Table, fi
 			} else if name, ok := onlyMatch(e); ok {
 				note(e.Args[0], nil, column.StringValue(name))
 			}
+		}
+	}
+}
+
+// admit lets pg_class list the virtual tables that a condition names. pgAdmin finds their OIDs so.
+func (t *Table) admit(values []column.Value) {
+	for _, v := range values {
+		if l := layoutOf("", v.Str); l != nil && t.rows == classRows && !slices.Contains(t.admitted, l) {
+			t.admitted = append(t.admitted, l)
 		}
 	}
 }

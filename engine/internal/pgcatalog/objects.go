@@ -71,7 +71,8 @@ func (q *sequence) get(column string) any {
 	t, _ := pgtype.ByName(q.Type)
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
 	own := record{
-		"oid": q.oid, "seqrelid": q.oid, "relname": q.name, "sequencename": q.name, "sequence_name": q.name, "sequence_schema": q.schema,
+		"oid": q.oid, "seqrelid": q.oid, "relid": q.oid, "relname": q.name,
+		"sequencename": q.name, "sequence_name": q.name, "sequence_schema": q.schema,
 		"relkind": "S", "relam": 0, "relhasindex": false, "relchecks": 0, "relhastriggers": false, "relnatts": 3, "reltuples": 1.0, "relpages": 1,
 		"seqtypid": int64(t.OID), "data_type": q.Type, "numeric_precision": 8 * t.Len, "seqcycle": q.Cycle, "cycle": q.Cycle, "cycle_option": yesNo(q.Cycle),
 		"seqstart": q.Start, "start_value": q.Start, "seqincrement": q.Increment, "increment_by": q.Increment, "increment": text(q.Increment),
@@ -134,6 +135,11 @@ func (r *relation) appendDependencies(rows []row) []row {
 	} else if q := r.sequence(); q != nil && q.column > 0 {
 		add(classOID, q.oid, classOID, q.table.oid, q.column, choose(q.table == r, "i", "a"))
 	}
+	for _, k := range r.keys() {
+		if k.isConstraint {
+			add(classOID, k.oid, constraintOID, k.oid, 0, "i")
+		}
+	}
 	for i := 0; r.isTable() && i < len(r.definition().Columns); i++ {
 		for _, q := range r.c.sequencesIn(r.definition().Columns[i].Default) {
 			add(defaultOID, r.oid+int64(i)+1, classOID, q.oid, 0, "n")
@@ -179,12 +185,13 @@ type Activity struct {
 	ProcessID                                       int64
 	Addr, User, Database, Application, State, Query string
 	Begun, QueryBegun                               time.Time // the latter is zero unless a statement runs
+	TLS                                             bool
 }
 
 func (a Activity) row() row {
 	host, port, _ := net.SplitHostPort(a.Addr)
 	r := record{"pid": a.ProcessID, "usename": a.User, "datname": a.Database, "application_name": a.Application, "state": a.State, "query": a.Query, "client_addr": host,
-		"backend_type": "client backend"}
+		"backend_type": "client backend", "ssl": a.TLS}
 	r["client_port"], _ = strconv.Atoi(port)
 	for column, t := range map[string]time.Time{"backend_start": a.Begun, "query_start": a.QueryBegun} {
 		if !t.IsZero() {

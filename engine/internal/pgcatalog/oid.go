@@ -57,5 +57,6 @@ const (
 	btreeOID   = 403
 
 	classOID, namespaceOID, rewriteOID, defaultOID = 1259, 2615, 2618, 2604
+	constraintOID                                  = 2606
 	firstProcOID                                   = 9000
 )

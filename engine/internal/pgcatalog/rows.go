@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/names"
@@ -29,6 +31,7 @@ const (
 	settingRows
 	enumRows
 	procRows
+	zoneRows
 	activityRows
 	roleRows
 	userRows  // the roles with LOGIN
@@ -45,6 +48,7 @@ const (
 	materializedRows
 	sequenceRows
 	indexRows
+	indexUsageRows
 	constraintRows
 	checkRows
 	foreignKeyRows
@@ -77,6 +81,8 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 		rows = c.roleRows(kind)
 	case enumRows:
 		rows = c.labels()
+	case zoneRows:
+		rows = presentZones()
 	case procRows:
 		rows = typeFunctions()
 	case activityRows:
@@ -147,6 +153,8 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 		}
 	case keyColumnRows:
 		rows = r.appendColumnUsage(rows, false)
+	case indexUsageRows:
+		rows = r.appendIndexUsage(rows)
 	case ruleRows:
 		if r.query() != "" {
 			rows = append(rows, record{"oid": r.oid + ruleOffset, "ev_class": r.oid})
@@ -179,6 +187,8 @@ func (c *Catalog) common(column string) any {
 	switch column {
 	case "datname", "catalog_name", "table_catalog", "constraint_catalog", "udt_catalog", "unique_constraint_catalog", "sequence_catalog":
 		return c.Database
+	case "numbackends":
+		return len(c.Activity())
 	case "rolname", "usename", "tableowner", "viewowner", "matviewowner", "schema_owner", "sequenceowner":
 		return c.User
 	}
@@ -208,7 +218,12 @@ func (r *relation) get(column string) any {
 		return choose(r.isMaterialized(), "m", choose(table, "r", "v"))
 	case "relispopulated", "ispopulated":
 		return !r.isMaterialized() || !r.definition().Materialized.Unpopulated
+	case "relhasrules":
+		return r.query() != ""
 	case "table_type":
+		if names.IsTemp(r.schema) {
+			return "LOCAL TEMPORARY"
+		}
 		return choose(table, "BASE TABLE", "VIEW")
 	case "relam":
 		return choose(table, heapOID, 0)
@@ -220,6 +235,10 @@ func (r *relation) get(column string) any {
 		return len(r.withColumns().Columns)
 	case "reltuples":
 		return float64(choose(table, r.definition().rows, -1))
+	case "n_live_tup":
+		return int64(max(0, r.get("reltuples").(float64)))
+	case "xmin": // clients read a definition again if this has changed
+		return int64(xxh3.HashString(r.ID) >> 33)
 	case "relpages":
 		return (r.definition().bytes + 8191) / 8192
 	case "definition", "view_definition":

@@ -20,9 +20,10 @@ type Table struct {
 	schema   collate.Schema
 	defaults []column.Value
 
-	only []*relation // if it is not nil, the rows of other tables are left out; see Narrow
-	once sync.Once
-	all  []row
+	only     []*relation // if it is not nil, the rows of other tables are left out; see Narrow
+	admitted []*layout   // see admit
+	once     sync.Once
+	all      []row
 }
 
 func layoutOf(schema, name string) *layout {
@@ -41,11 +42,14 @@ func layoutOf(schema, name string) *layout {
 // Has reports whether there is a virtual table with a name. The schema "" is pg_catalog.
 func Has(schema, name string) bool { return layoutOf(schema, name) != nil }
 
-// Table returns a virtual table that Has reports. Its last column is tableoid, which * leaves out.
+// SystemColumns is the number of the last columns of a Table that * leaves out: xmin and tableoid.
+const SystemColumns = 2
+
+// Table returns a virtual table that Has reports.
 func (c *Catalog) Table(schema, name string) *Table {
 	t := &Table{layout: layoutOf(schema, name), c: c}
-	for word := range strings.FieldsSeq(t.columns + " tableoid#" + strconv.FormatInt(t.oid, 10)) {
-		at, kind, v := strings.IndexAny(word+" ", "=#~?%@[{ "), collate.Kind{}, column.Null(column.String)
+	for word := range strings.FieldsSeq(t.columns + " xmin#1 tableoid#" + strconv.FormatInt(t.oid, 10)) {
+		at, kind, v := strings.IndexAny(word+" ", "=#~?%@+$[{ "), collate.Kind{}, column.Null(column.String)
 		switch sign, text := (word + " ")[at], word[min(at+1, len(word)):]; sign {
 		case '=':
 			v = column.StringValue(text)
@@ -60,6 +64,10 @@ func (c *Catalog) Table(schema, name string) *Table {
 			v = column.FloatValue(0)
 		case '@':
 			kind = collate.Timestamp
+		case '+':
+			kind, v = collate.Interval, column.StringValue("00:00:00")
+		case '$':
+			kind = collate.Blob.Type().Kind
 		case '[', '{':
 			kind = collate.ListOf(collate.Type{Storage: choose(sign == '[', column.String, column.Int)}).Kind
 		}
@@ -76,7 +84,12 @@ func (t *Table) Traits() contract.Traits { return contract.Traits{} }
 func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
 
 func (t *Table) Rows() int64 {
-	t.once.Do(func() { t.all = t.c.rows(t.rows, t.only) })
+	t.once.Do(func() {
+		t.all = t.c.rows(t.rows, t.only)
+		for _, l := range t.admitted {
+			t.all = append(t.all, record{"oid": l.oid, "relname": l.name, "relnamespace": catalogOID, "relkind": "r"})
+		}
+	})
 	return int64(len(t.all))
 }
 
@@ -126,7 +139,7 @@ func (t *Table) Declaration(col int) collate.Declaration {
 	switch {
 	case field.Type == column.String && endsIn("name", "enumlabel") && !endsIn("application_name", "hostname"):
 		return collate.Declaration{Name: "name"}
-	case field.Type != column.Int:
+	case field.Type != column.Int, field.Name == "n_live_tup":
 	case endsIn("id", "namespace", "owner", "type", "typarray", "typelem", "collation", "class", "node") && field.Name != "pid" && !endsIn("_pid", "subid"):
 		return collate.Declaration{Name: "oid"}
 	case t.rows != sequenceRows || strings.HasPrefix(field.Name, "numeric_"): // the limits of sequences are bigints

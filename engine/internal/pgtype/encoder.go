@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
+	"github.com/eau2db/eau2/engine/internal/jsonb"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -167,6 +168,7 @@ type writer struct {
 	elem    *writer     // of an array
 	one     *vector.Vec // an element
 	scratch []byte
+	normal  jsonb.Writer
 	fetched byte // keeps the loads of prefetch
 }
 
@@ -238,6 +240,9 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 		if s := v.Text(row); !json.Valid(bytesOf(s)) {
 			w.lose("JSON was made of", s, asText)
 			return jsontext.AppendNested(dst, s), true
+		} else if w.oid == JSONB {
+			w.scratch = w.normal.Append(w.scratch[:0], jsontext.Trim(s))
+			return w.text(dst, view(w.scratch)), true
 		}
 		return w.text(dst, v.Text(row)), true
 	case Date, Timestamp, Timestamptz:

@@ -66,6 +66,7 @@ var all = func() []Type {
 		{Regtype, 2211, 0, "regtype", "regtype", 4, 'N', 'i', "regtype"},
 		{Void, 0, 0, "void", "void", 4, 'P', 'i', "void_"},
 		{2279, 0, 0, "trigger", "trigger", 4, 'P', 'i', "trigger_"},
+		{2281, 0, 0, "internal", "internal", 8, 'P', 'd', "internal_"},
 		{UUID, 2951, 0, "uuid", "uuid", 16, 'U', 'c', "uuid_"},
 		{JSONB, 3807, 0, "jsonb", "jsonb", -1, 'U', 'i', "jsonb_"},
 		{Regnamespace, 4090, 0, "regnamespace", "regnamespace", 4, 'N', 'i', "regnamespace"},

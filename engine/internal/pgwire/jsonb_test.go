@@ -18,6 +18,11 @@ func TestOperatorsOfJSONBTakeParameters(t *testing.T) {
 		{"doc ?& $1", []string{"l", "a"}, 1},
 		{"jsonb_exists_any(doc, $1)", []string{"l", "z"}, 1},
 		{"(doc || $1) ? 'b'", map[string]any{"b": 1}, 2},
+		{"doc - $1 = '{}'", "a", 1},
+		{"doc #- $1 = '{}'", []string{"a"}, 1},
+		{"doc @? $1", "$.l[0]", 1},
+		{"jsonb_set(doc, $1, '1') ? 'z'", []string{"z"}, 2},
+		{"jsonb_set(doc, '{z}', $1) @@ '$.z.b == 1'", map[string]any{"b": 1}, 2},
 	} {
 		var got int
 		if err := c.QueryRow(t.Context(), "SELECT count(*) FROM t WHERE "+test.condition, test.value).Scan(&got); err != nil || got != test.want {

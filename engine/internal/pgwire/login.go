@@ -64,7 +64,7 @@ func (c *conn) login() error {
 	c.raw.SetDeadline(time.Time{})
 	c.send(&pgproto3.AuthenticationOk{})
 	c.send(&c.key)
-	c.Client.ProcessID = c.key.ProcessID
+	c.Client.ProcessID, c.Client.TLS = c.key.ProcessID, c.net != c.raw
 	warnings, err := c.Login(settings)
 	c.warn(warnings)
 	c.noteDatabase(settings["database"])

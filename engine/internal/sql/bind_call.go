@@ -209,16 +209,23 @@ func (b *binder) withWidth(f *function.Func, e *ast.Call, sc *scope) (plan.Expr,
 	return b.applyFunc(f, e.Lo, args)
 }
 
-// ageToday binds AGE(date), which counts up to today.
+// ageToday binds AGE(date), which counts up to today. The age of a transaction in the catalogue is
+// 0, so that a client which asks for recent changes gets all rows.
 func (b *binder) ageToday(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) != 1 || f.IsUser() {
 		return nil, nil
+	}
+	x, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	} else if x.Type() == column.Int && b.hasCatalog() {
+		return onlyIf(&plan.IsNull{X: x, Negate: true}, intConst(0)), nil
 	}
 	today, err := b.currentTime(function.BuiltIn("CURDATE"), "", e.Lo)
 	if err != nil {
 		return nil, err
 	}
-	return b.applyAfter(f, e.Lo, today, e.Args, sc)
+	return b.applyFunc(f, e.Lo, []plan.Expr{today, x})
 }
 
 // applyAfter returns a call of f whose first argument is bound already.

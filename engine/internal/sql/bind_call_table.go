@@ -112,7 +112,7 @@ func newCallTable(rules *syntax.Rules) callTable {
 		t.result(emptyForNulls, "ARRAY_TO_STRING")
 		t.result(onlyDate, "TO_DATE")
 		t.result(centuriesFromOne, "DATE_TRUNC")
-		t.scalar((*binder).serverToChar, "TO_CHAR")
+		t.early(ifPlain((*binder).inNormalOrder), "JSON_EACH_TEXT", "JSON_OBJECT_KEYS", "JSON_PRETTY")
 		t.domain(collate.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
 	}
 	if rules.SessionZones {
@@ -137,6 +137,7 @@ func newCallTable(rules *syntax.Rules) callTable {
 	t.form(nullIfForm, "NULLIF")
 
 	t.scalar((*binder).ageToday, "AGE")
+	t.scalar((*binder).toChar, "TO_CHAR")
 	t.scalar((*binder).roundEven, "ROUND_EVEN")
 	t.scalar((*binder).shiftByInterval, "DATE_ADD", "DATE_SUB")
 	t.scalar((*binder).withBareUnit, "TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF")

@@ -32,6 +32,8 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.in(e, sc)
 	case "LIKE", "REGEXP", syntax.SimilarTo:
 		return b.match(name, e, sc)
+	case syntax.Overlaps:
+		return b.overlaps(e, sc)
 	case "GLOB":
 		return b.glob(e, sc)
 	case "^@":
@@ -49,6 +51,9 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	l, err := b.expr(e.Left, sc)
 	if err != nil {
 		return nil, err
+	}
+	if x := b.comparedWithNaN(l, e); x != nil {
+		return x, nil
 	}
 	defer b.allowLongNumbers(l)()
 	r, err := b.expr(e.Right, sc)

@@ -229,6 +229,8 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	case c.Is(stringType) && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp),
 		c.Is(stringType) && b.hasHexText(x) && !b.isParam(start(e.X)): // programs pass texts as bytes
 		x = b.asText(x)
+	case c.Is(stringType) && b.isServerJSONB(x):
+		x = normalJSONB(x)
 	case c.Is(stringType):
 		x = b.zone.withOffsets(x)
 	}

@@ -303,7 +303,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	case e.Op == "->" || e.Op == "->>":
 		b.want(collate.AnyJSON, e.Left)
 		return
-	case isPathOperator(e), !b.isOpen(e.Left) && !b.isOpen(e.Right):
+	case isPathOperator(e), isTypedOperator(e), !b.isOpen(e.Left) && !b.isOpen(e.Right):
 		return
 	}
 	t, ok := b.typeOf(sc, e.Left, e.Right)
@@ -312,6 +312,8 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 		if !t.IsList() && (!t.IsAnyJSON() || !b.Dialect.Rules().JsonOperators) {
 			t = stringType
 		}
+	case e.Op == "-" && b.deletesFrom(t):
+		t = stringType
 	case !ok, e.Op == "POWER", of == column.Interval && shifts[e.Op] == "":
 		t = floatType
 	case of == column.Date && e.Op == "+":

@@ -30,7 +30,7 @@ func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, err
 	if plan.KindOf(path).IsList() {
 		return b.eachPath(name, x, e.Right, sc)
 	}
-	return b.apply(op, name, x, path)
+	return b.apply(op, name, x, b.asMemberName(path))
 }
 
 // eachPath returns the list of what a function of JSON finds in x at each of some constant paths.

@@ -20,6 +20,8 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return b.pathAfterConcat(e, join, sc)
 	} else if isPathOperator(e) {
 		return b.pathOperator(e, sc)
+	} else if isTypedOperator(e) {
+		return b.typedOperator(e, sc)
 	}
 	name := e.Op
 	if zone := name == "AT TIME ZONE"; zone || isArrow(e) {
@@ -39,6 +41,11 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return b.shiftDate(shifts[name], e.Right, iv, opAfter(e.Left), sc)
 	}
 	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
+	if err == nil && name == "-" && b.deletesFrom(plan.TypeOf(args[0])) {
+		if x := withoutPart(args[0], args[1]); x != nil {
+			return x, nil
+		}
+	}
 	if err == nil && name != "||" {
 		err = b.operandsBesideTimes(args, sc, e.Left, e.Right)
 	}
@@ -55,6 +62,8 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	switch name {
 	case "POWER":
 		return b.apply(opAfter(e.Left), name, l, r)
+	case "#":
+		return b.apply(opAfter(e.Left), "XOR", l, r)
 	case "+":
 		if isList(l) && isList(r) && b.Dialect.Rules().Formulas {
 			return b.apply(opAfter(e.Left), "LIST_CONCAT", l, r)

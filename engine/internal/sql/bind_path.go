@@ -161,6 +161,8 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 	}
 	c, constant := key.(*plan.Const)
 	switch {
+	case b.isServerJSONB(xs[0]):
+		return b.jsonbSubscript(xs[0], key, e, sc)
 	case t.IsStruct() && constant && c.Value.Valid && c.Type() == column.String:
 		return b.member(x, c.Value.Str, tok)
 	case t.IsStruct():

@@ -43,6 +43,12 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		r = relOf(keywordRows())
 	case emptyFunctions[call.Name] != nil:
 		r = relOf(&plan.Values{Schema: collate.Schema{Columns: emptyFunctions[call.Name]}})
+	case catalogFunctions[f] != "" && b.hasCatalog():
+		r, err = b.catalogTable(&ast.Source{Of: &ast.Name{Span: call.Span, Name: catalogFunctions[f]}})
+	case structTables[f]:
+		r, err = b.structTable(call, outer)
+	case syntax.RecordFunctions[f]:
+		r, err = b.recordTable(e, call, outer)
 	case listTables[f]:
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":

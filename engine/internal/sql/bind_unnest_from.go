@@ -93,9 +93,13 @@ func (b *binder) jsonEach(f *plan.FlatMap, call *ast.Call, numbered bool, sc *sc
 			return nil, err
 		}
 	}
+	ofServer, valueType := b.Dialect.Rules().JsonOperators, collate.AnyJSON
+	if ofServer && call.Synonym == "JSONB_EACH" {
+		x, valueType = normalJSONB(x), jsonbType
+	}
 	l := plan.List{X: x, Members: true}
 	key := f.Add(l, plan.Part{Name: "key", Of: plan.Key, Type: collate.Type{Storage: column.String}})
-	value := f.Add(l, plan.Part{Name: "value", Of: plan.Text, Type: collate.AnyJSON})
+	value := f.Add(l, plan.Part{Name: "value", Of: plan.Text, Type: valueType})
 	typ, err := b.apply(call.Lo, "JSON_TYPE", value)
 	if err != nil {
 		return nil, err
@@ -103,10 +107,16 @@ func (b *binder) jsonEach(f *plan.FlatMap, call *ast.Call, numbered bool, sc *sc
 	scalar := &plan.Not{X: &plan.In{X: typ, List: []column.Value{column.StringValue("ARRAY"), column.StringValue("NULL"), column.StringValue("OBJECT")}}}
 	atom := &plan.Case{Whens: []plan.When{{Cond: scalar, Then: value}}, Else: &plan.Const{Value: column.Null(column.String)}, T: column.String}
 	p := &plan.Project{Input: f, Exprs: []plan.Expr{key, value, typ, atom}, Names: strings.Fields("key value type atom")}
-	if numbered {
-		p.Exprs, p.Names = append(p.Exprs, f.Add(l, ordinality)), append(p.Names, ordinality.Name)
+	shown := len(p.Exprs)
+	if ofServer { // PostgreSQL has only key and value
+		shown = 2
 	}
-	return relOf(p), nil
+	if numbered {
+		p.Exprs = slices.Insert(p.Exprs, shown, plan.Expr(f.Add(l, ordinality)))
+		p.Names = slices.Insert(p.Names, shown, ordinality.Name)
+		shown++
+	}
+	return relOf(p).withSystemColumns(len(p.Exprs) - shown), nil
 }
 
 // named returns the rows of a table in FROM, with the names that e gives to its columns. It may
@@ -114,7 +124,9 @@ func (b *binder) jsonEach(f *plan.FlatMap, call *ast.Call, numbered bool, sc *sc
 func (b *binder) named(r *rel, e *ast.Source) (*rel, error) {
 	call, _ := e.Of.(*ast.Call)
 	if e.Ordinality && (call == nil || !listTables[strings.ToLower(call.Name)]) {
-		r = &rel{node: plan.Numbered(r.node), cols: append(slices.Clip(r.cols), scopeCol{table: r.cols[0].table, name: ordinality.Name, t: intType})}
+		number := scopeCol{table: r.cols[0].table, name: ordinality.Name, t: intType}
+		r = &rel{node: plan.Numbered(r.node), cols: append(slices.Clip(r.cols), number),
+			star: append(slices.Clip(r.starIndexes()), len(r.cols))}
 	}
 	names := slices.Clip(e.Columns)
 	for i := len(names); i > 0 && i < len(r.cols); i++ {

@@ -19,6 +19,10 @@ func (d *definer) addAll() {
 	d.addStruct()
 	d.addAggregate()
 	d.addSystem()
+	d.addEncodings()
+	d.addHashes()
+	d.addIntervals()
+	d.addJSONB()
 	d.addOperator()
 }
 
@@ -39,7 +43,6 @@ func (d *definer) addString() {
 	d.synonym("BASE64(s)", "TO_BASE64")
 	d.synonym("BTRIM(s[, characters])", "TRIM")
 	d.add("EDITDIST3(a, b)", "LEVENSHTEIN that counts bytes", sameIn(syntax.DuckDB, "LEVENSHTEIN"))
-	d.sql("ENCODE(s)", "the bytes of a string, as a BLOB", "s::BLOB")
 	d.synonym("FORMATREADABLESIZE(n)", "FORMAT_BYTES")
 	d.add("FROM_HEX(s)", "UNHEX, as a BLOB", sameIn(syntax.DuckDB, "UNHEX"))
 	d.sql("HOST(address)", "an IP address without its prefix length", "SPLIT_PART(address, '/', 1)")
@@ -72,6 +75,9 @@ func (d *definer) addString() {
 			{"REGEXP_MATCH(s, p)", "REGEXP_MATCH(s, p, '')", nil},
 			{"REGEXP_MATCH(s, p, f)", "`STRICT FIRST MATCH`(s, `STRICT PATTERN`(p, f))::STRING[]", nil},
 		}))
+	d.sql("REGEXP_COUNT(s, pattern)", "the number of matches of a pattern of PostgreSQL",
+		"LEN(`STRICT MATCHES`(s, `STRICT PATTERN`(pattern, ''), TRUE)::STRING[][])")
+	d.sql("STRING_TO_TABLE(a, b)", "a row for each part of a between the separators b", "UNNEST("+serverSplit+")")
 	d.add("REGEXP_SPLIT_TO_TABLE(s, pattern[, flags])", "a row for each part of s between the matches",
 		byFormulas([]sqlFormula{
 			{"REGEXP_SPLIT_TO_TABLE(s, p)", "UNNEST(" + orWhole("REGEXP_SPLIT_TO_ARRAY(s, p)") + ")", nil},
@@ -85,8 +91,11 @@ func (d *definer) addString() {
 func (d *definer) addConditional() {
 	d.class = "conditional"
 	d.sql("CONSTANT_OR_NULL(c, x)", "c, or NULL if x is NULL", "IF(x IS NULL, NULL, c)")
-	d.add("DECODE(x, value, result, …[, otherwise]) or DECODE(blob)",
-		"the result after the first value that x is, even NULL; the text in a BLOB", byForm(decodeForm))
+	d.add("DECODE(x, value, result, …[, otherwise]) or DECODE(blob) or DECODE(s, format)",
+		"the result after the first value that x is, even NULL; the text in a BLOB; the inverse of ENCODE",
+		byCode((*binder).decodeCall))
+	d.add("NUM_NULLS(a, …)", "how many arguments are NULL", countingNulls(false))
+	d.add("NUM_NONNULLS(a, …)", "how many arguments are not NULL", countingNulls(true))
 	d.add("INVOKE(lambda, a, …)", "the value of a lambda for these arguments", byCode((*binder).invoke))
 	d.add("SWITCH(x, map[, otherwise])", "the value that a map has for x", byFormulas([]sqlFormula{
 		{"SWITCH(x, cases)", "MAP_EXTRACT(cases, x)[1]", nil},
@@ -108,6 +117,8 @@ func (d *definer) addConversion() {
 	d.add("ENUM_RANGE(x)", "all labels of the enum type of x", ofEnum(1, "a"))
 	d.add("ENUM_RANGE_BOUNDARY(a, b)", "the labels from a to b; NULL stands for the first or the last",
 		ofEnum(2, "a[COALESCE(LIST_POSITION(a, b), 1) : COALESCE(LIST_POSITION(a, c), -1)]"))
+	d.add("TO_NUMBER(s, format)", "the number that s has in a format of TO_CHAR", byCode((*binder).toNumber))
+	d.sql("BPCHAR(x)", "x as text", "x::STRING")
 	d.add("PG_TYPEOF(x)", "the name that PostgreSQL has for the type of x", byCode((*binder).postgresTypeOf))
 	d.syntax("CAST", "CAST(x AS type), CONVERT(x, type), x::type",
 		"x as a value of the type; NULL, with a warning, where a string is not one")
@@ -158,7 +169,7 @@ func (d *definer) addJSON() {
 	d.add("JSON_OBJECT(name, value, …)", "an object with these members", byCode(jsonForm), "JSON_BUILD_OBJECT")
 	d.sql("JSON_ARRAY_ELEMENTS(j)", "a row for each element, as JSON", "COALESCE(UNNEST(j::JSON[]), 'null'::JSON)")
 	d.sql("JSON_ARRAY_ELEMENTS_TEXT(j)", "a row for each element, as text", "UNNEST(j::JSON[]) ->> '$'")
-	d.add("JSON_EXTRACT_PATH(j, step, …)", "the part that constant names and indexes lead to, as JSON",
+	d.add("JSON_EXTRACT_PATH(j, step, …)", "the part that names and indexes lead to, as JSON",
 		byCode((*binder).extractPath))
 	d.add("JSON_EXTRACT_PATH_TEXT(j, step, …)", "JSON_EXTRACT_PATH, as text", byCode((*binder).extractPath))
 	d.sql("JSON_OBJECT_KEYS(j)", "a row for each name of an object", "UNNEST(JSON_KEYS(j))")
@@ -205,6 +216,10 @@ func (d *definer) addList() {
 	d.sql("ARRAY_PUSH_FRONT(l, x)", "the list with x before its first element", "LIST_PREPEND(x, l)")
 	d.sql("ARRAY_REMOVE(l, v)", "the list without the elements that are v, which may be NULL",
 		"LIST_FILTER(l, lambda x: x IS DISTINCT FROM v)")
+	d.sql("ARRAY_REPLACE(l, v, w)", "the list with w for the elements that are v, which may be NULL",
+		"LIST_TRANSFORM(l, lambda x: IF(x IS DISTINCT FROM v, x, w))")
+	d.sql("ARRAY_POSITIONS(l, v)", "the positions of the elements that are v, which may be NULL",
+		"ARRAY_REMOVE(LIST_TRANSFORM(l, lambda x, i: IF(x IS DISTINCT FROM v, NULL, i)), NULL)")
 	d.add("EQUI_WIDTH_BINS(lo, hi, n, nice)", "the upper bounds of n bins of one width; round ones if nice is true",
 		byFormulas([]sqlFormula{
 			{"EQUI_WIDTH_BINS(lo, hi, n, nice)", "`STRICT EQUAL BINS`(lo, hi, n, nice)::INT[]", ofInts},
@@ -294,6 +309,8 @@ func (d *definer) addSystem() {
 	d.add("PG_BACKEND_PID()", "the number of a connection by PostgreSQL's protocol, or 0",
 		inSession((*binder).sessionCall))
 	d.add("PG_SLEEP(seconds)", "an empty string, after waiting", byCode((*binder).postgresFunction))
+	d.sql("OIDVECTORTYPES(oids)", "the names of some types, with commas between them",
+		"ARRAY_TO_STRING(LIST_TRANSFORM(oids, lambda x: FORMAT_TYPE(x, NULL)), ', ')")
 	d.synonym("USER()", "CURRENT_USER")
 	d.add("_PG_EXPANDARRAY(list)", "a row for each element x, with its position n", byCode((*binder).expandArray))
 	for _, name := range pgcatalog.AliasConversions() {
@@ -316,6 +333,8 @@ func (d *definer) addOperator() {
 	d.syntax("IS", "x IS [NOT] NULL, TRUE or FALSE", "whether x is that; never NULL itself")
 	d.syntax("NOT", "NOT a, !a", "whether the condition is false")
 	d.syntax("ILIKE", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case")
+	d.syntax("OVERLAPS", "(start, end) OVERLAPS (start, end)",
+		"whether two periods, without their ends, share a time; an end may be an interval")
 	d.syntax("OR", "a OR b", "whether one of the conditions is true")
 	d.syntax("||", "a || b", "a and b as one string or list; NULL if one of them is")
 	d.syntax("SIMILAR TO", "s [NOT] SIMILAR TO pattern",

@@ -7,7 +7,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -193,24 +192,4 @@ func centuriesFromOne(f *function.Func, args []plan.Expr, x plan.Expr) (_ plan.E
 		}
 	}
 	return asTimestamp(f, args, x)
-}
-
-// serverToChar binds TO_CHAR with all patterns of PostgreSQL, which takes a date as an instant.
-func (b *binder) serverToChar(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
-	args, err := b.exprs(e.Args, sc)
-	if err != nil {
-		return nil, err
-	}
-	x := b.now(args[0])
-	switch kind := plan.KindOf(x); {
-	case len(args) != 2 || x.Type() != column.String:
-	case kind.Of == column.Interval || kind.Of == column.Time:
-		f, x = function.IntervalToChar, plan.WithKind(b.canonicalTime(x), collate.Kind{})
-	case kind.Of == column.Date || plan.IsInstant(x):
-		f, x = function.InstantToChar, b.inZone(x, zonedType)
-	default:
-		f = function.LocalToChar
-	}
-	args[0] = x
-	return b.applyFunc(f, e.Lo, args)
 }

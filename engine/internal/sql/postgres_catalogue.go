@@ -31,6 +31,13 @@ var emptyFunctions = map[string][]column.Field{
 	"PG_PARTITION_ANCESTORS": {{Name: "relid", Type: column.Int}},
 }
 
+// catalogFunctions has the functions that return the rows of a virtual table.
+var catalogFunctions = map[string]string{
+	"pg_show_all_settings":            "pg_settings",
+	"pg_available_extensions":         "pg_available_extensions",
+	"pg_available_extension_versions": "pg_available_extension_versions",
+}
+
 // keywordRows returns the rows of PG_GET_KEYWORDS().
 func keywordRows() *plan.Values {
 	v := &plan.Values{}
@@ -68,9 +75,15 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		return nil, err
 	}
 	r.ofTable(t)
-	tableoid := len(r.cols) - 1
-	r.star, r.cols[tableoid].system = r.starIndexes()[:tableoid], true
-	return r.as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
+	return r.withSystemColumns(pgcatalog.SystemColumns).as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
+}
+
+// withSystemColumns makes * leave out the last n columns of r, and returns r.
+func (r *rel) withSystemColumns(n int) *rel {
+	for i := len(r.cols) - 1; i >= len(r.cols)-n; i-- {
+		r.star, r.cols[i].system = r.starIndexes()[:i], true
+	}
+	return r
 }
 
 // isNamed reports whether e is a column with one of some names.
@@ -83,8 +96,16 @@ func isNamed(e ast.Expr, names ...string) bool {
 // blanks.
 func isVector(e ast.Expr) bool { return isNamed(e, "indkey", "indoption", "indclass", "indcollation") }
 
-// isRegproc reports whether e is a column of pg_type that has the name of a function.
-func isRegproc(e ast.Expr) bool { return isNamed(e, "typreceive", "typsend", "typinput", "typoutput") }
+// isRegproc reports whether e is a column that has the name of a function.
+func isRegproc(e ast.Expr) bool {
+	return isNamed(e, "typreceive", "typsend", "typinput", "typoutput", "prosupport")
+}
+
+// isZeroOID reports whether e is 0 or 0::oid.
+func isZeroOID(e ast.Expr) bool {
+	cast, ok := e.(*ast.Cast)
+	return ast.IsZero(e) || ok && ast.IsZero(cast.X)
+}
 
 // procName returns the column proname of the table whose column oid is e.
 func procName(e ast.Expr) ast.Expr {
@@ -116,7 +137,7 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		c := *e
 		if pgcatalog.IsAlias(b.aliasType(e.Left)) && ast.LiteralOf(e.Right, ast.String) != nil && e.Escape == nil {
 			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
-		} else if isRegproc(e.Left) && ast.IsZero(e.Right) {
+		} else if isRegproc(e.Left) && isZeroOID(e.Right) {
 			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function
 		} else if isRegproc(e.Left) && isNamed(e.Right, "oid") {
 			c.Right = procName(e.Right)

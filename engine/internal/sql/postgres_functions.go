@@ -11,11 +11,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
+
+// serverSplit is the list of the parts of a between the separators b, as PostgreSQL has them.
+const serverSplit = "IF(a = '', []::STRING[], IF(b = '' AND a <> '', [a], STRING_SPLIT(a, COALESCE(b, ''))))"
 
 // postgresFormulas returns what functions mean under the rule ServerFunctions, where that differs.
 // The number of arguments alone chooses among them.
@@ -31,8 +35,7 @@ func postgresFormulas() []sqlFormula {
 		{"REGEXP_MATCHES(a, b, c)",
 			"UNNEST(`STRICT MATCHES`(a, `STRICT PATTERN`(b, c), CONTAINS(c, 'g'))::STRING[][])", nil},
 		{"REGEXP_SPLIT_TO_TABLE(a, b)", "REGEXP_SPLIT_TO_TABLE(a, b, '')", nil},
-		{"STRING_TO_ARRAY(a, b)",
-			"IF(a = '', []::STRING[], IF(b = '' AND a <> '', [a], STRING_SPLIT(a, COALESCE(b, ''))))", nil},
+		{"STRING_TO_ARRAY(a, b)", serverSplit, nil},
 		{"TO_HEX(n)", "LOWER(HEX(n))", nil},
 		{"VERSION()", "'PostgreSQL 15.0 (' || VERSION() || ')'", nil},
 	}
@@ -99,7 +102,11 @@ func (b *binder) extractPath(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) < 2 {
 		return nil, nil
 	}
-	return b.jsonPath(e.Args[0], &ast.List{Span: e.Span, Items: e.Args[1:]}, strings.HasSuffix(e.Name, "_TEXT"), sc)
+	var steps ast.Expr = &ast.List{Span: e.Span, Items: e.Args[1:]}
+	if array, ok := e.Args[1].(*ast.Named); ok && array.Name == syntax.Variadic && len(e.Args) == 2 {
+		steps = array.X
+	}
+	return b.jsonPath(e.Args[0], steps, strings.HasSuffix(e.Name, "_TEXT"), sc)
 }
 
 // postgresTypeOf binds PG_TYPEOF(x).
@@ -152,8 +159,9 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 // callTable binds a scalar function in FROM, as the query that selects it.
 func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
 	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, call.Written)}}
+	hasValue := strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil
 	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
-	if err == nil && strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil && !e.Ordinality && item.Alias.Name != "value" {
+	if err == nil && hasValue && item.Alias.Name != "value" {
 		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it
 		r = relOf(&plan.Project{Input: r.node, Exprs: []plan.Expr{x, x}, Names: []string{"value", item.Alias.Name}})
 		r.star = []int{0}
@@ -164,8 +172,17 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 // arrayLiteral returns x as a list if it is a constant such as '{a,b}' in the dialect of
 // PostgreSQL and t is the type of a list, and else as it is.
 func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
+	if !b.Dialect.Rules().Arrays {
+		return x, nil
+	}
+	return b.arrayInText(x, t)
+}
+
+// arrayInText is arrayLiteral for all dialects.
+func (b *binder) arrayInText(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.Dialect.Rules().Arrays || !plan.TypeOf(c).Is(stringType) || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
+	isString := ok && plan.TypeOf(c).Is(stringType) && c.Value.Valid
+	if !isString || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
@@ -208,8 +225,8 @@ func (b *binder) joinedArrays(at int, xs ...plan.Expr) (_ plan.Expr, err error) 
 	return b.applyFunc(function.BuiltIn("LIST_CONCAT"), at, xs)
 }
 
-// jsonPath binds json #> path, or with text json #>> path. The path is a constant list of names, or
-// of indexes of arrays.
+// jsonPath binds json #> path, or with text json #>> path. The path is a list of names, or of
+// indexes of arrays.
 func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr, error) {
 	b.want(collate.ListOf(stringType), steps)
 	xs, err := b.exprs([]ast.Expr{json, steps}, sc)
@@ -219,6 +236,9 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 	list, err := b.arrayLiteral(xs[1], collate.ListOf(stringType))
 	if err != nil || !plan.KindOf(list).IsList() && !plan.IsAlwaysNull(list) {
 		return nil, b.Errorf(start(steps), "", "a path is an array, such as '{list,0,name}'")
+	}
+	if !isConstant(list) && isList(list) {
+		return b.partAtSteps(start(steps), xs[0], list, text)
 	}
 	v, err := b.constant(&bound{Span: steps.Place(), x: list}, sc)
 	if err != nil {
@@ -236,7 +256,7 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 		}
 		v.Valid = v.Valid && step != "null"
 		if len(paths) > 32 {
-			return nil, b.Errorf(start(steps), "", "a path can have at most five numbers")
+			return b.partAtSteps(start(steps), xs[0], list, text)
 		}
 	}
 	name, parts := map[bool]string{false: "JSON_EXTRACT", true: "JSON_EXTRACT_STRING"}[text], make([]plan.Expr, len(paths))

@@ -16,6 +16,7 @@ import (
 type Client struct {
 	Addr      string
 	ProcessID uint32       // for pg_backend_pid()
+	TLS       bool         // for pg_stat_ssl
 	Folders   load.Folders // of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
 	// Backup returns the stream that it sends with a RESTORE, which fails when ctx ends. It may be nil.

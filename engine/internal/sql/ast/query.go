@@ -90,6 +90,9 @@ type Source struct {
 	Columns    []*Name
 	Sample     *Sample
 
+	Definitions []*Cast // in place of Columns, if they have types; each X is a *Name
+	RowType     *Source // the t of json_populate_record(NULL::t, json), or nil
+
 	// AsCall is READ_SOR(…) as a call of what the user has given that name, or nil. NoReader is its
 	// error as a call of the built-in function.
 	AsCall   *Call

@@ -48,7 +48,7 @@ type Rules struct {
 	pipesMeanOr     bool // a || b is a OR b, and does not join strings
 	caretIsXor      bool // a ^ b is the exclusive or of bits, and not a power
 	IntegerDivision bool // 7 / 2 is 3
-	JsonOperators   bool // @>, <@, ?, ?|, ?& and || work on JSON
+	JsonOperators   bool // @>, <@, ?, ?|, ?&, ||, -, #-, @? and @@ work on JSON, and # is XOR
 	nullsAreLargest bool // NULLs sort last in ascending order, and first in descending order
 	nullsComeLast   bool // NULLs sort last in both directions
 	nullsComeFirst  bool // NULLs sort first in both directions

@@ -53,7 +53,7 @@ func (p *queryParser) signedOperand() {
 var (
 	arithmetic = WordSet("+", "-", "*", "/", "//", "%", "^", "**")
 	// likePipes has the signs that sqlparser gets as |, under the rule postgresPrecedence.
-	likePipes = WordSet("&", "<<", ">>", "&&", "->", "->>", "#>", "#>>")
+	likePipes = WordSet("&", "<<", ">>", "&&", "->", "->>", "#>", "#>>", "#-", "#", "@?", "@@")
 )
 
 // operator skips the n tokens of an operator, which sqlparser gets as text.
@@ -184,6 +184,9 @@ func (p *queryParser) operand() ast.Expr {
 		switch at := p.i; {
 		case p.isOp(at, "::"):
 			x = &ast.Cast{X: x, Type: p.castType(), At: at + 1, Span: p.span(lo)}
+		case p.isOverlaps():
+			p.i++
+			x = &ast.Compare{Op: Overlaps, Left: x, Right: p.primary(), Span: p.span(lo)}
 		case p.kind(at) == dotToken:
 			x = p.member(x, lo)
 		case p.kind(at) == bracketToken:
@@ -239,7 +242,7 @@ func (p *queryParser) primary() ast.Expr {
 		return p.subquery()
 	case p.startsUnpack(lo):
 		return p.unpack()
-	case p.isOp(lo, "#") && p.kind(lo+1) == numberToken:
+	case p.isOp(lo, "#") && p.kind(lo+1) == numberToken && p.Dialect.Rules().MoreReferences:
 		p.i++
 		return &ast.Position{Number: p.literal(), Span: p.span(lo)}
 	case k == openToken:

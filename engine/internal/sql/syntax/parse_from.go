@@ -111,6 +111,7 @@ func (p *queryParser) table() ast.Node {
 		p.fileSources = append(p.fileSources, p.i)
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")
+		p.columnDefinitions(t)
 	default:
 		t.Of, p.sources = p.qualified(), append(p.sources, t)
 	}
@@ -165,6 +166,8 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 		p.readerOrCall(t)
 	case Readers[strings.ToLower(name)]:
 		p.reader(t)
+	case p.isPopulation(name):
+		p.population(t)
 	case p.kind(lo+2) == closeToken && p.functions.IsTable(name): // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2

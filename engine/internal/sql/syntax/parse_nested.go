@@ -159,6 +159,10 @@ func (p *queryParser) argument(c *ast.Call) {
 		p.i += 2
 		p.expr(&n.X)
 		n.Span, c.Args = p.span(lo), append(c.Args, n)
+	case p.isVariadic(c):
+		n := &ast.Named{Name: p.upper()}
+		p.expr(&n.X)
+		n.Span, c.Args = p.span(lo), append(c.Args, n)
 	case p.startsLambda(c):
 		f, inside := &ast.Lambda{}, p.acceptKind(openToken)
 		if !inside && p.isName(lo+1) {

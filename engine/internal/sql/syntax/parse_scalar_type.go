@@ -3,7 +3,6 @@ package syntax
 import (
 	"math"
 	"strconv"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -19,7 +18,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	if !s.isTypeWord(at) {
 		return nil, s.Errorf(at, TypesHint, "a type is missing")
 	}
-	written := strings.ToUpper(s.value(at))
+	written := s.typeWord(at)
 	name, next := s.furtherTypeWords(written, at+1)
 	named, ok := collate.Lookup(name, s.Vocabulary())
 	if !ok {

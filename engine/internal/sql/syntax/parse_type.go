@@ -96,7 +96,7 @@ func (s *Tokens) isUserType(i int) bool {
 	if !isFree || s.isSchema(i, "pg_catalog") || s.kind(i+1) == openToken {
 		return false
 	}
-	_, builtIn := collate.Lookup(s.value(i), s.Vocabulary())
+	_, builtIn := collate.Lookup(s.typeWord(i), s.Vocabulary())
 	return s.kind(i+1) == dotToken || !s.isTypeWord(i) || !builtIn
 }
 

@@ -26,7 +26,7 @@ func TestStringsAndCommentsOfPostgres(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
-	for _, text := range []string{`$a$ x $b$`, `/* /* */`, `1 # comment`} {
+	for _, text := range []string{`$a$ x $b$`, `/* /* */`, `1 # it's no comment`} {
 		if _, err := scan(text, Limits{}, Postgres, false); err == nil {
 			t.Errorf("%s: no error", text)
 		}

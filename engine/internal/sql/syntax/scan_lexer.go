@@ -129,12 +129,20 @@ func (l *lexer) next() (token, *errAt) {
 	case '@':
 		if l.at(0) == '>' {
 			break
+		} else if l.dialect.Rules().JsonOperators && (l.at(0) == '?' || l.at(0) == '@') {
+			l.pos++
+			return l.tok(opToken, start), nil
 		}
 		return token{}, unsupportedAt(start, "variables (@name) are not supported", "use a parameter, ? or :name")
 	case ':':
 		return l.colon(start), nil
 	case '#':
 		if l.dialect.Rules().MoreReferences && IsDigit(l.at(0)) {
+			return l.tok(opToken, start), nil
+		} else if l.dialect.Rules().JsonOperators && l.at(0) != '>' { // #-, or # for XOR
+			if l.at(0) == '-' && l.at(1) != '-' {
+				l.pos++
+			}
 			return l.tok(opToken, start), nil
 		}
 	case '^':
