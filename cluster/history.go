@@ -98,6 +98,7 @@ func (tx *Tx) restore(ctx context.Context, v history.Version, name string, s Sch
 	}
 	return tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
+		s.Rights = next.Schema.Rights
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
 		next.SchemaVersion++
 		next.OldestSchema = next.SchemaVersion // so a running compaction starts again

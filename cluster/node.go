@@ -362,6 +362,9 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 		w.deliver = n.Begin().createAndCommit
 	}
 	w.history = history.OptionOf(ctx)
+	if err := w.askCreator(ctx); err != nil {
+		return nil, err
+	}
 	if err := w.begin(ctx); err != nil {
 		return nil, failTable("load", name, err)
 	}

@@ -162,6 +162,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	if int64(len(skip)) < t.Rows() {
 		name := storage.WithSuffix(strings.TrimSuffix(table.Name, storage.SupersededSuffix), recoveredSuffix)
 		name = strings.TrimPrefix(name, string(names.Dropped))
+		ctx := n.withRightsOf(ctx, strings.TrimSuffix(table.Name, storage.SupersededSuffix))
 		if err := n.copyLate(ctx, t, skip, name); err != nil {
 			return err
 		}

@@ -191,6 +191,9 @@ func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by
 // their positions. Call it before Commit.
 func (w *Writer) Define(s Schema) {
+	if w.rights != nil {
+		s.Rights = *w.rights
+	}
 	if s = storage.CloneSchema(s); w.fields == nil && isConstrained(&s) {
 		w.schema = &s
 	}

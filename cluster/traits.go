@@ -12,7 +12,7 @@ var (
 
 // Traits describes t to the engine. Programs have ID, BaseID and View.
 func (t *Table) Traits() contract.Traits {
-	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View()}
+	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner}
 }
 
 // OpenRanges is ReadRanges for the operators of the engine, which do not import this package.

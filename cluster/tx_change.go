@@ -212,7 +212,7 @@ func (tx *Tx) Truncate(ctx context.Context, name string) (rows int64, err error)
 const maxFill = 1024
 
 // Alter gives a table another schema, and checks no rows. A column with the ID 0 is new; the others
-// keep their types and their Fill. Tables that are held stay as they are.
+// keep their types and their Fill, and the table its Rights. Tables that are held stay as they are.
 func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 	if err := tx.LockSchema(ctx, name); err != nil {
 		return failTable("alter", name, err)
@@ -253,7 +253,7 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 		if tx.node.net != nil && !acceptsEarlierRows(next.Schema, &s) {
 			next.OldestSchema = next.SchemaVersion
 		}
-		next.Schema = &s
+		s.Rights, next.Schema = next.Schema.Rights, &s
 		for i, c := range next.Chunks {
 			next.Chunks[i].Patches = patchesInUse(c.Patches, &s)
 		}

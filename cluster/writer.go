@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -39,6 +40,7 @@ type Writer struct {
 	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter
 
+	rights        *access.Rights     // of a new table, whatever Define gets; may be nil
 	schema        *Schema            // see Schema
 	history       history.Option     // of a new table
 	schemaVersion uint64             // of the table to which it appends

@@ -1,5 +1,6 @@
-// Package access has the error of a caller that lacks a right. The transport, which checks tokens,
-// and the server, which checks statements, both return it, and neither imports the other.
+// Package access has what all layers know of rights: the owner and the grants of an object, and
+// the error of a caller that lacks a right. It decides nothing. Package cluster stores the [Rights]
+// with their objects, the transport checks tokens, and package statement checks privileges.
 package access
 
 import "errors"

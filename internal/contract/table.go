@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
 )
@@ -37,6 +38,8 @@ type Traits struct {
 	BaseID string
 	// View is the text of a view or macro.
 	View string
+	// Owner is that of a stored table or view, as in access.Rights.
+	Owner access.RoleID
 	// Database is the name of the attached directory that has the table, or "".
 	Database string
 

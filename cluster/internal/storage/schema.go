@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -32,6 +33,7 @@ type Schema struct {
 	Materialized Materialized
 	// History is an interval such as "7 days" for which earlier versions are kept, or "".
 	History string
+	Rights  access.Rights `json:",omitzero"` // also of a view
 }
 
 // Materialized makes a table a materialized view, unless it is the zero value.

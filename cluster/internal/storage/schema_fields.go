@@ -20,6 +20,7 @@ type schemaField struct {
 const tagMaterialized tag = 5<<1 | required
 
 var schemaFields = []schemaField{
+	{tag: tagRights, isSet: hasRights, encode: encodeRights, decode: decodeRights},
 	{
 		tag: tagHistory, logged: true,
 		isSet:  func(s *Schema) bool { return s.History != "" },
