@@ -127,7 +127,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 	if err != nil {
 		return nil, err
 	}
-	ctx = e.core.Session().WithHistory(ctx)
+	ctx = e.core.Session().Creating(ctx)
 	report, _, err := e.core.Loader.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
 		Format: o.Format, Delimiter: o.Delimiter, Header: o.Header, CSV: o.CSV, Types: types, Kinds: o.Kinds, Dates: o.Dates,
 		Columns: columns, OnError: o.OnError, OnMismatch: o.OnMismatch, Sample: o.Sample, From: o.From, Len: o.Len,
@@ -168,7 +168,7 @@ func (e *Engine) LoadLines(ctx context.Context, name string, paths ...string) (*
 		return nil, err
 	}
 	defer end()
-	if err := e.core.Loader.Lines(e.core.Session().WithHistory(ctx), name, paths); err != nil {
+	if err := e.core.Loader.Lines(e.core.Session().Creating(ctx), name, paths); err != nil {
 		return nil, refine(ctx, fmt.Errorf("load lines into %s: %w", name, err))
 	}
 	return e.Table(name), nil

@@ -54,7 +54,7 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 		return nil, err
 	}
 	w, err := newTableWriter(ctx, name, columns, func(columns []Column) (load.Sink, error) {
-		return e.core.Loader.NewWriter(e.core.Session().WithHistory(ctx), name, home, columns)
+		return e.core.Loader.NewWriter(e.core.Session().Creating(ctx), name, home, columns)
 	}, end)
 	if err != nil {
 		end(0, err)

@@ -98,6 +98,9 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 		logged(0, err)
 		end(err)
 	}()
+	if err := c.NeedSuperuser(ctx, "BACKUP"); err != nil {
+		return err
+	}
 	ctx, done, err := s.Core.Begin(ctx)
 	if err != nil {
 		return err

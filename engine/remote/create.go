@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -46,6 +47,11 @@ func (c *Client) Create(ctx context.Context, name string, columns []engine.Colum
 // Append starts appending rows to a table on the node, as Engine.Append does on an Engine.
 func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, error) {
 	rows, err := c.Query(ctx, "SELECT * FROM "+sqltext.QuoteName(name)+" LIMIT 0")
+	if errors.Is(err, access.ErrDenied) { // INSERT is enough
+		if to, err := (nodeDestination{c}).AppendTarget(ctx, name); err == nil {
+			return c.write(ctx, newTable{Name: []byte(name), Append: true}, to.Seen().Columns, to.Kinds)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -252,6 +258,10 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 	for i, f := range fields {
 		types[i] = f.Type
 	}
+	if err := t.allow(ctx, &c.Session); err != nil {
+		return nil, err
+	}
+	ctx = c.Writing(ctx)
 	w, err := s.writer(ctx, t, fields)
 	if err != nil {
 		return nil, err
@@ -260,6 +270,9 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 	for {
 		m, err := in.Next()
 		if errors.Is(err, io.EOF) {
+			if err := t.allow(ctx, &c.Session); err != nil { // the upload may have taken long
+				return nil, err
+			}
 			if err := w.Commit(ctx); err != nil || w.Warnings() == nil {
 				return nil, err
 			}
@@ -275,6 +288,14 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		}
 		rows += int64(n)
 	}
+}
+
+// allow returns an error unless a session may make t, or append to it.
+func (t newTable) allow(ctx context.Context, s *statement.Session) error {
+	if t.Append {
+		return s.Allow(ctx, access.Insert, string(t.Name))
+	}
+	return s.AllowCreate(ctx, names.Table, string(t.Name))
 }
 
 func (s *service) writer(ctx context.Context, t newTable, fields []column.Field) (*load.Writer, error) {

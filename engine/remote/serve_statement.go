@@ -264,11 +264,14 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 	err = c.Tx.Do(ctx, func(ctx context.Context) (err error) {
 		var list []statement.TableInfo
 		if len(request) > 0 {
+			if err := c.NeedSuperuser(ctx, "BACKUP"); err != nil {
+				return err
+			}
 			list = s.Core.Stored(ctx, nil)
 		} else {
 			list = c.Tables(ctx)
 		}
-		if c.Principal.ReadOnly {
+		if c.Principal.ReadOnly || !c.IsSuperuser(ctx) {
 			now := s.Core.Node.SnapshotOf(ctx)
 			for i, t := range list {
 				list[i].View = statement.WithoutSecrets(now, t.Name, t.View)

@@ -86,6 +86,9 @@ func (c *Conn) LogIn(ctx context.Context, id catalog.RoleID) error {
 	if err != nil {
 		return err
 	}
+	if err := c.server.Core.AllowConnect(ctx, id); err != nil {
+		return err
+	}
 	limit, a := math.MaxInt, c.server.accountOf(id)
 	if user.ConnectionLimit != nil && !user.Super {
 		limit = *user.ConnectionLimit

@@ -35,7 +35,8 @@ type Bound struct {
 }
 
 // Bind resolves the names of a query with a catalogue, and returns its typed plan. The plan is not
-// optimised yet. Errors are *Error. Bind asks the catalogue only once for each table or file.
+// optimised yet. Errors are *Error. Bind asks the catalogue once for a table or file, and again
+// in the views of each owner.
 //
 // LOAD makes a column without values STRING. So if a query fails to bind with the types of its
 // tables, such columns may have any type.
@@ -58,12 +59,12 @@ func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, 
 	_, canRun := cat.(Runner)
 	if canRun && errors.Is(err, errTooLarge) && p == (purpose{}) {
 		again := newBinder(ctx, q, cat)
-		again.tables, again.runsCTEs = b.tables, true
+		again.tables, again.allowed, again.runsCTEs = b.tables, b.allowed, true
 		return again.bind(args)
 	}
 	if err != nil && b.hasEmpty() {
 		again := newBinder(ctx, q, cat)
-		again.purpose, again.tables, again.untyped = p, b.tables, true
+		again.purpose, again.tables, again.allowed, again.untyped = p, b.tables, b.allowed, true
 		if bound, err := again.bind(args); err == nil {
 			return bound, nil
 		}
@@ -120,7 +121,7 @@ func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 
 func newBinder(ctx context.Context, q *syntax.Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		zone: zoneOf(q.Dialect, cat),
+		zone: zoneOf(q.Dialect, cat), allowed: map[tableUse]bool{},
 		once: map[*function.Func]plan.Expr{}, params: map[int]syntax.Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
 		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{},
 		settledArgs: map[*plan.Const]bool{}}
@@ -154,6 +155,7 @@ type binder struct {
 	zone        sessionZone
 	params      map[int]syntax.Arg           // by token
 	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
+	allowed     map[tableUse]bool            // see find
 	tokenOf     map[plan.Expr]int            // the token of each column in an expression
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound

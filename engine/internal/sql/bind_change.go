@@ -32,6 +32,9 @@ type Changes struct {
 	// with an id then need no values in the others. If no row does, Width counts only these columns.
 	Patched []int
 
+	// Reads means that an UPDATE, a DELETE or RETURNING uses columns of the table.
+	Reads bool
+
 	Guaranteed []bool // by key of the table: the new rows cannot violate it; may be nil
 	// InsertedKey is nil, or the columns with a key of the inserted rows, and NULLs in the others. It
 	// is an error if two have the same.
@@ -55,6 +58,7 @@ type changedRows struct {
 	id          plan.Expr   // nil if no row is deleted
 	writes      plan.Expr   // nil if onlyDeletes decides
 	onlyDeletes bool
+	reads       bool
 	repeats     bool
 	unchanged   []bool
 	updated     []int       // the columns that may change in the rows with an id
@@ -104,7 +108,7 @@ func (b *binder) bindChange() (*rel, error) {
 		p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, name)
 		return len(p.Exprs) - 1
 	}
-	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged}
+	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged, Reads: rows.reads}
 	if c.Patched, err = b.patchedColumns(rows); err != nil {
 		return nil, err
 	}
@@ -152,6 +156,7 @@ func (b *binder) bindChange() (*rel, error) {
 		return nil, b.Errorf(start(b.Change.Returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
 	}
 	read := plan.ColumnsIn(plan.Exprs(list.node)...)
+	c.Reads = c.Reads || read != nil
 	if read == nil { // rows are counted in a column
 		read = []int{0}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
@@ -150,8 +151,8 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	case err != nil:
 		return nil, b.Wrap(at, "", err)
 	}
-	if view := t.Traits().View; view != "" {
-		r, err := b.view(at, t.Traits().Database, t.Name(), view)
+	if t.Traits().View != "" {
+		r, err := b.view(at, t.Name(), t.Traits())
 		if err != nil {
 			return nil, err
 		}
@@ -245,7 +246,9 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 	if pgcatalog.IsTableList(name) && names.IsPublic(schema) {
 		return b.tableList(name).as(aliasOf(e, name)), nil
 	}
-	if r := b.sequenceTable(written); r != nil {
+	if r, err := b.sequenceTable(written); err != nil {
+		return nil, b.Wrap(n.Hi, "", err)
+	} else if r != nil {
 		return r.as(aliasOf(e, name)), nil
 	}
 	all := append(b.cat.AttachedNames(b.ctx, written), b.cat.Names()...)
@@ -283,16 +286,25 @@ func NoTableHint(written string, tables []string) string {
 		inAnySchema(match.Nearest(name, own)))
 }
 
-// find calls ask for a table, but only once in a statement.
+// tableUse is a key of binder.tables, and whose rights the Catalogue has checked for it.
+type tableUse struct {
+	key    string
+	reader access.Reader
+}
+
+// find calls ask for a table, but only once in a statement for each access.Reader.
 func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, error) {
-	if t, ok := b.tables[key]; ok {
-		return t, nil
+	use := tableUse{key, access.ReaderOf(b.ctx)}
+	if b.tables[key] == nil || !b.allowed[use] {
+		t, err := ask()
+		if err != nil {
+			return nil, err
+		} else if b.tables[key] == nil {
+			b.tables[key] = t
+		}
+		b.allowed[use] = true
 	}
-	t, err := ask()
-	if err == nil {
-		b.tables[key] = t
-	}
-	return t, err
+	return b.tables[key], nil
 }
 
 // scanOf returns a scan of all columns of a table, which have some kinds.

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -101,6 +102,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	}
 	m = m.Overload(len(e.Args))
 	v := b.nested(m.Query, key)
+	v.ctx = access.WithReader(b.ctx, access.Reader{}) // also in a view, it has the rights of the caller
 	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.Params))}, b.sizes, b.depth
 	for i, arg := range e.Args {
 		at := start(arg)

@@ -3,6 +3,7 @@ package sql
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -42,4 +43,19 @@ func (b *binder) callsMacro(e *ast.Call) bool {
 	isKeyword := e.Lo == e.Hi // such as CURRENT_USER without parentheses
 	plain := isPlain(e) && e.Order == nil
 	return plain && !isKeyword && b.hasMacro(writtenName(e), false)
+}
+
+// IsBuiltIn reports whether a macro with a name would take the place of a function in some dialect.
+func IsBuiltIn(name string) bool {
+	name = strings.ToUpper(name)
+	isInFrom := isTableFunction(name) || listTables[strings.ToLower(name)] || name == "PG_GET_KEYWORDS"
+	if isInFrom || catalogViews[name] != "" || emptyFunctions[name] != nil {
+		return true
+	}
+	for _, d := range []syntax.Dialect{syntax.Standard, syntax.MySQL, syntax.Postgres, syntax.DuckDB} {
+		if callsOf(d)[name].exists() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(allFunctions(), func(f builtIn) bool { return slices.Contains(f.names(), name) })
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -31,7 +32,7 @@ func (b *binder) schemaTable(name string, at int) (*rel, error) {
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
 	v, err := pgcatalog.ColumnList(b.allNames(), func(name string) (plan.Table, error) {
-		t, err := b.findTable(names.Absolute(name))
+		t, err := b.cat.Table(access.ForDefinitions(b.ctx), names.Absolute(name))
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
 		}

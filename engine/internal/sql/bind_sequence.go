@@ -10,9 +10,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
+
+// sequencePrivileges has those of which a function needs one.
+var sequencePrivileges = map[string]access.Privilege{
+	"NEXTVAL": access.Usage | access.Update, "CURRVAL": access.Usage | access.Select, "SETVAL": access.Update,
+}
 
 // sequenceCall binds NEXTVAL(name), CURRVAL(name) or SETVAL(name, value[, called]). The calls run
 // on the coordinator.
@@ -32,7 +38,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	*b.varies = true
-	q, err := b.sequence(e.Args[0], sc)
+	q, err := b.sequence(e.Args[0], sequencePrivileges[e.Name], sc)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +87,7 @@ func (b *binder) setvalArgs(written []ast.Expr, sc *scope) (args []plan.Expr, er
 
 // sequence returns the sequence that the constant e names. It is nil for NULL, and where a default
 // is only checked.
-func (b *binder) sequence(e ast.Expr, sc *scope) (Sequence, error) {
+func (b *binder) sequence(e ast.Expr, anyOf access.Privilege, sc *scope) (Sequence, error) {
 	for b.aliasType(e) == "regclass" {
 		e = ast.Bare(e).(*ast.Cast).X
 	}
@@ -90,7 +96,8 @@ func (b *binder) sequence(e ast.Expr, sc *scope) (Sequence, error) {
 	if err != nil || !name.Valid || b.cat.Session() == nil || b.noValues {
 		return nil, err
 	}
-	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(pgcatalog.ParseName(name.String())))
+	asCaller := access.WithReader(b.ctx, access.Reader{})
+	q, err := b.cat.Session().Sequence(asCaller, b.inPath(pgcatalog.ParseName(name.String())), anyOf)
 	if errors.Is(err, ErrNoTable) {
 		return nil, b.CodedErrorf(sqlstate.UndefinedTable, start(e), "CREATE SEQUENCE makes one", "unknown sequence %.100s", name)
 	}
@@ -98,13 +105,15 @@ func (b *binder) sequence(e ast.Expr, sc *scope) (Sequence, error) {
 }
 
 // sequenceTable returns the one row of a sequence in FROM, or nil if there is none of that name.
-func (b *binder) sequenceTable(name string) *rel {
+func (b *binder) sequenceTable(name string) (*rel, error) {
 	if b.cat.Session() == nil {
-		return nil
+		return nil, nil
 	}
-	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(name))
-	if err != nil {
-		return nil
+	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(name), access.Select)
+	if errors.Is(err, access.ErrDenied) {
+		return nil, err
+	} else if err != nil {
+		return nil, nil
 	}
 	*b.varies = true
 	last, called := q.State()
@@ -112,5 +121,5 @@ func (b *binder) sequenceTable(name string) *rel {
 	v.Add("last_value", intType)
 	v.Add("log_cnt", intType)
 	v.Add("is_called", boolType)
-	return relOf(v)
+	return relOf(v), nil
 }

@@ -41,12 +41,14 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 		}
 		rows.others = r.star[width:]
 	}
+	rows.reads = u.Join != nil || u.Order != nil
 	if u.Where != nil {
 		cond, err := b.cond(u.Where, &scope{cols: r.cols, clause: inWhere})
 		if err != nil {
 			return nil, err
 		}
 		r.node = &plan.Filter{Input: r.node, Cond: cond}
+		rows.reads = rows.reads || plan.ColumnsIn(cond) != nil
 	}
 	var keys []plan.SortKey
 	for _, k := range u.Order {
@@ -74,6 +76,9 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 			return nil, err
 		}
 		rows.updated = updatedColumns(old, rows.values)
+		for col, x := range rows.values {
+			rows.reads = rows.reads || !rows.unchanged[col] && plan.ColumnsIn(x) != nil
+		}
 	}
 	return rows, nil
 }

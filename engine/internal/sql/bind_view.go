@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -42,9 +45,8 @@ func parseStored[S syntax.Statement](text string) (s S, err error) {
 // maxViews is how many views may be between a query and a table.
 const maxViews = 200
 
-// view binds the query of a view, whose name is at token at. database is the attached one that has
-// it, or "".
-func (b *binder) view(at int, database, name, text string) (*rel, error) {
+// view binds the query of a view, whose name is at token at.
+func (b *binder) view(at int, name string, view contract.Traits) (*rel, error) {
 	if slices.Contains(b.views, name) {
 		return nil, b.Errorf(at, "", "view %s uses itself", name).Because(errUsesItself)
 	}
@@ -52,13 +54,14 @@ func (b *binder) view(at int, database, name, text string) (*rel, error) {
 		return nil, b.CodedErrorf(sqlstate.ProgramLimitExceeded, at, syntax.MaterializeHint,
 			"more than %d views, each of which uses the next", maxViews)
 	}
-	q, err := ParseView(text)
+	q, err := ParseView(view.View)
 	if err != nil {
 		return nil, b.within(at, "view", name, err)
 	}
 	v := b.nested(q, name)
-	if database != "" {
-		v.cat, v.tables = Within(b.cat, database), map[string]plan.Table{}
+	v.ctx = InView(b.ctx, view)
+	if view.Database != "" {
+		v.cat, v.tables = Within(b.cat, view.Database), map[string]plan.Table{}
 	}
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.within(at, "view", name, err)
@@ -71,11 +74,20 @@ func (b *binder) view(at int, database, name, text string) (*rel, error) {
 	return r, b.charge(at, b.budget-v.budget)
 }
 
+// InView returns the context in which the query of a view is bound. If the engine stores the view,
+// its owner reads the tables.
+func InView(ctx context.Context, view contract.Traits) context.Context {
+	if view.BaseID == "" || view.Database != "" {
+		return ctx
+	}
+	return access.WithReader(ctx, access.Reader{InView: true, Owner: view.Owner})
+}
+
 // nested returns the binder for the text of a view or macro that b uses.
 func (b *binder) nested(q *syntax.Query, name string) *binder {
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.defining, v.runsCTEs = b.defining, b.runsCTEs
+	v.defining, v.runsCTEs, v.allowed = b.defining, b.runsCTEs, b.allowed
 	v.untyped, v.varies, v.showsTypes, v.allMembers = b.untyped, b.varies, b.showsTypes, b.allMembers
 	return v
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/sor"
 )
@@ -20,7 +21,7 @@ var ErrNoTable = errors.New("no such table")
 // session.
 type Catalogue interface {
 	// Table returns the table with a name as it is written; see package names. The error wraps
-	// ErrNoTable if there is none.
+	// ErrNoTable if there is none. It checks the rights of the access.Reader of ctx.
 	Table(ctx context.Context, name string) (plan.Table, error)
 	// Names returns the names of all tables, for suggestions.
 	Names() []string
@@ -63,8 +64,8 @@ type Session interface {
 	// EncodesTimes reports whether the protocol of the client writes instants in that zone itself.
 	EncodesTimes() bool
 	// Sequence returns the sequence with a name as it is written. The error wraps ErrNoTable if there
-	// is none.
-	Sequence(ctx context.Context, name string) (Sequence, error)
+	// is none. The access.Reader of ctx needs one of some privileges on it.
+	Sequence(ctx context.Context, name string, anyOf access.Privilege) (Sequence, error)
 	// Generator returns the random numbers of SETSEED. It is nil until a call asks to create it.
 	Generator(create bool) *function.Generator
 	// CheckTableFunc returns an error unless the statement may call a user-defined table function.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // This file has the table functions with which DuckDB lists the catalogue.
@@ -42,7 +43,8 @@ func catalogView(d syntax.Dialect, name string) string {
 }
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
-	r, err := b.view(e.Lo, "", name, syntax.Postgres.String()+" "+catalogViews[strings.ToUpper(name)])
+	text := syntax.Postgres.String() + " " + catalogViews[strings.ToUpper(name)]
+	r, err := b.view(e.Lo, name, contract.Traits{View: text})
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/names"
@@ -306,8 +307,11 @@ func (s *statement) renameIndex(st *syntax.RenameIndex) (*Result, error) {
 func (s *statement) alterIndex(table string, index syntax.Ref, a syntax.Alteration) (*Result, error) {
 	_, own := names.Split(index.Name)
 	a.Name = syntax.Ref{Name: own, Pos: index.Pos}
-	return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(table), Pos: index.Pos},
-		Parts: []syntax.Alteration{a}})
+	ref := syntax.Ref{Name: names.Absolute(table), Pos: index.Pos}
+	if err := s.require(access.Own, names.Table, ref); err != nil {
+		return nil, err
+	}
+	return s.alter(&syntax.AlterTable{Table: ref, Parts: []syntax.Alteration{a}})
 }
 
 // tablesWithIndex returns the tables that have an index or a key with a name. If on has a name, it

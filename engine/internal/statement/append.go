@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -87,6 +88,9 @@ func (s *Session) AppendTarget(ctx context.Context, table string) (target Append
 
 func (s *statement) appendTarget(table string) (AppendTarget, error) {
 	name, err := s.nameOf(table)
+	if err == nil {
+		err = s.allow(access.Insert, name)
+	}
 	if err != nil {
 		return AppendTarget{}, err
 	}

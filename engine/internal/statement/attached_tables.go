@@ -74,6 +74,9 @@ func (s *Tables) attachedTable(ctx context.Context, written string) (_ plan.Tabl
 }
 
 func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Table, error) {
+	if err := s.allowExternal(ctx, "an attached database"); err != nil {
+		return nil, err
+	}
 	s.attachedMu.Lock()
 	defer s.attachedMu.Unlock()
 	c, err := s.attachedCatalog(ctx, name.database)
@@ -108,6 +111,9 @@ func (s *Tables) permitFile(file objstore.Address) error {
 // listAttached returns the tables of some attached databases. A database that cannot be read has
 // one entry with a Problem.
 func (s *Tables) listAttached(ctx context.Context, databases []string) (all []TableInfo) {
+	if s.limited {
+		return nil
+	}
 	s.attachedMu.Lock()
 	defer s.attachedMu.Unlock()
 	for _, database := range databases {

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -263,7 +264,7 @@ func (b *fullBackup) copy(ctx context.Context, snapshot StoredTables, name strin
 		} else if names.Table.Has(name) {
 			b.Views++
 		}
-		return b.to.CreateView(ctx, name, from.View(), from.Fields(), false)
+		return b.to.CreateView(access.WithRights(ctx, from.Schema().Rights), name, from.View(), from.Fields(), false)
 	}
 	schema := from.Schema()
 	return b.to.Retaining(ctx, &schema, func(ctx context.Context) error { return b.copyRows(ctx, name, from) })

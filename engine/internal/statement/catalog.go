@@ -48,5 +48,6 @@ func (c *Core) define(ctx context.Context, name string, d catalog.Definition, re
 func (s *statement) definitionTables() *Tables {
 	tables := s.session.newTables(s.ctx)
 	tables.peeks, tables.dry = true, true
+	tables.onlyDefinitions(tables.limited)
 	return tables
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -209,6 +210,9 @@ func (d *definition) parent(ref syntax.Ref) (*definition, error) {
 	}
 	if catalog.IsMaterialized(d.s.now().LoggedSchema(name)) {
 		return nil, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a materialized view, not a table", name)
+	}
+	if err := d.s.allow(access.References, name); err != nil {
+		return nil, err
 	}
 	t, err := d.s.peek(name)
 	if err != nil {

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -263,10 +264,13 @@ func (s *statement) replaceable(ref syntax.Ref) (string, error) {
 
 // replacing locks a table in order to replace it. No foreign key may refer to it then.
 func (s *statement) replacing(ctx context.Context, ref syntax.Ref, name string) (*cluster.Replacement, error) {
+	if err := s.allowReplace(name); err != nil {
+		return nil, err
+	}
 	r, err := s.core.Node.Replacing(ctx, name)
 	if err != nil {
 		return nil, err
-	} else if err := s.checkNoChildren(ref, name); err != nil {
+	} else if err := cmp.Or(s.recheck(), s.checkNoChildren(ref, name)); err != nil {
 		r.End()
 		return nil, err
 	}

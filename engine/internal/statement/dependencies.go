@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,11 +53,15 @@ func (s *statement) dependentsOf(name string, views bool) dependents {
 // guarded calls change, which drops or renames an object, unless that has other dependents by then.
 func (s *statement) guarded(seen dependents, change func(context.Context) error) error {
 	if cluster.TxOf(s.ctx) == nil {
-		ctx, release := s.core.Node.Guard(s.ctx, seen.check)
+		ctx, release := s.core.Node.Guard(s.ctx, func(ctx context.Context, latest cluster.Snapshot) error {
+			return cmp.Or(s.recheck(), seen.check(ctx, latest))
+		})
 		defer release()
 		return change(ctx)
 	}
-	if err := change(s.ctx); err != nil {
+	if err := s.lockRequired(); err != nil {
+		return err
+	} else if err := change(s.ctx); err != nil {
 		return err
 	} else if err := seen.check(s.ctx, s.now()); err != nil { // it may have waited for a lock
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
@@ -83,7 +84,7 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 			return err
 		}
 		for _, a := range tables.asked {
-			d.tables = append(d.tables, versionOf(a.name, a.table))
+			d.tables = append(d.tables, a.version())
 		}
 		cached.description.Store(d)
 		return nil
@@ -148,7 +149,7 @@ func (s *Tables) bindStatement(ctx context.Context, st syntax.Statement, text st
 			if _, err := s.session.resolve(s.snapshot(), change.Table.Name); err != nil {
 				return err
 			}
-			t, err := s.Table(ctx, change.Table.Name)
+			t, err := s.Table(access.ForDefinitions(ctx), change.Table.Name)
 			target, ok := t.(*cluster.Table)
 			if err == nil && (!ok || target.View() != "") {
 				err = sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", t.Name())

@@ -12,6 +12,14 @@
 // of a plan run first, as steps (step.go): an uncorrelated subquery becomes a constant, and a part
 // with several readers is materialized. run.go optimizes and starts the rest.
 //
+// # Privileges
+//
+// Core.allow (allow.go) makes every check. A statement is checked before it takes locks, by its
+// case in rules.go, and again when it has them (requirement.go). Reads are checked where names are
+// resolved, in [Tables.Table], which a cached plan also calls at each use. There the context says
+// whether the caller reads, or the owner of a view. Tokens and superusers skip all this, except in
+// the views of other roles.
+//
 // # Constraints
 //
 // A key is checked by a semi join of the new chunks with the table, which skips chunks by their

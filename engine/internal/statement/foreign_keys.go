@@ -70,7 +70,7 @@ func isOrphan(k cluster.ForeignKey) string {
 }
 
 func keyViolation(child string, k cluster.ForeignKey) violation {
-	return violation{query: "SELECT " + eachColumn(k, "c.%s", ", ") + fromGiven("c") + " WHERE " + isOrphan(k), err: func(row []column.Value) error {
+	return violation{ofKey: true, query: "SELECT " + eachColumn(k, "c.%s", ", ") + fromGiven("c") + " WHERE " + isOrphan(k), err: func(row []column.Value) error {
 		return sqlstate.Errorf(sqlstate.ForeignKeyViolation, "%w: the foreign key %s of %s would refer to %s, which %s would not have", cluster.ErrConstraint, k.Name, child, keyText(row), k.Table)
 	}}
 }
@@ -128,8 +128,9 @@ func (t *Transaction) checkPending(s *statement) error {
 	if !t.Open() || t.pending.keys == nil {
 		return nil
 	}
+	ctx := s.session.Writing(t.tx.Context(s.ctx))
 	// They stay pending, because ROLLBACK TO may bring back rows that violate them.
-	return s.core.checkForeignKeys((*pendingKeys)(nil).context(t.tx.Context(s.ctx)), t.pending.keys)
+	return s.core.checkForeignKeys((*pendingKeys)(nil).context(ctx), t.pending.keys)
 }
 
 func (s *statement) setConstraints(st *syntax.SetConstraints) (*Result, error) {
@@ -201,9 +202,13 @@ func (s *statement) act(ctx context.Context, k childKey, action string, before *
 	if err != nil {
 		return err
 	}
-	session := *s.session
-	session.given = before
-	_, err = (&statement{core: s.core, session: &session}).nested(ctx, func(s *statement) (*Result, error) { return s.dispatch(st) })
+	child, err := s.core.aclOf(ctx, k.child)
+	if err != nil {
+		return err
+	}
+	session := s.session.asOwner(child.Stored.Owner)
+	session.given, session.unchecked = before, true
+	_, err = (&statement{core: s.core, session: session}).nested(ctx, func(s *statement) (*Result, error) { return s.dispatch(st) })
 	return err
 }
 

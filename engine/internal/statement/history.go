@@ -87,6 +87,9 @@ func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (
 func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
 
 func (s *Tables) versionAt(ctx context.Context, written string, p history.Point) (*openVersion, error) {
+	if err := s.allowExternal(ctx, "AT"); err != nil {
+		return nil, err
+	}
 	name, versions, err := s.session.timeline(s.snapshot(), written)
 	if err != nil {
 		return nil, err

@@ -50,6 +50,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 			for i, col := range cols {
 				twice[i] = kinds.At(col).SeenValue(twice[i])
 			}
+			twice = shownRow(ctx, t.Name(), twice)
 			return fmt.Errorf("%w: %s of %s would have %s twice", cluster.ErrConstraint, keyName(k), t.Name(), keyText(twice))
 		}
 	}

@@ -15,6 +15,9 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	_, err := s.tables.files.Describe(func() error {
 		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
 	})
+	if err == nil && st.Replace {
+		err = s.allowReplace(syntax.MacroName(st.Name.Name))
+	}
 	if err == nil {
 		macro := catalog.Macro{Statement: st.Query.ViewText()}
 		err = s.core.define(s.ctx, syntax.MacroName(st.Name.Name), macro, st.Replace)

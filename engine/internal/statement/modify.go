@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -33,7 +34,8 @@ func (s *statement) modify(st *syntax.Change) (*Result, error) {
 // modifyWith is modify with a function that applies the rows of the bound query.
 func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Node) error) (*Result, error) {
 	if st.All {
-		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, func(k childKey) (string, bool) { return k.OnDelete, true })
+		onDelete := func(k childKey) (string, bool) { return k.OnDelete, true }
+		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, access.Delete, onDelete)
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
 		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
@@ -61,6 +63,9 @@ func (s *statement) appending(table syntax.Ref, f func(tx *cluster.Tx, name stri
 			return nil, s.at(table, err)
 		}
 		defer release()
+		if err := s.recheck(); err != nil {
+			return nil, err
+		}
 		return f(nil, name)
 	}
 	if cluster.TxOf(s.ctx) == nil {
@@ -73,7 +78,9 @@ func (s *statement) appending(table syntax.Ref, f func(tx *cluster.Tx, name stri
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them. For action,
 // see keepReferences.
-func (s *statement) truncate(st *syntax.Truncate, action func(childKey) (string, bool)) (*Result, error) {
+func (s *statement) truncate(
+	st *syntax.Truncate, needed access.Privilege, action func(childKey) (string, bool),
+) (*Result, error) {
 	return s.change(st.Tables[0], false, func(tx *cluster.Tx, _ string) (*Result, error) {
 		var before []*cluster.Table
 		var written []string
@@ -81,6 +88,9 @@ func (s *statement) truncate(st *syntax.Truncate, action func(childKey) (string,
 		s.tables.locks = true
 		for refs := slices.Clone(st.Tables); len(refs) > 0; refs = refs[1:] {
 			t, err := s.tables.changed(s.ctx, refs[0])
+			if err == nil {
+				err = s.allow(needed, t.Name())
+			}
 			if err == nil && slices.ContainsFunc(before, func(b *cluster.Table) bool { return b.Name() == t.Name() }) {
 				continue
 			} else if err == nil {
@@ -92,6 +102,9 @@ func (s *statement) truncate(st *syntax.Truncate, action func(childKey) (string,
 			before, written, r.Affected = append(before, t), append(written, t.Name()), r.Affected+t.Rows()
 			for _, k := range s.referringTo(t.Name()) {
 				if st.Cascade {
+					if err := s.allow(needed, k.child); err != nil { // before its lock
+						return nil, err
+					}
 					refs = append(refs, syntax.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
 				}
 			}
@@ -157,7 +170,7 @@ func errViewChanged(name string) error {
 func targetOf(t *cluster.Table) *syntax.Target {
 	schema := t.Schema()
 	target := newTarget(t.Fields(), t.Kinds(), &schema)
-	target.Rows = t.WithRowIDs()
+	target.Name, target.Rows = t.Name(), t.WithRowIDs()
 	for _, k := range schema.Keys {
 		target.Keys = append(target.Keys, keyOf(t, k))
 	}
@@ -268,6 +281,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 			return nil, err
 		}
 		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
+		m.target.Name = m.name
 	} else if m.table, err = m.tables.changed(m.ctx, m.st.Table); err != nil {
 		return nil, m.at(m.st.Table, err)
 	} else {

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,8 +24,8 @@ func (s *Tables) ParquetMetadata(ctx context.Context, patterns []string) (*plan.
 	s.uncacheable = true
 	for _, pattern := range patterns {
 		address := objstore.Parse(pattern)
-		if s.noFiles != nil {
-			return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
+		if err := cmp.Or(s.noFiles, s.allowExternal(ctx, nodeFile)); err != nil {
+			return nil, fmt.Errorf("file %s: %w", address, err)
 		}
 		found, err := objstore.Find(ctx, address)
 		if err != nil {

@@ -23,9 +23,11 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		return s.catalog
 	}
 	login, roles := s.session.set.login, s.core.Roles(ctx)
+	path := s.session.lookupPath()
+	isSkipped := func(schema string) bool { return s.session.skips(s.snapshot(), path, schema) }
 	s.catalog = pgcatalog.New(ctx, pgcatalog.Source{
 		Node: s.core.Node, Snapshot: s.snapshot(), Sees: s.session.sees, Cache: &s.core.definitions,
-		Path: s.session.lookupPath(), Explicit: s.session.searchPath(), Strict: s.strict,
+		Path: slices.DeleteFunc(slices.Clone(path), isSkipped), Explicit: s.session.searchPath(), Strict: s.strict,
 		Database: cmp.Or(login["database"], "eau2"), User: s.session.superuserName(roles),
 		Roles: roles, CurrentRole: s.session.CurrentRole(ctx), SessionRole: s.session.sessionRole(ctx),
 		MayWrite: !s.session.Principal.ReadOnly,
@@ -101,6 +103,7 @@ func (s *Tables) describeView(ctx context.Context, stored string) (columns colla
 	own, now := s.core.newTables(), s.snapshot()
 	defer own.release()
 	own.taken, own.noFiles, own.noNodeFiles, own.dry, own.strict = &now, errOnlyTables, errOnlyTables, true, s.strict
+	own.onlyDefinitions(s.core.Roles(ctx).Any()) // all sessions share the result
 	own.PGCatalog(ctx).View = func(string) collate.Schema { return collate.Schema{} }
 	if b, err := sql.Bind(ctx, q, own, nil); err == nil {
 		return plan.SchemaOf(b.Plan)

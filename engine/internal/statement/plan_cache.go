@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
@@ -111,13 +112,14 @@ type template struct {
 type tableVersion struct {
 	name, id string // the name as the query has it
 	absent   bool   // no macro takes the place of a built-in function
+	reader   access.Reader
 }
 
-func versionOf(name string, t *cluster.Table) tableVersion {
-	if t == nil {
-		return tableVersion{name: name, absent: true}
+func (a askedTable) version() tableVersion {
+	if a.table == nil {
+		return tableVersion{name: a.name, absent: true}
 	}
-	return tableVersion{name: name, id: t.ID()}
+	return tableVersion{name: a.name, id: a.table.ID(), reader: a.reader}
 }
 
 // argType is all that a plan assumes about the value of a parameter.
@@ -219,7 +221,7 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, zone: s.tables.zone}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
-		t.tables = append(t.tables, versionOf(a.name, a.table))
+		t.tables = append(t.tables, a.version())
 		if a.table != nil {
 			tables = append(tables, a.table)
 		}
@@ -244,15 +246,19 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 	return s.tables.versions(s.ctx, t.tables)
 }
 
-// versions returns some tables, or nil if one has another version by now.
+// versions returns some tables, or nil if one has another version by now, or may not be read.
 func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
 	tables := make([]plan.Table, 0, len(of))
 	for _, v := range of {
-		table, err := s.Table(ctx, v.name)
+		reading := ctx
+		if v.reader.InView {
+			reading = access.WithReader(ctx, v.reader)
+		}
+		table, err := s.Table(reading, v.name)
 		if v.absent && errors.Is(err, sql.ErrNoTable) {
 			continue
 		}
-		if stored, ok := table.(*cluster.Table); err != nil || !ok || versionOf(v.name, stored) != v {
+		if stored, ok := table.(*cluster.Table); err != nil || !ok || stored.ID() != v.id {
 			return nil
 		}
 		tables = append(tables, table)

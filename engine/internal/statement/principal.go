@@ -31,6 +31,9 @@ func (p Principal) IsToken() bool { return p.Role == WriteToken.Role || p.Role =
 // CurrentRole returns the role whose rights the statements of s have. If the role of SET ROLE has
 // been dropped or revoked since, that is catalog.Public.
 func (s *Session) CurrentRole(ctx context.Context) catalog.RoleID {
+	if s.owner != 0 {
+		return s.owner
+	}
 	user, name := s.sessionRole(ctx), s.Identity().Role
 	if name == "" || name == noRole {
 		return user
@@ -124,8 +127,8 @@ func (s *Session) checkEndsWorkOf(ctx context.Context, user catalog.RoleID) erro
 // transactions. If the transaction of ctx has changed them, it returns those.
 func (c *Core) Roles(ctx context.Context) *catalog.Roles {
 	latest := c.latestRoles.of(c.Node.Snapshot())
-	if cluster.TxOf(ctx) != nil {
-		if own := c.txRoles.of(c.Node.SnapshotOf(ctx)); own.Version() > latest.Version() {
+	if tx := cluster.TxOf(ctx); tx != nil {
+		if own := c.txRoles.of(tx.Preview(true)); own.Version() > latest.Version() {
 			return own
 		}
 	}

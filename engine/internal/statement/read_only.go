@@ -37,7 +37,7 @@ func (s *Tables) CheckTableFunc(ctx context.Context) error {
 	case s.session.Principal.ReadOnly:
 		return fmt.Errorf("%w: a table function needs a token that may write", access.ErrDenied)
 	}
-	return nil
+	return s.allowExternal(ctx, "a table function")
 }
 
 // IsReadOnly reports whether ReadOnly has made ctx.

@@ -54,7 +54,7 @@ func (s *statement) unpopulate(tx *cluster.Tx, name string) error {
 	return s.editSchema(name, func(schema *cluster.Schema) { schema.Materialized.Unpopulated = true })
 }
 
-// populate gives a locked materialized view the rows of its query.
+// populate gives a locked materialized view the rows of its query, which runs as its owner.
 func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	schema := *s.now().LoggedSchema(name)
 	q, err := sql.ParseView(schema.Materialized.Query)
@@ -62,6 +62,8 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 		return nil, err
 	}
 	q.UniqueNames = true
+	defer func(caller *Session) { s.session = caller }(s.session)
+	s.session = s.session.asOwner(schema.Rights.Owner)
 	s.renewTables(false)
 	s.tables.strict = schema.Strict
 	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict

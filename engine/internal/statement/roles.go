@@ -132,7 +132,7 @@ func (e *roleEdit) drop(spec syntax.RoleSpec, ifExists bool) error {
 		return e.errorf(sqlstate.DependentObjectsStillExist, spec, "role %q is built in", role.Name)
 	}
 	e.Roles = e.Without(role.ID)
-	return nil
+	return e.s.checkRoleUnused(role)
 }
 
 // PrepareToJoin returns an error if a node that has been in no cluster cannot join one. Its roles

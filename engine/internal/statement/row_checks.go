@@ -32,6 +32,7 @@ var givenTable = names.Macro.Of("the rows")
 type violation struct {
 	dialect syntax.Dialect
 	query   string
+	ofKey   bool // it reads the parent of a foreign key, which needs no privilege
 	whole   bool // it must see the older rows, too
 	err     func(row []column.Value) error
 }
@@ -88,8 +89,8 @@ func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, c
 // find runs the query of v, for which some chunks of t are givenTable, and returns the error for
 // its first row.
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
-	session := NewSession(c)
-	session.given = t
+	session := NewSession(c).asOwner(t.Traits().Owner)
+	session.given, session.unchecked = t, v.ofKey
 	tables := session.newTables(ReadOnly(ctx))
 	defer tables.release()
 	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
@@ -118,7 +119,7 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if err != nil || row == nil {
 		return err
 	}
-	return v.err(row)
+	return v.err(shownRow(ctx, t.Name(), row))
 }
 
 // fromGiven returns the FROM clause for the rows of a table.

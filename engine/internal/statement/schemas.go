@@ -1,6 +1,8 @@
 package statement
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -10,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -36,14 +39,33 @@ func (s *statement) checkSchemaName(ref syntax.Ref) error {
 	return nil
 }
 
+// schemaOwner returns the context in which a new schema gets its owner, and its name. Until a role
+// exists, AUTHORIZATION after a name is ignored.
+func (s *statement) schemaOwner(st *syntax.CreateSchema) (context.Context, syntax.Ref, error) {
+	if st.Owner == nil || st.Name.Name != "" && !s.core.Roles(s.ctx).Any() {
+		return s.ctx, st.Name, nil
+	}
+	ids, err := s.ownRoles(*st.Owner)
+	if err != nil {
+		return nil, st.Name, err
+	}
+	owner, _ := s.core.Roles(s.ctx).ByID(ids[0])
+	ref := cmp.Or(st.Name, syntax.Ref{Name: owner.Name, Pos: st.Owner.Pos})
+	return s.session.asOwner(access.RoleID(owner.ID)).Writing(s.ctx), ref, nil
+}
+
 func (s *statement) createSchema(st *syntax.CreateSchema) (*Result, error) {
-	if err := s.checkSchemaName(st.Name); err != nil {
+	ctx, ref, err := s.schemaOwner(st)
+	name := names.Own(ref.Name)
+	if err == nil {
+		err = cmp.Or(s.checkSchemaName(ref), s.session.AllowCreate(s.ctx, names.Schema, names.Schema.Of(name)))
+	}
+	if err != nil {
 		return nil, err
 	}
-	name := names.Own(st.Name.Name)
-	err := cluster.ErrTableExists
+	err = cluster.ErrTableExists
 	if s.catalog().FindSchema(name) == "" {
-		err = s.core.define(s.ctx, names.Schema.Of(name), catalog.Schema{}, false)
+		err = s.core.define(ctx, names.Schema.Of(name), catalog.Schema{}, false)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:

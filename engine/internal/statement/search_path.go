@@ -1,23 +1,54 @@
 package statement
 
 import (
+	"context"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // searchPath returns the schemas of the setting search_path.
 func (s *Session) searchPath() []string {
+	user := s.ownSchema()
 	if path := s.Settings().SearchPath; path != "" && path != syntax.DefaultSearchPath {
-		return syntax.SearchPath(path)
+		return syntax.SearchPath(path, user)
+	} else if user != "" {
+		return []string{user, names.Public}
 	}
 	return onlyPublic
 }
 
 var onlyPublic = []string{names.Public}
+
+// ownSchema returns what "$user" stands for: the name of the current role, unless that is built in.
+func (s *Session) ownSchema() string {
+	if s.core == nil {
+		return ""
+	}
+	ctx := context.Background()
+	id := s.CurrentRole(ctx)
+	if id.IsBuiltIn() {
+		return ""
+	}
+	role, _ := s.core.Roles(ctx).ByID(id)
+	return role.Name
+}
+
+// skips reports whether a search passes over a schema of its path, for want of USAGE. It never
+// skips the last, so that the error names the privilege.
+func (s *Session) skips(now cluster.Snapshot, path []string, schema string) bool {
+	ctx := context.Background()
+	if schema == path[len(path)-1] || names.IsTemp(schema) || s.CurrentRole(ctx).IsBuiltIn() {
+		return false
+	}
+	marker := names.Schema.Of(s.core.catalog(now).FindSchema(schema))
+	return errors.Is(s.allowIn(ctx, now, access.Usage, marker), access.ErrDenied)
+}
 
 // creationPath returns the schemas in the first of which a new object is made. Unless s is strict,
 // public is always among them.
@@ -70,12 +101,13 @@ func (s *Session) findInPath(now cluster.Snapshot, written string) (string, erro
 	}
 	path := s.lookupPath()
 	for _, schema := range path {
-		if stored := kind.Of(names.Join(schema, own)); now.Has(stored) {
+		if stored := kind.Of(names.Join(schema, own)); now.Has(stored) && !s.skips(now, path, schema) {
 			return stored, nil
 		}
 	}
 	for _, schema := range path {
-		if stored, err := s.core.nameIn(now, kind.Of(names.Join(schema, own))); err != nil || now.Has(stored) {
+		stored, err := s.core.nameIn(now, kind.Of(names.Join(schema, own)))
+		if err != nil || now.Has(stored) && !s.skips(now, path, schema) {
 			return stored, err
 		}
 	}
@@ -118,7 +150,7 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 		return "", ref, s.at(ref, errAttached(database, own))
 	}
 	path := []string{schema}
-	temporary = temporary && (s.tables.strict || s.session.Private)
+	temporary = temporary && (s.tables.strict || s.session.Private || s.tables.limited)
 	if schema == names.Temp || temporary && schema == "" {
 		return s.temporaryName(kind, ref)
 	} else if schema == "" {
@@ -128,9 +160,10 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 		if s.core.isAttached(s.now(), candidate) {
 			return "", ref, s.at(ref, errAttached(candidate, own))
 		}
-		if found := s.catalog().FindSchema(candidate); found != "" {
+		if found := s.catalog().FindSchema(candidate); found != "" && !s.session.skips(s.now(), path, candidate) {
 			stored = kind.Of(names.Join(found, own))
-			return stored, syntax.Ref{Name: names.Absolute(stored), Pos: ref.Pos}, nil
+			ref = syntax.Ref{Name: names.Absolute(stored), Pos: ref.Pos}
+			return stored, ref, s.session.AllowCreate(s.ctx, kind, stored)
 		}
 	}
 	if len(path) == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -30,6 +31,9 @@ func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 		return s.alterSequence(st)
 	}
 	name, ref, err := s.newName(names.Sequence, st.Name, st.Temporary)
+	if err == nil && st.Replace {
+		err = s.allowReplace(name)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -54,11 +58,17 @@ func (s *statement) alterSequence(st *syntax.DefineSequence) (*Result, error) {
 	if err == nil && !s.now().Has(name) {
 		var q *identitySequence
 		if q, err = s.tables.identitySequence(s.ctx, st.Name.Name); err == nil {
+			err = s.allow(access.Own, q.table)
+		}
+		if err == nil {
 			err = q.alter(st)
 		}
 	} else if err == nil {
 		s.noteSequence(name)
 		_, err = s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
+			if err := s.recheck(); err != nil {
+				return err
+			}
 			s.core.sequences.giveBack(name, q)
 			return s.applyOptions(q, st)
 		})

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -87,14 +88,20 @@ func (c *Core) closeSequences() {
 }
 
 // Sequence implements sql.Session.
-func (s *Tables) Sequence(ctx context.Context, written string) (sql.Sequence, error) {
+func (s *Tables) Sequence(ctx context.Context, written string, anyOf access.Privilege) (sql.Sequence, error) {
 	s.uncacheable = true
 	now := s.snapshot()
 	name, err := s.session.resolve(now, names.Sequence.Of(written))
 	if err != nil {
 		return nil, err
 	} else if !now.Has(name) {
-		return s.identitySequence(ctx, written)
+		q, err := s.identitySequence(ctx, written)
+		if err != nil {
+			return nil, err
+		}
+		return q, s.allow(ctx, anyOf, q.table)
+	} else if err := s.allow(ctx, anyOf, name); err != nil {
+		return nil, err
 	}
 	q := &sequence{sequenceUse: s.sequenceUse(ctx), name: name}
 	if t := s.session.Tx; cluster.TxOf(ctx) != nil && t.Open() {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -57,7 +58,9 @@ type Session struct {
 	set   *overrides
 	given *cluster.Table // see givenTable; may be nil
 
-	standard bool // see Standard
+	standard  bool           // see Standard
+	owner     catalog.RoleID // see asOwner; 0 in other sessions
+	unchecked bool           // it keeps a foreign key, which needs no privileges on tables
 }
 
 // overrides are what SET, the login and other statements have changed.
@@ -134,6 +137,7 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
 	settings := s.Settings()
 	t.session, t.strict = s, settings.Strict
+	t.limited, t.unchecked = s.isLimited(ctx), s.unchecked
 	t.zone = zoneSettings{settings.Zone(), s.set.login != nil}
 	t.variables, t.memory, t.tx = settings.Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
 	if IsReadOnly(ctx) {

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
@@ -43,6 +44,10 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			rows = append(rows, []any{f.Name, f.Type.String(), kindName(kinds.At(i))})
 		}
 		return table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "kind", Type: column.String}}, rows...), nil
+	}
+	isHidden := !st.Table.File && s.require(access.Select, names.Table, st.Table) != nil
+	if isHidden || st.Create {
+		s.tables.onlyDefinitions(s.tables.limited)
 	}
 	var t plan.Table
 	var n plan.Node
@@ -70,7 +75,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
 		rows[i] = []any{f.Name, f.Type.String(), nil, nil, nil, kindName(kinds.At(i))}
-		if estimated {
+		if estimated || isHidden {
 			continue
 		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
@@ -201,9 +206,9 @@ func (s *statement) tablesFrom(from syntax.Ref) ([]TableInfo, error) {
 		return nil, s.noSchema(from)
 	}
 	all := strings.EqualFold(from.Name, names.Main) // it is also the name of the database
-	return s.core.Stored(s.ctx, func(name string) bool {
+	return s.session.withoutStatistics(s.ctx, s.core.Stored(s.ctx, func(name string) bool {
 		return s.session.lists(name) && (all || names.SameSchema(names.SchemaOf(name), schema))
-	}), nil
+	})), nil
 }
 
 func (s *statement) showChunks(st *syntax.ShowChunks) (*Result, error) {
@@ -370,7 +375,7 @@ func faultTolerance(log cluster.LogStatus, replicas int) string {
 type TableInfo struct {
 	Name    string
 	Columns []column.Field
-	Rows    int64 // -1 in an attached database
+	Rows    int64 // -1 in an attached database, and without the privilege SELECT
 	Chunks  int
 	Bytes   int64
 	View    string // the query of a view
@@ -380,8 +385,8 @@ type TableInfo struct {
 // Tables returns all tables that s sees, ordered by their stored names, and then those of attached
 // databases.
 func (s *Session) Tables(ctx context.Context) []TableInfo {
-	own := s.core.Stored(ctx, s.lists)
-	if task.SkipsAttached(ctx) {
+	own := s.withoutStatistics(ctx, s.core.Stored(ctx, s.lists))
+	if task.SkipsAttached(ctx) || s.isLimited(ctx) {
 		return own
 	}
 	tables := s.core.newTables()

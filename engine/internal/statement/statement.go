@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/names"
@@ -141,10 +142,16 @@ type statement struct {
 	yields   bool // see Ingest.Yields
 	retrying bool // it is retried because others replaced its table
 
+	required  []requirement
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
 
 func (s *statement) run(st syntax.Statement) (*Result, error) {
+	if s.tables.limited {
+		if err := s.authorize(st); err != nil {
+			return nil, err
+		}
+	}
 	if q, ok := st.(*syntax.Select); ok {
 		if k, ok := q.Cached.(*cachedStatement); ok {
 			return s.runCached(k)
@@ -233,7 +240,7 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *Repeated:
 		return s.repeat(st)
 	case *syntax.Truncate:
-		return s.truncate(st, func(childKey) (string, bool) { return "", true })
+		return s.truncate(st, access.Truncate, func(childKey) (string, bool) { return "", true })
 	case *syntax.Copy:
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)
@@ -254,6 +261,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.defineSequence(st)
 	case *syntax.DefineType:
 		return s.defineType(st)
+	case *syntax.ChangeRights:
+		return s.changeRights(st)
 	case *syntax.Comment:
 		return s.comment(st)
 	case *syntax.Lock:

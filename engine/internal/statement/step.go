@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
@@ -78,7 +79,9 @@ var errProvisional = errors.New("the files have not been read")
 
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if s.files.Provisional() {
+	if s.hidesRows {
+		return nil, access.Deniedf("permission denied: the columns of this query depend on rows")
+	} else if s.files.Provisional() {
 		return nil, errProvisional
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)

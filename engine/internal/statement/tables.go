@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -47,6 +48,11 @@ type Tables struct {
 
 	peeks bool // the transaction does not come to depend on the tables
 
+	limited   bool // see Session.isLimited
+	forUpdate bool // its tables need UPDATE, too
+	unchecked bool // they need no privileges
+	hidesRows bool // see onlyDefinitions
+
 	strict bool // the setting
 	zone   zoneSettings
 	dry    bool       // the statement is only bound, so its functions must change nothing
@@ -73,8 +79,9 @@ var _ sql.Runner = (*Tables)(nil)
 
 // askedTable is a table of the engine, with the name that the statement has for it.
 type askedTable struct {
-	name  string
-	table *cluster.Table // nil for a macro that does not exist
+	name   string
+	table  *cluster.Table // nil for a macro that does not exist
+	reader access.Reader
 }
 
 func (c *Core) newTables() *Tables {
@@ -111,7 +118,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 		s.uncacheable = true
 		return nil, err
 	}
-	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
+	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table), access.ReaderOf(ctx)})
 	warnOfRecovered(ctx, *s.taken, t.Name())
 	return t, nil
 }
@@ -131,7 +138,10 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 	name, err := s.session.resolveOwn(s.snapshot(), name)
 	if err == nil {
-		err = s.lock(ctx, name)
+		err = s.allowRead(ctx, name)
+	}
+	if err == nil && s.locks { // the lock moves the snapshot
+		err = cmp.Or(s.lock(ctx, name), s.allowRead(ctx, name))
 	}
 	if err != nil {
 		return nil, err
@@ -197,6 +207,9 @@ func (s *Tables) bind(ctx context.Context, q *syntax.Query, args []syntax.Arg) (
 		} else {
 			b, err = sql.Bind(ctx, q, s, args)
 		}
+		if err == nil && q.Change != nil && s.limited {
+			err = s.allowChange(ctx, q, b.Changes)
+		}
 		if err == nil && s.catalog != nil {
 			s.catalog.Narrow(b.Plan)
 		}
@@ -214,7 +227,7 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
-	b, err := sql.Bind(ctx, q, sql.Within(s, t.Traits().Database), nil)
+	b, err := sql.Bind(sql.InView(ctx, t.Traits()), q, sql.Within(s, t.Traits().Database), nil)
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
@@ -235,7 +248,7 @@ func (s *Tables) NodeFile(ctx context.Context, written string, o *sor.Options) (
 func (s *Tables) HasPartitionColumn(name string) bool { return s.files.HasPartitionColumn(name) }
 
 func (s *Tables) file(ctx context.Context, address objstore.Address, o *sor.Options, refusal error) (plan.Table, error) {
-	if refusal != nil {
+	if refusal = cmp.Or(refusal, s.allowExternal(ctx, nodeFile)); refusal != nil {
 		return nil, fmt.Errorf("file %s: %w", address, refusal)
 	}
 	s.uncacheable = true

@@ -30,7 +30,7 @@ func (s *statement) temporaryName(kind names.Kind, ref syntax.Ref) (string, synt
 		s.core.temporary.Store(schema, nil)
 	}
 	ref.Name = kind.Of(names.Qualified(*s.session.set.temp.Load(), names.Own(ref.Name)))
-	return ref.Name, ref, nil
+	return ref.Name, ref, s.session.AllowCreate(s.ctx, kind, ref.Name)
 }
 
 // warnNotTemporary warns that an object will not be dropped, although the statement says TEMPORARY.

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -19,8 +20,8 @@ const maxTextBytes = 1 << 30
 // ListFiles returns the rows of GLOB, or with content those of READ_TEXT.
 func (s *Tables) ListFiles(ctx context.Context, pattern string, content bool) (rows [][]column.Value, err error) {
 	address := objstore.Parse(pattern)
-	if s.noFiles != nil {
-		return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
+	if err := cmp.Or(s.noFiles, s.allowExternal(ctx, nodeFile)); err != nil {
+		return nil, fmt.Errorf("file %s: %w", address, err)
 	}
 	s.uncacheable = true
 	if pattern, err = objstore.Find(ctx, address); err != nil {

@@ -183,7 +183,13 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 			q, ok := st.(*syntax.Select)
 			s.tables.locks = ok && q.Locks()
 		}
+		if p.Access == syntax.Writes {
+			ctx = s.session.Writing(ctx)
+		}
 		s.ctx, s.tables.tx = ctx, tx
+		if tx != nil { // it may have changed the roles
+			s.tables.limited = s.session.isLimited(ctx)
+		}
 		if r, err = s.run(st); err == nil && s.tables.usesTx && r.Batches != nil {
 			if err = r.computeNow(); err != nil {
 				r = nil
@@ -332,7 +338,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 		for i := 0; err == nil && i < len(s.lockFirst); i++ { // after a read, the snapshot may have to stay
 			err = s.tables.lock(s.ctx, s.lockFirst[i])
 		}
-		if err != nil {
+		if err = cmp.Or(err, s.recheck()); err != nil {
 			return nil, s.at(table, err)
 		}
 		return f(tx, name)

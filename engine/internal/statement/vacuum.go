@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -20,7 +21,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
 		return nil, sqlstate.New(sqlstate.ActiveTransaction, "VACUUM is not possible within a transaction")
 	}
-	histories := s.historiesOf(st)
+	histories := slices.DeleteFunc(s.historiesOf(st), s.skips)
 	logged, names := s.core.Node.Logged(), []string(nil)
 	if st.Tables == nil {
 		names = slices.Sorted(maps.Keys(logged))
@@ -32,7 +33,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 			s.warnings = append(s.warnings, "there is no table "+ref.Name)
 		}
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) })
+	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) || s.skips(name) })
 	mayWrite := !s.session.Principal.ReadOnly && !IsReadOnly(s.ctx)
 	if st.History {
 		if err := s.eraseHistory(histories); err != nil {
@@ -42,7 +43,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 		s.expireHistory(histories)
 	}
 	if len(names) == 0 {
-		if mayWrite {
+		if mayWrite && !s.tables.limited {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
 				s.warnings = append(s.warnings, stillOnDisk+err.Error())
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
@@ -61,4 +62,13 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 		}
 	}
 	return done("%s rewritten", plan.Plural(int64(len(names)), "table")), nil
+}
+
+// skips reports whether VACUUM leaves out a table because it is that of another role, and warns.
+func (s *statement) skips(name string) bool {
+	err := s.allow(access.Own, name)
+	if err != nil && names.Table.Has(name) {
+		Warn(s.ctx, name+" is skipped: "+err.Error())
+	}
+	return err != nil
 }

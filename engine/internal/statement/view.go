@@ -20,7 +20,8 @@ func (s *statement) createView(st *syntax.CreateView) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
-	if !s.tables.strict || cluster.TxOf(s.ctx) != nil {
+	keepsGrants := st.Replace && s.core.Roles(s.ctx).Any() // no REVOKE may come in between
+	if !s.tables.strict && !keepsGrants || cluster.TxOf(s.ctx) != nil {
 		return s.storeView(st, name, ref)
 	}
 	return s.atomically(ref, func() (*Result, error) {
@@ -45,6 +46,8 @@ func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref
 		}
 		if name, err = s.nameOf(ref.Name); err != nil {
 			return nil, s.at(st.Name, err)
+		} else if err := s.allowReplace(name); err != nil {
+			return nil, err
 		}
 	}
 	if s.tables.reads(name) != nil {

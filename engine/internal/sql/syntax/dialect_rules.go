@@ -27,7 +27,7 @@ type Rules struct {
 	emptySelectList  bool // EXISTS (SELECT FROM t)
 	LimitExpressions bool // LIMIT and OFFSET take expressions, and NULL for none
 	ScalarsInFrom    bool // a scalar function in FROM is a table
-	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are accepted, and do nothing
+	ownersAndGrants  bool // OWNER TO, GRANT and REVOKE are ignored until a role exists
 	cursors          bool // DECLARE, FETCH, MOVE and CLOSE
 	shorthands       bool // name: x, FILTER (c), more final commas, and richer macros
 	tableQueries     bool // TABLE t within a statement

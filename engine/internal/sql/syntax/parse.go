@@ -222,6 +222,8 @@ func (p *parser) statement() (Statement, error) {
 	}
 	if st := p.builtIn(); st != nil {
 		return st, nil
+	} else if st := p.changeRights(); st != nil {
+		return st, nil
 	}
 	if p.isAboutRoles() {
 		return p.roleStatement()
@@ -305,9 +307,6 @@ func (p *parser) statement() (Statement, error) {
 		if why := noOps[first]; why != "" {
 			return &NoOp{What: strings.ToUpper(first), Why: why}, nil
 		}
-		if p.Dialect.Rules().ownersAndGrants && (first == "grant" || first == "revoke") {
-			return &NoOp{What: strings.ToUpper(first), Why: noPrivileges, Warns: true}, nil
-		}
 		if r, ok := refused[first]; ok {
 			return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, 0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
 		}
@@ -325,8 +324,6 @@ var noOps = map[string]string{
 // refused has the first words of statements that eau2 does not have, why not, and what to do
 // instead.
 var refused = map[string]struct{ why, hint string }{
-	"grant":   {"", readTokens},
-	"revoke":  {"", readTokens},
 	"call":    {"", "write the SELECT"},
 	"notify":  {": " + noOps["unlisten"], ""},
 	"do":      {": there is no procedural language", ""},
@@ -334,11 +331,7 @@ var refused = map[string]struct{ why, hint string }{
 	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
 }
 
-const (
-	directories  = "an engine has the tables of one directory"
-	readTokens   = "a node takes tokens of clients, which may be for reading only"
-	noPrivileges = "there are no roles or privileges, only tokens, which may be for reading only"
-)
+const directories = "an engine has the tables of one directory"
 
 const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
 

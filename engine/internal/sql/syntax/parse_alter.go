@@ -1,8 +1,6 @@
 package syntax
 
 import (
-	"strings"
-
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
@@ -64,9 +62,6 @@ const alterUsage = "ALTER TABLE t RENAME TO u, or ALTER TABLE t with ADD, DROP, 
 func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("cluster") {
 		return p.alterCluster()
-	}
-	if p.Dialect.Rules().ownersAndGrants && p.is(p.end-3, "owner") && p.is(p.end-2, "to") && !p.is(p.end-4, "rename", "column") {
-		return &NoOp{What: "ALTER " + strings.ToUpper(p.raw(1)), Why: noPrivileges}, nil
 	}
 	if p.accept("type") {
 		return p.alterType()

@@ -11,6 +11,7 @@ import (
 
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
 type CreateSchema struct {
+	Owner       *RoleSpec // of AUTHORIZATION, or nil; without a Name, the schema is called like it
 	Name        Ref
 	IfNotExists bool
 }
@@ -23,11 +24,17 @@ const schemaUsage = "CREATE SCHEMA [IF NOT EXISTS] name"
 // createSchema reads what follows CREATE SCHEMA.
 func (p *parser) createSchema() (_ Statement, err error) {
 	st := &CreateSchema{IfNotExists: p.acceptWords("if", "not", "exists")}
-	if st.Name, err = p.object("a schema", schemaUsage); err != nil {
-		return nil, err
+	if !p.is(p.i, "authorization") || p.i+2 != p.end {
+		if st.Name, err = p.object("a schema", schemaUsage); err != nil {
+			return nil, err
+		}
 	}
-	if p.Dialect.Rules().ownersAndGrants && p.accept("authorization") {
-		p.i++
+	if p.accept("authorization") {
+		owner, err := p.roleSpec(schemaUsage)
+		if err != nil {
+			return nil, err
+		}
+		st.Owner = &owner
 	}
 	if own := names.Own(st.Name.Name); names.IsPublic(own) && own != "" {
 		return p.finish(&NoOp{What: "CREATE SCHEMA", Why: "the schema " + own + " always exists"}, schemaUsage)
@@ -56,13 +63,17 @@ func (s *Set) Using(schema string) *Set {
 // DefaultSearchPath is the first value of the setting search_path.
 const DefaultSearchPath = `"$user", public`
 
-// SearchPath returns the schemas of a value of search_path that can have tables.
-func SearchPath(value string) (schemas []string) {
+// SearchPath returns the schemas of a value of search_path that can have tables. user is what
+// "$user" stands for, and may be "".
+func SearchPath(value, user string) (schemas []string) {
 	var name []byte
 	for i, quoted := 0, false; i <= len(value); i++ {
 		switch {
 		case i == len(value) || value[i] == ',' && !quoted:
-			if len(name) > 0 && !KeywordIn(string(name), "$user", "pg_catalog", "information_schema", names.Temp) {
+			if string(name) == "$user" {
+				name = []byte(user)
+			}
+			if len(name) > 0 && !KeywordIn(string(name), "pg_catalog", "information_schema", names.Temp) {
 				schemas = append(schemas, string(name))
 			}
 			name = nil

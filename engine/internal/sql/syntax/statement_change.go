@@ -3,6 +3,7 @@ package syntax
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -35,7 +36,8 @@ func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.Returni
 
 // Target is the table of a Change.
 type Target struct {
-	collate.Schema // as it is stored
+	collate.Schema        // as it is stored
+	Name           string // likewise
 
 	Defaults []string // by column: an expression, or ""; may be nil
 	Declared []string // by column: a collate.Declaration.Name; may be nil
@@ -76,4 +78,33 @@ func (c *Change) For(t *Target) *Query {
 	q := *c.query
 	q.Change, q.Target = c, t
 	return &q
+}
+
+// Privileges returns all that c needs on its table. If it reads columns, it also needs SELECT.
+func (c *Change) Privileges() (all []access.Privilege) {
+	add := func(p access.Privilege, needed bool) {
+		if needed {
+			all = append(all, p)
+		}
+	}
+	switch body := c.Body.(type) {
+	case *ast.Update:
+		add(access.Update, body.Set != nil)
+		add(access.Delete, body.Set == nil)
+	case *ast.Upsert:
+		updates := body.Update.Set != nil || body.Replaces
+		add(access.Insert, true)
+		add(access.Update, updates)
+		add(access.Select, updates || body.Columns != nil || body.Constraint != nil)
+	case *ast.Merge:
+		add(access.Select, true)
+		for _, b := range body.Branches {
+			add(access.Insert, b.Insert != nil)
+			add(access.Update, b.Set != nil)
+			add(access.Delete, b.Deletes)
+		}
+	default:
+		add(access.Insert, true)
+	}
+	return all
 }
