@@ -258,6 +258,7 @@ func (r *relation) definition() *definition {
 // withColumns is definition, but also has the columns of an attached table.
 func (r *relation) withColumns() *definition {
 	r.once.Do(func() {
+		defer r.hideStatistics()
 		if r.attached { // it has no version, and so is not cached
 			r.defined = &definition{columns: r.c.AttachedColumns(r.Name)}
 			r.defined.Columns = make([]cluster.Column, len(r.defined.columns.Columns))

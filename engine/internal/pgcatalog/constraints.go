@@ -108,7 +108,7 @@ func (k *key) get(column string) any {
 		return "i"
 	case "relam":
 		return btreeOID
-	case "relhasindex", "relpages", "relchecks", "relhastriggers":
+	case "relhasindex", "relpages", "relchecks", "relhastriggers", "relacl":
 		return nil
 	case "relnatts", "indnatts", "indnkeyatts":
 		return len(k.Keys)

@@ -1,17 +1,17 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -55,8 +55,8 @@ var routines = []routine{
 	{"pg_has_role", "([user, ]role, privilege)",
 		"whether the user is a MEMBER of the role, or has the USAGE of its rights",
 		2, 4, column.Bool, (*Catalog).hasRole},
-	{"pg_get_userbyid", "(oid)", "CURRENT_USER, who owns everything",
-		1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"pg_get_userbyid", "(oid)", "the name of a role",
+		1, 1, column.String, func(c *Catalog, a arguments) any { return c.ownerName(catalog.RoleID(number(a[0]))) }},
 	{"current_schema", "()", "the first schema of the search path",
 		0, 0, column.String, func(c *Catalog, _ arguments) any {
 			for _, schema := range c.currentSchemas() {
@@ -120,11 +120,23 @@ var routines = []routine{
 		1, 1, column.Bool, always(false)},
 	{"pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", "(oid)", "always true",
 		1, 1, column.Bool, always(true)},
-	{"has_table_privilege has_any_column_privilege has_column_privilege has_schema_privilege has_database_privilege has_function_privilege " +
-		"has_sequence_privilege",
-		"(…, privilege)", "true for reading, and else whether the session may write",
-		2, 4, column.Bool, (*Catalog).hasPrivilege},
-	{"acldefault shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
+	{"has_table_privilege has_any_column_privilege", "([role, ]table, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Table, false)},
+	{"has_column_privilege", "([role, ]table, column, privileges)", "whether the role has one of them on the table",
+		3, 4, column.Bool, hasPrivilege(access.Table, true)},
+	{"has_sequence_privilege", "([role, ]sequence, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Sequence, false)},
+	{"has_schema_privilege", "([role, ]schema, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Schema, false)},
+	{"has_database_privilege", "([role, ]database, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Database, false)},
+	{"has_function_privilege", "([role, ]function, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Function, false)},
+	{"has_type_privilege", "([role, ]type, privileges)", "whether the role has one of them",
+		2, 3, column.Bool, hasPrivilege(access.Type, false)},
+	{"acldefault", "(class, owner)", "the privileges of a new object",
+		2, 2, column.String, (*Catalog).initialACL},
+	{"shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
 		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
 		"pg_tablespace_location", "(x, …)", "always NULL",
 		1, 2, column.String, always(nil)},
@@ -220,13 +232,6 @@ func (c *Catalog) Warning(name string) string {
 	return ""
 }
 
-// hasPrivilege answers for all objects alike. The last argument lists privileges, of which one is
-// enough.
-func (c *Catalog) hasPrivilege(a arguments) any {
-	wanted := strings.ToUpper(cmp.Or(a[3].Str, a[2].Str, a[1].Str))
-	return c.MayWrite || slices.ContainsFunc([]string{"SELECT", "USAGE", "CONNECT", "EXECUTE", "MEMBER"}, func(p string) bool { return strings.Contains(wanted, p) })
-}
-
 func findRoutine(name string) *routine {
 	for i := range routines {
 		for own := range strings.FieldsSeq(routines[i].names) {
@@ -253,6 +258,7 @@ func Functions() iter.Seq2[string, string] {
 
 // resultTypes has the functions whose STRING has a logical type.
 var resultTypes = map[string]collate.Type{
+	"acldefault":               collate.ListOf(collate.Type{Storage: column.String}),
 	"current_schemas":          collate.ListOf(collate.Type{Storage: column.String}),
 	"pg_blocking_pids":         collate.ListOf(collate.Type{Storage: column.Int}),
 	"pg_postmaster_start_time": collate.WithZone.Type(),

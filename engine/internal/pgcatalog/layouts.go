@@ -20,6 +20,7 @@ type layout struct {
 const (
 	ofTable      = " table_catalog table_schema=public table_name "
 	ofConstraint = " constraint_catalog constraint_schema=public constraint_name "
+	ofGrant      = "grantor grantee" + ofTable + "privilege_type is_grantable with_hierarchy"
 	information  = "information_schema."
 )
 
@@ -75,6 +76,9 @@ var layouts = []layout{
 		client_port~ backend_start@ xact_start@ query_start@ state_change@ wait_event_type wait_event state backend_xid~ backend_xmin~ query_id~ query
 		backend_type`},
 
+	{"pg_default_acl", 826, defaultACLRows, "oid# defaclrole# defaclnamespace# defaclobjtype defaclacl["},
+	{information + "table_privileges", 13416, privilegeRows, ofGrant},
+	{information + "role_table_grants", 13421, grantRows, ofGrant},
 	{information + "schemata", 13382, schemaRows, `catalog_name schema_name schema_owner default_character_set_catalog default_character_set_schema
 		default_character_set_name sql_path`},
 	{information + "tables", 13425, relationRows, ofTable + `table_type self_referencing_column_name reference_generation user_defined_type_catalog
@@ -104,7 +108,6 @@ var layouts = []layout{
 	{"pg_collation", 3456, noRows, `oid# collname collnamespace# collowner# collprovider collisdeterministic? collencoding# collcollate collctype
 		colliculocale collversion`},
 	{"pg_conversion", 2607, noRows, "oid# conname connamespace# conowner# conforencoding# contoencoding# conproc condefault?"},
-	{"pg_default_acl", 826, noRows, "oid# defaclrole# defaclnamespace# defaclobjtype defaclacl["},
 	{"pg_event_trigger", 3466, noRows, "oid# evtname evtevent evtowner# evtfoid# evtenabled evttags["},
 	{"pg_extension", 3079, noRows, "oid# extname extowner# extnamespace# extrelocatable? extversion extconfig{ extcondition["},
 	{"pg_foreign_data_wrapper", 2328, noRows, "oid# fdwname fdwowner# fdwhandler# fdwvalidator# fdwacl[ fdwoptions["},

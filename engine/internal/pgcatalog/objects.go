@@ -68,6 +68,9 @@ func (r *relation) serialSequence(column string) any {
 }
 
 func (q *sequence) get(column string) any {
+	if column == "relacl" && q.kind != names.Sequence {
+		return nil
+	}
 	t, _ := pgtype.ByName(q.Type)
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
 	own := record{
@@ -77,7 +80,7 @@ func (q *sequence) get(column string) any {
 		"seqtypid": int64(t.OID), "data_type": q.Type, "numeric_precision": 8 * t.Len, "seqcycle": q.Cycle, "cycle": q.Cycle, "cycle_option": yesNo(q.Cycle),
 		"seqstart": q.Start, "start_value": q.Start, "seqincrement": q.Increment, "increment_by": q.Increment, "increment": text(q.Increment),
 		"seqmin": q.Min, "min_value": q.Min, "minimum_value": text(q.Min), "seqmax": q.Max, "max_value": q.Max, "maximum_value": text(q.Max),
-		"last_value": choose[any](q.Called, q.Last, nil),
+		"last_value": choose[any](q.Called && q.isReadable(), q.Last, nil),
 	}
 	return overlay{own, q.relation}.get(column)
 }
@@ -99,6 +102,7 @@ func (r *relation) enumType() row {
 	return overlay{record{
 		"oid": r.oid, "atttypid": r.oid, "atttypmod": -1, "typname": r.own, "udt_name": r.own, "udt_schema": r.schema, "data_type": "USER-DEFINED",
 		"typnamespace": r.c.schemas[r.schema], "typtype": "e", "typcategory": "E", "typarray": 0,
+		"typowner": r.get("typowner"),
 	}, typeRow{Len: 4, Align: 'i', Functions: "enum_"}}
 }
 

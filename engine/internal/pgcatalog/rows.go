@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -38,6 +39,7 @@ const (
 	groupRows // the others
 	membershipRows
 	roleSettingRows
+	defaultACLRows
 	usedColumnRows // the columns of keys, and those that foreign keys refer to
 
 	// The rows of the others each belong to a table of the engine.
@@ -59,6 +61,8 @@ const (
 	ruleRows
 	dependencyRows
 	commentRows
+	privilegeRows
+	grantRows
 )
 
 // record is a row that is written out.
@@ -71,14 +75,17 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 	switch kind {
 	case noRows:
 	case oneRow:
-		rows = []row{record{}}
+		rows = []row{rightsRow{c, catalog.DatabaseName}}
 	case schemaRows:
 		c.list()
 		for _, name := range slices.SortedFunc(maps.Keys(c.schemas), func(a, b string) int { return cmp.Compare(c.schemas[a], c.schemas[b]) }) {
-			rows = append(rows, record{"oid": c.schemas[name], "nspname": name, "schema_name": name})
+			own := record{"oid": c.schemas[name], "nspname": name, "schema_name": name}
+			rows = append(rows, overlay{own, rightsRow{c, names.Schema.Of(name)}})
 		}
 	case roleRows, userRows, groupRows, membershipRows, roleSettingRows:
 		rows = c.roleRows(kind)
+	case defaultACLRows:
+		rows = c.defaultACLs()
 	case enumRows:
 		rows = c.labels()
 	case zoneRows:
@@ -161,6 +168,8 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 		}
 	case dependencyRows:
 		rows = r.appendDependencies(rows)
+	case privilegeRows, grantRows:
+		rows = r.appendGrants(rows, kind)
 	case commentRows:
 		rows = r.appendComments(rows)
 	}
@@ -244,7 +253,7 @@ func (r *relation) get(column string) any {
 	case "definition", "view_definition":
 		return " " + r.c.Query(r.query()) + ";"
 	}
-	return nil
+	return r.c.rightsColumn(r.Name, column)
 }
 
 // attribute is a column of a table, or of one of its keys.

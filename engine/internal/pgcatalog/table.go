@@ -85,7 +85,7 @@ func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-
 
 func (t *Table) Rows() int64 {
 	t.once.Do(func() {
-		t.all = t.c.rows(t.rows, t.only)
+		t.all = t.visibleRows()
 		for _, l := range t.admitted {
 			t.all = append(t.all, record{"oid": l.oid, "relname": l.name, "relnamespace": catalogOID, "relkind": "r"})
 		}
