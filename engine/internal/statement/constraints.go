@@ -59,6 +59,23 @@ func (d *definition) renameKey(a syntax.Alteration) error {
 	return nil
 }
 
+// addKeyOfIndex turns a unique index into a constraint, which takes its name unless a has one.
+func (d *definition) addKeyOfIndex(a syntax.Alteration) error {
+	i := keyCalled(d.Schema, d.table, a.Text)
+	if i < 0 {
+		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "", "%s has no unique index %s on columns", d.table, a.Text)
+	}
+	index := d.Keys[i]
+	if index.Primary || d.Strict && !index.IsIndex {
+		return d.codedErrorf(sqlstate.ObjectNotInPrerequisiteState, a.Name, "", "%s is a constraint already", a.Text)
+	}
+	for _, name := range index.Columns {
+		a.Columns = append(a.Columns, syntax.Ref{Name: name, Pos: a.Name.Pos})
+	}
+	a.Name.Name, d.Keys = cmp.Or(a.Name.Name, a.Text), slices.Delete(d.Keys, i, i+1)
+	return d.addKey(a)
+}
+
 // addStrict adds a CHECK, a foreign key or an index.
 func (d *definition) addStrict(a syntax.Alteration) (err error) {
 	switch taken := a.Name.Name != "" && hasName(d.Schema, d.table, a.Name.Name); {

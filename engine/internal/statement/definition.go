@@ -248,6 +248,8 @@ func (d *definition) apply(parts ...syntax.Alteration) (err error) {
 			err = d.addColumn(a)
 		case syntax.AddKey:
 			err = d.addKey(a)
+		case syntax.AddKeyOfIndex:
+			err = d.addKeyOfIndex(a)
 		case syntax.DropKey:
 			err = d.dropKey(a)
 		case syntax.RenameKey:

@@ -151,7 +151,9 @@ func (p *parser) renameSchema() (_ Statement, err error) {
 func (p *parser) alteration(table Ref) (a Alteration, err error) {
 	switch {
 	case p.accept("add"):
-		if p.startsKey(p.i) {
+		if key, ok := p.keyOfIndex(); ok {
+			return key, nil
+		} else if p.startsKey(p.i) {
 			return p.constraint(Ref{}), nil
 		}
 		p.accept("column")

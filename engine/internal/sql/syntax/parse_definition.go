@@ -55,8 +55,9 @@ const (
 	AddIndex      // Index
 	ValidateConstraint
 	DropIdentity
-	RenameKey // or another constraint or index; Text is the new name
-	LikeTable // only in CREATE TABLE; Name is that of the other table; Including
+	RenameKey     // or another constraint or index; Text is the new name
+	LikeTable     // only in CREATE TABLE; Name is that of the other table; Including
+	AddKeyOfIndex // Primary; Text is the name of the unique index that becomes the key
 )
 
 // columnType reads the type of a column into a.

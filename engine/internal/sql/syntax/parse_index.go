@@ -76,6 +76,22 @@ func (s *Tokens) indexKeys(i int) (keys []string) {
 	return keys
 }
 
+// keyOfIndex reads [CONSTRAINT name] {PRIMARY KEY | UNIQUE} USING INDEX index, if that follows.
+func (p *parser) keyOfIndex() (a Alteration, ok bool) {
+	ahead := *p
+	a = Alteration{Action: AddKeyOfIndex, Name: Ref{Pos: p.Pos(p.i)}}
+	if p.isNamed(p.i) {
+		a.Name.Name, ahead.i = p.value(p.i+1), p.i+2
+	}
+	a.Primary = ahead.acceptWords("primary", "key")
+	isKey := a.Primary || ahead.accept("unique")
+	if !isKey || !ahead.acceptWords("using", "index") || !p.isName(ahead.i) {
+		return a, false
+	}
+	a.Text, p.i = p.value(ahead.i), ahead.i+1
+	return a, true
+}
+
 // dropIndex reads what follows DROP INDEX. Only strict tables store other indexes than keys, so
 // IF EXISTS makes no difference.
 func (p *parser) dropIndex() (_ Statement, err error) {
