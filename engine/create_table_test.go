@@ -47,6 +47,7 @@ func TestSelectIntoAndWithNoData(t *testing.T) {
 		Expect(t, db, `
 			SELECT a IS DISTINCT FROM 1 AS b INTO temp FROM t
 			FROM temp ORDER BY b => false; true
+			SELECT into x, into y FROM t AS q (into) WHERE into = 1 => 1 1
 			SELECT 1 INTO t => error: exists already
 			SELECT 1 UNION SELECT 2 INTO u => error: INTO is not supported
 			CREATE SEQUENCE q

@@ -60,7 +60,8 @@ func (p *parser) findInto() int {
 	for i := p.next(0, "select") + 1; i < p.end; i = p.skip(i) {
 		switch {
 		case !p.is(i, "into", "from", "select"):
-		case p.kind(i-1) == dotToken || p.is(i-1, "as", "distinct"): // a name, or IS DISTINCT FROM
+		case p.is(i-1, "select", "as", "distinct"), p.kind(i-1) == dotToken, p.kind(i-1) == commaToken:
+			// It is a name, or ends IS DISTINCT FROM.
 		case p.is(i, "into"):
 			return i
 		default:
