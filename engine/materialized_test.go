@@ -83,6 +83,8 @@ func TestAMaterializedViewFollowsItsSources(t *testing.T) {
 			INSERT INTO u VALUES ('y', 1.5)
 			REFRESH MATERIALIZED VIEW p => warning: other columns now
 			SELECT y FROM p => 1.5
+			CREATE OR REPLACE TABLE u (z INT)
+			REFRESH MATERIALIZED VIEW s.m => error: materialized view s.m: unknown column
 			DROP TABLE u CASCADE => warning: materialized view n was dropped with s.m
 			FROM n => error: unknown table`)
 	})

@@ -69,7 +69,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict
 	rows, columns, err := s.bindForTable(q, s.core.Loader.ForTable)
 	if err != nil {
-		return nil, err
+		return nil, inStoredSQL("materialized view "+name, err)
 	} else if _, err := tx.Truncate(s.ctx, name); err != nil {
 		return nil, err
 	} else if err := s.adoptColumns(tx, name, schema, columns); err != nil {

@@ -3,7 +3,6 @@ package statement
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -99,10 +98,8 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if err == nil {
 		b, err = tables.bind(ctx, st.(*syntax.Select).Query, nil)
 	}
-	if e := (*syntax.Error)(nil); errors.As(err, &e) { // its position is not in the user's statement
-		return syntax.NewCodedError(sqlstate.Of(err), "", -1, "a constraint of "+t.Name()+": "+e.Msg, e.Hint, e.Err)
-	} else if err != nil {
-		return err
+	if err != nil {
+		return inStoredSQL("a constraint of "+t.Name(), err)
 	}
 	n := b.Plan
 	if len(chunks) == 0 {

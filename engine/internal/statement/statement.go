@@ -572,6 +572,15 @@ func (s *statement) at(ref syntax.Ref, err error) error {
 	return syntax.NewError(s.text, ref.Pos, err.Error(), "", err)
 }
 
+// inStoredSQL returns an error in the text of an object with the name of that. Its position goes,
+// because it is not in the user's statement.
+func inStoredSQL(object string, err error) error {
+	if e := (*syntax.Error)(nil); errors.As(err, &e) {
+		return syntax.NewCodedError(sqlstate.Of(err), "", -1, object+": "+e.Msg, e.Hint, e.Err)
+	}
+	return err
+}
+
 // underReplicated returns a warning if a new table has fewer replicas than it should have. A node
 // without peers is meant to have one.
 func (s *statement) underReplicated(table string) []string {
