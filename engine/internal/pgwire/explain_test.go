@@ -17,7 +17,7 @@ func TestExplainAsJSONHasTheKeysOfPostgres(t *testing.T) {
 	for _, n := range []*node{strictNode(t), serve(t, nodes[0], remote.ServeOptions{})} {
 		c := n.connect(t, "", "CREATE TABLE t AS SELECT * FROM generate_series(1, 9) g (a)")
 		for _, test := range []struct{ options, has, lacks string }{
-			{"", "Node Type:Hash Join|Relation Name:t|Total Cost:|Plan Rows:|Plans:[", "Actual"},
+			{"", "Node Type:Hash Join|Relation Name:t|Total Cost:0.18|Plan Rows:|Plans:[", "Actual"},
 			{", ANALYZE, BUFFERS true, COSTS off", "Actual Rows:4|Actual Total Time:|Execution Time:", "Cost"},
 			{", ANALYZE, TIMING 0, SUMMARY false, VERBOSE", "Actual Loops:1|Output:[a count]", "Time"},
 		} {
@@ -29,7 +29,8 @@ func TestExplainAsJSONHasTheKeysOfPostgres(t *testing.T) {
 				}
 			}
 		}
-		wantRows(t, c, "EXPLAIN (COSTS OFF) (SELECT 1)", "[[Values 1 rows]]")
+		wantRows(t, c, "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) (SELECT 1)",
+			"[[Values 1 rows (actual rows=1 loops=1)]]")
 		for options, code := range map[string]string{"FORMAT XML": "0A000", "FAST": "42601", "COSTS 7": "42601"} {
 			_, err := c.Exec(t.Context(), "EXPLAIN ("+options+") SELECT 1")
 			wantCode(t, err, code)

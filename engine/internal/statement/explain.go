@@ -40,10 +40,10 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	}
 	if err != nil {
 		return nil, err
-	} else if st.JSON {
-		return explainJSON(st, steps, planning, elapsed-planning)
+	} else if st.Format != syntax.OperatorTable {
+		return newPostgresPlan(st, steps, planning, elapsed-planning).result(st)
 	}
-	r := s.explainText(st, steps)
+	r := s.operatorTable(st, steps)
 	if st.Analyze {
 		threads := s.core.Runner.Options(s.ctx).ThreadCount()
 		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), threads)
@@ -72,8 +72,8 @@ func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 	return p.root, err
 }
 
-// explainText returns the plans of the steps in the text format.
-func (s *statement) explainText(st *syntax.Explain, steps []*operator) *Result {
+// operatorTable returns the plans of the steps in eau2's own format.
+func (s *statement) operatorTable(st *syntax.Explain, steps []*operator) *Result {
 	var rows [][]any
 	for _, op := range steps[:len(steps)-1] {
 		rows = op.appendRows(append(rows, []any{"First, as " + op.step.name, nil, nil, nil}), 1)
@@ -81,7 +81,7 @@ func (s *statement) explainText(st *syntax.Explain, steps []*operator) *Result {
 	last := steps[len(steps)-1]
 	rows = last.appendRows(rows, 0)
 	forPostgres := s.tables.strict && s.session.set.login != nil
-	if forPostgres && st.Costs && !st.Analyze {
+	if forPostgres && !st.Analyze {
 		rows[0][0] = fmt.Sprintf("%s  %s", rows[0][0], estimateOf(last.step.plan))
 	}
 	columns := explainColumns(st).Columns
@@ -93,16 +93,23 @@ func (s *statement) explainText(st *syntax.Explain, steps []*operator) *Result {
 
 // explainColumns returns the columns of the result of st.
 func explainColumns(st *syntax.Explain) (columns collate.Schema) {
-	if st.JSON {
+	switch {
+	case st.Format == syntax.PostgresJSON:
 		columns.Add("QUERY PLAN", collate.AnyJSON)
-		return columns
-	}
-	columns.Columns = []column.Field{{Name: "plan", Type: column.String}}
-	if st.Analyze {
-		columns.Columns = append(columns.Columns, column.Field{Name: "rows", Type: column.Int},
-			column.Field{Name: "cpu_ms", Type: column.Float}, column.Field{Name: "memory", Type: column.Int})
+	case st.Format == syntax.PostgresText:
+		columns.Columns = []column.Field{{Name: "QUERY PLAN", Type: column.String}}
+	case st.Analyze:
+		columns.Columns = analyzed
+	default:
+		columns.Columns = analyzed[:1:1]
 	}
 	return columns
+}
+
+// analyzed are the columns of EXPLAIN ANALYZE. EXPLAIN has the first.
+var analyzed = []column.Field{
+	{Name: "plan", Type: column.String}, {Name: "rows", Type: column.Int},
+	{Name: "cpu_ms", Type: column.Float}, {Name: "memory", Type: column.Int},
 }
 
 // operator is a node of a plan, with what EXPLAIN says of it.

@@ -110,8 +110,9 @@ type Explain struct {
 	Query   *Query  // nil if Change is set
 	Change  *Change // it does not run
 
-	JSON, Costs              bool
-	Verbose, Timing, Summary bool // only JSON heeds these
+	Format ExplainFormat
+	// The options of PostgreSQL's formats:
+	Costs, Verbose, Timing, Summary bool
 }
 
 // Properties implements Statement.
