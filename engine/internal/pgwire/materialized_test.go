@@ -67,3 +67,10 @@ func TestPgDumpKeepsMaterializedViews(t *testing.T) {
 	wantRows(t, to.connect(t, ""), "SELECT matviewname, ispopulated, hasindexes, x FROM pg_matviews, a ORDER BY 1",
 		"[[a true false 7] [c true true 7] [d false false 7]]")
 }
+
+func TestARefreshChangesNoSettingOfItsSession(t *testing.T) {
+	c := strictNode(t).connect(t, "", "SET search_path = public",
+		"CREATE MATERIALIZED VIEW m AS SELECT set_config('search_path', 'other', false)",
+		"REFRESH MATERIALIZED VIEW public.m")
+	wantRows(t, c, "SHOW search_path", "[[public]]")
+}

@@ -381,6 +381,8 @@ func (s *statement) setConfig(st syntax.Statement, r *Result) error {
 	switch st.(type) {
 	case *syntax.Explain, *syntax.Describe, *syntax.CreateView, *syntax.CreateMacro: // they only bind their queries
 		return nil
+	case *syntax.Refresh, *syntax.CreateMaterializedView: // the query is the owner's, and not the session's
+		return nil
 	}
 	if s.tables.assigned == nil {
 		return nil
