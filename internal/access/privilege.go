@@ -65,6 +65,16 @@ func (p Privilege) Letters() (letters string) {
 	return letters
 }
 
+// ParseLetters undoes Letters, and ignores other characters.
+func ParseLetters(letters string) (p Privilege) {
+	for i, letter := range privilegeLetters {
+		if strings.ContainsRune(letters, letter) {
+			p |= 1 << i
+		}
+	}
+	return p
+}
+
 // Class is a kind of object with privileges, as its letter in pg_default_acl.
 type Class byte
 

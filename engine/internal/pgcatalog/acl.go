@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -14,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// acl returns the rights of the object with a stored name. One that cannot be opened has those of
+// acl returns the rights of the object with a stored name. One that cannot be opened counts as
 // the superuser's.
 func (c *Catalog) acl(name string) catalog.ACL {
 	if !c.Roles.Any() {
@@ -79,8 +80,9 @@ func (c *Catalog) aclName(role catalog.RoleID) string {
 	if role == catalog.Public {
 		return ""
 	}
-	name := c.ownerName(role)
-	if strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789_") == "" {
+	name := cmp.Or(c.roleName(role), fmt.Sprint(role))
+	isOdd := func(r rune) bool { return r > unicode.MaxASCII || r != '_' && !unicode.In(r, unicode.L, unicode.N) }
+	if !strings.ContainsFunc(name, isOdd) {
 		return name
 	}
 	return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`

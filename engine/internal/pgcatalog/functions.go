@@ -134,6 +134,8 @@ var routines = []routine{
 		2, 3, column.Bool, hasPrivilege(access.Function, false)},
 	{"has_type_privilege", "([role, ]type, privileges)", "whether the role has one of them",
 		2, 3, column.Bool, hasPrivilege(access.Type, false)},
+	{"aclexplode", "(acl)", "a row for each privilege, with grantor, grantee, privilege_type and is_grantable",
+		1, 1, column.String, (*Catalog).explodeACL},
 	{"acldefault", "(class, owner)", "the privileges of a new object",
 		2, 2, column.String, (*Catalog).initialACL},
 	{"shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
@@ -259,6 +261,7 @@ func Functions() iter.Seq2[string, string] {
 // resultTypes has the functions whose STRING has a logical type.
 var resultTypes = map[string]collate.Type{
 	"acldefault":               collate.ListOf(collate.Type{Storage: column.String}),
+	"aclexplode":               collate.ListOf(explodedType),
 	"current_schemas":          collate.ListOf(collate.Type{Storage: column.String}),
 	"pg_blocking_pids":         collate.ListOf(collate.Type{Storage: column.Int}),
 	"pg_postmaster_start_time": collate.WithZone.Type(),

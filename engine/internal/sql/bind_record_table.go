@@ -14,7 +14,7 @@ import (
 )
 
 // structTables has the functions that are an UNNEST of structs. In FROM, the members are columns.
-var structTables = syntax.WordSet("json_each_text")
+var structTables = syntax.WordSet("json_each_text", "aclexplode")
 
 // recordsOf returns a projection without columns, over a row for each element of a list.
 func recordsOf(list plan.Expr) (_ *plan.Project, element plan.Expr) {

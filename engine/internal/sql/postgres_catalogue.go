@@ -218,6 +218,9 @@ func (b *binder) catalogCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	x, err := b.catalog().Call(e.Name, args...)
+	if err == nil && structTables[strings.ToLower(e.Name)] {
+		return b.formula("UNNEST(a)", e, sc, x)
+	}
 	return x, b.at(e.Lo, err)
 }
 
