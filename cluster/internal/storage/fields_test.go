@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 )
 
 var (
@@ -215,4 +216,17 @@ func FuzzFields(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestRightsAreStoredAndChecked(t *testing.T) {
+	m, grants := taggedManifest(), access.Grants{{Privileges: access.Connect}, {To: 1 << 30, Privileges: access.Insert}}
+	defaults := []access.Default{{Creator: 7, Class: access.Table, Grants: grants}, {Creator: 8, Class: access.Schema}}
+	m.Schema = &Schema{Rights: access.Rights{Owner: 7, Grants: grants, Defaults: defaults}}
+	if read, err := ReadManifest(m.Encode()); err != nil || !reflect.DeepEqual(read.Schema, m.Schema) {
+		t.Errorf("got %+v, %v", read, err)
+	}
+	defaults[0].Class = '?'
+	if _, err := ReadManifest(m.Encode()); !errors.Is(err, ErrCorrupt) {
+		t.Errorf("an unknown class: %v", err)
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
@@ -153,6 +154,10 @@ func (s *statement) objectsOf(g *syntax.Grant) (all []string, _ error) {
 		switch name, err := s.objectOfClass(class, ref); {
 		case err == errOfIdentity:
 			Warn(s.ctx, ref.Name+" has the privileges of its table: "+err.Error())
+		case err != nil && isOfCatalogue(class, ref):
+			if g.Revokes {
+				Warn(s.ctx, "REVOKE has no effect on "+ref.Name+": all roles may read the catalogue")
+			}
 		case err != nil:
 			return nil, err
 		case g.InSchemas:
@@ -163,6 +168,14 @@ func (s *statement) objectsOf(g *syntax.Grant) (all []string, _ error) {
 	}
 	slices.Sort(all)
 	return all, nil
+}
+
+// isOfCatalogue reports whether ref names pg_catalog, information_schema, or one of their tables.
+func isOfCatalogue(class access.Class, ref syntax.Ref) bool {
+	if class == access.Schema {
+		return syntax.KeywordIn(ref.Name, "pg_catalog", "information_schema")
+	}
+	return class == access.Table && pgcatalog.Has(names.Split(ref.Name))
 }
 
 var errOfIdentity = errors.New("it is the sequence of an identity column")

@@ -84,7 +84,7 @@ func (s *statement) holdings(roles ...catalog.RoleID) (owned, mentioning []strin
 	}
 	for _, name := range s.now().Tables() {
 		acl, err := s.core.aclOf(s.ctx, name)
-		if errors.Is(err, cluster.ErrNoTable) {
+		if errors.Is(err, cluster.ErrNoTable) || errors.Is(err, cluster.ErrCorrupt) {
 			continue
 		} else if err != nil {
 			return nil, nil, err
