@@ -113,6 +113,7 @@ func newCallTable(rules *syntax.Rules) callTable {
 		t.result(onlyDate, "TO_DATE")
 		t.result(centuriesFromOne, "DATE_TRUNC")
 		t.early(ifPlain((*binder).inNormalOrder), "JSON_EACH_TEXT", "JSON_OBJECT_KEYS", "JSON_PRETTY")
+		t.early(ifPlain((*binder).objectOfArrays), "JSON_OBJECT")
 		t.domain(collate.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
 	}
 	if rules.SessionZones {

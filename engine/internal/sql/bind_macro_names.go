@@ -48,7 +48,9 @@ func (b *binder) callsMacro(e *ast.Call) bool {
 // IsBuiltIn reports whether a macro with a name would take the place of a function in some dialect.
 func IsBuiltIn(name string) bool {
 	name = strings.ToUpper(name)
-	isInFrom := isTableFunction(name) || listTables[strings.ToLower(name)] || name == "PG_GET_KEYWORDS"
+	lower := strings.ToLower(name)
+	isInFrom := isTableFunction(name) || listTables[lower] || name == "PG_GET_KEYWORDS"
+	isInFrom = isInFrom || syntax.RecordFunctions[lower] || catalogFunctions[lower] != ""
 	if isInFrom || catalogViews[name] != "" || emptyFunctions[name] != nil {
 		return true
 	}

@@ -147,3 +147,19 @@ func (b *binder) asMemberName(path plan.Expr) plan.Expr {
 	}
 	return path
 }
+
+// objectOfArrays binds JSON_OBJECT(names, values) of PostgreSQL, if the first argument is a list.
+func (b *binder) objectOfArrays(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
+		return nil, nil
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	} else if isList(args[0]) {
+		return b.formula("MAP(a, b)::JSON", e, sc, args...)
+	}
+	pair := *e
+	pair.Args = []ast.Expr{&bound{e.Args[0].Place(), args[0]}, &bound{e.Args[1].Place(), args[1]}}
+	return jsonForm(b, &pair, sc)
+}

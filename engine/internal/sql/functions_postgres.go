@@ -2,7 +2,6 @@ package sql
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
@@ -86,56 +85,4 @@ func countingNulls(negate bool) binding {
 	})
 	as.domain = collate.Integer
 	return as
-}
-
-// toNumber binds TO_NUMBER(s, format).
-func (b *binder) toNumber(e *ast.Call, sc *scope) (plan.Expr, error) {
-	f := typedFunction{kernel: "TO_NUMBER", params: takes(stringType, stringType), result: stringType}
-	digits, err := f.bind(b, e, sc)
-	if digits == nil {
-		return nil, err
-	}
-	return plan.ToDecimal(digits, collate.Numeric), nil
-}
-
-// toChar binds TO_CHAR of numbers and intervals, and in the dialect postgres that of all times.
-func (b *binder) toChar(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
-	args, err := b.exprs(e.Args, sc)
-	if err != nil {
-		return nil, err
-	}
-	x := b.now(args[0])
-	switch kind := plan.KindOf(x); {
-	case len(args) != 2, plan.IsAlwaysNull(x), x.Type() == column.Bool:
-	case x.Type() != column.String, kind.Of == column.Amount, kind.Of == column.LongDigits:
-		if args[1].Type() == column.String || plan.IsAlwaysNull(args[1]) {
-			return numberToChar(x, plan.Convert(args[1], column.String)), nil
-		}
-	case kind.Of == column.Interval, kind.Of == column.Time && b.Dialect.Rules().TextsOfServer:
-		f, x = function.IntervalToChar, plan.WithKind(b.canonicalTime(x), collate.Kind{})
-	case !b.Dialect.Rules().TextsOfServer:
-	case kind.Of == column.Date || plan.IsInstant(x): // PostgreSQL takes a date as an instant
-		f, x = function.InstantToChar, b.inZone(x, zonedType)
-	default:
-		f = function.LocalToChar
-	}
-	args[0] = x
-	return b.applyFunc(f, e.Lo, args)
-}
-
-// numberToChar returns the number x in a format. Only doubles and reals are rounded in binary.
-func numberToChar(x, format plan.Expr) plan.Expr {
-	f := function.OfPostgres("TO_CHAR")
-	if plan.KindOf(x).Of == column.Amount {
-		x = plan.AsNumber(x)
-	}
-	switch t := plan.TypeOf(x); {
-	case t.Sub == collate.Float32, t.Definition().Postgres == "float4":
-		return plan.TypedCall(f, stringType, toFloat32(x, false), format, intConst(6))
-	case isDouble(x):
-		return plan.TypedCall(f, stringType, x, format, intConst(15))
-	case t.Storage == column.Int && !t.IsHuge():
-		return plan.TypedCall(f, stringType, plan.Convert(x, column.String), format)
-	}
-	return plan.TypedCall(f, stringType, plan.DigitsOf(asNumeric(x)), format)
 }
