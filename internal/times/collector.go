@@ -168,7 +168,11 @@ func (c *Collector) addRun(numbers []int64, form int) {
 	for i := range codes {
 		codes[i] = int8(form)
 	}
-	c.padded[form] = c.padded[form] || digits > 0 && digits != Trimmed // a fraction may end with a zero
+	c.last = form
+	if !c.padded[form] && 0 < digits && digits < Trimmed {
+		endsWithZero := func(n int64) bool { return c.unit.Time(n).Nano%lastDigit[digits-1] == 0 }
+		c.padded[form] = slices.ContainsFunc(numbers, endsWithZero)
+	}
 }
 
 // writes reports whether f gives the same text as the form in which a time was read.
