@@ -60,7 +60,12 @@ func (s *estimator) precomputeCondition(n *Join) Node {
 		return n
 	}
 	wider := n.WithInputs(columns.Input.Inputs()).(*Join)
-	wider.On = substitute(And(slices.Concat(keys, tests)...), columns.Exprs)
+	wider.On = rewrite(And(slices.Concat(keys, tests)...), func(e Expr) Expr {
+		if c, ok := e.(*Column); ok { // it keeps its name, which tells the sides apart in warnings
+			return shift(c, columns.Exprs[c.Index].(*Column).Index-c.Index)
+		}
+		return e
+	})
 	return &Project{Input: wider, Exprs: columns.Exprs[:widthOf(n)], Names: NamesOf(n)}
 }
 
