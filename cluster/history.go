@@ -73,9 +73,9 @@ func (m Snapshot) TableAt(ctx context.Context, v history.Version) (*Table, []his
 	return t, present.History.ObjectsOf(v.Number), nil
 }
 
-// Restore gives the table of v the rows of that version, a name, and the schema s. That must have
-// the columns of the version. Another table with the name is dropped. Restore copies and checks no
-// rows. It is for package engine.
+// Restore gives the table of v the rows of that version, a name, and the schema s with its rights.
+// That must have the columns of the version. Another table with the name is dropped. Restore copies
+// and checks no rows. It is for package engine.
 func (tx *Tx) Restore(ctx context.Context, v history.Version, name string, s Schema) error {
 	return failTable("restore", name, tx.restore(ctx, v, name, storage.CloneSchema(s)))
 }
@@ -98,7 +98,6 @@ func (tx *Tx) restore(ctx context.Context, v history.Version, name string, s Sch
 	}
 	return tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
-		s.Rights = next.Schema.Rights
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
 		next.SchemaVersion++
 		next.OldestSchema = next.SchemaVersion // so a running compaction starts again

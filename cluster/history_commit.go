@@ -87,7 +87,8 @@ func (n *Node) hiding(old *storage.TableState) storage.Edit {
 	next := *old
 	suffix := fmt.Sprintf("@dropped-%s-%d", old.ID, old.Version)
 	next.Name = storage.WithSuffix(names.Dropped.Of(names.Show(old.Name)), suffix)
-	next.Schema, next.Chunks, next.Vacuumed = &Schema{History: old.Schema.History}, nil, old.Version+1
+	next.Schema = &Schema{History: old.Schema.History, Rights: old.Schema.Rights}
+	next.Chunks, next.Vacuumed = nil, old.Version+1
 	next.SchemaVersion++
 	next.OldestSchema = next.SchemaVersion
 	return n.changing(old, next)
@@ -162,7 +163,8 @@ func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Objec
 			next := byID[m.ids.Get(name)]
 			isRenamed := next != nil && next.Name != name
 			if isObject(name) && m.changed.Has(name) && !isRenamed {
-				all[id] = append(all[id], history.Object{Name: name, Text: before.Lookup(name).View})
+				rights, _ := before.Rights(ctx, name) // damage must not prevent a DROP
+				all[id] = append(all[id], history.Object{Name: name, Text: before.Lookup(name).View, Rights: rights})
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package history
 import (
 	"time"
 
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -26,6 +27,7 @@ func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
 // version also drops or changes the object.
 type Object struct {
 	Name, Text string // as they are stored
+	Rights     access.Rights
 }
 
 // FormatTime returns t as a TIMESTAMP.

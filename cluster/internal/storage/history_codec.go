@@ -56,7 +56,7 @@ func readTime(r *codec.Reader) time.Time { return time.UnixMicro(r.Varint()).UTC
 func appendDelta(b []byte, d *delta) []byte {
 	b = binary.AppendVarint(appendVersion(b, d.Version), d.Until.UnixMicro())
 	b = append(appendNumbers(b, d.revision, uint64(d.lost), uint64(len(d.record))), d.record...)
-	b = appendList(b, d.objects, func(b []byte, o history.Object) []byte { return appendTexts(b, o.Name, o.Text) })
+	b = appendList(b, d.objects, appendObject)
 	return appendList(b, d.pieces, func(b []byte, p Piece) []byte {
 		return codec.AppendFlag(codec.AppendText(b, p.ID), p.IsPatch)
 	})
@@ -65,7 +65,17 @@ func appendDelta(b []byte, d *delta) []byte {
 func readDelta(r *codec.Reader) *delta {
 	d := &delta{Version: readVersion(r)}
 	d.Until, d.revision, d.lost, d.record = readTime(r), r.Uvarint(), r.Size(), bytes.Clone(r.Bytes())
-	d.objects = readList(r, func() history.Object { return history.Object{Name: r.Text(), Text: r.Text()} })
+	d.objects = readList(r, func() history.Object { return readObject(r) })
 	d.pieces = readList(r, func() Piece { return Piece{ID: r.Text(), IsPatch: r.Flag()} })
 	return d
+}
+
+func appendObject(b []byte, o history.Object) []byte {
+	return appendTexts(append(b, encodeRights(&Schema{Rights: o.Rights})...), o.Name, o.Text)
+}
+
+func readObject(r *codec.Reader) history.Object {
+	var s Schema
+	decodeRights(r, &s)
+	return history.Object{Rights: s.Rights, Name: r.Text(), Text: r.Text()}
 }

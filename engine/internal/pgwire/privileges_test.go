@@ -128,7 +128,7 @@ func TestScriptsOfPrivileges(t *testing.T) {
 	if *record {
 		playFile(t, "postgres.txt", true, byRole(withRoles(t, startPostgres(t))))
 	}
-	for _, name := range []string{"postgres.txt", "eau2.txt"} {
+	for _, name := range []string{"postgres.txt", "eau2.txt", "undo.txt"} {
 		for _, nodes := range []int{1, 3}[:testsize.Of(1, 1, 2)] {
 			t.Run(fmt.Sprint(name, "/", nodes), func(t *testing.T) {
 				n := serve(t, enginetest.OpenNodes(t, nodes, min(nodes, 2), engine.Options{Strict: true})[0], remote.ServeOptions{})

@@ -87,9 +87,6 @@ func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (
 func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
 
 func (s *Tables) versionAt(ctx context.Context, written string, p history.Point) (*openVersion, error) {
-	if err := s.allowExternal(ctx, "AT"); err != nil {
-		return nil, err
-	}
 	name, versions, err := s.session.timeline(s.snapshot(), written)
 	if err != nil {
 		return nil, err
@@ -97,7 +94,9 @@ func (s *Tables) versionAt(ctx context.Context, written string, p history.Point)
 		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "%s has no history: %s", name, syntax.AtIsFor)
 	}
 	v, err := versions.Find(p)
-	if err != nil {
+	if err != nil { // it tells of other versions
+		return nil, cmp.Or(s.allowVersion(ctx, name, versions[len(versions)-1]), err)
+	} else if err := s.allowVersion(ctx, name, v); err != nil {
 		return nil, err
 	}
 	if p.Time != nil && v.Until.Truncate(time.Second).Equal(*p.Time) {
@@ -117,16 +116,27 @@ func (s *Tables) openVersion(ctx context.Context, v history.Version) (*openVersi
 	return &openVersion{v, t, objects}, nil
 }
 
-func (s *statement) showHistory(st *syntax.ShowHistory) (_ *Result, err error) {
-	var versions history.Timeline
-	if st.Table.Name == "" {
-		versions = s.now().Versions("")
-		slices.SortStableFunc(versions, func(a, b history.Version) int { return cmp.Compare(a.Name, b.Name) })
-	} else if _, versions, err = s.session.timeline(s.now(), st.Table.Name); err != nil {
+// shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
+func (s *statement) shownVersions(written string) (history.Timeline, error) {
+	now := s.tables.snapshot()
+	if written == "" {
+		all := now.Versions("")
+		slices.SortStableFunc(all, func(a, b history.Version) int { return cmp.Compare(a.Name, b.Name) })
+		return s.readableVersions("", all)
+	}
+	name, all, err := s.session.timeline(now, written)
+	if err != nil {
+		return nil, err
+	} else if all == nil {
+		Warn(s.ctx, name+" has no history: ALTER TABLE … SET (history = '7 days') gives a table one")
+	}
+	return s.readableVersions(name, all)
+}
+
+func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
+	versions, err := s.shownVersions(st.Table.Name)
+	if err != nil {
 		return nil, s.at(st.Table, err)
-	} else if versions == nil {
-		Warn(s.ctx, fmt.Sprintf("%s has no history: ALTER TABLE %s SET (history = '7 days') starts one",
-			st.Table.Name, syntax.Name(st.Table.Name)))
 	}
 	offset := ""
 	if s.session.Settings().Dialect.Rules().SessionZones { // or AT would read the times in its zone

@@ -38,8 +38,7 @@ func (s *statement) authorize(st syntax.Statement) error {
 	case *syntax.Lock:
 		return s.require(lockPrivileges(st), names.Table, st.Tables...)
 	case *syntax.Backup, *syntax.BackupInto, *syntax.ShowBackups, *syntax.VerifyBackup, *syntax.RestoreBackup,
-		*syntax.Attach, *syntax.Detach, *syntax.ShowReplicas, *syntax.LeaveCluster, *syntax.ForgetNodes,
-		*syntax.RestoreVersion, *syntax.Undrop, *syntax.ShowHistory:
+		*syntax.Attach, *syntax.Detach, *syntax.ShowReplicas, *syntax.LeaveCluster, *syntax.ForgetNodes:
 		return errNoSuperuser(st.Properties().Kind)
 	default:
 		return s.authorizeWrite(st)
@@ -111,6 +110,9 @@ func (s *statement) authorizeDefinition(st syntax.Statement) (err error) {
 		if st.Adds {
 			return s.require(access.Own, names.Type, st.Name)
 		}
+	case *syntax.RestoreVersion:
+		return s.require(access.Own, names.Table, st.Tables...)
+	case *syntax.Undrop, *syntax.ShowHistory: // they check the tables that they find
 	case *syntax.AlterTable:
 		return s.require(access.Own, names.Table, st.Table)
 	case *syntax.Comment:

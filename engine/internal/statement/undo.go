@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -53,6 +54,8 @@ func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p history.Point) (
 	from, err := s.tables.versionAt(s.ctx, ref.Name, p)
 	if err != nil {
 		return nil, err
+	} else if err := cmp.Or(s.allow(access.Own, name), s.allow(access.Own, from.Table)); err != nil {
+		return nil, err
 	} else if !s.now().Has(name) {
 		return s.undropVersion(tx, from, ref, syntax.Ref{})
 	}
@@ -65,7 +68,7 @@ func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, re
 	if u.before, err = u.present(); err != nil {
 		return nil, err
 	}
-	u.History = u.before.History
+	u.History, u.Rights = u.before.History, s.restoredRights(name, u.before.Rights)
 	views, err := s.viewsOn(name)
 	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
 		return nil, err
@@ -139,6 +142,9 @@ func (u *undo) checkReferences() error {
 			return b.Table == k.Table && slices.Equal(b.Referenced, k.Referenced)
 		}
 		if k.Table != u.table && !slices.ContainsFunc(u.before.ForeignKeys, isSame) {
+			if err := u.s.allow(access.References, k.Table); err != nil {
+				return err
+			}
 			u.parents = append(u.parents, k.Table)
 		}
 	}

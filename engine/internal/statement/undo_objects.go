@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -36,8 +37,15 @@ func (s *statement) restoreSchema(from *openVersion, ref syntax.Ref) error {
 	if s.catalog().FindSchema(ref.Name) != "" {
 		return nil
 	}
-	_, err := s.createSchema(&syntax.CreateSchema{Name: ref})
-	return err
+	if _, err := s.createSchema(&syntax.CreateSchema{Name: ref}); err != nil {
+		return err
+	}
+	for _, o := range from.objects {
+		if o.Name == names.Schema.Of(ref.Name) {
+			return cluster.TxOf(s.ctx).SetRights(s.ctx, o.Name, s.restoredRights(o.Name, o.Rights))
+		}
+	}
+	return nil
 }
 
 func (u *undo) object() catalog.Object { return catalog.Object{Name: u.table, Schema: &u.Schema} }
@@ -98,12 +106,16 @@ func (u *undo) restoreType(o history.Object) (string, error) {
 func (u *undo) restoreSequence(o history.Object, old catalog.Sequence, isOwned bool) (string, error) {
 	name := u.placeOf(o)
 	old.Table, old.Epoch = u.table, rand.Text()
-	if !isOwned {
+	if isOwned {
+		o.Rights = catalog.ACL{Name: name, Stored: o.Rights}.WithOwner(catalog.OwnerOf(u.Rights.Owner)).Stored
+	} else {
 		old.Table, old.Column = "", ""
 	}
 	present, exists := u.s.catalog().Sequence(name)
 	if !exists || isOwned && present.Table != u.table {
 		return u.recreate(o, old)
+	} else if err := u.s.allow(access.Update, name); err != nil {
+		return "", err
 	}
 	u.s.noteSequence(name)
 	_, err := u.s.core.editSequence(u.s.ctx, name, func(q *catalog.Sequence) error {
@@ -140,7 +152,7 @@ func (u *undo) recreate(o history.Object, d catalog.Definition) (string, error) 
 		u.s.warnings = append(u.s.warnings, kind.String()+" "+o.Name+" is restored as "+name)
 	}
 	u.s.noteSequence(name)
-	return name, u.s.core.define(u.s.ctx, name, d, false)
+	return name, u.s.core.define(access.WithRights(u.s.ctx, u.s.restoredRights(name, o.Rights)), name, d, false)
 }
 
 // checkNeeds returns an error if the definition refers to an object that is gone.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -75,6 +76,8 @@ func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, erro
 	if !ok {
 		return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos,
 			"no dropped table is called "+ref.Name, onlyWithHistory, cluster.ErrNoTable)
+	} else if err := s.tables.allow(s.ctx, access.Own, v.Table); err != nil {
+		return nil, err
 	}
 	from, err := s.tables.openVersion(s.ctx, v)
 	if err != nil {

@@ -1,0 +1,65 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/history"
+)
+
+// allowVersion returns an error unless the reader may read a version under a stored name. It needs
+// SELECT on the table that has the name now, and on that of the version. Nobody can revoke a grant
+// on a dropped table, so that counts only beside one on a successor with the same owner.
+func (s *Tables) allowVersion(ctx context.Context, name string, v history.Version) error {
+	if s.allowExternal(ctx, "") == nil { // a superuser
+		return nil
+	}
+	now, needed := s.snapshot(), access.Select
+	if v.IsDropped() {
+		successor, err := now.Rights(ctx, name)
+		if dropped, _ := now.Rights(ctx, v.Table); err != nil || successor.Owner != dropped.Owner {
+			needed = access.Own
+		}
+	}
+	return cmp.Or(checkCommitted(now, v), s.allow(ctx, access.Select, name), s.allow(ctx, needed, v.Table))
+}
+
+// readableVersions returns those that s may read under a stored name, or for "" under their own.
+func (s *statement) readableVersions(name string, all history.Timeline) (readable history.Timeline, denied error) {
+	for _, v := range all {
+		if err := s.tables.allowVersion(s.ctx, cmp.Or(name, v.Table), v); err != nil {
+			denied = err
+		} else {
+			readable = append(readable, v)
+		}
+	}
+	if readable == nil && name != "" {
+		return nil, denied
+	}
+	return readable, nil
+}
+
+// restoredRights returns those of a dropped object without the roles that were dropped since. If
+// its owner is one of them, it goes to the current role.
+func (s *statement) restoredRights(name string, r access.Rights) access.Rights {
+	roles, acl := s.core.Roles(s.ctx), catalog.ACL{Name: name, Stored: r}
+	isGone := func(id access.RoleID) bool {
+		_, exists := roles.ByID(catalog.RoleID(id))
+		return id != 0 && !exists
+	}
+	if isGone(r.Owner) {
+		acl = acl.WithOwner(s.session.CurrentRole(s.ctx))
+	}
+	mentioned := append(access.Grants{}, r.Grants...)
+	for _, d := range r.Defaults {
+		mentioned = append(append(mentioned, d.Grants...), access.Grant{To: d.Creator})
+	}
+	for _, g := range mentioned {
+		if isGone(g.To) {
+			acl = acl.Without(catalog.RoleID(g.To))
+		}
+	}
+	return acl.Stored
+}
