@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"syscall"
 	"testing"
@@ -42,12 +43,20 @@ func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
 	must(t, n.ExpireVersions(ctx, "t", time.Time{}))
 	all := n.Snapshot().Versions("t")
 	last := len(all) - 1
-	if last > maxVersions+thinningBatch || all[last].Number-all[last-sparedVersions].Number != sparedVersions {
+	if last >= int(all[last].Number)-1 || last > maxVersions+thinningBatch ||
+		all[last].Number-all[last-sparedVersions].Number != sparedVersions {
 		t.Errorf("%d earlier versions are left, or the newest have a gap", last)
 	}
-	_, err := all.Find(history.Point{Time: &all[0].Until})
-	if err == nil || !strings.Contains(err.Error(), "version 1 ended at") || !strings.Contains(err.Error(), "began at") {
-		t.Errorf("a time in a gap: %v", err)
+	for i, v := range all[:last] {
+		next := all[i+1].Number
+		if next == v.Number+1 {
+			continue
+		}
+		_, err := all.Find(history.Point{Time: &v.Until})
+		names := func(number uint64) bool { return strings.Contains(fmt.Sprint(err), fmt.Sprint("version ", number)) }
+		if next > v.Number+16 || !names(v.Number) || !names(next) {
+			t.Fatalf("a time in the gap from version %d to %d: %v", v.Number, next, err)
+		}
 	}
 	must(t, restoreVersion(ctx, n, all[0]))
 	wantNumbers(t, ctx, n, 2000, func(int64) bool { return false })

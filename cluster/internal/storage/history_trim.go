@@ -48,8 +48,8 @@ func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
 	return &next, nil
 }
 
-// surplus returns the versions that lost the fewest rows. Among equal ones, those with round
-// numbers stay, so that the gaps are spread evenly.
+// surplus returns the versions that lost the fewest rows. Equal ones go in the order of their
+// bit-reversed numbers, which spreads the gaps evenly, also if the writes follow a pattern.
 func (h *History) surplus(limit, spared int) map[*delta]bool {
 	var all []*delta
 	for _, d := range h.earlier.All() {
@@ -57,8 +57,7 @@ func (h *History) surplus(limit, spared int) map[*delta]bool {
 	}
 	older := all[min(spared, len(all)):]
 	slices.SortFunc(older, func(a, b *delta) int {
-		rounder := bits.TrailingZeros64(a.Number) - bits.TrailingZeros64(b.Number)
-		return cmp.Or(cmp.Compare(a.lost, b.lost), rounder, cmp.Compare(a.Number, b.Number))
+		return cmp.Or(cmp.Compare(a.lost, b.lost), cmp.Compare(bits.Reverse64(b.Number-1), bits.Reverse64(a.Number-1)))
 	})
 	surplus := map[*delta]bool{}
 	for _, d := range older[:max(len(all)-limit, 0)] {
