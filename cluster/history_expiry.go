@@ -29,7 +29,9 @@ func (n *Node) ExpireVersions(ctx context.Context, name string, before time.Time
 	case n.reader != nil:
 		err = ErrReadOnly
 	case left.Len() == 0 && names.Dropped.Has(name):
-		err = n.drop(ctx, name)
+		if err = n.drop(ctx, name); errors.Is(err, ErrNoTable) { // another node was faster
+			return nil
+		}
 	default:
 		err = n.trimHistory(ctx, id, func(h *storage.History) *storage.History { return h.Since(before) })
 	}

@@ -47,7 +47,7 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 
 // table binds a table, function or derived table.
 func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
-	if b.hasCatalog() {
+	if b.hasCatalog() && e.At == nil {
 		if r, err := b.catalogTable(e); r != nil || err != nil {
 			return r, err
 		}

@@ -44,9 +44,7 @@ func checkHistory(table, period string) error {
 }
 
 func (d *definition) setHistory(period string) error {
-	if period != "" && d.Materialized.Query != "" {
-		return sqlstate.New(sqlstate.WrongObjectType, "a materialized view cannot have a history")
-	} else if period == "" && d.History != "" {
+	if period == "" && d.History != "" {
 		d.s.warnings = append(d.s.warnings, "the earlier versions of "+d.table+" are erased with the option history")
 	}
 	d.History = period
@@ -106,6 +104,9 @@ var endOfTime = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 // eraseHistory removes all earlier versions of some tables, and frees their space. It writes no
 // rows.
 func (s *statement) eraseHistory(tables []string) error {
+	if len(tables) == 0 {
+		return nil
+	}
 	for _, name := range tables {
 		if err := s.core.Node.ExpireVersions(s.ctx, name, endOfTime); err != nil {
 			return err

@@ -21,6 +21,11 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
 		return nil, sqlstate.New(sqlstate.ActiveTransaction, "VACUUM is not possible within a transaction")
 	}
+	if st.History { // other nodes may have made versions
+		if err := s.core.Node.CatchUp(s.ctx); err != nil {
+			return nil, err
+		}
+	}
 	histories := slices.DeleteFunc(s.historiesOf(st), s.skips)
 	logged, names := s.core.Node.Logged(), []string(nil)
 	if st.Tables == nil {
@@ -49,6 +54,9 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
 				return nil, err
 			}
+		}
+		if st.History {
+			return done("history erased"), nil
 		}
 		return done("nothing to do: the space of a dropped table is free at once"), nil
 	} else if !mayWrite {

@@ -130,7 +130,7 @@ func (p *parser) restore() (_ Statement, err error) {
 		}
 	}
 	if !p.accept("from") {
-		return nil, p.expected("FROM", restoreBackupUsage)
+		return nil, p.expected("FROM", restoreBackupUsage+", or RESTORE TABLE t AT (…)")
 	}
 	if st.BackupRef, err = p.backupRef(restoreBackupUsage); err != nil {
 		return nil, err

@@ -2,7 +2,9 @@ package clusters
 
 import (
 	"bytes"
+	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,6 +14,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
@@ -43,6 +47,7 @@ var undoScripts = map[string]string{
 		FROM t AT (TIMESTAMP=>'soon') => error: needs a time
 		FROM t AT (VERSION=>NULL) => error: NULL
 		FROM t AT (VERSION=>RAND()) => error: a constant
+		FROM pg_catalog.pg_class AT (VERSION=>1) => error: unknown table
 		VACUUM t => warning: keeps deleted values
 		FROM t AT (VERSION=>1) => 1 10; 2 20
 		VACUUM (HISTORY) t
@@ -208,6 +213,31 @@ func TestWritersOfGoMakeVersions(t *testing.T) {
 	enginetest.Expect(t, e, "FROM t => 1; 1")
 }
 
+func TestIngestionAndRestoredBackupsCanBeUndone(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
+	session, columns := enginetest.Core(e).Session(), []engine.Column{{Name: "a", Type: engine.Int}}
+	noRows := func(context.Context) (*vector.Batch, error) { return nil, io.EOF }
+	for _, replace := range []bool{false, true} {
+		st, text, err := session.ParseAppend(statement.AppendColumns{Table: "t", Columns: columns}, noRows)
+		if err != nil {
+			t.Fatal(err)
+		}
+		st.Create, st.Append, st.Replace, st.New.Columns = true, false, replace, columns
+		if _, err := session.Run(t.Context(), st, text, nil); err != nil {
+			t.Fatal(err)
+		}
+		enginetest.Expect(t, e, "INSERT INTO t VALUES (1)")
+	}
+	enginetest.Expect(t, e, strings.ReplaceAll(`
+		FROM t AT (VERSION=>2) => 1
+		BACKUP TO '@/copy'
+		BACKUP INTO '@/backups'
+		UPDATE t SET a = 5
+		RESTORE TABLE t FROM '@/backups' REPLACE
+		RESTORE TABLE t AT (VERSION=>5)
+		FROM t, t AT (VERSION=>6) AS restored => 5 1`, "@", t.TempDir()))
+}
+
 func TestShownTimesFindTheirVersions(t *testing.T) {
 	for _, dialect := range []string{"standard", "mysql", "postgres", "duckdb"} {
 		e := enginetest.OpenEngine(t, engine.Options{Dialect: dialect, History: "1 day"})
@@ -264,6 +294,12 @@ func TestExpiredVersionsLeaveNoValuesInFiles(t *testing.T) {
 		enginetest.Expect(t, e, "SHOW HISTORY => t 3 2000-01-01 00:00:10 NULL 1 1 false")
 		if !before || hasMarker() {
 			t.Errorf("a file has the deleted value: %t within the period, %t after it", before, hasMarker())
+		}
+		enginetest.Expect(t, e, "INSERT INTO t (s) VALUES ('marker'), ('kept')\nDELETE FROM t WHERE s > 'l'")
+		time.Sleep(12 * time.Minute)
+		enginetest.Expect(t, e, "VACUUM")
+		if hasMarker() {
+			t.Error("a file has the deleted value after its period and a later VACUUM")
 		}
 	})
 }
