@@ -98,7 +98,7 @@ func TestTheNextBackupWritesLostFilesAgain(t *testing.T) {
 	outside := filepath.Join(t.TempDir(), "outside")
 	p.check(errors.Join(os.Rename(files[0], outside), os.Symlink(outside, files[0])))
 	p.expect(e, "RESTORE TABLE t AS u FROM @ => error: is missing")
-	p.check(errors.Join(os.Remove(files[1]), os.Truncate(files[2], 9)))
+	p.check(errors.Join(os.Remove(files[1]), os.WriteFile(files[2], make([]byte, p.sizes()[files[2]]), 0o600)))
 	p.expect(e, "BACKUP INTO @\nVERIFY BACKUP @")
 }
 

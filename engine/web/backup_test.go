@@ -21,6 +21,9 @@ func TestBackupsInABucket(t *testing.T) {
 	s.mu.Unlock()
 	ask := asker(t, e, "s3://data/"+backupPrefix)
 	ask("VERIFY BACKUP '@'", damaged+" is missing")
+	ask("DROP TABLE again", "dropped")
+	ask("BACKUP INTO '@'", "written")
+	ask("VERIFY BACKUP '@'", "5 backups are intact")
 	ask("BACKUP INTO '"+listen(t, http.NotFound)+"/b'", "a place is the name of a directory, or s3://")
 	if got := Text(t, e, "BACKUP INTO 's3://key:hush@data/b'", false); strings.Contains(got, "hush") {
 		t.Error(got)

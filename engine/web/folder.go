@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"net/http"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -38,12 +39,12 @@ func (f folder) Names(ctx context.Context, dir string) (names []string, err erro
 	return names, err
 }
 
-func (f folder) Size(ctx context.Context, name string) (int64, error) {
+func (f folder) Has(ctx context.Context, name string, content []byte) (bool, error) {
 	objects, err := f.stat(ctx, f.prefix+name)
-	if err != nil {
-		return 0, err
+	if statusOf(err) == http.StatusNotFound {
+		return false, nil
 	}
-	return objects[0].Size, nil
+	return err == nil && objects[0].Size == int64(len(content)), err
 }
 
 func (f folder) Get(ctx context.Context, name string, limit int64) (content []byte, err error) {

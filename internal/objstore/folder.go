@@ -3,14 +3,14 @@ package objstore
 import "context"
 
 // Folder reads and writes whole files below one address, without patterns and without a cache. A
-// name is a relative path with slashes. The error for a missing file is fs.ErrNotExist. Any number
-// of goroutines may use a Folder.
+// name is a relative path with slashes. Any number of goroutines may use a Folder.
 type Folder interface {
 	// Names returns those of the files in a subdirectory, which need not exist.
 	Names(ctx context.Context, dir string) ([]string, error)
-	// Size returns the number of bytes in a file.
-	Size(ctx context.Context, name string) (int64, error)
-	// Get returns a file, or its first bytes if it has more than limit.
+	// Has reports whether a file has some content. A server is asked only for its size.
+	Has(ctx context.Context, name string, content []byte) (bool, error)
+	// Get returns a file, or its first bytes if it has more than limit. The error for a missing
+	// one is fs.ErrNotExist.
 	Get(ctx context.Context, name string, limit int64) ([]byte, error)
 	// Put replaces a file atomically.
 	Put(ctx context.Context, name string, content []byte) error

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -38,27 +39,24 @@ func (f localFolder) Names(_ context.Context, dir string) (names []string, _ err
 	return names, err
 }
 
-func (f localFolder) Size(ctx context.Context, name string) (int64, error) {
-	info, err := f.root.Lstat(name)
-	if err != nil {
-		return 0, err
-	} else if !info.Mode().IsRegular() { // a pipe would block its reader
-		return 0, fs.ErrNotExist
-	}
-	return info.Size(), ctx.Err()
+func (f localFolder) Has(ctx context.Context, name string, content []byte) (bool, error) {
+	stored, err := f.Get(ctx, name, int64(len(content))+1)
+	return err == nil && bytes.Equal(stored, content), ctx.Err()
 }
 
 func (f localFolder) Get(ctx context.Context, name string, limit int64) ([]byte, error) {
-	size, err := f.Size(ctx, name)
-	if err != nil {
+	info, err := f.root.Lstat(name)
+	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
+	} else if !info.Mode().IsRegular() { // a pipe would block its reader
+		return nil, fs.ErrNotExist
 	}
 	in, err := f.root.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	content := make([]byte, min(size, limit))
+	content := make([]byte, min(info.Size(), limit))
 	_, err = io.ReadFull(in, content)
 	return content, err
 }

@@ -3,9 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -75,7 +73,7 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 	return nil
 }
 
-// store writes the file of an array, unless the place has one with its name and size.
+// store writes the file of an array, unless the place has it.
 func (w *Writer) store(ctx context.Context, c cluster.Column, a *column.Array) (file, error) {
 	content, err := encodeColumn(c, a)
 	if err != nil {
@@ -86,11 +84,10 @@ func (w *Writer) store(ctx context.Context, c cluster.Column, a *column.Array) (
 		return f, nil
 	}
 	defer w.storing.Delete(f)
-	size, err := w.place.folder.Size(ctx, f.name())
-	if errors.Is(err, fs.ErrNotExist) || err == nil && size != f.size {
-		err = w.put(ctx, f.name(), content)
+	if has, err := w.place.folder.Has(ctx, f.name(), content); has || err != nil {
+		return f, err
 	}
-	return f, err
+	return f, w.put(ctx, f.name(), content)
 }
 
 func (w *Writer) put(ctx context.Context, name string, content []byte) error {
