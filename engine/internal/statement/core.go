@@ -70,6 +70,7 @@ type Core struct {
 	running     map[*running]bool
 	numbered    int            // statements that have got a number
 	active      sync.WaitGroup // counts the running statements
+	cleanup     *time.Timer    // see scheduleCleanup
 	plans       planCache
 	index       *catalog.Index
 	definitions pgcatalog.Cache
@@ -123,6 +124,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	}
 	if !o.ReadOnly && c.Node.LogStatus().Voters <= 1 && !c.Node.Clustered() {
 		c.dropAbandoned()
+	} else if !o.ReadOnly && c.abandoned() != nil {
+		c.scheduleCleanup()
 	}
 	return c, nil
 }
@@ -144,6 +147,9 @@ func (c *Core) Close() error {
 	c.active.Wait()
 	if c.retention != nil {
 		c.retention.Stop()
+	}
+	if c.cleanup != nil {
+		c.cleanup.Stop()
 	}
 	for t := range c.transactions.Range {
 		t.(*Transaction).Abort(distribute.ErrClosed)

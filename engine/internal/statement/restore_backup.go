@@ -45,7 +45,6 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
-	s.core.dropAbandoned() // what a killed RESTORE has left may fill the disks
 	schema := s.core.newTemporarySchema()
 	s.core.temporary.Store(schema, nil)
 	defer s.core.dropTemporary(schema)

@@ -15,8 +15,7 @@ import (
 
 // The temporary objects of a strict or private session are in a schema of its own, whose name
 // begins with tempPrefix. They are stored as all others are, and dropped when the session ends.
-// What a crash has left is dropped when the node opens, or in a cluster when its next such session
-// ends.
+// What a crash has left is dropped when the node opens, or in a cluster once it has a majority.
 
 // tempPrefix returns the beginning of the temporary schemas of this node's sessions.
 func (c *Core) tempPrefix() string { return names.Temp + "_" + c.Node.ID() + "_" }
@@ -58,17 +57,54 @@ func (c *Core) dropTemporary(schema string) {
 // cleanupTime limits what the end of a session or of the engine does to tables.
 const cleanupTime = 5 * time.Second
 
-// dropAbandoned drops the temporary objects of this node whose sessions have ended.
+// abandoned returns the temporary objects of this node whose sessions have ended.
+func (c *Core) abandoned() (all []string) {
+	isOwn := func(name string) bool { return strings.HasPrefix(names.SchemaOf(name), c.tempPrefix()) }
+	for _, l := range c.Node.Snapshot().ListOnly(isOwn) {
+		if _, live := c.temporary.Load(names.SchemaOf(l.Name)); !live {
+			all = append(all, l.Name)
+		}
+	}
+	return all
+}
+
+// dropAbandoned drops them, now or later.
 func (c *Core) dropAbandoned() {
 	ctx, cancel := context.WithTimeout(context.Background(), cleanupTime)
 	defer cancel()
-	for _, l := range c.Node.Snapshot().ListOnly(func(name string) bool { return strings.HasPrefix(names.SchemaOf(name), c.tempPrefix()) }) {
-		if _, live := c.temporary.Load(names.SchemaOf(l.Name)); live {
-			continue
-		}
-		if err := c.Node.Drop(ctx, l.Name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
-			c.Logger.Warn("a temporary table is not dropped yet", "table", names.Own(l.Name), "error", names.Show(err.Error()))
+	for _, name := range c.abandoned() {
+		if err := c.Node.Drop(ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
+			c.Logger.Warn("a temporary table is not dropped yet", "table", names.Own(name), "error", names.Show(err.Error()))
+			c.scheduleCleanup()
 			return
 		}
 	}
+}
+
+// cleanupDelay is the time between two attempts to drop abandoned objects.
+const cleanupDelay = 30 * time.Second
+
+// scheduleCleanup calls dropAbandoned later, once the node has all commits: one of these may have
+// made a table permanent.
+func (c *Core) scheduleCleanup() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.stopped != nil {
+		return
+	} else if c.cleanup != nil {
+		c.cleanup.Reset(cleanupDelay)
+		return
+	}
+	c.cleanup = time.AfterFunc(cleanupDelay, func() {
+		ctx, end, err := c.Begin(context.Background())
+		if err != nil {
+			return // the engine is closed
+		}
+		defer end()
+		if c.Node.CanCommit(ctx) {
+			c.dropAbandoned()
+		} else {
+			c.scheduleCleanup()
+		}
+	})
 }
