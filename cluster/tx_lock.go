@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"time"
+
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // deadlockTimeout is how long a transaction that holds a lock waits for another.
@@ -161,7 +163,10 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 		return n.locks.share(ctx, lockSchema+name)
 	}
 	local := kind == lockChanging || kind == lockReplacing && tx.logError() != nil
-	if local || !tx.isLegacy() && n.commitsAlone() {
+	// Only the node of its session appends to a temporary table.
+	private := kind != lockReplacing && names.IsTemp(names.SchemaOf(name))
+	alone := !tx.isLegacy() && (private || n.commitsAlone())
+	if local || alone {
 		return n.locks.lock(ctx, kind+name)
 	}
 	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement

@@ -184,6 +184,16 @@ func TestRestoreIsPartOfATransaction(t *testing.T) {
 	}
 }
 
+func TestRestoreReplacesADamagedTable(t *testing.T) {
+	p, dir := newBackupPlace(t), t.TempDir()
+	p.expect(OpenEngine(t, Options{}), "CREATE TABLE cut AS SELECT 7 AS a\nBACKUP INTO @")
+	damagedTables(t, dir)
+	p.expect(OpenEngine(t, Options{Dir: dir}), `
+		BACKUP INTO @ => error: table cut
+		RESTORE TABLE cut FROM @ REPLACE
+		FROM cut => 7`)
+}
+
 // The files must never change: later releases have to read them.
 func TestAPlaceOfFormat1IsRestored(t *testing.T) {
 	backupPlace{t, "internal/backup/testdata/format1"}.expect(OpenEngine(t, Options{}), `

@@ -7,12 +7,11 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/backup"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // A RESTORE from a backup first writes the rows to staging tables, and holds no lock meanwhile.
@@ -72,11 +71,8 @@ func (s *statement) backupOf(st *syntax.RestoreBackup) (*backup.Reader, error) {
 
 // prepare names the objects, and returns the errors that show before any row is read.
 func (r *restorer) prepare(objects []backup.Object) error {
-	s, node := r.s, r.s.core.Node
-	if err := node.CatchUp(s.ctx); err != nil {
+	if err := r.checkCluster(len(objects)); err != nil {
 		return err
-	} else if cluster.AnyLacks(node.Members(), feature.TaggedFields) || !node.CanCommit(s.ctx) {
-		return sqlstate.New(sqlstate.CannotConnectNow, "RESTORE needs a majority, and no node of an older release")
 	}
 	renamed := map[string]string{}
 	if i := slices.IndexFunc(objects, backup.Object.IsTable); i >= 0 && r.st.As.Name != "" {
@@ -119,7 +115,7 @@ func (r *restorer) isNeedlessSchema(o restoredObject) bool {
 func (r *restorer) install(tx *cluster.Tx) error {
 	s := r.s
 	for _, o := range r.objects {
-		if err := tx.LockSchema(s.ctx, o.Name); err != nil {
+		if err := tx.Lock(s.ctx, o.Name); err != nil {
 			return err
 		}
 	}
@@ -185,15 +181,17 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 			schema.NextIdentity = max(schema.NextIdentity, old.Schema().NextIdentity)
 			old.Release()
 		}
+		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(&schema) {
+			schema.History = cmp.Or(old.History, schema.History) // so the RESTORE can be undone
+		}
 		if err := s.core.Node.Drop(s.ctx, o.Name); err != nil {
 			return err
 		}
 	}
-	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
+	if err := tx.Alter(s.ctx, o.staging, schema); err != nil {
 		return err
 	}
-	schema.History = cmp.Or(s.now().LoggedSchema(o.Name).History, schema.History) // so it can be undone
-	if err := tx.Alter(s.ctx, o.Name, schema); err != nil {
+	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}
 	return r.disownSequences(o)

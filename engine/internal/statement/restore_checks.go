@@ -8,9 +8,29 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
+
+// maxRestoredObjects holds for several nodes. An object takes up to five locks at another node, and
+// each lock is one of the 16,384 streams of their link.
+const maxRestoredObjects = 3000
+
+// checkCluster returns an error if the nodes could not commit a number of objects.
+func (r *restorer) checkCluster(objects int) error {
+	node := r.s.core.Node
+	switch err := node.CatchUp(r.s.ctx); {
+	case err != nil:
+		return err
+	case cluster.AnyLacks(node.Members(), feature.TaggedFields) || !node.CanCommit(r.s.ctx):
+		return r.refuse(sqlstate.CannotConnectNow, "", "RESTORE needs a majority, and no node of an older release")
+	case objects > maxRestoredObjects && len(node.Members()) > 1:
+		return r.refuse(sqlstate.ProgramLimitExceeded, "restore into a single node, and then let the others join",
+			"the backup has %d objects, and several nodes take %d at once", objects, maxRestoredObjects)
+	}
+	return nil
+}
 
 // checkConflicts returns an error if an object of the backup does not fit the present ones.
 func (r *restorer) checkConflicts() (err error) {

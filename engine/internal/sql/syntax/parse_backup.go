@@ -64,7 +64,9 @@ type RestoreBackup struct {
 }
 
 // Properties implements Statement.
-func (*RestoreBackup) Properties() Properties { return Properties{Kind: "RESTORE", Uploads: true} }
+func (*RestoreBackup) Properties() Properties {
+	return Properties{Kind: "RESTORE", Retryable: true, Uploads: true}
+}
 
 const (
 	backupUsage        = "BACKUP TO 'directory'"
