@@ -8,11 +8,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -230,4 +234,28 @@ func TestAnInterruptedRestoreLeavesNothing(t *testing.T) {
 			t.Errorf("the tables are %q", all)
 		}
 	}
+}
+
+func TestARestartedNodeDropsItsTemporaryTables(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		dir, mesh := t.TempDir(), cluster.NewMesh()
+		start := func(name, dir string) *Engine {
+			e := OpenEngine(t, Options{Dir: dir})
+			JoinMesh(t, e, 2, mesh.Join(name))
+			return e
+		}
+		other, e := start("a", ""), start("b", dir)
+		node := Core(e).Node
+		Expect(t, e, "CREATE TABLE t AS SELECT 1 AS n")
+		abandoned := names.Qualified(names.Temp+"_"+node.ID()+"_killed", "t")
+		if err := errors.Join(node.Rename(t.Context(), "t", abandoned), e.Close()); err != nil {
+			t.Fatal(err)
+		}
+		start("b", dir)
+		before := Core(other).Node.Tables()
+		time.Sleep(2 * time.Minute)
+		if after := Core(other).Node.Tables(); len(before) != 1 || len(after) > 0 {
+			t.Errorf("the tables were %q, and are %q", before, after)
+		}
+	})
 }
