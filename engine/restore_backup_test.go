@@ -259,3 +259,37 @@ func TestARestartedNodeDropsItsTemporaryTables(t *testing.T) {
 		}
 	})
 }
+
+func TestABackupHasTheOptionHistoryAndNoVersions(t *testing.T) {
+	p, e := newBackupPlace(t), OpenEngine(t, Options{})
+	p.expect(e, `
+		CREATE TABLE t WITH (history = '7 days') AS SELECT 1 AS n
+		CREATE TABLE dropped WITH (history = '7 days') AS FROM t
+		DROP TABLE dropped
+		UPDATE t SET n = 2
+		CREATE MATERIALIZED VIEW m AS FROM t
+		CREATE MATERIALIZED VIEW empty AS FROM t WITH NO DATA
+		UPDATE t SET n = 3
+		CREATE USER ann PASSWORD 'old'
+		BACKUP INTO @`)
+	nodes := OpenNodes(t, 3, 2, Options{})
+	p.expect(nodes[0], "RESTORE ALL FROM @")
+	if versions := RowsOf(t, nodes[0], "SHOW HISTORY t"); len(versions) != 1 {
+		t.Errorf("the versions are %v", versions)
+	}
+	p.expect(nodes[0], `
+		UNDROP TABLE dropped => error: no dropped table
+		FROM m => 2
+		DELETE FROM m => error: materialized
+		FROM empty => error: materialized
+		REFRESH MATERIALIZED VIEW empty
+		FROM empty => 3
+		UPDATE t SET n = 4
+		ALTER USER ann PASSWORD 'new'
+		SET strict = true
+		RESTORE ALL FROM @ REPLACE => warning: passwords from the backup: ann
+		RESTORE TABLE t FROM @ REPLACE
+		FROM t => 3
+		RESTORE TABLE t AT (VERSION=>2)
+		FROM t => 4`)
+}

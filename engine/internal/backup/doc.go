@@ -47,5 +47,5 @@
 //
 // The bytes depend only on the type and on the values of the live rows. A table's own dictionaries
 // would not do: appends change them, and they have the strings of deleted rows. If a release
-// encodes differently, its first backup writes all files again, and nothing else happens.
+// encodes differently, its first backup writes all files again.
 package backup

@@ -30,7 +30,9 @@ func (x *Index) Select(ctx context.Context, written string, path []string, rewri
 		}
 	}
 	for _, name := range wanted {
-		wanted = append(wanted, names.Schema.Of(names.SchemaOf(name)))
+		if schema := names.SchemaOf(name); schema != names.Public {
+			wanted = append(wanted, names.Schema.Of(schema))
+		}
 	}
 	x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return !slices.Contains(wanted, o.Name) })
 	return nil

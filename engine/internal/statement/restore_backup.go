@@ -126,10 +126,8 @@ func (r *restorer) install(tx *cluster.Tx) error {
 	if err != nil {
 		return err
 	}
-	for _, o := range r.objects {
-		if err := r.store(tx, o); err != nil {
-			return err
-		}
+	if err := r.storeWithRights(tx); err != nil {
+		return err
 	}
 	for _, o := range r.objects { // all are there now, so their order does not matter
 		if err := r.checkConstraints(tx, o); err != nil {
@@ -164,7 +162,7 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 	switch {
 	case o.IsTable():
 		return r.storeTable(tx, o)
-	case names.Role.Has(o.Name):
+	case names.Role.Has(o.Name): // see storeRoles
 		return nil
 	case names.Sequence.Has(o.Name):
 		return r.storeSequence(o)

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -31,7 +32,7 @@ func (r *restorer) stage(from *backup.Reader, schema string) error {
 
 func (r *restorer) stageTable(from *backup.Reader, o restoredObject, progress backup.Progress) error {
 	ctx, core := r.s.ctx, r.s.core
-	w, err := core.Node.Create(ctx, o.staging)
+	w, err := core.Node.Create(access.WithRights(ctx, access.Rights{}), o.staging) // no default privileges
 	if err != nil {
 		return err
 	}
