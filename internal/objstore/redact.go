@@ -12,7 +12,8 @@ func Redact(text string) string {
 // RedactAt is like Redact, and also returns the offset that byte pos has in the result.
 func RedactAt(text string, pos int) (string, int) {
 	if mayHaveLogin(text) {
-		for _, find := range []finder{findInRoles, findInOptions, findInConnectionStrings, findInDatabaseURLs} {
+		all := []finder{findInRoles, findStrayPasswords, findInOptions, findInConnectionStrings, findInDatabaseURLs}
+		for _, find := range all {
 			text, pos = find.redact(text, pos)
 		}
 	}

@@ -24,6 +24,11 @@ func TestRedactHidesPasswordsOfRoles(t *testing.T) {
 		"CRATE USR a WITH PASSWORD '«x»'",
 		"CREATE USER 'a'@'%' IDENTIFIED BY '«x»'",
 		"DO $$ BEGIN CREATE ROLE a PASSWORD '«x»'; END $$",
+		"-- create user a\n-- ALTER USER a PASSWORD '«x y»'\nCREATE USER a PASSWORD «x»",
+		"SELECT 'CREATE USER a PASSWORD ''«x»'''",
+		"/*; create user a password ' */ DELETE FROM t -- '",
+		"-- create user table\nCREATE TABLE u (password TEXT)",
+		"INSERT INTO events VALUES ('create user failed: bad password', 'kept')",
 		"ALTER USER a PASSWORD NULL; ALTER USER b PASSWORD $1",
 		"CREATE ROLE password_readers; SELECT password FROM users WHERE password = 'kept'",
 	} {
