@@ -30,6 +30,7 @@ type Source struct {
 
 	Roles                    *catalog.Roles
 	CurrentRole, SessionRole catalog.RoleID
+	SeesVerifiers            bool
 
 	Database, User string // the latter is what the session calls catalog.Superuser
 	MayWrite       bool

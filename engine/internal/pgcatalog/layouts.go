@@ -49,12 +49,13 @@ var layouts = []layout{
 	{"pg_am", 2601, methodRows, "oid# amname amhandler# amtype"},
 	{"pg_roles", 12000, roleRows, `rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t rolreplication? rolconnlimit#-1
 		rolpassword=******** rolvaliduntil@ rolbypassrls? rolconfig[ oid#10`},
-	{"pg_authid", 1260, roleRows, `oid#10 rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t
+	{"pg_authid", 1260, authRows, `oid#10 rolname rolsuper? rolinherit?t rolcreaterole? rolcreatedb? rolcanlogin?t
 		rolreplication? rolbypassrls? rolconnlimit#-1 rolpassword rolvaliduntil@`},
-	{"pg_shadow", 12005, userRows, `usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd valuntil@
+	{"pg_shadow", 12005, shadowRows, `usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd valuntil@
 		useconfig[`},
 	{"pg_group", 12010, groupRows, "groname grosysid# grolist{"},
 	{"pg_auth_members", 1261, membershipRows, "roleid# member# grantor# admin_option?"},
+	{"pg_parameter_acl", 6243, noRows, "oid# parname paracl["},
 	{"pg_db_role_setting", 2964, roleSettingRows, "setdatabase# setrole# setconfig["},
 	{"pg_user", 12014, userRows, "usename usesysid#10 usecreatedb? usesuper? userepl? usebypassrls? passwd=******** valuntil@ useconfig["},
 	{"pg_settings", 12104, settingRows, `name setting unit category= short_desc extra_desc context=user vartype=string source=default min_val max_val

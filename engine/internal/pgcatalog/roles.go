@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -46,13 +47,27 @@ func (c *Catalog) userName(id catalog.RoleID) string {
 	return cmp.Or(c.roleName(id), "public")
 }
 
+func (k rowKind) hasVerifiers() bool { return k == authRows || k == shadowRows }
+
+// checkReadable returns an error if the session may not read the columns of t.
+func (t *Table) checkReadable() error {
+	if t.rows.hasVerifiers() && t.c.Roles.Any() && !t.c.SeesVerifiers {
+		return access.Deniedf("permission denied for table %s", t.name)
+	}
+	return nil
+}
+
 // roleRows returns the rows of pg_roles, or of one of its relatives.
 func (c *Catalog) roleRows(kind rowKind) (rows []row) {
+	secret := kind.hasVerifiers()
+	if secret {
+		kind = choose(kind == authRows, roleRows, userRows)
+	}
 	if !c.Roles.Any() {
 		return choose(kind == roleRows || kind == userRows, []row{record{}}, nil)
 	}
 	for _, role := range c.Roles.All() {
-		role.Name = c.roleName(role.ID)
+		role.Name, role.Verifier = c.roleName(role.ID), choose(secret, role.Verifier, "")
 		switch {
 		case kind == roleRows, kind == choose(role.Login, userRows, groupRows):
 			rows = append(rows, roleRow{role, c})
@@ -70,7 +85,7 @@ func (c *Catalog) roleRows(kind rowKind) (rows []row) {
 	return rows
 }
 
-// roleRow is a role. It never shows its verifier.
+// roleRow is a role.
 type roleRow struct {
 	catalog.Role
 	c *Catalog
@@ -96,6 +111,8 @@ func (r roleRow) get(column string) any {
 		return r.Replication
 	case "rolbypassrls", "usebypassrls":
 		return r.BypassRLS
+	case "rolpassword", "passwd":
+		return choose[any](r.Verifier == "", nil, r.Verifier)
 	case "rolconnlimit":
 		return *cmp.Or(r.ConnectionLimit, new(-1))
 	case "rolvaliduntil", "valuntil":

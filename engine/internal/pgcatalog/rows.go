@@ -35,8 +35,10 @@ const (
 	zoneRows
 	activityRows
 	roleRows
-	userRows  // the roles with LOGIN
-	groupRows // the others
+	userRows   // the roles with LOGIN
+	groupRows  // the others
+	authRows   // roleRows with their verifiers
+	shadowRows // likewise userRows
 	membershipRows
 	roleSettingRows
 	defaultACLRows
@@ -82,7 +84,7 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 			own := record{"oid": c.schemas[name], "nspname": name, "schema_name": name}
 			rows = append(rows, overlay{own, rightsRow{c, names.Schema.Of(name)}})
 		}
-	case roleRows, userRows, groupRows, membershipRows, roleSettingRows:
+	case roleRows, userRows, groupRows, authRows, shadowRows, membershipRows, roleSettingRows:
 		rows = c.roleRows(kind)
 	case defaultACLRows:
 		rows = c.defaultACLs()

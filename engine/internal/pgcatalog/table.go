@@ -102,6 +102,9 @@ func (t *Table) ChunkStats(int, int) column.Stats { return column.Stats{} }
 
 // Column computes a column.
 func (t *Table) Column(_ context.Context, chunk, col int) (*column.Array, error) {
+	if err := t.checkReadable(); err != nil {
+		return nil, err
+	}
 	f, n := t.Fields()[col], t.ChunkRows(chunk)
 	b, all := column.NewBuilder(f.Type, nil), t.c.common(f.Name)
 	for _, r := range t.all[chunk*column.ChunkRows:][:n] {

@@ -30,7 +30,8 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		Path: slices.DeleteFunc(slices.Clone(path), isSkipped), Explicit: s.session.searchPath(), Strict: s.strict,
 		Database: cmp.Or(login["database"], "eau2"), User: s.session.superuserName(roles),
 		Roles: roles, CurrentRole: s.session.CurrentRole(ctx), SessionRole: s.session.sessionRole(ctx),
-		MayWrite: !s.session.Principal.ReadOnly,
+		SeesVerifiers: s.session.IsSuperuser(ctx) && !s.session.Principal.ReadOnly && !IsReadOnly(ctx),
+		MayWrite:      !s.session.Principal.ReadOnly,
 		Settings: func() (all [][2]string) {
 			for _, setting := range syntax.Settings {
 				value, _ := s.session.Setting(setting.Name)
