@@ -175,7 +175,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
 			return &plan.Const{Value: column.StringValue(name)}, nil
 		}
-		if n.Spelling == ast.Unquoted && syntax.KeywordIn(name, "current_user", "current_role", "session_user") {
+		if n.Spelling == ast.Unquoted && namesUser(name) {
 			return b.call(&ast.Call{Span: n.Span, Name: strings.ToUpper(name)}, sc)
 		}
 	}

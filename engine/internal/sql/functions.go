@@ -139,7 +139,9 @@ func withArgs(least, most int, bind bindCall) binding {
 // inSession is byCode after a check that the statement has a session.
 func inSession(bind bindCall) binding {
 	return byCode(func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-		if b.cat.Session() == nil {
+		if b.cat.Session() == nil && sc.clause == inDefault && namesUser(e.Name) {
+			return unknownUser(), nil
+		} else if b.cat.Session() == nil {
 			return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, e.Lo, "", "%s needs a session", e.Name)
 		}
 		return bind(b, e, sc)
