@@ -169,8 +169,9 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 	case *syntax.Cursor:
 		return c.cursor(ctx, p, st, last)
 	case *syntax.Backup, *syntax.BackupInto:
-		return &syntax.Error{Pos: -1, Code: "42501", Msg: "BACKUP cannot write to the files of the node",
-			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`}
+		return c.LogFailure(p.Text, &syntax.Error{Pos: -1, Code: "42501",
+			Msg:  "BACKUP cannot write to the files of the node",
+			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`})
 	case *syntax.Change: // it must not commit rows that cannot be returned
 		now := (&prepared{oids: p.oids})
 		if !p.simple && st.Properties().ReturnsRows {

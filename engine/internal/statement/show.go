@@ -337,7 +337,9 @@ func (s *statement) showReplicas() (*Result, error) {
 	var rows [][]any
 	var warnings []string
 	for _, t := range h.Tables {
-		if t.Err != nil {
+		if names.Role.Has(t.Name) && t.Err == nil {
+			continue
+		} else if t.Err != nil {
 			warnings = append(warnings, t.Err.Error())
 			rows = append(rows, []any{names.Show(t.Name), nil, nil, nil, nil, nil})
 			continue
