@@ -68,6 +68,7 @@ func TestClientsAreNoNodes(t *testing.T) {
 		client wire.ClientOptions
 	}{
 		{"a token", ClusterOptions{Serve: ServeOptions{Token: token}}, wire.ClientOptions{Token: token}},
+		{"a user", ClusterOptions{Serve: ServeOptions{Token: token}}, wire.ClientOptions{Token: "Basic YTpi"}}, // a:b
 		{"a key", ClusterOptions{GossipKey: key}, wire.ClientOptions{}},
 		{"all", ClusterOptions{Serve: ServeOptions{Token: token, TLS: secure}, GossipKey: key}, wire.ClientOptions{Token: token, TLS: &tls.Config{RootCAs: secure.ClientCAs}}},
 		{"all, with a certificate", ClusterOptions{Serve: ServeOptions{Token: token, TLS: secure}, GossipKey: key}, wire.ClientOptions{Token: token, TLS: &tls.Config{RootCAs: secure.ClientCAs, Certificates: secure.Certificates}}},
@@ -92,6 +93,8 @@ func TestClientsAreNoNodes(t *testing.T) {
 					if _, err := e.FromSlices(t.Context(), "t", Slice("x", []int64{1, 2, 3})); err != nil {
 						t.Error(err)
 					}
+				} else if c.name == "a user" {
+					RowsOf(t, e, "CREATE USER a SUPERUSER PASSWORD 'b'")
 				}
 				seeds = []string{gossip}
 				client, err := wire.Dial(t.Context(), address, c.client)

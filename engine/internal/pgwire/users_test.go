@@ -111,10 +111,12 @@ func TestRolesInTransactions(t *testing.T) {
 
 func TestLimitsOfAUser(t *testing.T) {
 	eachDoor(t, func(t *testing.T, d door) {
+		key := strings.Repeat("A", 43) + "="
 		const large = "SELECT length(string_agg(repeat('x', 1000) || i, '')) FROM range(4000) t(i)"
 		newTeam(t, d, remote.ServeOptions{}).play(`
 			root: CREATE USER ann CREATEROLE PASSWORD 'ann' CONNECTION LIMIT 1
 			ann: SHOW max_user_memory => 0
+			ann: ALTER USER ann PASSWORD 'SCRAM-SHA-256$100001:c2FsdA==$` + key + `:` + key + `' => 22023
 			ann/2: SELECT 1 => 53300
 			root: ALTER USER ann SET max_user_memory = 'much' => 22023
 			root: ALTER USER ann SET max_user_memory = '2MB'

@@ -100,7 +100,27 @@ func (c *Conn) LogIn(ctx context.Context, id catalog.RoleID) error {
 	c.LogInAs(user)
 	c.account, c.userName, c.userMemory = a, user.Name, a.budget(c.server.Core.Memory, statement.LimitsOf(user).Memory)
 	c.Memory = c.partOf(c.userMemory)
+	c.watchUser(id)
 	return nil
+}
+
+// watchInterval is how long a user who has been locked out keeps their statements and locks.
+const watchInterval = 5 * time.Second
+
+// watchUser ends the work of c if its user is locked out before Close.
+func (c *Conn) watchUser(id catalog.RoleID) {
+	c.server.mu.Lock()
+	defer c.server.mu.Unlock()
+	if c.all.closed {
+		return
+	}
+	c.all.watch = time.AfterFunc(watchInterval, func() {
+		if _, err := c.server.ActiveUser(id); err != nil {
+			c.server.Core.EndStatementsOf(id, err)
+			c.abortAll(statement.MustRollBack("the transaction has ended: "+err.Error(), statement.ErrTxDone))
+		}
+		c.watchUser(id)
+	})
 }
 
 // BearerTime is how long a bearer token of a user is valid.

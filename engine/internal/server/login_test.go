@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -36,12 +37,7 @@ func TestOnlyAFreshBearerOfThisServerCounts(t *testing.T) {
 func TestASuperuserGetsIntoAFullNode(t *testing.T) {
 	root := openConn(t, Options{MaxStatements: 1})
 	play(t, root, root, `CREATE USER ann => CREATE ROLE`)
-	user, _ := root.server.User("ann")
-	ann := root.server.NewConn("ann")
-	defer ann.Close()
-	if err := ann.LogIn(t.Context(), user.ID); err != nil {
-		t.Fatal(err)
-	}
+	ann := connOf(t, root.server, "ann")
 	var admitted []bool
 	for _, c := range []*Conn{ann, ann, root, root, root, root} {
 		_, end, err := c.Admit(t.Context(), 0)
@@ -53,4 +49,33 @@ func TestASuperuserGetsIntoAFullNode(t *testing.T) {
 	if !slices.Equal(admitted, []bool{true, false, true, true, true, false}) {
 		t.Error(admitted)
 	}
+}
+
+func TestAUserCannotKeepLocksAgainstASuperuser(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		root := openConn(t, Options{})
+		play(t, root, root, `CREATE USER ann IN ROLE pg_write_all_data => CREATE ROLE
+			CREATE TABLE t (n INT) => CREATE TABLE`)
+		ann := connOf(t, root.server, "ann")
+		play(t, ann, root, `SET idle_in_transaction_session_timeout = 0 => SET
+			BEGIN => BEGIN
+			ALTER USER ann PASSWORD 'mine' => ALTER ROLE
+			>CREATE ROLE other => CREATE ROLE
+			COMMIT => 25P01
+			BEGIN => BEGIN
+			DELETE FROM t => DELETE 0
+			>ALTER USER ann NOLOGIN => ALTER ROLE
+			>DELETE FROM t => DELETE 0`)
+	})
+}
+
+func connOf(t *testing.T, s *Server, name string) *Conn {
+	user, _ := s.User(name)
+	c := s.NewConn(name)
+	t.Cleanup(c.Close)
+	c.NewTransaction("")
+	if err := c.LogIn(t.Context(), user.ID); err != nil {
+		t.Fatal(err)
+	}
+	return c
 }

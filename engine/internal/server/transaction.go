@@ -30,6 +30,7 @@ type transaction struct {
 type transactions struct {
 	open   map[[sha256.Size]byte]*transaction
 	closed bool
+	watch  *time.Timer // see watchUser; nil for a token
 }
 
 // NewTransaction lets c run BEGIN. With an id, that is for one transaction, which other copies of
@@ -55,16 +56,26 @@ func (c *Conn) Resume(id string) {
 func (c *Conn) Close() {
 	c.server.mu.Lock()
 	c.all.closed = true
-	open := slices.Collect(maps.Values(c.all.open))
-	c.server.mu.Unlock()
-	for _, t := range open {
-		c.forget(t)
-		t.Abort(errLost)
+	if c.all.watch != nil {
+		c.all.watch.Stop()
 	}
+	c.server.mu.Unlock()
+	c.abortAll(errLost)
 	c.DropTemporary()
 	c.ReleaseAdvisoryLocks()
 	if c.account != nil {
 		c.account.connections.release()
+	}
+}
+
+// abortAll makes the open transactions of the connection fail with err.
+func (c *Conn) abortAll(err error) {
+	c.server.mu.Lock()
+	open := slices.Collect(maps.Values(c.all.open))
+	c.server.mu.Unlock()
+	for _, t := range open {
+		c.forget(t)
+		t.Abort(err)
 	}
 }
 

@@ -185,6 +185,17 @@ func (c *Core) kill(number int) bool {
 	return false
 }
 
+// EndStatementsOf makes the statements of a user on this node fail with err.
+func (c *Core) EndStatementsOf(user catalog.RoleID, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for r := range c.running {
+		if r.user == user {
+			r.cancel(err)
+		}
+	}
+}
+
 // letters returns the letters of a node's id. The id of a statement is the first of them, as many
 // as tell the node from the others, and the number of the statement there. So it is only a number
 // if there is one node.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -37,6 +38,13 @@ type roleEdit struct {
 	warnings []string
 }
 
+// rolesLockTime is how long an ordinary user may hold the lock of the roles. Nobody can lock that
+// user out meanwhile.
+const rolesLockTime = 10 * time.Second
+
+var errHeldRoles = MustRollBack("the transaction has ended: it must commit a change of roles within 10 seconds",
+	ErrTxDone)
+
 // editRoles runs a statement about roles.
 func (s *statement) editRoles(edit func(*roleEdit) error) error {
 	var e *roleEdit
@@ -50,6 +58,9 @@ func (s *statement) editRoles(edit func(*roleEdit) error) error {
 		return err
 	}
 	err := s.changeRoles(change)
+	if !e.by.Super && !e.by.CreateRole && s.session.Tx.Open() {
+		s.session.Tx.abortAfter(rolesLockTime, errHeldRoles)
+	}
 	s.warnings = append(s.warnings, e.warnings...)
 	return err
 }

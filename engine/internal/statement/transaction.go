@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -75,6 +76,18 @@ func (t *Transaction) Abort(err error) {
 	if t.tx != nil {
 		t.rollBack(err)
 	}
+}
+
+// abortAfter aborts the open transaction if it has not ended within a time.
+func (t *Transaction) abortAfter(limit time.Duration, err error) {
+	number := t.Number()
+	time.AfterFunc(limit, func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if t.tx != nil && t.Number() == number {
+			t.rollBack(err)
+		}
+	})
 }
 
 // rollBack undoes what has not been committed. Further statements fail with next, unless it is nil.
