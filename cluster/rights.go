@@ -61,15 +61,20 @@ func (tx *Tx) SetRights(ctx context.Context, name string, r access.Rights) error
 	if err := tx.Lock(ctx, name); err != nil {
 		return failTable("alter", name, err)
 	}
-	for _, m := range tx.node.missing() {
-		tx.node.warn(ctx, "node "+m.String()+" is absent: if it still serves clients, "+
-			"it applies the former privileges until it is back")
-	}
+	tx.node.warnOfOldRights(ctx)
 	return failTable("alter", name, tx.edit(ctx, name, true, func(_ *Table, next *storage.TableState) error {
 		s := *next.Schema
 		s.Rights, next.Schema = r, &s
 		return nil
 	}))
+}
+
+// warnOfOldRights names the nodes that a change of privileges or roles reaches late.
+func (n *Node) warnOfOldRights(ctx context.Context) {
+	for _, m := range n.missing() {
+		n.warn(ctx, "node "+m.String()+" is absent: if it still serves clients, "+
+			"it applies the former privileges until it is back")
+	}
 }
 
 // askCreator sets the rights of the new table of w, if ctx has an access.Creator.

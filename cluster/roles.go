@@ -37,5 +37,6 @@ func (n *Node) storeRoles(ctx context.Context, name, text string, columns []colu
 			return err
 		}
 	}
+	n.warnOfOldRights(ctx)
 	return tx.setView(ctx, name, text)
 }
