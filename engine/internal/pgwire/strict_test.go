@@ -207,3 +207,9 @@ func TestAdvisoryLocksExcludeOtherSessions(t *testing.T) {
 	must(t, a.Close(t.Context()))
 	wantRows(t, b, "SELECT pg_advisory_lock(1), pg_advisory_lock(1, 1)", "[[ ]]")
 }
+
+func TestOnCommitHoldsAfterSetRole(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE ROLE other", "BEGIN", "CREATE TEMP TABLE gone (a int) ON COMMIT DROP",
+		"CREATE TEMP TABLE emptied ON COMMIT DELETE ROWS AS SELECT 1", "SET ROLE other", "COMMIT", "RESET ROLE")
+	wantRows(t, c, "SELECT count(*), to_regclass('gone') IS NULL FROM emptied", "[[0 true]]")
+}

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -84,7 +86,9 @@ func (s *statement) runCommitActions(ctx context.Context, dropped []string) erro
 	if temp == nil {
 		return nil
 	}
-	_, err := s.nested(ctx, func(s *statement) (r *Result, err error) {
+	// The tables are those of the session, whichever role it has set by now.
+	cleaner := &statement{core: s.core, session: s.session.asOwner(access.RoleID(catalog.Superuser))}
+	_, err := cleaner.nested(ctx, func(s *statement) (r *Result, err error) {
 		drop, truncate := &syntax.Drop{Cascade: true}, &syntax.Truncate{}
 		for _, name := range s.catalog().Members(*temp) {
 			ref := syntax.Ref{Name: names.Absolute(name), Pos: -1}
