@@ -10,17 +10,24 @@ import (
 // tags are the command tags that differ from the kinds of their statements. A count follows those
 // that end with a space.
 var tags = map[string]string{"INSERT": "INSERT 0 ", "UPDATE": "UPDATE ", "DELETE": "DELETE ", "MERGE": "MERGE ", "COPY": "COPY ", "LOAD": "COPY ",
-	newTableRows: "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", syntax.RollbackTo: syntax.Rollback, syntax.SetTransaction: "SET"}
+	newTableRows: "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", syntax.RollbackTo: syntax.Rollback, syntax.SetTransaction: "SET",
+	"ALTER MATERIALIZED": "ALTER MATERIALIZED VIEW"}
 
 // newTableRows is the kind of the statements that make a table of the rows of a query.
 const newTableRows = "SELECT INTO"
 
 // kindOf returns the kind of a statement for Tag.
 func kindOf(st syntax.Statement) string {
-	if as, ok := st.(*syntax.CreateTableAs); ok && as.NoData {
-		return "CREATE TABLE AS"
-	} else if ok {
+	switch st := st.(type) {
+	case *syntax.CreateTableAs:
+		if st.NoData {
+			return "CREATE TABLE AS"
+		}
 		return newTableRows
+	case *syntax.AlterTable:
+		if len(st.Parts) == 1 && st.Parts[0].Index != nil {
+			return "CREATE INDEX"
+		}
 	}
 	return st.Properties().Kind
 }
