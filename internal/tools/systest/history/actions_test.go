@@ -3,11 +3,7 @@
 package history
 
 import (
-	"bytes"
-	"context"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"time"
 )
@@ -182,48 +178,24 @@ func (s *session) changeColumns(name string, t *table, change func(t *table, dro
 
 // renameAndBack gives a table another name for a moment.
 func renameAndBack(s *session) {
+	s.awayAndBack("RENAME", "ALTER TABLE %s RENAME TO %[1]s"+awaySuffix, "ALTER TABLE %s"+awaySuffix+" RENAME TO %[1]s")
+}
+
+// awayAndBack runs a statement that takes the name from a table, and one that gives it back.
+func (s *session) awayAndBack(name, awayFormat, backFormat string) {
 	t := pick(s, s.defined)
 	if !t.renaming.TryLock() {
 		return
 	}
 	defer t.renaming.Unlock()
-	away := &step{sql: fmt.Sprintf("ALTER TABLE %s RENAME TO %[1]s%s", t.name, awaySuffix), locks: t.name, rename: movesAway}
-	o := s.operation("RENAME", autocommit, func() bool { return s.exec(away) })
+	away := &step{sql: fmt.Sprintf(awayFormat, t.name), locks: t.name, rename: movesAway}
+	o := s.operation(name, autocommit, func() bool { return s.exec(away) })
 	if o.outcome == aborted && o.failure.code != noTable {
 		return
 	}
 	if s.connect() { // else a later attempt finds the name gone, and comes here
-		back := &step{sql: fmt.Sprintf("ALTER TABLE %s%s RENAME TO %[1]s", t.name, awaySuffix), locks: t.name, rename: movesBack}
-		s.operation("RENAME", autocommit, func() bool { return s.exec(back) })
+		back := &step{sql: fmt.Sprintf(backFormat, t.name), locks: t.name, rename: movesBack}
+		s.operation(name, autocommit, func() bool { return s.exec(back) })
 	}
 	s.pause(200 * time.Millisecond)
-}
-
-// maxBackups is the number of backups of a round. Each is restored by a node of its own.
-const maxBackups = 4
-
-// backup runs BACKUP in the shell. Its rows are read at the end of the round.
-func backup(s *session) {
-	s.pause(s.duration / maxBackups)
-	if s.backupsBegun.Add(1) > maxBackups {
-		return
-	}
-	dir := filepath.Join(s.dir, fmt.Sprint("backup", s.unique()))
-	st := &step{sql: "BACKUP TO '" + dir + "'"}
-	o := s.operation("BACKUP", autocommit, func() bool {
-		return s.timed(st, func() *failure {
-			ctx, cancel := context.WithTimeout(context.Background(), *within)
-			defer cancel()
-			out, err := exec.CommandContext(ctx, s.program, "--no-init", "--connect", s.node.listen, "-e", st.sql).CombinedOutput()
-			if err != nil { // the shell has no SQLSTATE, and only a node that fails is a reason
-				return failureOf(ctx, fmt.Errorf("%w: %s", err, bytes.TrimSpace(out)))
-			}
-			return nil
-		})
-	})
-	if o.outcome == committed {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.backups[dir] = st
-	}
 }

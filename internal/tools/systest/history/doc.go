@@ -14,7 +14,9 @@
 // list. An INSERT makes a row whose list has one element, UPDATE and upserts append one, and no
 // element is written twice. The other values of a row follow from its key and their column. Each
 // read is of a whole table, so it shows which writes it has seen, and in which order. Statements
-// such as ALTER, VACUUM and CREATE OR REPLACE must change no list. A backup counts as one read.
+// such as ALTER, VACUUM and CREATE OR REPLACE must change no list, and nor must a mistake with its
+// RESTORE, or a DROP with its UNDROP. A backup counts as one read, whether it is opened or restored
+// into the cluster. A query with AT counts as a read at the time of its version.
 //
 // The files without _test are the checker, which knows nothing but the history:
 //
@@ -49,6 +51,7 @@
 //   - wrong tables: a table is missing, or there is another one;
 //   - overruled commit: DDL at a node without a majority has destroyed a row, a renamed table, or
 //     something that a table depends on;
+//   - wrong privilege: a role can read a table after a REVOKE, or cannot after a GRANT;
 //   - missing warning: such DDL, or a query at a node that has started alone, gave no warning;
 //   - forbidden error: any error but a conflict, a table or column that was changed meanwhile, or
 //     the effect of a fault. A plain INSERT must not conflict with VACUUM, ALTER or UPDATE, and

@@ -10,6 +10,7 @@ const (
 	resultChanged  = "0A000" // since the statement was prepared
 	conflict       = "40001"
 	unknownOutcome = "40003"
+	tableExists    = "42P07"
 	noTable        = "42P01"
 	noColumn       = "42703"
 	diskFull       = "53100"
@@ -47,6 +48,8 @@ func (c *checker) allowed(o *op) bool {
 		return c.stale(end) || c.tableAltered(o)
 	case noTable:
 		return c.tableAway(o)
+	case tableExists: // an UNDROP after a DROP whose outcome is unknown
+		return o.logged && o.last().rename == movesBack && end >= c.disturbed
 	}
 	return false
 }

@@ -20,6 +20,11 @@ func (r *round) readInTheEnd() error {
 			return err
 		}
 	}
+	if r.mix.undo {
+		if err := r.undropAll(); err != nil {
+			return err
+		}
+	}
 	played := len(r.history.ops)
 	err := eventually(func() (retry bool, err error) {
 		r.truncateHistory(played)
@@ -38,6 +43,9 @@ func (r *round) readInTheEnd() error {
 	})
 	if err != nil {
 		return err
+	}
+	if r.mix.grants {
+		r.checkGrants()
 	}
 	return r.checkDisputes()
 }
@@ -109,39 +117,4 @@ func (s *session) readEverything() bool {
 		r.recovered = suffix != ""
 	}
 	return true
-}
-
-// restoreBackups starts a node with each backup. What that node has becomes what the BACKUP has
-// read, so it is checked as one snapshot of all tables.
-func (r *round) restoreBackups() error {
-	for dir, st := range r.backups {
-		n := newNode(r.program, dir, r.restoring)
-		n.start(r.t, nil)
-		err := n.awaitStart()
-		if err == nil {
-			err = r.readBackup(n, st)
-		}
-		n.stop(false)
-		if err != nil {
-			return fmt.Errorf("restore %s: %w", dir, err)
-		}
-	}
-	return nil
-}
-
-func (r *round) readBackup(n *node, into *step) error {
-	s := r.newSession(0, n)
-	defer s.close()
-	s.op = &op{}
-	if !s.connect() {
-		return errors.New("the node accepts no connection")
-	}
-	if !s.readEverything() {
-		return fmt.Errorf("%s: %s", s.op.last().sql, s.op.failure.message)
-	}
-	into.listing = s.op.steps[0].listing
-	for _, st := range s.op.steps {
-		into.reads = append(into.reads, st.reads...)
-	}
-	return nil
 }

@@ -15,15 +15,19 @@ func allOnOneTable(steps []*step, kind func(*step) bool) bool {
 	return len(steps) > 0 && !slices.ContainsFunc(steps, func(s *step) bool { return !kind(s) || s.locks != steps[0].locks })
 }
 
-// onlyReplaces reports whether o is a lone CREATE OR REPLACE.
+// onlyReplaces reports whether o is a lone CREATE OR REPLACE of a table without a history.
 func (o *op) onlyReplaces() bool {
-	return o.level == autocommit && allOnOneTable(o.lockingSteps(), func(s *step) bool { return s.replaces })
+	replaces := func(s *step) bool { return s.replaces }
+	return o.level == autocommit && !o.logged && allOnOneTable(o.lockingSteps(), replaces)
 }
 
 // gossiped reports whether a cluster can commit o without a majority.
 func (o *op) gossiped() bool {
 	steps := o.lockingSteps()
-	return len(steps) == 0 || allOnOneTable(steps, func(s *step) bool { return s.plain }) ||
+	if len(steps) == 0 || o.logged {
+		return len(steps) == 0
+	}
+	return allOnOneTable(steps, func(s *step) bool { return s.plain }) ||
 		len(steps) == 1 && (o.onlyReplaces() || steps[0].rename != keepsName)
 }
 

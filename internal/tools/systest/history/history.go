@@ -60,6 +60,8 @@ type op struct {
 	// plain is set if it changes nothing but by plain INSERTs. Others can miss these rows, which then
 	// count as inserted after them.
 	plain bool
+	// logged is set if the tables have a history, so that all their writers go through the log.
+	logged bool
 	// final is set for a read after all sessions have ended, when the nodes agree.
 	final bool
 }

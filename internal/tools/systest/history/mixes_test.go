@@ -16,6 +16,8 @@ type mix struct {
 	sessions [][]action // what each session chooses from
 	kills    int        // on a single node; a cluster then always has faults
 	retain   bool       // the tables have retention
+	undo     bool       // the tables have a history
+	grants   bool       // there is a role for grantOrRevoke
 	// undisturbed rules out faults. A table that one side of a cut renames and the other replaces
 	// becomes two, which the model cannot express.
 	undisturbed bool
@@ -51,8 +53,9 @@ var (
 	replace      = alone("CREATE OR REPLACE", (*session).replace)
 	vacuum       = alone("VACUUM", (*session).vacuum)
 
-	loads = []action{insert, insert, copyIn, insertSelect}
-	reads = []action{alone("read", (*session).read), alone("read", (*session).readAll), readTwice, alone("list", (*session).listTables)}
+	loads    = []action{insert, insert, copyIn, insertSelect}
+	rowReads = []action{alone("read", (*session).read), alone("read", (*session).readAll), readTwice}
+	reads    = append(slices.Clone(rowReads), alone("list", (*session).listTables))
 
 	readsAndInserts = slices.Concat(reads, []action{insert})
 
@@ -91,6 +94,9 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{
 			{replace}, {replace}, {replace, dropAndCreate(readCommitted)}, readsAndInserts,
 		}},
+		{name: "undo", keys: three, undo: true, grants: true, kills: 2, sessions: [][]action{
+			{spoilAndRestore}, {readPast}, {grantOrRevoke}, {backupAndRestore}, kept, {replace, update}, loads, reads,
+		}},
 		{name: "vacuum", keys: two, sessions: [][]action{{update, deleteRow, vacuum, insert}, copies, loads, loads, reads}},
 		{name: "replace", keys: one, sessions: [][]action{inserts, inserts, inserts, {replace, replaceWithColumn}, loads, reads}},
 		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
@@ -99,6 +105,12 @@ func mixes(r *rand.Rand) []*mix {
 		randomMix(r, three),
 		{name: "transactions", keys: three, kills: 2, sessions: [][]action{rows, rows, rows, kept, kept, loads, reads}},
 		{name: "rename-beside-changes", keys: three, sessions: [][]action{{renameAndBack}, kept, kept, loads, reads}},
+		{name: "undrop", keys: three, undo: true, grants: true, kills: 2, sessions: [][]action{
+			{dropAndUndrop}, {grantOrRevoke}, {spoilAndRestore}, kept, kept, loads, rowReads,
+		}},
+		{name: "grants", keys: three, grants: true, kills: 2, sessions: [][]action{
+			{grantOrRevoke}, {backupAndRestore}, kept, {replace, vacuum}, loads, loads, reads,
+		}},
 		{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}},
 	}
 }

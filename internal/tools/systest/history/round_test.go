@@ -40,11 +40,12 @@ type round struct {
 	numbers, upserts, backupsBegun atomic.Int64
 	over                           atomic.Bool // the sessions begin nothing new
 
-	mu      sync.Mutex
-	history history
-	backups map[string]*step // by directory
-	events  []string         // the faults
-	idle    time.Duration    // for which the sessions were held back
+	mu          sync.Mutex
+	history     history
+	backups     map[string]*step // by directory
+	wrongGrants []wrongGrant
+	events      []string      // the faults
+	idle        time.Duration // for which the sessions were held back
 }
 
 func (r *round) now() time.Duration { return time.Since(r.begun) }
@@ -170,19 +171,24 @@ func (r *round) found(size int) error {
 	}
 	s := r.newSession(0, r.nodes[0])
 	defer s.close()
+	var steps []*step
+	if r.mix.grants {
+		steps = append(steps, &step{sql: "CREATE ROLE " + reader})
+	}
 	for i, key := range r.mix.keys {
-		t := &table{name: string("tuw"[i]), key: key, retain: r.mix.retain, added: []string{"x", "y"}}
+		t := &table{name: string("tuw"[i]), key: key, retain: r.mix.retain, undo: r.mix.undo, added: []string{"x", "y"}}
 		r.defined, r.history.tables = append(r.defined, t), append(r.history.tables, t.name)
 		create := &step{sql: t.definition(slices.Concat(t.added, fixedColumns))}
 		fill, values := s.appending(t, 0)
 		fill.sql = fmt.Sprintf("INSERT INTO %s (k, list, a, b) VALUES (%s)", t.name, values)
-		for _, st := range []*step{create, fill} {
-			if !s.connect() {
-				return errors.New("n1 accepts no connection")
-			}
-			if o := s.operation("set up", autocommit, func() bool { return s.exec(st) }); o.outcome != committed {
-				return errors.New(o.String())
-			}
+		steps = append(steps, create, fill)
+	}
+	for _, st := range steps {
+		if !s.connect() {
+			return errors.New("n1 accepts no connection")
+		}
+		if o := s.operation("set up", autocommit, func() bool { return s.exec(st) }); o.outcome != committed {
+			return errors.New(o.String())
 		}
 	}
 	return nil

@@ -51,7 +51,7 @@ func (s *session) pause(most time.Duration) { time.Sleep(time.Duration(s.rand.In
 // operation runs and records the statements of body, in a transaction unless level is autocommit.
 // The transaction is rolled back if body returns false.
 func (s *session) operation(action string, level isolation, body func() bool) *op {
-	o := &op{action: action, session: s.id, node: s.node.index, level: level, outcome: aborted}
+	o := &op{action: action, session: s.id, node: s.node.index, level: level, outcome: aborted, logged: s.mix.undo}
 	s.op = o
 	commits := (level == autocommit || s.exec(&step{sql: "BEGIN ISOLATION LEVEL " + string(level)})) && body()
 	if len(o.steps) == 0 {

@@ -30,6 +30,9 @@ type table struct {
 	name   string
 	key    keyKind
 	retain bool
+	undo   bool // it has a history
+
+	granted, grantUnknown bool // the outcome of the last GRANT or REVOKE
 
 	changing sync.Mutex // held while a session changes the columns
 	renaming sync.Mutex // held while a session has renamed the table
@@ -58,6 +61,9 @@ func (t *table) definition(columns []string) string {
 	}
 	if t.retain {
 		options += ", retain = '30 days', retain_by = at"
+	}
+	if t.undo {
+		options += ", history = '1 day'"
 	}
 	return fmt.Sprintf("CREATE TABLE %s (k bigint%s, list text, at timestamp, %s bigint) WITH (%s)",
 		t.name, key, strings.Join(columns, " bigint, "), options)
@@ -107,14 +113,15 @@ func (s *session) readAll(*table) bool {
 
 const tableNames = "SELECT table_name FROM information_schema.tables ORDER BY 1"
 
-// listTables asks for the names of all tables but those of disputes.
+// listTables asks for the names of all tables but those of disputes and restored copies.
 func (s *session) listTables(*table) bool {
 	st := &step{sql: tableNames}
 	result, ok := s.query(st)
 	if ok {
 		st.listing = []string{}
 		for _, values := range result.Rows {
-			if name := string(values[0]); !strings.HasPrefix(name, disputePrefix) {
+			name := string(values[0])
+			if !strings.HasPrefix(name, disputePrefix) && !strings.HasPrefix(name, restoredPrefix) {
 				st.listing = append(st.listing, name)
 			}
 		}
@@ -125,7 +132,7 @@ func (s *session) listTables(*table) bool {
 // newRows returns a step that adds up to three rows, the columns that it names, and the values of
 // each row. It names the columns of numbers in any order.
 func (s *session) newRows(t *table) (st *step, columns string, rows [][]string) {
-	st = &step{locks: t.name, plain: t.key != enforcedKey}
+	st = &step{locks: t.name, plain: t.key != enforcedKey && !t.undo}
 	if s.rand.IntN(3) > 0 {
 		st.names = t.addedColumns()
 	}
