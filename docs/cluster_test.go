@@ -29,17 +29,8 @@ import (
 // The ports differ from those of the pages, and all hosts are loopback.
 func TestClusterPageDoesWhatItSays(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	buildShell(t, filepath.Join(dir, "bin"))
-	sales, err := os.ReadFile("examples/sales.sor")
-	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, "sales.sor"), sales, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	certificates(t, dir)
-	text := &terminal{t: t, dir: dir, env: append(environment(t), "PATH="+filepath.Join(dir, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))}
+	text := newTerminal(t, folderWithSales(t))
+	certificates(t, text.dir)
 	_, setup := blocks(t, "cluster.md")
 	_, operations := blocks(t, "operations.md")
 	page := ""
@@ -56,16 +47,44 @@ func TestClusterPageDoesWhatItSays(t *testing.T) {
 	text.typeIn()
 }
 
+// folderWithSales returns a new folder with sales.sor.
+func folderWithSales(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	sales, err := os.ReadFile("examples/sales.sor")
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "sales.sor"), sales, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
 // startsNode matches a command that starts a node, also in a block.
 var startsNode = regexp.MustCompile(`^(\$ )?(bin/)?eau2sh serve `)
+
+// changesShell matches a command that holds for the later ones.
+var changesShell = regexp.MustCompile(`^(alias|umask) `)
 
 // typeIn runs the steps, and compares their outputs.
 func (x *terminal) typeIn() {
 	x.t.Helper()
+	var starting []func() // nodes that list each other must start together
 	for _, s := range x.steps {
 		if startsNode.MatchString(s.command) {
-			x.serve(s)
+			x.serve(s)()
 			continue
+		} else if strings.HasPrefix(s.command, "sh node.sh ") {
+			s.command = "exec " + s.command
+			starting = append(starting, x.serve(s))
+			continue
+		} else if changesShell.MatchString(s.command) {
+			x.profile += s.command + "\n"
+			continue
+		}
+		for ; len(starting) > 0; starting = starting[1:] {
+			starting[0]()
 		}
 		out, err := x.command(s).CombinedOutput()
 		x.compare(s, string(out))
@@ -77,12 +96,22 @@ func (x *terminal) typeIn() {
 
 // terminal runs the commands of a page.
 type terminal struct {
-	t      *testing.T
-	dir    string
-	env    []string
-	steps  []step
-	mine   *strings.Replacer // of what stands in the page
-	theirs *strings.Replacer // the other way round
+	t       *testing.T
+	dir     string
+	env     []string
+	steps   []step
+	profile string            // runs before each step
+	mine    *strings.Replacer // of what stands in the page
+	theirs  *strings.Replacer // the other way round
+}
+
+// newTerminal returns a terminal in dir, with eau2sh on its path.
+func newTerminal(t *testing.T, dir string) *terminal {
+	t.Helper()
+	bin := filepath.Join(dir, "bin")
+	buildShell(t, bin)
+	path := "PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH")
+	return &terminal{t: t, dir: dir, env: append(environment(t), path)}
 }
 
 var pagePort = regexp.MustCompile(`(?:127\.0\.0\.1|0\.0\.0\.0|10\.0\.0\.5|db\.example\.org):\d+`)
@@ -122,13 +151,13 @@ func (x *terminal) command(s step) *proctest.Cmd {
 			command += x.mine.Replace(" --listen 127.0.0.1:3282 --bind 127.0.0.1:3283") // that is where it would
 		}
 	}
-	c := proctest.Command(x.t, "sh", "-c", command)
+	c := proctest.Command(x.t, "sh", "-c", x.mine.Replace(x.profile)+command)
 	c.Dir, c.Env = x.dir, x.env
 	return c
 }
 
-// serve starts a node, which ends with the test.
-func (x *terminal) serve(s step) {
+// serve starts a node, which ends with the test. await waits until it is ready.
+func (x *terminal) serve(s step) (await func()) {
 	x.t.Helper()
 	c := x.command(s)
 	var log bytes.Buffer
@@ -148,16 +177,18 @@ func (x *terminal) serve(s step) {
 			x.t.Logf("%s:\n%s", s.command, &log)
 		}
 	})
-	lines, got := bufio.NewReader(out), ""
-	for range max(strings.Count(s.output, "\n"), 1) { // the first line says that it is ready
-		line, err := lines.ReadString('\n')
-		if err != nil {
-			x.t.Fatalf("line %d: %s: the node ended", s.line, s.command)
+	return func() {
+		lines, got := bufio.NewReader(out), ""
+		for range max(strings.Count(s.output, "\n"), 1) { // the first line says that it is ready
+			line, err := lines.ReadString('\n')
+			if err != nil {
+				x.t.Fatalf("line %d: %s: the node ended", s.line, s.command)
+			}
+			got += line
 		}
-		got += line
+		end.Stop()
+		x.compare(s, got)
 	}
-	end.Stop()
-	x.compare(s, got)
 }
 
 func (x *terminal) compare(s step, output string) {

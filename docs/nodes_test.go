@@ -1,7 +1,6 @@
 package docs
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,9 +18,7 @@ func TestNodesOfTheReadme(t *testing.T) {
 // the test ends.
 func startNodes(t *testing.T, name, dir string) *terminal {
 	t.Helper()
-	bin := filepath.Join(dir, "bin")
-	buildShell(t, bin)
-	x := &terminal{t: t, dir: dir, env: append(environment(t), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))}
+	x := newTerminal(t, dir)
 	page, all := blocks(t, name)
 	for _, b := range all {
 		if b.lang == "sh" && startsNode.MatchString(b.text) {
