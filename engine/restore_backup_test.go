@@ -165,7 +165,12 @@ func TestRestoreChecksWhatDependsOnATable(t *testing.T) {
 			RESTORE TABLE people FROM @ REPLACE
 			INSERT INTO people (name) VALUES ('Di') RETURNING id => 9
 			RESTORE TABLE shop.orders FROM @ REPLACE
-			FROM open_orders => 100`)
+			FROM open_orders => 100
+			DROP VIEW open_orders
+			ALTER TABLE shop.orders RENAME n TO renamed
+			RESTORE TABLE shop.orders FROM @ REPLACE
+			ALTER TABLE shop.orders DROP n
+			SELECT NEXTVAL('numbers') => error: numbers`)
 		if all := strings.Join(Core(e).Node.Tables(), " "); strings.Contains(all, "pg_temp") {
 			t.Errorf("the tables are %q", all)
 		}

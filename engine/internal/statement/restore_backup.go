@@ -192,5 +192,5 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}
-	return r.disownSequences(o)
+	return (&definition{Schema: schema, s: s, table: o.Name}).reassignSequences()
 }

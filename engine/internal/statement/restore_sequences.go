@@ -40,13 +40,20 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	return err
 }
 
-// disownSequences frees the sequences of those columns that a table has lost by being replaced.
-func (r *restorer) disownSequences(table restoredObject) error {
-	d := &definition{Schema: *table.Schema}
-	for _, owned := range r.s.ownedSequences(table.Name) {
+// reassignSequences gives each sequence whose column a restored table lacks to the column that uses
+// it, or to none.
+func (d *definition) reassignSequences() error {
+	for _, owned := range d.s.ownedSequences(d.table) {
 		if d.find(owned.Name) >= 0 {
 			continue
-		} else if err := r.s.setOwner(owned.Object, "", ""); err != nil {
+		}
+		var user catalog.Dependency
+		for _, part := range d.s.catalog().Dependencies(catalog.Object{Name: d.table, Schema: &d.Schema}) {
+			if part.Part == catalog.Default && part.On == owned.Object {
+				user = part
+			}
+		}
+		if err := d.s.setOwner(owned.Object, user.Object, user.Name); err != nil {
 			return err
 		}
 	}

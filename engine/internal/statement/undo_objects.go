@@ -169,22 +169,3 @@ func (u *undo) checkNeeds() error {
 	}
 	return u.s.core.need(u.s.ctx, u.needs...)
 }
-
-// reassignSequences gives each sequence whose column is gone to the one that uses it, or to none.
-func (u *undo) reassignSequences() error {
-	for _, owned := range u.s.ownedSequences(u.table) {
-		if u.find(owned.Name) >= 0 {
-			continue
-		}
-		var user catalog.Dependency
-		for _, d := range u.s.catalog().Dependencies(u.object()) {
-			if d.Part == catalog.Default && d.On == owned.Object {
-				user = d
-			}
-		}
-		if err := u.s.setOwner(owned.Object, user.Object, user.Name); err != nil {
-			return err
-		}
-	}
-	return nil
-}
