@@ -21,7 +21,10 @@ func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
 	t.Parallel()
 	tree := filepath.Join(t.TempDir(), "eau2")
 	copyTree(t, "..", tree)
-	for _, page := range []string{"../README.md", "getting-started.md", "shell.md", "attach.md", "embedding.md", "examples/wordcount/README.md"} {
+	for _, page := range []string{
+		"../README.md", "getting-started.md", "shell.md", "attach.md", "backup.md", "embedding.md",
+		"examples/wordcount/README.md",
+	} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			_, all := blocks(t, page)
 			var steps []step
