@@ -19,7 +19,7 @@ type Client struct {
 	TLS       bool         // for pg_stat_ssl
 	Folders   load.Folders // of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
-	// Backup returns the stream that it sends with a RESTORE, which fails when ctx ends. It may be nil.
+	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
 
 	User     catalog.RoleID // who has logged in; 0 for a token

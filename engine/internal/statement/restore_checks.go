@@ -69,7 +69,8 @@ func (r *restorer) checkNameFree(o restoredObject) error {
 		return r.s.checkRelation(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, kind)
 	}
 	return syntax.NewError(r.s.text, at, fmt.Sprintf("nothing was restored: %s exists already", o),
-		"REPLACE at the end of the statement replaces it, and RESTORE TABLE t AS u makes a copy", cluster.ErrTableExists)
+		"REPLACE at the end of the statement replaces it, and RESTORE TABLE t AS u makes a copy",
+		cluster.ErrTableExists)
 }
 
 func (r *restorer) checkParentsExist(o restoredObject) error {
@@ -149,7 +150,8 @@ func (r *restorer) checkReferencedKey(tx *cluster.Tx, k childKey) error {
 	found := false
 	err := r.s.editSchema(k.Table, func(parent *cluster.Schema) { found = hasKey(*parent, k.Referenced) })
 	if err == nil && !found {
-		return r.refuse(sqlstate.InvalidForeignKey, "", "%s would lack the key that %s of %s needs", k.Table, k.Name, k.child)
+		return r.refuse(sqlstate.InvalidForeignKey, "",
+			"%s would lack the key that %s of %s needs", k.Table, k.Name, k.child)
 	}
 	return err
 }

@@ -74,7 +74,8 @@ func (c *Core) dropAbandoned() {
 	defer cancel()
 	for _, name := range c.abandoned() {
 		if err := c.Node.Drop(ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
-			c.Logger.Warn("a temporary table is not dropped yet", "table", names.Own(name), "error", names.Show(err.Error()))
+			c.Logger.Warn("a temporary table is not dropped yet",
+				"table", names.Own(name), "error", names.Show(err.Error()))
 			c.scheduleCleanup()
 			return
 		}
