@@ -91,7 +91,8 @@ func (s *Tables) versionAt(ctx context.Context, written string, p history.Point)
 	if err != nil {
 		return nil, err
 	} else if versions == nil {
-		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "%s has no history: %s", name, syntax.AtIsFor)
+		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
+			"%s has no history: %s", name, syntax.AtIsFor)
 	}
 	v, err := versions.Find(p)
 	if err != nil { // it tells of other versions

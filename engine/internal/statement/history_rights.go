@@ -29,7 +29,7 @@ func (s *Tables) allowVersion(ctx context.Context, name string, v history.Versio
 // readableVersions returns those that s may read under a stored name, or for "" under their own.
 func (s *statement) readableVersions(name string, all history.Timeline) (readable history.Timeline, denied error) {
 	for _, v := range all {
-		if err := s.tables.allowVersion(s.ctx, cmp.Or(name, v.Table), v); err != nil {
+		if err := s.tables.allowVersion(s.ctx, cmp.Or(name, v.Name), v); err != nil {
 			denied = err
 		} else {
 			readable = append(readable, v)

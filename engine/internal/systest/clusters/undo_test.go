@@ -204,7 +204,8 @@ func TestWritersOfGoMakeVersions(t *testing.T) {
 	check(err)
 	check(e.Drop(t.Context(), "t"))
 	for version, want := range []string{"[[1]]", "[[2]]", "[[5]]"} {
-		if got := enginetest.RowsOf(t, e, "SELECT SUM(a) FROM t AT (VERSION => ?)", version+1); fmt.Sprint(got) != want {
+		got := enginetest.RowsOf(t, e, "SELECT SUM(a) FROM t AT (VERSION => ?)", version+1)
+		if fmt.Sprint(got) != want {
 			t.Errorf("version %d: got %v, want %s", version+1, got, want)
 		}
 	}
