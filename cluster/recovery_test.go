@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
@@ -117,6 +118,24 @@ func TestRowsThatAReplacementHasNotSeenAreRecovered(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestRecoveredRowsHaveTheRightsOfTheirTable(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		ctx := access.WithRights(t.Context(), access.Rights{Owner: 7})
+		_, err := replaceByCopy(ctx, m.nodes[0], "t", func() {})
+		must(t, err)
+		m.kill(1)
+		_, err = replaceByCopy(ctx, m.nodes[0], "t", func() {})
+		must(t, err)
+		m.kill(0)
+		appendInts(t, m.start(1), upTo(0, 1))
+		m.start(0)
+		m.wantRecovered(t, nil, upTo(0, 1))
+		if r, err := m.nodes[0].Snapshot().Rights(t.Context(), "t@recovered"); r.Owner != 7 {
+			t.Errorf("got %+v, %v", r, err)
+		}
+	})
 }
 
 func TestLateRowsAreKnownBeforeTheyAreCopied(t *testing.T) {

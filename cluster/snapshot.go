@@ -68,6 +68,15 @@ func (m Snapshot) Tables() []string {
 // lists is Has, but false for a dropped table that stays for its history.
 func (m Snapshot) lists(name string) bool { return m.Has(name) && !names.Dropped.Has(name) }
 
+// Serial is the same in two snapshots of a node only if nothing has changed in between. It is 0,
+// which tells nothing, in a transaction.
+func (m Snapshot) Serial() uint64 {
+	if m.tx != nil {
+		return 0
+	}
+	return m.serial
+}
+
 // Has reports whether there is a table with exactly this name.
 func (m Snapshot) Has(name string) bool {
 	if m.changed.Has(name) {

@@ -8,6 +8,10 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
+	"github.com/apache/arrow-go/v18/arrow/memory"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/eau2db/eau2/engine"
@@ -69,6 +73,13 @@ func TestUploadsAndDataFramesNeedPrivileges(t *testing.T) {
 			func() error { return errorOf(client.Exec(ctx, "COPY t TO ?", filepath.Join(t.TempDir(), "t.csv"))) },
 		},
 		"INSERT ON t": {
+			func() error {
+				a, err := engine.NewAppender[struct{ N int }](ctx, client, "t")
+				if err != nil {
+					return err
+				}
+				return errors.Join(a.Append(struct{ N int }{5}), errorOf(a.Commit(ctx)))
+			},
 			func() error { return commit(client.Append(ctx, "t")) },
 			func() error { return errorOf(client.Exec(ctx, "COPY t FROM ?", file)) },
 			func() error { return errorOf(pg.Exec(ctx, "INSERT INTO t VALUES ($1)", 3)) },
@@ -96,6 +107,54 @@ func TestUploadsAndDataFramesNeedPrivileges(t *testing.T) {
 		BACKUP TO '`+filepath.Join(t.TempDir(), "copy")+`' => error: needs a superuser`)
 	if tables, err := client.Tables(ctx); err != nil || tables[0].Rows > 0 {
 		t.Errorf("ann sees %+v, %v", tables, err)
+	}
+}
+
+func TestALoginNeedsConnectAmongItsPrivileges(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		m := newTeam(t, d, remote.ServeOptions{})
+		m.play(`
+			root: CREATE USER ann PASSWORD 'ann'
+			root: REVOKE CONNECT ON DATABASE postgres FROM PUBLIC`)
+		if _, err := m.run("ann", "SELECT 1"); err == nil || !strings.Contains(err.Error(), "needs CONNECT") {
+			t.Errorf("got %v", err)
+		}
+		m.play(`
+			root: GRANT CONNECT ON DATABASE postgres TO ann
+			ann/2: SELECT 1 => 1`)
+	})
+}
+
+func TestIngestionNeedsPrivileges(t *testing.T) {
+	n := newNode(t)
+	enginetest.Expect(t, n.Engine, annAndATable)
+	c := flightClient(t, n)
+	ctx, err := c.Client.AuthenticateBasicToken(t.Context(), "ann", "password")
+	must(t, err)
+	schema := arrow.NewSchema([]arrow.Field{{Name: "n", Type: arrow.PrimitiveTypes.Int64}}, nil)
+	ingest := func(table string, ifExists flightsql.TableDefinitionOptionsTableExistsOption) error {
+		row, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(`[{"n": 2}]`))
+		must(t, err)
+		rows, err := array.NewRecordReader(schema, []arrow.RecordBatch{row})
+		must(t, err)
+		o := &flightsql.TableDefinitionOptions{
+			IfNotExist: flightsql.TableDefinitionOptionsTableNotExistOptionCreate, IfExists: ifExists,
+		}
+		return errorOf(c.ExecuteIngest(ctx, rows, &flightsql.ExecuteIngestOpts{Table: table, TableDefinitionOptions: o}))
+	}
+	for _, c := range []struct {
+		table, allowedBy string
+		ifExists         flightsql.TableDefinitionOptionsTableExistsOption
+	}{
+		{"u", "GRANT CREATE ON SCHEMA public TO ann", flightsql.TableDefinitionOptionsTableExistsOptionAppend},
+		{"t", "GRANT INSERT ON t TO ann", flightsql.TableDefinitionOptionsTableExistsOptionAppend},
+		{"t", "ALTER TABLE t OWNER TO ann", flightsql.TableDefinitionOptionsTableExistsOptionReplace},
+	} {
+		if err := ingest(c.table, c.ifExists); codeOf(err) != "42501" {
+			t.Errorf("before %s: %v", c.allowedBy, err)
+		}
+		enginetest.Expect(t, n.Engine, c.allowedBy)
+		must(t, ingest(c.table, c.ifExists))
 	}
 }
 

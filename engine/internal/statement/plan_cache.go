@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -106,6 +107,14 @@ type template struct {
 	warnings []string
 	strict   bool
 	zone     zoneSettings
+
+	allowed atomic.Pointer[permit] // the last one; may be nil
+}
+
+// permit says that a role may read the tables of a template, while the catalogue has a Serial.
+type permit struct {
+	role   catalog.RoleID
+	serial uint64
 }
 
 // tableVersion is all that a plan assumes about a table or view.
@@ -243,7 +252,23 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 	if !sameSettings || !slices.EqualFunc(t.args, s.args, func(t argType, a syntax.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
-	return s.tables.versions(s.ctx, t.tables)
+	if !s.tables.limited || s.tables.tx != nil {
+		return s.tables.versions(s.ctx, t.tables)
+	}
+	return s.permittedTables(t)
+}
+
+// permittedTables is Tables.versions, but repeats no checks of privileges while nothing changes.
+func (s *statement) permittedTables(t *template) []plan.Table {
+	wanted, last := permit{s.session.CurrentRole(s.ctx), s.tables.snapshot().Serial()}, t.allowed.Load()
+	s.tables.unchecked = last != nil && *last == wanted
+	tables := s.tables.versions(s.ctx, t.tables)
+	// Another call on the session may have set a role meanwhile.
+	if tables != nil && !s.tables.unchecked && s.session.CurrentRole(s.ctx) == wanted.role {
+		t.allowed.Store(new(wanted))
+	}
+	s.tables.unchecked = false
+	return tables
 }
 
 // versions returns some tables, or nil if one has another version by now, or may not be read.

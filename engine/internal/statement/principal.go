@@ -139,19 +139,20 @@ func (c *Core) Roles(ctx context.Context) *catalog.Roles {
 type rolesCache struct{ last atomic.Pointer[decodedRoles] }
 
 type decodedRoles struct {
-	text  string
-	roles *catalog.Roles
+	text   string
+	roles  *catalog.Roles
+	serial atomic.Uint64 // of a snapshot that has them
 }
 
 func (c *rolesCache) of(now cluster.Snapshot) *catalog.Roles {
-	text := now.Lookup(catalog.RolesName).View
-	if text == "" {
-		return catalog.NoRoles
+	last, serial := c.last.Load(), now.Serial()
+	if last != nil && serial != 0 && last.serial.Load() == serial {
+		return last.roles
 	}
-	last := c.last.Load()
-	if last == nil || last.text != text {
-		last = &decodedRoles{text, catalog.DecodeRoles(text)}
+	if text := now.Lookup(catalog.RolesName).View; last == nil || last.text != text {
+		last = &decodedRoles{text: text, roles: catalog.DecodeRoles(text)}
 		c.last.Store(last)
 	}
+	last.serial.Store(serial)
 	return last.roles
 }
