@@ -91,7 +91,9 @@ func (c *Catalog) aclName(role catalog.RoleID) string {
 // initialACL is acldefault.
 func (c *Catalog) initialACL(a arguments) any {
 	letter, owner := choose(a[0].Str == "s", "S", a[0].Str), catalog.RoleID(number(a[1]))
-	if len(letter) != 1 || !access.Class(letter[0]).IsValid() || !a[1].Valid {
+	if !a[1].Valid {
+		return nil
+	} else if len(letter) != 1 || !access.Class(letter[0]).IsValid() {
 		return []string{}
 	}
 	return c.aclItems(catalog.InitialGrants(access.Class(letter[0]), owner), owner)

@@ -137,7 +137,7 @@ var routines = []routine{
 	{"aclexplode", "(acl)", "a row for each privilege, with grantor, grantee, privilege_type and is_grantable",
 		1, 1, column.String, (*Catalog).explodeACL},
 	{"acldefault", "(class, owner)", "the privileges of a new object",
-		2, 2, column.String, (*Catalog).initialACL},
+		1, 2, column.String, (*Catalog).initialACL},
 	{"shobj_description pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
 		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
 		"pg_tablespace_location", "(x, …)", "always NULL",

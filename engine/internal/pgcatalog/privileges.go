@@ -26,7 +26,7 @@ func hasPrivilege(class access.Class, ofColumn bool) func(*Catalog, arguments) a
 		if !a[0].Valid || !a[last].Valid {
 			return nil
 		}
-		wanted, err := parsePrivileges(class, a[last].Str)
+		wanted, err := c.parsePrivileges(class, a[last].Str)
 		if err != nil {
 			return err
 		} else if !mayWrite {
@@ -54,10 +54,13 @@ func (c *Catalog) grantee(v column.Value) (catalog.RoleID, error) {
 }
 
 // parsePrivileges parses a list such as "select, insert". Only an owner has grant options.
-func parsePrivileges(class access.Class, list string) (all access.Privilege, _ error) {
+func (c *Catalog) parsePrivileges(class access.Class, list string) (all access.Privilege, _ error) {
 	for word := range strings.SplitSeq(list, ",") {
 		name, grantable := strings.CutSuffix(strings.ToUpper(strings.TrimSpace(word)), " WITH GRANT OPTION")
-		p := access.ParsePrivilege(name) & class.All()
+		p := access.ParsePrivilege(name)
+		if c.Roles.Any() { // until then, all objects are alike
+			p &= class.All()
+		}
 		if p == 0 && name != "RULE" { // which PostgreSQL still accepts
 			return 0, sqlstate.Errorf(sqlstate.InvalidParameterValue, "a %s has no privilege %q", class, word)
 		}

@@ -93,7 +93,7 @@ const nodeFile = "reading a file of the node"
 func (s *statement) authorizeDefinition(st syntax.Statement) (err error) {
 	switch st := st.(type) {
 	case *syntax.CreateTable, *syntax.CreateTableAs, *syntax.CreateView,
-		*syntax.CreateMaterializedView: // see also allowReplace
+		*syntax.CreateMaterializedView: // newName and allowReplace check them
 	case *syntax.CreateMacro:
 		if sql.IsBuiltIn(st.Name.Name) { // it would run in the queries of all roles
 			return errNoSuperuser("a macro with the name of a function")
