@@ -205,7 +205,7 @@ repeat: ## run the tests of the commit log REPEATS (100) times
 # requires it, but not in a workspace with both. `go list` checks the module's own go.mod and go.sum.
 # go vet shares with `make lint` what it has found out about the imported packages; `go test -vet all` does not.
 TEST_MODULE = cd $(1) && $(2) list -deps -test . >/dev/null && work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && \
-	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test $(SIZES) -vet off .
+	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test $(SIZES) -vet off -timeout 1h .
 
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
 	$(if $(COMPILER),$(call TEST_MODULE,internal/tools/bench,$(CGO)))
