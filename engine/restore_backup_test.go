@@ -298,3 +298,17 @@ func TestABackupHasTheOptionHistoryAndNoVersions(t *testing.T) {
 		RESTORE TABLE t AT (VERSION=>2)
 		FROM t => 4`)
 }
+
+func TestTablesThatReferToEachOtherAreRestoredTogether(t *testing.T) {
+	newBackupPlace(t).expect(ServeTo(t, OpenEngine(t, Options{}), remote.ServeOptions{}), shopToRestore+`
+		BACKUP INTO @
+		DELETE FROM people WHERE id = 6
+		INSERT INTO people (name) VALUES ('Cy')
+		INSERT INTO shop.orders (who) VALUES (8)
+		RESTORE TABLE people FROM @ REPLACE => error: would refer to (8)
+		RESTORE TABLE shop.orders FROM @ REPLACE => error: would refer to (6)
+		RESTORE TABLE people, nothing FROM @ REPLACE => error: no table nothing
+		RESTORE TABLE people, shop.orders AS u FROM @ => error: expected FROM
+		RESTORE TABLE shop.orders, people, PEOPLE FROM @ REPLACE
+		SELECT name FROM shop.orders JOIN people ON who = id ORDER BY n => Ann; Bob`)
+}

@@ -11,22 +11,26 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// Select reduces x to one table, with its enum types, its sequences, and the schemas of all these.
-// written is the name of the table in a statement, and path the search path.
-func (x *Index) Select(ctx context.Context, written string, path []string, rewrite catalog.Rewriter) error {
+// Select reduces x to some tables, with their enum types, their sequences, and the schemas of all
+// these. tables has their names as a statement writes them, and path is the search path.
+func (x *Index) Select(ctx context.Context, tables, path []string, rewrite catalog.Rewriter) error {
 	store := objectStore{}
 	for _, o := range x.Objects {
 		store[o.Name] = o
 	}
 	c := catalog.New(store, catalog.NewIndex(rewrite))
-	table, err := store.findTable(c, written, path)
-	if err != nil {
-		return err
-	}
-	wanted := append(slices.DeleteFunc(c.Needs(table.Object), names.Table.Has), table.Name)
-	for _, d := range c.Dependents(ctx, table.Name, false) {
-		if d.Part == catalog.Owner {
-			wanted = append(wanted, d.Object)
+	var wanted []string
+	for _, written := range tables {
+		table, err := store.findTable(c, written, path)
+		if err != nil {
+			return err
+		}
+		wanted = append(wanted, table.Name)
+		wanted = append(wanted, slices.DeleteFunc(c.Needs(table.Object), names.Table.Has)...)
+		for _, d := range c.Dependents(ctx, table.Name, false) {
+			if d.Part == catalog.Owner {
+				wanted = append(wanted, d.Object)
+			}
 		}
 	}
 	for _, name := range wanted {

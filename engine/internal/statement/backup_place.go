@@ -172,7 +172,11 @@ func (s *Session) OpenBackup(ctx context.Context, st *syntax.RestoreBackup) (*ba
 	} else if st.All {
 		return r, nil
 	}
-	if err := r.Select(ctx, st.Table.Name, s.creationPath(), sql.RewriteNames); err != nil {
+	var tables []string
+	for _, ref := range st.Tables {
+		tables = append(tables, ref.Name)
+	}
+	if err := r.Select(ctx, tables, s.creationPath(), sql.RewriteNames); err != nil {
 		r.Close()
 		return nil, err
 	}

@@ -133,7 +133,7 @@ func (r *restorer) install(tx *cluster.Tx) error {
 		if err := r.checkConstraints(tx, o); err != nil {
 			return err
 		}
-		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Table, false); err != nil {
+		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Place, false); err != nil {
 			return err
 		}
 	}

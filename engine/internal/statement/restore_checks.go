@@ -53,11 +53,11 @@ func (r *restorer) checkConflicts() (err error) {
 // refuse returns the error for a conflict.
 func (r *restorer) refuse(code, hint, format string, args ...any) error {
 	why := "nothing was restored: " + fmt.Sprintf(format, args...)
-	return syntax.NewCodedError(code, r.s.text, r.st.Table.Pos, why, hint, nil)
+	return syntax.NewCodedError(code, r.s.text, r.st.Place.Pos, why, hint, nil)
 }
 
 func (r *restorer) checkNameFree(o restoredObject) error {
-	at := cmp.Or(r.st.As, r.st.Table).Pos
+	at := cmp.Or(r.st.As, r.st.Place).Pos
 	switch {
 	case !r.s.now().Has(o.Name), r.st.Replace && r.st.All:
 		return nil
@@ -76,7 +76,7 @@ func (r *restorer) checkNameFree(o restoredObject) error {
 func (r *restorer) checkParentsExist(o restoredObject) error {
 	for _, k := range o.Schema.ForeignKeys {
 		if !r.has[k.Table] && !r.s.now().Has(k.Table) {
-			return r.refuse(sqlstate.UndefinedTable, "restore that table first",
+			return r.refuse(sqlstate.UndefinedTable, "restore that table, too",
 				"the foreign key %s of %s refers to the missing table %s", k.Name, o.Name, k.Table)
 		}
 	}

@@ -55,10 +55,11 @@ func (*VerifyBackup) Properties() Properties {
 	return Properties{Kind: "VERIFY BACKUP", Access: NoWrites}
 }
 
-// RestoreBackup is RESTORE {TABLE t [AS u] | ALL} FROM 'place' [AT (…)] [REPLACE].
+// RestoreBackup is RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE].
 type RestoreBackup struct {
-	All       bool
-	Table, As Ref // As may be zero
+	All    bool
+	Tables []Ref
+	As     Ref // may be zero
 	BackupRef
 	Replace bool
 }
@@ -73,7 +74,7 @@ const (
 	anyBackupUsage     = backupUsage + " or BACKUP INTO 'place'"
 	showBackupsUsage   = "SHOW BACKUPS IN 'place'"
 	verifyUsage        = "VERIFY BACKUP 'place' [AT (…)]"
-	restoreBackupUsage = "RESTORE {TABLE t [AS u] | ALL} FROM 'place' [AT (…)] [REPLACE]"
+	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE]"
 	atBackupHint       = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
@@ -119,13 +120,19 @@ func (p *parser) restore() (_ Statement, err error) {
 		if !p.accept("table") {
 			return nil, p.expected("TABLE or ALL", restoreBackupUsage)
 		}
-		if st.Table, err = p.table(restoreBackupUsage); err != nil {
-			return nil, err
+		lastName := 0
+		for more := true; more; more = p.acceptKind(commaToken) {
+			lastName = p.i
+			table, err := p.table(restoreBackupUsage)
+			if err != nil {
+				return nil, err
+			}
+			st.Tables = append(st.Tables, table)
 		}
-		if p.is(p.i, "at") || p.kind(p.i) == commaToken {
-			return p.restoreVersion(st.Table)
+		if p.is(p.i, "at") {
+			return p.restoreVersion(st.Tables, lastName)
 		}
-		if p.accept("as") {
+		if len(st.Tables) == 1 && p.accept("as") {
 			if st.As, err = p.table(restoreBackupUsage); err != nil {
 				return nil, err
 			}

@@ -31,17 +31,8 @@ func (*ShowHistory) Properties() Properties { return reader("SHOW HISTORY") }
 
 const restoreVersionUsage = "RESTORE TABLE t AT (VERSION => 12), or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 
-// restoreVersion reads what follows RESTORE TABLE t.
-func (p *parser) restoreVersion(table Ref) (Statement, error) {
-	tables, name := []Ref{table}, 2 // the first token of the last name
-	for p.acceptKind(commaToken) {
-		name = p.i
-		next, err := p.table(restoreVersionUsage)
-		if err != nil {
-			return nil, err
-		}
-		tables = append(tables, next)
-	}
+// restoreVersion reads what follows RESTORE TABLE t, …. name is the first token of the last table.
+func (p *parser) restoreVersion(tables []Ref, name int) (Statement, error) {
 	if !p.isAt() {
 		return nil, p.expected("AT (… => …)", restoreVersionUsage)
 	}
