@@ -155,7 +155,7 @@ func TestRestoreChecksWhatDependsOnATable(t *testing.T) {
 			RESTORE TABLE shop.orders FROM @ REPLACE => error: would refer to (6)
 			ALTER TABLE people ADD code INT UNIQUE
 			CREATE TABLE badges (code INT REFERENCES people (code))
-			RESTORE TABLE people FROM @ REPLACE => error: would lack the key
+			RESTORE TABLE people FROM @ REPLACE => error: needs a key that the restored people would lack
 			DROP TABLE badges
 			CREATE VIEW codes AS SELECT code FROM people
 			RESTORE TABLE people FROM @ REPLACE => error: view codes depends

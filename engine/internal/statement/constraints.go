@@ -246,10 +246,9 @@ func hasKey(s cluster.Schema, columns []string) bool {
 	})
 }
 
-// checkStrict is called when the strict table of d is stored. It changes the parents of its new
-// foreign keys, so that a transaction that does not see these cannot delete rows there. Then it
-// checks all rows.
-func (d *definition) checkStrict(ctx context.Context) error {
+// changeParents changes the parents of the new foreign keys of d, so that a transaction that does
+// not see these cannot delete rows there.
+func (d *definition) changeParents(ctx context.Context) error {
 	s := &statement{core: d.s.core, ctx: (*pendingKeys)(nil).context(ctx), session: d.s.session}
 	for ; len(d.parents) > 0; d.parents = d.parents[1:] {
 		var parent cluster.Schema
@@ -262,6 +261,15 @@ func (d *definition) checkStrict(ctx context.Context) error {
 			}
 		}
 	}
+	return nil
+}
+
+// checkStrict is called when the strict table of d is stored. It checks all rows.
+func (d *definition) checkStrict(ctx context.Context) error {
+	if err := d.changeParents(ctx); err != nil {
+		return err
+	}
+	s := &statement{core: d.s.core, ctx: (*pendingKeys)(nil).context(ctx), session: d.s.session}
 	t, err := s.peek(d.table)
 	if err != nil {
 		return err

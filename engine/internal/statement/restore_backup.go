@@ -128,9 +128,11 @@ func (r *restorer) install(tx *cluster.Tx) error {
 	}
 	if err := r.storeWithRights(tx); err != nil {
 		return err
+	} else if err := r.checkForeignKeys(); err != nil {
+		return err
 	}
 	for _, o := range r.objects { // all are there now, so their order does not matter
-		if err := r.checkConstraints(tx, o); err != nil {
+		if err := r.bindConstraints(o); err != nil {
 			return err
 		}
 		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Place, false); err != nil {

@@ -116,42 +116,33 @@ func (r *restorer) checkSchema(schema string) error {
 	}
 }
 
-// checkConstraints checks the foreign keys from and to an object that was just stored. Its other
-// constraints have held for the same rows in the backup, so they are only bound.
-func (r *restorer) checkConstraints(tx *cluster.Tx, o restoredObject) error {
-	s := r.s
-	keys := slices.DeleteFunc(s.referringTo(o.Name), func(k childKey) bool { return r.has[k.child] })
-	for _, k := range o.Schema.ForeignKeys {
-		keys = append(keys, childKey{o.Name, k})
-	}
-	for _, k := range keys {
-		if err := r.checkReferencedKey(tx, k); err != nil {
-			return err
+// checkForeignKeys checks the foreign keys from and to the objects, when all are stored.
+func (r *restorer) checkForeignKeys() error {
+	var tables []*definition // also views, which may replace the parent of a foreign key
+	for _, o := range r.objects {
+		if !names.Table.Has(o.Name) {
+			continue
 		}
+		d := &definition{Schema: *o.Schema, s: r.s, table: o.Name}
+		for _, k := range d.ForeignKeys {
+			if !r.has[k.Table] {
+				d.parents = append(d.parents, k.Table)
+			}
+		}
+		tables = append(tables, d)
 	}
-	immediate := (*pendingKeys)(nil).context(s.ctx)
-	if err := s.core.checkForeignKeys(immediate, keys); err != nil || !o.Schema.Strict {
-		return err
+	return r.s.checkRestoredKeys(tables, r.st.Place)
+}
+
+// bindConstraints reads no rows, because the constraints have held for the same ones in the backup.
+func (r *restorer) bindConstraints(o restoredObject) error {
+	if !o.Schema.Strict {
+		return nil
 	}
-	t, err := s.peek(o.Name)
+	t, err := r.s.peek(o.Name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	return s.core.checkRows(immediate, t, t.Chunks())
-}
-
-// checkReferencedKey locks both tables of k, and checks that the parent has its key. It changes the
-// parent, so that a transaction that does not see the child cannot delete rows there.
-func (r *restorer) checkReferencedKey(tx *cluster.Tx, k childKey) error {
-	if err := tx.Lock(r.s.ctx, k.child); err != nil {
-		return err
-	}
-	found := false
-	err := r.s.editSchema(k.Table, func(parent *cluster.Schema) { found = hasKey(*parent, k.Referenced) })
-	if err == nil && !found {
-		return r.refuse(sqlstate.InvalidForeignKey, "",
-			"%s would lack the key that %s of %s needs", k.Table, k.Name, k.child)
-	}
-	return err
+	return r.s.core.checkRows((*pendingKeys)(nil).context(r.s.ctx), t, t.Chunks())
 }

@@ -39,23 +39,3 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	})
 	return err
 }
-
-// reassignSequences gives each sequence whose column a restored table lacks to the column that uses
-// it, or to none.
-func (d *definition) reassignSequences() error {
-	for _, owned := range d.s.ownedSequences(d.table) {
-		if d.find(owned.Name) >= 0 {
-			continue
-		}
-		var user catalog.Dependency
-		for _, part := range d.s.catalog().Dependencies(catalog.Object{Name: d.table, Schema: &d.Schema}) {
-			if part.Part == catalog.Default && part.On == owned.Object {
-				user = part
-			}
-		}
-		if err := d.s.setOwner(owned.Object, user.Object, user.Name); err != nil {
-			return err
-		}
-	}
-	return nil
-}

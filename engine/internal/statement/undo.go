@@ -84,13 +84,23 @@ func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, re
 
 // finishUndo checks restored tables when all are there, because they may refer to each other.
 func (s *statement) finishUndo(all []*undo) (*Result, error) {
+	var tables []*definition
+	for _, u := range all {
+		if err := cmp.Or(u.checkNeeds(), u.findNewParents()); err != nil {
+			return nil, s.at(u.ref, err)
+		}
+		tables = append(tables, &u.definition)
+	}
+	if err := s.checkRestoredKeys(tables, all[0].ref); err != nil {
+		return nil, s.at(all[0].ref, err)
+	}
 	var messages []string
 	r := &Result{}
 	for _, u := range all {
-		if err := cmp.Or(u.checkNeeds(), u.checkChildren()); err != nil {
-			return nil, s.at(u.ref, err)
-		} else if err := u.checkReferences(); err != nil {
-			return nil, s.at(u.ref, err)
+		if u.Strict && len(u.needs) > 0 { // an enum type may have other labels by now
+			if err := u.checkStrict(s.ctx); err != nil {
+				return nil, s.at(u.ref, err)
+			}
 		}
 		rows := plan.Plural(u.from.Rows, "row")
 		messages = append(messages, fmt.Sprintf("%s restored from version %d: %s", u.table, u.from.Number, rows))
@@ -123,20 +133,8 @@ func (u *undo) present() (*cluster.Schema, error) {
 	return schema, nil
 }
 
-// checkChildren returns an error if another table refers to a key that the version lacks.
-func (u *undo) checkChildren() error {
-	for _, k := range u.s.referringTo(u.table) {
-		if k.child != u.table && !hasKey(u.Schema, k.Referenced) {
-			return u.codedErrorf(sqlstate.DependentObjectsStillExist, u.ref, "drop the foreign key first",
-				"the foreign key %s of %s needs a key that version %d lacks", k.Name, k.child, u.from.Number)
-		}
-	}
-	return nil
-}
-
-// checkReferences checks the restored rows against their types and their parents, and the rows of
-// the children against them. No action of a foreign key runs.
-func (u *undo) checkReferences() error {
+// findNewParents notes the tables to which the version refers, and the present table does not.
+func (u *undo) findNewParents() error {
 	for _, k := range u.ForeignKeys {
 		isSame := func(b cluster.ForeignKey) bool {
 			return b.Table == k.Table && slices.Equal(b.Referenced, k.Referenced)
@@ -148,15 +146,5 @@ func (u *undo) checkReferences() error {
 			u.parents = append(u.parents, k.Table)
 		}
 	}
-	if u.Strict && len(u.needs)+len(u.ForeignKeys) > 0 { // the rest held when the version was committed
-		if err := u.checkStrict(u.s.ctx); err != nil {
-			return err
-		}
-	}
-	t, err := u.s.peek(u.table)
-	if err != nil {
-		return err
-	}
-	defer t.Release()
-	return u.s.keepReferences(func(childKey) (string, bool) { return "", true }, t)
+	return nil
 }
