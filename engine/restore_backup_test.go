@@ -312,3 +312,13 @@ func TestTablesThatReferToEachOtherAreRestoredTogether(t *testing.T) {
 		RESTORE TABLE shop.orders, people, PEOPLE FROM @ REPLACE
 		SELECT name FROM shop.orders JOIN people ON who = id ORDER BY n => Ann; Bob`)
 }
+
+func TestAnUndoneRestoreRepeatsNoIdentity(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{History: "1 day"}), `
+		CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY, n INT)
+		BACKUP INTO @
+		RESTORE TABLE t FROM @ REPLACE
+		INSERT INTO t (n) VALUES (0), (0)
+		RESTORE TABLE t AT (VERSION=>1)
+		INSERT INTO t (n) VALUES (0) RETURNING id => 3`)
+}

@@ -175,24 +175,21 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 }
 
 func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
-	s, schema := r.s, *o.Schema
+	s, d := r.s, &definition{Schema: *o.Schema, s: r.s, table: o.Name}
 	if s.now().Has(o.Name) {
-		if old, err := s.peek(o.Name); err == nil { // a damaged table can be replaced, too
-			schema.NextIdentity = max(schema.NextIdentity, old.Schema().NextIdentity)
-			old.Release()
-		}
-		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(&schema) {
-			schema.History = cmp.Or(old.History, schema.History) // so the RESTORE can be undone
+		d.continueIdentity()
+		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(o.Schema) {
+			d.History = cmp.Or(old.History, d.History) // so the RESTORE can be undone
 		}
 		if err := s.core.Node.Drop(s.ctx, o.Name); err != nil {
 			return err
 		}
 	}
-	if err := tx.Alter(s.ctx, o.staging, schema); err != nil {
+	if err := tx.Alter(s.ctx, o.staging, d.Schema); err != nil {
 		return err
 	}
 	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}
-	return (&definition{Schema: schema, s: s, table: o.Name}).reassignSequences()
+	return d.reassignSequences()
 }

@@ -71,3 +71,11 @@ func (d *definition) reassignSequences() error {
 	}
 	return nil
 }
+
+// continueIdentity keeps a restored table from generating the numbers of the one that it replaces.
+func (d *definition) continueIdentity() {
+	if present, err := d.s.peek(d.table); err == nil { // there may be none, or a damaged one
+		defer present.Release()
+		d.NextIdentity = max(d.NextIdentity, present.Schema().NextIdentity)
+	}
+}

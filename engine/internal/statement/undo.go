@@ -69,6 +69,7 @@ func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, re
 		return nil, err
 	}
 	u.History, u.Rights = u.before.History, s.restoredRights(name, u.before.Rights)
+	u.continueIdentity()
 	views, err := s.viewsOn(name)
 	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
 		return nil, err
