@@ -133,6 +133,13 @@ func TestATableBringsWhatItNeeds(t *testing.T) {
 			RESTORE TABLE orders AS earlier FROM @
 			SELECT NEXTVAL('numbers'), COUNT(*) FROM earlier => 102 2
 			ALTER TYPE state ADD VALUE 'lost'
+			ALTER TYPE state ADD VALUE 'paid' BEFORE 'done'
+			RESTORE TABLE orders FROM @ REPLACE
+			INSERT INTO orders (who, state) VALUES (5, 'paid')
+			SELECT state FROM orders ORDER BY state => open; paid; done
+			ALTER TYPE state RENAME TO former
+			CREATE TYPE state AS ENUM ('done', 'open', 'lost')
+			ALTER TABLE earlier ADD other state
 			RESTORE TABLE orders FROM @ REPLACE => error: type shop.state has other labels
 			RESTORE ALL FROM @ REPLACE => error: type shop.state has other labels
 			DROP TABLE earlier

@@ -24,6 +24,7 @@ type restorer struct {
 	st      *syntax.RestoreBackup
 	objects []restoredObject
 	has     map[string]bool // their names
+	kept    map[string]bool // the enum types that keep their present labels
 }
 
 // restoredObject is an object of a backup, with the names that it and others get.
@@ -168,7 +169,7 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 		return nil
 	case names.Sequence.Has(o.Name):
 		return r.storeSequence(o)
-	case s.now().Lookup(o.Name).View == o.Text:
+	case r.kept[o.Name], s.now().Lookup(o.Name).View == o.Text:
 		return nil
 	}
 	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))

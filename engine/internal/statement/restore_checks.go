@@ -34,6 +34,7 @@ func (r *restorer) checkCluster(objects int) error {
 
 // checkConflicts returns an error if an object of the backup does not fit the present ones.
 func (r *restorer) checkConflicts() (err error) {
+	r.kept = map[string]bool{}
 	for _, o := range r.objects {
 		switch kind, _ := names.KindOf(o.Name); kind {
 		case names.Table, names.Macro:
@@ -83,15 +84,22 @@ func (r *restorer) checkParentsExist(o restoredObject) error {
 	return nil
 }
 
-// checkEnum lets a type get other labels only if all that uses it is replaced, too.
+// checkEnum lets a type get other labels only if all that uses it is replaced, too. Otherwise it
+// keeps the present type, if that has only gained labels.
 func (r *restorer) checkEnum(o restoredObject) error {
 	saved, _ := catalog.DecodeEnum(o.Text)
-	if present, exists := r.s.catalog().Enum(o.Name); !exists || slices.Equal(present.Labels, saved.Labels) {
+	present, exists := r.s.catalog().Enum(o.Name)
+	if !exists || slices.Equal(present.Labels, saved.Labels) {
 		return nil
 	}
 	seen := r.s.dependentsOf(o.Name, false)
 	stays := func(d catalog.Dependency) bool { return !r.has[d.Object] && !r.isStaging(d.Object) }
 	if !r.st.All || !r.st.Replace || slices.ContainsFunc(seen.all, stays) {
+		isAdded := func(label string) bool { return !slices.Contains(saved.Labels, label) }
+		if slices.Equal(slices.DeleteFunc(slices.Clone(present.Labels), isAdded), saved.Labels) {
+			r.kept[o.Name] = true
+			return nil
+		}
 		return r.refuse(sqlstate.DatatypeMismatch, "ALTER TYPE … RENAME TO makes room for the type of the backup",
 			"%s has other labels than in the backup", o)
 	}
