@@ -329,3 +329,16 @@ func TestAnUndoneRestoreRepeatsNoIdentity(t *testing.T) {
 		RESTORE TABLE t AT (VERSION=>1)
 		INSERT INTO t (n) VALUES (0) RETURNING id => 3`)
 }
+
+func TestRestoreReplacesTheTableThatItNames(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), `
+		CREATE TABLE Sales AS SELECT 1 AS n
+		BACKUP INTO @
+		DROP TABLE sales
+		CREATE TABLE sales AS SELECT 2 AS n
+		RESTORE TABLE sales FROM @ => error: exists already
+		RESTORE TABLE sales FROM @ REPLACE
+		UPDATE sales SET n = n + 10
+		RESTORE TABLE Sales FROM @ REPLACE
+		FROM sales a, Sales b => 11 1`)
+}

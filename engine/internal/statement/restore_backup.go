@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/backup"
@@ -75,7 +76,7 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	if err := r.checkCluster(len(objects)); err != nil {
 		return err
 	}
-	renamed := map[string]string{}
+	renamed := r.respelt(objects)
 	if i := slices.IndexFunc(objects, backup.Object.IsTable); i >= 0 && r.st.As.Name != "" {
 		name, err := r.newName()
 		if err != nil {
@@ -93,6 +94,23 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	}
 	r.objects = slices.DeleteFunc(slices.Clone(r.objects), r.isNeedlessSchema)
 	return r.checkConflicts()
+}
+
+// respelt returns the present tables that the statement names exactly, by their names in the
+// backup, where these differ in case.
+func (r *restorer) respelt(objects []backup.Object) map[string]string {
+	renamed := map[string]string{}
+	for _, ref := range r.st.Tables {
+		name, err := r.s.nameOf(ref.Name)
+		isPresent := err == nil && r.s.now().Has(name) && names.Own(name) == names.Own(ref.Name)
+		if !isPresent || slices.ContainsFunc(objects, func(o backup.Object) bool { return o.Name == name }) {
+			continue
+		}
+		if i := slices.IndexFunc(objects, func(o backup.Object) bool { return strings.EqualFold(o.Name, name) }); i >= 0 {
+			renamed[objects[i].Name] = name
+		}
+	}
+	return renamed
 }
 
 // newName returns the stored name for the one after AS.
