@@ -342,3 +342,24 @@ func TestRestoreReplacesTheTableThatItNames(t *testing.T) {
 		RESTORE TABLE Sales FROM @ REPLACE
 		FROM sales a, Sales b => 11 1`)
 }
+
+func TestRestoreWarnsOfRetention(t *testing.T) {
+	conn := NewConn(OpenEngine(t, Options{History: "1 day"}))
+	defer conn.Close()
+	newBackupPlace(t).expect(conn, `
+		CREATE TABLE t (day DATE) WITH (retain = '1 day', retain_by = day)
+		BACKUP INTO @
+		BEGIN
+		RESTORE TABLE t FROM @ REPLACE => warning: rows of t that are older than 1 day
+		ALTER TABLE t RESET (retain)
+		COMMIT
+		RESTORE TABLE t AT (VERSION=>1) => warning: rows of t that are older than 1 day`)
+}
+
+func TestUndropDoesNotWarnOfTheViewsThatItRepairs(t *testing.T) {
+	e := OpenEngine(t, Options{History: "1 day"})
+	Expect(t, e, "CREATE TABLE t (n INT)\nCREATE VIEW v AS FROM t\nDROP TABLE t\nSET strict = true")
+	if r, err := e.Exec(t.Context(), "UNDROP TABLE t"); err != nil || len(r.Warnings) > 0 {
+		t.Errorf("got %v, %v", r, err)
+	}
+}

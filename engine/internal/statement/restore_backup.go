@@ -210,5 +210,6 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}
+	d.warnOfRetention()
 	return d.reassignSequences()
 }

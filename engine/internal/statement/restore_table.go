@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -74,8 +75,16 @@ func (d *definition) reassignSequences() error {
 
 // continueIdentity keeps a restored table from generating the numbers of the one that it replaces.
 func (d *definition) continueIdentity() {
-	if present, err := d.s.peek(d.table); err == nil { // there may be none, or a damaged one
+	if present, err := d.s.peek(d.table); err == nil { // a damaged table can be replaced, too
 		defer present.Release()
 		d.NextIdentity = max(d.NextIdentity, present.Schema().NextIdentity)
+	}
+}
+
+// warnOfRetention is for those who restore a table to get back what retention has deleted.
+func (d *definition) warnOfRetention() {
+	if d.Retain != "" {
+		d.s.warnings = append(d.s.warnings, fmt.Sprintf("retention soon deletes the restored rows of %s that are "+
+			"older than %s: ALTER TABLE … RESET (retain) stops it", d.table, d.Retain))
 	}
 }

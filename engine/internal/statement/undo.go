@@ -69,8 +69,11 @@ func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, re
 		return nil, err
 	}
 	u.History, u.Rights = u.before.History, s.restoredRights(name, u.before.Rights)
-	u.continueIdentity()
-	views, err := s.viewsOn(name)
+	var views []boundView
+	if s.now().Has(name) { // otherwise no view of it can be read now
+		u.continueIdentity()
+		views, err = s.viewsOn(name)
+	}
 	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
 		return nil, err
 	} else if err := u.restoreObjects(); err != nil {
@@ -103,6 +106,7 @@ func (s *statement) finishUndo(all []*undo) (*Result, error) {
 				return nil, s.at(u.ref, err)
 			}
 		}
+		u.warnOfRetention()
 		rows := plan.Plural(u.from.Rows, "row")
 		messages = append(messages, fmt.Sprintf("%s restored from version %d: %s", u.table, u.from.Number, rows))
 		r.Affected += u.from.Rows
