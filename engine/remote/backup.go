@@ -35,6 +35,17 @@ const takesWarnings = "warnings"
 var errSecrets = fmt.Errorf("%w: the address of a file in a view or macro may have a secret: "+
 	"use a token that may write, or a newer client, which leaves these out", access.ErrDenied)
 
+// sendToOlderClient is sendTable for a client of an earlier release. That would ignore the parts
+// of a definition that it does not know, so a table with such parts is an error.
+func (s *service) sendToOlderClient(ctx context.Context, t *cluster.Table, out *wire.Sender) error {
+	if schema := t.Schema(); schema.Rights.IsZero() && schema.History == "" && schema.Materialized.Query == "" {
+		return s.sendTable(ctx, t, out)
+	}
+	t.Release()
+	return errors.New("upgrade this client: its backup would lack owners, grants, the option history " +
+		"and the queries of materialized views")
+}
+
 // stored sends a table as it is stored, for clients of earlier releases. The request is its name.
 func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) error {
 	return s.serveBackup(ctx, request, func(ctx context.Context, c *server.Conn) error {
@@ -51,7 +62,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 			t.Release()
 			return errSecrets
 		}
-		return s.sendTable(ctx, t, out)
+		return s.sendToOlderClient(ctx, t, out)
 	})
 }
 
@@ -73,12 +84,15 @@ func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender
 				return errSecrets
 			}
 		}
-		list := held.List()
+		list, send := held.List(), s.sendTable
+		if string(request) != takesWarnings {
+			send = s.sendToOlderClient
+		}
 		if err := out.Block(cluster.Encode(list), cluster.Encode(held.Warnings())); err != nil {
 			return err
 		}
 		for _, info := range list {
-			if err := s.sendTable(ctx, held.Take(info.Name), out); err != nil {
+			if err := send(ctx, held.Take(info.Name), out); err != nil {
 				return err
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 )
 
@@ -79,4 +81,31 @@ func TestRestoreMatchesRolesByName(t *testing.T) {
 		root: RESTORE ALL FROM @
 		bob: FROM own => 2
 		bob: FROM s.v => 42501`))
+}
+
+func TestAnOlderClientMakesNoIncompleteBackup(t *testing.T) {
+	const plain = "CREATE TABLE t (n INT)"
+	for _, script := range []string{
+		plain,
+		plain + " WITH (history = '1 day')",
+		"CREATE MATERIALIZED VIEW t AS SELECT 1 AS n",
+		"CREATE ROLE ann\nCREATE VIEW t AS SELECT 1 AS n\nALTER VIEW t OWNER TO ann",
+	} {
+		m := newTeam(t, driverDoor, remote.ServeOptions{})
+		enginetest.Expect(t, m.Engine, script)
+		c, err := wire.Dial(t.Context(), m.other, wire.ClientOptions{Token: rootToken})
+		must(t, err)
+		defer c.Close()
+		for handler, request := range map[string]string{"sql/snapshot": "", "sql/stored": "t"} {
+			in, err := c.Stream(t.Context(), handler, []byte(request))
+			must(t, err)
+			for err == nil {
+				_, err = in.Next()
+			}
+			in.Close()
+			if strings.Contains(err.Error(), "upgrade this client") != (script != plain) {
+				t.Errorf("%s after %s: %v", handler, script, err)
+			}
+		}
+	}
 }
