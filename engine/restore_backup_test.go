@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -361,5 +362,14 @@ func TestUndropDoesNotWarnOfTheViewsThatItRepairs(t *testing.T) {
 	Expect(t, e, "CREATE TABLE t (n INT)\nCREATE VIEW v AS FROM t\nDROP TABLE t\nSET strict = true")
 	if r, err := e.Exec(t.Context(), "UNDROP TABLE t"); err != nil || len(r.Warnings) > 0 {
 		t.Errorf("got %v, %v", r, err)
+	}
+}
+
+func TestRestoreOfADamagedBackupSaysWhatToDo(t *testing.T) {
+	p, e := newBackupPlace(t), OpenEngine(t, Options{})
+	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @")
+	for _, path := range slices.Sorted(maps.Keys(p.sizes())) { // the index is last
+		p.check(os.Truncate(path, 1))
+		p.expect(e, "RESTORE ALL FROM @ REPLACE => error: finds the latest intact backup")
 	}
 }

@@ -38,7 +38,7 @@ func NewReader(ctx context.Context, location string, c Choice) (*Reader, error) 
 	}
 	if err != nil {
 		p.Close()
-		return nil, err
+		return nil, withAdvice(err)
 	}
 	return &Reader{*x, p}, nil
 }
@@ -77,5 +77,13 @@ func (p *Place) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) 
 			return nil
 		})
 	}
-	return files, g.Wait()
+	return files, withAdvice(g.Wait())
+}
+
+// withAdvice says what to do if err is Damage.
+func withAdvice(err error) error {
+	if errors.As(err, new(*Damage)) {
+		return fmt.Errorf("%w: VERIFY BACKUP finds the latest intact backup, and AT (…) chooses it", err)
+	}
+	return err
 }
