@@ -42,12 +42,15 @@ func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ er
 		return st.Tables, nil
 	}
 	schema, last := st.Schema, time.Time{}
-	if s.catalog().FindSchema(schema.Name) != "" {
+	isMember := func(name string) bool {
+		return names.Table.Has(name) && names.SameSchema(names.SchemaOf(name), schema.Name)
+	}
+	if slices.ContainsFunc(s.now().Tables(), isMember) { // DROP SCHEMA public leaves an empty one
 		return nil, syntax.NewCodedError(sqlstate.DuplicateSchema, s.text, schema.Pos,
-			"schema "+schema.Name+" exists already", "UNDROP TABLE restores tables in it", nil)
+			"schema "+schema.Name+" exists already, and is not empty", "UNDROP TABLE restores tables in it", nil)
 	}
 	for _, v := range droppedTables(s.now()) {
-		if names.SameSchema(names.SchemaOf(v.Name), schema.Name) && !v.Until.Before(last) {
+		if isMember(v.Name) && !v.Until.Before(last) {
 			tables, last = append(tables, syntax.Ref{Name: v.Name, Pos: schema.Pos}), v.Until
 		}
 	}

@@ -114,6 +114,21 @@ var undoScripts = map[string]string{
 		CREATE TEMP TABLE tmp (a INT)
 		FROM tmp AT (VERSION=>1) => error: has no history
 		ALTER TABLE tmp SET (history = '1 day') => error: temporary`,
+	"an empty schema gets its tables back": `
+		CREATE TYPE mood AS ENUM ('sad')
+		CREATE TABLE a AS SELECT 1 AS n
+		CREATE TABLE b (m mood)
+		DROP SCHEMA public CASCADE
+		UNDROP SCHEMA public => warning: views
+		INSERT INTO b VALUES ('sad')
+		FROM a, b => 1 sad
+		UNDROP SCHEMA main => error: is not empty
+		CREATE SCHEMA s
+		ALTER TABLE a SET SCHEMA s
+		DROP SCHEMA s CASCADE
+		CREATE SCHEMA s
+		UNDROP SCHEMA s => warning: views
+		FROM s.a => 1`,
 	"dependents are checked": `
 		SET strict = true
 		CREATE TABLE p (id INT)
