@@ -136,7 +136,7 @@ func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, e
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure("", err)
 	}
 	defer func() { end(err) }()
 	into, err := readAppendRequest(&c.Session, request)
@@ -159,7 +159,7 @@ func (s *service) appendRows(
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure("", err)
 	}
 	defer func() { end(err) }()
 	into, err := readAppendRequest(&c.Session, request)

@@ -105,7 +105,7 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return err
+		return c.LogFailure("", err)
 	}
 	logged := c.Log(server.KindBackup, "")
 	defer func() {

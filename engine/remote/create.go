@@ -228,7 +228,7 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure("", err)
 	}
 	defer func() { end(err) }()
 	var t newTable

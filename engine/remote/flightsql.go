@@ -131,7 +131,7 @@ func (f *flightSQL) schemaOf(ctx context.Context, text string, params []syntax.A
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure(text, err)
 	}
 	r, err := c.Fields(ctx, text, params)
 	end(c.LogFailure(text, err))
@@ -190,7 +190,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []syntax.Arg, c
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, c.LogFailure(text, err)
 	}
 	st, release, err := c.Parse(ctx, text, params)
 	defer release()

@@ -30,7 +30,7 @@ func (f *flightSQL) receive(ctx context.Context, n int64, what string, read func
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
-		return err
+		return c.LogFailure("", err)
 	}
 	defer func() { end(err) }()
 	release, err := c.Reserve(n, what)

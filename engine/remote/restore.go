@@ -55,7 +55,7 @@ func (s *service) restore(
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure("", err)
 	}
 	defer func() { end(err) }()
 	q, st, params, release, err := parse(ctx, &c.Session, request)

@@ -67,12 +67,22 @@ func (q *query) configure(session *statement.Session) (err error) {
 	return nil
 }
 
+// refusedText returns the statement of a request that was not admitted, for the query log. No
+// memory is reserved for it, so a large one gives "".
+func refusedText(request []byte) string {
+	var q query
+	if len(request) > 1<<20 || cluster.Decode(request, &q) != nil {
+		return ""
+	}
+	return cmp.Or(string(q.Postgres), string(q.InDialect), string(q.Text))
+}
+
 // query runs a statement and sends its rows.
 func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (err error) {
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return err
+		return c.LogFailure(refusedText(request), err)
 	}
 	defer func() { end(err) }()
 	q, st, params, release, err := parse(ctx, &c.Session, request)
@@ -182,7 +192,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
-		return nil, err
+		return nil, c.LogFailure(refusedText(request), err)
 	}
 	defer func() {
 		if errors.Is(err, sor.ErrNotKept) {

@@ -184,6 +184,7 @@ func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
 	defer cancel(nil)
 	c.cancel.Store(&cancel)
 	ctx, end, err := c.Admit(ctx, bytes)
+	err = c.LogFailure(c.at.Text, err)
 	if sqlstate.Of(err) == sqlstate.InvalidAuthorization {
 		c.end(err)
 		return c.lost(nil)

@@ -186,12 +186,16 @@ func TestConnectionsAreReservedForSuperusers(t *testing.T) {
 func TestQueryLog(t *testing.T) {
 	eachDoor(t, func(t *testing.T, d door) {
 		var log bytes.Buffer
+		comment := "/*" + strings.Repeat("x", 9000) + "*/"
 		m := newTeam(t, d, remote.ServeOptions{QueryLog: &log})
 		m.play(`root: CREATE USER ann SUPERUSER PASSWORD 'ann'
 			root: CREATE USER bob PASSWORD 'hunter2'
 			root: ALTER USER bob PASSWORD hunter2 => 42601
 			ann: CREATE TABLE t AS SELECT * FROM range(3)
 			ann: DELETE FROM t
+			ann: /*; attach password=hunter2 */ DELETE FROM t WHERE 1 = 1
+			ann: DELETE FROM t WHERE 'host=a password=hunter2' > '' AND 2 = 2
+			ann: ` + comment + `DELETE FROM t WHERE 3 = 3 ` + comment + `AND true
 			ann: SELECT * FROM u => 42P01
 			ann: SET ROLE bob
 			ann: DROP USER ann => 42501
@@ -202,6 +206,9 @@ func TestQueryLog(t *testing.T) {
 			`"user":"eau2".*"CREATE USER bob PASSWORD '\*\*\*'"`,
 			`"ALTER USER bob PASSWORD \*\*\*".*"42601"`,
 			`"user":"ann".*"kind":"DELETE","text":"DELETE FROM t","rows":3,"duration":[\d.]+,"sqlstate":"00000"`,
+			`DELETE FROM t WHERE 1 = 1"`,
+			`password=\*\*\*' > '' AND 2 = 2"`,
+			`DELETE FROM t WHERE 3 = 3`,
 			`FROM u".*"42P01"`,
 			`"user":"ann","role":"bob".*"DROP USER ann".*"42501"`,
 			`"user":"bob".*"kind":"login".*"28P01"`,
@@ -212,6 +219,35 @@ func TestQueryLog(t *testing.T) {
 		}
 		if strings.Contains(log.String(), "hunter2") || strings.Contains(log.String(), rootToken) {
 			t.Errorf("a secret is in\n%s", &log)
+		}
+	})
+}
+
+func TestQueryLogHasTheTextOfAStatementBeyondALimit(t *testing.T) {
+	eachDoor(t, func(t *testing.T, d door) {
+		var log bytes.Buffer
+		m := newTeam(t, d, remote.ServeOptions{QueryLog: &log})
+		m.play(`root: CREATE USER ann PASSWORD 'ann'
+			root: ALTER USER ann SET max_user_statements = 1`)
+		sleeper, err := postgresDoor(t, m.node, "ann", "ann")
+		must(t, err)
+		m.play(`ann: SELECT 1 => 1`)
+		ended := make(chan error, 1)
+		go func() {
+			_, err := sleeper("SELECT pg_sleep(600)")
+			ended <- err
+		}()
+		root, err := postgresDoor(t, m.node, "root", rootToken)
+		must(t, err)
+		const asleep = " FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'SELECT pg_sleep%'"
+		enginetest.WaitFor(t, func() bool { n, _ := root("SELECT count(*)" + asleep); return n == "1" })
+		m.play(`ann: SELECT 2 => 53300`)
+		_, err = root("SELECT pg_cancel_backend(pid)" + asleep)
+		must(t, err)
+		wantCode(t, <-ended, "57014")
+		m.stop()
+		if !regexp.MustCompile(`"text":"SELECT 2".*"53300"`).Match(log.Bytes()) {
+			t.Errorf("the refusal is not in\n%s", &log)
 		}
 	})
 }

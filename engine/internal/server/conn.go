@@ -40,7 +40,7 @@ func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args [
 	if c.server.QueryLog == nil {
 		return c.run(ctx, st, text, args)
 	}
-	ended := c.Log(st.Properties().Kind, text)
+	ended := c.beginLine(st.Properties().Kind, c.loggedText(st, text))
 	r, err := c.run(ctx, st, text, args)
 	logResult(ended, r, err)
 	return r, err

@@ -16,7 +16,7 @@ import (
 // The kinds of lines in the query log that are no kinds of statements.
 const (
 	KindLogin   = "login"
-	KindRequest = "request" // it was refused before it was read, or could not be parsed or described
+	KindRequest = "request" // it was not admitted, or could not be parsed or described
 	KindUpload  = "upload"
 	KindBackup  = "backup"
 )
@@ -37,8 +37,9 @@ type logLine struct {
 
 // Lengths in bytes above which a line has only the beginning and the end.
 const (
-	maxLoggedText = 16 << 10
-	maxLoggedName = 200
+	maxLoggedText  = 16 << 10
+	maxLoggedName  = 200
+	maxLoggedPiece = 200 // a string or a comment, if the whole text is too long
 )
 
 // writeLine completes a line and writes it. It has no queue, so that a flood of statements cannot
@@ -47,7 +48,7 @@ func (s *Server) writeLine(line logLine, begun time.Time, err error) {
 	line.Time = begun.UTC().Format("2006-01-02T15:04:05.000000Z")
 	line.Duration = float64(time.Since(begun).Microseconds()) / 1e6
 	line.User, line.Role = shorten(line.User, maxLoggedName), shorten(line.Role, maxLoggedName)
-	line.Text, line.SQLState = shorten(objstore.Redact(line.Text), maxLoggedText), "00000"
+	line.Text, line.SQLState = shorten(line.Text, maxLoggedText), "00000"
 	if err != nil {
 		line.SQLState, line.Error = SQLState(err), shorten(objstore.Redact(err.Error()), maxLoggedText)
 	}
@@ -84,6 +85,36 @@ func (c *Conn) Log(kind, text string) (ended func(rows int64, err error)) {
 	if c.server.QueryLog == nil {
 		return func(int64, error) {}
 	}
+	return c.beginLine(kind, objstore.Redact(text))
+}
+
+// loggedText returns the text of a parsed statement without its secrets. Redact hides all that may
+// belong to a secret, so it gets each string and comment alone, or one could hide a DELETE.
+func (c *Conn) loggedText(st syntax.Statement, text string) string {
+	redacted, isLong := objstore.Redact(text), len(text) > maxLoggedText
+	if hasCredentials(st) || redacted == text && !isLong {
+		return redacted
+	}
+	return c.Settings().Dialect.MapPieces(text, func(piece string) string {
+		piece = objstore.Redact(piece)
+		if isLong {
+			return shorten(piece, maxLoggedPiece)
+		}
+		return piece
+	})
+}
+
+// hasCredentials reports whether st may have secrets that only the words around them give away.
+func hasCredentials(st syntax.Statement) bool {
+	switch st.(type) {
+	case *syntax.DefineRole, *syntax.Attach, *syntax.NoOp:
+		return true
+	}
+	return false
+}
+
+// beginLine is Log for a text without secrets.
+func (c *Conn) beginLine(kind, text string) (ended func(rows int64, err error)) {
 	begun := time.Now()
 	line := logLine{User: c.LoggedUser(), Role: c.Identity().String(), Address: c.Client.Addr, Kind: kind, Text: text}
 	return func(rows int64, err error) {

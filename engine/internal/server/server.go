@@ -102,17 +102,15 @@ const requestCopies = 3
 
 // Admit lets a statement begin, or refuses it. The statement must run with the returned context,
 // which has the memory budget of c. Its request takes some of that. Call end with the error of the
-// statement when it is over.
+// statement when it is over. Pass a refusal to LogFailure.
 func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, end func(error), err error) {
 	if err := c.server.WaitReady(ctx); err != nil {
-		return nil, nil, c.LogFailure("", err)
+		return nil, nil, err
 	}
 	if c.account != nil {
-		ctx, end, err = c.admitUser(ctx, requestBytes)
-	} else {
-		ctx, end, err = c.admitAtNode(ctx, requestBytes)
+		return c.admitUser(ctx, requestBytes)
 	}
-	return ctx, end, c.LogFailure("", err)
+	return c.admitAtNode(ctx, requestBytes)
 }
 
 // isFull reports whether the node runs too many statements for another of c. Where there are users,

@@ -46,3 +46,20 @@ func firstPiece(text string) (sqltext.Kind, int) {
 	}
 	return sqltext.Other, length
 }
+
+// MapPieces returns a statement with what f makes of each token, and of the white space and
+// comments between two. From a lexical error on, the rest is one piece.
+func (d Dialect) MapPieces(text string, f func(piece string) string) string {
+	var out strings.Builder
+	escapes, _ := usesEscapes(text, d) // the lexer meets the error again
+	l := lexer{text: text, escapes: escapes, dialect: d}
+	for {
+		from := l.pos
+		t, err := l.next()
+		if err != nil || t.kind == eofToken {
+			return out.String() + f(text[from:])
+		}
+		out.WriteString(f(text[from:t.pos]))
+		out.WriteString(f(text[t.pos:t.end]))
+	}
+}
