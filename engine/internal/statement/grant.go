@@ -63,6 +63,10 @@ func (s *statement) editACL(name string, edit func(catalog.ACL) (catalog.ACL, er
 	} else if err := tx.Lock(s.ctx, name); err != nil {
 		return err
 	}
+	if name == catalog.DatabaseName { // its rights are stored with the roles
+		by, _ := s.core.Roles(s.ctx).ByID(s.session.sessionRole(s.ctx))
+		s.limitRolesLock(by)
+	}
 	s.noteSequence(name)
 	rights, differs, err := edited()
 	if !differs {

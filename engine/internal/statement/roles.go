@@ -42,8 +42,15 @@ type roleEdit struct {
 // user out meanwhile.
 const rolesLockTime = 10 * time.Second
 
-var errHeldRoles = MustRollBack("the transaction has ended: it must commit a change of roles within 10 seconds",
-	ErrTxDone)
+var errHeldRoles = MustRollBack("the transaction has ended: "+
+	"it must commit a change of roles, or of privileges for the whole database, within 10 seconds", ErrTxDone)
+
+// limitRolesLock applies rolesLockTime to the transaction of s, in which a role has taken the lock.
+func (s *statement) limitRolesLock(by catalog.Role) {
+	if !by.Super && !by.CreateRole && s.session.Tx.Open() {
+		s.session.Tx.abortAfter(rolesLockTime, errHeldRoles)
+	}
+}
 
 // editRoles runs a statement about roles.
 func (s *statement) editRoles(edit func(*roleEdit) error) error {
@@ -58,9 +65,7 @@ func (s *statement) editRoles(edit func(*roleEdit) error) error {
 		return err
 	}
 	err := s.changeRoles(change)
-	if !e.by.Super && !e.by.CreateRole && s.session.Tx.Open() {
-		s.session.Tx.abortAfter(rolesLockTime, errHeldRoles)
-	}
+	s.limitRolesLock(e.by)
 	s.warnings = append(s.warnings, e.warnings...)
 	return err
 }
