@@ -3,6 +3,7 @@ package statement
 import (
 	"cmp"
 	"context"
+	"maps"
 	"strconv"
 	"time"
 
@@ -43,6 +44,10 @@ func (s *Session) Identity() Identity {
 // LogInAs makes s the session of a user, before its first statement.
 func (s *Session) LogInAs(user catalog.Role) {
 	s.Principal, s.set.ofRole, s.Client.User = Principal{Role: user.ID}, user.Settings, user.ID
+	if s.CurrentRole(context.Background()) == catalog.Public { // its default role is revoked or gone
+		s.set.ofRole = maps.Clone(user.Settings)
+		delete(s.set.ofRole, syntax.RoleSetting)
+	}
 }
 
 // settingOfRole returns the value that ALTER ROLE had given to a setting at the login.
