@@ -10,10 +10,13 @@ type RoleID uint32
 
 // The roles that always exist. They have PostgreSQL's OIDs.
 const (
-	Public       RoleID = 0    // stands for all roles, and has no Role
-	Superuser    RoleID = 10   // of the local process and of write tokens
-	ReadAllData  RoleID = 6181 // reads all tables; also the role of read tokens
-	WriteAllData RoleID = 6182 // changes the rows of all tables
+	Public        RoleID = 0    // stands for all roles, and has no Role
+	Superuser     RoleID = 10   // of the local process and of write tokens
+	ReadAllData   RoleID = 6181 // reads all tables; also the role of read tokens
+	WriteAllData  RoleID = 6182 // changes the rows of all tables
+	ReadAllStats  RoleID = 3375 // sees the statements of all users
+	SignalBackend RoleID = 4200 // ends the work of all but superusers
+	monitor       RoleID = 3373 // a member of ReadAllStats
 
 	firstRoleID RoleID = 16384 // the least of those that CREATE ROLE gives
 )
@@ -31,6 +34,9 @@ var builtInRoles = []Role{
 	},
 	{ID: ReadAllData, Name: "pg_read_all_data"},
 	{ID: WriteAllData, Name: "pg_write_all_data"},
+	{ID: ReadAllStats, Name: "pg_read_all_stats"},
+	{ID: SignalBackend, Name: "pg_signal_backend"},
+	{ID: monitor, Name: "pg_monitor", MemberOf: []Membership{{Of: ReadAllStats, Grantor: Superuser}}},
 }
 
 // Role is a user or a group. Its slices and maps are never changed in place.

@@ -156,6 +156,8 @@ func TestRunningStatementsBelongToTheirUser(t *testing.T) {
 	m.play(`root: SHOW QUERIES => 1
 		bob: SELECT query` + active + ` => <insufficient privilege>
 		bob: SELECT pg_cancel_backend(pid)` + active + ` => 42501
+		root: GRANT pg_monitor TO bob
+		bob: SELECT query` + active + ` => SELECT pg_advisory_lock(1)
 		bob: KILL 1 => 42501
 		ann/2: SELECT 1 => 53300
 		ann/2: ROLLBACK
@@ -163,6 +165,9 @@ func TestRunningStatementsBelongToTheirUser(t *testing.T) {
 		root: ALTER USER ann SET max_user_statements = 2
 		ann/2: KILL 1`)
 	wantCode(t, <-ended, "57014")
+	m.play(`root: GRANT pg_signal_backend TO bob
+		bob: SELECT pg_cancel_backend(min(pid))::int FROM pg_stat_activity WHERE usename = 'ann' => 1
+		bob: SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE usename NOT IN ('ann', 'bob') => 42501`)
 }
 
 func TestConnectionsAreReservedForSuperusers(t *testing.T) {

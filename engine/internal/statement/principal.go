@@ -109,18 +109,21 @@ func (s *Session) UserName() string {
 
 // seesWorkOf reports whether s may read the statements of a Client.User.
 func (s *Session) seesWorkOf(ctx context.Context, user catalog.RoleID) bool {
-	current := s.CurrentRole(ctx)
+	roles, current := s.core.Roles(ctx), s.CurrentRole(ctx)
 	isToken := s.Principal.IsToken() && current == s.Principal.Role
-	return isToken || s.core.Roles(ctx).HasRightsOf(current, cmp.Or(user, catalog.Superuser))
+	seesAll := isToken || roles.HasRightsOf(current, catalog.ReadAllStats)
+	return seesAll || roles.HasRightsOf(current, cmp.Or(user, catalog.Superuser))
 }
 
 // checkEndsWorkOf returns an error unless s may end the statements of a Client.User.
 func (s *Session) checkEndsWorkOf(ctx context.Context, user catalog.RoleID) error {
 	roles, user := s.core.Roles(ctx), cmp.Or(user, catalog.Superuser)
-	if s.IsSuperuser(ctx) || !roles.IsSuper(user) && roles.HasRightsOf(s.CurrentRole(ctx), user) {
+	current := s.CurrentRole(ctx)
+	maySignal := roles.HasRightsOf(current, user) || roles.HasRightsOf(current, catalog.SignalBackend)
+	if s.IsSuperuser(ctx) || maySignal && !roles.IsSuper(user) {
 		return nil
 	}
-	return access.Deniedf("only a superuser may end the work of another user")
+	return access.Deniedf("permission denied to end the work of another user")
 }
 
 // Roles returns the roles as the last commit has left them, so that a REVOKE also reaches open
