@@ -22,9 +22,12 @@ var (
 // findInRoles finds the passwords of CREATE ROLE and ALTER ROLE. If it cannot tell where one ends,
 // it hides the rest of the text. So it must not take the words of a comment for such a statement.
 func findInRoles(text string, hide func(from, to int)) {
-	previous, inRole := "", false
+	previous, inRole, inBlock := "", false, false
 	for at := 0; at < len(text); {
 		token := firstToken(text[at:])
+		if strings.HasPrefix(token, "$$") && (inBlock || isOneOf(previous, "do")) { // it has statements
+			token, inBlock = "$$", !inBlock
+		}
 		at += len(token)
 		switch {
 		case token[0] <= ' ', strings.HasPrefix(token, "--"), strings.HasPrefix(token, "/*"):

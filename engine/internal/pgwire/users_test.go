@@ -256,3 +256,18 @@ func TestQueryLogHasTheTextOfAStatementBeyondALimit(t *testing.T) {
 		}
 	})
 }
+
+func TestScriptsCreateARoleUnlessItExists(t *testing.T) {
+	const unlessAnn = "root: DO $$ BEGIN IF NOT EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'ann') THEN "
+	var log bytes.Buffer
+	m := newTeam(t, postgresDoor, remote.ServeOptions{QueryLog: &log})
+	m.play(unlessAnn + `CREATE USER Ann PASSWORD 'ann'; END IF; END $$
+		` + unlessAnn + `CREATE ROLE "ann" CONNECTION LIMIT -1 PASSWORD 'hunter2'; END IF; END $$
+		` + unlessAnn + `CREATE ROLE bob; END IF; END $$ => 0A000
+		root: DO $do$ BEGIN CREATE USER ann PASSWORD 'hunter2'; EXCEPTION WHEN duplicate_object THEN NULL; END $do$
+		ann: CREATE ROLE IF NOT EXISTS bob => 42501`)
+	m.stop()
+	if strings.Contains(log.String(), "hunter2") {
+		t.Errorf("a secret is in\n%s", &log)
+	}
+}

@@ -27,8 +27,16 @@ func (s *statement) defineRole(st *syntax.DefineRole) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.editRoles(func(e *roleEdit) error { return e.define(st, verifier) }); err != nil {
-		return nil, err
+	skipped := false
+	err = s.editRoles(func(e *roleEdit) error {
+		_, exists := e.ByName(st.Role.Name)
+		if skipped = exists && st.IfNotExists; skipped {
+			return nil
+		}
+		return e.define(st, verifier)
+	})
+	if err != nil || skipped {
+		return orError(done("role %s exists already", st.Role.Name), err)
 	}
 	if client := s.session.Client; client != nil && client.NoTokens && st.Flags["login"] {
 		s.warnings = append(s.warnings,

@@ -43,6 +43,7 @@ func (p *parser) roleStatement() (Statement, error) {
 		return p.dropRole()
 	}
 	st := &DefineRole{Alters: p.is(0, "alter"), Flags: map[string]bool{}}
+	st.IfNotExists = !st.Alters && p.acceptPhrase("if not exists")
 	read, usage := p.roleOptions, createRoleUsage
 	if st.Alters {
 		read, usage = p.roleAlteration, alterRoleUsage

@@ -1,14 +1,6 @@
 package syntax
 
-import (
-	"strings"
-
-	"github.com/eau2db/eau2/internal/match"
-)
-
-// guardedType matches the block of DO that stands for CREATE TYPE IF NOT EXISTS, which PostgreSQL
-// does not have.
-var guardedType = match.Regexp(`(?is)^\s*BEGIN\s+CREATE\s+TYPE\s(.*);\s*EXCEPTION\s+WHEN\s+duplicate_object\s+THEN\s+NULL\s*;\s*END[\s;]*$`)
+import "strings"
 
 // synonyms has statements of other databases, in lower case and with one space between two tokens,
 // and statements with the same meaning.
@@ -34,9 +26,7 @@ func (p *parser) rewritten() string {
 		return "FROM " + p.rest(1)
 	}
 	if block := p.doBlock(); block != "" {
-		if m := guardedType().FindStringSubmatch(block); m != nil {
-			return "CREATE TYPE IF NOT EXISTS " + m[1]
-		}
+		return guardedCreate(block)
 	}
 	if p.selectsSeries() {
 		return "SELECT * FROM " + p.rest(1)

@@ -10,8 +10,9 @@ type RoleSpec struct {
 
 // DefineRole is CREATE or ALTER of a ROLE, USER or GROUP. What is nil stays as it is.
 type DefineRole struct {
-	Role   RoleSpec
-	Alters bool
+	Role        RoleSpec
+	Alters      bool
+	IfNotExists bool
 
 	Flags           map[string]bool // by their words without NO, in lower case
 	Password        *string         // "" for none
