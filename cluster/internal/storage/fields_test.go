@@ -75,7 +75,8 @@ func TestFieldsReplaceHiddenDetails(t *testing.T) {
 
 func TestTheFieldsOfASchemaAreStored(t *testing.T) {
 	m, e := taggedManifest(), taggedEdit()
-	m.Schema = &Schema{Materialized: Materialized{Query: "FROM t", Unpopulated: true}}
+	m.Schema = &Schema{Strict: true, Materialized: Materialized{Query: "FROM t", Unpopulated: true}}
+	m.Schema.Indexes = []Index{{Name: "i", Keys: []string{"a"}}, {Name: "j", Keys: []string{"a"}, Method: "hash"}}
 	e.New.Schema = m.Schema
 	read, err := ReadManifest(m.Encode())
 	must(t, err)

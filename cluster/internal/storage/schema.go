@@ -64,6 +64,7 @@ type Index struct {
 	Keys          []string // expressions in SQL
 	Where         string   // a condition, or ""
 	Unique        bool
+	Method        string // of USING, such as "hash"; "" for btree
 }
 
 // Column is a column of a Schema.

@@ -87,7 +87,8 @@ func (k *key) indexText(qualified bool) string {
 
 // IndexText returns the statement that makes an index. Both names must have their quotes.
 func IndexText(x cluster.Index, name, table string) string {
-	text := "CREATE " + choose(x.Unique, "UNIQUE ", "") + "INDEX " + name + " ON " + table + " USING btree (" + strings.Join(x.Keys, ", ") + ")"
+	text := "CREATE " + choose(x.Unique, "UNIQUE ", "") + "INDEX " + name + " ON " + table +
+		" USING " + methodOf(x) + " (" + strings.Join(x.Keys, ", ") + ")"
 	return text + choose(x.Where == "", "", " WHERE "+x.Where)
 }
 
@@ -107,7 +108,7 @@ func (k *key) get(column string) any {
 	case "relkind":
 		return "i"
 	case "relam":
-		return btreeOID
+		return indexMethods[methodOf(k.Index)]
 	case "relhasindex", "relpages", "relchecks", "relhastriggers", "relacl":
 		return nil
 	case "relnatts", "indnatts", "indnkeyatts":

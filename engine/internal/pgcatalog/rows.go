@@ -103,7 +103,7 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 			rows = r.appendColumnUsage(rows, true)
 		}
 	case methodRows:
-		rows = []row{record{"oid": heapOID, "amname": "heap", "amtype": "t"}, record{"oid": btreeOID, "amname": "btree", "amtype": "i"}}
+		rows = accessMethods()
 	case typeRows:
 		for _, t := range pgtype.All() {
 			rows = append(rows, typeRow(t))

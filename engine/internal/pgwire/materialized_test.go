@@ -76,3 +76,11 @@ func TestARefreshChangesNoSettingOfItsSession(t *testing.T) {
 		"REFRESH MATERIALIZED VIEW public.m")
 	wantRows(t, c, "SHOW search_path", "[[public]]")
 }
+
+// dbt makes an index again if its method is not that of the model.
+func TestAnIndexOfAMaterializedViewKeepsItsMethod(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE MATERIALIZED VIEW m AS SELECT 1 AS a",
+		"CREATE INDEX i ON m USING HASH (a)", "REFRESH MATERIALIZED VIEW m")
+	wantRows(t, c, "SELECT amname FROM pg_class JOIN pg_am am ON am.oid = relam WHERE relname = 'i'", "[[hash]]")
+	wantRows(t, c, "SELECT indexdef FROM pg_indexes", "[[CREATE INDEX i ON public.m USING hash (a)]]")
+}

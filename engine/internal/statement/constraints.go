@@ -106,6 +106,9 @@ func (d *definition) addStrict(a syntax.Alteration) (err error) {
 		err = d.addForeignKey(a)
 	default:
 		x := cluster.Index(*a.Index)
+		if !catalog.IsMaterialized(&d.Schema) { // a method would give a table a newer format
+			x.Method = ""
+		}
 		x.Keys, x.Where = nil, d.storedExpr(x.Dialect, x.Where)
 		for _, key := range a.Index.Keys {
 			x.Keys = append(x.Keys, d.storedExpr(x.Dialect, key))

@@ -11,6 +11,7 @@ type Index struct {
 	Keys          []string
 	Where         string
 	Unique        bool
+	Method        string
 }
 
 // DropIndex is DROP INDEX [IF EXISTS] name [ON table].
@@ -37,13 +38,18 @@ func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 	if st.Table, err = p.table(indexUsage); err != nil {
 		return nil, err
 	}
+	method := ""
 	if p.accept("using") {
+		if p.is(p.i, "hash", "gist", "gin", "spgist", "brin") {
+			method = Folded(p.raw(p.i))
+		}
 		p.i++
 	}
 	if p.i >= p.end || p.kind(p.i) != openToken {
 		return nil, p.expected("columns in parentheses", indexUsage)
 	}
 	a.Index = &Index{Name: a.Name.Name, Dialect: p.Dialect.String(), Keys: p.indexKeys(p.i), Unique: unique}
+	a.Index.Method = method
 	if unique {
 		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
 	}
