@@ -51,7 +51,9 @@ func (k rowKind) hasVerifiers() bool { return k == authRows || k == shadowRows }
 
 // checkReadable returns an error if the session may not read the columns of t.
 func (t *Table) checkReadable() error {
-	if t.rows.hasVerifiers() && t.c.Roles.Any() && !t.c.SeesVerifiers {
+	inViewOfUser := t.Reader.InView && !t.c.Roles.IsSuper(catalog.OwnerOf(t.Reader.Owner))
+	mayRead := t.c.SeesVerifiers && !inViewOfUser
+	if t.rows.hasVerifiers() && t.c.Roles.Any() && !mayRead {
 		return access.Deniedf("permission denied for table %s", t.name)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -19,6 +20,7 @@ type Table struct {
 	c        *Catalog
 	schema   collate.Schema
 	defaults []column.Value
+	Reader   access.Reader
 
 	only     []*relation // if it is not nil, the rows of other tables are left out; see Narrow
 	admitted []*layout   // see admit

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -70,6 +71,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		return nil, nil
 	}
 	t := b.catalog().Table(schema, n.Name)
+	t.Reader = access.ReaderOf(b.ctx)
 	r, err := b.declaredScan(t)
 	if err != nil {
 		return nil, err

@@ -178,7 +178,6 @@ func (p *parser) grantees(g *Grant, usage string) (err error) {
 	if !p.accept(strings.ToLower(word)) {
 		return p.expected(word, usage)
 	}
-	p.accept("group")
 	if g.Roles, err = p.roleSpecs(usage); err == nil && p.is(p.i, "with") {
 		return p.noGrantOption()
 	}

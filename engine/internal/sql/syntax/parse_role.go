@@ -73,6 +73,7 @@ func (p *parser) roleSpec(usage string) (RoleSpec, error) {
 
 func (p *parser) roleSpecs(usage string) (all []RoleSpec, _ error) {
 	for more := true; more; more = p.acceptKind(commaToken) {
+		p.accept("group") // GRANT allows it before each
 		spec, err := p.roleSpec(usage)
 		if err != nil {
 			return nil, err
