@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
 )
 
@@ -71,6 +72,17 @@ func TestAUserCannotKeepLocksAgainstASuperuser(t *testing.T) {
 			>ALTER USER ann NOLOGIN => ALTER ROLE
 			>DELETE FROM t => DELETE 0`)
 	})
+}
+
+func TestTheGrantOfAReadTokenIsIgnoredWithoutRoles(t *testing.T) {
+	root := openConn(t, Options{})
+	reader := login(t, root, nil)
+	reader.Principal = statement.ReadToken
+	const warning = "GRANT has no effect: there are no roles or privileges, only tokens, which may be for reading only"
+	play(t, reader, root, `GRANT SELECT ON t TO ann => GRANT `+warning+`
+		GRANT staff TO ann => GRANT `+warning+`
+		>CREATE USER ann => CREATE ROLE
+		GRANT SELECT ON t TO ann => 42501`)
 }
 
 func connOf(t *testing.T, s *Server, name string) *Conn {

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -41,6 +42,15 @@ func (s *statement) changeRights(st *syntax.ChangeRights) (*Result, error) {
 		}
 		return s.replanning(func() (*Result, error) { return s.dropOwned(st.Body.(*syntax.DropOwned)) })
 	})
+}
+
+// orIgnored returns the no-op that stands for st while there are no roles, if s could not run st.
+// Other sessions decide later, because their transaction may have made the first role.
+func (s *Session) orIgnored(st syntax.Statement, ignored *syntax.NoOp) syntax.Statement {
+	if ignored != nil && s.Principal.ReadOnly && !s.core.Roles(context.Background()).Any() {
+		return ignored
+	}
+	return st
 }
 
 // editACL changes the rights of the object with a stored name, in the transaction of s. It calls

@@ -78,6 +78,10 @@ func (s *Session) Resolve(st syntax.Statement) (syntax.Statement, error) {
 			return nil, asError(err)
 		}
 		return st.Of(prepared)
+	case *syntax.ChangeRights:
+		return s.orIgnored(st, st.Ignored), nil
+	case *syntax.GrantRole:
+		return s.orIgnored(st, st.Ignored), nil
 	case *syntax.NoOp:
 		if st.IfStrict != nil && s.Settings().Strict {
 			return st.IfStrict, nil

@@ -9,12 +9,12 @@ import (
 
 // grantRoles runs GRANT and REVOKE of memberships.
 func (s *statement) grantRoles(st *syntax.GrantRole) (*Result, error) {
-	what, result := "GRANT", done("granted")
-	if st.Revokes {
-		what, result = "REVOKE", done("revoked")
+	if st.Ignored != nil && !s.core.Roles(s.ctx).Any() {
+		return s.dispatch(st.Ignored)
 	}
-	if st.Optional && !s.core.Roles(s.ctx).Any() {
-		return s.dispatch(&syntax.NoOp{What: what, Why: "there are no roles", Warns: true})
+	result := done("granted")
+	if st.Revokes {
+		result = done("revoked")
 	}
 	return orError(result, s.editRoles(func(e *roleEdit) error { return e.grant(*st) }))
 }

@@ -221,7 +221,10 @@ func (p *parser) dropRole() (_ Statement, err error) {
 }
 
 func (p *parser) grantRole(revokes bool) (_ Statement, err error) {
-	st := &GrantRole{Revokes: revokes, Optional: p.Dialect.Rules().ownersAndGrants}
+	st := &GrantRole{Revokes: revokes}
+	if p.Dialect.Rules().ownersAndGrants {
+		st.Ignored = &NoOp{What: strings.ToUpper(p.raw(0)), Why: noPrivileges, Warns: true}
+	}
 	preposition := "to"
 	if revokes {
 		preposition, st.Admin = "from", p.acceptPhrase("admin option for")

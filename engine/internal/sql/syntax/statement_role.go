@@ -46,7 +46,7 @@ type GrantRole struct {
 	Revokes        bool
 	Admin          bool      // WITH ADMIN OPTION, or ADMIN OPTION FOR
 	Grantor        *RoleSpec // of GRANTED BY
-	Optional       bool      // while there are no roles, it only warns
+	Ignored        *NoOp     // see ChangeRights
 }
 
 // Properties implements Statement.
