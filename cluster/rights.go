@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // A table or view gets its rights with its manifest, so a load needs no majority for them. Later
@@ -17,6 +18,11 @@ func (m Snapshot) Rights(ctx context.Context, name string) (access.Rights, error
 	id, c := m.ids.Get(name), m.changed.Get(name)
 	if c != nil && (c.ID != id || c.rewrites) {
 		return c.Schema.Rights, nil
+	}
+	// The marker of public is made when its grants first change, which may be after the snapshot.
+	lacksMarker := id == "" && !m.changed.Has(name) && names.Schema.Has(name)
+	if lacksMarker && m.tx != nil {
+		return m.node.Snapshot().Rights(ctx, name)
 	} else if c == nil && (id == "" || m.changed.Has(name)) {
 		return access.Rights{}, ErrNoTable
 	}

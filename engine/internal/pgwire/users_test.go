@@ -271,3 +271,13 @@ func TestScriptsCreateARoleUnlessItExists(t *testing.T) {
 		t.Errorf("a secret is in\n%s", &log)
 	}
 }
+
+func TestTheFirstRevokeOnPublicReachesAnOpenTransaction(t *testing.T) {
+	newTeam(t, postgresDoor, remote.ServeOptions{}).play(`root: CREATE USER ann PASSWORD 'ann'
+		root: CREATE TABLE t AS SELECT 1 AS n
+		root: GRANT SELECT ON t TO ann
+		ann: BEGIN ISOLATION LEVEL REPEATABLE READ
+		ann: SELECT n FROM t => 1
+		root: REVOKE USAGE ON SCHEMA public FROM PUBLIC
+		ann: SELECT n FROM t => 42501`)
+}
