@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -265,6 +266,10 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	if replaces {
 		return tx.LockSchema(ctx, name)
+	}
+	hasOwners := access.CreatorOf(ctx) != nil
+	if hasOwners && tx.Preview(false).Has(name) && tx.Preview(true).Has(name) {
+		return ErrTableExists // without the lock of a table that may be another role's
 	}
 	err := tx.lockOrBypass(ctx, name)
 	if err == nil && tx.snapshot().Has(name) {

@@ -85,6 +85,31 @@ func TestTheGrantOfAReadTokenIsIgnoredWithoutRoles(t *testing.T) {
 		GRANT SELECT ON t TO ann => 42501`)
 }
 
+func TestCreateLeavesTheTableOfAnotherRoleAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		root := openConn(t, Options{})
+		play(t, root, root, `CREATE USER ann => CREATE ROLE
+			GRANT CREATE ON SCHEMA public TO ann => GRANT
+			SET statement_timeout = '1s' => SET`)
+		ann, replaced := connOf(t, root.server, "ann"), make(chan string, 1)
+		go func() { replaced <- answer(t, ann, "CREATE OR REPLACE TABLE t AS SELECT pg_sleep(2) IS NULL AS b") }()
+		synctest.Wait()
+		play(t, root, root, `CREATE TABLE t AS SELECT 2 AS n => SELECT 1`)
+		if got := <-replaced; got != "42P07" {
+			t.Errorf("the replacement gives %s", got)
+		}
+		play(t, ann, root, `CREATE OR REPLACE TABLE own (n INT) => CREATE TABLE
+			CREATE OR REPLACE TABLE own (n INT) => CREATE TABLE
+			BEGIN => BEGIN
+			CREATE TABLE t (n INT) => 42P07
+			CREATE VIEW t AS SELECT 1 => 42P07
+			CREATE MATERIALIZED VIEW t AS SELECT 1 => 42P07
+			ALTER TABLE own RENAME TO t => 42P07
+			>DELETE FROM t WHERE n = 1 => DELETE 0
+			COMMIT => COMMIT`)
+	})
+}
+
 func connOf(t *testing.T, s *Server, name string) *Conn {
 	user, _ := s.User(name)
 	c := s.NewConn(name)

@@ -58,7 +58,7 @@ type tableForms func(plan.Node) (plan.Node, collate.Schema)
 // It tries to store sums as INTs first.
 func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name string) (string, int64, error) {
 	try := func(forms tableForms) (string, int64, error) {
-		if st.Replace {
+		if st.Replace && !s.needsPlainCreate(name) {
 			return s.replaceTable(st, ref, forms)
 		}
 		rows, schema, err := s.rowsForTable(st, forms)

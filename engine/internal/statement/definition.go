@@ -61,7 +61,7 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	if err = d.apply(d.foreignKeysLast(parts)...); err == nil {
 		err = d.checkRetention()
 	}
-	if err == nil && st.Replace {
+	if err == nil && st.Replace && !s.needsPlainCreate(name) {
 		err = s.replaceEmpty(ref, d)
 	} else if err == nil {
 		err = s.core.Node.Retaining(s.ctx, &d.Schema, d.create)

@@ -15,12 +15,14 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	_, err := s.tables.files.Describe(func() error {
 		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
 	})
-	if err == nil && st.Replace {
-		err = s.allowReplace(syntax.MacroName(st.Name.Name))
+	name := syntax.MacroName(st.Name.Name)
+	replaces := st.Replace && !s.needsPlainCreate(name)
+	if err == nil && replaces {
+		err = s.allowReplace(name)
 	}
 	if err == nil {
 		macro := catalog.Macro{Statement: st.Query.ViewText()}
-		err = s.core.define(s.ctx, syntax.MacroName(st.Name.Name), macro, st.Replace)
+		err = s.core.define(s.ctx, name, macro, replaces)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -25,6 +27,8 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 	}
 	if st.IfNotExists && s.exists(ref.Name) { // without waiting for a refresh
 		return done("%s exists already", name), nil
+	} else if errors.Is(s.allow(access.Own, name), access.ErrDenied) { // without locking another's table
+		return nil, s.at(st.Name, cluster.ErrTableExists)
 	}
 	return s.change(ref, false, func(tx *cluster.Tx, _ string) (*Result, error) {
 		if st.IfNotExists && s.exists(ref.Name) {

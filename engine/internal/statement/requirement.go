@@ -49,6 +49,17 @@ func (s *statement) allowReplace(name string) error {
 	return s.lockRequired()
 }
 
+// needsPlainCreate reports whether a CREATE OR REPLACE must run as CREATE. While the name is free,
+// there is no owner to check, and another role may take it before the commit.
+func (s *statement) needsPlainCreate(name string) bool {
+	if !s.session.isLimited(s.ctx) {
+		return false
+	}
+	kind, written := names.KindOf(names.Absolute(name))
+	_, err := s.objectIn(s.now(), kind, syntax.Ref{Name: written})
+	return errors.Is(err, cluster.ErrNoTable)
+}
+
 // lockRequired locks the objects of the requirements that are new to the transaction of s, if it
 // has one, and checks them again.
 func (s *statement) lockRequired() error {

@@ -31,7 +31,8 @@ func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 		return s.alterSequence(st)
 	}
 	name, ref, err := s.newName(names.Sequence, st.Name, st.Temporary)
-	if err == nil && st.Replace {
+	replaces := err == nil && st.Replace && !s.needsPlainCreate(name)
+	if replaces {
 		err = s.allowReplace(name)
 	}
 	if err != nil {
@@ -42,7 +43,7 @@ func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 		return nil, s.at(st.Name, err)
 	}
 	s.noteSequence(name)
-	err = s.core.define(s.ctx, name, q, st.Replace)
+	err = s.core.define(s.ctx, name, q, replaces)
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {

@@ -40,7 +40,10 @@ func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref
 	if err != nil {
 		return nil, err
 	}
-	if st.Replace {
+	if st.Replace && s.needsPlainCreate(name) {
+		st = new(*st)
+		st.Replace = false
+	} else if st.Replace {
 		if err := s.checkRelation(ref, plainView); err != nil && !errors.Is(err, cluster.ErrNoTable) {
 			return nil, err
 		}
