@@ -119,7 +119,7 @@ func (l *layout) shareOf(cols []int) float64 {
 	for col := range l.fields {
 		bytes := 0.0
 		for chunk, c := range l.chunks {
-			bytes += float64(l.liveRows(c)) * l.width(chunk, col)
+			bytes += float64(float64(l.liveRows(c)) * l.width(chunk, col))
 		}
 		all += bytes
 		if slices.Contains(cols, col) {
