@@ -329,6 +329,7 @@ func TestEveryFunctionCanBeCalledInAFrame(t *testing.T) {
 	d, x := FromSQL(OpenEngine(t, Options{}), "SELECT 1 AS x"), Col("x")
 	syntax := map[string]Expr{"CASE": When(x.Eq(1), x, x), "CAST": x.Cast("TEXT"), "TRY_CAST": SQLExpr("TRY_CAST(x AS TEXT)"),
 		"INTERVAL": SQLExpr("INTERVAL (?) DAY", x), "FILTER": SQLExpr("SUM(x) FILTER (WHERE TRUE)"), "EXISTS": Call("EXISTS", Lit(d))}
+	syntax["OVERLAPS"] = SQLExpr("(CURRENT_DATE, CURRENT_DATE + ?) OVERLAPS (CURRENT_DATE, CURRENT_DATE)", x)
 	for _, f := range must(new(Engine).Functions(t.Context())) {
 		isKnown := func(args []Expr) bool {
 			call := d.Select(Call(f.Name, args...))
