@@ -37,3 +37,12 @@ func TestExplainAsJSONHasTheKeysOfPostgres(t *testing.T) {
 		}
 	}
 }
+
+func TestExplainVerboseNamesTheRowID(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE TABLE t AS SELECT 1 AS a")
+	var plan any
+	must(t, c.QueryRow(t.Context(), "EXPLAIN (VERBOSE, FORMAT JSON) UPDATE t SET a = a + 1").Scan(&plan))
+	if got := fmt.Sprint(plan); strings.ContainsRune(got, '\uFFFD') || !strings.Contains(got, "Output:[a rowid]") {
+		t.Errorf("got %s", got)
+	}
+}

@@ -167,7 +167,9 @@ func newPostgresNode(st *syntax.Explain, op *operator) *postgresNode {
 		p.TotalCost = op.cost()
 	}
 	if st.Verbose {
-		p.Output = plan.NamesOf(op.node)
+		for _, name := range plan.NamesOf(op.node) {
+			p.Output = append(p.Output, withRowID(name))
+		}
 	}
 	if st.Analyze {
 		p.actualRows = &actualRows{ActualRows: op.rows, Loops: 1}
