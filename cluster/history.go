@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // hasHistory reports whether the committed table with a name keeps its versions.
@@ -21,7 +21,7 @@ func (m Snapshot) HasVersions() bool { return m.versioned.Len() > 0 }
 // had it, they include those of the present one from before it got the name. For "" it returns the
 // last version of each table with a history, also of the dropped ones. Versions is for package
 // engine.
-func (m Snapshot) Versions(name string) (all history.Timeline) {
+func (m Snapshot) Versions(name string) (all timetravel.Timeline) {
 	own, inherited := m.Lookup(name).BaseID, false
 	changed := changesByID(m.changed)
 	for id := range m.versioned.All() {
@@ -43,9 +43,9 @@ func (m Snapshot) Versions(name string) (all history.Timeline) {
 		}
 	}
 	if inherited {
-		all = slices.DeleteFunc(all, func(v history.Version) bool { return v.Name != name })
+		all = slices.DeleteFunc(all, func(v timetravel.Version) bool { return v.Name != name })
 	}
-	slices.SortFunc(all, func(a, b history.Version) int {
+	slices.SortFunc(all, func(a, b timetravel.Version) int {
 		return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Name, b.Name))
 	})
 	return all
@@ -54,7 +54,7 @@ func (m Snapshot) Versions(name string) (all history.Timeline) {
 // TableAt opens one of the Versions of m, and returns the objects that are kept for it. A
 // transaction does not conflict with later changes of the table. The error may be ErrStaleSnapshot.
 // TableAt is for package engine.
-func (m Snapshot) TableAt(ctx context.Context, v history.Version) (*Table, []history.Object, error) {
+func (m Snapshot) TableAt(ctx context.Context, v timetravel.Version) (*Table, []timetravel.Object, error) {
 	m.node.warnIfStale(ctx)
 	present := m.logged.Get(v.TableID)
 	state, err := m.node.revisions.of(present, present.RevisionOf(v.Number))
@@ -76,11 +76,11 @@ func (m Snapshot) TableAt(ctx context.Context, v history.Version) (*Table, []his
 // Restore gives the table of v the rows of that version, a name, and the schema s with its rights.
 // That must have the columns of the version. Another table with the name is dropped. Restore copies
 // and checks no rows. It is for package engine.
-func (tx *Tx) Restore(ctx context.Context, v history.Version, name string, s Schema) error {
+func (tx *Tx) Restore(ctx context.Context, v timetravel.Version, name string, s Schema) error {
 	return failTable("restore", name, tx.restore(ctx, v, name, storage.CloneSchema(s)))
 }
 
-func (tx *Tx) restore(ctx context.Context, v history.Version, name string, s Schema) error {
+func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s Schema) error {
 	if err := cmp.Or(storage.CheckName(name), tx.LockSchema(ctx, name)); err != nil {
 		return err
 	} else if err := tx.Lock(ctx, v.Table); err != nil {

@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // versionNotes are what a transaction knows of the versions that it makes and ends, by table id.
 type versionNotes struct {
-	made    map[string]history.Version  // only Rows and Deleted
-	objects map[string][]history.Object // of the versions that end
+	made    map[string]timetravel.Version  // only Rows and Deleted
+	objects map[string][]timetravel.Object // of the versions that end
 }
 
 // addVersions gives the new states of r their histories. The log checks the revisions of the old
@@ -106,16 +106,16 @@ func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
 			return notes, err
 		}
 		if notes.made == nil {
-			notes.made = map[string]history.Version{}
+			notes.made = map[string]timetravel.Version{}
 		}
-		notes.made[c.ID] = history.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(now.logged.Get(c.ID))}
+		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(now.logged.Get(c.ID))}
 		_ = t.Release() // tx or the node holds its pieces
 	}
 	notes.objects = now.changedObjects(ctx)
 	return notes, nil
 }
 
-// deletedSince returns the history.Version.Deleted of l, after a state that may be nil.
+// deletedSince returns the timetravel.Version.Deleted of l, after a state that may be nil.
 func (l *layout) deletedSince(old *storage.TableState) int64 {
 	rows := storage.HistoryOf(old).Present.Rows
 	if rows == 0 || l.state == nil || dropsColumn(old.Schema, l.state.Schema) {
@@ -142,7 +142,7 @@ func dropsColumn(old, next *Schema) bool {
 
 // changedObjects returns the sequences, types and schemas that the transaction of m drops or
 // changes, as they were, by the ids of the changed tables with a history that need them.
-func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Object {
+func (m Snapshot) changedObjects(ctx context.Context) map[string][]timetravel.Object {
 	isObject := func(name string) bool { return !names.Table.Has(name) }
 	var tables []string
 	changesObject := false
@@ -155,7 +155,7 @@ func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Objec
 	if !changesObject || tables == nil || m.node.hooks.Needs == nil {
 		return nil
 	}
-	before, byID, all := m, changesByID(m.changed), map[string][]history.Object{}
+	before, byID, all := m, changesByID(m.changed), map[string][]timetravel.Object{}
 	before.changed = changes{}
 	for _, table := range tables {
 		id := m.ids.Get(table)
@@ -164,7 +164,7 @@ func (m Snapshot) changedObjects(ctx context.Context) map[string][]history.Objec
 			isRenamed := next != nil && next.Name != name
 			if isObject(name) && m.changed.Has(name) && !isRenamed {
 				rights, _ := before.Rights(ctx, name) // damage must not prevent a DROP
-				all[id] = append(all[id], history.Object{Name: name, Text: before.Lookup(name).View, Rights: rights})
+				all[id] = append(all[id], timetravel.Object{Name: name, Text: before.Lookup(name).View, Rights: rights})
 			}
 		}
 	}

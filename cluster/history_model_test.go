@@ -11,17 +11,17 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func withHistory(ctx context.Context) context.Context {
-	return history.WithOption(ctx, history.Option{Period: "7 days"})
+	return timetravel.WithOption(ctx, timetravel.Option{Period: "7 days"})
 }
 
 // restoreVersion restores a version as table t.
-func restoreVersion(ctx context.Context, n *Node, v history.Version) error {
+func restoreVersion(ctx context.Context, n *Node, v timetravel.Version) error {
 	return txStep("", func(ctx context.Context, n *Node, tx *Tx) error {
 		t, _, err := n.SnapshotOf(ctx).TableAt(ctx, v)
 		if err != nil {
@@ -176,7 +176,7 @@ func (m *historyModel) check(n *Node) (patched int) {
 		if (storage.Edit{New: t.state()}).HasPatches() {
 			patched++
 		}
-		found, err := all.Find(history.Point{Time: &v.Time})
+		found, err := all.Find(timetravel.Point{Time: &v.Time})
 		if found != v || v.Rows != t.Rows() {
 			err = fmt.Errorf("it has %d rows, and its time finds %+v", t.Rows(), found)
 		}

@@ -5,12 +5,12 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // A table gets its Schema.History from its definition, from the table whose name it takes in the
-// same transaction, or from the history.Option of the context in which it is made.
+// same transaction, or from the timetravel.Option of the context in which it is made.
 
 func isPermanentTable(name, view string) bool {
 	return view == "" && names.Table.Has(name) && !names.IsTemp(names.SchemaOf(name))
@@ -19,12 +19,12 @@ func isPermanentTable(name, view string) bool {
 // touchesHistory reports whether a new table gets a history, or replaces a table with one. Only a
 // transaction can commit it then.
 func (n *Node) touchesHistory(ctx context.Context, e Entry) bool {
-	gets := history.OptionOf(ctx).Period != "" && isPermanentTable(e.Name, e.View)
+	gets := timetravel.OptionOf(ctx).Period != "" && isPermanentTable(e.Name, e.View)
 	return gets || e.Replaces != "" && n.Snapshot().hasHistory(e.Name)
 }
 
 // periodFor returns the Schema.History of a table that is about to take a name.
-func (m Snapshot) periodFor(name string, t *storage.TableState, o history.Option) string {
+func (m Snapshot) periodFor(name string, t *storage.TableState, o timetravel.Option) string {
 	switch {
 	case t.Schema.History != "", t.Schema.Materialized.Query != "", !isPermanentTable(name, t.View):
 		return t.Schema.History
@@ -49,7 +49,7 @@ func (tx *Tx) inheritHistory(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer t.Release()
-	s, period := t.Schema(), now.periodFor(to, t.newState(), history.Option{})
+	s, period := t.Schema(), now.periodFor(to, t.newState(), timetravel.Option{})
 	if s.History == period {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -52,7 +52,7 @@ func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
 		if next == v.Number+1 {
 			continue
 		}
-		_, err := all.Find(history.Point{Time: &v.Until})
+		_, err := all.Find(timetravel.Point{Time: &v.Until})
 		names := func(number uint64) bool { return strings.Contains(fmt.Sprint(err), fmt.Sprint("version ", number)) }
 		if next > v.Number+16 || !names(v.Number) || !names(next) {
 			t.Fatalf("a time in the gap from version %d to %d: %v", v.Number, next, err)

@@ -14,8 +14,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Options say where a Node stores its values. The zero value stores them in memory.
@@ -361,7 +361,7 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	} else if n.touchesHistory(ctx, e) {
 		w.deliver = n.Begin().createAndCommit
 	}
-	w.history = history.OptionOf(ctx)
+	w.history = timetravel.OptionOf(ctx)
 	if err := w.askCreator(ctx); err != nil {
 		return nil, err
 	}

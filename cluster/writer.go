@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Writer writes the chunks of a new table. Write may be called by several goroutines. The table is
@@ -42,7 +42,7 @@ type Writer struct {
 
 	rights        *access.Rights     // of a new table, whatever Define gets; may be nil
 	schema        *Schema            // see Schema
-	history       history.Option     // of a new table
+	history       timetravel.Option  // of a new table
 	schemaVersion uint64             // of the table to which it appends
 	columnIDs     []int              // likewise; see storage.Origin
 	mergedRows    []storage.RowRange // of a merged segment

@@ -15,9 +15,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Options of an Engine. The zero value keeps tables in memory, works on all cores, and takes up to
@@ -159,7 +159,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard, mysql, postgres and duckdb", o.Dialect)
 	}
-	period, err := history.ParsePeriod(o.History)
+	period, err := timetravel.ParsePeriod(o.History)
 	if err != nil {
 		return nil, err
 	}

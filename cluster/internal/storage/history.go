@@ -6,9 +6,9 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/immutable"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // History has the versions of a table. It never changes, and shares its memory with the History
@@ -17,7 +17,7 @@ import (
 // An earlier version is stored as a reverse delta: the record that makes it of its successor. So it
 // takes about as much room as the commit that ended it. To read it, all later ones are undone.
 type History struct {
-	Present history.Version // that of the TableState. For a dropped table it only has the DROP
+	Present timetravel.Version // that of the TableState. For a dropped table it only has the DROP
 
 	earlier immutable.Map[*delta]    // by versionKey
 	pieces  immutable.Map[pieceUses] // of the deltas, by id
@@ -26,10 +26,10 @@ type History struct {
 
 // delta is an earlier version. Its successor is the next one that is kept.
 type delta struct {
-	history.Version
+	timetravel.Version
 	revision uint64 // the last one of the version
 	lost     int64  // the Deleted of the commit that ended it
-	objects  []history.Object
+	objects  []timetravel.Object
 	record   []byte
 	pieces   []Piece // those that its successor lacks, without their Columns
 }
@@ -56,7 +56,7 @@ func HistoryOf(t *TableState) *History {
 func (h *History) Len() int { return h.earlier.Len() }
 
 // Versions yields all versions, newest first.
-func (h *History) Versions(yield func(history.Version) bool) {
+func (h *History) Versions(yield func(timetravel.Version) bool) {
 	if h.Present.Number == 0 || !names.Dropped.Has(h.Present.Name) && !yield(h.Present) {
 		return
 	}
@@ -142,7 +142,7 @@ func (d *delta) undo(successor *TableState) (*TableState, error) {
 }
 
 // AddVersion makes e.New the version v, and e.Old an earlier one with some objects.
-func (e Edit) AddVersion(v history.Version, objects []history.Object) error {
+func (e Edit) AddVersion(v timetravel.Version, objects []timetravel.Object) error {
 	h := *HistoryOf(e.Old)
 	if names.Dropped.Has(h.Present.Name) {
 		if err := e.KeepVersion(); err != nil {
@@ -202,7 +202,7 @@ func (t *TableState) Earlier(revision uint64) (_ *TableState, err error) {
 }
 
 // ObjectsOf returns the objects that were kept with a version or a later one.
-func (h *History) ObjectsOf(number uint64) (objects []history.Object) {
+func (h *History) ObjectsOf(number uint64) (objects []timetravel.Object) {
 	for _, d := range h.earlier.All() {
 		if d.Number >= number {
 			objects = d.objectsWith(objects)
@@ -212,10 +212,10 @@ func (h *History) ObjectsOf(number uint64) (objects []history.Object) {
 }
 
 // objectsWith returns the objects of d, and those of later versions that have other names.
-func (d *delta) objectsWith(later []history.Object) []history.Object {
+func (d *delta) objectsWith(later []timetravel.Object) []timetravel.Object {
 	all := slices.Clip(d.objects)
 	for _, o := range later {
-		if !slices.ContainsFunc(d.objects, func(own history.Object) bool { return own.Name == o.Name }) {
+		if !slices.ContainsFunc(d.objects, func(own timetravel.Object) bool { return own.Name == o.Name }) {
 			all = append(all, o)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // tagHistory has Schema.History.
@@ -42,13 +42,13 @@ func readVersions(r *codec.Reader, old *History) *History {
 	return &h
 }
 
-func appendVersion(b []byte, v history.Version) []byte {
+func appendVersion(b []byte, v timetravel.Version) []byte {
 	b = appendNumbers(codec.AppendText(b, v.Name), v.Number, uint64(v.Rows), uint64(v.Deleted))
 	return binary.AppendVarint(b, v.Time.UnixMicro())
 }
 
-func readVersion(r *codec.Reader) history.Version {
-	return history.Version{Name: r.Text(), Number: r.Uvarint(), Rows: r.Size(), Deleted: r.Size(), Time: readTime(r)}
+func readVersion(r *codec.Reader) timetravel.Version {
+	return timetravel.Version{Name: r.Text(), Number: r.Uvarint(), Rows: r.Size(), Deleted: r.Size(), Time: readTime(r)}
 }
 
 func readTime(r *codec.Reader) time.Time { return time.UnixMicro(r.Varint()).UTC() }
@@ -65,17 +65,17 @@ func appendDelta(b []byte, d *delta) []byte {
 func readDelta(r *codec.Reader) *delta {
 	d := &delta{Version: readVersion(r)}
 	d.Until, d.revision, d.lost, d.record = readTime(r), r.Uvarint(), r.Size(), bytes.Clone(r.Bytes())
-	d.objects = readList(r, func() history.Object { return readObject(r) })
+	d.objects = readList(r, func() timetravel.Object { return readObject(r) })
 	d.pieces = readList(r, func() Piece { return Piece{ID: r.Text(), IsPatch: r.Flag()} })
 	return d
 }
 
-func appendObject(b []byte, o history.Object) []byte {
+func appendObject(b []byte, o timetravel.Object) []byte {
 	return appendTexts(append(b, encodeRights(&Schema{Rights: o.Rights})...), o.Name, o.Text)
 }
 
-func readObject(r *codec.Reader) history.Object {
+func readObject(r *codec.Reader) timetravel.Object {
 	var s Schema
 	decodeRights(r, &s)
-	return history.Object{Rights: s.Rights, Name: r.Text(), Text: r.Text()}
+	return timetravel.Object{Rights: s.Rights, Name: r.Text(), Text: r.Text()}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Since returns h without the versions that have ended before a time. It is h if there are none.
@@ -28,7 +28,7 @@ func (h *History) Since(start time.Time) *History {
 func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
 	next, surplus := *t.History, t.History.surplus(limit, spared)
 	state, successor := t, t
-	var objects []history.Object // of the gap before successor
+	var objects []timetravel.Object // of the gap before successor
 	for key, d := range t.History.earlier.All() {
 		endsAtGap := state != successor
 		if state, err = d.undo(state); err != nil {

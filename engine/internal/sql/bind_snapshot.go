@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // rebinder is a Catalogue that chooses the files of a table by one binding of a query, and runs the
@@ -56,12 +56,12 @@ func (b *binder) contextAt(at *ast.At) (context.Context, error) {
 	case err != nil:
 		return nil, err
 	case b.noValues && b.hasTyped(at.X):
-		return history.WithPoint(b.ctx, history.Point{}), nil
+		return timetravel.WithPoint(b.ctx, timetravel.Point{}), nil
 	case !v.Valid || v.String() == "":
 		return nil, b.CodedErrorf(sqlstate.InvalidParameterValue, start(at.X), "", "the value of AT is NULL or empty")
 	case !at.ByTime:
 		ctx := readoptions.WithTable(b.ctx, readoptions.Table{Snapshot: v.String()})
-		return history.WithPoint(ctx, history.Point{Version: v.String()}), nil
+		return timetravel.WithPoint(ctx, timetravel.Point{Version: v.String()}), nil
 	}
 	instant, err := eval.Constant(b.inZone(x, zonedType))
 	t, isTime := plan.KindOf(x).Time(instant.Str)
@@ -70,7 +70,7 @@ func (b *binder) contextAt(at *ast.At) (context.Context, error) {
 			"AT needs a time such as '2024-01-31 12:00:00', not %.100s", v)
 	}
 	ctx := readoptions.WithTable(b.ctx, readoptions.Table{Time: v.Str})
-	return history.WithPoint(ctx, history.Point{Time: new(t.UTC())}), nil
+	return timetravel.WithPoint(ctx, timetravel.Point{Time: new(t.UTC())}), nil
 }
 
 // valueAt binds and computes the expression of AT (…).

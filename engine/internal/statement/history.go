@@ -15,16 +15,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // openVersion is a version of a table that a statement holds.
 type openVersion struct {
-	history.Version
+	timetravel.Version
 	rows    *cluster.Table
-	objects []history.Object
+	objects []timetravel.Object
 }
 
 // candidates returns the stored names that a table may have had, in the order of the search path.
@@ -40,23 +40,23 @@ func (s *Session) candidates(written string) (all []string) {
 }
 
 // lastDropped returns the last version of the table that was last dropped under a written name.
-func (s *Session) lastDropped(now cluster.Snapshot, written string) (_ history.Version, ok bool) {
+func (s *Session) lastDropped(now cluster.Snapshot, written string) (_ timetravel.Version, ok bool) {
 	dropped := droppedTables(now)
 	for _, name := range s.candidates(written) {
-		at := slices.IndexFunc(dropped, func(v history.Version) bool { return v.Name == name })
+		at := slices.IndexFunc(dropped, func(v timetravel.Version) bool { return v.Name == name })
 		if at < 0 {
-			at = slices.IndexFunc(dropped, func(v history.Version) bool { return strings.EqualFold(v.Name, name) })
+			at = slices.IndexFunc(dropped, func(v timetravel.Version) bool { return strings.EqualFold(v.Name, name) })
 		}
 		if at >= 0 {
 			return dropped[at], true
 		}
 	}
-	return history.Version{}, false
+	return timetravel.Version{}, false
 }
 
 // timeline returns the stored name for a written one, which no table need have now, and its
 // versions. The error wraps cluster.ErrNoTable if there is neither a table nor a version.
-func (s *Session) timeline(now cluster.Snapshot, written string) (string, history.Timeline, error) {
+func (s *Session) timeline(now cluster.Snapshot, written string) (string, timetravel.Timeline, error) {
 	name, err := s.resolve(now, written)
 	if err != nil {
 		return "", nil, err
@@ -74,7 +74,7 @@ func (s *Session) timeline(now cluster.Snapshot, written string) (string, histor
 }
 
 // tableAt returns the table that had a written name at p, as it was.
-func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (plan.Table, error) {
+func (s *Tables) tableAt(ctx context.Context, written string, p timetravel.Point) (plan.Table, error) {
 	s.uncacheable, s.point = true, &p
 	v, err := s.versionAt(ctx, written, p)
 	if err != nil {
@@ -86,7 +86,7 @@ func (s *Tables) tableAt(ctx context.Context, written string, p history.Point) (
 // HasVersions reports whether any table has a history.
 func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
 
-func (s *Tables) versionAt(ctx context.Context, written string, p history.Point) (*openVersion, error) {
+func (s *Tables) versionAt(ctx context.Context, written string, p timetravel.Point) (*openVersion, error) {
 	name, versions, err := s.session.timeline(s.snapshot(), written)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Tables) versionAt(ctx context.Context, written string, p history.Point)
 	return s.openVersion(ctx, v)
 }
 
-func (s *Tables) openVersion(ctx context.Context, v history.Version) (*openVersion, error) {
+func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVersion, error) {
 	t, objects, err := s.snapshot().TableAt(ctx, v)
 	if err != nil {
 		s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
@@ -118,11 +118,11 @@ func (s *Tables) openVersion(ctx context.Context, v history.Version) (*openVersi
 }
 
 // shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
-func (s *statement) shownVersions(written string) (history.Timeline, error) {
+func (s *statement) shownVersions(written string) (timetravel.Timeline, error) {
 	now := s.tables.snapshot()
 	if written == "" {
 		all := now.Versions("")
-		slices.SortStableFunc(all, func(a, b history.Version) int { return cmp.Compare(a.Name, b.Name) })
+		slices.SortStableFunc(all, func(a, b timetravel.Version) int { return cmp.Compare(a.Name, b.Name) })
 		return s.readableVersions("", all)
 	}
 	name, all, err := s.session.timeline(now, written)
@@ -147,9 +147,9 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 	for _, v := range versions {
 		var until any
 		if !v.Until.IsZero() {
-			until = history.FormatTime(v.Until) + offset
+			until = timetravel.FormatTime(v.Until) + offset
 		}
-		began := history.FormatTime(v.Time) + offset
+		began := timetravel.FormatTime(v.Time) + offset
 		rows = append(rows, []any{names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped()})
 	}
 	r := table([]column.Field{

@@ -10,25 +10,25 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // WithHistory returns a context in which new tables follow the setting history.
 func (s *Session) WithHistory(ctx context.Context) context.Context {
-	period, _ := history.ParsePeriod(s.Settings().History) // it was checked when it was set
-	return history.WithOption(ctx, history.Option{Period: period})
+	period, _ := timetravel.ParsePeriod(s.Settings().History) // it was checked when it was set
+	return timetravel.WithOption(ctx, timetravel.Option{Period: period})
 }
 
 // withHistoryOf returns the context for a statement that may make a table.
 func (s *Session) withHistoryOf(ctx context.Context, st syntax.Statement) context.Context {
 	switch st := st.(type) {
 	case *syntax.CreateTable:
-		return history.WithOption(s.WithHistory(ctx), syntax.HistoryOption(st.Parts))
+		return timetravel.WithOption(s.WithHistory(ctx), syntax.HistoryOption(st.Parts))
 	case *syntax.CreateTableAs:
-		return history.WithOption(s.WithHistory(ctx), st.History)
+		return timetravel.WithOption(s.WithHistory(ctx), st.History)
 	case *syntax.Load, *Ingest:
 		return s.WithHistory(ctx)
 	}
@@ -77,7 +77,7 @@ func (c *Core) expireVersionsOf(ctx context.Context, name string) error {
 	if s == nil || s.History == "" {
 		return nil
 	}
-	return c.Node.ExpireVersions(ctx, name, history.Start(s.History))
+	return c.Node.ExpireVersions(ctx, name, timetravel.Start(s.History))
 }
 
 // historiesOf returns the tables that VACUUM names, or all, as far as they have a history. These
@@ -123,7 +123,7 @@ func (s *statement) expireHistory(tables []string) {
 	for _, name := range tables {
 		_ = s.core.expireVersionsOf(s.ctx, name) // they stay then
 		versions := s.now().Versions(name)
-		isEarlier := func(v history.Version) bool { return v.Table == name && !v.Until.IsZero() }
+		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }
 		if slices.ContainsFunc(versions, isEarlier) {
 			Warn(s.ctx, fmt.Sprintf("the history of %s keeps deleted values: VACUUM (HISTORY) erases it",
 				versions[len(versions)-1].Name))

@@ -6,13 +6,13 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // allowVersion returns an error unless the reader may read a version under a stored name. It needs
 // SELECT on the table that has the name now, and on that of the version. Nobody can revoke a grant
 // on a dropped table, so that counts only beside one on a successor with the same owner.
-func (s *Tables) allowVersion(ctx context.Context, name string, v history.Version) error {
+func (s *Tables) allowVersion(ctx context.Context, name string, v timetravel.Version) error {
 	if s.allowExternal(ctx, "") == nil { // a superuser
 		return nil
 	}
@@ -27,7 +27,9 @@ func (s *Tables) allowVersion(ctx context.Context, name string, v history.Versio
 }
 
 // readableVersions returns those that s may read under a stored name, or for "" under their own.
-func (s *statement) readableVersions(name string, all history.Timeline) (readable history.Timeline, denied error) {
+func (s *statement) readableVersions(
+	name string, all timetravel.Timeline,
+) (readable timetravel.Timeline, denied error) {
 	for _, v := range all {
 		if err := s.tables.allowVersion(s.ctx, cmp.Or(name, v.Name), v); err != nil {
 			denied = err

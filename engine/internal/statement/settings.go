@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // assignments are the settings that have been changed. The last one of a name holds. They are never
@@ -113,7 +113,7 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 	case "TimeZone":
 		return cmp.Or(s.Settings().TimeZone, "UTC"), true
 	case "history":
-		return cmp.Or(s.Settings().History, history.Off), true
+		return cmp.Or(s.Settings().History, timetravel.Off), true
 	case "times":
 		return syntax.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":

@@ -18,9 +18,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -38,7 +38,7 @@ type Tables struct {
 	held   []source.Table
 	calls  map[string]column.Value // see FirstValue
 
-	point *history.Point // of the last AT (…) after a table of the engine, or nil
+	point *timetravel.Point // of the last AT (…) after a table of the engine, or nil
 
 	attachedMu sync.Mutex
 	attached   []openCatalog
@@ -93,7 +93,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	if given := s.session.given; given != nil && name == givenTable {
 		return given, nil
 	}
-	point, isEarlier := history.PointOf(ctx)
+	point, isEarlier := timetravel.PointOf(ctx)
 	switch t, _, err := s.attachedTable(ctx, name); {
 	case t != nil && isEarlier && !t.Traits().Typed:
 		return nil, errors.New("in an attached database, AT is for Iceberg and Delta tables")

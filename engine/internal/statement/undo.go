@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // undo makes an earlier version of a table the present one, for RESTORE TABLE … AT and UNDROP. Its
@@ -44,7 +44,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 	})
 }
 
-func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p history.Point) (*undo, error) {
+func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point) (*undo, error) {
 	name, err := s.nameOf(ref.Name)
 	if err != nil {
 		return nil, err

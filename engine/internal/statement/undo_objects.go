@@ -11,9 +11,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // A version keeps the sequences, types and schema that were dropped or restarted with it: by DROP
@@ -93,7 +93,7 @@ func (u *undo) renamedSince(uses []catalog.Dependency) map[string]string {
 }
 
 // restoreType returns the name that the type has afterwards. One that exists stays as it is.
-func (u *undo) restoreType(o history.Object) (string, error) {
+func (u *undo) restoreType(o timetravel.Object) (string, error) {
 	if name := u.placeOf(o); u.s.now().Has(name) {
 		return name, nil
 	}
@@ -103,7 +103,7 @@ func (u *undo) restoreType(o history.Object) (string, error) {
 
 // restoreSequence returns the name that the sequence has afterwards. One that exists is moved
 // forward, unless another table owns it by now.
-func (u *undo) restoreSequence(o history.Object, old catalog.Sequence, isOwned bool) (string, error) {
+func (u *undo) restoreSequence(o timetravel.Object, old catalog.Sequence, isOwned bool) (string, error) {
 	name := u.placeOf(o)
 	old.Table, old.Epoch = u.table, rand.Text()
 	if isOwned {
@@ -130,7 +130,7 @@ func (u *undo) restoreSequence(o history.Object, old catalog.Sequence, isOwned b
 }
 
 // placeOf returns the name of an object, but in the schema of the table if its own is gone.
-func (u *undo) placeOf(o history.Object) string {
+func (u *undo) placeOf(o timetravel.Object) string {
 	if u.s.catalog().FindSchema(names.SchemaOf(o.Name)) != "" {
 		return o.Name
 	}
@@ -139,7 +139,7 @@ func (u *undo) placeOf(o history.Object) string {
 }
 
 // recreate stores an object under a free name, which it returns.
-func (u *undo) recreate(o history.Object, d catalog.Definition) (string, error) {
+func (u *undo) recreate(o timetravel.Object, d catalog.Definition) (string, error) {
 	name := u.placeOf(o)
 	for n := 1; u.s.now().Has(name); n++ {
 		name = u.placeOf(o) + strconv.Itoa(n)

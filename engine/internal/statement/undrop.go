@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 const onlyWithHistory = "only a table with a history is kept, and SHOW HISTORY lists those"
@@ -63,9 +63,9 @@ func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ er
 }
 
 // droppedTables returns the last version of each dropped table, beginning with the last DROP.
-func droppedTables(now cluster.Snapshot) []history.Version {
-	dropped := slices.DeleteFunc(now.Versions(""), func(v history.Version) bool { return !v.IsDropped() })
-	slices.SortStableFunc(dropped, func(a, b history.Version) int { return b.Until.Compare(a.Until) })
+func droppedTables(now cluster.Snapshot) []timetravel.Version {
+	dropped := slices.DeleteFunc(now.Versions(""), func(v timetravel.Version) bool { return !v.IsDropped() })
+	slices.SortStableFunc(dropped, func(a, b timetravel.Version) int { return b.Until.Compare(a.Until) })
 	return dropped
 }
 
@@ -91,7 +91,7 @@ func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, erro
 
 // checkCommitted returns an error if the transaction of now has dropped or replaced the table of v.
 // That becomes a dropped table only at the commit.
-func checkCommitted(now cluster.Snapshot, v history.Version) error {
+func checkCommitted(now cluster.Snapshot, v timetravel.Version) error {
 	if now.Lookup(v.Table).BaseID == v.TableID || !now.Uncommitted(v.Table) {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table
@@ -309,7 +309,7 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 		case reset:
 			o.value = ""
 		case o.name == "history":
-			period, err := history.ParsePeriod(o.value)
+			period, err := timetravel.ParsePeriod(o.value)
 			if err != nil {
 				return p.Wrap(o.of, "", err)
 			}

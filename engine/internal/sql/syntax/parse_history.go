@@ -2,7 +2,7 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/history"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // RestoreVersion is RESTORE TABLE t, … AT (…).
@@ -84,20 +84,20 @@ func (p *parser) showHistory() (_ Statement, err error) {
 }
 
 // HistoryOption returns the option history among the parts of a definition, or the zero value.
-func HistoryOption(parts []Alteration) history.Option {
+func HistoryOption(parts []Alteration) timetravel.Option {
 	for _, a := range parts {
 		if a.Action == SetOption && a.Name.Name == "history" {
-			return history.Option{Period: a.Text, Given: true}
+			return timetravel.Option{Period: a.Text, Given: true}
 		}
 	}
-	return history.Option{}
+	return timetravel.Option{}
 }
 
 // historyOption reads the WITH (history = …) of CREATE TABLE … AS, if it follows.
-func (p *parser) historyOption() (history.Option, error) {
+func (p *parser) historyOption() (timetravel.Option, error) {
 	at := p.i
 	if p.kind(at+1) != openToken || !p.accept("with") {
-		return history.Option{}, nil
+		return timetravel.Option{}, nil
 	}
 	options, err := p.tableOptions(false, createUsage)
 	for _, o := range options {

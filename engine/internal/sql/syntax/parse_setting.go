@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Setting is a setting of a session: one of eau2, or one of PostgreSQL that its clients use.
@@ -28,7 +28,7 @@ const (
 	anyText  settingKind = iota // it changes no answer
 	onOrOff                     // it is shown as on or off
 	duration                    // see ParseTimeout
-	period                      // see history.ParsePeriod
+	period                      // see timetravel.ParsePeriod
 	oneOf                       // one of values
 	ignored                     // another value gets a warning
 	fixed                       // another value is refused
@@ -77,7 +77,7 @@ var Settings = []Setting{
 	{"default_transaction_read_only", "off", true, onOrOff, ""},
 	{"dialect", "standard", false, oneOf, strings.Join(dialectNames(), "|")},
 	{"extra_float_digits", "1", false, anyText, ""},
-	{"history", history.Off, false, period, ""},
+	{"history", timetravel.Off, false, period, ""},
 	{"idle_in_transaction_session_timeout", "1min", false, duration, ""},
 	{"in_hot_standby", "off", true, readOnly, ""},
 	{"integer_datetimes", "on", true, readOnly, ""},
@@ -170,8 +170,8 @@ func (s Setting) Assign(value string) (Assignment, error) {
 			want = "one of " + strings.ReplaceAll(s.values, "|", ", ")
 		}
 	case s.kind == period:
-		text, err := history.ParsePeriod(plain)
-		a.Value = cmp.Or(text, history.Off)
+		text, err := timetravel.ParsePeriod(plain)
+		a.Value = cmp.Or(text, timetravel.Off)
 		if err != nil {
 			want = "a positive interval such as '7 days', or off"
 		}

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/history"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -216,7 +216,7 @@ func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
 // CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name [(column, …)] AS query.
 type CreateTableAs struct {
 	Name        Ref
-	History     history.Option
+	History     timetravel.Option
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool
