@@ -310,6 +310,7 @@ type compactor struct {
 	ended  chan struct{} // closed when the queue is empty; nil if no merge is running
 	merged chan struct{} // closed after the next merge; nil if nobody waits for that
 	stop   context.CancelFunc
+	paused bool
 	closed bool
 }
 
@@ -334,10 +335,37 @@ func (t *compactor) schedule(n *Node, of string) {
 		return
 	}
 	t.enqueue(of)
-	if t.ended == nil {
+	t.start(n)
+}
+
+// start starts the work, unless it is running or paused. t.mu must be held.
+func (t *compactor) start(n *Node) {
+	if t.ended == nil && !t.paused {
 		ctx, stop := context.WithCancel(context.Background())
 		t.ended, t.stop = make(chan struct{}), stop
 		go n.compactAll(ctx)
+	}
+}
+
+// pause cancels the running merge, and waits for its end. The tables keep their turns.
+func (t *compactor) pause() {
+	t.mu.Lock()
+	t.paused = true
+	ended, stop := t.ended, t.stop
+	t.mu.Unlock()
+	if ended != nil {
+		stop()
+		<-ended
+	}
+}
+
+// resume ends a pause.
+func (t *compactor) resume(n *Node) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.paused = false
+	if len(t.queue) > 0 && !t.closed {
+		t.start(n)
 	}
 }
 
@@ -364,7 +392,7 @@ func (n *Node) compactAll(ctx context.Context) {
 			return cmp.Or(err, failed, n.thinIfDue(ctx, of))
 		})
 		t.mu.Lock()
-		if merged {
+		if merged || t.paused {
 			t.enqueue(of)
 		}
 		if t.merged != nil {

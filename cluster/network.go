@@ -204,6 +204,8 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if err != nil {
 		return err
 	}
+	n.compactor.pause() // a merge that began on a lone node must not end in a cluster
+	defer n.compactor.resume(n)
 	n.backend.Reserve() // from now on a DROP leaves a tombstone
 	if err := n.connect(net); err != nil {
 		return err
