@@ -24,8 +24,8 @@ import (
 
 var record = flag.Bool("record", false, "write the answers of the installed PostgreSQL to testdata/privileges")
 
-// answerer runs a statement as some role. It returns the SQLSTATE of an error, and otherwise may return
-// the rows.
+// answerer runs a statement as some role. It returns the SQLSTATE of an error, and otherwise may
+// return the rows.
 type answerer func(text string) string
 
 func codeOf(err error) string {
