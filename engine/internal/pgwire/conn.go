@@ -34,6 +34,7 @@ type conn struct {
 	unanswered atomic.Pointer[chan struct{}]           // from a statement until ReadyForQuery, which closes it
 
 	reported   map[string]string // the settings that the client knows
+	reportedAt statement.SettingsVersion
 	statements map[string]*prepared
 	portals    map[string]*portal
 	at         place                // of the statement that an error is about
@@ -211,15 +212,25 @@ func (c *conn) ready() {
 	if status == 'I' {
 		c.afterCommit()
 	}
+	c.reportSettings()
+	c.send(&pgproto3.ReadyForQuery{TxStatus: status})
+	c.flush()
+	c.answered()
+}
+
+// reportSettings tells the client of the settings that have changed.
+func (c *conn) reportSettings() {
+	version := c.SettingsVersion()
+	if version == c.reportedAt {
+		return
+	}
+	c.reportedAt = version
 	for name, value := range c.Reported {
 		if known, ok := c.reported[name]; !ok || known != value {
 			c.reported[name] = value
 			c.send(&pgproto3.ParameterStatus{Name: name, Value: clean(value)})
 		}
 	}
-	c.send(&pgproto3.ReadyForQuery{TxStatus: status})
-	c.flush()
-	c.answered()
 }
 
 // answered ends the wait of Server.AwaitAnswers.

@@ -73,6 +73,11 @@ func (s *Server) WaitReady(ctx context.Context) error {
 		return nil
 	}
 	select {
+	case <-s.Ready: // as it nearly always is, which needs no timer
+		return nil
+	default:
+	}
+	select {
 	case <-s.Ready:
 		return nil
 	case <-ctx.Done():

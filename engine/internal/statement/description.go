@@ -67,7 +67,7 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 	cached := s.core.plans.find(statementKey{dialect: dialect, text: text})
 	err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
 		if cached != nil {
-			if d = cached.description.Load(); d != nil && d.strict == tables.strict && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables) != nil {
+			if d = cached.description.Load(); d != nil && d.strict == tables.strict && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables, tables.allowRead) != nil {
 				return nil
 			}
 			tables.asked = nil

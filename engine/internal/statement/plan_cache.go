@@ -253,7 +253,7 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 		return nil
 	}
 	if !s.tables.limited || s.tables.tx != nil {
-		return s.tables.versions(s.ctx, t.tables)
+		return s.tables.versions(s.ctx, t.tables, s.tables.allowRead)
 	}
 	return s.permittedTables(t)
 }
@@ -261,25 +261,26 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 // permittedTables is Tables.versions, but repeats no checks of privileges while nothing changes.
 func (s *statement) permittedTables(t *template) []plan.Table {
 	wanted, last := permit{s.session.CurrentRole(s.ctx), s.tables.snapshot().Serial()}, t.allowed.Load()
-	s.tables.unchecked = last != nil && *last == wanted
-	tables := s.tables.versions(s.ctx, t.tables)
+	if last != nil && *last == wanted {
+		return s.tables.versions(s.ctx, t.tables, func(context.Context, string) error { return nil })
+	}
+	tables := s.tables.versions(s.ctx, t.tables, s.tables.allowRead)
 	// Another call on the session may have set a role meanwhile.
-	if tables != nil && !s.tables.unchecked && s.session.CurrentRole(s.ctx) == wanted.role {
+	if tables != nil && s.session.CurrentRole(s.ctx) == wanted.role {
 		t.allowed.Store(new(wanted))
 	}
-	s.tables.unchecked = false
 	return tables
 }
 
 // versions returns some tables, or nil if one has another version by now, or may not be read.
-func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
+func (s *Tables) versions(ctx context.Context, of []tableVersion, allow readCheck) []plan.Table {
 	tables := make([]plan.Table, 0, len(of))
 	for _, v := range of {
 		reading := ctx
 		if v.reader.InView {
 			reading = access.WithReader(ctx, v.reader)
 		}
-		table, err := s.Table(reading, v.name)
+		table, err := s.tableIf(reading, v.name, allow)
 		if v.absent && errors.Is(err, sql.ErrNoTable) {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 // searchPath returns the schemas of the setting search_path.
 func (s *Session) searchPath() []string {
 	user := s.ownSchema()
-	if path := s.Settings().SearchPath; path != "" && path != syntax.DefaultSearchPath {
+	if path := s.writtenPath(); path != "" && path != syntax.DefaultSearchPath {
 		return syntax.SearchPath(path, user)
 	} else if user != "" {
 		return []string{user, names.Public}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -66,9 +67,7 @@ func (s *Session) Settings() Settings {
 	} else if now.Dialect.Rules().Strict && !now.Lenient {
 		now.Strict = true
 	}
-	if path, ok := s.changed("search_path"); ok {
-		now.SearchPath = path
-	}
+	now.SearchPath = s.writtenPath()
 	if zone, ok := s.changed("TimeZone"); ok {
 		now.TimeZone = zone
 	}
@@ -94,6 +93,14 @@ func (s *Session) Settings() Settings {
 		now.Constraints = true
 	}
 	return now
+}
+
+// writtenPath returns Settings.SearchPath, which each name needs.
+func (s *Session) writtenPath() string {
+	if path, ok := s.changed("search_path"); ok {
+		return path
+	}
+	return s.Defaults.SearchPath
 }
 
 // borrows reports whether the dialect and the constraints come with each request.
@@ -181,6 +188,18 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 		s.set.login[a.Name] = a.Value
 	}
 	return warnings, nil
+}
+
+// SettingsVersion identifies all that Reported depends on after the login. It is comparable.
+type SettingsVersion struct {
+	ofSession, ofTx *assignments
+	roles           *catalog.Roles
+	principal       Principal
+}
+
+// SettingsVersion returns the present one, which is never the zero value.
+func (s *Session) SettingsVersion() SettingsVersion {
+	return SettingsVersion{s.set.values.Load(), s.Tx.assigned(), s.core.Roles(context.Background()), s.Principal}
 }
 
 // Reported yields the settings that a client of PostgreSQL's protocol is told of.

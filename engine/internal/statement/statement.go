@@ -79,9 +79,10 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	if !s.tables.strict {
 		result.Schema = result.Schema.Base()
 	}
-	result.Typing = session.Settings().Typing
-	result.ShowsScales = session.Settings().Dialect.Rules().ShowsScales
-	result.LocalTimes = session.Settings().Dialect.Rules().SessionZones
+	settings := session.Settings()
+	result.Typing = settings.Typing
+	result.ShowsScales = settings.Dialect.Rules().ShowsScales
+	result.LocalTimes = settings.Dialect.Rules().SessionZones
 	result.warnOf(&late.losses)
 	return result, nil
 }

@@ -70,7 +70,7 @@ type Tables struct {
 	session   *Session
 	assigned  assignments // by set_config
 	variables []syntax.Arg
-	texts     map[string]string // the contents of files, by their paths
+	texts     map[string]string // the contents of files, by their paths; may be nil
 	textBytes int64             // what they have of memory
 	memory    *exec.Memory
 }
@@ -85,11 +85,19 @@ type askedTable struct {
 }
 
 func (c *Core) newTables() *Tables {
-	return &Tables{core: c, session: c.local, named: map[string]source.Table{}, texts: map[string]string{}, files: source.Files{Cache: c.files}}
+	return &Tables{core: c, session: c.local, named: map[string]source.Table{}, files: source.Files{Cache: c.files}}
 }
 
 // Table returns a table of the engine, or of an attached database.
 func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
+	return s.tableIf(ctx, name, s.allowRead)
+}
+
+// readCheck returns an error if the object with a stored name may not be read.
+type readCheck func(ctx context.Context, name string) error
+
+// tableIf is Table with another check for the present tables of the engine.
+func (s *Tables) tableIf(ctx context.Context, name string, allow readCheck) (plan.Table, error) {
 	if given := s.session.given; given != nil && name == givenTable {
 		return given, nil
 	}
@@ -102,7 +110,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	case isEarlier:
 		return s.tableAt(ctx, name, point)
 	}
-	t, err := s.table(ctx, name)
+	t, err := s.table(ctx, name, allow)
 	if err == nil {
 		err = s.checkPopulated(t)
 	}
@@ -135,13 +143,13 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 	}
 }
 
-func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
+func (s *Tables) table(ctx context.Context, name string, allow readCheck) (plan.Table, error) {
 	name, err := s.session.resolveOwn(s.snapshot(), name)
 	if err == nil {
-		err = s.allowRead(ctx, name)
+		err = allow(ctx, name)
 	}
 	if err == nil && s.locks { // the lock moves the snapshot
-		err = cmp.Or(s.lock(ctx, name), s.allowRead(ctx, name))
+		err = cmp.Or(s.lock(ctx, name), allow(ctx, name))
 	}
 	if err != nil {
 		return nil, err

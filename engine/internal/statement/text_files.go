@@ -72,6 +72,9 @@ func (s *Tables) text(ctx context.Context, path string) (string, error) {
 	if !utf8.ValidString(text.String()) {
 		return "", fmt.Errorf("%s is not text in UTF-8", in.Name())
 	}
+	if s.texts == nil {
+		s.texts = map[string]string{}
+	}
 	s.texts[path] = text.String()
 	return text.String(), ctx.Err()
 }
