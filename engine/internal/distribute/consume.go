@@ -117,7 +117,7 @@ func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.
 		o.GlobalSeq = s.Ordered
 		return exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cuts.Of(b.Seq)), b) })
 	}
-	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
+	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(r.within(ctx, q.Quota)))
 	rows.close()
 	loss.From(ctx).Merge(reply.Losses...)
 	if errors.As(err, new(*sourceError)) {

@@ -1,9 +1,11 @@
 package distribute
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/codec"
@@ -14,24 +16,36 @@ import (
 // rows, so they count only if the rows do. Older nodes ignore the marks, or do not know the request
 // and get the plain one. They send no losses, and the counts of the others say "at least".
 
-// kindMarkedFragment is kindFragment preceded by its fragment.Marks.
+// kindMarkedFragment is kindFragment preceded by a fragmentHeader.
 const kindMarkedFragment = "marked fragment"
+
+type fragmentHeader struct {
+	fragment.Marks
+	// Only users have these, and so they reach no older node.
+	Quota    exec.Quota `json:",omitzero"`
+	NoLosses bool       `json:",omitempty"`
+}
 
 // blockLosses is the kind of the block that has a []loss.Loss.
 const blockLosses = 'l'
 
 func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, out func([]byte) error) error {
-	in, marks := codec.Reader{B: request}, new(fragment.Marks)
-	if err := cluster.Decode(in.Bytes(), marks); err != nil {
+	in, header := codec.Reader{B: request}, new(fragmentHeader)
+	if err := cluster.Decode(in.Bytes(), header); err != nil {
 		return err
+	}
+	ctx, marks := r.within(ctx, header.Quota), &header.Marks
+	if header.NoLosses {
+		marks = nil
 	}
 	return counting(ctx, marks, out, func(ctx context.Context) error { return r.runFragment(ctx, in.B, marks, out) })
 }
 
 // fetchFragment lets a node run a fragment. request is that of kindFragment.
 func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request []byte, marks *fragment.Marks, out func([]byte) error) error {
-	if marks != nil {
-		marked := append(codec.AppendText(nil, string(cluster.Encode(marks))), request...)
+	if quota := exec.MemoryOf(ctx, nil).Quota(); marks != nil || quota.Bytes > 0 {
+		header := fragmentHeader{*cmp.Or(marks, &fragment.Marks{}), quota, marks == nil}
+		marked := append(codec.AppendText(nil, string(cluster.Encode(header))), request...)
 		err := r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)
 		if !legacy.IsUnknownRequest(err, kindMarkedFragment) {
 			return err

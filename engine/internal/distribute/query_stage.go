@@ -135,6 +135,7 @@ func (s *stageRun) failure(node int, err error) error {
 // request returns the request for a node's part of a stage, or nil if it has no rows to read.
 func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
+	r.Quota = q.opt.Memory.Quota()
 	r.BlockDicts = !cluster.AnyLacks(q.nodes, feature.BlockDicts)
 	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
 		from := q.stages[x.Stage-1]

@@ -76,6 +76,14 @@ func (r *Runner) workerOptions(ctx context.Context) exec.Options {
 	return exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Trial: r.Trial}
 }
 
+// within returns the context for a request of a user with a quota.
+func (r *Runner) within(ctx context.Context, q exec.Quota) context.Context {
+	if q == (exec.Quota{}) {
+		return ctx
+	}
+	return exec.WithMemory(ctx, r.Memory.Of(q))
+}
+
 // partOptions returns the options with which exec runs a fragment over some chunks of its one scan.
 func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exec.Options {
 	o := r.workerOptions(ctx)

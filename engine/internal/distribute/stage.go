@@ -38,6 +38,7 @@ type stageRequest struct {
 	Deliver     bool            `json:",omitempty"`
 	BlockDicts  bool            `json:",omitempty"` // all nodes read block dictionaries
 	Analyze     bool            `json:",omitempty"`
+	Quota       exec.Quota      `json:",omitzero"`
 
 	consume func(context.Context, exec.Options) error // runs the plan if it has no output
 }
@@ -101,7 +102,7 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 	if err != nil {
 		return err
 	}
-	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
+	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(r.within(ctx, q.Quota)))
 	defer rows.close()
 	if err != nil {
 		return err

@@ -18,6 +18,8 @@ type Memory struct {
 	evict  func() bool
 	peak   *atomic.Int64 // the high-water mark of used; may be nil
 	query  bool          // it is the budget of one query; see grow
+	user   int64         // it is the budget of this Quota.User, unless that is 0
+	users  *userBudgets  // root budget only
 
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
 	// bytes free for the operators around it, and keep its query within its fair share.
@@ -31,7 +33,9 @@ type Memory struct {
 }
 
 // NewMemory returns a budget of limit bytes.
-func NewMemory(limit int64) *Memory { return &Memory{limit: limit} }
+func NewMemory(limit int64) *Memory {
+	return &Memory{limit: limit, users: &userBudgets{all: map[int64]*Memory{}}}
+}
 
 // SetEvict sets the eviction callback, which frees some cached data. f must return false if there
 // is nothing to evict. Any goroutine may call f, whenever the budget is exhausted. SetEvict must be

@@ -17,6 +17,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/access"
 )
@@ -45,6 +47,22 @@ func TestRolesHoldOnAllNodes(t *testing.T) {
 	mesh.Kill(enginetest.Core(nodes[1]).Node.ID())
 	m.play(`root: DROP USER u0 => 57P03
 		u0: SELECT 1 => 1`)
+}
+
+func TestTheMemoryLimitOfAUserHoldsOnAllNodes(t *testing.T) {
+	nodes := enginetest.OpenNodes(t, 2, 1, engine.Options{})
+	enginetest.CreateOn(t, "CREATE TABLE t AS SELECT i * 7919 AS k FROM range(200000) r(i)", 10_000, nodes[0])
+	m := &team{serve(t, nodes[0], remote.ServeOptions{Token: rootToken}), t, postgresDoor, map[string]session{}}
+	m.play(`root: CREATE USER ann PASSWORD 'ann' IN ROLE pg_read_all_data
+		root: ALTER USER ann SET max_user_memory = '1GB'`)
+	core := enginetest.Core(nodes[1])
+	ann, _ := core.Roles(t.Context()).ByName("ann")
+	budget := core.Memory.Of(exec.Quota{User: int64(ann.ID), Bytes: statement.LimitsOf(ann).Memory})
+	must(t, budget.Grow(budget.Limit(), "her other statements"))
+	const grouping = "SELECT count(*) FROM (SELECT k FROM t GROUP BY k) g"
+	m.play("root: " + grouping + " => 200000\nann: " + grouping + " => 53200")
+	budget.Shrink(budget.Limit())
+	m.play("ann: " + grouping + " => 200000")
 }
 
 func TestADirectoryWithRolesJoinsNoCluster(t *testing.T) {

@@ -20,9 +20,6 @@ const Reserved = 3
 // account is what the connections of one user have taken of a node.
 type account struct {
 	connections, statements slots
-
-	mu     sync.Mutex
-	memory *exec.Memory // nil until the user has a limit
 }
 
 func (s *Server) accountOf(user catalog.RoleID) *account {
@@ -30,18 +27,9 @@ func (s *Server) accountOf(user catalog.RoleID) *account {
 	return a.(*account)
 }
 
-// budget returns the part of a node's memory that the user's connections share. After a change of
-// the limit it is a new one, in which the statements that run already do not count.
-func (a *account) budget(all *exec.Memory, limit int64) *exec.Memory {
-	if limit == 0 {
-		return all
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.memory == nil || a.memory.Limit() != limit {
-		a.memory = all.Part(limit)
-	}
-	return a.memory
+// budgetOf returns the part of the node's memory that the connections of a user share.
+func (s *Server) budgetOf(user catalog.RoleID, limits statement.Limits) *exec.Memory {
+	return s.Core.Memory.Of(exec.Quota{User: int64(user), Bytes: limits.Memory})
 }
 
 // partOf returns the budget of a connection within that of its user.
@@ -73,7 +61,7 @@ func (c *Conn) admitUser(ctx context.Context, requestBytes int) (context.Context
 		release()
 		return nil, nil, err
 	}
-	if budget := c.account.budget(c.server.Core.Memory, limits.Memory); budget != c.userMemory {
+	if budget := c.server.budgetOf(user.ID, limits); budget != c.userMemory {
 		ctx = exec.WithMemory(ctx, c.partOf(budget))
 	}
 	return ctx, func(err error) {

@@ -98,7 +98,7 @@ func (c *Conn) LogIn(ctx context.Context, id catalog.RoleID) error {
 		return &syntax.Error{Pos: -1, Code: sqlstate.TooManyConnections, Msg: msg, Err: ErrTooMany}
 	}
 	c.LogInAs(user)
-	c.account, c.userName, c.userMemory = a, user.Name, a.budget(c.server.Core.Memory, statement.LimitsOf(user).Memory)
+	c.account, c.userName, c.userMemory = a, user.Name, c.server.budgetOf(id, statement.LimitsOf(user))
 	c.Memory = c.partOf(c.userMemory)
 	c.watchUser(id)
 	return nil

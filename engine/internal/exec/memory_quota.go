@@ -1,0 +1,39 @@
+package exec
+
+import "sync"
+
+// Quota is the memory that the statements of a user may take on each node. The zero value is no
+// limit.
+type Quota struct{ User, Bytes int64 }
+
+// userBudgets has the part of a node's budget for each Quota.User.
+type userBudgets struct {
+	mu  sync.Mutex
+	all map[int64]*Memory
+}
+
+// Of returns the part of m, a budget from NewMemory, that the statements with a quota share. After
+// a change of the limit it is a new one, in which those that run already do not count.
+func (m *Memory) Of(q Quota) *Memory {
+	if q.Bytes <= 0 {
+		return m
+	}
+	m.users.mu.Lock()
+	defer m.users.mu.Unlock()
+	part := m.users.all[q.User]
+	if part == nil || part.limit != q.Bytes {
+		part = &Memory{limit: q.Bytes, parent: m, user: q.User}
+		m.users.all[q.User] = part
+	}
+	return part
+}
+
+// Quota returns the one within which m lies, for the other nodes of a statement.
+func (m *Memory) Quota() Quota {
+	for ; m != nil; m = m.parent {
+		if m.user != 0 {
+			return Quota{m.user, m.limit}
+		}
+	}
+	return Quota{}
+}
