@@ -260,7 +260,8 @@ func (d *definition) changeParents(ctx context.Context) error {
 		}
 		for _, k := range d.ForeignKeys {
 			if k.Table == d.parents[0] && !hasKey(parent, k.Referenced) {
-				return sqlstate.Errorf(sqlstate.InvalidForeignKey, "%s has lost the key that %s needs", k.Table, k.Name)
+				return sqlstate.Errorf(sqlstate.InvalidForeignKey, "%s has lost the key (%s) that %s needs",
+					k.Table, strings.Join(k.Referenced, ", "), k.Name)
 			}
 		}
 	}

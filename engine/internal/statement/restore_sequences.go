@@ -24,16 +24,23 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	if !s.now().Has(o.Name) {
 		return s.core.define(s.ctx, o.Name, saved, false)
 	}
-	_, err := s.core.editSequence(s.ctx, o.Name, func(q *catalog.Sequence) error {
-		s.core.sequences.giveBack(o.Name, q)
+	mismatch := r.refuse(sqlstate.DatatypeMismatch, "rename or drop it",
+		"%s has another range or direction than in the backup", o)
+	return s.advanceSequence(o.Name, saved, r.st.All && r.st.Replace, mismatch)
+}
+
+// advanceSequence moves a sequence forward to a saved one, whose epoch it gets, and with replace
+// also its definition. It returns mismatch if that is not possible.
+func (s *statement) advanceSequence(name string, saved catalog.Sequence, replace bool, mismatch error) error {
+	_, err := s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
+		s.core.sequences.giveBack(name, q)
 		other := saved
-		if r.st.All && r.st.Replace {
+		if replace {
 			*q, other = saved, *q
 		}
 		q.Epoch = saved.Epoch
 		if !q.AdvanceTo(other) {
-			return r.refuse(sqlstate.DatatypeMismatch, "rename or drop it",
-				"%s has another range or direction than in the backup", o)
+			return mismatch
 		}
 		return nil
 	})

@@ -23,6 +23,8 @@ type undo struct {
 	from   *openVersion
 	ref    syntax.Ref
 	before *cluster.Schema // see present
+	// together has the stored names of all tables of a RESTORE. They get their earlier columns.
+	together []string
 }
 
 func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
@@ -32,9 +34,14 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 		} else if s.tables.point == nil { // it is not a table of the engine
 			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
+		var together []string
+		for _, ref := range st.Tables {
+			name, _ := s.nameOf(ref.Name) // restoreAt returns the error
+			together = append(together, name)
+		}
 		var all []*undo
 		for _, ref := range st.Tables {
-			u, err := s.restoreAt(tx, ref, *s.tables.point)
+			u, err := s.restoreAt(tx, ref, *s.tables.point, together)
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
@@ -44,7 +51,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 	})
 }
 
-func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point) (*undo, error) {
+func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point, together []string) (*undo, error) {
 	name, err := s.nameOf(ref.Name)
 	if err != nil {
 		return nil, err
@@ -59,12 +66,15 @@ func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point
 	} else if !s.now().Has(name) {
 		return s.undropVersion(tx, from, ref, syntax.Ref{})
 	}
-	return s.startUndo(tx, from, name, ref)
+	return s.startUndo(tx, from, name, ref, together)
 }
 
 // startUndo restores a version under a stored name, which tx has locked. Errors refer to ref.
-func (s *statement) startUndo(tx *cluster.Tx, from *openVersion, name string, ref syntax.Ref) (_ *undo, err error) {
-	u := &undo{definition: definition{Schema: from.rows.Schema(), s: s, table: name}, from: from, ref: ref}
+func (s *statement) startUndo(
+	tx *cluster.Tx, from *openVersion, name string, ref syntax.Ref, together []string,
+) (_ *undo, err error) {
+	u := &undo{from: from, ref: ref, together: together}
+	u.definition = definition{Schema: from.rows.Schema(), s: s, table: name}
 	if u.before, err = u.present(); err != nil {
 		return nil, err
 	}

@@ -72,7 +72,27 @@ func (u *undo) restoreObjects() (err error) {
 	}
 	followed, _ := u.object().Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
 	u.Schema = *followed.Schema
+	u.followParentColumns()
 	return nil
+}
+
+// followParentColumns gives the foreign keys the present names of their parents' columns. The same
+// keys of the present definition have followed these.
+func (u *undo) followParentColumns() {
+	u.ForeignKeys = slices.Clone(u.ForeignKeys)
+	for i, was := range u.ForeignKeys {
+		for _, is := range u.before.ForeignKeys {
+			isSame := was.Name == is.Name && was.Table == is.Table && len(was.Columns) == len(is.Columns)
+			if isSame && !slices.Contains(u.together, was.Table) && u.lacksParentKey(was) {
+				u.ForeignKeys[i].Referenced = is.Referenced
+			}
+		}
+	}
+}
+
+func (u *undo) lacksParentKey(k cluster.ForeignKey) bool {
+	parent := u.s.now().LoggedSchema(k.Table)
+	return parent != nil && !hasKey(*parent, k.Referenced)
 }
 
 // renamedSince returns the present names of the table, and of the missing objects that it used. The
@@ -105,7 +125,7 @@ func (u *undo) restoreType(o timetravel.Object) (string, error) {
 // forward, unless another table owns it by now.
 func (u *undo) restoreSequence(o timetravel.Object, old catalog.Sequence, isOwned bool) (string, error) {
 	name := u.placeOf(o)
-	old.Table, old.Epoch = u.table, rand.Text()
+	old.Table, old.Epoch = u.table, rand.Text() // nodes may have reserved values that the rows have
 	if isOwned {
 		o.Rights = catalog.ACL{Name: name, Stored: o.Rights}.WithOwner(catalog.OwnerOf(u.Rights.Owner)).Stored
 	} else {
@@ -118,15 +138,9 @@ func (u *undo) restoreSequence(o timetravel.Object, old catalog.Sequence, isOwne
 		return "", err
 	}
 	u.s.noteSequence(name)
-	_, err := u.s.core.editSequence(u.s.ctx, name, func(q *catalog.Sequence) error {
-		q.Epoch = old.Epoch // nodes may have reserved values that the rows have
-		if !q.AdvanceTo(old) {
-			return sqlstate.Errorf(sqlstate.InvalidParameterValue,
-				"sequence %s was altered, and cannot go on after %d", name, old.Last)
-		}
-		return nil
-	})
-	return name, err
+	mismatch := sqlstate.Errorf(sqlstate.InvalidParameterValue,
+		"sequence %s was altered, and cannot go on after %d", name, old.Last)
+	return name, u.s.advanceSequence(name, old, false, mismatch)
 }
 
 // placeOf returns the name of an object, but in the schema of the table if its own is gone.

@@ -115,5 +115,5 @@ func (s *statement) undropVersion(tx *cluster.Tx, from *openVersion, ref, as syn
 		return nil, syntax.NewError(s.text, target.Pos, "table "+name+" exists already",
 			"UNDROP TABLE … AS gives the dropped one another name", cluster.ErrTableExists)
 	}
-	return s.startUndo(tx, from, name, ref)
+	return s.startUndo(tx, from, name, ref, nil)
 }

@@ -152,6 +152,31 @@ var undoScripts = map[string]string{
 		INSERT INTO d VALUES (2, 1, 7) => error: which d would not have
 		DELETE FROM p
 		SELECT COUNT(*) FROM d => 0`,
+	"a foreign key follows its parent": `
+		SET strict = true
+		CREATE TABLE p (id INT PRIMARY KEY)
+		INSERT INTO p VALUES (1)
+		CREATE TABLE c (p INT REFERENCES p)
+		INSERT INTO c VALUES (1)
+		ALTER TABLE p RENAME id TO x
+		RESTORE TABLE c, p AT (VERSION=>2)
+		DELETE FROM c
+		ALTER TABLE p RENAME id TO n
+		ALTER TABLE p RENAME TO q
+		RESTORE TABLE c AT (VERSION=>2)
+		DELETE FROM q => error: would refer to
+		DROP TABLE c
+		ALTER TABLE q RENAME n TO m
+		UNDROP TABLE c => error: q has lost the key (n)
+		ALTER TABLE q RENAME m TO n
+		UNDROP TABLE c`,
+	"a replaced table outlives the option": `
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE OR REPLACE TABLE t AS SELECT 2 AS a
+		ALTER TABLE t RESET (history) => warning: VACUUM (HISTORY)
+		FROM t AT (VERSION=>1) => 1
+		VACUUM (HISTORY) t
+		FROM t AT (VERSION=>1) => error: has no history`,
 	"tables that refer to each other": `
 		CREATE SCHEMA s
 		CREATE TABLE s.earlier (id INT)
