@@ -12,9 +12,11 @@ import (
 
 func init() {
 	const text, flag = column.String, column.Bool
+	addPostgres("JSON", ofDocument((*document).unchanged))
 	addPostgres("JSONB", prepared(normalJSONB))
 	addPostgres("JSONB_SET", ofDocument(editing(jsonb.Replace, jsonb.Set), text, text, flag))
 	addPostgres("JSONB_INSERT", ofDocument(editing(jsonb.InsertBefore, jsonb.InsertAfter), text, text, flag))
+	addPostgres("JSONB_ASSIGN", ofDocument((*document).assigned, text, text))
 	addPostgres("JSONB_DELETE_PATH", ofDocument((*document).withoutPath, text))
 	addPostgres("JSONB_DELETE", ofDocument((*document).withoutName, text),
 		ofDocument((*document).withoutElement, column.Int))
@@ -80,17 +82,25 @@ func (d *document) list() []string {
 // editing returns a function of a path, a value, and a flag that chooses among two actions.
 func editing(ifFalse, ifTrue jsonb.Action) func(*document, []byte) ([]byte, error) {
 	return func(d *document, dst []byte) ([]byte, error) {
-		value, err := checkedJSON(d.arg(2))
-		if err != nil {
-			return nil, err
-		}
-		edit := jsonb.Edit{Action: ifFalse, Steps: d.list(), Value: value}
 		if d.args[3].Bool[d.row] {
-			edit.Action = ifTrue
+			return d.edited(dst, ifTrue)
 		}
-		return d.writer.AppendEdited(dst, d.text, edit)
+		return d.edited(dst, ifFalse)
 	}
 }
+
+// edited applies an action with the path and the value that the arguments have.
+func (d *document) edited(dst []byte, action jsonb.Action) ([]byte, error) {
+	value, err := checkedJSON(d.arg(2))
+	if err != nil {
+		return nil, err
+	}
+	return d.writer.AppendEdited(dst, d.text, jsonb.Edit{Action: action, Steps: d.list(), Value: value})
+}
+
+func (d *document) assigned(dst []byte) ([]byte, error) { return d.edited(dst, jsonb.Assign) }
+
+func (d *document) unchanged(dst []byte) ([]byte, error) { return append(dst, d.arg(0)...), nil }
 
 func (d *document) withoutPath(dst []byte) ([]byte, error) {
 	return d.writer.AppendEdited(dst, d.text, jsonb.Edit{Action: jsonb.Delete, Steps: d.list()})

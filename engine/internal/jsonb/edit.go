@@ -18,6 +18,7 @@ const (
 	Delete Action = iota
 	Replace
 	Set
+	Assign // also makes the objects and arrays on its way, and fills arrays with nulls
 	InsertBefore
 	InsertAfter
 )
@@ -30,13 +31,18 @@ type Edit struct {
 }
 
 var (
-	errScalar   = sqlstate.New(sqlstate.InvalidParameterValue, "a JSON scalar has no parts to change")
-	errExists   = sqlstate.New(sqlstate.InvalidParameterValue, "the member exists; JSONB_SET replaces it")
-	errNullStep = sqlstate.New("22004", "a step of the path is NULL")
+	errScalar      = sqlstate.New(sqlstate.InvalidParameterValue, "a JSON scalar has no parts to change")
+	errExists      = sqlstate.New(sqlstate.InvalidParameterValue, "the member exists; JSONB_SET replaces it")
+	errNullStep    = sqlstate.New("22004", "a step of the path is NULL")
+	errBeforeStart = sqlstate.New(sqlstate.InvalidParameterValue, "an index is before the start of its array")
+	errLongGap     = sqlstate.New(sqlstate.ProgramLimitExceeded, "an index may be 10,000 beyond the end of its array")
 )
 
-// AppendEdited is Append for a value with a change. Nothing changes if a step before the last finds
-// nothing.
+// maxGap is the number of nulls that Assign may add to an array.
+const maxGap = 10_000
+
+// AppendEdited is Append for a value with a change. If a step before the last finds nothing, only
+// Assign changes anything.
 func (w *Writer) AppendEdited(dst []byte, value string, e Edit) (_ []byte, err error) {
 	switch {
 	case isScalar(value):
@@ -62,6 +68,8 @@ func (e Edit) apply(dst []byte, value string) ([]byte, error) {
 		return nil, errNullStep
 	case isObject(value):
 		return e.applyToObject(dst, value, jsontext.Text(step))
+	case !isArray(value) && e.Action == Assign:
+		return nil, errScalar
 	case !isArray(value):
 		return append(dst, value...), nil
 	}
@@ -69,7 +77,23 @@ func (e Edit) apply(dst []byte, value string) ([]byte, error) {
 	if !ok {
 		return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%.100s is not an index of an array", step)
 	}
+	if at < 0 && e.Action == Assign {
+		return nil, errBeforeStart
+	}
 	return e.applyToArray(dst, value, at)
+}
+
+// appendNew appends the value of an Assign within a new object or array for each step.
+func (e Edit) appendNew(dst []byte) ([]byte, error) {
+	if len(e.Steps) == 0 {
+		return append(dst, e.Value...), nil
+	}
+	at, isIndex := indexIn("[]", jsontext.Text(e.Steps[0]))
+	if !isIndex {
+		return e.apply(dst, "{}")
+	}
+	e.Steps = e.Steps[1:]
+	return e.applyToArray(dst, "[]", max(at, 0))
 }
 
 func (e Edit) adds() bool { return len(e.Steps) == 0 && e.Action >= Set }
@@ -85,6 +109,8 @@ func (e Edit) applyToObject(dst []byte, object, name string) (_ []byte, err erro
 		}
 	}
 	switch {
+	case old == "" && e.Action == Assign:
+		dst, err = e.appendNew(appendName(dst, name))
 	case old == "" && !e.adds():
 	case len(e.Steps) > 0:
 		dst, err = e.apply(appendName(dst, name), old)
@@ -122,10 +148,19 @@ func (e Edit) applyToArray(dst []byte, array string, at int64) (_ []byte, err er
 		}
 		i++
 	}
-	if at >= i && e.adds() {
+	switch {
+	case at < i:
+	case e.Action == Assign && at-i > maxGap:
+		return nil, errLongGap
+	case e.Action == Assign:
+		for range at - i {
+			add("null")
+		}
+		dst, err = e.appendNew(separate(dst))
+	case e.adds():
 		add(e.Value)
 	}
-	return append(dst, ']'), nil
+	return append(dst, ']'), err
 }
 
 // indexIn returns the position in an array that a step names. It may be beyond either end.

@@ -241,6 +241,10 @@ func (b *binder) asTarget(scan *rel) *rel {
 	return r
 }
 
+func (b *binder) givenTwice(column *ast.Name) error {
+	return b.CodedErrorf(sqlstate.DuplicateColumn, column.Lo, "", "column %s is given twice", column.Name)
+}
+
 // targetColumns returns the indexes of some columns of the table, or of all if there are no names.
 func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 	all := relOf(&plan.Values{Schema: b.Target.Schema}).as(b.Change.Alias)
@@ -255,7 +259,7 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 			return nil, b.CodedErrorf(sqlstate.UndefinedColumn, n.Lo, syntax.DidYouMean(n.Name, plan.NamesOf(all.node)),
 				"%s has no column %s", b.Change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
 		case given[i]:
-			return nil, b.CodedErrorf(sqlstate.DuplicateColumn, n.Lo, "", "column %s is given twice", n.Name)
+			return nil, b.givenTwice(n)
 		}
 		given[i] = true
 		of = append(of, i)

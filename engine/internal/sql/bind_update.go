@@ -10,7 +10,7 @@ import (
 
 // assignAll returns the values of a row after SET, and which of them are those of old.
 func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (values []plan.Expr, unchanged []bool, err error) {
-	of, err := b.targetColumns(a.Columns)
+	of, err := b.assignedColumns(a)
 	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
 	for i := 0; i < len(of) && err == nil; i++ {
 		col, e := of[i], a.Values[i]
@@ -18,9 +18,33 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 			return nil, nil, b.CodedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
 		}
 		unchanged[col] = false
-		values[col], err = b.assigned(e, col, sc)
+		if path := a.Paths[a.Columns[i]]; path != nil {
+			values[col], err = b.assignedPart(values[col], path, e, col, sc)
+		} else {
+			values[col], err = b.assigned(e, col, sc)
+		}
 	}
 	return values, unchanged, err
+}
+
+// assignedColumns is targetColumns for SET, which may have several parts of one column.
+func (b *binder) assignedColumns(a *ast.Assignments) (of []int, err error) {
+	if a.Paths == nil {
+		return b.targetColumns(a.Columns)
+	} else if len(a.Paths) > maxDepth {
+		return nil, b.CodedErrorf(sqlstate.StatementTooComplex, a.Columns[0].Lo, "", "SET has too many subscripts")
+	}
+	for _, n := range a.Columns {
+		col, err := b.targetColumns([]*ast.Name{n})
+		if err != nil {
+			return nil, err
+		}
+		if first := slices.Index(of, col[0]); first >= 0 && (a.Paths[n] == nil || a.Paths[a.Columns[first]] == nil) {
+			return nil, b.givenTwice(n)
+		}
+		of = append(of, col[0])
+	}
+	return of, nil
 }
 
 func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {

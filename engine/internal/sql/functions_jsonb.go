@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -135,6 +136,51 @@ func (b *binder) jsonbSubscript(json, step plan.Expr, e *ast.Index, sc *scope) (
 		return nil, err
 	}
 	return plan.InDomain(x, jsonbType.Kind), nil
+}
+
+// assignedPart binds SET column[step]… = e. json is the value of that column so far.
+func (b *binder) assignedPart(json plan.Expr, at *ast.List, e ast.Expr, col int, sc *scope) (plan.Expr, error) {
+	if !b.Dialect.Rules().JsonOperators || !b.Target.Type(col).IsAnyJSON() {
+		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, at.Lo, "",
+			"SET takes subscripts only for a jsonb, in the dialect postgres: set the whole column")
+	}
+	b.want(stringType, at.Items...)
+	steps, err := b.exprs(at.Items, sc)
+	if err != nil {
+		return nil, err
+	}
+	empty := "{}"
+	if steps[0].Type() == column.Int {
+		empty = "[]"
+	}
+	for i, step := range steps {
+		steps[i] = plan.Convert(step, column.String)
+	}
+	list, err := plan.ListLiteral(steps)
+	if err != nil {
+		return nil, b.at(at.Lo, err)
+	}
+	value, err := b.typedArgument(e, jsonbType, sc)
+	if err != nil {
+		return nil, err
+	} else if value == nil {
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e), "", "a part of a jsonb must be JSON")
+	}
+	orElse := func(x plan.Expr, text string) plan.Expr {
+		return plan.TypedCall(function.BuiltIn("COALESCE"), jsonbType, x, stringConst(text))
+	}
+	x := plan.TypedCall(function.OfPostgres("JSONB_ASSIGN"), jsonbType, orElse(json, empty), list, orElse(value, "null"))
+	return b.assignable(x, col, start(e))
+}
+
+// checkedJSON returns a text that must be JSON.
+func checkedJSON(text plan.Expr) (plan.Expr, error) {
+	checked := plan.TypedCall(function.OfPostgres("JSON"), stringType, text)
+	if _, ok := text.(*plan.Const); ok {
+		_, err := eval.Constant(checked)
+		return text, err
+	}
+	return checked, nil
 }
 
 // asMemberName returns the right side of ->. In the dialect postgres, a name such as $ref, which is

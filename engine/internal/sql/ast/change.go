@@ -38,6 +38,7 @@ type Update struct {
 type Assignments struct {
 	Columns []*Name
 	Values  []Expr
+	Paths   map[*Name]*List // the subscripts after a column, if only that part is set
 }
 
 // Merge is a MERGE.

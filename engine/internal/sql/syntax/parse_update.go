@@ -117,6 +117,7 @@ func (p *queryParser) assignments(usage string) *ast.Assignments {
 		several := columns != nil
 		if !several {
 			columns = []*ast.Name{p.qualified()}
+			p.assignedPath(a, columns[0])
 		}
 		a.Columns = append(a.Columns, columns...)
 		if !p.isOp(p.i, "=") {
@@ -175,4 +176,20 @@ func (p *parser) tableList(read func(usage string) (Ref, error), usage string) (
 		tables = append(tables, t)
 	}
 	return tables, nil
+}
+
+// assignedPath reads the subscripts that may follow a column in SET.
+func (p *queryParser) assignedPath(a *ast.Assignments, column *ast.Name) {
+	if p.kind(p.i) != bracketToken {
+		return
+	}
+	steps := &ast.List{}
+	for lo := p.i; p.acceptKind(bracketToken); steps.Span = p.span(lo) {
+		p.appendExpr(&steps.Items)
+		p.expectKind(closeToken)
+	}
+	if a.Paths == nil {
+		a.Paths = map[*ast.Name]*ast.List{}
+	}
+	a.Paths[column] = steps
 }
