@@ -25,6 +25,7 @@ func (t traits) repeatable() bool { return !t.changes && !t.volatile }
 // volatileWords, or calls one of volatileCalls.
 var (
 	listingWords  = []string{"DESC", "DESCRIBE", "EXPLAIN", "SHOW", "SUMMARIZE"}
+	changeWords   = []string{"DELETE", "INSERT", "MERGE", "UPDATE"}
 	volatileWords = []string{"CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP", "SYSDATE", "TABLESAMPLE", "UTC_TIMESTAMP"}
 	volatileCalls = []string{
 		"CLOCK_TIMESTAMP", "CURTIME", "GEN_RANDOM_UUID", "GETDATE", "NEWID", "NOW", "RAND", "RANDOM",
@@ -44,6 +45,7 @@ func traitsOf(st statement) traits {
 			t.listing = false
 		}
 		t.changes = t.changes || word == "RETURNING" || previous == "" && (word == "FETCH" || word == "EXECUTE")
+		t.changes = t.changes || t.listing && slices.Contains(changeWords, word) // as in EXPLAIN ANALYZE
 		t.volatile = t.volatile || slices.Contains(volatileWords, word) || previous == "USING" && word == "SAMPLE" ||
 			word == "(" && slices.Contains(volatileCalls, previous)
 		previous = word

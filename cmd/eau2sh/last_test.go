@@ -14,6 +14,7 @@ func TestTraitsOfStatements(t *testing.T) {
 		"SHOW FUNCTIONS":                               {},
 		"/* why */ explain SELECT 1":                   {listing: true},
 		"WITH a AS (FROM t) DELETE FROM t returning *": {changes: true},
+		"EXPLAIN (ANALYZE) UPDATE t SET n = n + 1":     {listing: true, changes: true},
 		"FETCH 100 FROM c":                             {changes: true},
 		"SELECT random()":                              {volatile: true},
 		"FROM t USING SAMPLE 5 ROWS":                   {volatile: true},

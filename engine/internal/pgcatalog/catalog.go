@@ -34,6 +34,8 @@ type Source struct {
 
 	Database, User string // the latter is what the session calls catalog.Superuser
 	MayWrite       bool
+	// ClientAddr and ServerAddr are the ends of the connection, as host:port, or "".
+	ClientAddr, ServerAddr string
 	// Settings returns the name and the value of each setting.
 	Settings func() [][2]string
 	// View returns the columns of a stored view if they can be bound.
@@ -47,6 +49,8 @@ type Source struct {
 	AttachedColumns func(name string) collate.Schema
 	// Sequence returns the sequence with a stored name.
 	Sequence func(name string) catalog.Sequence
+	// LastValue returns what any sequence has given to the session last.
+	LastValue func() (int64, error)
 	// Activity returns the connections. Signal ends the statement of one, or all of it, and reports
 	// whether there is one with that id.
 	Activity func() []Activity

@@ -84,6 +84,11 @@ var routines = []routine{
 		2, 2, column.String, func(c *Catalog, a arguments) any {
 			return ofRelation(nil, func(r *relation) any { return r.serialSequence(a[1].Str) })(c, a)
 		}},
+	{"lastval", "()", "the last value that a sequence or an identity column has given to this session",
+		0, 0, column.Int, func(c *Catalog, _ arguments) any {
+			value, err := c.LastValue()
+			return choose[any](err == nil, value, err)
+		}},
 	{"pg_cancel_backend", "(pid)", "whether the connection exists; it cancels its statement",
 		1, 1, column.Bool, signal(false)},
 	{"pg_terminate_backend", "(pid)", "whether the connection exists; it closes it",
@@ -211,9 +216,9 @@ func signal(terminate bool) func(*Catalog, arguments) any {
 	}
 }
 
-// hasEffect reports whether a function changes something, and so must run for each row.
-func hasEffect(name string) bool {
-	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_")
+// isVolatile reports whether a function makes or sees changes, and so must run for each row.
+func isVolatile(name string) bool {
+	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_") || name == "lastval"
 }
 
 // lockKey returns the key of an advisory lock, which is one number or two.
@@ -301,7 +306,7 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 			values[i] = k.Value
 		}
 	}
-	if constant && !IsAlias(name) && !hasEffect(name) {
+	if constant && !IsAlias(name) && !isVolatile(name) {
 		v, err := eval(values)
 		return &plan.Const{Value: v}, err
 	}
@@ -321,7 +326,7 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 			}
 			return nil
 		}
-		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Varies: choose(hasEffect(name), function.PerRow, function.Never),
+		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Varies: choose(isVolatile(name), function.PerRow, function.Never),
 			Overloads: []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
 	}
 	f := c.functions[signature]

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/eau2db/eau2/column"
@@ -85,6 +86,14 @@ var processStart = time.Now()
 var monitoringRoutines = []routine{
 	{"pg_postmaster_start_time", "()", "when the node has started",
 		0, 0, column.String, func(*Catalog, arguments) any { return processStart.UTC().Format(time.DateTime) }},
+	{"inet_client_addr", "()", "the IP address of the client in a connection by PostgreSQL's protocol, or NULL",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return hostOf(c.ClientAddr) }},
+	{"inet_client_port", "()", "the port of the client in a connection by PostgreSQL's protocol, or NULL",
+		0, 0, column.Int, func(c *Catalog, _ arguments) any { return portOf(c.ClientAddr) }},
+	{"inet_server_addr", "()", "the IP address of the node in a connection by PostgreSQL's protocol, or NULL",
+		0, 0, column.String, func(c *Catalog, _ arguments) any { return hostOf(c.ServerAddr) }},
+	{"inet_server_port", "()", "the port of the node in a connection by PostgreSQL's protocol, or NULL",
+		0, 0, column.Int, func(c *Catalog, _ arguments) any { return portOf(c.ServerAddr) }},
 	{"txid_current", "()", "the seconds since 1970, with a warning: transactions have no numbers",
 		0, 0, column.Int, func(*Catalog, arguments) any { return time.Now().Unix() }},
 	{"pg_is_wal_replay_paused", "()", "always false",
@@ -95,6 +104,16 @@ var monitoringRoutines = []routine{
 		2, 2, column.Bool, func(_ *Catalog, a arguments) any { return number(a[0]) == btreeOID }},
 	{"pg_get_function_sqlbody", "(oid)", "always NULL",
 		1, 1, column.String, always(nil)},
+}
+
+func hostOf(addr string) any {
+	end, err := netip.ParseAddrPort(addr)
+	return choose[any](err == nil, end.Addr().String(), nil)
+}
+
+func portOf(addr string) any {
+	end, err := netip.ParseAddrPort(addr)
+	return choose[any](err == nil, int(end.Port()), nil)
 }
 
 func init() {

@@ -46,3 +46,39 @@ func TestExplainVerboseNamesTheRowID(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestExplainAnalyzeMakesItsChangeOnce(t *testing.T) {
+	nodes := enginetest.OpenNodes(t, 2, 1, engine.Options{})
+	enginetest.ForcePlans(nodes)
+	for _, n := range []*node{strictNode(t), serve(t, nodes[0], remote.ServeOptions{})} {
+		c := n.connect(t, "", "CREATE TABLE t (a int, b int, c text)")
+		for _, test := range []struct {
+			change string
+			rows   float64
+			after  string
+		}{
+			{"INSERT INTO t SELECT a, 0, 'x' FROM generate_series(1, 2000) g (a)", 2000, "[[2000 0]]"},
+			{"UPDATE t SET b = b + 1 WHERE a > (SELECT avg(a) FROM t) RETURNING a", 1000, "[[2000 1]]"},
+			{"MERGE INTO t USING (SELECT 1 AS a) s ON s.a = t.a WHEN MATCHED THEN DELETE", 1, "[[1999 1]]"},
+			{"DELETE FROM t", 1999, "[[0 <nil>]]"},
+		} {
+			var plans []struct{ Plan map[string]any }
+			must(t, c.QueryRow(t.Context(), "EXPLAIN (ANALYZE, FORMAT JSON) "+test.change).Scan(&plans))
+			if got := plans[0].Plan["Actual Rows"]; got != test.rows {
+				t.Errorf("%s: the plan has %v rows, want %v", test.change, got, test.rows)
+			}
+			wantRows(t, c, "SELECT count(*), max(b) FROM t", test.after)
+		}
+		_, err := c.Exec(t.Context(), "BEGIN READ ONLY; EXPLAIN ANALYZE INSERT INTO t VALUES (1)")
+		wantCode(t, err, "25006")
+	}
+}
+
+func TestExplainOfALargeUpdateHasOnlyItsColumns(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE TABLE t AS SELECT a, a AS b FROM generate_series(1, 2000) g (a)")
+	var plan any
+	must(t, c.QueryRow(t.Context(), "EXPLAIN (VERBOSE, FORMAT JSON) UPDATE t SET a = a + 1").Scan(&plan))
+	if got := fmt.Sprint(plan); !strings.Contains(got, "Output:[a rowid]") {
+		t.Errorf("got %s", got)
+	}
+}

@@ -65,6 +65,7 @@ func (c *conn) login() error {
 	c.send(&pgproto3.AuthenticationOk{})
 	c.send(&c.key)
 	c.Client.ProcessID, c.Client.TLS = c.key.ProcessID, c.net != c.raw
+	c.Client.NodeAddr = c.raw.LocalAddr().String()
 	warnings, err := c.Login(settings)
 	c.warn(warnings)
 	c.noteDatabase(settings["database"])

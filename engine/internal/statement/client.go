@@ -15,6 +15,7 @@ import (
 // it uploads the file of a LOAD, and COPY returns its rows for the client to write.
 type Client struct {
 	Addr      string
+	NodeAddr  string       // for inet_server_addr()
 	ProcessID uint32       // for pg_backend_pid()
 	TLS       bool         // for pg_stat_ssl
 	Folders   load.Folders // of the node, from which a statement may read if it says so

@@ -64,7 +64,9 @@ func (m *modifier) changedTwice(detail string) error {
 func (m *modifier) applyFirst(n plan.Node) error {
 	seen, memory, held := map[string]bool{}, exec.MemoryOf(m.ctx, m.core.Memory), int64(0)
 	defer func() { memory.Shrink(held) }()
-	return m.core.runStep(m.ctx, &step{plan: n, exact: true}, func(b *vector.Batch) error {
+	rows := m.tables.addStep(n)
+	rows.exact = true
+	return m.core.runStep(m.ctx, rows, func(b *vector.Batch) error {
 		var kept []int32
 		bytes := int64(0)
 		for row, candidate := range b.Col(m.Candidate).Bool[:b.Len()] {

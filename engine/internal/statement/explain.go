@@ -20,6 +20,9 @@ import (
 // ANALYZE it runs the query, and adds the number of rows from each operator, the time it took, and
 // the memory for the rows that it retained.
 func (s *statement) explain(st *syntax.Explain) (*Result, error) {
+	if st.Analyze && st.Change != nil {
+		return s.analyzeChange(st)
+	}
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
 	start := time.Now()
 	root, err := s.explainedPlan(st)
@@ -33,7 +36,37 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 			return nil
 		})
 	}
-	elapsed := time.Since(start)
+	if err != nil {
+		return nil, err
+	}
+	return s.explainSteps(st, total, planning, time.Since(start))
+}
+
+// analyzeChange makes a change, and returns the plan that has computed its rows. The times end
+// before the commit.
+func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
+	start, change := time.Now(), *st.Change
+	change.All = false // or it would have no plan
+	changed, err := s.modifyWith(&change, func(m *modifier, n plan.Node) (err error) {
+		planning := time.Since(start)
+		m.tables.explains = true
+		if err = m.stream(n); err == nil {
+			r, err = s.explainSteps(st, m.inserted+m.matched.Len(), planning, time.Since(start))
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	changed.Close() // nobody reads the rows of RETURNING
+	r.Affected, r.Warnings = changed.Affected, changed.Warnings
+	return r, nil
+}
+
+// explainSteps returns the result of st. The last step of s has given total rows, if it has run.
+func (s *statement) explainSteps(
+	st *syntax.Explain, total int64, planning, elapsed time.Duration,
+) (_ *Result, err error) {
 	steps := make([]*operator, len(s.tables.steps))
 	for i := 0; i < len(steps) && err == nil; i++ {
 		steps[i], err = s.tables.steps[i].operators(s.ctx, st.Analyze)
@@ -62,7 +95,9 @@ func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 		if err != nil {
 			return nil, s.at(st.Change.Table, err)
 		}
-		q = st.Change.For(targetOf(t))
+		target := targetOf(t)
+		target.Patches = func(cols []int, rows float64) (bool, error) { return mayPatch(t, cols, rows), nil }
+		q = st.Change.For(target)
 	}
 	bound, err := s.boundPlan(q)
 	if err != nil {

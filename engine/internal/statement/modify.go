@@ -204,13 +204,14 @@ type modifier struct {
 	table  *cluster.Table // nil if the statement only appends
 	target *syntax.Target
 
-	matched  cluster.RowSet // the rows with an id; without an updater, all of them are deleted
-	updater  *load.Updater  // nil unless there are Patched columns
-	w        *load.Writer   // nil if no row can be written
-	inserted int64          // rows without an id
-	next     int64          // of the identity column
-	last     int64          // its value in the last inserted row
-	returned *exec.Table    // the input of RETURNING, or nil
+	matched   cluster.RowSet // the rows with an id; without an updater, all of them are deleted
+	updater   *load.Updater  // nil unless there are Patched columns
+	w         *load.Writer   // nil if no row can be written
+	inserted  int64          // rows without an id
+	next      int64          // of the identity column
+	last      int64          // its value in the last inserted row
+	generated int64          // the last value that it was not given, or 0
+	returned  *exec.Table    // the input of RETURNING, or nil
 }
 
 func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) {
@@ -238,6 +239,9 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 	if r.Warnings, err = m.commit(); err != nil {
 		r.Close()
 		return nil, m.at(m.st.Table, err)
+	}
+	if m.generated != 0 {
+		m.session.noteNextValue(m.name, m.generated)
 	}
 	return r, nil
 }
@@ -366,7 +370,7 @@ func (m *modifier) stream(bound plan.Node) error {
 		}
 		m.returned = exec.NewTable("RETURNING", kept, m.core.Runner.Options(m.ctx))
 		m.tables.hold(m.returned)
-	} else if m.Width == 0 {
+	} else if m.Width == 0 && !m.tables.explains { // its plan should count all rows
 		n = m.deleteChunks(n)
 	}
 	if m.InsertedKey != nil {
@@ -380,8 +384,9 @@ func (m *modifier) stream(bound plan.Node) error {
 // applyAll applies the rows of an optimized query, and first shows each batch to see.
 func (m *modifier) applyAll(n plan.Node, see func(*vector.Batch) error) error {
 	writesAll := m.Width > 0 && m.Writes < 0 && m.updater == nil
-	if !writesAll || m.Returning != nil || m.target.Identity >= 0 {
-		return m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error { return cmp.Or(see(b), m.apply(b)) })
+	if !writesAll || m.Returning != nil || m.target.Identity >= 0 || m.tables.explains {
+		apply := func(b *vector.Batch) error { return cmp.Or(see(b), m.apply(b)) }
+		return m.core.runStep(m.ctx, m.tables.addStep(n), apply)
 	}
 	o := m.core.Runner.Options(m.ctx)
 	ctx, stop := m.core.report(m.ctx, n, &o)
@@ -507,6 +512,7 @@ func (m *modifier) identities(given *vector.Vec, b *vector.Batch) (*vector.Vec, 
 					return nil, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "the identity column %s of %s has no more values", m.target.Columns[m.target.Identity].Name, m.name)
 				}
 				v.Int[row], v.Null[row] = m.next, false
+				m.generated = m.next
 			}
 			m.last = v.Int[row]
 		}

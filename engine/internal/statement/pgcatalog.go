@@ -56,6 +56,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			return s.AttachedNames(ctx, "")
 		},
 		AttachedColumns: func(name string) collate.Schema { return s.describeAttached(ctx, name) },
+		LastValue:       s.lastValue,
 		Locks:           sessionLocks{ctx, s.session, s.dry},
 		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx, s.session) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
@@ -67,6 +68,9 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			return s.session.signal(ctx, pid, terminate)
 		},
 	})
+	if client := s.session.Client; client != nil && client.NodeAddr != "" {
+		s.catalog.ClientAddr, s.catalog.ServerAddr = client.Addr, client.NodeAddr
+	}
 	return s.catalog
 }
 

@@ -181,17 +181,36 @@ func (q *sequence) Next(values []int64) error {
 		b.mu.Unlock()
 		rest = b.take(stored.Epoch, rest)
 	}
-	q.tables.session.set.sequences.Store(q.name, values[len(values)-1])
+	q.tables.session.noteNextValue(q.name, values[len(values)-1])
 	return nil
 }
 
-func (q *sequence) Current() (int64, error) {
-	if value, ok := q.tables.session.set.sequences.Load(q.name); ok {
+// noteNextValue remembers what a sequence, or the identity column of a table, has given to s.
+func (s *Session) noteNextValue(name string, value int64) {
+	s.set.sequences.Store(name, value)
+	s.set.lastValue.Store(&value)
+}
+
+// lastValue is LASTVAL.
+func (s *Tables) lastValue() (int64, error) {
+	if value := s.session.set.lastValue.Load(); value != nil {
+		return *value, nil
+	} else if s.dry {
+		return 0, nil
+	}
+	return 0, sqlstate.New(sqlstate.ObjectNotInPrerequisiteState, "no sequence has given this session a value yet")
+}
+
+func (q *sequence) Current() (int64, error) { return q.currentOf(q.name) }
+
+// currentOf is CURRVAL of the sequence or table with a stored name.
+func (q sequenceUse) currentOf(name string) (int64, error) {
+	if value, ok := q.tables.session.set.sequences.Load(name); ok {
 		return value.(int64), nil
 	} else if q.tables.dry {
 		return 0, nil
 	}
-	return 0, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "this session has not called NEXTVAL of %s yet", q.name)
+	return 0, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "this session has not called NEXTVAL of %s yet", name)
 }
 
 func (q *sequence) Set(value int64, called bool) error {
@@ -258,8 +277,8 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 
 var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported, "only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
 
-func (*identitySequence) Next([]int64) error      { return errIdentitySequence }
-func (*identitySequence) Current() (int64, error) { return 0, errIdentitySequence }
+func (*identitySequence) Next([]int64) error        { return errIdentitySequence }
+func (q *identitySequence) Current() (int64, error) { return q.currentOf(q.table) }
 
 func (q *identitySequence) State() (int64, bool) {
 	if next := q.schema.NextIdentity; next > identityStart(q.schema) {
@@ -275,6 +294,7 @@ func (q *identitySequence) Set(value int64, called bool) error {
 	} else if q.refusal != nil {
 		return q.refusal
 	} else if called && value < math.MaxInt64 {
+		q.tables.session.set.sequences.Store(q.table, value)
 		value++
 	}
 	q.tables.txUse.Lock()

@@ -73,8 +73,9 @@ type overrides struct {
 
 	temp      atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
 	named     namedStatements
-	sequences sync.Map // the int64 of CURRVAL, by the stored name
-	emptied   sync.Map // the ids of the tables with ON COMMIT DELETE ROWS
+	sequences sync.Map              // the int64 of CURRVAL, by the stored name of a sequence or table
+	lastValue atomic.Pointer[int64] // of LASTVAL; may be nil
+	emptied   sync.Map              // the ids of the tables with ON COMMIT DELETE ROWS
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.

@@ -12,10 +12,16 @@ import (
 // is too high costs little, because the updater decides for each chunk.
 const estimateMargin = 8
 
+// mayPatch reports whether an update of about so many rows should write only its own columns.
+func mayPatch(t *cluster.Table, cols []int, rows float64) bool {
+	isLarge := min(rows*estimateMargin, float64(t.Rows())) >= float64(load.MinPatchRows)
+	return isLarge && !constrainsOtherRows(t.Schema(), cols)
+}
+
 // openUpdater is the function Patches of m's target.
 func (m *modifier) openUpdater(cols []int, rows float64) (ok bool, err error) {
 	m.closeUpdater() // the query may be bound twice
-	if rows*estimateMargin < float64(load.MinPatchRows) || constrainsOtherRows(m.table.Schema(), cols) {
+	if !mayPatch(m.table, cols, rows) {
 		return false, nil
 	}
 	if m.w == nil {

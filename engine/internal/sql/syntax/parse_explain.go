@@ -24,7 +24,7 @@ func (p *parser) explain() (_ Statement, err error) {
 			return nil, err
 		}
 	}
-	if !st.Analyze && p.isChange(p.i) {
+	if p.isChange(p.i) {
 		st.Change, err = p.change()
 	} else {
 		st.Query, err = p.query(explainUsage)

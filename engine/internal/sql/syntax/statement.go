@@ -108,7 +108,7 @@ func (*Copy) Properties() Properties { return Properties{Kind: "COPY", Access: N
 type Explain struct {
 	Analyze bool
 	Query   *Query  // nil if Change is set
-	Change  *Change // it does not run
+	Change  *Change // it runs only with Analyze
 
 	Format ExplainFormat
 	// The options of PostgreSQL's formats:
@@ -116,7 +116,12 @@ type Explain struct {
 }
 
 // Properties implements Statement.
-func (*Explain) Properties() Properties { return reader("EXPLAIN") }
+func (s *Explain) Properties() Properties {
+	if s.Analyze && s.Change != nil {
+		return Properties{Kind: "EXPLAIN", ReturnsRows: true}
+	}
+	return reader("EXPLAIN")
+}
 
 // Describe is DESCRIBE table or DESCRIBE query, which returns the columns and their types.
 type Describe struct {
