@@ -27,6 +27,10 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 	if of, err = b.targetColumns(in.Columns); err != nil {
 		return nil, nil, err
 	}
+	mayBeFewer := in.Columns == nil && b.Dialect.Rules().FewerValues
+	if mayBeFewer && in.Rows != nil {
+		of = of[:min(len(of), b.valuesIn(in.Rows[0]))]
+	}
 	if err := b.checkIdentity(in, of); err != nil {
 		return nil, nil, err
 	}
@@ -37,7 +41,9 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
-		r, err = b.query(in.Query, nil)
+		if r, err = b.query(in.Query, nil); err == nil && mayBeFewer {
+			of = of[:min(len(of), len(r.cols))]
+		}
 	case in.Rows != nil:
 		r, err = b.insertedRows(in.Rows, of)
 	default:
@@ -45,6 +51,16 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 		r, err = b.from(nil, nil)
 	}
 	return r, of, err
+}
+
+func (b *binder) valuesIn(r ast.InsertedRow) (n int) {
+	if r.Exprs != nil {
+		return len(r.Exprs)
+	}
+	for range b.Constants(r.At) {
+		n++
+	}
+	return n
 }
 
 // namesAt returns the names of cols as if they were written at token at.
@@ -149,7 +165,8 @@ func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
 		return column.Value{}, err
 	}
 	if has[*plan.Subquery](x) {
-		return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
+		return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …",
+			"VALUES cannot have a subquery beside DEFAULT or in a macro")
 	}
 	return b.computed(x, col, start(e))
 }

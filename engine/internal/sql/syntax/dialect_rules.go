@@ -35,6 +35,7 @@ type Rules struct {
 	columnsInWhere   bool // a condition with COLUMNS(…) must hold for all of them
 	HavingGroups     bool // HAVING makes one group, also without an aggregate
 	FewerNames       bool // a CTE may have fewer names than columns
+	FewerValues      bool // an INSERT without a column list may leave out the last columns
 	positionalJoins  bool // POSITIONAL before JOIN is no alias
 	ImplicitLateral  bool // any derived table sees the tables before it
 	MoreReferences   bool // #1, alias.x, and names of any operand in ORDER BY of a UNION
@@ -193,6 +194,7 @@ var dialects = [...]Rules{
 		ScalarsInFrom:    true,
 		ownersAndGrants:  true,
 		cursors:          true,
+		FewerValues:      true,
 		tableQueries:     true,
 
 		postgresPrecedence: true,

@@ -26,6 +26,7 @@ const AmountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in rea
 var ForeignFunctions = map[string]string{
 	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
 	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
+	"JSON_EACH":             "it stands in FROM: SELECT key, value FROM t, JSON_EACH(j)",
 	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
 	"POSTGRES_SCAN":         "write ATTACH 'postgres://host/database' AS db, and then FROM db.t",
 	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",

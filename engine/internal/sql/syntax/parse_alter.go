@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -68,6 +69,10 @@ func (p *parser) alter() (_ Statement, err error) {
 	}
 	if p.accept("schema") {
 		return p.renameSchema()
+	}
+	if p.is(p.i, "database") {
+		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "",
+			"ALTER DATABASE takes only OWNER TO: settings belong to a session, or by ALTER ROLE … SET to a user")
 	}
 	if p.accept("index") {
 		return p.renameIndex()

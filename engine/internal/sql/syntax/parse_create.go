@@ -114,7 +114,13 @@ func (p *parser) definingQuery(optionalAs bool, clauses func() error) (*Query, e
 
 // createView reads what follows the name of a view. head has what was read before.
 func (p *parser) createView(head *CreateTableAs) (Statement, error) {
-	q, err := p.viewQuery(func() error { return nil })
+	q, err := p.viewQuery(func() error {
+		if p.is(p.i, "with") && p.kind(p.i+1) == openToken {
+			return p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "",
+				"a view has no options: it has the rights of its owner, and is no security barrier")
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}

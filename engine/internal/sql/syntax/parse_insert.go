@@ -20,7 +20,7 @@ func (p *queryParser) insert(c *Change) {
 	}
 	in.Overriding = p.acceptWords("overriding", "system", "value")
 	switch {
-	case p.accept("values", "value"):
+	case !p.valuesAreQuery() && p.accept("values", "value"):
 		in.Rows = p.rows()
 	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == openToken):
 		p.upTo(p.conflictClause(), func() { in.Query = p.query() })
@@ -35,6 +35,22 @@ func (p *queryParser) insert(c *Change) {
 	if in.Query == nil && p.i < p.end && !p.is(p.i, "returning") {
 		p.check(p.expected("the end of the statement", insertUsage))
 	}
+}
+
+// valuesAreQuery reports whether VALUES follows, and has a subquery but no DEFAULT. Other rows are
+// computed while they are bound.
+func (p *queryParser) valuesAreQuery() bool {
+	found := false
+	for row, more := p.i+1, p.is(p.i, "values"); more && p.kind(row) == openToken; row = p.mate(row) + 2 {
+		for i, end := row+1, p.mate(row); i < end; i++ {
+			if p.is(i, "default") {
+				return false
+			}
+			found = found || p.kind(i) == openToken && p.startsQuery(i+1)
+		}
+		more = p.kind(p.mate(row)+1) == commaToken
+	}
+	return found
 }
 
 // byName reads BY NAME or BY POSITION, which is the default, and reports whether it is the former.
