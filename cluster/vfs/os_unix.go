@@ -7,8 +7,11 @@ import (
 	"io"
 	"os"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/eau2db/eau2/internal/writeback"
 )
 
 // openFlags are the flags for opening files that must be regular.
@@ -53,11 +56,11 @@ func (osFS) Map(name string) (Mapping, error) {
 	if st.Size() != int64(int(st.Size())) {
 		return nil, &os.PathError{Op: "mmap", Path: name, Err: unix.EFBIG}
 	}
-	b, err := unix.Mmap(int(f.Fd()), 0, int(st.Size()), unix.PROT_READ, unix.MAP_SHARED)
+	start, err := unix.MmapPtr(int(f.Fd()), 0, nil, uintptr(st.Size()), unix.PROT_READ, unix.MAP_SHARED)
 	if err != nil {
 		return nil, &os.PathError{Op: "mmap", Path: name, Err: err}
 	}
-	return &mapping{b}, nil
+	return &mapping{unsafe.Slice((*byte)(start), st.Size())}, nil
 }
 
 type mapping struct{ b []byte }
@@ -73,7 +76,7 @@ func (m *mapping) Close() error {
 	}
 	b := m.b
 	m.b = nil
-	return unix.Munmap(b)
+	return writeback.Unmap(b)
 }
 
 func (osFS) Lock(name, note string) (io.Closer, error) {

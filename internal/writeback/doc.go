@@ -1,3 +1,3 @@
 // Package writeback lets the disk work while the cores do: [Start] begins to write a file early, so
-// that a later sync waits for less, and [Sync] waits without holding a core.
+// that a later sync waits for less, and [Sync] and [Unmap] wait without holding a core.
 package writeback

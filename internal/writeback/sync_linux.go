@@ -3,7 +3,7 @@ package writeback
 import (
 	"os"
 	"syscall"
-	_ "unsafe" // for linkname
+	"unsafe"
 )
 
 // Sync is f.Sync, but lets another goroutine have the core at once. After a plain system call, Go's
@@ -15,7 +15,7 @@ func Sync(f *os.File) error {
 	}
 	errno := syscall.EINTR
 	for errno == syscall.EINTR && err == nil {
-		err = conn.Control(func(fd uintptr) { errno = blockingSync(fd) })
+		err = conn.Control(func(fd uintptr) { errno = blocking(syscall.SYS_FSYNC, fd, 0) })
 	}
 	switch {
 	case err != nil:
@@ -26,14 +26,23 @@ func Sync(f *os.File) error {
 	return nil
 }
 
-// blockingSync must neither grow its stack nor call into the runtime during the system call.
+// Unmap ends a mapping of unix.MmapPtr, and gives up its core as Sync does. If the file is deleted,
+// the system frees its blocks now, which may wait for the disk.
+func Unmap(b []byte) error {
+	if errno := blocking(syscall.SYS_MUNMAP, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b))); errno != 0 {
+		return errno
+	}
+	return nil
+}
+
+// blocking must neither grow its stack nor call into the runtime during the system call.
 //
 //go:nosplit
 //go:norace
 //go:noinline
-func blockingSync(fd uintptr) syscall.Errno {
+func blocking(call, a, b uintptr) syscall.Errno {
 	entersyscallblock()
-	_, _, errno := syscall.RawSyscall(syscall.SYS_FSYNC, fd, 0, 0)
+	_, _, errno := syscall.RawSyscall(call, a, b, 0)
 	exitsyscall()
 	return errno
 }
