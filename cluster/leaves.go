@@ -105,6 +105,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 		}
 		defer w.node.memory.Shrink(size)
 		stored, leaves := s.Store(arrays[0].N, w.withDecimals(ctx, nested, kinds, arrays), texts)
+		w.spellUUIDsForOlder(ctx, stored)
 		w.spellUUIDsForOlder(ctx, leaves)
 		return append(withStored(w.withDigitTexts(arrays, stored, dicts), stored, nested, texts), leaves...)
 	})

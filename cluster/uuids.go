@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"context"
+	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
@@ -11,14 +13,11 @@ import (
 // encodeUUIDs gives the plain strings of UUID columns the layout column.UUIDs where that is
 // possible. While a node may be too old for it, it does the opposite. It overwrites arrays.
 func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found collate.Kinds) {
+	w.spellUUIDsForOlder(ctx, arrays)
 	declared := w.Kinds()
 	for col, a := range arrays {
 		hasUUIDs := declared.At(col).Sub == collate.UUID || found.At(col).Sub == collate.UUID
-		switch {
-		case a.Layout == column.UUIDs && !w.mayStoreBinary(ctx):
-			arrays[col] = a.Texts()
-			arrays[col].Transient = false
-		case a.Layout == column.Plain && hasUUIDs:
+		if a.Layout == column.Plain && hasUUIDs {
 			b := column.NewBuilder(column.String, nil).FindUUIDs()
 			b.AppendArray(a, 0, a.N)
 			if ids := b.Finish(); ids.Layout == column.UUIDs && w.mayStoreBinary(ctx) {
@@ -28,13 +27,19 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 	}
 }
 
-// spellUUIDsForOlder overwrites the bytes of UUIDs among some leaves by texts, while a node may be
-// too old for them.
-func (w *Writer) spellUUIDsForOlder(ctx context.Context, leaves []*column.Array) {
-	for i, a := range leaves {
-		if a.Layout == column.UUIDs && !w.mayStoreBinary(ctx) {
-			leaves[i] = a.Texts()
-			leaves[i].Transient = false
+// spellUUIDsForOlder overwrites the arrays with bytes of UUIDs by ones with texts, while a node may
+// be too old for those. Some arrays may be nil.
+func (w *Writer) spellUUIDsForOlder(ctx context.Context, arrays []*column.Array) {
+	for i, a := range arrays {
+		switch {
+		case a == nil || !storage.HasUUIDBytes(a) || w.mayStoreBinary(ctx):
+		case a.Layout == column.UUIDs:
+			arrays[i] = a.Texts()
+			arrays[i].Transient, arrays[i].Spelling = false, a.Spelling
+		default:
+			arrays[i] = new(*a)
+			arrays[i].Children = slices.Clone(a.Children)
+			w.spellUUIDsForOlder(ctx, arrays[i].Children)
 		}
 	}
 }

@@ -4,11 +4,40 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
+
+func TestListsHaveTheBytesOfUUIDsOnlyWhenAllNodesReadThem(t *testing.T) {
+	b := column.NewBuilder(column.String, nil)
+	for i := range 600 {
+		b.AppendString(fmt.Sprintf(`["123e4567-e89b-12d3-a456-%012x"]`, i))
+	}
+	lists, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.BinaryValues]
+	m := startMeshOf(t, first-1, 2, 2, true)
+	m.protocol = first
+	for upgraded, want := range []bool{false, true} {
+		m.stop(upgraded)
+		w, err := m.start(upgraded).Create(ctx, fmt.Sprint("t", upgraded))
+		must(t, err)
+		w.Declare([]collate.Declaration{{Kind: collate.ListOf(collate.UUID.Type()).Kind}})
+		must(t, w.Write(ctx, 0, []*column.Array{lists}))
+		table, err := w.Commit(ctx, []column.Field{{Name: "l", Type: column.String}}, []*column.Dict{nil})
+		must(t, err)
+		stored, err := table.Column(task.WithChildren(ctx), 0, 0)
+		must(t, err)
+		if stored.Layout != column.List || stored.Texts().Value(599) != lists.Value(599) {
+			t.Errorf("the layout %d has %v", stored.Layout, stored.Texts().Value(599))
+		}
+		if storage.HasUUIDBytes(stored) != want || table.content.manifest.HasBinary != want {
+			t.Errorf("bytes: %v, in the manifest: %v", storage.HasUUIDBytes(stored), table.content.manifest.HasBinary)
+		}
+		must(t, table.Release())
+	}
+}
 
 func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 	b := column.NewBuilder(column.String, nil).FindUUIDs()

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -93,6 +94,9 @@ func (k *RowKeyer) Append(dst []byte, row int) []byte {
 		return append(dst, keyEnd)
 	case a.Layout == column.Code8:
 		return append(dst, k.coded(a.C8[row])...)
+	case a.Layout == column.UUIDs:
+		k.text = AppendUUID(k.text[:0], a.Data[row*UUIDBytes:][:UUIDBytes])
+		return appendTextKey(dst, keyString, unsafe.String(&k.text[0], len(k.text)))
 	case a.Type == column.String:
 		return appendTextKey(dst, keyString, a.Text(row))
 	case a.Type != column.Bool:

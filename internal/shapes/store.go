@@ -37,11 +37,13 @@ func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.A
 			b.addLengths(a)
 		}
 	case b != nil:
-		if t.Sub == collate.UUID { // not within lists, whose functions need the text
+		if t.Sub == collate.UUID {
 			b.FindUUIDs()
 		}
 		b.addArray(a)
 		r = &column.Array{Layout: column.Leaf, N: a.N}
+	case t.Sub == collate.UUID:
+		r = compactUUIDs(a)
 	default:
 		r = Compact(a, t.Of)
 	}
@@ -113,6 +115,21 @@ func Compact(a *column.Array, of column.TextKind) *column.Array {
 		r.Dict = dict.Dict()
 	}
 	return r
+}
+
+// compactUUIDs is Compact for a child of that type. It keeps their bytes, unless a dictionary has
+// room for them and is smaller.
+func compactUUIDs(a *column.Array) *column.Array {
+	few := min(childDictLimit, a.N/4)
+	hasStrings := a.Layout == column.Plain || a.Dict != nil && a.Dict.Len() > few
+	if a.Layout == column.UUIDs || hasStrings && !a.JSON {
+		b := column.NewBuilder(column.String, nil).FindUUIDs()
+		b.AppendArray(a, 0, a.N)
+		if ids := b.Finish(); ids.Layout == column.UUIDs && ids.Stats.Distinct > int64(few) {
+			return ids
+		}
+	}
+	return Compact(a, column.NoKind)
 }
 
 // appendInSteps appends a to b in parts that stay in the processor's cache, and passes the number

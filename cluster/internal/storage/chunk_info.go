@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -35,7 +36,7 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		if a.N != c.Rows {
 			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.Rows)
 		}
-		c.hasBinary = c.hasBinary || a.Layout == column.UUIDs || a.Layout == column.Decimals
+		c.hasBinary = c.hasBinary || HasUUIDBytes(a) || a.Layout == column.Decimals
 		c.Bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
@@ -70,6 +71,11 @@ func (c *ChunkInfo) check(fields []column.Field, dicts []*column.Dict) error {
 		}
 	}
 	return nil
+}
+
+// HasUUIDBytes reports whether a, or a part of it, has the layout column.UUIDs.
+func HasUUIDBytes(a *column.Array) bool {
+	return a.Layout == column.UUIDs || slices.ContainsFunc(a.Children, HasUUIDBytes)
 }
 
 // ChunkInfo returns what m says about its i-th chunk.

@@ -201,10 +201,15 @@ func appendBare(dst []byte, s string, quoted bool) []byte {
 	return append(dst, '\'')
 }
 
+// isPunctuation has the bytes that mean something in the text of a nested value.
+var isPunctuation = [256]bool{
+	'"': true, '\'': true, '(': true, ')': true, ',': true, ':': true, '=': true,
+	'[': true, ']': true, '{': true, '}': true,
+}
+
 func needsQuotes(s string) bool {
 	for i := range len(s) {
-		switch s[i] {
-		case '"', '\'', '(', ')', ',', ':', '=', '[', ']', '{', '}':
+		if isPunctuation[s[i]] {
 			return true
 		}
 	}

@@ -112,6 +112,10 @@ func TestUUIDsWithinStoredValues(t *testing.T) {
 		"SELECT ids, owner, owner.id, ids[2], TO_JSON(owner), LIST_SORT(ids), ids || [owner.id] FROM $t",
 		"SELECT LIST_CONTAINS(ids, md5('a7')::UUID), MAP(ids[:1], [i]), ids::TEXT[], UNNEST(ids) FROM $t",
 		"SELECT ids, MAX(owner) FROM $t GROUP BY ids",
+		"SELECT ids::TEXT, ids::JSON ->> 0, ARRAY_TO_STRING(ids, '+'), ids > [owner.id], HASH(ids) FROM $t",
+		"SELECT LIST_FILTER(ids, lambda x: x > owner.id), LIST_MAX(ids), LIST_ZIP(ids, [i]), FLATTEN([ids]) FROM $t",
+		"SELECT i, LAG(ids) OVER (ORDER BY ids), LIST(ids) OVER (ORDER BY i ROWS 1 PRECEDING) FROM $t",
+		"SELECT ids FROM $t INTERSECT SELECT ids FROM (" + source + " WHERE i < 9)",
 	} {
 		over := func(rows string) string { return strings.Replace(query, "$t", "("+rows+" WHERE i < 30)", 1) }
 		sameTexts(t, e, over("FROM t"), over(source))
