@@ -78,7 +78,7 @@ func (c *columnBuilder) putVector(v *vector.Vec, lo, hi int) {
 // putStrings adds short strings all at once, so that their cache misses overlap, as do those in a
 // dictionary, and times are compared with the one before them.
 func (c *columnBuilder) putStrings(v *vector.Vec, lo, hi int) {
-	prefetch(v.Str[lo:hi])
+	vector.Prefetch(v.Str[lo:hi])
 	text, starts, ends := append(c.text[:0], 0), c.starts[:0], c.ends[:0] // NULL ends before it starts
 	for row := lo; row < hi; row++ {
 		start, end := uint32(len(text)), uint32(0)
@@ -90,19 +90,6 @@ func (c *columnBuilder) putStrings(v *vector.Vec, lo, hi int) {
 	}
 	c.text, c.starts, c.ends = text, starts, ends
 	c.ExtendStrings(text, starts, ends)
-}
-
-// prefetch reads both ends of some strings, which lie anywhere after a sort or a join. Its loop is
-// so short that many reads are in flight at once.
-//
-//go:noinline
-func prefetch(all []string) (sum byte) {
-	for _, s := range all {
-		if s != "" {
-			sum += s[0] + s[len(s)-1]
-		}
-	}
-	return sum
 }
 
 // finish returns the rows, and begins the next chunk.

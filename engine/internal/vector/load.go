@@ -118,3 +118,16 @@ func loadStrings(dst []string, a *column.Array, lo int, sel []int32) {
 		dst[i] = unsafe.String((*byte)(unsafe.Add(unsafe.Pointer(base), off[k])), int(off[k+1]-off[k]))
 	}
 }
+
+// Prefetch reads both ends of some strings, which lie anywhere after a sort, a join or a grouping.
+// Its loop is so short that many reads are in flight at once.
+//
+//go:noinline
+func Prefetch(all []string) (sum byte) {
+	for _, s := range all {
+		if s != "" {
+			sum += s[0] + s[len(s)-1]
+		}
+	}
+	return sum
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // A string handle is a word that stands for a string. It is 0 for no string, or the code in the
@@ -195,12 +196,6 @@ func (r *reader) textsOf(operand int, handles []uint64) []string {
 	for i, place := range places {
 		texts[i] = *place
 	}
-	sum := byte(0)
-	for _, text := range texts {
-		if text != "" {
-			sum += text[0]
-		}
-	}
-	r.loaded = sum
+	vector.Prefetch(texts)
 	return texts
 }

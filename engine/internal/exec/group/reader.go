@@ -287,7 +287,6 @@ type reader struct {
 	nested    nestedValues // only formats
 	places    []*string
 	texts     []string
-	loaded    byte // keeps the compiler from dropping a prefetch
 	handles   []uint64
 	floats    []float64
 	runs      [][]float64

@@ -204,11 +204,10 @@ func (r *reader) emitHandles(operand int, handles []uint64, out *vector.Vec) {
 		return
 	}
 	out.Reset(column.String, len(handles))
+	copy(out.Str, r.textsOf(operand, handles))
 	for i, h := range handles {
 		if h == 0 {
 			setNull(out, i)
-		} else {
-			out.Str[i] = r.a.text(operand, h)
 		}
 	}
 }

@@ -123,13 +123,12 @@ func (c *Component) strings(codes []uint64, out *vector.Vec) {
 		return
 	}
 	out.Reset(column.String, len(codes))
-	for r, code := range codes {
-		out.Str[r] = ""
-		if code >= base {
-			out.Str[r] = c.ids.value(uint32(code - base))
-		}
+	c.ids.values(out.Str, codes, base)
+	if !c.ids.binary {
+		return
 	}
-	for r := 0; c.ids.binary && r < len(codes); r++ {
+	vector.Prefetch(out.Str)
+	for r := range codes {
 		if binary := out.Str[r]; len(binary) >= kernel.UUIDBytes {
 			out.Str[r] = stringOf(appendText(out.Allocate(max(len(binary), kernel.UUIDText))[:0], binary))
 		}

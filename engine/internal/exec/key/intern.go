@@ -127,6 +127,29 @@ func (s *stringIDs) value(id uint32) string {
 	return s.latest.Value(id)
 }
 
+// values sets dst to the value of each code minus base, or to "" for a lesser code. It first finds
+// their places, and then reads these in a loop so short that many cache misses overlap.
+func (s *stringIDs) values(dst []string, codes []uint64, base uint64) {
+	var places [256]*string
+	for part := range slices.Chunk(codes, len(places)) {
+		for i, code := range part {
+			id := uint32(code - base)
+			switch own := id - s.codes; {
+			case code < base:
+				dst[i], places[i] = "", &dst[i]
+			case id >= s.codes && s.pages[own/pageIDs] != nil:
+				places[i] = &s.pages[own/pageIDs][own%pageIDs]
+			default:
+				dst[i], places[i] = s.value(id), &dst[i]
+			}
+		}
+		for i, place := range places[:len(part)] {
+			dst[i] = *place
+		}
+		dst = dst[len(part):]
+	}
+}
+
 // known returns the number of codes of the base dictionary. No worker may add strings at the same
 // time.
 func (s *stringIDs) known() uint64 {
