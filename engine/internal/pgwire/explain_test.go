@@ -82,3 +82,8 @@ func TestExplainOfALargeUpdateHasOnlyItsColumns(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestExplainWritesTheSchemaOfATable(t *testing.T) {
+	c := strictNode(t).connect(t, "", "CREATE SCHEMA s", "CREATE TABLE s.t AS SELECT 1 AS a")
+	wantRows(t, c, "EXPLAIN (COSTS OFF) SELECT a FROM s.t", "[[Scan s.t (a)]]")
+}

@@ -45,7 +45,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			of = of[:min(len(of), len(r.cols))]
 		}
 	case in.Rows != nil:
-		r, err = b.insertedRows(in.Rows, of)
+		r, err = b.insertedRows(in, of)
 	default:
 		of = nil
 		r, err = b.from(nil, nil)
@@ -127,13 +127,13 @@ func (b *binder) addDefaults(values []plan.Expr) (err error) {
 
 // insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
 // and numbers, to which the writer of the table gives their meaning.
-func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
-	v, into := &plan.Values{Rows: make([][]column.Value, len(rows))}, collate.Schema{}
+func (b *binder) insertedRows(in *ast.Insert, of []int) (*rel, error) {
+	v, into := &plan.Values{Rows: make([][]column.Value, len(in.Rows))}, collate.Schema{}
 	for _, col := range of {
 		into.Add(b.Target.Columns[col].Name, b.Target.Type(col))
 	}
 	v.Columns = into.Columns
-	for i, r := range rows {
+	for i, r := range in.Rows {
 		if i&0xfff == 0 && b.ctx.Err() != nil {
 			return nil, b.ctx.Err()
 		}
@@ -149,7 +149,7 @@ func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 				syntax.Count(len(of), "column"))
 		}
 		for k := 0; k < len(r.Exprs) && err == nil; k++ {
-			v.Rows[i][k], err = b.insertedValue(r.Exprs[k], of[k])
+			v.Rows[i][k], err = b.insertedValue(r.Exprs[k], of[k], in.Subqueries)
 		}
 		if err != nil {
 			return nil, err
@@ -158,17 +158,26 @@ func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 	return relOf(v), nil
 }
 
-// insertedValue computes a value of a column.
-func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
+// insertedValue computes a value of a column. Only if it mayRead tables does it run subqueries:
+// other statements may be batched, and would not see the rows of the earlier ones.
+func (b *binder) insertedValue(e ast.Expr, col int, mayRead bool) (column.Value, error) {
 	x, err := b.valueFor(e, col, &scope{clause: inValues})
 	if err != nil {
 		return column.Value{}, err
 	}
-	if has[*plan.Subquery](x) {
+	switch {
+	case !has[*plan.Subquery](x):
+		return b.computed(x, col, start(e))
+	case !mayRead:
 		return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …",
-			"VALUES cannot have a subquery beside DEFAULT or in a macro")
+			"VALUES cannot have a subquery in a macro")
+	case b.noValues:
+		return column.Null(b.Target.Columns[col].Type), nil
 	}
-	return b.computed(x, col, start(e))
+	if x, err = b.assignable(x, col, start(e)); err != nil {
+		return column.Value{}, err
+	}
+	return b.runNow(x, start(e))
 }
 
 // copyIn binds st.Into. As in PostgreSQL, an identity column takes given values.

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"errors"
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
@@ -71,11 +72,18 @@ func (b *binder) countValue(e ast.Expr, clause clause) (column.Value, error) {
 	if err != nil || b.noValues {
 		return column.IntValue(1), err
 	}
+	return b.runNow(b.wholeAsInt(x), start(e))
+}
+
+// runNow returns the value of the expression at a token, which has subqueries but no columns.
+func (b *binder) runNow(x plan.Expr, at int) (column.Value, error) {
 	*b.varies = true
-	x = b.wholeAsInt(x)
-	values, err := b.cat.Values(b.ctx, &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: []plan.Expr{x}, Names: []string{"rows"}})
-	if err != nil {
-		return column.Value{}, b.at(start(e), err)
+	oneRow := &plan.Values{Rows: [][]column.Value{{}}}
+	values, err := b.cat.Values(b.ctx, &plan.Project{Input: oneRow, Exprs: []plan.Expr{x}, Names: []string{"value"}})
+	if errors.As(err, new(*syntax.Error)) { // it has a position
+		return column.Value{}, err
+	} else if err != nil {
+		return column.Value{}, b.at(at, err)
 	}
 	return values[0], nil
 }

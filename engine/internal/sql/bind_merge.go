@@ -110,6 +110,9 @@ func (b *binder) branch(w *ast.Branch, in clause, cols []scopeCol) (a action, un
 func (b *binder) insertedRow(w *ast.Branch, sc *scope) ([]plan.Expr, error) {
 	given, values := w.Insert.Values, make([]plan.Expr, len(b.Target.Columns))
 	of, err := b.targetColumns(w.Insert.Columns)
+	if w.Insert.Columns == nil && b.Dialect.Rules().FewerValues {
+		of = of[:min(len(of), len(given))]
+	}
 	if err == nil && given != nil && len(given) != len(of) {
 		err = b.CodedErrorf(sqlstate.SyntaxError, start(given[0]), "", "a row has %s, for %s",
 			syntax.Count(len(given), "value"), syntax.Count(len(of), "column"))

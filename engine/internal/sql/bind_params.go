@@ -209,7 +209,7 @@ func (b *binder) operandsBesideTimes(xs []plan.Expr, sc *scope, written ...ast.E
 }
 
 // selectedArgAs returns column i of n for a column of the type t. That is x, unless n selects a Go
-// value there which t takes in another form.
+// value or a literal there which t takes in another form.
 func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) plan.Expr {
 	switch n := n.(type) {
 	case *plan.Limit, *plan.Sort, *plan.Filter:
@@ -218,7 +218,7 @@ func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) 
 		if c, ok := n.Exprs[i].(*plan.Column); ok {
 			return b.selectedArgAs(x, n.Inputs()[0], c.Index, t)
 		}
-		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || b.isGoTime(arg) {
+		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || b.isGoTime(arg) || t.Is(blobType) && b.isQuoted(arg) {
 			return arg
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/names"
 )
 
 // explain returns the plan of a query, with a row for each operator and its inputs below it. With
@@ -170,7 +171,7 @@ func (s *step) operators(ctx context.Context, hasRun bool) (*operator, error) {
 }
 
 func (s *step) operator(ctx context.Context, n plan.Node, hasRun bool) (*operator, error) {
-	op := &operator{step: s, node: n, text: withRowID(n.String())}
+	op := &operator{step: s, node: n, text: names.Show(withRowID(n.String()))}
 	if hasRun {
 		op.addStats()
 	} else {

@@ -241,7 +241,7 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 		return nil, m.at(m.st.Table, err)
 	}
 	if m.generated != 0 {
-		m.session.noteNextValue(m.name, m.generated)
+		m.session.noteNextValue(m.tables.generatesFor, m.generated)
 	}
 	return r, nil
 }
@@ -293,6 +293,9 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		if m.table.Rows() >= int64(load.MinPatchRows) {
 			m.target.Patches = m.openUpdater
 		}
+	}
+	if m.target.Identity >= 0 && slices.Contains(m.st.Privileges(), access.Insert) {
+		m.tables.generatesFor = m.now().Lookup(m.name).BaseID
 	}
 	b, err := m.bindChange(m.st.For(m.target))
 	if err != nil {

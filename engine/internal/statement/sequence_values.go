@@ -185,29 +185,29 @@ func (q *sequence) Next(values []int64) error {
 	return nil
 }
 
-// noteNextValue remembers what a sequence, or the identity column of a table, has given to s.
-func (s *Session) noteNextValue(name string, value int64) {
-	s.set.sequences.Store(name, value)
-	s.set.lastValue.Store(&value)
+// noteNextValue remembers what a sequence or an identity column has given to s. For the key, see
+// overrides.sequences.
+func (s *Session) noteNextValue(key string, value int64) {
+	s.set.sequences.Store(key, value)
+	s.set.lastSequence.Store(&key)
 }
 
 // lastValue is LASTVAL.
 func (s *Tables) lastValue() (int64, error) {
-	if value := s.session.set.lastValue.Load(); value != nil {
-		return *value, nil
-	} else if s.dry {
-		return 0, nil
-	}
-	return 0, sqlstate.New(sqlstate.ObjectNotInPrerequisiteState, "no sequence has given this session a value yet")
+	key := cmp.Or(s.session.set.lastSequence.Load(), new(string))
+	return s.currentValue(cmp.Or(s.generatesFor, *key), "any sequence")
 }
 
-func (q *sequence) Current() (int64, error) { return q.currentOf(q.name) }
+func (q *sequence) Current() (int64, error) { return q.tables.currentValue(q.name, q.name) }
 
-// currentOf is CURRVAL of the sequence or table with a stored name.
-func (q sequenceUse) currentOf(name string) (int64, error) {
-	if value, ok := q.tables.session.set.sequences.Load(name); ok {
+// currentValue is CURRVAL for a key of noteNextValue.
+func (s *Tables) currentValue(key, name string) (int64, error) {
+	if key == s.generatesFor && key != "" { // its rows get their values later
+		return 0, errIdentitySequence
+	}
+	if value, ok := s.session.set.sequences.Load(key); ok {
 		return value.(int64), nil
-	} else if q.tables.dry {
+	} else if s.dry {
 		return 0, nil
 	}
 	return 0, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "this session has not called NEXTVAL of %s yet", name)
@@ -245,8 +245,8 @@ func (bs *blocks) state(name string, stored catalog.Sequence) catalog.Sequence {
 // identitySequence is the counter of an identity column, under the name of PostgreSQL's sequence.
 type identitySequence struct {
 	sequenceUse
-	table  string
-	schema cluster.Schema
+	table, id string
+	schema    cluster.Schema
 }
 
 // identitySequence returns the one with a name as it is written, such as t_id_seq.
@@ -269,7 +269,7 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 		col := slices.IndexFunc(schema.Columns, isIdentity)
 		if col >= 0 && strings.EqualFold(own, catalog.IdentitySequence(own[:at], schema.Columns[col].Name)) {
 			s.usesTx = s.usesTx || cluster.TxOf(ctx) != nil
-			return &identitySequence{s.sequenceUse(ctx), name, schema}, nil
+			return &identitySequence{s.sequenceUse(ctx), name, now.Lookup(name).BaseID, schema}, nil
 		}
 	}
 	return nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
@@ -278,7 +278,7 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported, "only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
 
 func (*identitySequence) Next([]int64) error        { return errIdentitySequence }
-func (q *identitySequence) Current() (int64, error) { return q.currentOf(q.table) }
+func (q *identitySequence) Current() (int64, error) { return q.tables.currentValue(q.id, q.table) }
 
 func (q *identitySequence) State() (int64, bool) {
 	if next := q.schema.NextIdentity; next > identityStart(q.schema) {
@@ -294,7 +294,7 @@ func (q *identitySequence) Set(value int64, called bool) error {
 	} else if q.refusal != nil {
 		return q.refusal
 	} else if called && value < math.MaxInt64 {
-		q.tables.session.set.sequences.Store(q.table, value)
+		q.tables.session.set.sequences.Store(q.id, value)
 		value++
 	}
 	q.tables.txUse.Lock()

@@ -71,11 +71,11 @@ type overrides struct {
 	login     map[string]string // see Login; nil for other sessions
 	ofRole    map[string]string // see LogInAs
 
-	temp      atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
-	named     namedStatements
-	sequences sync.Map              // the int64 of CURRVAL, by the stored name of a sequence or table
-	lastValue atomic.Pointer[int64] // of LASTVAL; may be nil
-	emptied   sync.Map              // the ids of the tables with ON COMMIT DELETE ROWS
+	temp         atomic.Pointer[string] // the schema of the temporary objects; nil until there is one
+	named        namedStatements
+	sequences    sync.Map               // the int64 of CURRVAL, by the stored name of a sequence or the id of a table
+	lastSequence atomic.Pointer[string] // the key there for LASTVAL; may be nil
+	emptied      sync.Map               // the ids of the tables with ON COMMIT DELETE ROWS
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.

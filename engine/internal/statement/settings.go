@@ -234,7 +234,7 @@ func (s *Session) Reset() {
 	s.ReleaseAdvisoryLocks()
 	s.set.named.remove("")
 	s.set.sequences.Clear()
-	s.set.lastValue.Store(nil)
+	s.set.lastSequence.Store(nil)
 	s.set.values.Store(nil)
 	s.set.variables.Store(nil)
 	s.set.generator.Store(nil)

@@ -46,6 +46,8 @@ type Tables struct {
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
 
+	generatesFor string // the id of the table whose identity column the statement may fill, or ""
+
 	peeks bool // the transaction does not come to depend on the tables
 
 	limited   bool // see Session.isLimited

@@ -24,6 +24,8 @@ func kindOf(st syntax.Statement) string {
 			return "CREATE TABLE AS"
 		}
 		return newTableRows
+	case *syntax.Explain:
+		return "EXPLAIN"
 	case *syntax.AlterTable:
 		if len(st.Parts) == 1 && st.Parts[0].Index != nil {
 			return "CREATE INDEX"

@@ -7,6 +7,7 @@ type Insert struct {
 	Overriding bool    // OVERRIDING SYSTEM VALUE
 	Rows       []InsertedRow
 	Query      *Query
+	Subqueries bool // some are written in Rows
 }
 
 // InsertedRow is a row of INSERT … VALUES.

@@ -1,6 +1,8 @@
 package syntax
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -20,7 +22,7 @@ func (p *queryParser) insert(c *Change) {
 	}
 	in.Overriding = p.acceptWords("overriding", "system", "value")
 	switch {
-	case !p.valuesAreQuery() && p.accept("values", "value"):
+	case p.accept("values", "value"):
 		in.Rows = p.rows()
 	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == openToken):
 		p.upTo(p.conflictClause(), func() { in.Query = p.query() })
@@ -30,27 +32,22 @@ func (p *queryParser) insert(c *Change) {
 	if in.ByName && (in.Columns != nil || in.Query == nil) {
 		p.failWith(sqlstate.SyntaxError, by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
 	}
-	c.Verb, c.Appends, c.constant, c.Body = "inserted", true, in.Query == nil, in
+	in.Subqueries = slices.ContainsFunc(in.Rows, p.hasSubquery)
+	c.Verb, c.Appends, c.constant, c.Body = "inserted", true, in.Query == nil && !in.Subqueries, in
 	p.onConflict(c, in, conflict)
 	if in.Query == nil && p.i < p.end && !p.is(p.i, "returning") {
 		p.check(p.expected("the end of the statement", insertUsage))
 	}
 }
 
-// valuesAreQuery reports whether VALUES follows, and has a subquery but no DEFAULT. Other rows are
-// computed while they are bound.
-func (p *queryParser) valuesAreQuery() bool {
-	found := false
-	for row, more := p.i+1, p.is(p.i, "values"); more && p.kind(row) == openToken; row = p.mate(row) + 2 {
-		for i, end := row+1, p.mate(row); i < end; i++ {
-			if p.is(i, "default") {
-				return false
-			}
-			found = found || p.kind(i) == openToken && p.startsQuery(i+1)
+// hasSubquery reports whether one is written in a row of VALUES.
+func (p *queryParser) hasSubquery(r ast.InsertedRow) bool {
+	for i := r.At + 1; r.Exprs != nil && i < p.mate(r.At); i++ {
+		if p.kind(i) == openToken && p.startsQuery(i+1) {
+			return true
 		}
-		more = p.kind(p.mate(row)+1) == commaToken
 	}
-	return found
+	return false
 }
 
 // byName reads BY NAME or BY POSITION, which is the default, and reports whether it is the former.

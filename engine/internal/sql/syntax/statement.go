@@ -118,7 +118,7 @@ type Explain struct {
 // Properties implements Statement.
 func (s *Explain) Properties() Properties {
 	if s.Analyze && s.Change != nil {
-		return Properties{Kind: "EXPLAIN", ReturnsRows: true}
+		return Properties{Kind: s.Change.Kind, ReturnsRows: true}
 	}
 	return reader("EXPLAIN")
 }
