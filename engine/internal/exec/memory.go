@@ -79,21 +79,35 @@ type ErrMemory struct {
 	What        string
 	Want, Limit int64
 	Disk        string `json:",omitempty"` // why the rows could not be spilled, or ""
+	OfUser      bool   `json:",omitempty"` // the limit is that of a Quota
 }
 
-// Unwrap returns the option that raises the limit.
-func (e *ErrMemory) Unwrap() error { return config.Option("Memory") }
+// Unwrap returns the option that raises the limit, if there is one.
+func (e *ErrMemory) Unwrap() error {
+	if e.OfUser {
+		return nil
+	}
+	return config.Option("Memory")
+}
 
 // Error returns a message that names the operator.
 func (e *ErrMemory) Error() string {
+	budget := fmt.Sprintf("the budget of %d MB", e.Limit>>20)
+	if e.OfUser {
+		budget = "the user's max_user_memory"
+	}
 	if e.Disk != "" {
-		return fmt.Sprintf("out of memory: %s does not fit in the budget of %d MB, nor on disk: %s", e.What, e.Limit>>20, e.Disk)
+		return fmt.Sprintf("out of memory: %s does not fit in %s, nor on disk: %s", e.What, budget, e.Disk)
 	}
 	more := "more"
 	if mb := e.Want >> 20; mb > 0 {
 		more = fmt.Sprintf("%d MB more", mb)
 	}
-	return fmt.Sprintf("out of memory: %s needs %s than the budget of %d MB leaves", e.What, more, e.Limit>>20)
+	return fmt.Sprintf("out of memory: %s needs %s than %s leaves", e.What, more, budget)
+}
+
+func (m *Memory) refusal(n int64, what string) error {
+	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit}
 }
 
 // Grow reserves n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.
@@ -115,7 +129,7 @@ func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 		room = 1 + max((m.used.Load()+n)/m.headroom, min(m.used.Load()+n, m.limit/5, 32<<20))
 	}
 	if m.query && m.exceedsShare(n) && room > 0 {
-		return &ErrMemory{What: what, Want: n, Limit: m.limit}
+		return m.refusal(n, what)
 	}
 	limit := m.limit - room
 	if large {
@@ -128,7 +142,7 @@ func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 		if m.take(n, limit) { // another goroutine has made room meanwhile
 			break
 		}
-		return &ErrMemory{What: what, Want: n, Limit: m.limit}
+		return m.refusal(n, what)
 	}
 	large = large || m.query && m.used.Load() > m.limit/reserveDivisor
 	err := m.parent.grow(n, what, large, room)

@@ -61,6 +61,9 @@ func TestTheMemoryLimitOfAUserHoldsOnAllNodes(t *testing.T) {
 	must(t, budget.Grow(budget.Limit(), "her other statements"))
 	const grouping = "SELECT count(*) FROM (SELECT k FROM t GROUP BY k) g"
 	m.play("root: " + grouping + " => 200000\nann: " + grouping + " => 53200")
+	if _, err := m.run("ann", grouping); !strings.Contains(fmt.Sprint(err), "max_user_memory") {
+		t.Errorf("the error does not name her limit: %v", err)
+	}
 	budget.Shrink(budget.Limit())
 	m.play("ann: " + grouping + " => 200000")
 }
