@@ -213,7 +213,7 @@ var errNoEngine = errors.New("an empty Engine: Open makes one")
 type TableInfo struct {
 	Name    string
 	Columns []Column
-	Rows    int64 // -1 in an attached database, whose rows are not counted
+	Rows    int64 // -1 in an attached database, whose rows are not counted, and without SELECT
 	Chunks  int
 	Bytes   int64  // of its chunks and dictionaries, as stored
 	View    string // the query, if it is a view, which has no rows of its own; else ""

@@ -131,8 +131,10 @@ func (m mcpServer) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{
 	var b strings.Builder
 	for _, t := range tables {
 		size := fmt.Sprint(t.Rows, " rows")
-		if t.Rows < 0 {
-			size = cmp.Or(t.Problem, "attached")
+		if t.View != "" {
+			size = "view"
+		} else if t.Rows < 0 {
+			size = cmp.Or(t.Problem, "attached, or not granted")
 		}
 		fmt.Fprintf(&b, "%s (%s):", quoteTable(t.Name), size)
 		for i, c := range t.Columns {

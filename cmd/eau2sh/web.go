@@ -165,7 +165,7 @@ func (w *webShell) Open(ctx context.Context, path string) (script, table string)
 	tables, _ := w.sh.session.Tables(ctx) // if this fails, so does the script
 	taken := make([]load, len(tables))
 	for i, t := range tables {
-		taken[i].table = t.Name
+		_, taken[i].table = engine.SplitName(t.Name) // the search path may begin with any schema
 	}
 	l := loadFiles([]string{filepath.ToSlash(path)}, taken)[0]
 	l.view = w.views

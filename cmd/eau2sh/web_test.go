@@ -187,6 +187,21 @@ func TestAReadTokenHoldsOnThePageAndStaysInTheShell(t *testing.T) {
 	}
 }
 
+func TestPrivilegesHoldOnThePage(t *testing.T) {
+	t.Parallel()
+	p := newProgram(t)
+	write(t, filepath.Join(p.dir, "password"), "secret")
+	node := p.serve("--name", "alpha")
+	p.run("--connect", node.addr, "sales.sor", "-e", "CREATE USER ann PASSWORD 'secret'")
+	w := p.web(t, "none", "--dialect", "postgres", "--connect", node.addr, "--user", "ann", "--password-file", "password")
+	w.want("cluster", "", "", `"node":"alpha"`, `"replicas":[]`, "needs a superuser")
+	w.want("profile", "table", "sales", "permission denied")
+	w.want("query", "sql", "BEGIN")
+	w.want("columns", "table", "sales", "permission denied")
+	w.want("query", "sql", "SELECT 600 * 7", `"4200"`)
+	w.want("query", "sql", "ROLLBACK")
+}
+
 func TestMistakesWithWebEndTheShell(t *testing.T) {
 	t.Parallel()
 	p := newProgram(t)

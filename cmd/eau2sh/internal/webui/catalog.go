@@ -2,6 +2,7 @@ package webui
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -61,8 +63,13 @@ func (s *Server) columns(ctx context.Context, in struct {
 	Table string
 	Count bool
 }) (any, error) {
-	out := map[string]any{}
-	err := s.run(ctx, "SELECT * FROM "+sqltext.QuoteName(names.Absolute(in.Table))+" LIMIT 0", func(rows *engine.Rows) error {
+	out, query := map[string]any{}, "SELECT * FROM "+sqltext.QuoteName(names.Absolute(in.Table))+" LIMIT 0"
+	if s.o.Conn.InTransaction() { // a refusal within it may abort it
+		if err := s.o.DB.QueryRow(ctx, query).Scan(); errors.Is(err, access.ErrDenied) {
+			return nil, err
+		}
+	}
+	err := s.run(ctx, query, func(rows *engine.Rows) error {
 		out["columns"] = columnsOf(rows)
 		return nil
 	})
@@ -98,7 +105,10 @@ func (s *Server) cluster(ctx context.Context, _ nothing) (any, error) {
 	var notes []string
 	for _, name := range []string{"NODES", "REPLICAS", "QUERIES"} {
 		rows, err := s.o.DB.Query(ctx, "SHOW "+name)
-		if err != nil {
+		if errors.Is(err, access.ErrDenied) { // an ordinary user sees the rest
+			out[strings.ToLower(name)], notes = []any{}, append(notes, err.Error())
+			continue
+		} else if err != nil {
 			return nil, err
 		}
 		list := []map[string]string{}

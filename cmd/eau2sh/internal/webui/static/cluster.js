@@ -34,7 +34,7 @@ const sheets = {
     ['Address', '', (n) => n.address ?? ''],
     ['Chunks', 'number', count('chunks')], ['Lacks', 'number', count('lacks')], ['Repair', 'wide', repair],
   ] },
-  replicas: { empty: 'No tables.', fields: [
+  replicas: { empty: 'No tables to show.', fields: [
     ['Table', '', (t) => html('b', {}, t.table)],
     ['State', '', (t) => (Number(t.none) ? badge('bad', 'unavailable') : Number(t.few) ? badge('warn', 'under-replicated') : badge('good', 'replicated'))],
     ['Chunks', 'number', count('chunks')], ['Copies', 'number', count('copies')], ['With too few', 'number', count('few')],
@@ -73,9 +73,10 @@ function draw(state) {
   const down = state.nodes.filter(isDown).length;
   const leader = state.nodes.find((n) => n.role === 'leader' && !isDown(n));
   const [few, none] = ['few', 'none'].map((name) => state.replicas.reduce((sum, t) => sum + Number(t[name] ?? 0), 0));
+  const chunks = none ? badge('bad', `${plural(none, 'chunk')} unavailable`) : few ? badge('warn', `${plural(few, 'chunk')} under-replicated`) : badge('good', 'all chunks replicated');
   update(byId('health'), [
     badge(down ? 'warn' : 'good', `${state.nodes.length - down} of ${plural(state.nodes.length, 'node')} up`),
-    none ? badge('bad', `${plural(none, 'chunk')} unavailable`) : few ? badge('warn', `${plural(few, 'chunk')} under-replicated`) : badge('good', 'all chunks replicated'),
+    ...(state.replicas.length ? [chunks] : []),
     ...(leader ? [badge('good', `leader: ${leader.node}`)] : []),
     ...state.warnings.map((warning) => message('warning', warning)),
     ...(refusal ? [message('error', refusal)] : []),

@@ -34,7 +34,7 @@ function line({ table, column }, i) {
   const title = [table.label, table.view && 'a view', rows !== undefined && plural(rows, 'row'), problem].filter(Boolean).join('\n');
   return html('li', { ...common, 'aria-level': 1, 'aria-expanded': Boolean(details), title },
     html('i', { class: 'twisty' }), html('b', { class: 'clip' }, table.label),
-    problem ? html('small', { class: 'bad' }, 'unreadable') : html('small', {}, rows === undefined ? (table.view ? 'view' : 'attached') : `${compact(rows)} row${rows === 1 ? '' : 's'}`));
+    problem ? html('small', { class: 'bad' }, 'unreadable') : html('small', {}, rows === undefined ? (table.view ? 'view' : 'table') : `${compact(rows)} row${rows === 1 ? '' : 's'}`));
 }
 
 /** @param {string} name */
