@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -121,15 +122,49 @@ func TestANodeKeepsTheCommitsThatAForgetfulMajorityLacks(t *testing.T) {
 				}
 				must(t, m[0].start())
 				time.Sleep(time.Minute)
-				m[0].wantRead("diverged from that of the leader", 2, 3)
+				ofFirst, ofOthers := "the leader", "n0"
+				if m[2].tryLock() != nil { // a split vote has given n0 the later term, so it was elected
+					ofFirst, ofOthers = "n1, n2", "the leader"
+				}
+				m[0].wantRead("diverged from that of "+ofFirst, 2, 3)
 				wantErr(t, m[0].tryLock(), ErrNoMajority)
-				m[1].wantRead("diverged from that of n0", 0, 1, 2)
+				m[1].wantRead("diverged from that of "+ofOthers, 0, 1, 2)
 				m[2].forget("n0")
 				time.Sleep(time.Minute)
 				m[1].wantRead("", 0, 1, 2)
 			})
 		})
 	}
+}
+
+// The node with the later term is elected when it returns, so both others must refuse its snapshot.
+func TestNodesThatDivergeTogetherGoOnTogether(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		m[2].crash()
+		image := m[1].disk.Clone()
+		for range 8 {
+			m[0].crashWith(vfstest.Keep)
+			m[1].crashWith(vfstest.Keep)
+			must(t, errors.Join(m[0].start(), m[1].start()))
+			w.wantVoters(3, 2)
+		}
+		m[0].delete(0)
+		m[0].crashWith(vfstest.Keep)
+		m[1].restartWith(image)
+		must(t, m[2].start())
+		m[1].delete(3)
+		m[1].crashWith(vfstest.Keep)
+		must(t, m[0].start())
+		time.Sleep(time.Minute)
+		must(t, m[1].start())
+		time.Sleep(time.Minute)
+		m[0].wantRead("diverged from that of n1, n2", 1, 2, 3)
+		m[2].forget("n0")
+		time.Sleep(time.Minute)
+		m[1].delete(1)
+		m[1].wantRead("", 0, 2)
+		m[2].wantRead("", 0, 2)
+	})
 }
 
 func TestAForgottenNodeChangesNothing(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Raft assumes that no voter forgets. Old copies of directories and empty disks break that, and two
@@ -14,7 +16,11 @@ import (
 // each keeps its log, ignores the other, and warns until an operator has forgotten one side.
 
 // ancestor is an earlier group, with the index of its last entry that the next one has taken over.
-type ancestor struct{ Group, Generation, Index uint64 }
+type ancestor struct {
+	Group, Generation, Index uint64
+	// Diverged is the digest of the founder's state if that had diverged from its leader, and else 0.
+	Diverged uint64 `json:",omitempty"`
+}
 
 // continues reports whether r is a later group that has all commits of a node. The groups of older
 // releases name no ancestors, and are believed.
@@ -76,6 +82,25 @@ func (all reports) removeDiverged(self string) (names []string) {
 	return names
 }
 
+// sideOf returns the reports of a node that has diverged, and of the others with its state, apart
+// from those with some names. The reports must have digests.
+func (all reports) sideOf(self string, except []string) reports {
+	own, side := all[self], reports{self: all[self]}
+	for id, r := range all {
+		isSame := r.Roster.Group == own.Roster.Group && r.Applied == own.Applied && r.Digest == own.Digest
+		if r.Diverged && isSame && !slices.Contains(except, r.Node.Name) {
+			side[id] = r
+		}
+	}
+	return side
+}
+
+// isOwnSide reports whether a group continues the log with which this node has diverged.
+func (g *group) isOwnSide(next *roster) bool {
+	own, digest := g.roster.Load().Group, g.store.State().Digest()
+	return slices.ContainsFunc(next.Ancestors, func(a ancestor) bool { return a.Group == own && a.Diverged == digest })
+}
+
 // noteDiverged notes the result of removeDiverged.
 func (g *group) noteDiverged(names []string) {
 	g.mu.Lock()
@@ -113,7 +138,8 @@ func (g *group) diverge() {
 }
 
 // contradicts reports whether a message shows that a leader lacks the last commit of this node.
-// Terms never fall along a log, so an entry at any index may tell. g.mu must be held.
+// Terms never fall along a log, so an entry at any index may tell. A snapshot has no earlier terms,
+// but its tables may. g.mu must be held.
 func (g *group) contradicts(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgApp && m.GetType() != raftpb.MsgSnap || m.GetTerm() < g.term {
 		return false
@@ -123,7 +149,9 @@ func (g *group) contradicts(m *raftpb.Message) bool {
 		return index <= own.Applied && term > own.AppliedTerm || index >= own.Applied && term < own.AppliedTerm
 	}
 	if last := m.GetSnapshot().GetMetadata(); last != nil {
-		return conflicts(last.GetIndex(), last.GetTerm())
+		_, state, err := storage.DecodeSnapshot(m.GetSnapshot().GetData()) // persist reports the error
+		replaces := err == nil && last.GetIndex() > own.Applied
+		return conflicts(last.GetIndex(), last.GetTerm()) || replaces && g.store.State().Contradicts(state)
 	}
 	return conflicts(m.GetIndex(), m.GetLogTerm()) ||
 		slices.ContainsFunc(m.GetEntries(), func(e *raftpb.Entry) bool { return conflicts(e.GetIndex(), e.GetTerm()) })

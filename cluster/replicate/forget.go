@@ -19,9 +19,15 @@ func (g *group) Forget(ctx context.Context, names []string) (forced bool, err er
 	view, _ := g.host.View()
 	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
 	silent := slices.DeleteFunc(slices.Clone(view.Live), func(n consensus.Node) bool { return all[n.ID].Node.ID != "" })
-	all.removeDiverged(g.self.ID)
 	if all[g.self.ID].Diverged {
-		all = reports{g.self.ID: all[g.self.ID]}
+		for node := range all {
+			if r, err := g.askReport(ctx, node, envelope{op: opReport, body: withDigest}); err == nil {
+				all[node] = r
+			}
+		}
+		all = all.sideOf(g.self.ID, names)
+	} else {
+		all.removeDiverged(g.self.ID)
 	}
 	longest := all.longest()
 	r := &longest.Roster
@@ -103,7 +109,8 @@ func checkSurvivors(r *roster, view consensus.View, all reports, lost []string) 
 	}
 	for _, n := range needed {
 		if _, answers := all[n.ID]; !answers && !slices.Contains(lost, n.ID) {
-			return fmt.Errorf("%w: node %s does not answer, and may have the last commits: start it, or forget it too", cluster.ErrNoMajority, n.Name)
+			return fmt.Errorf("%w: node %s does not answer or has diverged, and may have the last commits: "+
+				"start it, or forget it too", cluster.ErrNoMajority, n.Name)
 		}
 	}
 	return nil

@@ -70,8 +70,11 @@ func (g *group) found(previous uint64, banned []string) error {
 	state, ancestors := g.store.State(), slices.Clone(old.Ancestors)
 	if replica := g.store.Replica(); replica != nil {
 		last, _ := replica.Last()
-		r.Applied, state = last+1, replica.StateAtEnd(state)
-		ancestors = append(ancestors, ancestor{Group: old.Group, Generation: old.Generation, Index: last})
+		parent := ancestor{Group: old.Group, Generation: old.Generation, Index: last}
+		if g.diverged {
+			parent.Diverged = state.Digest()
+		}
+		r.Applied, state, ancestors = last+1, replica.StateAtEnd(state), append(ancestors, parent)
 		g.logger.Warn("commit log continues in a new generation, because the voters that it needs are gone",
 			"generation", old.Generation+1, "index", last)
 	}
@@ -183,6 +186,9 @@ func (g *group) copyCommits(ctx context.Context, from *report) error {
 	defer g.unlock()
 	old := g.store.Replica()
 	if last, _ := old.Last(); r.Applied < last || from.Roster.Group != g.roster.Load().Group {
+		return nil
+	} else if g.store.State().Contradicts(s) {
+		g.diverge()
 		return nil
 	}
 	r.ID = old.ID

@@ -78,7 +78,7 @@ func (m *manager) round() error {
 	own, newest := all[m.self.ID], all.newest()
 	var err error
 	switch {
-	case own.Diverged:
+	case own.Diverged && !m.isOwnSide(&newest.Roster):
 		err = errUnsettled // no leader will tell it that it is forgotten
 	case newest.Roster.compare(&own.Roster) > 0 || lostTail && newest.Node.ID != m.self.ID:
 		return m.join(m.ctx, newest)

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 )
@@ -96,4 +97,11 @@ func (d *Deletions) With(rows []int32) *Deletions {
 		with.Bits[r>>6] |= 1 << (r & 63)
 	}
 	return with
+}
+
+// sameDeletions reports whether two chunks lack the same rows.
+func sameDeletions(a, b Chunk) bool {
+	x, y := cmp.Or(a.Deleted, &Deletions{}), cmp.Or(b.Deleted, &Deletions{})
+	words := min(len(x.Bits), len(y.Bits))
+	return x.Count == y.Count && slices.Equal(x.Bits[:words], y.Bits[:words])
 }

@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"reflect"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -115,15 +116,33 @@ func (t *TableState) EntryWith(e Entry) Entry {
 // Digest returns a hash of the tables, which does not depend on how a release encodes them.
 func (s *State) Digest() uint64 {
 	sum := uint64(1)
-	var b []byte
-	for id, t := range s.Tables.All() {
-		b = appendNumbers(append(b[:0], id+t.Name+t.View...), t.Revision)
-		for _, c := range Flatten(t.Chunks) {
-			b = appendNumbers(append(b, c.Piece.ID...), uint64(c.Index), uint64(c.Deleted.Len()))
-		}
-		sum += xxh3.Hash(b)
+	for _, t := range s.Tables.All() {
+		sum += t.digest()
 	}
 	return sum
+}
+
+func (t *TableState) digest() uint64 {
+	b := appendNumbers([]byte(t.ID+t.Name+t.View), t.Revision)
+	for _, c := range Flatten(t.Chunks) {
+		b = appendNumbers(append(b, c.Piece.ID...), uint64(c.Index), uint64(c.Deleted.Len()))
+	}
+	return xxh3.Hash(b)
+}
+
+// Contradicts reports whether no commits can lead from s to later, because a table would go back,
+// or change within a revision. It cannot tell of tables that later has dropped, or changed more.
+func (s *State) Contradicts(later *State) bool {
+	for id, was := range s.Tables.All() {
+		is := later.Tables.Get(id)
+		if is == nil || is.HasEnded() || was.HasEnded() || is.Revision > was.Revision {
+			continue
+		}
+		if is.digest() != was.digest() || !slices.EqualFunc(is.Chunks, was.Chunks, sameDeletions) {
+			return true
+		}
+	}
+	return false
 }
 
 // sharing returns s with the pointers of an earlier state for the tables that are the same.
