@@ -167,6 +167,26 @@ func TestNodesThatDivergeTogetherGoOnTogether(t *testing.T) {
 	})
 }
 
+// The others have changed the table more often, and their restart leaves them only a snapshot.
+func TestASnapshotDoesNotReplaceCommitsOfAnEarlierTerm(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		m[2].crash()
+		image := m[1].disk.Clone()
+		m[0].delete(0)
+		m[0].crashWith(vfstest.Keep)
+		m[1].restartWith(image)
+		must(t, m[2].start())
+		m[1].delete(2)
+		m[1].delete(3)
+		m[1].crashWith(vfstest.Keep)
+		m[2].crashWith(vfstest.Keep)
+		must(t, errors.Join(m[1].start(), m[2].start(), m[0].start()))
+		time.Sleep(time.Minute)
+		m[0].wantRead("diverged from that of the leader", 1, 2, 3)
+		m[1].wantRead("diverged from that of n0", 0, 1)
+	})
+}
+
 func TestAForgottenNodeChangesNothing(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
 		w.isolate(m[0])

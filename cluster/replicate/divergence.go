@@ -138,23 +138,29 @@ func (g *group) diverge() {
 }
 
 // contradicts reports whether a message shows that a leader lacks the last commit of this node.
-// Terms never fall along a log, so an entry at any index may tell. A snapshot has no earlier terms,
-// but its tables may. g.mu must be held.
+// g.mu must be held.
 func (g *group) contradicts(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgApp && m.GetType() != raftpb.MsgSnap || m.GetTerm() < g.term {
 		return false
 	}
+	if m.GetType() == raftpb.MsgSnap {
+		r, s, err := storage.DecodeSnapshot(m.GetSnapshot().GetData()) // persist reports the error
+		return err == nil && g.snapshotContradicts(r, s)
+	}
 	own := g.store.Replica()
-	conflicts := func(index, term uint64) bool {
-		return index <= own.Applied && term > own.AppliedTerm || index >= own.Applied && term < own.AppliedTerm
+	conflicts := func(e *raftpb.Entry) bool { return own.ConflictsWith(e.GetIndex(), e.GetTerm()) }
+	return own.ConflictsWith(m.GetIndex(), m.GetLogTerm()) || slices.ContainsFunc(m.GetEntries(), conflicts)
+}
+
+// snapshotContradicts is contradicts for a snapshot. If the logs differ within a term that was
+// begun twice, only the tables can tell.
+func (g *group) snapshotContradicts(r storage.Replica, s *storage.State) bool {
+	own := g.store.Replica()
+	conflicts := func(c storage.TermChange) bool {
+		return own.ConflictsWith(c.Index-1, c.From) || own.ConflictsWith(c.Index, c.To)
 	}
-	if last := m.GetSnapshot().GetMetadata(); last != nil {
-		_, state, err := storage.DecodeSnapshot(m.GetSnapshot().GetData()) // persist reports the error
-		replaces := err == nil && last.GetIndex() > own.Applied
-		return conflicts(last.GetIndex(), last.GetTerm()) || replaces && g.store.State().Contradicts(state)
-	}
-	return conflicts(m.GetIndex(), m.GetLogTerm()) ||
-		slices.ContainsFunc(m.GetEntries(), func(e *raftpb.Entry) bool { return conflicts(e.GetIndex(), e.GetTerm()) })
+	return own.ConflictsWith(r.Applied, r.AppliedTerm) || slices.ContainsFunc(r.TermChanges, conflicts) ||
+		r.Applied > own.Applied && g.store.State().Contradicts(s)
 }
 
 // verify compares the state of this node with that of a leader, once in each term. That also finds

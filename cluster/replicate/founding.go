@@ -187,7 +187,7 @@ func (g *group) copyCommits(ctx context.Context, from *report) error {
 	old := g.store.Replica()
 	if last, _ := old.Last(); r.Applied < last || from.Roster.Group != g.roster.Load().Group {
 		return nil
-	} else if g.store.State().Contradicts(s) {
+	} else if g.snapshotContradicts(r, s) {
 		g.diverge()
 		return nil
 	}

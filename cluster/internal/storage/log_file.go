@@ -81,7 +81,7 @@ func (c *logContent) begin(room int) []byte {
 	if c.replica == nil {
 		snapshot = snapshotRecord(c.state, c.dropped)
 	} else {
-		id, snapshot = replicatedMark+id, appendState(appendReplica(nil, c.replica), c.state, c.dropped)
+		id, snapshot = replicatedMark+id, appendState(appendReplica(nil, c.replica), c.replica, c.state, c.dropped)
 	}
 	c.half = (3*len(snapshot) + room) &^ 4095
 	b := withHeader(append(appendCount(codec.AppendText(nil, id), c.half), snapshot...), 0)
@@ -173,7 +173,7 @@ func (c *logContent) replayBatch(record []byte, size int) error {
 func (c *logContent) replayReplica(record []byte, size int) error {
 	r := &codec.Reader{B: record}
 	c.replica, c.slot = readReplica(r), size
-	s, edits, err := readState(r)
+	s, edits, err := readState(r, c.replica)
 	if err != nil {
 		return c.misfit(err)
 	}

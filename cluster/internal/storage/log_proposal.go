@@ -77,27 +77,36 @@ func (p Proposal) apply(s *State) (*State, []Edit, error) {
 }
 
 // Encode returns s as bytes, for another node.
-func (s *State) Encode() []byte { return appendState(nil, s, nil) }
+func (s *State) Encode() []byte { return appendState(nil, new(Replica), s, nil) }
 
 // DecodeState reads what State.Encode wrote.
 func DecodeState(b []byte) (*State, error) {
-	s, _, err := readState(&codec.Reader{B: b})
+	s, _, err := readState(&codec.Reader{B: b}, new(Replica))
 	return s, err
 }
 
-// appendState appends the epochs, and then the snapshotRecord.
-func appendState(b []byte, s *State, dropped map[string]bool) []byte {
-	b = appendList(b, slices.Sorted(maps.Keys(s.Epochs)), func(b []byte, node string) []byte {
-		return appendNumbers(codec.AppendText(b, node), s.Epochs[node])
+// appendState appends the epochs with the TermChanges of a replica, and then the snapshotRecord.
+func appendState(b []byte, of *Replica, s *State, dropped map[string]bool) []byte {
+	numbers := maps.Collect(maps.All(s.Epochs))
+	for _, c := range of.TermChanges {
+		numbers[c.key()] = c.Index
+	}
+	b = appendList(b, slices.Sorted(maps.Keys(numbers)), func(b []byte, key string) []byte {
+		return appendNumbers(codec.AppendText(b, key), numbers[key])
 	})
 	return append(b, snapshotRecord(s, dropped)...)
 }
 
-func readState(r *codec.Reader) (*State, []Edit, error) {
+// readState undoes appendState, and gives a replica its TermChanges.
+func readState(r *codec.Reader, of *Replica) (*State, []Edit, error) {
 	s := &State{Epochs: map[string]uint64{}}
-	for range r.Count(len(r.B)) {
-		node := r.Text()
-		s.Epochs[node] = r.Uvarint()
+	for left := r.Count(len(r.B)); left > 0 && r.Err == nil; left-- {
+		key, n := r.Text(), r.Uvarint()
+		if c, ok := parseTermChange(key, n); ok {
+			of.addTermChange(c)
+		} else {
+			s.Epochs[key] = n
+		}
 	}
 	if r.Err != nil {
 		return nil, nil, undecodable(r.Err)

@@ -32,6 +32,8 @@ type Replica struct {
 	Applied, AppliedTerm uint64     // of the last entry in the State
 	Config               LogEntry   // the last configuration among these entries
 	Tail                 []LogEntry // the later entries, which may yet be replaced
+
+	TermChanges []TermChange // the last ones up to Applied, but for those that older releases applied
 }
 
 // LogEntry is an entry of a replicated log.
@@ -121,6 +123,7 @@ func (c *logContent) accept(b Batch) (outcomes []Outcome) {
 		}
 		o.State = c.state
 		outcomes = append(outcomes, o)
+		r.noteTerm(e)
 		r.Applied, r.AppliedTerm, r.Tail = e.Index, e.Term, r.Tail[1:]
 	}
 	if len(r.Tail) == 0 {
@@ -178,13 +181,13 @@ func readReplica(in *codec.Reader) *Replica {
 // EncodeSnapshot returns what another node needs to continue a log after the applied entries of r.
 func EncodeSnapshot(r *Replica, s *State) []byte {
 	applied := &Replica{Term: r.AppliedTerm, Applied: r.Applied, AppliedTerm: r.AppliedTerm, Config: r.Config}
-	return appendState(appendReplica(nil, applied), s, nil)
+	return appendState(appendReplica(nil, applied), r, s, nil)
 }
 
 // DecodeSnapshot reads what EncodeSnapshot wrote. The Replica has no ID.
 func DecodeSnapshot(b []byte) (Replica, *State, error) {
 	in := &codec.Reader{B: b}
 	r := readReplica(in)
-	s, _, err := readState(in)
+	s, _, err := readState(in, r)
 	return *r, s, err
 }
