@@ -314,20 +314,26 @@ func rowsWithKey(rows []int32, a *column.Array, key column.Value) []int32 {
 	return rows
 }
 
+// maskWords is the size of the mask of equalIn, which has a bit for each row of a block.
+const maskWords = 128
+
+var fullMask = slices.Repeat([]uint64{math.MaxUint64}, maskWords)
+
 // equalIn is rowsWithKey for the numbers of a. U has the size of T.
 func equalIn[U kernel.Unsigned, T kernel.Integer](rows []int32, a *column.Array, numbers []T, x int64) []int32 {
 	if int64(T(x)) != x {
 		return rows
 	}
 	all := unsafe.Slice((*U)(unsafe.Pointer(unsafe.SliceData(numbers))), len(numbers))
-	var mask [128]uint64
+	var mask, none [maskWords]uint64
 	for lo := 0; lo < len(all) && len(rows) <= lookupFound; lo += 64 * len(mask) {
 		block := all[lo:min(lo+64*len(mask), len(all))]
 		m := mask[:(len(block)+63)/64]
-		for i := range m {
-			m[i] = math.MaxUint64
-		}
+		copy(m, fullMask)
 		kernel.Within(m, block, U(x), 0, true)
+		if mask == none { // as for most blocks; this compares many words at once
+			continue
+		}
 		for i, word := range m {
 			for ; word != 0; word &= word - 1 {
 				if row := lo + 64*i + bits.TrailingZeros64(word); row < len(all) && !a.IsNull(row) {
