@@ -13,7 +13,6 @@ import (
 // encodeUUIDs gives the plain strings of UUID columns the layout column.UUIDs where that is
 // possible. While a node may be too old for it, it does the opposite. It overwrites arrays.
 func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found collate.Kinds) {
-	w.spellUUIDsForOlder(ctx, arrays)
 	declared := w.Kinds()
 	for col, a := range arrays {
 		hasUUIDs := declared.At(col).Sub == collate.UUID || found.At(col).Sub == collate.UUID
@@ -25,6 +24,7 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 			}
 		}
 	}
+	w.spellUUIDsForOlder(ctx, arrays)
 }
 
 // spellUUIDsForOlder overwrites the arrays with bytes of UUIDs by ones with texts, while a node may

@@ -12,7 +12,7 @@ import (
 // is too high costs little, because the updater decides for each chunk.
 const estimateMargin = 8
 
-// mayPatch reports whether an update of about so many rows should write only its own columns.
+// mayPatch reports whether an update should write only its own columns. rows is an estimate.
 func mayPatch(t *cluster.Table, cols []int, rows float64) bool {
 	isLarge := min(rows*estimateMargin, float64(t.Rows())) >= float64(load.MinPatchRows)
 	return isLarge && !constrainsOtherRows(t.Schema(), cols)
