@@ -308,6 +308,7 @@
 //	6  date functions on numbers; decimals of 38 digits; nested values as children
 //	7  the replicated commit log; STRPTIME returns numbers; dictionaries in exchanged blocks
 //	8  time zones of sessions; enums in plans; wide numbers in nested values; format 12
+//	9  nodes report sick disks and compare their clocks; corrected functions
 //
 // A feature is used only when no member lacks it. Until then the nodes use the older form, or the
 // coordinator runs the query alone. The log starts when all nodes have protocol 7 and are up at
