@@ -21,9 +21,9 @@ func MountDisk(t testing.TB, dir string) *Disk {
 
 func (d *Disk) ballast() string { return filepath.Join(d.dir, "ballast") }
 
-// Fill takes all free space of the disk.
+// Fill takes all free space of the disk. A further call takes what has become free since.
 func (d *Disk) Fill(t testing.TB) {
-	f, err := os.Create(d.ballast())
+	f, err := os.OpenFile(d.ballast(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}

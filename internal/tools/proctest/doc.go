@@ -3,5 +3,6 @@
 // process that a test kills and starts again.
 //
 // After EnterWorld, a test can run its processes on the hosts of a World, whose connections it can
-// cut, and give each a Disk that it can fill.
+// cut, and give each a Disk that it can fill. Syncs lets the disk of a Server hang, and ShiftClock
+// gives a program a wrong clock. These two need no World.
 package proctest

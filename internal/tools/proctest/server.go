@@ -30,6 +30,7 @@ type Server struct {
 	Args  []string      // the program and its arguments
 	Log   string        // the file with the output of all its processes
 	Limit time.Duration // of each process; see Cmd
+	Syncs *Syncs        // nil unless the test holds back syncs
 
 	process *Cmd
 	ended   chan struct{}
@@ -46,7 +47,12 @@ func (s *Server) Start(t testing.TB) {
 	process, ended := Command(t, s.Args[0], s.Args[1:]...), make(chan struct{})
 	process.Limit = s.Limit
 	process.Stdout, process.Stderr = log, log
-	if err := process.Start(); err != nil {
+	if s.Syncs != nil {
+		err = s.Syncs.start(process)
+	} else {
+		err = process.Start()
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	s.process, s.ended = process, ended
