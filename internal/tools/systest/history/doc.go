@@ -8,7 +8,8 @@
 // sessions run one mix of statements over PostgreSQL's protocol, may inject faults, and
 // reads all tables in the end. The seed decides what each session tries, but not how the sessions
 // interleave. mixes_test.go lists the mixes, and faults_test.go the faults. Those of an operator
-// are in mistakes_test.go, and disputes_test.go has DDL on both sides of a partition.
+// are in mistakes_test.go, and disputes_test.go has DDL on both sides of a partition. Sick nodes
+// are in sickness_test.go, clocks_test.go and restarts_test.go.
 //
 // The model is the list-append of Elle (Kingsbury and Alvaro, VLDB 2020). Each row has a key and a
 // list. An INSERT makes a row whose list has one element, UPDATE and upserts append one, and no
@@ -53,24 +54,46 @@
 //     something that a table depends on;
 //   - wrong privilege: a role can read a table after a REVOKE, or cannot after a GRANT;
 //   - missing warning: such DDL, or a query at a node that has started alone, gave no warning;
+//   - stalled writes, sick leader: the others do not write, or do not lead, while the disk of one
+//     node is full or hangs;
+//   - hidden sickness: SHOW NODES does not list a node as sick, or one whose disk hangs is ready or
+//     answers without a warning;
+//   - early expiry, wrong version: after a wrong clock, a fresh row is gone, or AT (TIMESTAMP) fails
+//     or reads another version;
 //   - forbidden error: any error but a conflict, a table or column that was changed meanwhile, or
 //     the effect of a fault. A plain INSERT must not conflict with VACUUM, ALTER or UPDATE, and
 //     neither it nor a query may need a majority;
 //   - node failure: a node panics, ends by itself, or does not start, leave or end when it should;
-//     or in the end it cannot commit, or does not agree with the others.
+//     or in the end it stays sick, cannot commit, or does not agree with the others.
 //
 // # Faults
 //
-// FAULTS, or -faults, is all, none, mistakes, or a list such as kill,cut:
+// FAULTS, or -faults, is all, none, mistakes, sick, or a list such as kill,cut:
 //
 //	kill           SIGKILL and a new start; a single node has only this fault
 //	kill-majority  the same for more than half of the nodes
 //	pause          SIGSTOP and SIGCONT
 //	cut            packets between some nodes and the others are dropped, one way or both
-//	disk           the disk of a node is full
 //	join, leave    an empty node joins, or a node runs LEAVE CLUSTER
 //
-// Without Linux namespaces, unshare, nsenter and ip, the test leaves out cut and disk, and says so.
+// The faults of the group sick are:
+//
+//	disk           the disk of a node is full
+//	start-full     a node starts on a full disk
+//	hang           no fsync or fdatasync of a node returns
+//	clock          a node restarts with a clock that is between a minute and six weeks off, either way
+//	flap           a node is killed and started three to six times
+//	restart        all are killed, and start in any order; each takes appends before the next starts
+//	restart-full   the same, and the first has acknowledged appends while its disk was full
+//	restart-image  the same, and the first starts from a copy that lacks its latest appends
+//
+// While a full or hanging disk is the only fault, the other nodes must insert, update and lead
+// within the time of -resume. Its default is 20s, for a busy machine; eau2 promises 10s. These
+// checks, and those of clocks and restarts, have tables of their own beside those of the sessions.
+//
+// No fault needs a hook in the program. The test leaves out those whose means are missing, and says
+// so. cut and full disks need Linux namespaces, unshare, nsenter and ip. hang needs seccomp and
+// Linux 5.7. clock runs a copy of the program with another constant in time.Now, and needs amd64.
 //
 // The mistakes of an operator check that a commit which a majority has acknowledged is undone only
 // by a statement that has seen it, or by a FORGET that warns of it:
@@ -85,7 +108,8 @@
 // No mistake excuses a lost write. So before each, the sessions wait until the nodes agree and all
 // chunks have their replicas.
 //
-// In the first pass over the mixes, only a few rounds have one short fault. After it, or at once
-// with -faults, about two rounds in three have two to four episodes of faults, which prefer the
-// leader. A fault lasts for up to 12 seconds, or rarely 45 in runs of ten minutes or more.
+// In the first pass over the mixes, only a few rounds have one short fault, and of the group sick
+// only disk. After it, or at once with -faults, about two rounds in three have two to four episodes
+// of faults, which prefer the leader. A fault lasts for up to 12 seconds, or rarely 45 in runs of
+// ten minutes or more. A clock stays wrong until retention has run, which can take a minute.
 package history

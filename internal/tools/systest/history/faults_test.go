@@ -3,6 +3,7 @@
 package history
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -25,6 +26,14 @@ const (
 	fullDisk     fault = "disk"
 	join         fault = "join"
 	leave        fault = "leave"
+	hangingDisk  fault = "hang"
+	flap         fault = "flap"
+
+	startFull    fault = "start-full"
+	wrongClock   fault = "clock"
+	restart      fault = "restart"
+	restartFull  fault = "restart-full"
+	restartImage fault = "restart-image"
 
 	oldImage       fault = "old-image"
 	emptyDisk      fault = "empty-disk"
@@ -36,22 +45,45 @@ const (
 
 var (
 	// mistakes are the faults of an operator. Each begins in a healthy cluster.
-	mistakes  = []fault{oldImage, emptyDisk, forget, forgetMajority, leaveDegraded, splitDDL}
-	allFaults = append([]fault{kill, killMajority, pauseNode, cut, fullDisk, join, leave}, mistakes...)
+	mistakes = []fault{oldImage, emptyDisk, forget, forgetMajority, leaveDegraded, splitDDL}
+	// scenarios are the faults that check their own effects, and so have an episode to themselves.
+	scenarios = []fault{startFull, wrongClock, restart, restartFull, restartImage}
+	// slowFaults take too long for the first pass.
+	slowFaults = append([]fault{hangingDisk, flap}, scenarios...)
+	allFaults  = slices.Concat([]fault{kill, killMajority, pauseNode, cut, fullDisk, join, leave}, mistakes, slowFaults)
 )
 
 func (f fault) isMistake() bool { return slices.Contains(mistakes, f) }
 
-func (f fault) needsWorld() bool { return f == cut || f == fullDisk }
+func (f fault) isScenario() bool { return slices.Contains(scenarios, f) }
+
+func (f fault) isSlow() bool { return slices.Contains(slowFaults, f) }
+
+func (f fault) fillsDisk() bool { return f == fullDisk || f == startFull || f == restartFull }
+
+// obstacle returns why this process cannot inject f into a program, or nil.
+func (f fault) obstacle(program string) error {
+	switch {
+	case f == hangingDisk:
+		return proctest.CanHoldSyncs()
+	case f == wrongClock:
+		return proctest.CanShiftClock(program)
+	case (f == cut || f.fillsDisk()) && !proctest.InWorld():
+		return errors.New("it needs namespaces")
+	}
+	return nil
+}
 
 // chosenFaults returns the kinds of -faults that this process can inject.
-func chosenFaults(t *testing.T) (kinds []fault) {
+func chosenFaults(t *testing.T, program string) (kinds []fault) {
 	switch {
 	case *faultNames == "none":
 	case *faultNames == "all", *faultNames == "" && !testing.Short():
 		kinds = slices.Clone(allFaults)
 	case *faultNames == "mistakes":
 		kinds = slices.Clone(mistakes)
+	case *faultNames == "sick":
+		kinds = append([]fault{fullDisk}, slowFaults...)
 	case *faultNames == "":
 		kinds = []fault{kill}
 	default:
@@ -62,17 +94,20 @@ func chosenFaults(t *testing.T) (kinds []fault) {
 			kinds = append(kinds, fault(name))
 		}
 	}
-	if !proctest.InWorld() && slices.ContainsFunc(kinds, fault.needsWorld) {
-		t.Logf("the faults %s and %s are left out: they need namespaces", cut, fullDisk)
-		kinds = slices.DeleteFunc(kinds, fault.needsWorld)
-	}
-	return kinds
+	return slices.DeleteFunc(kinds, func(f fault) bool {
+		err := f.obstacle(program)
+		if err != nil {
+			t.Logf("the fault %s is left out: %v", f, err)
+		}
+		return err != nil
+	})
 }
 
 // episode is a time in which one fault, or several at once, disturb the nodes.
 type episode struct {
-	faults []fault
-	hold   time.Duration // after the start of each fault
+	faults   []fault
+	hold     time.Duration // after the start of each fault
+	scenario bool          // its only fault checks its own effects
 }
 
 // holds are the limits of episode.hold: too short for the other nodes to notice, enough for an
@@ -84,27 +119,29 @@ const voterTimeout = 45 * time.Second
 
 // planFaults returns the episodes of a round. If brief, the round takes only seconds longer.
 func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode) {
-	kind := func() fault { return r.kinds[random.IntN(len(r.kinds))] }
+	oneOf := func(kinds []fault) fault { return kinds[random.IntN(len(kinds))] }
 	switch {
 	case r.size == 1 && slices.Contains(r.kinds, kill):
 		return slices.Repeat([]episode{{faults: []fault{kill}}}, m.kills)
 	case r.size == 1, len(r.kinds) == 0, m.undisturbed, m.kills == 0 && (brief || random.IntN(3) == 0):
 		return nil
 	case brief:
-		f := kind()
+		f := oneOf(slices.DeleteFunc(slices.Clone(r.kinds), fault.isSlow))
 		if f == oldImage { // it may wait for a repair
 			f = emptyDisk
 		}
 		return []episode{{faults: []fault{f}, hold: upTo(random, holds[0])}}
 	}
-	further := slices.DeleteFunc(slices.Clone(r.kinds), fault.isMistake)
+	further := slices.DeleteFunc(slices.Clone(r.kinds), func(f fault) bool { return f.isMistake() || f.isScenario() })
 	for range 2 + random.IntN(3) {
-		e := episode{faults: []fault{kind()}, hold: upTo(random, holds[random.IntN(len(holds))])}
-		if random.IntN(3) == 0 && len(further) > 0 {
-			e.faults = append(e.faults, further[random.IntN(len(further))])
+		first := oneOf(r.kinds)
+		e := episode{faults: []fault{first}, hold: upTo(random, holds[random.IntN(len(holds))])}
+		if random.IntN(3) == 0 && len(further) > 0 && !first.isScenario() {
+			e.faults = append(e.faults, oneOf(further))
 		} else if *minutes >= 10 && random.IntN(25) == 0 {
 			e.hold = voterTimeout
 		}
+		e.scenario = first.isScenario() || len(e.faults) == 1 && (first == fullDisk || first == hangingDisk)
 		plan = append(plan, e)
 	}
 	return plan
@@ -153,12 +190,17 @@ func (in *injector) play(e episode) error {
 		if i := slices.IndexFunc(in.healthy, (*node).HasEnded); i >= 0 {
 			return fmt.Errorf("%s has ended by itself", in.healthy[i])
 		}
-		if kind.isMistake() {
-			if err := in.makeMistake(kind, e.hold); err != nil {
-				return fmt.Errorf("%s: %w", kind, err)
-			}
-		} else if len(in.healthy) > 0 && in.inject(kind) {
+		var err error
+		switch {
+		case e.scenario:
+			err = in.playScenario(kind, e.hold)
+		case kind.isMistake():
+			err = in.makeMistake(kind, e.hold)
+		case len(in.healthy) > 0 && in.inject(kind, e.hold):
 			time.Sleep(e.hold)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", kind, err)
 		}
 	}
 	for _, undo := range in.undo {
@@ -175,7 +217,7 @@ func (in *injector) play(e episode) error {
 
 // inject begins a fault, and reports whether that was possible. The cluster stays within one node
 // of its first size.
-func (in *injector) inject(kind fault) bool {
+func (in *injector) inject(kind fault, hold time.Duration) bool {
 	if in.cluster {
 		in.leader = in.askForLeader(in.healthy[0])
 	}
@@ -193,6 +235,10 @@ func (in *injector) inject(kind fault) bool {
 		in.cut(in.victims(kind, 1+in.rand.IntN(size/2)))
 	case kind == fullDisk:
 		in.fill(in.victims(kind, 1)[0])
+	case kind == hangingDisk:
+		in.hang(in.victims(kind, 1)[0])
+	case kind == flap:
+		in.flap(in.victims(kind, 1)[0], hold)
 	case kind == join && !in.resized && size <= in.size && len(in.nodes) < len(in.addresses):
 		in.join()
 	case kind == leave && in.mayShrink():
@@ -272,6 +318,11 @@ func (in *injector) fill(n *node) {
 	in.history.fullDisks = append(in.history.fullDisks, in.now())
 	n.disk.Fill(in.t)
 	in.undo = append(in.undo, func() { n.disk.Free(in.t) })
+}
+
+func (in *injector) hang(n *node) {
+	n.Syncs.Hold()
+	in.undo = append(in.undo, n.Syncs.Release)
 }
 
 // join starts a new node. Sessions use it as soon as it accepts them.

@@ -16,6 +16,9 @@ func (r *round) readInTheEnd() error {
 	}
 	r.noteMissedNodes()
 	if r.history.stale(r.now()) {
+		if err := r.awaitRecovery(); err != nil {
+			return err
+		}
 		if err := r.awaitChanges(r.members()); err != nil {
 			return err
 		}
@@ -46,6 +49,9 @@ func (r *round) readInTheEnd() error {
 	}
 	if r.mix.grants {
 		r.checkGrants()
+	}
+	if err := r.checkLedgers(); err != nil {
+		return err
 	}
 	return r.checkDisputes()
 }

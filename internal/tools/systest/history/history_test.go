@@ -25,9 +25,10 @@ var (
 	nodeCount  = flag.Int("nodes", 0, "the number of nodes; 0 means one, and then three")
 	program    = flag.String("program", "", "the eau2sh to test; the default is to build it")
 	only       = flag.String("mixes", "", "the mixes to run, with commas between them; the default is all")
-	faultNames = flag.String("faults", "", fmt.Sprint("all, none, mistakes, or a list with commas of ", allFaults))
+	faultNames = flag.String("faults", "", fmt.Sprint("all, none, mistakes, sick, or a list with commas of ", allFaults))
 	keepGoing  = flag.Bool("keep-going", false, "go on after a round with a finding")
 	within     = flag.Duration("within", 2*time.Minute, "the longest time of a statement, or for the nodes to agree")
+	resume     = flag.Duration("resume", 20*time.Second, "the longest time that a sick node may delay the others: ten seconds, and slack for a busy machine")
 )
 
 // run is a series of rounds with one number of nodes.
@@ -90,7 +91,6 @@ func TestHistory(t *testing.T) {
 	if *seed == 0 {
 		*seed = uint64(time.Now().UnixNano()) % 1e6
 	}
-	kinds := chosenFaults(t)
 	if proctest.InWorld() && world == nil {
 		world = proctest.NewWorld(t)
 	}
@@ -98,6 +98,7 @@ func TestHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	kinds := chosenFaults(t, shell)
 	sizes := []int{1, 3}
 	if *nodeCount > 0 {
 		sizes = []int{*nodeCount}

@@ -65,7 +65,10 @@ func (r *round) addNode() *node {
 	if r.plans(forgetMajority) { // one replica survives
 		n.replicas = min(r.majority()+1, r.size)
 	}
-	if r.plans(fullDisk) {
+	if r.plans(hangingDisk) {
+		n.Syncs = &proctest.Syncs{}
+	}
+	if slices.ContainsFunc(r.kinds, func(f fault) bool { return f.fillsDisk() && r.plans(f) }) {
 		n.disk = proctest.MountDisk(r.t, folder)
 	}
 	r.mu.Lock()

@@ -117,7 +117,7 @@ func (in *injector) replaceDisk(n *node, image string, hold time.Duration) error
 func (r *round) startWhenDead(n *node) error {
 	others := r.membersExcept(n)
 	err := awaitAnswers(others, "SHOW NODES", n.name+" is not declared dead", func(a *answer) bool {
-		return count(a.column("state"), "up", "silent") == len(others)
+		return count(a.column("state"), "up", "silent", "sick") == len(others)
 	})
 	if err != nil {
 		return err

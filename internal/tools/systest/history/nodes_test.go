@@ -20,17 +20,17 @@ import (
 
 // addresses are the ports of a node. All rounds of a run use the same.
 type addresses struct {
-	listen, gossip, postgres string
-	host                     *proctest.Host // nil on loopback
+	listen, gossip, postgres, http string
+	host                           *proctest.Host // nil on loopback
 }
 
 // newAddresses returns ports on a new host of a world, or on loopback if that is nil.
 func newAddresses(t *testing.T, world *proctest.World) addresses {
 	if world == nil {
-		return addresses{nodetest.FreeAddress(t), nodetest.FreeAddress(t), nodetest.FreeAddress(t), nil}
+		return addresses{nodetest.FreeAddress(t), nodetest.FreeAddress(t), nodetest.FreeAddress(t), nodetest.FreeAddress(t), nil}
 	}
 	host := world.AddHost(t)
-	return addresses{host.IP + ":3282", host.IP + ":3283", host.IP + ":5432", host}
+	return addresses{host.IP + ":3282", host.IP + ":3283", host.IP + ":5432", host.IP + ":8080", host}
 }
 
 // node is a process that runs eau2sh serve, again and again.
@@ -75,7 +75,7 @@ func (n *node) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pgc
 // start starts the process, which joins the other members.
 func (n *node) start(t *testing.T, members []*node) {
 	n.Args = []string{n.program, "serve", "--name", n.name, "--dir", n.dir, "--memory", "1GB",
-		"--listen", n.listen, "--bind", n.gossip, "--postgres=" + n.postgres}
+		"--listen", n.listen, "--bind", n.gossip, "--postgres=" + n.postgres, "--http", n.http}
 	if n.host != nil {
 		n.Args = slices.Concat(n.host.Enter, n.Args, []string{"--insecure"})
 	}
@@ -135,11 +135,14 @@ func (n *node) missesOthers() bool {
 }
 
 // eventually calls try until it succeeds or gives up, or the time of -within is over.
-func eventually(try func() (retry bool, err error)) error {
+func eventually(try func() (retry bool, err error)) error { return retryFor(*within, try) }
+
+// retryFor calls try until it succeeds or gives up, or a time is over.
+func retryFor(limit time.Duration, try func() (retry bool, err error)) error {
 	begun := time.Now()
 	for {
 		retry, err := try()
-		if err == nil || !retry || time.Since(begun) > *within {
+		if err == nil || !retry || time.Since(begun) > limit {
 			return err
 		}
 		time.Sleep(min(5*time.Millisecond+time.Since(begun)/10, time.Second))

@@ -33,6 +33,7 @@ type round struct {
 	defined  []*table
 	begun    time.Time
 	disputes []*dispute
+	ledgers  []*ledger
 	findings []string // other than those of the checker
 
 	acting sync.RWMutex // sessions share it during an action; see whileIdle
@@ -123,6 +124,12 @@ func (r *round) play() error {
 	}
 	err := r.injectFaults()
 	r.over.Store(true)
+	if err != nil && r.plans(hangingDisk) { // Sessions may wait for a disk, and the goroutines show where.
+		r.disturb(r.now())
+		for _, n := range r.nodes {
+			n.stop(true)
+		}
+	}
 	working.Wait()
 	if err != nil {
 		return err

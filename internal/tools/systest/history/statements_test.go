@@ -113,7 +113,7 @@ func (s *session) readAll(*table) bool {
 
 const tableNames = "SELECT table_name FROM information_schema.tables ORDER BY 1"
 
-// listTables asks for the names of all tables but those of disputes and restored copies.
+// listTables asks for the names of all tables but those of disputes, probes and restored copies.
 func (s *session) listTables(*table) bool {
 	st := &step{sql: tableNames}
 	result, ok := s.query(st)
@@ -121,7 +121,7 @@ func (s *session) listTables(*table) bool {
 		st.listing = []string{}
 		for _, values := range result.Rows {
 			name := string(values[0])
-			if !strings.HasPrefix(name, disputePrefix) && !strings.HasPrefix(name, restoredPrefix) {
+			if !strings.HasPrefix(name, disputePrefix) && !strings.HasPrefix(name, probePrefix) && !strings.HasPrefix(name, restoredPrefix) {
 				st.listing = append(st.listing, name)
 			}
 		}
