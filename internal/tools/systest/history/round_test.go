@@ -124,7 +124,7 @@ func (r *round) play() error {
 	}
 	err := r.injectFaults()
 	r.over.Store(true)
-	if err != nil && r.plans(hangingDisk) { // Sessions may wait for a disk, and the goroutines show where.
+	if err != nil { // A fault may go on, and sessions would wait for its end.
 		r.disturb(r.now())
 		for _, n := range r.nodes {
 			n.stop(true)
