@@ -89,8 +89,9 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 
 // mergeInputs returns the table with the id of, or nil, and the segments that this node has made.
 func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all []mergeInput) {
+	knowsMerges := n.learnEarlierMerges(ctx, of)
 	n.mu.RLock()
-	table, state := n.tables[of], n.catalogue.logged.Get(of)
+	table, state, stream := n.tables[of], n.catalogue.logged.Get(of), n.streams[of].Stream
 	for _, id := range n.catalogue.segments.Get(of) {
 		if e := n.catalogue.live()[id]; e.Made.Node == n.id && n.tables[id] != nil {
 			all = append(all, mergeInput{entry: e, stored: n.tables[id], origin: n.catalogue.origins.Get(id)})
@@ -103,7 +104,7 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 	for i := range all {
 		s := &all[i]
 		size := s.stored.size.Load()
-		if !mayMerge(state, s.origin) {
+		if !mayMerge(state, s.origin) || !knowsMerges && isInherited(s.origin, stream) {
 			size = &segmentSize{bytes: math.MaxInt64}
 		} else if size == nil {
 			var err error
@@ -265,11 +266,12 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	}
 	w := &Writer{
 		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: table.Fields(), size: size, tableLeaves: table.appendedLeaves(),
-		entry:         Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)},
+		entry:         Entry{Of: first.Of, Made: last.Made, From: first.Made.Count},
 		schemaVersion: schemaVersion(table.state()), columnIDs: columnIDs(table.state()), mergedRows: merged.Rows,
 	}
 	commit := uint64(0)
 	for _, s := range run {
+		w.entry.From = min(w.entry.From, cmp.Or(s.entry.From, s.entry.Made.Count)) // counts may have been reused
 		commit = max(commit, storage.ParseMark(s.entry.View).Commit())
 	}
 	if commit > 0 && n.rewritesTables() {

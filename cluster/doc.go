@@ -242,6 +242,11 @@
 // takes its memory from the budget. Appends that outrun it stall. The old segments are retained for
 // the queries of other nodes, until no member uses them (see the type retention).
 //
+// After a full disk, or from an old copy of its directory, a node may lack segments that it has
+// made, and use their counts again. So a merged segment or a replacement makes a segment obsolete
+// only if it has the numbers of all its rows (see the type storage.Origin). A node merges segments
+// of its earlier processes only after it has asked all others for their entries.
+//
 // A table can replace another one: its entry names the old table, which is dropped with that. So
 // one write does both, and at any time one of the two has the name. If the new table is made from
 // the rows of the old one, a [Replacement] adds what others append meanwhile. A view is a table

@@ -145,11 +145,11 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer t.Release()
-	seen, err := seenRows(ctx, t, e, storage.ParseMark(table.View).Supersession())
+	skip, err := seenRows(ctx, t, e, storage.ParseMark(table.View).Supersession())
 	if err != nil {
 		return err
 	}
-	skip, done := rowsBefore(seen), e // only a merged segment has rows to skip, so they are not many
+	done := e
 	done.View = string(storage.MarkRecovered)
 	if state := n.logged(table.ID); state != nil {
 		for _, row := range state.AdoptedRows.Positions(storage.ParseMark(e.View).Origin().Ranges(e.ID, t.Rows())) {
@@ -170,6 +170,20 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	return n.net.Announce(context.WithoutCancel(ctx), []Entry{done})
 }
 
+// seenRows returns the positions of the rows of a late segment that the replacement has seen. There
+// are some if the segment was merged from earlier ones, so they are not many.
+func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (map[int]bool, error) {
+	if o := storage.ParseMark(e.View).Origin(); o != nil && r.Rows != nil {
+		rows := map[int]bool{}
+		for _, row := range r.Rows.Positions(o.Rows) {
+			rows[row] = true
+		}
+		return rows, nil
+	}
+	end, err := seenPrefix(ctx, t, e, r) // an older release has made the segment, or replaced the table
+	return rowsBefore(end), err
+}
+
 func rowsBefore(end int64) map[int]bool {
 	rows := map[int]bool{}
 	for row := range int(end) {
@@ -178,9 +192,8 @@ func rowsBefore(end int64) map[int]bool {
 	return rows
 }
 
-// seenRows returns how many of the first rows of a late segment the replacement has seen. There are
-// some if the segment was compacted from earlier ones.
-func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (rows int64, err error) {
+// seenPrefix returns how many of the first rows of a late segment have the hashes in r.
+func seenPrefix(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (rows int64, err error) {
 	for _, s := range r.Seen[e.Made.Node] {
 		if !storage.SpanOf(e).Contains(s) {
 			continue

@@ -184,7 +184,7 @@ func TestRowsBeforeThoseThatWereSeenAreRecovered(t *testing.T) {
 		m.kill(0)
 		appendInts(t, m.start(1), upTo(2, 20))
 		m.start(0)
-		m.wantRecovered(t, upTo(1, 2), upTo(0, 20)) // rather one too many than one too few
+		m.wantRecovered(t, upTo(1, 2), append(upTo(0, 1), upTo(2, 20)...))
 	})
 }
 

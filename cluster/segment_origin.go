@@ -146,6 +146,39 @@ func mayMerge(state *storage.TableState, o *storage.Origin) bool {
 	return !state.AdoptedRows.Overlaps(storage.RowRange{Stream: last.Stream, Lo: last.Hi, Hi: last.Hi + 1})
 }
 
+// isInherited reports whether a segment of this node was made by an earlier process. stream is that
+// of this one.
+func isInherited(o *storage.Origin, stream uint64) bool {
+	return o == nil || slices.ContainsFunc(o.Rows, func(r storage.RowRange) bool { return r.Stream != stream })
+}
+
+// learnEarlierMerges reports whether the node may merge its inherited segments of a table. An
+// earlier process may have merged them already, without a trace in this directory, and two merges
+// with a common input would show its rows twice. So the node first gets the entries of all others.
+func (n *Node) learnEarlierMerges(ctx context.Context, of string) bool {
+	n.mu.RLock()
+	table, stream := n.tables[of], n.streams[of].Stream
+	segments := n.catalogue.segments.Get(of)
+	needed := len(segments) >= compactionFanIn && slices.ContainsFunc(segments, func(id string) bool {
+		return n.catalogue.live()[id].Made.Node == n.id && isInherited(n.catalogue.origins.Get(id), stream)
+	})
+	n.mu.RUnlock()
+	if table == nil || table.knowsMerges.Load() || !n.hasPeers() || !n.marksSegments() {
+		return true
+	}
+	members := n.Members()
+	if !needed || len(members) < 2 || len(n.missing()) > 0 {
+		return false
+	}
+	for _, m := range members {
+		if m.ID != n.id && n.pullEntries(ctx, m.ID, n.nameOf(of)) != nil {
+			return false
+		}
+	}
+	table.knowsMerges.Store(true)
+	return true
+}
+
 // acceptsEarlierRows reports whether rows that were written for the schema old are valid under
 // next. A column that goes while another comes may be the same one with another type.
 func acceptsEarlierRows(old, next *Schema) bool {

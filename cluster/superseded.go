@@ -36,7 +36,9 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 		segments = slices.DeleteFunc(segments, func(s Entry) bool { return !read[s.ID] })
 	}
 	hashed := map[string]int64{} // rows, by node
+	var rows []storage.RowRange
 	for _, s := range slices.Backward(segments) {
+		rows = append(rows, storage.ParseMark(s.View).Origin().Ranges(s.ID, math.MaxInt64)...)
 		node, seen := s.Made.Node, storage.SpanOf(s)
 		// A member may miss the announcement, and then the deleted rows must not count as late.
 		if hashed[node] < maxMergedRows && (!n.isMember(node) || replacement != nil && replacement.check != nil && node != n.id) {
@@ -45,6 +47,7 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 		}
 		r.Seen[node] = append(r.Seen[node], seen)
 	}
+	r.Rows = r.Rows.With(rows...)
 	for _, spans := range r.Seen {
 		slices.Reverse(spans)
 	}

@@ -325,6 +325,8 @@ type stored struct {
 	backlog atomic.Int64                // of a table: its new segments that wait for compaction
 	size    atomic.Pointer[segmentSize] // of a segment; nil if it is not known yet
 
+	knowsMerges atomic.Bool // see Node.learnEarlierMerges
+
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content
 }

@@ -7,8 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// Stamp is a logical time: the value of a Lamport counter, and the node that counted. A node never
-// makes the same Stamp twice.
+// Stamp is a logical time: the value of a Lamport counter, and the node that counted. A process
+// never makes the same Stamp twice. A node may, after a full disk or from an old copy of its
+// directory, so a Stamp does not identify rows: an Origin does.
 type Stamp struct {
 	Count uint64
 	Node  string // id
@@ -36,8 +37,8 @@ type Entry struct {
 	// Of is set for a segment: rows that were appended to the table with this id. A segment has
 	// no name. A provisional change has an Of that no table has.
 	Of string
-	// From is set for a segment that has the rows of earlier ones, made by the same node: all those
-	// with a Made.Count from From to its own. See covers.
+	// From is set for a segment that has the rows of earlier ones, made by the same node. Their
+	// Made.Count is between From and its own, and its Origin says which they are.
 	From uint64
 
 	Replaces string // id of the table that this one replaced under its name; or ""
@@ -103,12 +104,27 @@ func (e Entry) Check() error {
 	return nil
 }
 
-// covers reports whether the segment e has the rows of f, another segment to the same table. Only
-// the node that made segments merges them, so two different merges never overlap in part.
+// covers reports whether the merged segment e replaces f, another segment to the same table. Of two
+// with the same rows, one covers the other.
 func (e *Entry) covers(f *Entry) bool {
-	first, last := cmp.Or(f.From, f.Made.Count), f.Made.Count
-	return e.ID != f.ID && e.Made.Node == f.Made.Node && e.From <= first && last <= e.Made.Count &&
-		(e.From < first || last < e.Made.Count || f.From == 0 || e.ID < f.ID)
+	return e.ID != f.ID && e.contains(f) && (f.From == 0 || e.ID < f.ID || !f.contains(e))
+}
+
+// contains reports whether the merged segment e has all rows of f. The counts alone decide only for
+// segments that a node made without peers, or beside a release without origins.
+func (e *Entry) contains(f *Entry) bool {
+	if e.Made.Node != f.Made.Node || !SpanOf(*e).Contains(SpanOf(*f)) {
+		return false
+	}
+	mark, part := ParseMark(e.View), ParseMark(f.View).Origin()
+	whole := mark.Origin()
+	switch {
+	case part == nil:
+		return true
+	case whole == nil:
+		return mark.Kind != MarkRecovered // that mark has taken the place of the origin
+	}
+	return RowRanges{}.With(whole.Rows...).ContainsAll(part.Rows)
 }
 
 // HasValues reports whether nodes store values for e.

@@ -3,7 +3,6 @@ package storage
 import (
 	"encoding/base64"
 	"math"
-	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -98,5 +97,5 @@ func (t *TableState) StatusOf(e Entry, o *Origin) SegmentStatus {
 
 // HasAdopted reports whether AdoptedRows has all rows of a segment.
 func (t *TableState) HasAdopted(segment string, o *Origin) bool {
-	return !slices.ContainsFunc(o.Ranges(segment, 1), func(r RowRange) bool { return !t.AdoptedRows.Contains(r) })
+	return t.AdoptedRows.ContainsAll(o.Ranges(segment, 1))
 }

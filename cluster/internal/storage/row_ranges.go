@@ -52,6 +52,11 @@ func (s RowRanges) Contains(r RowRange) bool {
 	return r.Lo == r.Hi || len(some) == 1 && some[0].Lo <= r.Lo && r.Hi <= some[0].Hi
 }
 
+// ContainsAll reports whether s has all rows of some ranges.
+func (s RowRanges) ContainsAll(ranges []RowRange) bool {
+	return !slices.ContainsFunc(ranges, func(r RowRange) bool { return !s.Contains(r) })
+}
+
 // Positions returns where the rows of s are among those of a list of ranges, in ascending order.
 func (s RowRanges) Positions(list []RowRange) (positions []int) {
 	first := int64(0)

@@ -30,6 +30,8 @@ type Supersession struct {
 	At     time.Time
 	Absent []string          // ids of the nodes that were missing then
 	Seen   map[string][]Span // by the node that made the segments, in order
+	// Rows has the rows of these segments. It is nil in a mark from before protocol 9.
+	Rows RowRanges
 
 	Version uint64 // of the table in the commit log, or 0. Later commits were missed
 }
@@ -56,8 +58,22 @@ func IsSuperseded(e Entry) bool { return e.Of == "" && ParseMark(e.View).Kind ==
 func (r *Supersession) saw(e Entry) bool {
 	spans, s := r.Seen[e.Made.Node], SpanOf(e)
 	i, _ := slices.BinarySearchFunc(spans, s.last, func(s Span, last uint64) int { return cmp.Compare(s.last, last) })
-	return i < len(spans) && spans[i].Contains(s)
+	if i == len(spans) || !spans[i].Contains(s) {
+		return false
+	}
+	mark := ParseMark(e.View)
+	if o := mark.Origin(); o != nil && r.Rows != nil {
+		return r.Rows.ContainsAll(o.Rows)
+	}
+	return mark.Kind != MarkRecovered // it was late, by the origin that it has lost
 }
+
+const (
+	// rowsKey takes the place of a node's id before Supersession.Rows. Each range has four numbers,
+	// so that older releases read it as a span of a node without segments.
+	rowsKey       = "\x00rows"
+	maxSeenRanges = 1024
+)
 
 // Mark returns r as the mark of an entry. Segments that do not fit are left out, and count as late.
 func (r *Supersession) Mark() Mark {
@@ -68,6 +84,13 @@ func (r *Supersession) Mark() Mark {
 	}
 	if r.Version > 0 { // in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
+	}
+	if r.Rows != nil {
+		var ranges []byte
+		for _, seen := range r.Rows[:min(len(r.Rows), maxSeenRanges)] {
+			ranges = appendNumbers(ranges, seen.Stream, uint64(seen.Lo), uint64(seen.Hi), 0)
+		}
+		b = codec.AppendText(codec.AppendText(b, rowsKey), string(ranges))
 	}
 	room := base64.RawStdEncoding.DecodedLen(MaxView-len(MarkSuperseded)) - 2*MaxID
 	for _, node := range slices.Sorted(maps.Keys(r.Seen)) {
@@ -99,8 +122,11 @@ func (m Mark) Supersession() *Supersession {
 	}
 	for len(in.B) > 0 && in.Err == nil {
 		node, spans := in.Text(), codec.Reader{B: in.Bytes()}
-		if node == "" {
+		switch node {
+		case "":
 			r.Version = spans.Uvarint()
+		case rowsKey:
+			r.Rows = readSeenRows(&spans)
 		}
 		for last := uint64(0); len(spans.B) > 0 && spans.Err == nil; {
 			s := Span{first: last + spans.Uvarint()}
@@ -115,4 +141,13 @@ func (m Mark) Supersession() *Supersession {
 		return &Supersession{}
 	}
 	return r
+}
+
+func readSeenRows(in *codec.Reader) RowRanges {
+	var ranges []RowRange
+	for len(in.B) > 0 && in.Err == nil {
+		ranges = append(ranges, RowRange{in.Uvarint(), in.Size(), in.Size()})
+		in.Uvarint()
+	}
+	return RowRanges{}.With(ranges...)
 }

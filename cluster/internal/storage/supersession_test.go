@@ -2,6 +2,7 @@ package storage
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"testing"
@@ -23,6 +24,7 @@ func TestASupersessionOfVeryManySegmentsFitsAnEntry(t *testing.T) {
 
 func FuzzSupersession(f *testing.F) {
 	r := &Supersession{At: time.Unix(9, 0), Absent: []string{"b"}, Seen: map[string][]Span{"b": {{1, 16, 16, 77}, {first: 20, last: 20}}}}
+	r.Rows = RowRanges{{7, 0, 17}, {math.MaxUint64, 0, math.MaxInt64}}
 	if got := ParseMark(r.Mark().String()).Supersession(); !reflect.DeepEqual(got, r) {
 		f.Errorf("%+v, want %+v", got, r)
 	}
