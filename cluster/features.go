@@ -19,6 +19,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.TaggedFields:  8,
 	feature.FullTypes:     8,
 	feature.BinaryValues:  8,
+	feature.Vitals:        9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -83,19 +83,25 @@ func (g *Gossip) late(m Member, message []byte, sent time.Time) bool {
 	return true
 }
 
+// resend repeats messages until the node stops.
+func (g *Gossip) resend() {
+	for g.pause(g.ctx, g.options.Timing.Resend) == nil {
+		g.resendToSilent()
+		g.renewStalls()
+	}
+}
+
 // resendToSilent resends to silent members what they have not acknowledged, until they do, die, or
 // restart. Then the catalogues are compared.
 func (g *Gossip) resendToSilent() {
-	for g.pause(g.ctx, g.options.Timing.Resend) == nil {
-		g.asked.mu.Lock()
-		for id, s := range g.asked.silent {
-			if m, ok := g.members.session(id, s.session); ok && g.isPeer(m) {
-				g.outbox.send(m, s.message)
-			} else {
-				delete(g.asked.silent, id)
-			}
+	g.asked.mu.Lock()
+	defer g.asked.mu.Unlock()
+	for id, s := range g.asked.silent {
+		if m, ok := g.members.session(id, s.session); ok && g.isPeer(m) {
+			g.outbox.send(m, s.message)
+		} else {
+			delete(g.asked.silent, id)
 		}
-		g.asked.mu.Unlock()
 	}
 }
 

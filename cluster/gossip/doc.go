@@ -42,6 +42,9 @@
 // by itself: it probes each of n members within 2n intervals, and a suspicion that nobody confirms
 // lasts 24. So among ten nodes that are otherwise healthy, the bound is 45 intervals.
 //
+// A node whose disk hangs still answers probes. It says so every second ([Gossip.Stall]), and the
+// others exchange no entries with it until it asks for those that it has missed.
+//
 // # Cluster identity
 //
 // The node that founds (bootstraps) a cluster gives it an id. Nodes accept members with the same

@@ -67,6 +67,9 @@ type Gossip struct {
 	oldest    atomic.Uint32 // see RequireProtocol
 	leaving   sync.Mutex    // held while memberlist leaves or shuts down
 	shutDown  bool
+
+	stalling sync.Mutex // guards stalled
+	stalled  bool
 }
 
 // Start begins a session of the node, joins or founds its cluster, and fetches the catalogue. ctx
@@ -106,7 +109,7 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("gossip: %w", errors.Join(err, g.Close()))
 	}
 	g.loops.Go(g.rejoin)
-	g.loops.Go(g.resendToSilent)
+	g.loops.Go(g.resend)
 	return g, nil
 }
 

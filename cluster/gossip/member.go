@@ -48,6 +48,7 @@ type Member struct {
 	Protocol cluster.Protocol // of the program
 
 	Departing bool // it is being decommissioned; see Depart
+	Stalled   bool // it is alive, but its disk hangs; see Stall
 
 	standalone bool // it admits no members; see Isolate
 }
@@ -119,9 +120,10 @@ type members struct {
 
 	mu      sync.Mutex
 	byID    map[string]Member
-	sorted  []Member           // the values of byID, or nil after a change
-	changed chan struct{}      // closed at the next change
-	doubted map[string]*Member // reports of deaths that are being checked, by id
+	sorted  []Member             // the values of byID, or nil after a change
+	changed chan struct{}        // closed at the next change
+	doubted map[string]*Member   // reports of deaths that are being checked, by id
+	stalls  map[string]time.Time // the last notices of the stalled members, by id
 
 	joining    map[string]time.Time // when nodes were admitted that are not in byID yet, by id
 	standalone atomic.Bool          // set with mu held
@@ -130,7 +132,7 @@ type members struct {
 func newMembers(known []Member, log *slog.Logger) *members {
 	t := &members{
 		log: log, byID: map[string]Member{}, changed: make(chan struct{}),
-		doubted: map[string]*Member{}, joining: map[string]time.Time{},
+		doubted: map[string]*Member{}, joining: map[string]time.Time{}, stalls: map[string]time.Time{},
 	}
 	for _, m := range known {
 		if m.State != Left {
@@ -153,18 +155,20 @@ func (t *members) set(m Member) bool {
 func (t *members) setLocked(m Member) bool {
 	old, known := t.byID[m.ID]
 	switch {
-	case known && m.Session < old.Session:
+	case known && old.supersedes(m.Session):
 		return false
 	case known && m.Session == old.Session && m.State == Dead && old.State == Left:
 		return false // the node has left, so nothing has changed
 	}
 	delete(t.doubted, m.ID)
-	m.Since = time.Now()
+	m.Since, m.Stalled = time.Now(), false
 	if m.State == old.State && m.Session == old.Session {
-		m.Since = old.Since
+		m.Since, m.Stalled = old.Since, old.Stalled
 		if m == old {
 			return false
 		}
+	} else {
+		delete(t.stalls, m.ID)
 	}
 	t.byID[m.ID] = m
 	delete(t.joining, m.ID)
@@ -212,7 +216,15 @@ func (t *members) session(id string, session uint64) (Member, bool) {
 func (t *members) later(id string, session uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.byID[id].Session > session
+	return t.byID[id].supersedes(session)
+}
+
+// supersedes reports whether the session of m is later than another of its node. Sessions are
+// numbered by the clock, so one from the future counts only while it lives: its node may have
+// forgotten it, and have a right clock now.
+func (m Member) supersedes(session uint64) bool {
+	isFuture := m.Session > uint64(time.Now().Add(time.Minute).UnixNano())
+	return m.Session > session && (m.State == Alive || !isFuture)
 }
 
 // checkProtocols returns an error if a live member on this side and one on the other side cannot

@@ -40,6 +40,7 @@ const (
 	kindAck                      // acknowledges the message with this seq
 	kindDigest                   // the digest of the sender; send it the entries that differ
 	kindEntries                  // entries to merge; seq is that of the digest that asked, or 0
+	kindStall                    // the disk of the sender hangs, until it sends a digest with flagAsked
 )
 
 // Flags of messages and entries.
@@ -108,7 +109,7 @@ func decodeMessage(b []byte, own cluster.Protocol) (*message, error) {
 		for i := range m.digest {
 			m.digest[i] = r.Uint64()
 		}
-	case kindAnnounce, kindLeave, kindAck, kindEntries:
+	case kindAnnounce, kindLeave, kindAck, kindEntries, kindStall:
 		for n := r.Uvarint(); n > 0 && r.Err == nil; n-- {
 			m.entries = append(m.entries, readEntry(&r))
 		}

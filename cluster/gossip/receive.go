@@ -77,7 +77,12 @@ func (g *Gossip) handle(m *message) {
 		default:
 			g.asked.heard(m.seq)
 		}
+	case kindStall:
+		g.members.stall(m.from, m.session)
 	case kindDigest:
+		if m.flags&flagAsked != 0 {
+			g.endStall(m.from, m.session)
+		}
 		g.compare(m)
 	}
 }
@@ -131,7 +136,7 @@ func (g *Gossip) reply(m, answer *message) {
 
 // isPeer reports whether m is another live node with which this one exchanges entries.
 func (g *Gossip) isPeer(m Member) bool {
-	return m.State == Alive && m.ID != g.self.ID && !g.options.Bans(m.ID)
+	return m.State == Alive && !m.Stalled && m.ID != g.self.ID && !g.options.Bans(m.ID)
 }
 
 // message returns a new message from this node.

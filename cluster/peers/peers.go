@@ -116,6 +116,9 @@ func (p *peers) Depart(ctx context.Context) error {
 	return nil
 }
 
+// takesPart reports whether m is a member for package cluster, to which a stalled node is lost.
+func takesPart(m gossip.Member) bool { return m.State == gossip.Alive && !m.Stalled }
+
 func (p *peers) Members() []cluster.Member {
 	g := p.gossip.Load()
 	if g == nil {
@@ -124,7 +127,7 @@ func (p *peers) Members() []cluster.Member {
 	known := g.Members()
 	all := make([]cluster.Member, 0, len(known))
 	for _, m := range known {
-		if m.State == gossip.Alive && (p.node == nil || !p.node.Bans(m.ID)) {
+		if takesPart(m) && (p.node == nil || !p.node.Bans(m.ID)) {
 			all = append(all, memberOf(m))
 		}
 	}
@@ -137,7 +140,7 @@ func (p *peers) Lost() (all []cluster.Lost) {
 		return nil
 	}
 	for _, m := range g.Members() {
-		if m.State == gossip.Dead {
+		if m.State == gossip.Dead || m.Stalled {
 			all = append(all, cluster.Lost{Member: memberOf(m), Since: m.Since})
 		}
 	}
@@ -151,6 +154,37 @@ func (p *peers) Stopped() (all []cluster.Member) {
 			if m.State == gossip.Left && !m.Departing {
 				all = append(all, memberOf(m))
 			}
+		}
+	}
+	return all
+}
+
+// Stall makes the others go on without this node. It must have joined.
+func (p *peers) Stall() { p.gossip.Load().Stall() }
+
+// Resume ends that, and waits for the entries that the node has missed.
+func (p *peers) Resume(ctx context.Context) {
+	_ = p.gossip.Load().Resume(ctx) // it fails only if the node ends
+}
+
+// Stalled returns the nodes that have called Stall.
+func (p *peers) Stalled() (all []cluster.Member) {
+	if g := p.gossip.Load(); g != nil {
+		for _, m := range g.Members() {
+			if m.Stalled {
+				all = append(all, memberOf(m))
+			}
+		}
+	}
+	return all
+}
+
+// JoinTimes returns since when each member is one, by its id. The node must have joined.
+func (p *peers) JoinTimes() map[string]time.Time {
+	all := map[string]time.Time{}
+	for _, m := range p.gossip.Load().Members() {
+		if takesPart(m) {
+			all[m.ID] = m.Since
 		}
 	}
 	return all
@@ -321,13 +355,13 @@ func (p *peers) watch() {
 		}
 		for _, m := range members {
 			old, known := alive[m.ID]
-			if known && (m.State != gossip.Alive || m.Session != old.Session || m.Data != old.Data) {
+			if known && (!takesPart(m) || m.Session != old.Session || m.Data != old.Data) {
 				if !slices.ContainsFunc(members, func(o gossip.Member) bool { return o.ID != m.ID && o.State == gossip.Alive && o.Data == old.Data }) {
 					p.pool.Gone(old.Data) // unless another node runs there now
 				}
 				delete(alive, m.ID)
 			}
-			if m.State == gossip.Alive {
+			if takesPart(m) {
 				alive[m.ID] = m
 			}
 		}
