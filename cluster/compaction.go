@@ -3,9 +3,11 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -314,6 +316,8 @@ type compactor struct {
 	stop   context.CancelFunc
 	paused bool
 	closed bool
+
+	done, failed atomic.Int64 // turns that have rewritten rows, and that have ended with an error
 }
 
 // scheduleCompaction notes a new segment of the table with the id of, and starts to compact the
@@ -387,12 +391,13 @@ func (n *Node) compactAll(ctx context.Context) {
 		of, merged := t.queue[0], false
 		t.queue = t.queue[1:]
 		t.mu.Unlock()
-		_ = task.Run(func() (err error) {
+		err := task.Run(func() (err error) {
 			merged, err = n.compact(ctx, of)
 			rewritten, failed := n.compactLogged(ctx, of)
 			merged = merged || rewritten
 			return cmp.Or(err, failed, n.thinIfDue(ctx, of))
 		})
+		t.count(merged, err)
 		t.mu.Lock()
 		if merged || t.paused {
 			t.enqueue(of)
@@ -405,6 +410,17 @@ func (n *Node) compactAll(ctx context.Context) {
 	t.stop()
 	close(t.ended)
 	t.ended = nil
+}
+
+// count notes the outcome of a turn. It is no failure if a statement has changed the table first.
+func (t *compactor) count(merged bool, err error) {
+	if merged {
+		t.done.Add(1)
+	}
+	harmless := []error{nil, ErrReplaced, ErrConflict, ErrNoTable, context.Canceled}
+	if !slices.ContainsFunc(harmless, func(e error) bool { return errors.Is(err, e) }) {
+		t.failed.Add(1)
+	}
 }
 
 // stall waits while appends to the table with the id of are too far ahead of its compaction.

@@ -305,6 +305,21 @@
 // them has released the table. If a query was planned before the removal, the node answers that the
 // chunk has moved, and the query asks again which nodes have it.
 //
+// # Sick nodes
+//
+// A node observes each write to its disk (disk.go). If these are late for some seconds, it tells
+// the others, and they treat it as lost: requests to it fail, its locks end, and repair replaces
+// it. So no wait for another node needs a time limit of its own, and a hanging disk has no failure
+// modes but those of a partition. The node refuses new writes, and its queries warn. It returns
+// when a probe is quick again.
+//
+// A leader whose disk has returned an error hands over, because it runs compaction and retention.
+// Repair leaves out a node that keeps restarting (repair_members.go).
+//
+// Nodes ask each other for the time when the members change, and when they need it (clock.go). A
+// commit has the time on which a majority of the voters agrees, and whatever expires uses
+// [Node.MajorityTime].
+//
 // # Protocols
 //
 // Nodes work together if their versions of the [Protocol] overlap. Each version added:

@@ -49,6 +49,10 @@ const (
 	kindEntries   = "entries"    // Fetch: an entryRequest; entries
 	kindRevision  = "revision"   // Fetch: a revisionID; a state with that table
 	kindNulls     = "nulls"      // Fetch: a piece, a chunk, and the gaps between rows; see Table.countNulls
+
+	// Since feature.Vitals, with one block as their answer.
+	kindClock = "clock" // Fetch: nothing; microseconds since 1970
+	kindDisk  = "disk"  // Fetch: nothing; Node.diskProblem
 )
 
 // handler is a Node as other nodes see it.
@@ -97,6 +101,15 @@ func (n *Node) exchange(ctx context.Context, node, kind string, request []byte) 
 		return nil
 	})
 	return reply, err
+}
+
+// ask is exchange for an empty request. It decodes the answer into v.
+func (n *Node) ask(ctx context.Context, node, kind string, v any) error {
+	b, err := n.exchange(ctx, node, kind, nil)
+	if err != nil {
+		return err
+	}
+	return Decode(b, v)
 }
 
 // call calls a member, which may be this node.
@@ -170,6 +183,10 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 		return reply(n.serveLog(ctx, request))
 	case kindLogIndex:
 		return out(Encode(n.LogStatus().Applied))
+	case kindClock:
+		return out(Encode(n.clocks.wall().UnixMicro()))
+	case kindDisk:
+		return out(Encode(n.diskProblem(n.checkDisk(ctx))))
 	case kindPiece:
 		return n.evictIfFull(n.receivePiece(ctx, request))
 	case kindEntries:

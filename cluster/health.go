@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -25,6 +26,7 @@ type Health struct {
 	// number that a new one would get.
 	FewestReplicas int
 	Warnings       []string // about diverged logs, and a second cluster
+	Stalled        []Member // the lost nodes that run, but whose disks hang
 }
 
 // NodeHealth is the state of a node.
@@ -36,6 +38,8 @@ type NodeHealth struct {
 	Err    error  // why there is no report
 	Role   Role   // in the replication of the commit log
 	Lag    int64  // entries of that log which another node shows, and this one does not
+
+	Problem string // what is wrong with its disk or its clock, or ""
 }
 
 // TableHealth is the state of the chunks of a table.
@@ -60,14 +64,17 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 			return reports[i].err
 		}, func(err error) { reports[i].err = err })
 	}
+	clocks := n.compareClocks(ctx, true)
 	asking.Wait()
 	h := Health{Nodes: make([]NodeHealth, len(members)), FewestReplicas: math.MaxInt, Warnings: n.splits()}
+	h.Stalled = n.stalledMembers()
 	roles, applied := n.LogStatus().Roles, uint64(0)
 	for _, r := range reports {
 		applied = max(applied, r.applied)
 	}
 	for i, m := range members {
 		h.Nodes[i] = NodeHealth{Member: m, Repair: reports[i].repair, Err: reports[i].err, Role: roles[m.ID], Lag: int64(applied - reports[i].applied)}
+		h.Nodes[i].Problem = strings.Join(problems(reports[i].disk, clocks.problem(m.ID)), "; ")
 	}
 	for _, t := range n.findLogged(func(t *storage.TableState, e Entry) bool { return storage.HasValues(e) && len(t.Chunks) == 0 }) {
 		h.Tables = append(h.Tables, TableHealth{Name: t.name, Copies: max(t.entry.Replicas, 1)})
@@ -173,12 +180,15 @@ type report struct {
 	repair  Repair
 	have    map[string]chunkBits // by table
 	applied uint64               // see LogStatus; it is not among the bytes
+	disk    string               // see Node.diskProblem; likewise
 	err     error
 }
 
 func (n *Node) askHealth(ctx context.Context, m Member) report {
 	if m.ID == n.id {
-		return n.report()
+		r := n.report()
+		r.disk = n.diskProblem(n.checkDisk(ctx))
+		return r
 	}
 	b, err := n.net.Call(ctx, m.ID, kindHealth, nil)
 	if err != nil {
@@ -186,9 +196,10 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 	}
 	r, err := parseReport(b)
 	if err == nil && !m.lacks(feature.Log) {
-		if b, err = n.exchange(ctx, m.ID, kindLogIndex, nil); err == nil {
-			err = Decode(b, &r.applied)
-		}
+		err = n.ask(ctx, m.ID, kindLogIndex, &r.applied)
+	}
+	if err == nil && !m.lacks(feature.Vitals) {
+		err = n.ask(ctx, m.ID, kindDisk, &r.disk)
 	}
 	if err != nil {
 		return report{err: atNode(m.ID, err)}

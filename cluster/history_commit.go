@@ -45,7 +45,7 @@ func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) erro
 	if !changes && !takesName {
 		return e.KeepVersion()
 	}
-	v.Name, v.Time, v.Number = e.New.Name, at, last.Number+1
+	v.Name, v.Time, v.Number = e.New.Name, after(last.Time, at), last.Number+1
 	if names.Dropped.Has(v.Name) {
 		v.Number, v.Deleted = last.Number, last.Rows
 	} else if takesName {
@@ -57,11 +57,28 @@ func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) erro
 	return e.AddVersion(v, notes.objects[e.ID])
 }
 
+// maxCommitLead is by how much the time of a commit may be ahead of the clock, so that it comes
+// after those of other tables. A version that is further ahead was made by a wrong clock.
+const maxCommitLead = 10 * maxClockOffset
+
 // commitTime returns the present time, or more if a commit has that already: clocks may differ.
 func (n *Node) commitTime() time.Time {
+	now, last := n.sharedTime(), n.lastVersionTime()
+	if last.Sub(now) > maxCommitLead {
+		last = time.Time{}
+	}
+	return after(last, now)
+}
+
+// after returns t in whole microseconds, or the first time after last if that is later.
+func after(last, t time.Time) time.Time {
+	return time.UnixMicro(max(t.UnixMicro(), last.UnixMicro()+1)).UTC()
+}
+
+func (n *Node) lastVersionTime() time.Time {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return time.UnixMicro(max(time.Now().UnixMicro(), n.catalogue.lastVersion+1)).UTC()
+	return time.UnixMicro(n.catalogue.lastVersion)
 }
 
 // lastNumberOf returns the greatest number among the versions with a name, or 0.

@@ -23,11 +23,15 @@ func init() {
 			if err != nil {
 				return nil, err
 			}
+			timing := slow
+			if p.RealTime {
+				timing = gossip.Timing{}
+			}
 			return peers.Join(peers.Options{
 				Server: s,
 				Client: wire.ClientOptions{Dial: p.Dial},
 				Gossip: gossip.Options{
-					Name: p.Name, Data: p.Data, Seeds: p.Seeds, Timing: slow, Log: p.Log, Transport: p.Transport, Resolve: p.Resolve,
+					Name: p.Name, Data: p.Data, Seeds: p.Seeds, Timing: timing, Log: p.Log, Transport: p.Transport, Resolve: p.Resolve,
 				},
 			})(ctx, l)
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
@@ -24,6 +23,9 @@ type record struct {
 // into the log, on one node and on many. mode is the logMode for which the caller has prepared.
 // pieces are the new ones, by id. For a replicated log, withReplicas must have prepared them.
 func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string]*stored, build func() (record, error)) error {
+	if mode == replicatedLog {
+		n.refreshClocks(ctx) // for commitTime
+	}
 	n.change.Lock() // which orders a local commit among the changes of entries
 	r, err := n.buildRecord(ctx, mode, build)
 	if err == nil && mode == localLog {
@@ -120,7 +122,7 @@ func (n *Node) ending(mode logMode, in nameIndex, name string, replaced bool) st
 	last.Name, last.AdoptedRows = name, in.adopting(last.AdoptedRows, in.segments.Get(id))
 	var by *storage.Supersession
 	if e, _ := n.entry(id); replaced && storage.IsSupersedable(e) {
-		by = &storage.Supersession{At: time.Now(), Absent: n.absent()}
+		by = &storage.Supersession{At: n.sharedTime(), Absent: n.absent()}
 	}
 	return n.changing(old, *last.Ended(by))
 }

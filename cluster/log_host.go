@@ -104,6 +104,14 @@ func (h *logHost) Install(s *storage.State, leads bool) {
 	}
 }
 
+func (h *logHost) TakeOver() {
+	for id := range h.backend.State().Tables.All() {
+		h.compactor.schedule((*Node)(h), id)
+	}
+}
+
+func (h *logHost) DiskHasFailed() bool { return h.disk.hasFailed() }
+
 func (h *logHost) Suspect(node string) {
 	h.suspects.mu.Lock()
 	defer h.suspects.mu.Unlock()

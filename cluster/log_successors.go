@@ -136,9 +136,12 @@ func (r *repairer) mergePostponed() {
 }
 
 // briefPause waits between two attempts. It returns false if ctx has ended.
-func briefPause(ctx context.Context) bool {
+func briefPause(ctx context.Context) bool { return pause(ctx, lockTimeout/20) }
+
+// pause waits for some time. It returns false if ctx has ended.
+func pause(ctx context.Context, d time.Duration) bool {
 	select {
-	case <-time.After(lockTimeout / 20):
+	case <-time.After(d):
 		return true
 	case <-ctx.Done():
 		return false

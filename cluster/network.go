@@ -210,7 +210,10 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if err := n.connect(net); err != nil {
 		return err
 	}
-	if err := net.Serve(ctx, (*handler)(n)); err != nil {
+	n.joining.Store(true)
+	err = net.Serve(ctx, (*handler)(n))
+	n.joining.Store(false)
+	if err != nil {
 		return err
 	}
 	n.startRepair(repairDelay)

@@ -69,6 +69,9 @@ type Node struct {
 	withdrawn       withdrawals
 	damaged         map[string]storage.EntryDamage // tables, by id, when the node was opened
 	suspects        suspects
+	disk            *disk
+	clocks          clocks
+	joining         atomic.Bool // the Network is fetching the entries of the others
 	pace            scrubPace
 	underReplicated underReplicated
 
@@ -117,6 +120,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n.catalogue, n.streams = newCatalogue(&storage.State{}), map[string]storage.RowRange{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
 	n.store = newStore(n)
+	n.disk, n.clocks.readings = newDisk(), map[string]clockReading{}
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}
 	}
@@ -130,19 +134,21 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	} else {
 		fs := o.FS
 		if fs == nil {
-			fs = vfs.OS
+			fs, n.disk.path = vfs.OS, o.Dir
 		}
 		openDir := storage.OpenDirectory
 		if o.ReadOnly {
 			openDir = storage.OpenReadOnly
 		}
-		d, err := openDir(fs, o.Dir, n.unpacked)
+		d, err := openDir(n.disk.monitor.Wrap(fs), o.Dir, n.unpacked)
 		if err != nil {
 			return nil, storage.Wrap(Error{Op: "open", Chunk: -1, File: o.Dir}, err)
 		}
 		n.id, n.backend = d.NodeID, d
 		if o.ReadOnly {
 			n.reader = d
+		} else {
+			n.disk.directory = d
 		}
 		n.adoptCatalogue(d)
 	}

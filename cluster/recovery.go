@@ -337,7 +337,7 @@ func (n *Node) cleanUpSuperseded(ctx context.Context) error {
 		}
 	}
 	for _, e := range tables {
-		old := time.Since(storage.ParseMark(e.View).Supersession().At) > lostTime
+		old := n.hasPassed(ctx, storage.ParseMark(e.View).Supersession().At.Add(lostTime))
 		n.dropSuperseded(ctx, e.ID, func(node string) bool {
 			since, known := absentSince[node]
 			return !old || !known || e.Made.Count < since

@@ -34,8 +34,9 @@ type repairer struct {
 	postponing    chan struct{} // the same for postponed entries
 
 	// Only one goroutine uses these:
-	members []Member        // for which healthy and valuesHealthy hold
-	healthy map[string]bool // ids of tables that need no repair
+	attendance attendance
+	members    []Member        // for which healthy and valuesHealthy hold
+	healthy    map[string]bool // ids of tables that need no repair
 
 	valuesHealthy bool // the values that do not belong to tables need no repair
 
@@ -67,7 +68,7 @@ type Repair struct {
 func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
 	r.supersessions, r.provisional = make(chan struct{}, 1), make(chan struct{}, 1)
-	r.postponing = make(chan struct{}, 1)
+	r.postponing, r.attendance = make(chan struct{}, 1), attendance{}
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
@@ -79,6 +80,9 @@ func (n *Node) startRepair(delay time.Duration) {
 		background.Go(r.recoverOwn)
 		background.Go(r.confirm)
 		background.Go(r.mergePostponed)
+		background.Go(func() { n.watchDisk(r.ctx) })
+		background.Go(func() { n.disk.probeOnRequest(r.ctx) })
+		background.Go(func() { n.watchClocks(r.ctx) })
 		r.run()
 		background.Wait()
 	}()
@@ -127,16 +131,12 @@ func wake(waiting chan<- struct{}) {
 // run repairs after each change of the members, as soon as they have stayed the same for a while,
 // some time after a new table, and again after an error.
 func (r *repairer) run() {
-	for r.ctx.Err() == nil {
-		changed := r.node.net.Changed()
-		delay := r.delay
-		if slices.ContainsFunc(r.node.Members(), func(m Member) bool { return m.Departing }) {
-			delay = min(delay, leaveDelay)
+	for {
+		members, changed := r.awaitMembers()
+		if r.ctx.Err() != nil {
+			return
 		}
-		if !r.wait(changed, nil, delay) {
-			continue
-		}
-		err := task.Run(r.repairAll)
+		err := task.Run(func() error { return r.repairAmong(members) })
 		if errors.As(err, new(*task.Panic)) {
 			r.updateProgress(func(p *Repair) { p.Running, p.Failed = false, err.Error() })
 		}
@@ -186,9 +186,8 @@ func (r *repairer) updateProgress(f func(*Repair)) {
 	f(&r.progress)
 }
 
-// repairAll repairs all tables and values.
-func (r *repairer) repairAll() error {
-	members := r.node.Members()
+// repairAmong repairs all tables and values, so that some members have their replicas.
+func (r *repairer) repairAmong(members []Member) error {
 	if !slices.Equal(members, r.members) {
 		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false
 	}

@@ -318,3 +318,6 @@ func TestTableOfANodeStaysThere(t *testing.T) {
 	must(t, s.check(alone, "t"))
 	must(t, alone.Close())
 }
+
+// repairAll repairs among the present members.
+func (r *repairer) repairAll() error { return r.repairAmong(r.node.Members()) }

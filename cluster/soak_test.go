@@ -99,7 +99,7 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "Node.locks.all":
 					limit = 0
 				case "goroutines":
-					limit = 40
+					limit = 4 + 15*len(nodes)
 				}
 				if count > limit {
 					t.Fatalf("after %d hours and %d inserts: %d of %s\n%s", hour+1, s.rows, count, what, strings.Join(stacks(), "\n\n"))

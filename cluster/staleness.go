@@ -11,7 +11,10 @@ import (
 // at most four times a second.
 func (n *Node) CheckStale(ctx context.Context) {
 	if g := n.group.Load(); g != nil && n.hasPeers() {
-		(*g).CheckStale(ctx)
+		if since, changed := n.disk.stall(); since.IsZero() {
+			(*g).CheckStale(ctx, changed)
+		}
+		n.warnOfClock(ctx)
 	} else if text := n.secondCluster(); text != "" {
 		n.warn(ctx, text)
 	}
@@ -20,7 +23,9 @@ func (n *Node) CheckStale(ctx context.Context) {
 // warnIfStale says why the tables of this node may lack commits.
 func (n *Node) warnIfStale(ctx context.Context) {
 	const prefix = "this node may show older rows, because "
-	if why := n.stalled.Load(); why != nil {
+	if n.disk.isStalled() && n.hasPeers() {
+		n.warn(ctx, prefix+errDiskHangs.Error())
+	} else if why := n.stalled.Load(); why != nil {
 		n.warn(ctx, prefix+"it cannot store the commit log: "+(*why).Error())
 	} else if g := n.group.Load(); g != nil {
 		if why := (*g).Stale(); why != nil && n.hasPeers() {

@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zeebo/xxh3"
 
@@ -21,7 +20,7 @@ const recoveredSuffix = "@recovered"
 // supersede returns the entry of a table as that of a superseded one. replacement is the
 // Replacement, or nil.
 func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement) Entry {
-	r := &storage.Supersession{At: time.Now(), Absent: n.absent(), Seen: map[string][]storage.Span{}}
+	r := &storage.Supersession{At: n.sharedTime(), Absent: n.absent(), Seen: map[string][]storage.Span{}}
 	if t := n.logged(e.ID); t != nil && (replacement == nil || replacement.seen == "") {
 		r.Version = t.Version
 	} else if replacement != nil {

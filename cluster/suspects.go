@@ -137,7 +137,7 @@ func (n *Node) probeSpace(ctx context.Context, m Member) {
 // markDirty notes changes of the catalogue that could not be written, and returns nil. If no other
 // node has them, or the cause is not the disk, it returns err.
 func (n *Node) markDirty(entries []Entry, err error) error {
-	if n.net == nil || !IsDiskError(err) || len(n.net.Members()) < 2 {
+	if n.net == nil || !IsDiskError(err) || !n.joining.Load() && len(n.net.Members()) < 2 {
 		return err
 	}
 	n.mu.Lock()

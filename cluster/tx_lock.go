@@ -115,6 +115,9 @@ func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err 
 	} else if has {
 		return nil, nil
 	}
+	if err := tx.node.awaitDisk(ctx); err != nil { // the holder may hang
+		return nil, err
+	}
 	waiting := ctx
 	if others {
 		var cancel context.CancelFunc

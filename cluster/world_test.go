@@ -14,6 +14,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -35,6 +36,7 @@ type Peer struct {
 	Transport  memberlist.Transport
 	Resolve    func(ctx context.Context, host string) ([]string, error)
 	Log        *slog.Logger
+	RealTime   bool // gossip has its usual speed
 }
 
 // JoinPeers is peers.Join for Node.Join. Package peers imports this one, so a test outside of it
@@ -50,6 +52,7 @@ type world struct {
 	random   *rand.Rand
 	replicas int
 	hosts    []*machine
+	realTime bool // it runs outside a bubble
 }
 
 // machine is a host with a disk, and perhaps a running node.
@@ -59,6 +62,7 @@ type machine struct {
 	ip   string
 	host *simulate.Host
 	disk *vfstest.Disk // nil if lost permanently
+	hang sync.RWMutex  // see hangingDisk
 	dead *atomic.Bool  // for the process that ran last
 	node *Node         // nil while down
 	id   string        // known after the first start
@@ -77,6 +81,16 @@ var simulatedLAN = simulate.Options{Latency: time.Millisecond}
 func newWorld(t *testing.T, seed uint64, nodes, replicas int) *world {
 	w := &world{t: t, network: simulate.New(seed, simulatedLAN), seed: seed, random: rand.New(rand.NewPCG(seed, 1)), replicas: replicas}
 	t.Cleanup(w.close)
+	for range nodes {
+		must(t, w.add().start())
+	}
+	return w
+}
+
+// newRealTimeWorld is newWorld for a test that cannot run in a bubble.
+func newRealTimeWorld(t *testing.T, nodes, replicas int) *world {
+	w := newWorld(t, 1, 0, replicas)
+	w.realTime = true
 	for range nodes {
 		must(t, w.add().start())
 	}
@@ -121,7 +135,11 @@ func (w *world) close() {
 		}
 		m.node = nil
 	}
-	time.Sleep(10 * time.Minute) // until the last goroutines of memberlist have ended
+	rest := 10 * time.Minute // until the last goroutines of memberlist have ended
+	if w.realTime {
+		rest = time.Second
+	}
+	time.Sleep(rest)
 }
 
 func (w *world) running() []*machine {
@@ -165,7 +183,7 @@ func (m *machine) start() error {
 func (m *machine) startWith(seeds ...string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
-	n, err := Open(ctx, Options{Dir: dataDir, FS: m.disk, Replicas: m.w.replicas})
+	n, err := Open(ctx, Options{Dir: dataDir, FS: hangingDisk{m.disk, &m.hang}, Replicas: m.w.replicas})
 	if err != nil {
 		m.w.t.Fatalf("open %s: %v", m.name, err) // the directory must open after every crash
 	}
@@ -201,7 +219,7 @@ func (m *machine) join(ctx context.Context, n *Node, seeds []string) error {
 	m.dead = dead
 	return n.Join(ctx, JoinPeers(Peer{
 		Name: m.name, Data: fmt.Sprintf("%s:%d", m.ip, dataPort), Seeds: seeds, Log: worldLog(m.name),
-		Listener: l, Transport: transport, Resolve: m.w.network.Resolve,
+		Listener: l, Transport: transport, Resolve: m.w.network.Resolve, RealTime: m.w.realTime,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) {
 			if dead.Load() {
 				return nil, net.ErrClosed

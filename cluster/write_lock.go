@@ -20,6 +20,9 @@ import (
 // lockAtLeader takes a lock of a kind for a table, and returns when this node has all commits, and
 // the entries that the leader has of the table. The lock ends with ctx or release.
 func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release func(), err error) {
+	if err := n.awaitDisk(ctx); err != nil {
+		return nil, err
+	}
 	if !n.replicatesLog() {
 		return n.locks.lock(ctx, kind+table)
 	}

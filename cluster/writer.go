@@ -73,6 +73,9 @@ func (w *Writer) SchemaVersion() uint64 { return w.schemaVersion }
 
 // begin starts an empty table with a new id.
 func (w *Writer) begin(ctx context.Context) error {
+	if err := w.node.awaitDisk(ctx); err != nil {
+		return err
+	}
 	id := w.node.tableID(ctx) + w.home
 	var s storage.Sink
 	switch {

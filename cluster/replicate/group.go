@@ -37,7 +37,12 @@ type group struct {
 	stop   context.CancelFunc
 	tasks  sync.WaitGroup
 	roster atomic.Pointer[roster] // never nil; it changes with mu held
-	stale  atomic.Pointer[error]  // see Stale
+
+	diskFailed chan struct{} // see NoteDiskFailure; it has a buffer of one
+
+	readers   sync.Mutex // comes after mu, and is never held during a write or a request
+	published published
+	staleness stalenessCheck
 
 	mu      sync.Mutex // is held during writes to the disk, but never during a request
 	waiters map[chan struct{}]func() bool
@@ -88,7 +93,6 @@ type group struct {
 	diverged      bool     // the leader lacks commits of this node
 	divergedNodes []string // names of the live nodes with another log
 	hadLeader     bool     // since the start
-	staleness     stalenessCheck
 }
 
 func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group {
@@ -98,6 +102,8 @@ func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group 
 		resigned: map[string]bool{}, abandoned: 1, settling: make(chan struct{}, 1), logger: host.Logger(),
 	}
 	g.roster.Store(&roster{Banned: bannedIn(store.Replica())})
+	g.diskFailed = make(chan struct{}, 1)
+	g.publish()
 	g.ctx, g.stop = context.WithCancel(context.Background())
 	return g
 }
@@ -151,11 +157,22 @@ func (g *group) hasSettled() bool {
 	return g.leaderNode() != "" && r.seat(g.id) != nil && r.hasAll(g.view.Live) && (!spare || r.voters() >= wantedVoters(len(r.Seats)))
 }
 
-// watch follows the members.
+func (g *group) NoteDiskFailure() {
+	if g.Status().Leader.ID != g.self.ID { // a new leader looks at its disk anyway
+		return
+	}
+	select {
+	case g.diskFailed <- struct{}{}:
+	default:
+	}
+}
+
+// watch follows the members and the disk.
 func (g *group) watch(changed <-chan struct{}) {
 	for {
 		select {
 		case <-changed:
+		case <-g.diskFailed:
 		case <-time.After(time.Hour): // a dead node is not expected back for ever
 		case <-g.ctx.Done():
 			return
@@ -227,7 +244,7 @@ func (g *group) awaitFor(ctx context.Context, limit time.Duration, condition fun
 
 // unlock releases g.mu after a change, and wakes those whose conditions are true now.
 func (g *group) unlock() {
-	g.publishStale()
+	g.publish()
 	for met, condition := range g.waiters {
 		if condition() {
 			close(met)
@@ -235,24 +252,6 @@ func (g *group) unlock() {
 		}
 	}
 	g.mu.Unlock()
-}
-
-func (g *group) Status() consensus.Status {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	status := consensus.Status{Votes: map[string]bool{}, Term: g.term, Commit: g.commit, Installed: g.installed}
-	status.Diverged = g.divergence()
-	r := g.roster.Load()
-	for _, s := range r.Seats {
-		status.Votes[s.ID] = s.Votes
-		if s.RaftID == g.leader && g.isLive(s.ID) && r.hasMajority(g.seatIsLive) {
-			status.Leader = s.Node
-		}
-	}
-	if p := g.peers[g.leader]; p != nil {
-		status.Commit = max(status.Commit, p.installed)
-	}
-	return status
 }
 
 func (g *group) seatIsLive(s seat) bool { return g.isLive(s.ID) }
@@ -265,7 +264,7 @@ func (g *group) Close() {
 	if !g.self.Durable { // it has another id at its next start
 		_ = g.Resign(ctx) // else it counts as dead
 	}
-	g.transferLeadership(ctx)
+	g.transferLeadership(ctx, nil)
 	g.mu.Lock()
 	g.stop()
 	g.raw, g.leader = nil, 0

@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -27,6 +28,8 @@ type manager struct {
 	settled   bool                 // the last round had no error
 	verified  uint64               // the last term in which this node has had the state of the leader
 	deadSince map[uint64]time.Time // by Raft id
+
+	hasFollowed bool // another node has led since the last Host.TakeOver
 }
 
 // news is what a node tells the others when it changes.
@@ -85,9 +88,10 @@ func (m *manager) round() error {
 	case own.Roster.Group == 0 && len(own.Sees) > 1:
 		return m.foundFirst(m.ctx, all)
 	case own.Leads:
-		err = m.lead(all, view)
+		err = cmp.Or(m.lead(all, view), m.placeCompaction(all))
 	case own.Roster.Group != 0:
 		clear(m.deadSince)
+		m.hasFollowed = m.hasFollowed || newest.Leads
 		err = m.follow(all, view)
 	}
 	m.mu.Lock()
@@ -168,13 +172,27 @@ func (m *manager) lead(all reports, view consensus.View) error {
 			return err
 		}
 		if c.seat.RaftID == self { // a successor does that
-			m.transferLeadership(m.ctx)
+			m.transferLeadership(m.ctx, nil)
 			return errUnsettled
 		}
 		if err := m.reconfigure(m.ctx, r, r.encode(c)); err != nil {
 			return err
 		}
 	}
+}
+
+// placeCompaction makes sure that compaction and retention, which run on the leader, have a disk. A
+// sick leader hands over, and a new one takes up the work.
+func (m *manager) placeCompaction(all reports) error {
+	if all[m.self.ID].Sick && m.roster.Load().voters() > 1 {
+		m.transferLeadership(m.ctx, all)
+		return errUnsettled
+	}
+	if m.hasFollowed {
+		m.hasFollowed = false
+		m.host.TakeOver()
+	}
+	return nil
 }
 
 // recordMoves updates the seats of the nodes that have come back with another name or address. An

@@ -282,17 +282,20 @@ func (g *group) tick() {
 }
 
 // transferLeadership makes a leader hand over to a voter that has all entries, if the others are a
-// majority, or will be the only voters. It reports whether that has happened.
-func (g *group) transferLeadership(ctx context.Context) bool {
+// majority, or will be the only voters. It passes over the nodes that all, which may be nil, shows
+// as sick. It reports whether another node leads now.
+func (g *group) transferLeadership(ctx context.Context, all reports) bool {
 	g.mu.Lock()
 	r, best := g.roster.Load(), (*peer)(nil)
 	answers := func(s seat) bool { return g.peers[s.RaftID] != nil && !g.peers[s.RaftID].failed && g.isLive(s.ID) }
 	for _, s := range r.Seats {
-		if p := g.peers[s.RaftID]; s.Votes && answers(s) && !g.resigned[s.ID] && !g.IsGone(s.ID) && (best == nil || p.installed > best.installed) {
+		fit := s.Votes && answers(s) && !g.resigned[s.ID] && !g.IsGone(s.ID) && !all[s.ID].Sick
+		if p := g.peers[s.RaftID]; fit && (best == nil || p.installed > best.installed) {
 			best = p
 		}
 	}
-	if !g.leads() || best == nil || !g.resigns && !r.hasMajority(answers) {
+	keepsVoting := g.resigns || all[g.self.ID].Sick
+	if !g.leads() || best == nil || !keepsVoting && !r.hasMajority(answers) {
 		g.unlock()
 		return false
 	}

@@ -25,7 +25,8 @@ type report struct {
 	Last, LastTerm       uint64
 	Digest               uint64 `json:",omitempty"` // of its state, if that was asked for and its release has one
 	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
-	Stalled              bool   `json:",omitempty"` // its disk has just failed
+	Stalled              bool   `json:",omitempty"` // it has just failed to store its log
+	Sick                 bool   `json:",omitempty"` // see Host.DiskHasFailed
 
 	// For the founding of a group:
 	Founding bool
@@ -46,7 +47,7 @@ func (g *group) report() report {
 		Node: g.self, Roster: *g.roster.Load(), RaftID: g.id, Leads: g.leads(), Diverged: g.diverged,
 		Resigns: g.resigns, Resigned: slices.Sorted(maps.Keys(g.resigned)),
 		Founding: g.founding, Tables: g.store.State().Tables.Len(), Began: g.began,
-		Stalled: time.Since(g.failedAt) < diskBackoff,
+		Stalled: time.Since(g.failedAt) < diskBackoff, Sick: g.host.DiskHasFailed(),
 	}
 	if replica := g.store.Replica(); replica != nil {
 		r.Applied, r.AppliedTerm = replica.Applied, replica.AppliedTerm

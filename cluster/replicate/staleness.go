@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,39 +22,56 @@ var errBehind = errors.New("it does not get the commits of the leader")
 
 // stalenessCheck is the last check of a node, or the one that is running.
 type stalenessCheck struct {
-	running bool
+	running chan struct{} // closed at its end; nil if none is running
 	ended   time.Time
 	err     error // of the last one that has ended
 }
 
-func (g *group) CheckStale(ctx context.Context) {
-	g.mu.Lock()
+func (g *group) CheckStale(ctx context.Context, diskHangs <-chan struct{}) {
+	c, started := g.startCheck()
+	if c.running == nil || c.err != nil && !started {
+		return
+	}
+	var limit <-chan time.Time
+	if c.err != nil {
+		limit = time.After(recheckTime)
+	}
+	select {
+	case <-c.running:
+	case <-limit:
+	case <-diskHangs:
+	case <-ctx.Done(): // the statement finds that, too
+	}
+}
+
+// startCheck starts a check if one is due.
+func (g *group) startCheck() (_ stalenessCheck, started bool) {
+	g.readers.Lock() // Close takes it between ending g.ctx and waiting for the tasks
+	defer g.readers.Unlock()
 	c, r := &g.staleness, g.roster.Load()
-	due := !c.running && (c.err != nil || time.Since(c.ended) > freshTime)
-	if due && r.Group != 0 && g.ctx.Err() == nil {
-		c.running = true
-		needed := r.voters()/2 + 1
-		if g.hadLeader { // else this directory may be an old copy, which proves nothing by itself
-			needed = (r.voters() + 1) / 2
-		}
-		g.tasks.Go(func() {
-			err := g.compareWithVoters(r, needed)
-			g.mu.Lock()
-			defer g.unlock()
-			if err != nil && c.err == nil {
-				g.due, g.hasNews = true, true
-			}
-			*c = stalenessCheck{ended: time.Now(), err: err}
-		})
+	due := c.running == nil && (c.err != nil || time.Since(c.ended) > freshTime)
+	if !due || r.Group == 0 || g.ctx.Err() != nil {
+		return *c, false
 	}
-	running, failed := c.running, c.err != nil
-	g.mu.Unlock()
-	ended := func() bool { return !c.running }
-	if running && !failed {
-		_ = g.await(ctx, ended) // the statement finds the end of ctx, too
-	} else if running && due {
-		g.awaitFor(ctx, recheckTime, ended)
+	c.running = make(chan struct{})
+	needed := r.voters()/2 + 1
+	if g.published.hadLeader { // else this directory may be an old copy, which proves nothing by itself
+		needed = (r.voters() + 1) / 2
 	}
+	g.tasks.Go(func() { g.endCheck(g.compareWithVoters(r, needed)) })
+	return *c, true
+}
+
+func (g *group) endCheck(err error) {
+	g.mu.Lock()
+	defer g.unlock()
+	g.readers.Lock()
+	defer g.readers.Unlock()
+	if err != nil && g.staleness.err == nil {
+		g.due, g.hasNews = true, true
+	}
+	close(g.staleness.running)
+	g.staleness = stalenessCheck{ended: time.Now(), err: err}
 }
 
 // compareWithVoters returns nil when this node shows all commits that were acknowledged before.
@@ -93,19 +111,7 @@ func (g *group) CatchUpWithLive(ctx context.Context) {
 }
 
 func (g *group) Stale() error {
-	if err := g.stale.Load(); err != nil {
-		return *err
-	}
-	return nil
-}
-
-// publishStale sets the result of Stale. g.mu must be held.
-func (g *group) publishStale() {
-	if err := g.divergence(); err != nil {
-		g.stale.Store(new(err))
-	} else if err := g.staleness.err; err != nil {
-		g.stale.Store(new(err))
-	} else {
-		g.stale.Store(nil)
-	}
+	g.readers.Lock()
+	defer g.readers.Unlock()
+	return cmp.Or(g.published.diverged, g.staleness.err)
 }

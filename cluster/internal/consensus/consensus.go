@@ -41,6 +41,10 @@ type Host interface {
 	LocalState() *storage.State
 	// Install makes a committed state visible. One goroutine calls it, in the order of the log.
 	Install(s *storage.State, leads bool)
+	// TakeOver says that this node leads in place of another, whose compactions may be undone.
+	TakeOver()
+	// DiskHasFailed reports whether the disk was full or broken lately, so that another should lead.
+	DiskHasFailed() bool
 	// Suspect says that a node has stopped answering, before gossip knows.
 	Suspect(node string)
 	// Stall says why the log cannot be stored, so that the node misses commits, or nil once it can.
@@ -79,14 +83,18 @@ type Group interface {
 	Settle(ctx context.Context) error
 
 	// CheckStale finds out whether this node misses acknowledged commits, unless it has just done
-	// so, and waits for those that are on their way. It needs no leader.
-	CheckStale(ctx context.Context)
-	// Stale says why this node may miss commits, as of the last CheckStale. It takes no lock.
+	// so, and waits for those that are on their way. It needs no leader. It gives up when diskHangs
+	// is closed.
+	CheckStale(ctx context.Context, diskHangs <-chan struct{})
+	// NoteDiskFailure says that Host.DiskHasFailed has become true. It does not block.
+	NoteDiskFailure()
+	// Stale says why this node may miss commits, as of the last CheckStale. It does not block.
 	Stale() error
 	// IsStalled reports whether the disks of voters keep the log from taking any commit, while this
 	// node has all earlier ones.
 	IsStalled(ctx context.Context) bool
 
+	// Status does not wait for the disk.
 	Status() Status
 	// IsBanned reports whether a node was forgotten. It takes no lock.
 	IsBanned(node string) bool

@@ -496,11 +496,21 @@ func writeAndSync(f vfs.File, content []byte) error {
 }
 
 func (d *Directory) CheckSpace() error {
+	d.reserve.mu.Lock() // the probe must not take the space that the reserve frees for a DROP
+	defer d.reserve.mu.Unlock()
+	return d.probe(smallPack)
+}
+
+// CheckSync returns an error if not even a tiny file can be written and synced.
+func (d *Directory) CheckSync() error { return d.probe(1) }
+
+// probe writes a temporary file durably, and removes it.
+func (d *Directory) probe(size int) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
 	file := d.file(NewID() + firstPack + tempSuffix) // its own, because several nodes may ask
-	return InFile(file, WithCleanup(d.writeTemporary(file, make([]byte, smallPack)), d.fs.Remove(file)))
+	return InFile(file, WithCleanup(d.writeTemporary(file, make([]byte, size)), d.fs.Remove(file)))
 }
 
 // removeDurably removes a file durably. The file need not exist.

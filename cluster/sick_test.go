@@ -1,0 +1,310 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/vfs"
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+)
+
+// hangingDisk is a disk whose syncs wait while the test holds a lock.
+type hangingDisk struct {
+	*vfstest.Disk
+	hang *sync.RWMutex
+}
+
+func (d hangingDisk) Create(name string) (vfs.File, error) { return d.wrap(d.Disk.Create(name)) }
+func (d hangingDisk) Reopen(name string) (vfs.File, error) { return d.wrap(d.Disk.Reopen(name)) }
+
+func (d hangingDisk) wrap(f vfs.File, err error) (vfs.File, error) {
+	return hangingFile{f, d.hang}, err
+}
+
+type hangingFile struct {
+	vfs.File
+	hang *sync.RWMutex
+}
+
+func (f hangingFile) Sync() error {
+	f.hang.RLock()
+	defer f.hang.RUnlock()
+	return f.File.Sync()
+}
+
+// warnings returns those of a query on table t.
+func (m *machine) warnings() (all string) {
+	ctx := context.WithValue(m.w.t.Context(), warningsKey{}, &all)
+	m.node.CheckStale(ctx)
+	readNumbers(m.w.t, ctx, m.node)
+	return all
+}
+
+// problemOf returns what m says is wrong with another node.
+func (m *machine) problemOf(other *machine) string {
+	h, err := m.node.Health(m.w.t.Context())
+	must(m.w.t, err)
+	return h.Nodes[slices.IndexFunc(h.Nodes, func(n NodeHealth) bool { return n.ID == other.id })].Problem
+}
+
+// The clock of a bubble stands still while a goroutine waits for a mutex, so this takes real time.
+func TestTheOthersGoOnWithoutANodeWhoseDiskHangs(t *testing.T) {
+	for position, role := range []string{"leader", "follower"} {
+		t.Run(role, func(t *testing.T) {
+			t.Parallel()
+			w := newRealTimeWorld(t, 3, 3)
+			ctx, sick, well := t.Context(), w.hosts[position], w.hosts[2]
+			createNumbers(t, ctx, well.node, 5)
+			well.delete(4)
+			sick.hang.Lock()
+			resume := sync.OnceFunc(sick.hang.Unlock)
+			defer resume()
+
+			well.delete(0) // it hangs within the log
+			well.awaitMembers(2)
+			well.append(4, 6)
+			well.delete(1)
+			wantRows(t, ctx, well.node, 2, 3, 4, 5)
+			if h, _ := well.node.Health(ctx); len(h.Stalled) != 1 || h.Stalled[0].ID != sick.id {
+				t.Errorf("%v are stalled", h.Stalled)
+			}
+			if v := sick.node.Vitals(ctx); !v.DiskHangs || !strings.Contains(sick.warnings(), "its disk hangs") {
+				t.Errorf("the node says %+v, and warns %q", v, sick.warnings())
+			}
+
+			_, ended := sick.node.disk.stall()
+			resume()
+			<-ended
+			must(t, sick.node.CatchUp(ctx))
+			wantRows(t, ctx, sick.node, 2, 3, 4, 5)
+			well.awaitMembers(3)
+		})
+	}
+}
+
+func TestADiskIsStalledOnlyIfItsWritesStayLate(t *testing.T) {
+	const s = time.Second
+	for name, c := range map[string]struct {
+		syncs   []time.Duration
+		stalled bool
+	}{
+		"one long sync":       {[]time.Duration{5 * s}, true},
+		"all syncs are slow":  {[]time.Duration{2 * s, 2 * s, 2 * s, 2 * s, 2 * s}, true},
+		"some syncs are slow": {[]time.Duration{3 * s, s / 2, 3 * s, s / 2, 3 * s}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+				_, changed := m[1].node.disk.stall()
+				for _, d := range c.syncs {
+					m[1].syncFor(d)
+				}
+				select {
+				case <-changed:
+					if !c.stalled {
+						t.Error("it is stalled")
+					}
+				default:
+					if c.stalled {
+						t.Error("it is not stalled")
+					}
+				}
+				w.heal()
+			})
+		})
+	}
+}
+
+// slowFS takes some time to sync a directory.
+type slowFS struct {
+	vfs.FS
+	delay time.Duration
+}
+
+func (fs slowFS) SyncDir(string) error {
+	time.Sleep(fs.delay)
+	return nil
+}
+
+// syncFor shows the node a sync that takes some time, and holds none of its locks.
+func (m *machine) syncFor(d time.Duration) {
+	_ = m.node.disk.monitor.Wrap(slowFS{delay: d}).SyncDir("")
+}
+
+func TestANodeWhoseDiskHangsRefusesWrites(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		go m[1].syncFor(time.Minute)
+		m[0].awaitMembers(2)
+		_, err := m[1].node.Append(t.Context(), "t")
+		wantErr(t, err, errDiskHangs)
+		wantErr(t, m[1].tryLock(), errDiskHangs)
+		w.heal()
+		m[1].append(4, 5)
+		w.wantTables("t[0 1 2 3 4]")
+	})
+}
+
+func TestNodesThatShareASlowDiskKeepTheirMajority(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, all []*machine) {
+		for _, m := range all {
+			go m.syncFor(time.Minute)
+		}
+		time.Sleep(30 * time.Second)
+		for _, m := range all {
+			if got := len(m.node.Members()); got < 2 {
+				t.Errorf("%s sees %d members", m.name, got)
+			}
+		}
+		w.heal()
+	})
+}
+
+// failNewFiles is a full disk on which the log still has room.
+func failNewFiles(op vfstest.Op) error {
+	if op.Kind == "write" && !strings.HasSuffix(op.Name, "eau2.log") {
+		return syscall.ENOSPC
+	}
+	return nil
+}
+
+func TestALeaderWithAFullDiskHandsOverItsCompactions(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		m[1].append(4, 4*minGarbage)
+		m[1].delete(0)
+		m[0].disk.Fail(failNewFiles)
+		deleteAndCommit(t, m[1].node, func(at int) bool { return at%2 == 0 })
+		time.Sleep(5 * time.Second)
+		if role := m[0].node.LogStatus().Role; role != RoleVoter {
+			t.Errorf("the node with the full disk is a %s", role)
+		}
+		if m[1].node.Vitals(t.Context()).Compactions+m[2].node.Vitals(t.Context()).Compactions == 0 {
+			t.Error("nothing is compacted")
+		}
+		if got := m[1].problemOf(m[0]); !strings.Contains(got, "no space left") {
+			t.Errorf("its problem is %q", got)
+		}
+		m[0].disk.Fail(nil)
+		if got := m[1].problemOf(m[0]); got != "" {
+			t.Errorf("with room, its problem is %q", got)
+		}
+	})
+}
+
+func TestANodeStartsOnAFullDisk(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		m[2].leave()
+		m[0].append(4, 6)
+		m[2].disk.Fail(failNewFiles)
+		must(t, m[2].start())
+		w.wantTables("t[0 1 2 3 4 5]")
+	})
+}
+
+func TestRepairGoesOnBesideANodeThatKeepsRestarting(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		w := newWorld(t, 1, 4, 2)
+		m := w.hosts
+		must(t, rowsFrom(0, 200).store(t.Context(), m[0].node.Create, "t", 10))
+		m[2].leave()
+		for range 12 {
+			time.Sleep(20 * time.Second)
+			m[3].crash()
+			must(t, m[3].start())
+		}
+		for _, stable := range m[:2] {
+			table, err := stable.node.Table(t.Context(), "t")
+			must(t, err)
+			for chunk := range table.Chunks() {
+				if !table.Has(chunk) {
+					t.Errorf("%s lacks chunk %d", stable.name, chunk)
+				}
+			}
+			must(t, table.Release())
+		}
+		w.settled(10 * time.Minute)
+	})
+}
+
+func TestARollingRestartMovesNoChunks(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		w := newWorld(t, 1, 6, 2)
+		must(t, rowsFrom(0, 200).store(t.Context(), w.hosts[0].node.Create, "t", 10))
+		w.heal()
+		for _, m := range w.hosts[1:] {
+			m.leave()
+			time.Sleep(16 * time.Second)
+			must(t, m.start())
+			time.Sleep(time.Second)
+		}
+		if copied := w.hosts[0].node.Progress().AllCopied; copied > 0 {
+			t.Errorf("%d chunks were copied", copied)
+		}
+	})
+}
+
+func TestOneWrongClockChangesNoTimeOfTheCluster(t *testing.T) {
+	for _, skew := range []time.Duration{40 * 24 * time.Hour, -time.Hour} {
+		t.Run(skew.String(), func(t *testing.T) {
+			inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+				startHistory(t, m[1].node)
+				wantNow := func(what string, got time.Time) {
+					t.Helper()
+					if time.Since(got).Abs() > maxClockOffset {
+						t.Errorf("%s is %v at %v", what, got, time.Now())
+					}
+				}
+				commitAt := func(at *machine, number int64) {
+					t.Helper()
+					time.Sleep(10 * time.Second)
+					at.delete(number)
+					wantNow("the time of the commit", at.node.lastVersionTime())
+				}
+				m[0].node.clocks.skew.Store(int64(skew))
+				commitAt(m[0], 0)
+				now, err := m[0].node.MajorityTime(t.Context())
+				must(t, err)
+				wantNow("the time of the majority", now)
+				if m[1].problemOf(m[0]) == "" || m[0].problemOf(m[1]) != "" || !strings.Contains(m[0].warnings(), "its clock") {
+					t.Errorf("the problems are %q and %q", m[1].problemOf(m[0]), m[0].problemOf(m[1]))
+				}
+
+				m[2].leave()
+				time.Sleep(readingTime / 2)
+				commitAt(m[0], 1)
+				commitAt(m[1], 2)
+				if now, err = m[0].node.MajorityTime(t.Context()); err != nil || time.Until(now) > maxClockOffset {
+					t.Errorf("the time of two nodes is %v: %v", now, err)
+				}
+				m[0].node.clocks.skew.Store(0)
+				if got := m[0].warnings(); got != "" {
+					t.Errorf("with a right clock it warns %q", got)
+				}
+				m[1].leave()
+				if _, err := m[0].node.MajorityTime(t.Context()); !errors.Is(err, ErrNoMajority) {
+					t.Errorf("one of three nodes: %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestAVersionFromTheFutureDoesNotMoveThoseOfOtherTables(t *testing.T) {
+	ctx, n := withHistory(t.Context()), open(t, Options{})
+	n.clocks.skew.Store(int64(time.Hour))
+	createNumbers(t, ctx, n, 1)
+	n.clocks.skew.Store(0)
+	putNumbers(t, ctx, n.Create, "u", 0, 1)
+	appendNumbers(t, ctx, n, 1, 2)
+	if made := n.Snapshot().Versions("u")[0].Time; made.After(time.Now()) {
+		t.Errorf("u was made at %v", made)
+	}
+	if all := n.Snapshot().Versions("t"); !all[1].Time.After(all[0].Time) {
+		t.Errorf("the versions of t are out of order: %v", all)
+	}
+}

@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// Vitals is the state of a node's disk, clock and compaction, for monitoring.
+type Vitals struct {
+	Problems  []string // why the node is sick, such as "its disk hangs"; nil if it is well
+	DiskHangs bool     // the other nodes go on without it, so its answers may be stale
+
+	FreeBytes   int64         // on its disk; -1 if that is not known
+	ClockOffset time.Duration // by which its clock is ahead of the median of the voters
+
+	// Since the node was opened:
+	Syncs             int64
+	SyncTime          time.Duration // of all Syncs
+	Compactions       int64
+	FailedCompactions int64
+}
+
+// Vitals tests the disk and compares the clock. It takes at most two seconds.
+func (n *Node) Vitals(ctx context.Context) Vitals {
+	probe, clocks := n.checkDisk(ctx), n.refreshClocks(ctx)
+	status := n.disk.monitor.Status()
+	v := Vitals{
+		Problems: problems(n.diskProblem(probe), clocks.problem(n.id)), DiskHangs: n.disk.isStalled(),
+		FreeBytes: probe.free, Syncs: status.Syncs, SyncTime: status.SyncTime,
+		Compactions: n.compactor.done.Load(), FailedCompactions: n.compactor.failed.Load(),
+	}
+	if len(clocks.voters) > 0 {
+		v.ClockOffset = clocks.own.Sub(clocks.voters[len(clocks.voters)/2])
+	}
+	return v
+}
+
+// diskProblem says what is wrong with the disk of this node, or returns "".
+func (n *Node) diskProblem(probe diskProbe) string {
+	switch {
+	case n.disk.isStalled():
+		return errDiskHangs.Error()
+	case probe.err == nil:
+		return ""
+	}
+	for _, cause := range diskErrors {
+		if errors.Is(probe.err, cause) { // without the name of the probe's file
+			probe.err = cause
+		}
+	}
+	return "its disk stores nothing more: " + probe.err.Error()
+}
+
+// problems returns the texts that are not empty.
+func problems(texts ...string) (all []string) {
+	for _, text := range texts {
+		if text != "" {
+			all = append(all, text)
+		}
+	}
+	return all
+}
