@@ -100,9 +100,11 @@ func direct(h http.Handler) http.Handler {
 func (w *web) handler(e *engine.Engine, node *remote.Member, stats *remote.ServeStats, profiles bool) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/healthz", func(out http.ResponseWriter, _ *http.Request) { fmt.Fprintln(out, "ok") })
-	mux.HandleFunc("/readyz", func(out http.ResponseWriter, _ *http.Request) { answer(out, "ready", w.readiness()) })
+	mux.HandleFunc("/readyz", func(out http.ResponseWriter, r *http.Request) {
+		answer(out, "ready", w.readiness(r.Context(), node))
+	})
 	mux.HandleFunc("/replicatedz", func(out http.ResponseWriter, r *http.Request) {
-		err := w.readiness()
+		err := w.readiness(r.Context(), node)
 		if err == nil {
 			err = missing(r.Context(), node)
 		}
@@ -128,10 +130,13 @@ func answer(out http.ResponseWriter, state string, err error) {
 	fmt.Fprintln(out, state)
 }
 
-// readiness returns an error if the node does not accept clients.
-func (w *web) readiness() error {
+// readiness returns an error if the node does not accept clients, or they should ask another.
+func (w *web) readiness(ctx context.Context, node *remote.Member) error {
 	if !w.ready.Load() {
 		return errors.New("the node is starting or ending")
+	}
+	if node.Vitals(ctx).DiskHangs {
+		return errors.New("the disk of the node hangs")
 	}
 	return nil
 }
@@ -212,6 +217,7 @@ func (w *web) metrics(e *engine.Engine, node *remote.Member, stats *remote.Serve
 	total("repair_bytes_copied_total", "Bytes of the chunks that repair has copied to this node.", func() int64 { return node.Repair().AllBytes })
 	total("repair_tables_renewed_total", "Tables whose files on this node were damaged, and that it has copied again.", func() int64 { return node.Repair().Renewed })
 	total("repair_chunks_removed_total", "Surplus chunks that repair has removed from this node.", func() int64 { return node.Repair().Removed })
+	r.MustRegister(vitalsCollector(node.Vitals))
 	r.MustRegister(logCollector(node.LogStatus), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return r
 }

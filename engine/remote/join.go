@@ -224,6 +224,9 @@ type LogStatus = cluster.LogStatus
 // LogStatus returns the node's view of the commit log. It asks no other node.
 func (m *Member) LogStatus() LogStatus { return m.node.LogStatus() }
 
+// Vitals returns the state of the node's disk, clock and compaction, within two seconds.
+func (m *Member) Vitals(ctx context.Context) cluster.Vitals { return m.node.Vitals(ctx) }
+
 // MissingChunks returns the number of chunks that the node should hold but does not hold yet.
 func (m *Member) MissingChunks(ctx context.Context) (int, error) { return m.node.Lacks(ctx) }
 

@@ -251,11 +251,18 @@ func (s *statement) showNodes() (*Result, error) {
 		return nil, err
 	}
 	log := s.core.Node.LogStatus()
+	warnings := append(logWarnings(log), h.Warnings...)
+	warnOfSick := func(m cluster.Member, problem string) {
+		warnings = append(warnings, fmt.Sprintf("node %s is sick: %s", m, problem))
+	}
 	var rows [][]any
 	for _, n := range h.Nodes {
 		state := "up"
 		if n.Err != nil {
 			state = "silent"
+		} else if n.Problem != "" {
+			state = "sick"
+			warnOfSick(n.Member, n.Problem)
 		}
 		var lag any
 		if n.Err == nil && n.Role != "" {
@@ -264,15 +271,20 @@ func (s *statement) showNodes() (*Result, error) {
 		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.core.Node.ID(), n.Chunks, n.Lacks, repairText(n), state, roleOrNull(n.Role), lag})
 	}
 	for _, n := range s.core.Node.Lost() {
-		since := "dead since " + n.Since.UTC().Format(time.DateTime)
-		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, since, "dead", roleOrNull(log.Roles[n.ID]), nil})
+		since := n.Since.UTC().Format(time.DateTime)
+		state, reason := "dead", "dead since "+since
+		if slices.Contains(h.Stalled, n.Member) {
+			state, reason = "sick", "its disk hangs since "+since
+			warnOfSick(n.Member, "its disk hangs, so the others go on without it")
+		}
+		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, reason, state, roleOrNull(log.Roles[n.ID]), nil})
 	}
 	r := table([]column.Field{
 		{Name: "node", Type: column.String}, {Name: "address", Type: column.String}, {Name: "here", Type: column.Bool},
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
 		{Name: "state", Type: column.String}, {Name: "role", Type: column.String}, {Name: "lag", Type: column.Int},
 	}, rows...)
-	r.Warnings = append(logWarnings(log), h.Warnings...)
+	r.Warnings = warnings
 	return r, nil
 }
 
@@ -313,6 +325,8 @@ func repairText(n cluster.NodeHealth) string {
 	switch {
 	case n.Err != nil:
 		return "does not answer: " + n.Err.Error()
+	case n.Problem != "":
+		return n.Problem
 	case n.Departing:
 		return "leaves the cluster when others have its chunks"
 	case r.Running:
