@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -146,8 +147,9 @@ func (n *node) expectSick(sick *node, timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	for row, problem := range a.column("problem") {
-		if a.column("address")[row] == sick.listen && a.column("state")[row] == "sick" && problem != "" {
+	for row, reason := range a.column("repair") {
+		namesCause := strings.Contains(reason, "disk") || strings.Contains(reason, "clock")
+		if a.column("address")[row] == sick.listen && a.column("state")[row] == "sick" && namesCause {
 			return nil
 		}
 	}
