@@ -19,6 +19,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.TaggedFields:  8,
 	feature.FullTypes:     8,
 	feature.BinaryValues:  8,
+	feature.KeptOrigins:   9,
 	feature.Vitals:        9,
 }
 

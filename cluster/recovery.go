@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
@@ -54,7 +55,7 @@ func (c *catalogue) lateSegments(of string) (late []Entry) {
 	superseded := storage.IsSuperseded(c.live()[of])
 	for _, id := range slices.Concat(c.segments.Get(of), c.hidden[of]) {
 		e := c.live()[id]
-		recovered := storage.ParseMark(e.View).Kind == storage.MarkRecovered
+		recovered := storage.ParseMark(e.View).IsRecovered()
 		if !recovered && (superseded || c.logged.Get(of).StatusOf(e, c.origins.Get(id)) == storage.SegmentLate) {
 			late = append(late, e)
 		}
@@ -150,7 +151,10 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	done := e
-	done.View = string(storage.MarkRecovered)
+	done.View = storage.ParseMark(e.View).Recovered().String()
+	if AnyLacks(slices.Concat(n.Members(), n.missing()), feature.KeptOrigins) {
+		done.View = string(storage.MarkRecovered)
+	}
 	if state := n.logged(table.ID); state != nil {
 		for _, row := range state.AdoptedRows.Positions(storage.ParseMark(e.View).Origin().Ranges(e.ID, t.Rows())) {
 			skip[row] = true

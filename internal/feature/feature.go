@@ -16,6 +16,7 @@ const (
 	TaggedFields                 // manifests and records of the log have the fields of format 12
 	FullTypes                    // plans have enums, 38 digits everywhere, and functions marked Protocol8
 	BinaryValues                 // chunks store UUIDs and wide decimals without their text
+	KeptOrigins                  // the mark of a recovered segment keeps its origin
 	Vitals                       // nodes tell their time and the state of their disks
 
 	Count // the number of features

@@ -116,15 +116,8 @@ func (e *Entry) contains(f *Entry) bool {
 	if e.Made.Node != f.Made.Node || !SpanOf(*e).Contains(SpanOf(*f)) {
 		return false
 	}
-	mark, part := ParseMark(e.View), ParseMark(f.View).Origin()
-	whole := mark.Origin()
-	switch {
-	case part == nil:
-		return true
-	case whole == nil:
-		return mark.Kind != MarkRecovered // that mark has taken the place of the origin
-	}
-	return RowRanges{}.With(whole.Rows...).ContainsAll(part.Rows)
+	whole, part := ParseMark(e.View).Origin(), ParseMark(f.View).Origin()
+	return whole == nil || part == nil || RowRanges{}.With(whole.Rows...).ContainsAll(part.Rows)
 }
 
 // HasValues reports whether nodes store values for e.

@@ -15,13 +15,14 @@ type Mark struct {
 // MarkKind says what a Mark means. It is "" for a query. A later release may have further kinds.
 type MarkKind string
 
-// The kinds of marks, as they are stored. MarkRecovered is the greatest one of a segment.
+// The kinds of marks, as they are stored. Those of a recovered segment are its greatest.
 const (
-	MarkCommit     MarkKind = "\x00commit "     // of a segment; see CommitMark
-	MarkOrigin     MarkKind = "\x00origin "     // of a segment; see Origin
-	MarkRecovered  MarkKind = "\x00recovered"   // of a late segment whose rows are in another table
-	MarkSuperseded MarkKind = "\x00superseded " // of a table; see Supersession
-	MarkDropped    MarkKind = "\x00dropped"     // of a TableState only; see TableState.Ended
+	MarkCommit          MarkKind = "\x00commit "     // of a segment; see CommitMark
+	MarkOrigin          MarkKind = "\x00origin "     // of a segment; see Origin
+	MarkRecovered       MarkKind = "\x00recovered"   // of a late segment whose rows are in another table
+	MarkRecoveredOrigin MarkKind = "\x00recovered "  // the same with its Origin, since protocol 9
+	MarkSuperseded      MarkKind = "\x00superseded " // of a table; see Supersession
+	MarkDropped         MarkKind = "\x00dropped"     // of a TableState only; see TableState.Ended
 )
 
 // ParseMark returns the mark in a View, or the zero value if that is empty or a query.
@@ -35,6 +36,17 @@ func ParseMark(view string) Mark {
 
 // String returns m as a View.
 func (m Mark) String() string { return string(m.Kind) + m.body }
+
+// IsRecovered reports whether m is that of a late segment whose rows are in another table.
+func (m Mark) IsRecovered() bool { return m.Kind == MarkRecovered || m.Kind == MarkRecoveredOrigin }
+
+// Recovered returns what becomes of the mark of a segment when that is recovered.
+func (m Mark) Recovered() Mark {
+	if m.Kind == MarkOrigin {
+		return Mark{MarkRecoveredOrigin, m.body}
+	}
+	return Mark{Kind: MarkRecovered}
+}
 
 // CommitMark returns the mark of a segment that a transaction has written under the lock of its
 // table, and that so is no plain append. Later commits to a table have greater numbers.

@@ -27,7 +27,7 @@ func (o *Origin) Mark() Mark {
 
 // Origin reads what Origin.Mark wrote. It returns nil for any other mark.
 func (m Mark) Origin() *Origin {
-	if m.Kind != MarkOrigin {
+	if m.Kind != MarkOrigin && m.Kind != MarkRecoveredOrigin {
 		return nil
 	}
 	b, err := base64.RawURLEncoding.DecodeString(m.body)

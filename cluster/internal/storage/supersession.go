@@ -30,7 +30,7 @@ type Supersession struct {
 	At     time.Time
 	Absent []string          // ids of the nodes that were missing then
 	Seen   map[string][]Span // by the node that made the segments, in order
-	// Rows has the rows of these segments. It is nil in a mark from before protocol 9.
+	// Rows has the rows of these segments. A mark lacks them before protocol 9, or if they do not fit.
 	Rows RowRanges
 
 	Version uint64 // of the table in the commit log, or 0. Later commits were missed
@@ -56,16 +56,15 @@ func IsSuperseded(e Entry) bool { return e.Of == "" && ParseMark(e.View).Kind ==
 
 // saw reports whether the replacement has seen all rows of a segment.
 func (r *Supersession) saw(e Entry) bool {
+	mark := ParseMark(e.View)
+	if r.Rows != nil {
+		if o := mark.Origin(); o != nil {
+			return r.Rows.ContainsAll(o.Rows)
+		}
+	}
 	spans, s := r.Seen[e.Made.Node], SpanOf(e)
 	i, _ := slices.BinarySearchFunc(spans, s.last, func(s Span, last uint64) int { return cmp.Compare(s.last, last) })
-	if i == len(spans) || !spans[i].Contains(s) {
-		return false
-	}
-	mark := ParseMark(e.View)
-	if o := mark.Origin(); o != nil && r.Rows != nil {
-		return r.Rows.ContainsAll(o.Rows)
-	}
-	return mark.Kind != MarkRecovered // it was late, by the origin that it has lost
+	return i < len(spans) && spans[i].Contains(s) && !mark.IsRecovered()
 }
 
 const (
@@ -85,9 +84,9 @@ func (r *Supersession) Mark() Mark {
 	if r.Version > 0 { // in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
 	}
-	if r.Rows != nil {
+	if r.Rows != nil && len(r.Rows) <= maxSeenRanges {
 		var ranges []byte
-		for _, seen := range r.Rows[:min(len(r.Rows), maxSeenRanges)] {
+		for _, seen := range r.Rows {
 			ranges = appendNumbers(ranges, seen.Stream, uint64(seen.Lo), uint64(seen.Hi), 0)
 		}
 		b = codec.AppendText(codec.AppendText(b, rowsKey), string(ranges))

@@ -39,3 +39,13 @@ func FuzzSupersession(f *testing.F) {
 		}
 	})
 }
+
+func TestARecoveredSegmentStillCoversItsInputsAndNoOthers(t *testing.T) {
+	mark := func(r RowRange) Mark { return (&Origin{Rows: []RowRange{r}}).Mark() }
+	merged := Entry{ID: "m", From: 1, Made: Stamp{16, "a"}, View: mark(RowRange{7, 0, 16}).Recovered().String()}
+	input := Entry{ID: "i", Made: Stamp{3, "a"}, View: mark(RowRange{7, 2, 3}).String()}
+	other := Entry{ID: "o", Made: Stamp{3, "a"}, View: mark(RowRange{8, 2, 3}).String()}
+	if !merged.covers(&input) || merged.covers(&other) {
+		t.Errorf("it covers its input: %v, and another: %v", merged.covers(&input), merged.covers(&other))
+	}
+}
