@@ -21,12 +21,15 @@ const (
 	clockTimeout = time.Second
 	// clockInterval is for how long commits rely on a comparison.
 	clockInterval = time.Minute
+	// clockRetry is that time for a comparison that has not confirmed the clock of this node.
+	clockRetry = 5 * time.Second
 )
 
 // clocks has what a node knows of the clocks of the others.
 type clocks struct {
-	skew    atomic.Int64 // nanoseconds that tests add to the clock of this node
-	isWrong atomic.Bool  // the last comparison has found that of this node wrong
+	skew     atomic.Int64              // nanoseconds that tests add to the clock of this node
+	isWrong  atomic.Bool               // the last comparison has found that of this node wrong
+	compared atomic.Pointer[time.Time] // when it ended
 
 	mu       sync.Mutex
 	readings map[string]clockReading // by the id of the node, which may be absent by now
@@ -159,6 +162,7 @@ func (n *Node) compareClocks(ctx context.Context, needsAll bool) clockComparison
 		})
 	}
 	_ = asking.Wait() // after a panic a reading is missing
+	n.clocks.compared.Store(new(time.Now()))
 	n.clocks.mu.Lock()
 	maps.DeleteFunc(n.clocks.readings, func(_ string, r clockReading) bool { return began.Sub(r.at) > readingTime })
 	n.clocks.mu.Unlock()
@@ -193,16 +197,20 @@ func (n *Node) refreshClocks(ctx context.Context) clockComparison {
 	if c.isShared(c.own) && !n.clocks.isWrong.Load() {
 		return c
 	}
+	if last := n.clocks.compared.Load(); last != nil && time.Since(*last) < clockRetry {
+		return n.knownClocks(time.Time{})
+	}
 	return n.compareClocks(ctx, false)
 }
 
 // watchClocks compares the clocks after each change of the members, until ctx ends.
 func (n *Node) watchClocks(ctx context.Context) {
-	for pause(ctx, clockTimeout) { // a new member needs a moment until it answers
+	for ctx.Err() == nil {
 		changed := n.net.Changed()
 		n.compareClocks(ctx, true)
 		select {
 		case <-changed:
+			pause(ctx, clockTimeout) // further changes may follow
 		case <-ctx.Done():
 		}
 	}
@@ -248,10 +256,14 @@ func (n *Node) sharedTime() time.Time {
 	}
 	c := n.knownClocks(time.Time{})
 	shared, agreed := c.shared()
+	if agreed || len(c.voters) == 0 {
+		return shared
+	}
+	last := n.lastVersionBefore(c.voters[len(c.voters)-1].Add(maxCommitLead))
 	for _, t := range c.voters {
-		if !agreed && n.lastVersionTime().Sub(t) <= maxClockOffset {
+		if last.Sub(t) <= maxClockOffset {
 			return t
 		}
 	}
-	return shared
+	return c.own
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/diskhealth"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -34,21 +36,22 @@ type stallNetwork interface {
 	Stall()
 	// Resume ends that, and returns when the node has the entries that it has missed.
 	Resume(ctx context.Context)
-	// Stalled returns the lost nodes that have called Stall.
+	// Stalled returns the nodes for which that has happened, maybe this one.
 	Stalled() []Member
 }
 
-// disk is what a node knows of the health of its disk. No method waits for the disk without a
-// limit.
+// disk is what a node knows of the health of its disk.
 type disk struct {
 	monitor   *diskhealth.Monitor
 	directory *storage.Directory // nil if the node writes to none
 	path      string             // of that directory, if the operating system has it
 	requests  chan struct{}      // for probeOnRequest; it has a buffer of one
+	watchers  sync.WaitGroup
 
 	mu        sync.Mutex
-	stalledAt time.Time     // zero unless the disk is stalled
-	changed   chan struct{} // closed when a stall begins or ends
+	stop      context.CancelFunc // ends the watchers; nil unless they run
+	stalledAt time.Time          // zero unless the disk is stalled
+	changed   chan struct{}      // closed when a stall begins or ends
 	last      diskProbe
 	probed    chan struct{} // closed after the next probe
 }
@@ -89,6 +92,31 @@ func (d *disk) setStall(since time.Time) {
 // hasFailed reports whether the disk has returned an error within failureMemory.
 func (d *disk) hasFailed() bool { return time.Since(d.monitor.Status().FailedAt) < failureMemory }
 
+// startDiskWatch starts to watch the disk, if the node has one.
+func (n *Node) startDiskWatch() {
+	d := n.disk
+	if d.directory == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var ctx context.Context
+	ctx, d.stop = context.WithCancel(context.Background())
+	d.watchers.Go(func() { n.watchDisk(ctx) })
+	d.watchers.Go(func() { d.probeOnRequest(ctx) })
+}
+
+// stopWatch ends that. It may be called again.
+func (d *disk) stopWatch() {
+	d.mu.Lock()
+	if d.stop != nil {
+		d.stop()
+		d.stop = nil
+	}
+	d.mu.Unlock()
+	d.watchers.Wait()
+}
+
 // watchDisk acts on stalls and errors of the disk until ctx ends. It sleeps while the disk is idle.
 func (n *Node) watchDisk(ctx context.Context) {
 	var before diskhealth.Status
@@ -109,7 +137,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 		} else if now.TimelySyncs > before.TimelySyncs {
 			lateTicks = 0
 		}
-		if now.FailedAt.After(before.FailedAt) && now.FailedAt.Sub(before.FailedAt) > failureMemory {
+		if now.FailedAt.Sub(before.FailedAt) > failureMemory {
 			n.logger().Error("the disk of this node stores nothing more", "error", now.Failure)
 		}
 		if g := n.group.Load(); g != nil && now.FailedAt.After(before.FailedAt) {
@@ -126,15 +154,16 @@ func (n *Node) watchDisk(ctx context.Context) {
 // stayOutWhileStalled lets the others go on without this node, until its disk is quick again.
 func (n *Node) stayOutWhileStalled(ctx context.Context) {
 	began := time.Now()
-	n.logger().Error("the disk of this node hangs")
 	n.disk.setStall(began)
 	defer n.disk.setStall(time.Time{})
 	if net, ok := n.net.(stallNetwork); ok {
 		net.Stall()
 		defer net.Resume(ctx)
 	}
+	n.logger().Error("the disk of this node hangs") // the log may be on that disk
 	for pause(ctx, diskTick) {
-		if n.disk.awaitProbe(ctx) && !n.disk.monitor.Status().Late && n.disk.awaitProbe(ctx) { // the first may be an old one
+		// The first probe may have begun long ago.
+		if n.disk.awaitProbe(ctx) && n.disk.awaitProbe(ctx) && !n.disk.monitor.Status().Late {
 			n.logger().Info("the disk of this node works again", "after", time.Since(began).Round(time.Second))
 			return
 		}
@@ -145,17 +174,35 @@ func (n *Node) stayOutWhileStalled(ctx context.Context) {
 // without this one. It waits for the end of a short stall.
 func (n *Node) awaitDisk(ctx context.Context) error {
 	since, changed := n.disk.stall()
-	if since.IsZero() || !n.hasPeers() {
+	if since.IsZero() || !n.isLeftOut() {
 		return nil
 	}
 	select {
 	case <-changed:
-		return nil
 	case <-ctx.Done():
-		return ctx.Err()
 	case <-time.After(time.Until(since.Add(stallPatience))):
-		return fmt.Errorf("%w: this node takes no writes, because %w; ask another", ErrUnavailable, errDiskHangs)
+		if n.isLeftOut() {
+			return sqlstate.Errorf(sqlstate.CannotConnectNow, "this node takes no writes, because %w; ask another", errDiskHangs)
+		}
 	}
+	return ctx.Err()
+}
+
+// isLeftOut reports whether the others go on without this node. They do not if most disks hang.
+func (n *Node) isLeftOut() bool {
+	return slices.ContainsFunc(n.stalledMembers(), func(m Member) bool { return m.ID == n.id })
+}
+
+// CheckReady returns an error if the disk of the node hangs, unless those of most other nodes do as
+// well. It does not block: it starts a test of the disk, whose result a later call has.
+func (n *Node) CheckReady() error {
+	if n.disk.needsProbe() {
+		wake(n.disk.requests)
+	}
+	if n.disk.isStalled() && (n.isLeftOut() || len(n.Members()) < 2) {
+		return fmt.Errorf("the node is sick: %w", errDiskHangs)
+	}
+	return nil
 }
 
 // probeOnRequest runs the probes of awaitProbe until ctx ends.
@@ -197,20 +244,24 @@ func (d *disk) awaitProbe(ctx context.Context) bool {
 	return false
 }
 
-func (d *disk) lastProbe() diskProbe {
+// needsProbe reports whether a probe is due, and can run. Without probes an idle node would not
+// notice a bad disk.
+func (d *disk) needsProbe() bool {
+	failedAt := d.monitor.Status().FailedAt
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	due := time.Since(d.last.ended) > probeInterval || d.last.err == nil && failedAt.After(d.last.ended)
+	return due && d.stop != nil && d.stalledAt.IsZero()
+}
+
+// check returns a recent probe.
+func (d *disk) check(ctx context.Context) diskProbe {
+	if d.needsProbe() {
+		d.awaitProbe(ctx)
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.last
-}
-
-// checkDisk returns a recent probe. Without probes an idle node would not notice a bad disk.
-func (n *Node) checkDisk(ctx context.Context) diskProbe {
-	d := n.disk
-	due := time.Since(d.lastProbe().ended) > probeInterval || d.hasFailed()
-	if due && d.directory != nil && n.repairer() != nil && !d.isStalled() {
-		d.awaitProbe(ctx)
-	}
-	return d.lastProbe()
 }
 
 // stalledMembers returns the nodes that count as lost because their disks hang.

@@ -186,7 +186,7 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 	case kindClock:
 		return out(Encode(n.clocks.wall().UnixMicro()))
 	case kindDisk:
-		return out(Encode(n.diskProblem(n.checkDisk(ctx))))
+		return out(Encode(n.diskProblem(n.disk.check(ctx))))
 	case kindPiece:
 		return n.evictIfFull(n.receivePiece(ctx, request))
 	case kindEntries:

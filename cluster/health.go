@@ -26,7 +26,7 @@ type Health struct {
 	// number that a new one would get.
 	FewestReplicas int
 	Warnings       []string // about diverged logs, and a second cluster
-	Stalled        []Member // the lost nodes that run, but whose disks hang
+	Stalled        []Member // the nodes that count as lost because their disks hang
 }
 
 // NodeHealth is the state of a node.
@@ -187,7 +187,7 @@ type report struct {
 func (n *Node) askHealth(ctx context.Context, m Member) report {
 	if m.ID == n.id {
 		r := n.report()
-		r.disk = n.diskProblem(n.checkDisk(ctx))
+		r.disk = n.diskProblem(n.disk.check(ctx))
 		return r
 	}
 	b, err := n.net.Call(ctx, m.ID, kindHealth, nil)

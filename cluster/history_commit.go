@@ -29,7 +29,7 @@ func (n *Node) addVersions(r record) error {
 			continue
 		}
 		if at.IsZero() {
-			at = n.commitTime()
+			at = n.commitTime(r.edits)
 		}
 		if err := n.addVersion(e, r.notes, at); err != nil {
 			return failTable("commit to", e.New.Name, err)
@@ -45,7 +45,7 @@ func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) erro
 	if !changes && !takesName {
 		return e.KeepVersion()
 	}
-	v.Name, v.Time, v.Number = e.New.Name, after(last.Time, at), last.Number+1
+	v.Name, v.Time, v.Number = e.New.Name, at, last.Number+1
 	if names.Dropped.Has(v.Name) {
 		v.Number, v.Deleted = last.Number, last.Rows
 	} else if takesName {
@@ -62,23 +62,28 @@ func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) erro
 const maxCommitLead = 10 * maxClockOffset
 
 // commitTime returns the present time, or more if a commit has that already: clocks may differ.
-func (n *Node) commitTime() time.Time {
-	now, last := n.sharedTime(), n.lastVersionTime()
-	if last.Sub(now) > maxCommitLead {
-		last = time.Time{}
+func (n *Node) commitTime(edits []storage.Edit) time.Time {
+	now := n.sharedTime()
+	last := n.lastVersionBefore(now.Add(maxCommitLead)).UnixMicro()
+	for _, e := range edits {
+		last = max(last, storage.HistoryOf(e.Old).Present.Time.UnixMicro())
 	}
-	return after(last, now)
+	return time.UnixMicro(max(now.UnixMicro(), last+1)).UTC()
 }
 
-// after returns t in whole microseconds, or the first time after last if that is later.
-func after(last, t time.Time) time.Time {
-	return time.UnixMicro(max(t.UnixMicro(), last.UnixMicro()+1)).UTC()
-}
-
-func (n *Node) lastVersionTime() time.Time {
+// lastVersionBefore returns the latest time of a table's present version that is before a limit.
+func (n *Node) lastVersionBefore(limit time.Time) (last time.Time) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return time.UnixMicro(n.catalogue.lastVersion)
+	if latest := time.UnixMicro(n.catalogue.lastVersion); latest.Before(limit) {
+		return latest
+	}
+	for id := range n.catalogue.versioned.All() {
+		if t := n.catalogue.logged.Get(id).History.Present.Time; t.After(last) && t.Before(limit) {
+			last = t
+		}
+	}
+	return last
 }
 
 // lastNumberOf returns the greatest number among the versions with a name, or 0.

@@ -123,6 +123,9 @@ func (n *Node) catchUpWithLog(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := n.awaitDisk(ctx); err != nil {
+		return err
+	}
 	return g.CatchUp(ctx)
 }
 

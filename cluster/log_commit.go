@@ -23,7 +23,7 @@ type record struct {
 // into the log, on one node and on many. mode is the logMode for which the caller has prepared.
 // pieces are the new ones, by id. For a replicated log, withReplicas must have prepared them.
 func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string]*stored, build func() (record, error)) error {
-	if mode == replicatedLog {
+	if mode == replicatedLog && n.Snapshot().versioned.Len() > 0 {
 		n.refreshClocks(ctx) // for commitTime
 	}
 	n.change.Lock() // which orders a local commit among the changes of entries

@@ -210,6 +210,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if err := n.connect(net); err != nil {
 		return err
 	}
+	n.startDiskWatch()
 	n.joining.Store(true)
 	err = net.Serve(ctx, (*handler)(n))
 	n.joining.Store(false)
@@ -234,6 +235,7 @@ func (n *Node) Leave() error {
 	if n.net == nil {
 		return nil
 	}
+	defer n.disk.stopWatch() // last, because the other steps may hang
 	if r := n.repairer(); r != nil {
 		r.close()
 	}

@@ -80,8 +80,6 @@ func (n *Node) startRepair(delay time.Duration) {
 		background.Go(r.recoverOwn)
 		background.Go(r.confirm)
 		background.Go(r.mergePostponed)
-		background.Go(func() { n.watchDisk(r.ctx) })
-		background.Go(func() { n.disk.probeOnRequest(r.ctx) })
 		background.Go(func() { n.watchClocks(r.ctx) })
 		r.run()
 		background.Wait()

@@ -43,16 +43,24 @@ func (a attendance) note(members []Member, joined map[string]time.Time) {
 
 // stable returns the nodes that should store chunks, in order of ids. A node that restarts once
 // within the delay of repair keeps its share, so that a rolling upgrade moves nothing.
-func (a attendance) stable(delay time.Duration) (members []Member) {
+// If most nodes seem to restart, the fault is with this one, which must not take all their chunks.
+func (a attendance) stable(self string, delay time.Duration) []Member {
+	var present, stable []Member
 	for _, id := range slices.Sorted(maps.Keys(a)) {
 		p := a[id]
+		if !p.left.IsZero() && time.Since(p.left) >= delay {
+			continue
+		}
+		present = append(present, p.Member)
 		flaps := time.Since(p.joined) < 2*delay && p.joined.Sub(p.previous) < 2*delay
-		isGone := !p.left.IsZero() && time.Since(p.left) >= delay
-		if !flaps && !isGone {
-			members = append(members, p.Member)
+		if !flaps || id == self {
+			stable = append(stable, p.Member)
 		}
 	}
-	return members
+	if 2*len(stable) < len(present) {
+		return present
+	}
+	return stable
 }
 
 // awaitMembers returns the members when they have stayed the same for the delay, or the stable ones
@@ -71,7 +79,7 @@ func (r *repairer) awaitMembers() (members []Member, changed <-chan struct{}) {
 			continue
 		}
 		if left < delay {
-			return r.attendance.stable(r.delay), changed
+			return r.attendance.stable(r.node.id, r.delay), changed
 		}
 		break
 	}

@@ -144,23 +144,40 @@ func TestANodeWhoseDiskHangsRefusesWrites(t *testing.T) {
 		_, err := m[1].node.Append(t.Context(), "t")
 		wantErr(t, err, errDiskHangs)
 		wantErr(t, m[1].tryLock(), errDiskHangs)
+		wantErr(t, m[1].node.CatchUp(t.Context()), errDiskHangs)
+		wantErr(t, m[1].node.CheckReady(), errDiskHangs)
 		w.heal()
 		m[1].append(4, 5)
 		w.wantTables("t[0 1 2 3 4]")
 	})
 }
 
-func TestNodesThatShareASlowDiskKeepTheirMajority(t *testing.T) {
+// Leave begins with repair, and any of its steps may wait for the disk.
+func TestANodeStaysOutWhileItTriesToLeave(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		go m[1].syncFor(2 * time.Minute)
+		m[0].awaitMembers(2)
+		m[1].node.repairer().close()
+		time.Sleep(time.Minute)
+		if got := m[0].node.Members(); len(got) != 2 {
+			t.Errorf("the members are %v", got)
+		}
+	})
+}
+
+func TestNodesThatShareASlowDiskWaitForIt(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, all []*machine) {
 		for _, m := range all {
 			go m.syncFor(time.Minute)
 		}
 		time.Sleep(30 * time.Second)
 		for _, m := range all {
-			if got := len(m.node.Members()); got < 2 {
+			if got := len(m.node.Members()); got != 3 {
 				t.Errorf("%s sees %d members", m.name, got)
 			}
+			must(t, m.node.CheckReady())
 		}
+		all[1].append(4, 5)
 		w.heal()
 	})
 }
@@ -190,6 +207,7 @@ func TestALeaderWithAFullDiskHandsOverItsCompactions(t *testing.T) {
 			t.Errorf("its problem is %q", got)
 		}
 		m[0].disk.Fail(nil)
+		time.Sleep(2 * probeInterval)
 		if got := m[1].problemOf(m[0]); got != "" {
 			t.Errorf("with room, its problem is %q", got)
 		}
@@ -263,7 +281,8 @@ func TestOneWrongClockChangesNoTimeOfTheCluster(t *testing.T) {
 					t.Helper()
 					time.Sleep(10 * time.Second)
 					at.delete(number)
-					wantNow("the time of the commit", at.node.lastVersionTime())
+					all := at.node.Snapshot().Versions("t")
+					wantNow("the time of the commit", all[len(all)-1].Time)
 				}
 				m[0].node.clocks.skew.Store(int64(skew))
 				commitAt(m[0], 0)
@@ -306,5 +325,15 @@ func TestAVersionFromTheFutureDoesNotMoveThoseOfOtherTables(t *testing.T) {
 	}
 	if all := n.Snapshot().Versions("t"); !all[1].Time.After(all[0].Time) {
 		t.Errorf("the versions of t are out of order: %v", all)
+	}
+}
+
+func TestANodeWhoseOwnNetworkFlapsKeepsOnlyItsShare(t *testing.T) {
+	all, seen := []Member{{ID: "a"}, {ID: "b"}, {ID: "c"}}, attendance{}
+	for _, members := range [][]Member{all, all[:1], all, all[:1], all} {
+		seen.note(members, nil)
+	}
+	if got := seen.stable("a", repairDelay); !slices.Equal(got, all) {
+		t.Errorf("the stable members are %v", got)
 	}
 }

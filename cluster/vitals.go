@@ -9,7 +9,7 @@ import (
 // Vitals is the state of a node's disk, clock and compaction, for monitoring.
 type Vitals struct {
 	Problems  []string // why the node is sick, such as "its disk hangs"; nil if it is well
-	DiskHangs bool     // the other nodes go on without it, so its answers may be stale
+	DiskHangs bool     // its answers may be stale
 
 	FreeBytes   int64         // on its disk; -1 if that is not known
 	ClockOffset time.Duration // by which its clock is ahead of the median of the voters
@@ -23,7 +23,7 @@ type Vitals struct {
 
 // Vitals tests the disk and compares the clock. It takes at most two seconds.
 func (n *Node) Vitals(ctx context.Context) Vitals {
-	probe, clocks := n.checkDisk(ctx), n.refreshClocks(ctx)
+	probe, clocks := n.disk.check(ctx), n.refreshClocks(ctx)
 	status := n.disk.monitor.Status()
 	v := Vitals{
 		Problems: problems(n.diskProblem(probe), clocks.problem(n.id)), DiskHangs: n.disk.isStalled(),

@@ -87,7 +87,8 @@ func (g *Gossip) late(m Member, message []byte, sent time.Time) bool {
 func (g *Gossip) resend() {
 	for g.pause(g.ctx, g.options.Timing.Resend) == nil {
 		g.resendToSilent()
-		g.renewStalls()
+		g.ReportStall()
+		g.updateStalled()
 	}
 }
 

@@ -42,8 +42,8 @@
 // by itself: it probes each of n members within 2n intervals, and a suspicion that nobody confirms
 // lasts 24. So among ten nodes that are otherwise healthy, the bound is 45 intervals.
 //
-// A node whose disk hangs still answers probes. It says so every second ([Gossip.Stall]), and the
-// others exchange no entries with it until it asks for those that it has missed.
+// A node whose disk hangs still answers probes. It says so every second ([Gossip.ReportStall]),
+// and the others exchange no entries with it until it asks for those that it has missed.
 //
 // # Cluster identity
 //

@@ -68,8 +68,7 @@ type Gossip struct {
 	leaving   sync.Mutex    // held while memberlist leaves or shuts down
 	shutDown  bool
 
-	stalling sync.Mutex // guards stalled
-	stalled  bool
+	stalling sync.Mutex // no notice of a stall may follow the message of Resume
 }
 
 // Start begins a session of the node, joins or founds its cluster, and fetches the catalogue. ctx
@@ -100,6 +99,7 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 	}
 	g.loops.Go(g.receive)
 	g.loops.Go(g.checkDeaths)
+	g.loops.Go(g.resend)
 	uninterrupted := context.AfterFunc(ctx, g.transport.interrupt)
 	err = g.enter(ctx)
 	if !uninterrupted() && err == nil {
@@ -109,7 +109,6 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("gossip: %w", errors.Join(err, g.Close()))
 	}
 	g.loops.Go(g.rejoin)
-	g.loops.Go(g.resend)
 	return g, nil
 }
 

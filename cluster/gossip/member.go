@@ -48,7 +48,7 @@ type Member struct {
 	Protocol cluster.Protocol // of the program
 
 	Departing bool // it is being decommissioned; see Depart
-	Stalled   bool // it is alive, but its disk hangs; see Stall
+	Stalled   bool // it is alive, but the others go on without it; see ReportStall
 
 	standalone bool // it admits no members; see Isolate
 }
@@ -123,7 +123,7 @@ type members struct {
 	sorted  []Member             // the values of byID, or nil after a change
 	changed chan struct{}        // closed at the next change
 	doubted map[string]*Member   // reports of deaths that are being checked, by id
-	stalls  map[string]time.Time // the last notices of the stalled members, by id
+	stalls  map[string]time.Time // until when the notices of hanging disks count, by id
 
 	joining    map[string]time.Time // when nodes were admitted that are not in byID yet, by id
 	standalone atomic.Bool          // set with mu held

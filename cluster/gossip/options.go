@@ -54,6 +54,9 @@ type Options struct {
 	// it learns of its ban. Bans may be nil, and must not call the Gossip.
 	Bans func(node string) bool
 
+	// DiskHangs reports whether Store would hang now; see Gossip.ReportStall. It may be nil.
+	DiskHangs func() bool
+
 	// Protocol replaces cluster.OwnProtocol, for tests.
 	Protocol cluster.Protocol
 	// Transport replaces the sockets at Bind.

@@ -29,6 +29,10 @@ func (g *Gossip) take(message []byte) {
 		g.warnings.warn("gossip message dropped", "err", cluster.ErrGarbled, "bytes", len(message))
 		return
 	}
+	if len(message) > messageHeader && kind(message[3]) == kindStall { // the queue may wait for a slow disk
+		g.decodeAndHandle(message)
+		return
+	}
 	g.enqueue(event{message: bytes.Clone(message)})
 }
 
@@ -42,14 +46,18 @@ func (g *Gossip) receive() {
 				g.outbox.send(e.greet, g.message(kindDigest).encode())
 				continue
 			}
-			m, err := decodeMessage(e.message, g.self.Protocol)
-			if err != nil {
-				g.warnings.warn("gossip message dropped", "err", err)
-				continue
-			}
-			g.handle(m)
+			g.decodeAndHandle(e.message)
 		}
 	}
+}
+
+func (g *Gossip) decodeAndHandle(message []byte) {
+	m, err := decodeMessage(message, g.self.Protocol)
+	if err != nil {
+		g.warnings.warn("gossip message dropped", "err", err)
+		return
+	}
+	g.handle(m)
 }
 
 func (g *Gossip) handle(m *message) {
@@ -78,10 +86,10 @@ func (g *Gossip) handle(m *message) {
 			g.asked.heard(m.seq)
 		}
 	case kindStall:
-		g.members.stall(m.from, m.session)
+		g.noteStall(m.from, m.session, true)
 	case kindDigest:
 		if m.flags&flagAsked != 0 {
-			g.endStall(m.from, m.session)
+			g.noteStall(m.from, m.session, false)
 		}
 		g.compare(m)
 	}

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -11,32 +12,12 @@ import (
 // stallLease is for how long a notice of a stall counts, as a multiple of Timing.Resend.
 const stallLease = 5
 
-// Stall tells the other members that this node can store nothing for now, and repeats that until
-// Resume. They show it as Stalled, and send it no entries. Stall does not block.
-func (g *Gossip) Stall() {
+// ReportStall tells all live members if Options.DiskHangs holds, which happens every Timing.Resend
+// anyway. They show this node as Stalled, and send it no entries. ReportStall does not block.
+func (g *Gossip) ReportStall() {
 	g.stalling.Lock()
-	g.stalled = true
-	g.stalling.Unlock()
-	g.sendStall()
-}
-
-// Resume ends a Stall. It returns when the members that answer have sent the entries that this node
-// lacks. As after Start, their later announcements wait for it.
-func (g *Gossip) Resume(ctx context.Context) error {
-	g.stalling.Lock()
-	g.stalled = false
-	g.stalling.Unlock()
-	m := g.message(kindDigest)
-	m.flags = flagAsked
-	_, err := g.ask(ctx, m, g.options.Timing.Resend)
-	return err
-}
-
-// sendStall sends a notice to all live members, if this node is stalled.
-func (g *Gossip) sendStall() {
-	g.stalling.Lock() // so that no notice follows the message of Resume
 	defer g.stalling.Unlock()
-	if !g.stalled {
+	if g.options.DiskHangs == nil || !g.options.DiskHangs() {
 		return
 	}
 	for _, m := range g.Members() {
@@ -45,77 +26,70 @@ func (g *Gossip) sendStall() {
 			g.outbox.send(m, g.message(kindStall).encode())
 		}
 	}
+	g.noteStall(g.self.ID, g.self.Session, true)
 }
 
-// renewStalls repeats the notice of this node, and ends the stalls of members that have not
-// repeated theirs.
-func (g *Gossip) renewStalls() {
-	g.sendStall()
-	for _, m := range g.members.stalledBefore(time.Now().Add(-stallLease * g.options.Timing.Resend)) {
-		g.endStall(m.ID, m.Session)
+// Resume is for the time after Options.DiskHangs. It returns when the members that answer have sent
+// the entries that this node lacks. As after Start, their later announcements wait for it.
+func (g *Gossip) Resume(ctx context.Context) error {
+	g.stalling.Lock()
+	g.noteStall(g.self.ID, g.self.Session, false)
+	g.stalling.Unlock()
+	m := g.message(kindDigest)
+	m.flags = flagAsked
+	_, err := g.ask(ctx, m, g.options.Timing.Resend)
+	return err
+}
+
+// noteStall notes whether the disk of a session hangs.
+func (g *Gossip) noteStall(id string, session uint64, hangs bool) {
+	t := g.members
+	t.mu.Lock()
+	if m := t.byID[id]; m.State == Alive && m.Session == session {
+		delete(t.stalls, id)
+		if hangs {
+			t.stalls[id] = time.Now().Add(stallLease * g.options.Timing.Resend)
+		}
+	}
+	t.mu.Unlock()
+	g.updateStalled()
+}
+
+// updateStalled applies the notices, and compares the catalogues with the members that are back.
+func (g *Gossip) updateStalled() {
+	for _, m := range g.members.applyStalls() {
+		if g.isPeer(m) {
+			g.enqueue(event{greet: m})
+		}
 	}
 }
 
-// endStall makes a stalled member a peer again, and compares the catalogues.
-func (g *Gossip) endStall(id string, session uint64) {
-	if m, resumed := g.members.resume(id, session); resumed {
-		g.enqueue(event{greet: m})
-	}
-}
-
-// stall notes the notice of a session. At most half of the live members count as stalled: if more
-// are, they share a slow disk, and it is better to wait for it.
-func (t *members) stall(id string, session uint64) {
+// applyStalls sets Stalled by the notices that still count, and returns the members that change. If
+// more than half hang, none is Stalled: they share a slow disk, and it is better to wait for that.
+func (t *members) applyStalls() (changed []Member) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	m := t.byID[id]
-	if m.State != Alive || m.Session != session {
-		return
-	}
-	live := 0
-	for _, other := range t.byID {
-		if other.State == Alive {
+	now, live := time.Now(), 0
+	maps.DeleteFunc(t.stalls, func(_ string, until time.Time) bool { return now.After(until) })
+	for _, m := range t.byID {
+		if m.State == Alive {
 			live++
 		}
 	}
-	if !m.Stalled && 2*(len(t.stalls)+1) > live {
-		return
-	}
-	t.stalls[id] = time.Now()
-	if !m.Stalled {
-		t.setStalled(m, true)
-		t.log.Warn("the disk of a member hangs; this node goes on without it", "id", m.ID, "name", m.Name)
-	}
-}
-
-func (t *members) resume(id string, session uint64) (_ Member, resumed bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	m := t.byID[id]
-	if !m.Stalled || m.Session != session {
-		return m, false
-	}
-	delete(t.stalls, id)
-	t.setStalled(m, false)
-	t.log.Info("member is no longer stalled", "id", m.ID, "name", m.Name)
-	return m, true
-}
-
-// setStalled changes a member. t.mu must be held.
-func (t *members) setStalled(m Member, stalled bool) {
-	m.Stalled, m.Since = stalled, time.Now()
-	t.byID[m.ID] = m
-	t.notify()
-}
-
-// stalledBefore returns the members whose last notices came before a time.
-func (t *members) stalledBefore(limit time.Time) (all []Member) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for id, last := range t.stalls {
-		if last.Before(limit) {
-			all = append(all, t.byID[id])
+	for id, m := range t.byID {
+		_, hangs := t.stalls[id]
+		stalled := hangs && 2*len(t.stalls) <= live
+		if stalled == m.Stalled {
+			continue
+		}
+		m.Stalled, m.Since = stalled, now
+		t.byID[id], changed = m, append(changed, m)
+		t.notify()
+		if stalled {
+			t.log.Warn("member is stalled: its disk hangs", "id", m.ID, "name", m.Name)
+		} else {
+			t.log.Info("member is no longer stalled", "id", m.ID, "name", m.Name)
 		}
 	}
-	return all
+	return changed
 }

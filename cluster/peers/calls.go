@@ -54,9 +54,16 @@ func (p *peers) unpack(request []byte) (kind string, body []byte, err error) {
 
 // conn returns the connection to a node.
 func (p *peers) conn(node string) (*wire.Conn, error) {
+	changed := p.Changed()
 	for _, m := range p.Members() {
-		if m.ID == node {
-			c, err := p.pool.Get(m.Addr)
+		if m.ID != node {
+			continue
+		}
+		c, err := p.pool.Get(m.Addr)
+		select {
+		case <-changed: // if the node has just stalled, watch may have missed this connection
+			return p.conn(node)
+		default:
 			return c, translateError(err)
 		}
 	}

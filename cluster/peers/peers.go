@@ -26,8 +26,8 @@ type Options struct {
 	// but not after it. Node.Close closes the server.
 	Server *wire.Server
 	Client wire.ClientOptions // options for calls to other nodes
-	// Gossip says how to find the others. Join sets ID, Cluster, Entries, Store, Rejoin, Known and
-	// Session.
+	// Gossip says how to find the others. Join sets ID, Cluster, Entries, Store, Rejoin, Known,
+	// Session and DiskHangs.
 	Gossip gossip.Options
 	Grace  time.Duration // how long requests of other nodes may continue when the node closes
 	// Closing is called before the node leaves its cluster. It must refuse new statements, because
@@ -82,6 +82,7 @@ type peers struct {
 	twin   twin
 	node   logHandler    // may be nil
 	oldest atomic.Uint32 // see RequireProtocol
+	hangs  atomic.Bool   // see Stall
 
 	closing sync.Once
 	closed  error // the result of Close
@@ -117,7 +118,9 @@ func (p *peers) Depart(ctx context.Context) error {
 }
 
 // takesPart reports whether m is a member for package cluster, to which a stalled node is lost.
-func takesPart(m gossip.Member) bool { return m.State == gossip.Alive && !m.Stalled }
+func (p *peers) takesPart(m gossip.Member) bool {
+	return m.State == gossip.Alive && (!m.Stalled || m.ID == p.local.ID)
+}
 
 func (p *peers) Members() []cluster.Member {
 	g := p.gossip.Load()
@@ -127,7 +130,7 @@ func (p *peers) Members() []cluster.Member {
 	known := g.Members()
 	all := make([]cluster.Member, 0, len(known))
 	for _, m := range known {
-		if takesPart(m) && (p.node == nil || !p.node.Bans(m.ID)) {
+		if p.takesPart(m) && (p.node == nil || !p.node.Bans(m.ID)) {
 			all = append(all, memberOf(m))
 		}
 	}
@@ -140,7 +143,7 @@ func (p *peers) Lost() (all []cluster.Lost) {
 		return nil
 	}
 	for _, m := range g.Members() {
-		if m.State == gossip.Dead || m.Stalled {
+		if m.State == gossip.Dead || m.Stalled && m.ID != p.local.ID {
 			all = append(all, cluster.Lost{Member: memberOf(m), Since: m.Since})
 		}
 	}
@@ -159,15 +162,23 @@ func (p *peers) Stopped() (all []cluster.Member) {
 	return all
 }
 
-// Stall makes the others go on without this node. It must have joined.
-func (p *peers) Stall() { p.gossip.Load().Stall() }
+// Stall makes the others go on without this node.
+func (p *peers) Stall() {
+	p.hangs.Store(true)
+	if g := p.gossip.Load(); g != nil {
+		g.ReportStall()
+	}
+}
 
 // Resume ends that, and waits for the entries that the node has missed.
 func (p *peers) Resume(ctx context.Context) {
-	_ = p.gossip.Load().Resume(ctx) // it fails only if the node ends
+	p.hangs.Store(false)
+	if g := p.gossip.Load(); g != nil {
+		_ = g.Resume(ctx) // it fails only if the node ends
+	}
 }
 
-// Stalled returns the nodes that have called Stall.
+// Stalled returns the nodes without which the others go on, maybe this one.
 func (p *peers) Stalled() (all []cluster.Member) {
 	if g := p.gossip.Load(); g != nil {
 		for _, m := range g.Members() {
@@ -183,7 +194,7 @@ func (p *peers) Stalled() (all []cluster.Member) {
 func (p *peers) JoinTimes() map[string]time.Time {
 	all := map[string]time.Time{}
 	for _, m := range p.gossip.Load().Members() {
-		if takesPart(m) {
+		if p.takesPart(m) {
 			all[m.ID] = m.Since
 		}
 	}
@@ -272,6 +283,7 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 	o := p.opt.Gossip
 	o.Cluster, o.Rejoin = p.local.Cluster, p.local.Cluster != ""
 	o.Entries, o.Store = h.Entries(), h.Merge
+	o.DiskHangs = p.hangs.Load
 	o.RequireProtocol = byte(p.oldest.Load())
 	if p.node, _ = h.(logHandler); p.node != nil {
 		o.Keeps, o.Bans = p.node.Keeps, p.node.Bans
@@ -355,14 +367,16 @@ func (p *peers) watch() {
 		}
 		for _, m := range members {
 			old, known := alive[m.ID]
-			if known && (!takesPart(m) || m.Session != old.Session || m.Data != old.Data) {
+			if known && (!p.takesPart(m) || m.Session != old.Session || m.Data != old.Data) {
 				if !slices.ContainsFunc(members, func(o gossip.Member) bool { return o.ID != m.ID && o.State == gossip.Alive && o.Data == old.Data }) {
 					p.pool.Gone(old.Data) // unless another node runs there now
 				}
 				delete(alive, m.ID)
 			}
-			if takesPart(m) {
+			if p.takesPart(m) {
 				alive[m.ID] = m
+			} else if m.Stalled && !known { // its connections would never time out
+				p.pool.Gone(m.Data)
 			}
 		}
 		if ended != nil {

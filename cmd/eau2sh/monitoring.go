@@ -100,11 +100,9 @@ func direct(h http.Handler) http.Handler {
 func (w *web) handler(e *engine.Engine, node *remote.Member, stats *remote.ServeStats, profiles bool) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/healthz", func(out http.ResponseWriter, _ *http.Request) { fmt.Fprintln(out, "ok") })
-	mux.HandleFunc("/readyz", func(out http.ResponseWriter, r *http.Request) {
-		answer(out, "ready", w.readiness(r.Context(), node))
-	})
+	mux.HandleFunc("/readyz", func(out http.ResponseWriter, _ *http.Request) { answer(out, "ready", w.readiness(node)) })
 	mux.HandleFunc("/replicatedz", func(out http.ResponseWriter, r *http.Request) {
-		err := w.readiness(r.Context(), node)
+		err := w.readiness(node)
 		if err == nil {
 			err = missing(r.Context(), node)
 		}
@@ -131,14 +129,11 @@ func answer(out http.ResponseWriter, state string, err error) {
 }
 
 // readiness returns an error if the node does not accept clients, or they should ask another.
-func (w *web) readiness(ctx context.Context, node *remote.Member) error {
+func (w *web) readiness(node *remote.Member) error {
 	if !w.ready.Load() {
 		return errors.New("the node is starting or ending")
 	}
-	if node.Vitals(ctx).DiskHangs {
-		return errors.New("the disk of the node hangs")
-	}
-	return nil
+	return node.CheckReady()
 }
 
 // readyTime is how long it may take to find out which chunks are missing.

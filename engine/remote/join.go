@@ -227,6 +227,10 @@ func (m *Member) LogStatus() LogStatus { return m.node.LogStatus() }
 // Vitals returns the state of the node's disk, clock and compaction, within two seconds.
 func (m *Member) Vitals(ctx context.Context) cluster.Vitals { return m.node.Vitals(ctx) }
 
+// CheckReady returns an error if clients should ask another node, because the disk of this one
+// hangs. It does not block.
+func (m *Member) CheckReady() error { return m.node.CheckReady() }
+
 // MissingChunks returns the number of chunks that the node should hold but does not hold yet.
 func (m *Member) MissingChunks(ctx context.Context) (int, error) { return m.node.Lacks(ctx) }
 

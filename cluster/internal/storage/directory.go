@@ -496,8 +496,8 @@ func writeAndSync(f vfs.File, content []byte) error {
 }
 
 func (d *Directory) CheckSpace() error {
-	d.reserve.mu.Lock() // the probe must not take the space that the reserve frees for a DROP
-	defer d.reserve.mu.Unlock()
+	d.reserve.freed.RLock()
+	defer d.reserve.freed.RUnlock()
 	return d.probe(smallPack)
 }
 

@@ -18,7 +18,8 @@ const (
 
 // spaceReserve is the state of the reserveFile.
 type spaceReserve struct {
-	mu     sync.Mutex // comes after that of the log, and before that of the Directory
+	freed  sync.RWMutex // keeps CheckSpace from taking the freed space; it comes before mu
+	mu     sync.Mutex   // comes after that of the log, and before that of the Directory
 	wanted bool
 	whole  bool // the file is known to have reserveSize
 }
@@ -69,6 +70,8 @@ func (d *Directory) withReserve(write func() error) error {
 		return err
 	}
 	r := &d.reserve
+	r.freed.Lock()
+	defer r.freed.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	d.unmapping.wait()
