@@ -249,6 +249,13 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 // files, and their limit.
 func (e *Engine) MemoryUsed() (used, limit int64) { return e.core.Memory.Used(), e.core.Memory.Limit() }
 
+// Expired returns how many rows retention has deleted since Open, how many versions of tables have
+// expired, and how often either has failed. In a cluster this is the work of the leader.
+func (e *Engine) Expired() (rows, versions, failures int64) {
+	stats := &e.core.Expired
+	return stats.Rows.Load(), stats.Versions.Load(), stats.Failures.Load()
+}
+
 func (o Options) space() *spool.Space {
 	if o.TempLimit < 0 {
 		return nil

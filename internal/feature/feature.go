@@ -18,6 +18,7 @@ const (
 	BinaryValues                 // chunks store UUIDs and wide decimals without their text
 	KeptOrigins                  // the mark of a recovered segment keeps its origin
 	Vitals                       // nodes tell their time and the state of their disks
+	RetainZone                   // retention reads local times in the zone of their table
 
 	Count // the number of features
 )

@@ -27,12 +27,12 @@ func ParsePeriod(text string) (string, error) {
 	return strings.Clone(text), nil
 }
 
-// Start returns the beginning of a valid period that ends now. A month has 30 days.
-func Start(period string) time.Time {
+// Start returns the beginning of a valid period that ends at a time. A month has 30 days.
+func Start(period string, end time.Time) time.Time {
 	iv, _ := times.ParseInterval(period)
 	days, micros := iv.Length()
 	const maxDays = 100 * 365 // no version is older, and a Duration holds it
-	return time.Now().Add(-time.Duration(min(days, maxDays)*times.DayMicros+micros) * time.Microsecond)
+	return end.Add(-time.Duration(min(days, maxDays)*times.DayMicros+micros) * time.Microsecond)
 }
 
 // Option is the history of a new table.

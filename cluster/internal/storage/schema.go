@@ -17,7 +17,7 @@ type Schema struct {
 	// NextIdentity is the least value that an identity column may generate.
 	NextIdentity int64
 	// Retain is an interval such as "30 days", or "". Rows are deleted when the time in the column
-	// RetainBy is older.
+	// RetainBy is older. The zone of that may follow, as in "6 hours in zone America/Denver".
 	Retain, RetainBy string
 
 	// Strict means that values must fit their declared types, and rows the Checks, ForeignKeys and

@@ -94,13 +94,16 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 		d.Columns[col].Declared.Name = a.Type.DeclaredName()
 		return true, d.store(tx, before)
 	}
-	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
+	if err := d.apply(parts...); err != nil {
 		return false, err
 	}
 	if a.Action == syntax.SetOption || a.Action == syntax.SetType {
-		if err := d.checkRetention(); err != nil {
+		if err := d.finishRetention(parts); err != nil {
 			return false, err
 		}
+	}
+	if reflect.DeepEqual(d.Schema, before) {
+		return false, nil
 	}
 	if err := d.keepChildren(a, before); err != nil {
 		return false, err

@@ -78,6 +78,7 @@ type Core struct {
 	closing     []func() // the functions given to OnClose
 
 	retention *time.Timer // nil until a table has retention or a history
+	Expired   ExpiryStats
 }
 
 // Open opens a Core, with the tables in its directory. It removes what an interrupted load has left

@@ -174,7 +174,7 @@ func (s *statement) replaceTable(
 	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
-	r, err := s.replacing(s.ctx, ref, name)
+	r, err := s.replacing(s.ctx, ref, name, nil)
 	if err != nil {
 		return "", 0, err
 	}
@@ -222,7 +222,7 @@ func (s *statement) replaceEmpty(ref syntax.Ref, d *definition) error {
 	}
 	d.rename(name)
 	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
-		r, err := s.replacing(ctx, ref, name)
+		r, err := s.replacing(ctx, ref, name, &d.Schema)
 		if err != nil {
 			return err
 		}
@@ -262,8 +262,11 @@ func (s *statement) replaceable(ref syntax.Ref) (string, error) {
 	return name, s.checkRelation(ref, plainTable)
 }
 
-// replacing locks a table in order to replace it. No foreign key may refer to it then.
-func (s *statement) replacing(ctx context.Context, ref syntax.Ref, name string) (*cluster.Replacement, error) {
+// replacing locks a table in order to replace it. No foreign key may refer to it then. next is the
+// definition of the new table, or nil if that has only columns.
+func (s *statement) replacing(
+	ctx context.Context, ref syntax.Ref, name string, next *cluster.Schema,
+) (*cluster.Replacement, error) {
 	if err := s.allowReplace(name); err != nil {
 		return nil, err
 	}
@@ -274,5 +277,6 @@ func (s *statement) replacing(ctx context.Context, ref syntax.Ref, name string) 
 		r.End()
 		return nil, err
 	}
+	s.core.warnOfLostRetention(ctx, name, next)
 	return r, nil
 }

@@ -59,7 +59,7 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	d.decide(parts)
 	d.Strict = d.strict
 	if err = d.apply(d.foreignKeysLast(parts)...); err == nil {
-		err = d.checkRetention()
+		err = d.finishRetention(parts)
 	}
 	if err == nil && st.Replace && !s.needsPlainCreate(name) {
 		err = s.replaceEmpty(ref, d)
@@ -551,16 +551,8 @@ func (d *definition) setOption(a syntax.Alteration) error {
 		}
 	case a.Name.Name == "history":
 		return d.setHistory(a.Text)
-	case a.Text == "":
-		d.Retain, d.RetainBy = "", ""
-	case a.Name.Name == "retain":
-		d.Retain = a.Text
 	default:
-		col, err := d.column(syntax.Ref{Name: a.Text, Pos: a.Name.Pos})
-		if err != nil {
-			return err
-		}
-		d.RetainBy = d.Columns[col].Name
+		return d.setRetention(a)
 	}
 	return nil
 }

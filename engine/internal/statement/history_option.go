@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
@@ -66,22 +65,28 @@ func (c *Core) periods() map[string]string {
 	return all
 }
 
-// expireVersions removes the versions of all tables that are older than their periods.
-func (c *Core) expireVersions(ctx context.Context) {
-	for name := range c.periods() {
-		err := task.Run(func() error { return c.expireVersionsOf(ctx, name) })
-		if err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrConflict) {
-			c.Logger.Error("old versions are not removed", "error", names.Show(err.Error()))
-		}
-	}
-}
-
-func (c *Core) expireVersionsOf(ctx context.Context, name string) error {
-	s := c.Node.Snapshot().LoggedSchema(name)
+// expireVersions removes the versions of a table that are older than its period at a time.
+func (c *Core) expireVersions(ctx context.Context, name string, now time.Time) error {
+	snapshot := c.Node.Snapshot()
+	s := snapshot.LoggedSchema(name)
 	if s == nil || s.History == "" {
 		return nil
 	}
-	return c.Node.ExpireVersions(ctx, name, timetravel.Start(s.History))
+	cutoff := timetravel.Start(s.History, now)
+	if err := c.Node.ExpireVersions(ctx, name, cutoff); err != nil {
+		return err
+	}
+	if c.Node.Snapshot().Serial() == snapshot.Serial() { // Versions looks at all tables
+		return nil
+	}
+	isKept := func(v timetravel.Version) bool { return v.Table != name || v.Until.IsZero() || !v.Until.Before(cutoff) }
+	if expired := slices.DeleteFunc(snapshot.Versions(name), isKept); len(expired) > 0 {
+		last := expired[len(expired)-1]
+		c.Expired.Versions.Add(int64(len(expired)))
+		c.Logger.Info("old versions have expired", "table", names.Show(last.Name), "dropped", last.IsDropped(),
+			"versions", len(expired), "cutoff", cutoff.UTC())
+	}
+	return nil
 }
 
 // historiesOf returns the tables that VACUUM names, or all, as far as they have a history. These
@@ -125,7 +130,7 @@ func (s *statement) eraseHistory(tables []string) error {
 // expireHistory removes the expired versions of some tables, and warns of those that stay.
 func (s *statement) expireHistory(tables []string) {
 	for _, name := range tables {
-		_ = s.core.expireVersionsOf(s.ctx, name) // they stay then
+		_ = s.core.expireVersions(s.ctx, name, time.Now()) // they stay then
 		versions := s.now().Versions(name)
 		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }
 		if slices.ContainsFunc(versions, isEarlier) {

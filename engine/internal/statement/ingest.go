@@ -70,7 +70,7 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	if err == nil && !st.Replace {
 		w, err = s.core.Loader.NewWriter(s.ctx, name, "", stored.Columns, stored.OfResult()...)
 	} else if err == nil {
-		if old, err = s.replacing(s.ctx, absolute, name); err == nil {
+		if old, err = s.replacing(s.ctx, absolute, name, nil); err == nil {
 			defer old.End()
 			w, err = s.core.Loader.Replace(s.ctx, old, stored.Columns, stored.OfResult()...)
 		}

@@ -321,6 +321,7 @@ func (m *modifier) openWriter() (err error) {
 	}
 	if schema := m.w.Schema(); schema != nil {
 		m.next = max(schema.NextIdentity, 1)
+		m.warnOfEarlyExpiry(m.name, schema)
 	}
 	return nil
 }

@@ -197,6 +197,7 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 	s, d := r.s, &definition{Schema: *o.Schema, s: r.s, table: o.Name}
 	if s.now().Has(o.Name) {
 		d.continueIdentity()
+		s.core.warnOfLostRetention(s.ctx, o.Name, o.Schema)
 		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(o.Schema) {
 			d.History = cmp.Or(old.History, d.History) // so the RESTORE can be undone
 		}

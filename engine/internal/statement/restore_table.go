@@ -85,6 +85,6 @@ func (d *definition) continueIdentity() {
 func (d *definition) warnOfRetention() {
 	if d.Retain != "" {
 		d.s.warnings = append(d.s.warnings, fmt.Sprintf("retention soon deletes the restored rows of %s that are "+
-			"older than %s: ALTER TABLE … RESET (retain) stops it", d.table, d.Retain))
+			"older than %s: ALTER TABLE … RESET (retain) stops it", d.table, retentionOf(&d.Schema).age))
 	}
 }

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"sync/atomic"
 	"time"
-	"unicode"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
@@ -24,22 +24,10 @@ const (
 	retentionPeriod = time.Minute
 )
 
-// checkRetention returns an error if the options of retention are incomplete or wrong.
-func (d *definition) checkRetention() error {
-	if d.Retain == "" && d.RetainBy == "" {
-		return nil
-	}
-	col, _ := d.column(syntax.Ref{Name: d.RetainBy})
-	age, ok := times.ParseInterval(d.Retain)
-	switch {
-	case d.Retain == "" || col < 0:
-		return errors.New("retention needs both options, as in (retain = '30 days', retain_by = ts)")
-	case !ok || !strings.ContainsFunc(d.Retain, unicode.IsLetter) || age == times.Interval{} || age.Months < 0 || age.Days < 0 || age.Micros < 0:
-		return fmt.Errorf("retain is a positive interval such as '30 days', not %s", syntax.QuoteString(d.Retain))
-	case !d.typeOf(col).Of.IsTime():
-		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Seen().Brief())
-	}
-	return nil
+// ExpiryStats counts what a node has deleted for its age.
+type ExpiryStats struct {
+	Rows, Versions atomic.Int64
+	Failures       atomic.Int64 // attempts that ended with an error
 }
 
 // retaining returns the names of the tables with retention.
@@ -81,36 +69,99 @@ func (c *Core) expire() {
 	if c.Node.LogStatus().Role != cluster.RoleLeader {
 		return
 	}
-	c.expireVersions(ctx)
-	for _, name := range c.retaining() {
-		if err := task.Run(func() error { return c.expireRows(ctx, name) }); err != nil && ctx.Err() == nil {
-			c.Logger.Error("retention has not deleted the old rows", "table", name, "error", err.Error())
+	histories, tables := c.periods(), c.retaining()
+	if len(histories)+len(tables) == 0 {
+		return
+	}
+	now := time.Now()
+	for name := range histories {
+		err := task.Run(func() error { return c.expireVersions(ctx, name, now) })
+		if err != nil && !errors.Is(err, cluster.ErrConflict) {
+			c.expiryFailed(ctx, "old versions are not removed", "error", names.Show(err.Error()))
+		}
+	}
+	for _, name := range tables {
+		if err := task.Run(func() error { return c.expireRows(ctx, name, now) }); err != nil {
+			c.expiryFailed(ctx, "retention has not deleted the old rows", "table", name, "error", err.Error())
 		}
 	}
 }
 
-// expireRows deletes the old rows of a table. A text that is no time has no age.
-func (c *Core) expireRows(ctx context.Context, name string) error {
+// expiryFailed logs and counts an error, unless the engine is closing.
+func (c *Core) expiryFailed(ctx context.Context, msg string, args ...any) {
+	if ctx.Err() == nil {
+		c.Expired.Failures.Add(1)
+		c.Logger.Error(msg, args...)
+	}
+}
+
+// expireRows deletes the rows of a table that are too old at a time. A text that is no time has no
+// age.
+func (c *Core) expireRows(ctx context.Context, name string, now time.Time) error {
 	s := &statement{core: c, ctx: ctx, session: NewSession(c)}
 	s.tables = s.session.newTables(ctx)
 	defer func() { s.tables.release() }()
-	_, err := s.change(syntax.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
+	var policy retention
+	var cutoff string
+	r, err := s.change(syntax.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
 		t, err := c.Node.Table(s.ctx, name) // under the lock, because ALTER may change the options
 		if err != nil {
 			return nil, err
 		}
-		schema := t.Schema()
+		policy = retentionOf(new(t.Schema()))
 		t.Release()
-		if schema.Retain == "" {
+		if policy.age == "" {
 			return &Result{}, nil
 		}
-		s.text = fmt.Sprintf("DELETE FROM %s WHERE %s < NOW() - CAST(%s AS INTERVAL) AND TRY_CAST(%[2]s AS TIMESTAMP) IS NOT NULL",
-			sqltext.QuoteName(name), sqltext.QuoteName(schema.RetainBy), syntax.QuoteString(schema.Retain))
+		if cutoff, err = policy.cutoff(now); err != nil {
+			return nil, err
+		}
+		s.text = fmt.Sprintf("DELETE FROM %s WHERE %s < TIMESTAMP '%s' AND TRY_CAST(%[2]s AS TIMESTAMP) IS NOT NULL",
+			sqltext.QuoteName(name), sqltext.QuoteName(policy.column), cutoff)
 		st, err := sql.Parse(s.text)
 		if err != nil {
 			return nil, err
 		}
 		return s.dispatch(st)
 	})
+	if err == nil && r.Affected > 0 {
+		c.Expired.Rows.Add(r.Affected)
+		c.Logger.Info("retention has deleted old rows",
+			"table", names.Show(name), "rows", r.Affected, "cutoff", cutoff, "zone", policy.columnZone())
+	}
 	return err
+}
+
+// maxClockChange is the most by which a zone's clocks go back when summer time ends.
+const maxClockChange = 2 * time.Hour
+
+// cutoff returns the least value of the column that is kept at a time. A value expires only when
+// all instants that it may stand for have: a whole day, or both of an hour that occurs twice.
+func (r retention) cutoff(now time.Time) (string, error) {
+	var zone times.Zone
+	if err := zone.Choose(r.columnZone()); err != nil {
+		return "", err
+	}
+	age, ok := times.ParseInterval(r.age)
+	if !ok {
+		return "", fmt.Errorf("%s is not an interval", syntax.QuoteString(r.age))
+	}
+	t := subtractInterval(now.UTC(), age)
+	if t.Year() <= 1 {
+		return time.Time{}.Format(time.DateTime), nil
+	}
+	ahead := min(zone.Ahead(t.UnixMicro()), zone.Ahead(t.Add(maxClockChange).UnixMicro()))
+	t = t.Add(time.Duration(ahead) * time.Microsecond)
+	if r.kind.Of == column.Date {
+		t = t.Truncate(24 * time.Hour)
+	}
+	return t.Format(time.DateTime), nil
+}
+
+// subtractInterval computes as SQL does, where a month before March 31 is the last day of February.
+func subtractInterval(t time.Time, iv times.Interval) time.Time {
+	first := t.AddDate(0, -int(iv.Months), 1-t.Day())
+	day := min(t.Day(), first.AddDate(0, 1, -1).Day())
+	t = first.AddDate(0, 0, day-1-int(iv.Days)-int(iv.Micros/times.DayMicros))
+	return t.Add(-time.Duration(iv.Micros%times.DayMicros) * time.Microsecond)
 }

@@ -103,7 +103,7 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 		options = append(options, "history = "+syntax.QuoteString(s.History))
 	}
 	if s.Retain != "" {
-		options = append(options, "retain = "+syntax.QuoteString(s.Retain), "retain_by = "+syntax.Name(s.RetainBy))
+		options = append(options, retentionOf(&s).String())
 	}
 	text := "(" + strings.Join(parts, ", ") + ")"
 	if options != nil {

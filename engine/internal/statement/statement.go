@@ -446,6 +446,7 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 			return nil, errNotPlain
 		}
 		s.consumes = true
+		s.warnOfEarlyExpiry(name, s.now().LoggedSchema(name))
 		return s.loadInput(st, name, in)
 	})
 }

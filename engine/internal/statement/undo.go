@@ -82,6 +82,7 @@ func (s *statement) startUndo(
 	var views []boundView
 	if s.now().Has(name) { // otherwise no view of it can be read now
 		u.continueIdentity()
+		s.core.warnOfLostRetention(s.ctx, name, &u.Schema)
 		views, err = s.viewsOn(name)
 	}
 	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {

@@ -293,7 +293,8 @@ func (s *Tokens) keyColumns(i int) (columns []Ref) {
 	return columns
 }
 
-const tableOptions = "(constraints = true, strict = true, history = '7 days', retain = '30 days', retain_by = column)"
+const tableOptions = "(constraints = true, strict = true, history = '7 days', retain = '30 days', " +
+	"retain_by = column, retain_zone = 'UTC')"
 
 // tableOptions reads the options in parentheses after WITH, SET or RESET.
 func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err error) {
@@ -304,7 +305,7 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 		switch {
 		case KeywordIn(o.name, "fillfactor", "autovacuum_enabled"): // of PostgreSQL's storage
 			return nil
-		case !KeywordIn(o.name, "constraints", "strict", "history", "retain", "retain_by"):
+		case !KeywordIn(o.name, "constraints", "strict", "history", "retain", "retain_by", "retain_zone"):
 			return p.Errorf(o.at, "", "a table has no option %s, only %s", o.name, tableOptions)
 		case reset:
 			o.value = ""
