@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
@@ -189,7 +190,39 @@ func (c *Client) backup(ctx context.Context, st syntax.BackupStatement, q query)
 	if errors.Is(err, wire.ErrNoHandler) {
 		r, err = q.session.RunBackup(ctx, st, c.separateTables)
 	}
+	switch st.(type) {
+	case *syntax.Backup, *syntax.BackupInto:
+		c.reportBackup(ctx, err == nil)
+	}
 	return r, atPlace(ctx, string(q.Text), st.Location(), err)
+}
+
+// reportTimeout is how long a client waits for the node to count its backup.
+const reportTimeout = time.Second
+
+// reportBackup tells the node how a BACKUP has ended, since only the client sees the files.
+func (c *Client) reportBackup(ctx context.Context, succeeded bool) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportTimeout)
+	defer cancel()
+	_, _ = c.conn.Call(ctx, nameBackupEnd, cluster.Encode(succeeded)) // an older node has no such call
+}
+
+// countBackup answers reportBackup.
+func (s *service) countBackup(ctx context.Context, request []byte) ([]byte, error) {
+	if err := s.conn(ctx).NeedSuperuser(ctx, "BACKUP"); err != nil {
+		return nil, err
+	}
+	var succeeded bool
+	if err := cluster.Decode(request, &succeeded); err != nil {
+		return nil, err
+	}
+	if !succeeded {
+		s.Stats.FailedBackups.Add(1)
+		return nil, nil
+	}
+	s.Stats.Backups.Add(1)
+	s.Stats.LastBackup.Store(time.Now().Unix())
+	return nil, nil
 }
 
 // atPlace gives an error, which may be nil, the position of a backup's location in a statement.

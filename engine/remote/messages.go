@@ -27,6 +27,7 @@ const (
 	nameAppend    = "sql/append"    // put: receives an appendRequest and its rows, returns the outcome
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
 	nameSnapshot  = "sql/snapshot"  // stream: sends a list of all tables, and then each as nameStored does
+	nameBackupEnd = "sql/backupend" // call: receives whether a BACKUP of the client has succeeded
 	nameRestore   = "sql/restore"   // put: receives a RESTORE and its backup, returns the outcome
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions

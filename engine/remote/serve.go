@@ -74,6 +74,11 @@ type ServeStats struct {
 	Rows       atomic.Int64 // sent
 	RowBytes   atomic.Int64 // bytes of the rows sent
 	LoadBytes  atomic.Int64 // bytes of files received
+
+	FailedLogins  atomic.Int64 // with tokens and passwords, in all protocols
+	Backups       atomic.Int64 // that clients have reported as complete
+	FailedBackups atomic.Int64 // that clients have reported as failed
+	LastBackup    atomic.Int64 // the Unix time in seconds of the last of Backups, or 0
 }
 
 // Serve lets clients use the engine over l until ctx ends. Then it gives running statements o.Grace
@@ -152,6 +157,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	}
 	s.HandleStream(nameStored, sv.stored)
 	s.HandleStream(nameSnapshot, sv.snapshot)
+	s.HandleCall(nameBackupEnd, sv.countBackup)
 	s.HandlePut(nameCreate, sv.create)
 	s.HandleCall(nameTarget, sv.appendTarget)
 	s.HandleCall(nameTables, sv.tables)

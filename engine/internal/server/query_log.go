@@ -66,8 +66,11 @@ func shorten(text string, limit int) string {
 	return strings.ToValidUTF8(text[:limit/2]+" … "+text[len(text)-limit/2:], "")
 }
 
-// LogLogin logs the attempt of the client at addr to log in as a user.
+// LogLogin logs the attempt of the client at addr to log in as a user, and counts it if it failed.
 func (s *Server) LogLogin(addr, user string, err error) {
+	if err != nil {
+		s.Stats.FailedLogins.Add(1)
+	}
 	if s.QueryLog != nil {
 		s.writeLine(logLine{User: user, Address: addr, Kind: KindLogin}, time.Now(), err)
 	}

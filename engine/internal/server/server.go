@@ -32,6 +32,8 @@ type Options struct {
 // Stats counts what a server does; see remote.ServeStats. The protocols count rows and bytes.
 type Stats struct {
 	Statements, Failed, Running, Clients, Rows, RowBytes, LoadBytes atomic.Int64
+
+	FailedLogins, Backups, FailedBackups, LastBackup atomic.Int64
 }
 
 // Server admits the statements of all clients of an engine.

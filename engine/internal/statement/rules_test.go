@@ -59,7 +59,7 @@ var handlerRules = map[string]string{
 	"Conn.Run": `query load restore appendRows DoGetStatement DoGetPreparedStatement DoPutCommandStatementUpdate
 		DoPutCommandStatementIngest DoPutPreparedStatementUpdate`,
 	"Allow or AllowCreate": "create appendTarget",
-	"NeedSuperuser":        "stored snapshot",
+	"NeedSuperuser":        "stored snapshot countBackup",
 	"no rows or statistics of these": `tables functions DoPutPreparedStatementQuery DoGetPrimaryKeys DoGetExportedKeys
 		DoGetImportedKeys DoGetCrossReference DoGetTables DoGetSqlInfo DoGetCatalogs DoGetDBSchemas DoGetTableTypes`,
 }
