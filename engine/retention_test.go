@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -78,6 +79,44 @@ func TestRetentionGoesOnUnderAnotherLeader(t *testing.T) {
 			}
 			mesh.Kill(Core(nodes[leader]).Node.ID())
 		}
+	})
+}
+
+// slowPeers is the network of a node whose clock is 40 days ahead of those of the others.
+type slowPeers struct{ cluster.Network }
+
+func (slowPeers) RequireProtocol(byte) {}
+
+func (n slowPeers) Fetch(ctx context.Context, node, kind string, request []byte, f func([]byte) error) error {
+	if kind == "clock" {
+		return f(cluster.Encode(time.Now().AddDate(0, 0, -40).UnixMicro()))
+	}
+	return n.Network.Fetch(ctx, node, kind, request, f)
+}
+
+func TestNothingExpiresByOneClock(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		mesh := cluster.NewMesh()
+		var e *Engine
+		for _, name := range []string{"a", "b", "c"} {
+			e = OpenEngine(t, Options{})
+			JoinMesh(t, e, 2, func(ctx context.Context, local cluster.Local) (cluster.Network, error) {
+				net, err := mesh.Join(name)(ctx, local)
+				return slowPeers{net}, err
+			})
+		}
+		time.Sleep(time.Minute) // all become voters
+		Expect(t, e, `
+			CREATE TABLE t (n INT, ts TIMESTAMP) WITH (retain = '30 days', retain_by = ts, history = '7 days')
+			INSERT INTO t VALUES (1, NOW() - INTERVAL 40 DAY), (2, NOW() - INTERVAL 80 DAY)
+			CREATE TABLE gone (n INT) WITH (history = '7 days')
+			DROP TABLE gone`)
+		time.Sleep(2 * time.Minute)
+		Expect(t, e, `
+			VACUUM
+			SELECT n FROM t => 1
+			SELECT COUNT(*) FROM t AT (VERSION=>2) => 2
+			UNDROP TABLE gone`)
 	})
 }
 

@@ -129,8 +129,14 @@ func (s *statement) eraseHistory(tables []string) error {
 
 // expireHistory removes the expired versions of some tables, and warns of those that stay.
 func (s *statement) expireHistory(tables []string) {
+	if len(tables) == 0 {
+		return
+	}
+	now, err := s.core.Node.MajorityTime(s.ctx)
 	for _, name := range tables {
-		_ = s.core.expireVersions(s.ctx, name, time.Now()) // they stay then
+		if err == nil {
+			_ = s.core.expireVersions(s.ctx, name, now) // they stay then
+		}
 		versions := s.now().Versions(name)
 		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }
 		if slices.ContainsFunc(versions, isEarlier) {

@@ -50,7 +50,7 @@ func (c *Core) startRetention() {
 }
 
 // expire deletes the old rows of all tables with retention, and old versions, unless the process is
-// about to end. In a cluster only the leader does.
+// about to end. In a cluster only the leader does, by the time that a majority has reached.
 func (c *Core) expire() {
 	ctx, end, err := c.Begin(context.Background())
 	if err != nil {
@@ -73,7 +73,11 @@ func (c *Core) expire() {
 	if len(histories)+len(tables) == 0 {
 		return
 	}
-	now := time.Now()
+	now, err := c.Node.MajorityTime(ctx)
+	if err != nil {
+		c.expiryFailed(ctx, "old rows and versions are not removed", "error", err.Error())
+		return
+	}
 	for name := range histories {
 		err := task.Run(func() error { return c.expireVersions(ctx, name, now) })
 		if err != nil && !errors.Is(err, cluster.ErrConflict) {
