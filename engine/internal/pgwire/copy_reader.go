@@ -42,6 +42,7 @@ type copyReader struct {
 	space, unread []byte    // unread lies in space
 	fields        [][]byte  // of the last line; nil is NULL
 	special       [256]bool // the bytes that end the plain beginning of a field
+	lineEnd       byte      // \n or \r, as after the first line; 0 until then
 	zone          string    // of the session
 	line          int64
 	column        string // whose value is wrong
@@ -58,7 +59,7 @@ type copyColumn struct {
 // open prepares r for some columns, and reads the header.
 func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
 	r.special[r.Quote], r.special['\\'] = r.CSV, !r.CSV || r.Quote == '\\'
-	r.special[r.Delimiter], r.special['\r'] = true, true
+	r.special[r.Delimiter], r.special['\r'], r.special['\n'] = true, true, true
 	neverNull, err1 := forced(r.ForceNotNull, s)
 	mayNull, err2 := forced(r.ForceNull, s)
 	for i, f := range s.Columns {
@@ -120,6 +121,9 @@ func (r *copyReader) header() error {
 		return nil
 	}
 	line, err := r.readLine()
+	if r.CSV && r.quotedAfter(line, false) && bytes.ContainsAny(bytes.TrimSpace(line), "\r\n") {
+		return errorf("22P04", "a quote of the header is not closed") // the header would include all rows
+	}
 	if err == io.EOF || err == nil && !r.Match {
 		return nil
 	} else if err == nil {
@@ -265,7 +269,7 @@ func (r *copyReader) readLine() (line []byte, err error) {
 	r.line++
 	from, at, quoted := 0, 0, false // the last line break is before from, and none is before at
 	for {
-		i := bytes.IndexByte(r.unread[at:], '\n')
+		i := r.indexLineEnd(r.unread[at:])
 		at += i + 1
 		if i < 0 {
 			at = len(r.unread)
@@ -278,7 +282,7 @@ func (r *copyReader) readLine() (line []byte, err error) {
 				break
 			} else {
 				from = at
-				if quoted {
+				if quoted && r.unread[at-1] == cmp.Or(r.lineEnd, '\n') {
 					r.line++
 				}
 			}
@@ -289,6 +293,12 @@ func (r *copyReader) readLine() (line []byte, err error) {
 			return nil, err
 		}
 	}
+	if r.lineEnd == 0 && at > len(line) {
+		if at, err = r.chooseLineEnd(at); err != nil {
+			return nil, err
+		}
+		line = r.unread[:len(line)] // the data may have moved
+	}
 	r.unread = r.unread[at:]
 	if rest, ok := bytes.CutSuffix(line, []byte("\r")); ok && !r.escapesNext(rest) {
 		line = rest
@@ -298,6 +308,35 @@ func (r *copyReader) readLine() (line []byte, err error) {
 		_, err = r.receive()
 	}
 	return line, err
+}
+
+// indexLineEnd returns the index of the first byte of text that may end a line, or -1.
+func (r *copyReader) indexLineEnd(text []byte) int {
+	if r.lineEnd == 0 {
+		return bytes.IndexAny(text, "\r\n")
+	}
+	return bytes.IndexByte(text, r.lineEnd)
+}
+
+// chooseLineEnd sets r.lineEnd from the first line break, which begins at r.unread[at-1]. It
+// returns the start of the second line.
+func (r *copyReader) chooseLineEnd(at int) (next int, err error) {
+	r.lineEnd = r.unread[at-1]
+	if r.lineEnd == '\n' {
+		return at, nil
+	}
+	for len(r.unread) == at {
+		if err := r.fill(); err == io.EOF {
+			return at, nil
+		} else if err != nil {
+			return 0, err
+		}
+	}
+	if r.unread[at] == '\n' {
+		r.lineEnd = '\n'
+		at++
+	}
+	return at, nil
 }
 
 // escapesNext reports whether text ends with the backslash of an escape.
@@ -372,6 +411,8 @@ func (r *copyReader) unquote(field, line []byte, i int) (_ []byte, end int, _ er
 			continue
 		case !quoted && c == '\r':
 			return nil, 0, errorf("22P04", `a carriage return needs quotes in CSV, and is \r in text`)
+		case !quoted && c == '\n':
+			return nil, 0, errorf("22P04", `the first line ends with a carriage return, so a line feed needs quotes in CSV, and is \n in text`)
 		case r.CSV || c != '\\':
 		case last || line[i+1] == '.':
 			return nil, 0, errorf("22P04", `a backslash ends the data, or \. is not alone on its line`)
