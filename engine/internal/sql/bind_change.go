@@ -55,6 +55,7 @@ type Changes struct {
 type changedRows struct {
 	from        *rel
 	values      []plan.Expr // by column of the table: the new value, or the old one if none is written
+	given       []int       // the columns for which an INSERT has values; nil for DEFAULT VALUES
 	id          plan.Expr   // nil if no row is deleted
 	writes      plan.Expr   // nil if onlyDeletes decides
 	onlyDeletes bool

@@ -107,7 +107,7 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 			}
 		}
 	}
-	return &changedRows{from: r, values: values}, b.addDefaults(values)
+	return &changedRows{from: r, values: values, given: of}, b.addDefaults(values)
 }
 
 // generatedAlways returns the error for a value that the identity column refuses.

@@ -129,7 +129,7 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	}
 	update.acts = true
 	if u.Replaces {
-		source, update.values = key.OneEach(source, true), b.storedRow(cols, first)
+		source, update.values = key.OneEach(source, true), b.replacedRow(u, cols, first, given.given)
 	}
 	several := plan.MaxRows(source) > 1
 	ordered := several && b.Change.Returning != nil // programs pair these rows with theirs
@@ -160,6 +160,20 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 		rows.from.node = &plan.Sort{Input: rows.from.node, Keys: []plan.SortKey{{Expr: joined[len(joined)-1]}}, Limit: -1}
 	}
 	return rows, keepsKey, nil
+}
+
+// replacedRow returns the values of a row that u replaces. cols has the old row, and from
+// first on the new one, for which the statement has given some columns.
+func (b *binder) replacedRow(u *ast.Upsert, cols []scopeCol, first int, given []int) []plan.Expr {
+	inserted := b.storedRow(cols, first)
+	if given == nil || !u.HasOr || !b.Dialect.Rules().ReplaceKeepsColumns {
+		return inserted
+	}
+	row := b.storedRow(cols, 0)
+	for _, col := range given {
+		row[col] = inserted[col]
+	}
+	return row
 }
 
 // excluded returns the new rows of an INSERT, first of all with the values that the table will

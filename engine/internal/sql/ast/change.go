@@ -24,6 +24,7 @@ type Upsert struct {
 	Constraint *Name   // or its name, or nil
 	Update     Branch  // for rows that match
 	Replaces   bool
+	HasOr      bool // it begins with INSERT OR
 }
 
 // Update is an UPDATE, or without Set a DELETE.

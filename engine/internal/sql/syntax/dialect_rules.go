@@ -41,6 +41,8 @@ type Rules struct {
 	MoreReferences   bool // #1, alias.x, and names of any operand in ORDER BY of a UNION
 	StarExpressions  bool // ORDER BY * or COLUMNS(…), GROUP BY *, * LIKE 'a%' and f(*COLUMNS(…))
 
+	ReplaceKeepsColumns bool // INSERT OR REPLACE changes only the columns that it names
+
 	// Precedence; see type level.
 	postgresPrecedence bool // ||, ->, ~ and & have one level, and a IS NULL = b needs no parentheses
 	duckDBLevels       bool // with it, ~, -> and the operators of bits have levels of their own
@@ -264,6 +266,8 @@ func duckDB(name string, nullsFirst bool) Rules {
 		ImplicitLateral:  true,
 		MoreReferences:   true,
 		StarExpressions:  true,
+
+		ReplaceKeepsColumns: true,
 
 		postgresPrecedence: true,
 		duckDBLevels:       true,

@@ -10,7 +10,7 @@ const upsertUsage = "INSERT INTO t … ON CONFLICT [(column, …) | ON CONSTRAIN
 // orConflict reads the words before INTO that make an INSERT an upsert, or returns nil.
 func (p *queryParser) orConflict() *ast.Upsert {
 	if p.is(p.i-1, "replace") || p.acceptWords("or", "replace") || p.acceptWords("or", "ignore") || p.accept("ignore") {
-		return &ast.Upsert{At: p.i - 1, Replaces: p.is(p.i-1, "replace")}
+		return &ast.Upsert{At: p.i - 1, Replaces: p.is(p.i-1, "replace"), HasOr: p.i > 1 && p.is(p.i-2, "or")}
 	}
 	return nil
 }
