@@ -84,7 +84,9 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		case e.StatusCode/100 == 3:
 			err = fmt.Errorf("%w (the bucket is in another region than %s: AWS_REGION names it)", err, cmp.Or(b.client.Load().region, "us-east-1"))
 		}
-		return byStatus(e.StatusCode, *cmp.Or(refused.Load(), new(http.Header)), err)
+		failure := byStatus(e.StatusCode, *cmp.Or(refused.Load(), new(http.Header)), err)
+		failure.code = e.Code
+		return failure
 	})
 }
 

@@ -35,17 +35,18 @@ func isPermanent(err error) bool { return errors.As(err, new(permanentError)) }
 type statusError struct {
 	error
 	status int
+	code   string        // of an error of S3
 	after  time.Duration // the pause that the server asks for, or 0
 }
 
 func (e *statusError) Unwrap() error { return e.error }
 
 // byStatus returns the error for a response with a status and a header, which may be nil.
-func byStatus(status int, header http.Header, err error) error {
+func byStatus(status int, header http.Header, err error) *statusError {
 	if status == http.StatusNotFound {
 		err = fmt.Errorf("%w (%v)", fs.ErrNotExist, err)
 	}
-	return &statusError{err, status, retryAfter(header)}
+	return &statusError{error: err, status: status, after: retryAfter(header)}
 }
 
 // statusOf returns the status of the response that err is about, or 0.
@@ -86,6 +87,13 @@ func triesAfter(err error) (n int, pause time.Duration) {
 	case e.status >= 500 && e.status != http.StatusNotImplemented, e.status == http.StatusTooManyRequests,
 		e.status == http.StatusRequestTimeout, e.status == http.StatusAccepted:
 		return busyTries, e.after
+	}
+	switch e.code { // S3 sends these with the status 400, or with 200 at the end of an upload
+	case "RequestTimeout", "InternalError", "ServiceUnavailable", "SlowDown",
+		"Throttling", "ThrottlingException", "RequestThrottled", "RequestLimitExceeded":
+		return busyTries, e.after
+	case "BadDigest", "IncompleteBody": // the body was damaged on its way
+		return tries, 0
 	}
 	return 1, 0
 }

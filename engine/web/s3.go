@@ -172,10 +172,3 @@ func (buckets) Put(ctx context.Context, address objstore.Address, content *io.Se
 	}
 	return b.put(ctx, key, content)
 }
-
-func (b *bucket) put(ctx context.Context, key string, content *io.SectionReader) error {
-	return b.call(ctx, func(ctx context.Context, c *minio.Core) error {
-		_, err := c.Client.PutObject(ctx, b.name, key, io.NewSectionReader(content, 0, content.Size()), content.Size(), minio.PutObjectOptions{})
-		return err
-	})
-}

@@ -23,10 +23,11 @@ import (
 
 // store is a server of S3 with the bucket "data" in the region eu-west-1.
 type store struct {
-	mu     sync.Mutex
-	files  map[string]string
-	gets   map[string]int
-	before func() // each GET of a file
+	mu      sync.Mutex
+	files   map[string]string
+	gets    map[string]int
+	before  func()           // each GET of a file
+	handler http.HandlerFunc // replaces serve unless it is nil
 }
 
 // serveBucket points the process to a new store, whose endpoint has a path.
@@ -42,6 +43,8 @@ func serveBucket(t *testing.T, path string, files map[string]string) *store {
 			w.WriteHeader(http.StatusMovedPermanently)
 		case !isSigned(r):
 			w.WriteHeader(http.StatusForbidden)
+		case s.handler != nil:
+			s.handler(w, r)
 		default:
 			s.serve(w, r, key)
 		}
