@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/gocodec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -116,7 +117,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 	f.New = func() function.PortableState { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
 	err := sql.FreeName(name)
 	if err == nil {
-		err = checkSerializable[S]()
+		err = gocodec.Check[S]()
 	}
 	if err == nil {
 		err = function.RegisterAggregate(f)

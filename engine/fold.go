@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/gocodec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -24,9 +24,9 @@ type Fold[T any] struct {
 	Step  func(T, Batch) (T, error)
 	Merge func(a, b T) (T, error)
 
-	// Encode and Decode serialize a T for another node. Where they are nil, T's own MarshalBinary and
-	// UnmarshalBinary do it if it has both, and otherwise encoding/gob, which takes exported fields
-	// only.
+	// Encode and Decode serialize a T for another node. Where they are nil, a T arrives as it was,
+	// also in unexported fields, but without functions, channels and locks. A type with
+	// MarshalBinary and UnmarshalBinary, or GobEncode and GobDecode, is serialized by these.
 	Encode func(T) ([]byte, error)
 	Decode func([]byte) (T, error)
 }
@@ -36,9 +36,8 @@ type Fold[T any] struct {
 type RegisteredFold[A, T any] struct{ *namedFolding[A, T] }
 
 type namedFolding[A, T any] struct {
-	name  string
-	make  func(arg A) (Fold[T], error)
-	check func() error // whether an argument can be serialized
+	name string
+	make func(arg A) (Fold[T], error)
 }
 
 // namedFold is a RegisteredFold for callers that know only its name.
@@ -50,8 +49,8 @@ type namedFold interface {
 var folds function.Registry[namedFold]
 
 // RegisterFold registers, under a name, the function that makes the Fold for an argument. The
-// argument is serialized for the nodes like a result: by its own MarshalBinary, or by
-// encoding/gob. Call RegisterFold when the program starts. It panics if the name is taken.
+// argument is serialized for the nodes like a result without Encode.
+// Call RegisterFold when the program starts. It panics if the name is taken.
 //
 //	var lengths = engine.RegisterFold("lengths", func(column int) (engine.Fold[int], error) {
 //		return engine.Fold[int]{
@@ -68,7 +67,7 @@ var folds function.Registry[namedFold]
 //
 //	n, err := lengths.Run(ctx, eng.Table("lines"), 0)
 func RegisterFold[A, T any](name string, make func(arg A) (Fold[T], error)) RegisteredFold[A, T] {
-	f := &namedFolding[A, T]{name: name, make: make, check: sync.OnceValue(checkSerializable[A])}
+	f := &namedFolding[A, T]{name: name, make: make}
 	if !folds.Add(name, f) {
 		panic(fmt.Sprintf("engine: a fold called %q is registered already", name))
 	}
@@ -129,10 +128,10 @@ func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *foldRunner[T], e
 	}
 	if fold.Encode == nil || fold.Decode == nil {
 		fold.Encode, fold.Decode = encodeValue[T], decodeValue[T]
-		err = checkSerializable[T]()
+		err = gocodec.Check[T]()
 	}
 	if err == nil {
-		err = f.check()
+		err = gocodec.Check[A]()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fold %s: %w", f.name, err)

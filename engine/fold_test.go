@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// testWords counts the strings of a column; its result goes by gob.
+// testWords counts the strings of a column; its result has no methods.
 var testWords = RegisterFold("test words", func(column int) (Fold[map[string]int], error) {
 	if column < 0 {
 		return Fold[map[string]int]{}, errors.New("no such column")
@@ -367,14 +367,46 @@ func TestFoldsAreRegisteredOnce(t *testing.T) {
 	RegisterFold("test words", func(int) (Fold[int], error) { return Fold[int]{}, nil })
 }
 
-type closed struct{ n int }
+type closed chan int
 
 var testClosed = RegisterFold("test closed", func(closed) (Fold[int], error) { return Fold[int]{}, nil })
 
 // What cannot travel is found on one node, too.
 func TestFoldsOfWhatCannotTravel(t *testing.T) {
 	e := Sample(t, 5, Options{})
-	if _, err := testClosed.Run(t.Context(), e.Table("t"), closed{1}); err == nil || !strings.Contains(err.Error(), "closed cannot go to other nodes") {
+	if _, err := testClosed.Run(t.Context(), e.Table("t"), make(closed)); err == nil || !strings.Contains(err.Error(), "closed cannot go to other nodes") {
 		t.Errorf("error is %v", err)
+	}
+}
+
+// lowest has its data where encoding/gob would drop it.
+type lowest struct {
+	Rows  int
+	value *int64
+}
+
+func lowerOf(a, b lowest) lowest {
+	if a.value == nil || b.value != nil && *b.value < *a.value {
+		a.value = b.value
+	}
+	a.Rows += b.Rows
+	return a
+}
+
+var testLowest = RegisterReduceByKey("test lowest", func(floor lowest, b Batch, emit func(int64, lowest)) error {
+	for _, n := range b.Ints(0) {
+		emit(n, lowest{1, floor.value})
+	}
+	return nil
+}, lowerOf)
+
+func TestUnexportedPointersToZeroReachOtherNodes(t *testing.T) {
+	e := OpenNodes(t, 3, 1, Options{})[0]
+	runAll(t, e, "CREATE TABLE t AS FROM range(40)")
+	got, err := testLowest.Run(t.Context(), e.Table("t"), lowest{value: new(int64)})
+	for n := range int64(40) {
+		if v := got[n].value; err != nil || v == nil || *v != 0 {
+			t.Fatalf("key %d has %v, %v", n, v, err)
+		}
 	}
 }

@@ -43,7 +43,7 @@ func TestPairsThatDoNotMatchAreNoMap(t *testing.T) {
 			t.Errorf("%q is %v", bad, m)
 		}
 	}
-	short, err := encodeGob(pairs[string, int]{Keys: []string{"a"}})
+	short, err := encodeValue(pairs[string, int]{Keys: []string{"a"}})
 	if err != nil {
 		t.Fatal(err)
 	}

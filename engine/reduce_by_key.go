@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"bytes"
-	"encoding/gob"
 	"fmt"
 	"strings"
 )
@@ -58,7 +56,7 @@ func RegisterReduceByKey[A any, K Native, V any](name string, emit func(arg A, c
 	})
 }
 
-// pairs is the serialized form of a map: gob is fast with slices of plain values.
+// pairs is the serialized form of a map: slices need less reflection.
 type pairs[K Native, V any] struct {
 	Keys   []K
 	Values []V
@@ -69,12 +67,12 @@ func encodePairs[K Native, V any](m map[K]V) ([]byte, error) {
 	for k, v := range m {
 		p.Keys, p.Values = append(p.Keys, k), append(p.Values, v)
 	}
-	return encodeGob(p)
+	return encodeValue(p)
 }
 
 func decodePairs[K Native, V any](b []byte) (map[K]V, error) {
-	var p pairs[K, V]
-	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(&p); err != nil {
+	p, err := decodeValue[pairs[K, V]](b)
+	if err != nil {
 		return nil, err
 	}
 	if len(p.Keys) != len(p.Values) {
