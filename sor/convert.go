@@ -36,6 +36,10 @@ func (w *worker) convert(v *vector) bool {
 			w.builders[j].ExtendBools(v.n)
 			continue
 		}
+		if w.defers(v, j) {
+			continue
+		}
+		padWithNulls(w.builders[j], before)
 		switch t {
 		case column.Bool:
 			w.bools(j)

@@ -107,7 +107,7 @@ func isHeader(line, header []byte) bool {
 func (s *sample) widen(line []byte) error {
 	var err error
 	for i, f := range s.fields {
-		if f.quoted || i < len(s.text) && s.text[i] {
+		if f.quoted || f.missing() || i < len(s.text) && s.text[i] {
 			continue
 		}
 		if v := s.format.parse(line[f.start:f.end], false); v.Type == column.Float && math.IsInf(v.Float, 0) {

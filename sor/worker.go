@@ -241,13 +241,15 @@ func (w *worker) cut(last bool) {
 	if len(w.builders) == 0 || w.builders[0].Len() == 0 {
 		return
 	}
+	rows := w.builders[0].Len()
 	c := Chunk{Arrays: make([]*column.Array, len(w.builders))}
 	for i, b := range w.builders {
 		if w.unused[i] {
-			c.Arrays[i] = &column.Array{N: b.Len()}
+			c.Arrays[i] = &column.Array{N: rows}
 			b.Truncate(0)
 			continue
 		}
+		padWithNulls(b, rows)
 		if last && (w.o.streams() && w.o.Use.Borrows || w.o.LendsNested && w.findsShape(i)) {
 			c.Arrays[i] = b.Lend()
 		} else {
@@ -383,7 +385,9 @@ func (w *worker) row(at int, line []byte) {
 		w.tally.extra++
 		w.problem(at, -1, w.extra(len(fields)))
 	}
+	before := w.builders[0].Len()
 	for i, b := range w.builders {
+		padWithNulls(b, before)
 		if w.unused[i] {
 			w.values[i] = column.Null(b.Type())
 		}
