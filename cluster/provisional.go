@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
@@ -109,25 +110,27 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 		}
 		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
 		p.Successor = successor
-		for _, view := range n.viewsOn(p.Name) {
-			p.Views = append(p.Views, view.ID)
-		}
+		p.Views = n.dependentsOf(ctx, p.Name)
 		entries = append(entries, p.Entry(n.tableID(ctx), n.nextStamp()))
 	}
 	return entries
 }
 
-// viewsOn returns the entries of the views that use a name.
-func (n *Node) viewsOn(table string) (views []Entry) {
-	if n.hooks.Uses == nil {
-		return nil
-	}
-	for _, l := range n.Snapshot().ListOnly(names.Table.Has) {
-		if l.View != "" && n.hooks.Uses(l.View, table) {
-			views = append(views, n.effective(l.BaseID))
+// dependentsOf returns the ids of the objects that refer to the name of a table, which a provisional
+// change may have removed.
+func (n *Node) dependentsOf(ctx context.Context, table string) (ids []string) {
+	now, needs, uses := n.Snapshot(), n.hooks.Needs, n.hooks.Uses
+	isTable := func(name string) bool { return strings.EqualFold(name, table) }
+	for _, l := range now.List() {
+		if l.View == "" && now.LoggedSchema(l.Name) == nil { // a plain table refers to no other
+			continue
+		}
+		isView := l.View != "" && names.Table.Has(l.Name)
+		if needs != nil && slices.ContainsFunc(needs(ctx, now, l.Name), isTable) || uses != nil && isView && uses(l.View, table) {
+			ids = append(ids, l.BaseID)
 		}
 	}
-	return views
+	return ids
 }
 
 func (n *Node) dropProvisionally(ctx context.Context, name string) error {

@@ -68,7 +68,7 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 		}
 		before := n.backend.State()
 		changes, tables := n.provisionalChanges()
-		if rejected := n.rejected(changes); rejected != nil {
+		if rejected := n.rejected(ctx, changes); rejected != nil {
 			err = n.removeProvisional(ctx, rejected) // others may depend on them
 		} else {
 			err = n.makeFinal(ctx, changes, tables)
@@ -111,12 +111,12 @@ func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange
 }
 
 // rejected returns the changes that would overrule what other nodes have done.
-func (n *Node) rejected(changes []provisionalChange) (all []provisionalChange) {
+func (n *Node) rejected(ctx context.Context, changes []provisionalChange) (all []provisionalChange) {
 	for _, p := range changes {
-		unseen := func(view Entry) bool {
-			return !slices.Contains(p.Views, view.ID) && view.Made.Node != p.entry.Made.Node
+		unseen := func(id string) bool {
+			return !slices.Contains(p.Views, id) && n.effective(id).Made.Node != p.entry.Made.Node
 		}
-		if p.applies && !n.isBanned(p.entry.Made.Node) && !slices.ContainsFunc(n.viewsOn(p.Name), unseen) {
+		if p.applies && !n.isBanned(p.entry.Made.Node) && !slices.ContainsFunc(n.dependentsOf(ctx, p.Name), unseen) {
 			continue
 		}
 		all = append(all, p)

@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 )
@@ -134,14 +132,6 @@ func (n needed) isIn(c *Core, latest cluster.Snapshot) bool {
 		return slices.EqualFunc(schema.Columns, n.columns, func(a, b cluster.Column) bool { return a.Name == b.Name })
 	}
 	return latest.Lookup(n.name).BaseID == n.id
-}
-
-// viewUses reports whether the text of a view names a table, which need not exist.
-func viewUses(view, table string) bool {
-	q, err := sql.ParseView(view)
-	return err == nil && slices.ContainsFunc(q.Tables(), func(written string) bool {
-		return strings.EqualFold(catalog.StoredName(written), table)
-	})
 }
 
 // ownedSequences returns the sequences of the columns of a table.

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"slices"
@@ -19,10 +20,22 @@ import (
 // A version keeps the sequences, types and schema that were dropped or restarted with it: by DROP
 // TABLE, DROP COLUMN, CASCADE or TRUNCATE. They come back when it is restored.
 
-// objectsOf is cluster.Hooks.Needs.
+// objectsOf is cluster.Hooks.Needs, for an object of any kind. It includes tables that do not
+// exist, since a provisional change may hide them.
 func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string) []string {
 	objects := c.catalog(in)
-	all := objects.Needs(catalog.Object{Name: table, Schema: in.LoggedSchema(table)})
+	o := catalog.Object{Name: table, Text: in.Lookup(table).View, Schema: in.LoggedSchema(table)}
+	var all []string
+	for _, d := range objects.Dependencies(o) {
+		name, _ := objects.Find(d.On)
+		name = cmp.Or(name, d.On)
+		if (in.Has(name) || names.Table.Has(name)) && !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	if o.Text != "" { // only a table owns sequences
+		return all
+	}
 	for _, d := range objects.Dependents(ctx, table, false) {
 		if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
 			all = append(all, d.Object)
