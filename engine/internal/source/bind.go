@@ -31,11 +31,16 @@ type Runner struct {
 	Restarts bool
 }
 
+// bindingsPerFile bounds the loop of Bind, which then reads all files whole. Pruning a file and
+// closing all ways of its state takes fewer bindings.
+// The files count only up to a number, in case each binding names a new one.
+const bindingsPerFile, maxCountedFiles = 16, 64
+
 // Bind calls bind, which asks Table for the files of a query, until their tables have what its plan
 // needs. It returns the plan to run in place of the last one.
 func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runner) (plan.Node, error) {
 	s.openFor(forQuery)
-	for {
+	for round := 0; round <= bindingsPerFile*min(len(s.files), maxCountedFiles); round++ {
 		b, err := bind()
 		if !s.Provisional() {
 			return b.Plan, err
@@ -69,6 +74,9 @@ func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runn
 			return n, err
 		}
 	}
+	s.ReadWhole()
+	b, err := bind()
+	return b.Plan, err
 }
 
 // Describe calls look, which asks Table for files but needs only their schemas. It reports whether
@@ -196,7 +204,8 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	}
 	var scans int
 	st.used, scans = plan.ReadColumns(plan.UseLeaves(n), st.sample)
-	for col, k := range st.Kinds() {
+	kinds := st.Kinds()
+	for col, k := range kinds {
 		if to.allMembers && k.IsNested() {
 			st.used = append(st.used, col)
 		}
@@ -204,7 +213,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	switch {
 	case scans != 1:
 		return nil
-	case !to.early && slices.ContainsFunc(st.used, func(c int) bool { return st.Kinds().At(c).Unclear() }):
+	case !to.early && slices.ContainsFunc(st.used, func(c int) bool { return kinds.At(c).Unclear() }):
 		return nil // later rows may show the order of day and month
 	case !load.CachePolicyOf(ctx).KeepTables:
 	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.entry(st).streamed.Load()):
@@ -247,6 +256,7 @@ func (s *Files) Ended(err error) (again bool) {
 		return false
 	}
 	if err != nil {
+		st.file.shapes = st.shapes
 		st.file.note(s.failureOf(st))
 		return true
 	}

@@ -15,7 +15,8 @@
 //
 // Only the largest file of a query is streamed: a worker takes each chunk as it is parsed. The
 // result is held back until the file has ended, or goes to a file or table that nobody sees before.
-// So the query can restart: with times as strings, with a larger sample, or on a loaded table.
+// So the query can restart: with times as strings, with the nested types of all rows, with a larger
+// sample, or on a loaded table. Each of these happens at most once for a file.
 // Other files are loaded with the columns in use. The rest follow when a query needs them, or when
 // the engine has been idle for half a second, if the file is local and fits in memory.
 //

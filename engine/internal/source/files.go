@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -44,11 +45,12 @@ const largeText = 16 << 20
 // file is a path with options.
 type file struct {
 	fileSet
-	written         string    // the path that the statement has
-	table           Table     // nil until the binder asks for it, or asks again
-	found, warnings []string  // about the choice of the files, and about their rows
-	state           state     // how it may still be read
-	snapshot        *snapshot // nil for plain files
+	written         string        // the path that the statement has
+	table           Table         // nil until the binder asks for it, or asks again
+	found, warnings []string      // about the choice of the files, and about their rows
+	state           state         // how it may still be read
+	shapes          collate.Kinds // that a stream has found in all rows; they outlast its sample
+	snapshot        *snapshot     // nil for plain files
 }
 
 // openFor sets the purpose of the files that are opened from now on. Those that are only partly
@@ -161,6 +163,7 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	}
 	if size > 0 {
 		if t := c.sample(ctx, f.fileSet, size); t != nil {
+			t.shapes = f.shapes
 			return t, t.warnings, nil
 		}
 	}

@@ -11,12 +11,13 @@ const (
 	asShared                             // let all nodes read it
 	asStream                             // run the plan while it is parsed
 	withTimesAsNumbers                   // in that stream
+	withSampleShapes                     // in that stream, expect the nested types of the sample
 	asProjection                         // load only the columns in use, or take those that the cache has
 
 	// whole is the last state: load all rows and columns.
 	whole state = 0
 	// unread is the first state of a file that other nodes may read.
-	unread = withFirstSample | withLargerSample | asShared | asStream | withTimesAsNumbers | asProjection
+	unread = withFirstSample | withLargerSample | asShared | asStream | withTimesAsNumbers | withSampleShapes | asProjection
 )
 
 // allows reports whether a way is still open.
@@ -31,7 +32,7 @@ const (
 	surveyInsufficient              // the same for a shared table; another survey would have the same columns
 	sampleUsedUp                    // the plan cannot stream it, and needs a table
 	limitNotReached                 // a LIMIT has not ended the stream near the start of the file
-	otherShapes                     // the stream has found other shapes, which the sample now has
+	otherShapes                     // the stream has found other shapes, which the file now has
 	otherTimes                      // the stream has found times that the scale of the sample has no numbers for
 	otherTypesEarly                 // the stream has found other types, in rows that a larger sample would have
 	streamFailed                    // in any other way
@@ -47,18 +48,25 @@ func (s state) after(e event) (next state, reopen bool) {
 	case surveyInsufficient:
 		return s &^ (asProjection | asShared), true
 	case limitNotReached:
-		return s &^ asStream, false
-	case otherShapes: // this ends too: see sample.checkShapes
-		return s, false
+		return s.without(asStream, false)
+	case otherShapes:
+		return s.without(withSampleShapes, false)
 	case otherTimes:
-		return s &^ withTimesAsNumbers, false
+		return s.without(withTimesAsNumbers, false)
 	case otherTypesEarly:
-		if s.allows(withFirstSample) {
-			return s &^ withFirstSample, true
-		}
+		return s.without(withFirstSample, true)
 	case sampleUsedUp, streamFailed:
 	}
 	return whole, true
+}
+
+// without closes the way in which a stream has failed. If that is closed already, it closes all, so
+// that no attempt is repeated.
+func (s state) without(way state, reopen bool) (state, bool) {
+	if !s.allows(way) {
+		return whole, true
+	}
+	return s &^ way, reopen
 }
 
 // note changes the state of f by an event. The binder then asks for the table again if it must.

@@ -14,7 +14,7 @@ func TestEventsCloseTheWaysThatFailed(t *testing.T) {
 		{"a survey lacks columns", []event{surveyInsufficient}, unread &^ asProjection &^ asShared, true},
 		{"a table is needed", []event{sampleUsedUp}, whole, true},
 		{"a LIMIT finds too few rows", []event{limitNotReached}, unread &^ asStream, false},
-		{"other shapes", []event{otherShapes}, unread, false},
+		{"other shapes", []event{otherShapes}, unread &^ withSampleShapes, false},
 		{"other times", []event{otherTimes}, unread &^ withTimesAsNumbers, false},
 		{"other types", []event{otherTypesEarly}, unread &^ withFirstSample, true},
 		{"other types twice", []event{otherTypesEarly, otherTypesEarly}, whole, true},
@@ -37,6 +37,16 @@ func TestNoEventOpensAWay(t *testing.T) {
 		for e := range streamFailed + 1 {
 			if next, _ := s.after(e); next&^s != 0 {
 				t.Errorf("event %d turns %06b into %06b", e, s, next)
+			}
+		}
+	}
+}
+
+func TestEachFailureOfAStreamClosesAWay(t *testing.T) {
+	for s := whole + 1; s <= unread; s++ {
+		for e := limitNotReached; e <= streamFailed; e++ {
+			if next, _ := s.after(e); next == s {
+				t.Errorf("event %d leaves %07b as it is", e, s)
 			}
 		}
 	}

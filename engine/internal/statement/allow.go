@@ -111,11 +111,14 @@ func (s *Session) Allow(ctx context.Context, anyOf access.Privilege, name string
 
 // inPresent calls f with the snapshot of ctx, and again if that was stale.
 func (c *Core) inPresent(ctx context.Context, f func(cluster.Snapshot) error) error {
+	var limit restartLimit
 	for {
 		if err := f(c.Node.SnapshotOf(ctx)); !errors.Is(err, cluster.ErrStaleSnapshot) {
 			return err
 		} else if cluster.TxOf(ctx) != nil { // its snapshot stays
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
+		} else if err := limit.check(err); err != nil {
+			return err
 		}
 	}
 }

@@ -57,15 +57,15 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 	} else {
 		c.Node.CheckStale(ctx)
 	}
-	for {
-		held, err := holdAll(ctx, c.Node.SnapshotOf(ctx))
-		if err == nil {
-			held.warnings = stale.all()
-		}
-		if !errors.Is(err, cluster.ErrStaleSnapshot) {
-			return held, err
-		}
+	var held *HeldTables
+	err := c.inPresent(ctx, func(now cluster.Snapshot) (err error) {
+		held, err = holdAll(ctx, now)
+		return err
+	})
+	if err == nil {
+		held.warnings = stale.all()
 	}
+	return held, err
 }
 
 func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {

@@ -76,9 +76,14 @@ func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
 		defer tx.Release(before)
 		undo = func() { tx.RollbackTo(before) }
 	}
+	var limit restartLimit
 	for {
-		if r, err := f(); !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
+		r, err := f()
+		if !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
 			return r, err
+		}
+		if err := limit.check(err); err != nil {
+			return nil, err
 		}
 		undo()
 	}

@@ -73,9 +73,13 @@ func (s *Tables) FirstValue(call string, v column.Value) column.Value {
 // a file while they are read. run must leave the tables to its caller.
 func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
+	var limit restartLimit
 	for warnings := s.warnings; ; s.warnings = warnings {
 		r, err := run()
 		if s.tables.files.Ended(err) {
+			if err := limit.check(err); err != nil {
+				return nil, err
+			}
 			continue
 		}
 		for _, w := range s.tables.files.Warnings() {

@@ -179,12 +179,18 @@ func (c *Core) editSequence(ctx context.Context, name string,
 // editSequenceAlone is editSequence in a transaction of its own, whatever ctx has.
 func (c *Core) editSequenceAlone(ctx context.Context, name string,
 	edit func(*catalog.Sequence) error) (q catalog.Sequence, err error) {
-	for again := true; again; again = errors.Is(err, cluster.ErrConflict) && ctx.Err() == nil {
+	var limit restartLimit
+	for {
 		tx := c.Node.Begin()
 		if q, err = c.editSequence(tx.Context(ctx), name, edit); err == nil {
 			err = tx.Commit(tx.Context(ctx))
 		}
 		tx.Rollback()
+		if !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil {
+			return q, err
+		}
+		if err := limit.check(err); err != nil {
+			return q, err
+		}
 	}
-	return q, err
 }

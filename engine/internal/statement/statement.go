@@ -180,6 +180,7 @@ const retryTime = 6 * time.Second
 func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
+	var limit restartLimit
 	for failed := (time.Time{}); ; {
 		changed := s.core.Node.Changed()
 		r, err := s.dispatch(st)
@@ -198,6 +199,9 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 			case <-s.ctx.Done():
 				return r, err
 			}
+		}
+		if err := limit.check(err); err != nil {
+			return nil, err
 		}
 		s.tables, s.warnings = s.session.newTables(s.ctx), warnings
 	}

@@ -380,9 +380,14 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		}
 		return r, nil
 	}
+	var limit restartLimit
 	for again := false; ; again = true {
-		if r, err := attempt(again); !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil || s.consumes {
+		r, err := attempt(again)
+		if !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil || s.consumes {
 			return r, err
+		}
+		if err := limit.check(err); err != nil {
+			return nil, err
 		}
 	}
 }

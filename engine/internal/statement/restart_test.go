@@ -1,0 +1,26 @@
+package statement
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+)
+
+func TestNestedRestartsEndTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, runs := &statement{ctx: t.Context()}, 0
+		_, err := s.replanning(func() (*Result, error) {
+			return s.replanning(func() (*Result, error) {
+				runs++
+				time.Sleep(time.Second)
+				return nil, errNewDependent
+			})
+		})
+		if runs != maxRestarts+1 || !errors.Is(err, errTooManyRestarts) || !errors.Is(err, cluster.ErrConflict) {
+			t.Errorf("%d runs end with %v", runs, err)
+		}
+	})
+}

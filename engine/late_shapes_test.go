@@ -1,0 +1,35 @@
+package engine_test
+
+import (
+	"context"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+func TestStreamedWritesEndIfNestedTypesChangeLate(t *testing.T) {
+	for _, last := range []string{`{"a":1,"l":[1],"b":2}`, `{"a":1.5,"l":[1]}`, `{"a":1,"l":[0.5]}`, `{"a":"x","l":[{"b":1}]}`} {
+		text := strings.Repeat(`{"id":0,"s":{"a":1,"l":[1]}}`+"\n", 4000) + `{"id":1,"s":` + last + "}\n"
+		in, out := "'"+WriteFile(t, "in.jsonl", text)+"'", "'"+filepath.Join(t.TempDir(), "out.parquet")+"'"
+		for target, write := range map[string]string{out: "COPY (FROM " + in + ") TO " + out, "t": "CREATE TABLE t AS FROM " + in} {
+			e := OpenEngine(t, Options{Dialect: "duckdb"})
+			ctx, cancel := context.WithTimeout(task.Once(t.Context()), 20*time.Second)
+			_, err := e.Exec(ctx, write)
+			cancel()
+			if err != nil {
+				t.Fatalf("%s with %s: %v", write, last, err)
+			}
+			runAll(t, e, "LOAD "+in+" INTO loaded")
+			const query = "SELECT id, s.*, COUNT(*) FROM "
+			got, want := Text(t, e, query+target+" GROUP BY ALL", true), Text(t, e, query+"loaded GROUP BY ALL", true)
+			if got != want {
+				t.Errorf("%s gives\n%s\nwant\n%s", write, got, want)
+			}
+		}
+	}
+}
