@@ -87,6 +87,7 @@ func TestS3(t *testing.T) {
 	startSeaweed(t)
 	for name, test := range map[string]func(*testing.T, *engine.Engine){
 		"write and read":    testS3Files,
+		"parts":             testS3Parts,
 		"globs":             testS3Globs,
 		"backups":           testS3Backups,
 		"Delta":             testS3Delta,
@@ -107,6 +108,11 @@ func testS3Files(t *testing.T, e *engine.Engine) {
 		ask("SELECT SUM(k) FROM '@/"+format+"/'", sum)
 		ask("SELECT COUNT(s) FROM '@/"+format+"/*/*."+format+"' WHERE k = 0", testsize.Of("8334", "33334", "33334"))
 	}
+}
+
+func testS3Parts(t *testing.T, e *engine.Engine) {
+	putObjects(t, map[string]string{"large.csv": "n,s\n" + strings.Repeat("3,"+strings.Repeat("x", 900)+"\n", 40_000)})
+	asker(t, e, "s3://data")("SELECT SUM(n + LENGTH(s)) FROM '@/large.csv'", "\n36120000\n")
 }
 
 func testS3Globs(t *testing.T, e *engine.Engine) {
