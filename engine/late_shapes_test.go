@@ -24,10 +24,10 @@ func TestStreamedWritesEndIfNestedTypesChangeLate(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s with %s: %v", write, last, err)
 			}
-			runAll(t, e, "LOAD "+in+" INTO loaded")
-			const query = "SELECT id, s.*, COUNT(*) FROM "
-			got, want := Text(t, e, query+target+" GROUP BY ALL", true), Text(t, e, query+"loaded GROUP BY ALL", true)
-			if got != want {
+			query := "SELECT id, s.*, COUNT(*) FROM " + target + " GROUP BY ALL"
+			got, other := Text(t, e, query, true), OpenEngine(t, Options{Dialect: "duckdb"})
+			runAll(t, other, "LOAD "+in+" INTO loaded", strings.Replace(write, in, "loaded", 1), query)
+			if want := Text(t, other, query, true); got != want {
 				t.Errorf("%s gives\n%s\nwant\n%s", write, got, want)
 			}
 		}
