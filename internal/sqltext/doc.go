@@ -1,3 +1,3 @@
 // Package sqltext has what the engine and the shell both know about the text of SQL: how a name is
-// quoted, and the pieces that the engine's lexer finds.
+// quoted, the pieces that the engine's lexer finds, and the version at the end of stored SQL.
 package sqltext

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // Object is an object of any kind, as it is stored.
@@ -198,6 +199,12 @@ func (m mapper) schema(s cluster.Schema) *cluster.Schema {
 		})
 	}
 	return &s
+}
+
+// Shown returns a copy of s whose SQL is as users see it, without its versions.
+func Shown(s cluster.Schema) cluster.Schema {
+	unmark := func(stored SQL, _ func(string) string) string { return sqltext.Unmarked(stored.Text) }
+	return *mapper{rewrite: unmark, rename: func(Dependency) string { return "" }}.schema(s)
 }
 
 // KeyName returns the name of a key of a table. One without a name has that of PostgreSQL.

@@ -320,7 +320,7 @@ func (r *relation) open() *definition {
 		return d
 	}
 	defer t.Release()
-	d.Schema, d.rows, d.bytes = t.Schema(), t.Rows(), t.Bytes()
+	d.Schema, d.rows, d.bytes = catalog.Shown(t.Schema()), t.Rows(), t.Bytes()
 	d.columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 	return d
 }

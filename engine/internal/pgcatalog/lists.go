@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
@@ -78,7 +79,7 @@ func ColumnList(tables []string, open func(name string) (plan.Table, error)) (*p
 		}
 		var defined cluster.Schema
 		if stored, ok := t.(*cluster.Table); ok {
-			defined = stored.Schema()
+			defined = catalog.Shown(stored.Schema())
 		}
 		for i, f := range (collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}).Seen().Columns {
 			notNull := i < len(defined.Columns) && defined.Columns[i].NotNull

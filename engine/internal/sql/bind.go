@@ -20,6 +20,8 @@ type Bound struct {
 	Plan     plan.Node
 	Nulls    []bool // columns that are the constant NULL, which fits any type; or nil
 	Warnings []string
+	// Ambiguities are those Warnings that name stored SQL with two possible meanings.
+	Ambiguities []string
 
 	// Varies means that the plan has values that may differ the next time, such as that of NOW().
 	Varies bool
@@ -53,23 +55,49 @@ type purpose struct {
 }
 
 func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, args []syntax.Arg) (*Bound, error) {
-	b := newBinder(ctx, q, cat)
-	b.purpose = p
-	bound, err := b.bind(args)
-	_, canRun := cat.(Runner)
-	if canRun && errors.Is(err, errTooLarge) && p == (purpose{}) {
-		again := newBinder(ctx, q, cat)
-		again.tables, again.allowed, again.runsCTEs = b.tables, b.allowed, true
+	first := newBinder(ctx, q, cat)
+	first.purpose = p
+	attempts := 0
+	o, err := first.fallback.readStatement(q, func(reading syntax.Reading) (outcome, error) {
+		b := first
+		if attempts > 0 {
+			b = first.again()
+		}
+		attempts++
+		b.reading = reading
+		return b.bindOrRelax(args)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return o.binder.finish(o.rel)
+}
+
+// again returns a binder for another attempt at the query of b.
+func (b *binder) again() *binder {
+	v := newBinder(b.ctx, b.Query, b.cat)
+	v.purpose, v.tables, v.allowed, v.fallback, v.reading = b.purpose, b.tables, b.allowed, b.fallback, b.reading
+	return v
+}
+
+// bindOrRelax is bind with a second attempt for a query that is too large or has empty columns.
+func (b *binder) bindOrRelax(args []syntax.Arg) (outcome, error) {
+	o, err := b.bind(args)
+	_, canRun := b.cat.(Runner)
+	if canRun && errors.Is(err, errTooLarge) && b.purpose == (purpose{}) {
+		again := b.again()
+		again.runsCTEs = true
+		clear(b.fallback.chosen)
 		return again.bind(args)
 	}
 	if err != nil && b.hasEmpty() {
-		again := newBinder(ctx, q, cat)
-		again.purpose, again.tables, again.allowed, again.untyped = p, b.tables, b.allowed, true
-		if bound, err := again.bind(args); err == nil {
-			return bound, nil
+		again := b.again()
+		again.untyped = true
+		if o, err := again.bind(args); err == nil {
+			return o, nil
 		}
 	}
-	return bound, err
+	return o, err
 }
 
 // hasEmpty reports whether a table of the query has a STRING column without values.
@@ -84,10 +112,10 @@ func (b *binder) hasEmpty() bool {
 	return false
 }
 
-func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
+func (b *binder) bind(args []syntax.Arg) (outcome, error) {
 	q := b.Query
 	if err := b.bindParams(args); err != nil {
-		return nil, err
+		return outcome{}, err
 	}
 	bind := func() (*rel, error) { return b.query(q.Body, nil) }
 	if q.Change != nil {
@@ -96,8 +124,15 @@ func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 		bind = b.bindSteps
 	}
 	r, err := bind()
-	if err != nil {
-		return nil, err
+	return outcome{binder: b, rel: r}, err
+}
+
+// finish makes r the result of the statement.
+func (b *binder) finish(r *rel) (*Bound, error) {
+	q := b.Query
+	b.warnings = append(b.warnings, b.fallback.ambiguities...)
+	if q.Stored == nil && (b.reading != nil || q.HasFormerPrecedence) {
+		b.warn(formerPrecedenceWarning)
 	}
 	if q.UniqueNames {
 		if err := b.unique(r); err != nil {
@@ -116,12 +151,12 @@ func (b *binder) bind(args []syntax.Arg) (*Bound, error) {
 		nulls[i] = c.null
 	}
 	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(),
-		Changes: b.changes}, nil
+		Changes: b.changes, Ambiguities: b.fallback.ambiguities}, nil
 }
 
 func newBinder(ctx context.Context, q *syntax.Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		zone: zoneOf(q.Dialect, cat), allowed: map[tableUse]bool{},
+		zone: zoneOf(q.Dialect, cat), allowed: map[tableUse]bool{}, fallback: &fallback{},
 		once: map[*function.Func]plan.Expr{}, params: map[int]syntax.Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
 		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{},
 		settledArgs: map[*plan.Const]bool{}}
@@ -185,6 +220,10 @@ type binder struct {
 	changes     *Changes          // see Bound
 	targetKinds collate.Kinds     // the declaredKinds of the table of a Change that reads it
 	losses      *loss.Tally       // of the values that a Change computes while it is bound
+
+	fallback *fallback
+	reading  syntax.Reading // It is nil unless the text has the former precedence.
+	inBranch bool           // The expression to bind may never be evaluated.
 }
 
 func (b *binder) isStrict() bool {

@@ -256,6 +256,25 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	y, err := b.castTo(x, t, e)
+	if err != nil && b.inBranch && isText(x) && isConstant(x) {
+		// The cast of a computed text fails only if its branch is taken.
+		late, failed := b.castTo(&plan.Cast{X: x, To: column.String}, t, e)
+		if failed == nil && alwaysFails(late) {
+			return late, nil
+		}
+	}
+	return y, err
+}
+
+// alwaysFails reports whether the value of a constant expression is an error.
+func alwaysFails(x plan.Expr) bool {
+	_, err := eval.Constant(x)
+	return err != nil
+}
+
+// castTo returns x in t, which is the resolved type of e.
+func (b *binder) castTo(x plan.Expr, t collate.Type, e *ast.Cast) (_ plan.Expr, err error) {
 	try := b.trying || e.Try
 	if x, err = b.castToBase(b.castArg(x, t), e, try); err != nil {
 		return nil, err

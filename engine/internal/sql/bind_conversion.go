@@ -221,9 +221,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 			return nil, b.Wrap(start(e.X), "", err)
 		}
 	case text && c.IsAnyJSON() && b.isStrict() && !b.isArg(x):
-		if x, err = checkedJSON(x); err != nil {
-			return nil, b.Wrap(start(e.X), "", err)
-		}
+		x = checkedJSON(x)
 	case text && number && c.Storage != column.String && (!c.IsExact() || c.Storage == column.Float):
 		if x, err = b.fromText(x, c.Storage); err != nil {
 			return nil, b.Wrap(start(e.X), "", err)

@@ -26,8 +26,7 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	}
 	part := b.inExpr
 	b.inExpr = true
-	b.infer(e, sc)
-	x, err := b.form(e, sc)
+	x, err := b.formOrFormer(b.reading.Of(e), sc)
 	b.inExpr = part
 	if err == nil {
 		x = b.asDeclared(x)
@@ -36,6 +35,37 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 		err = b.charge(start(e), b.size(x))
 	}
 	return x, err
+}
+
+// formOrFormer is form with the former types if the current ones fail. The rest of the statement
+// keeps the current ones.
+func (b *binder) formOrFormer(e ast.Expr, sc *scope) (plan.Expr, error) {
+	f, around, inBranch := b.fallback, b.fallback.relevant, b.inBranch
+	f.relevant, b.inBranch = 0, inBranch || isConditional(e)
+	b.infer(e, sc)
+	x, err := b.form(e, sc)
+	if err != nil && f.relevant != 0 && !errors.Is(err, f.final) {
+		x, err = withFormerTypes(f, err, func() (plan.Expr, error) {
+			x, failed := b.form(e, sc)
+			if failed == nil && f.active&storedNumbers != 0 && plan.TypeOf(x).AsNumber() != plan.TypeOf(x) {
+				return nil, err // The rest of the statement would take COALESCE(digits, 'none') for a number.
+			}
+			return x, failed
+		})
+	}
+	f.relevant, b.inBranch = f.relevant|around, inBranch
+	return x, err
+}
+
+// isConditional reports whether e evaluates only those of its parts that it needs.
+func isConditional(e ast.Expr) bool {
+	switch e := e.(type) {
+	case *ast.Case:
+		return true
+	case *ast.Call:
+		return e.Name == "IF" || e.Name == "COALESCE" || e.Name == "IFNULL"
+	}
+	return false
 }
 
 // form binds an expression according to its kind.
@@ -203,7 +233,7 @@ func (b *binder) callError(at int, err error) *syntax.Error {
 		msg = "there is " + msg
 	}
 	e := b.Errorf(at, hint, "%s", msg)
-	e.Err = err
+	e.Err = argumentError{err}
 	return e
 }
 

@@ -152,7 +152,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		return nil, b.Wrap(at, "", err)
 	}
 	if t.Traits().View != "" {
-		r, err := b.view(at, t.Name(), t.Traits())
+		r, err := b.view(at, t.Name(), t.Traits(), t.Fields())
 		if err != nil {
 			return nil, err
 		}

@@ -22,19 +22,24 @@ func isOfText(e *syntax.Error) bool {
 
 // CheckMacro returns an error if m is wrong with any arguments, as far as binding NULLs shows.
 func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error {
-	v := newBinder(ctx, m.Query, cat)
-	v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
-	v.defining = true
-	for range m.Params {
-		v.macro.args = append(v.macro.args, &plan.Const{})
+	usesArgs, f := false, &fallback{}
+	bind := func(reading syntax.Reading) (_ outcome, err error) {
+		v := newBinder(ctx, m.Query, cat)
+		v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+		v.defining, v.reading, v.fallback = true, reading, f
+		for range m.Params {
+			v.macro.args = append(v.macro.args, &plan.Const{})
+		}
+		if m.Expr != nil {
+			_, err = v.expr(m.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+		} else {
+			_, err = v.query(m.Query.Body, nil)
+		}
+		usesArgs = usesArgs || v.macro.used
+		return outcome{}, err
 	}
-	var err error
-	if m.Expr != nil {
-		_, err = v.expr(m.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
-	} else {
-		_, err = v.query(m.Query.Body, nil)
-	}
-	if e := (*syntax.Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText(e)) {
+	_, err := f.readStatement(m.Query, bind)
+	if e := (*syntax.Error)(nil); errors.As(err, &e) && (!usesArgs || isOfText(e)) {
 		return err
 	}
 	if m.Next != nil {
@@ -80,77 +85,103 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 	return x, nil
 }
 
+// bindBody binds the body of a macro with the binder of its text.
+type bindBody func(v *binder) (outcome, error)
+
 // expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
 // macro's text. It returns false if there is no macro of that name.
-func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
+func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o outcome, found bool, err error) {
 	key, name := syntax.MacroName(writtenName(e)), strings.ToLower(writtenName(e))
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
 	switch {
 	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
-		return false, nil
+		return o, false, nil
 	case err != nil:
-		return true, b.Wrap(e.Lo, "", err)
+		return o, true, b.Wrap(e.Lo, "", err)
 	case slices.Contains(b.views, key):
-		return true, b.Errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).Because(errUsesItself)
+		return o, true, b.Errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).Because(errUsesItself)
 	}
-	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
+	m, err := ParseMacro(t.Traits().View)
 	switch {
 	case err != nil:
-		return true, b.within(e.Lo, "macro", name, err)
+		return o, true, b.within(e.Lo, "macro", name, err)
 	case table != (m.Expr == nil):
-		return true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
+		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
 	}
 	m = m.Overload(len(e.Args))
-	v := b.nested(m.Query, key)
-	v.ctx = access.WithReader(b.ctx, access.Reader{}) // also in a view, it has the rights of the caller
-	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.Params))}, b.sizes, b.depth
+	args, err := b.macroArgs(m, e, sc)
+	if err != nil {
+		return o, true, err
+	}
+	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
+	o, err = b.readNested(m.Query, func(reading syntax.Reading) (outcome, error) {
+		v := b.nested(m.Query, key)
+		v.ctx = access.WithReader(b.ctx, access.Reader{}) // also in a view, it has the rights of the caller
+		v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: slices.Clone(args)}, b.sizes, b.depth
+		v.inExpr, v.reading = true, reading
+		if err := v.completeArgs(sc); err != nil {
+			return outcome{}, err
+		}
+		return body(v)
+	})
+	if err != nil {
+		return o, true, b.within(e.Lo, "macro", name, err)
+	}
+	for _, w := range o.binder.warnings {
+		b.warn(w)
+	}
+	return o, true, b.charge(e.Lo, b.budget-o.binder.budget)
+}
+
+// macroArgs binds the arguments of a call of m, by parameter. Those that are left out are nil.
+func (b *binder) macroArgs(m *syntax.CreateMacro, e *ast.Call, sc *scope) (args []plan.Expr, err error) {
+	args, name := make([]plan.Expr, len(m.Params)), strings.ToLower(writtenName(e))
 	for i, arg := range e.Args {
 		at := start(arg)
 		if named, ok := arg.(*ast.Named); ok {
 			i, arg = m.Param(named.Name), named.X
 		}
-		if i < 0 || i >= len(m.Params) || v.macro.args[i] != nil {
-			return true, b.Errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name).Because(errMacroCall)
+		if i < 0 || i >= len(m.Params) || args[i] != nil {
+			return nil, b.Errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name).Because(errMacroCall)
 		}
-		if v.macro.args[i], err = b.expr(arg, sc); err != nil {
-			return true, err
+		if args[i], err = b.expr(arg, sc); err != nil {
+			return nil, err
 		}
 	}
-	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
-	v.budget, v.inExpr = b.budget, true
-	err = v.charge(0, tableSize/4+m.Query.Len())
 	for i, p := range m.Params {
-		if v.macro.args[i] == nil && p.X == nil {
-			return true, b.Errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).Because(errMacroCall)
-		} else if v.macro.args[i] == nil && err == nil {
-			v.macro.args[i], err = v.expr(p.X, &scope{clause: inMacroDefault})
+		if args[i] == nil && p.X == nil {
+			return nil, b.Errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).Because(errMacroCall)
+		}
+	}
+	return args, nil
+}
+
+// completeArgs gives the arguments of the macro that b binds their defaults and their types.
+func (b *binder) completeArgs(sc *scope) error {
+	m := b.macro
+	err := b.charge(0, tableSize/4+m.Query.Len())
+	for i, p := range m.Params {
+		if m.args[i] == nil && err == nil {
+			m.args[i], err = b.expr(p.X, &scope{clause: inMacroDefault})
 		}
 		if t, typed := m.Types[i]; typed && err == nil {
-			v.macro.args[i], err = v.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, v.macro.args[i]}, Type: t, At: t.Lo}, sc)
+			m.args[i], err = b.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, m.args[i]}, Type: t, At: t.Lo}, sc)
 		}
 	}
-	if err == nil {
-		err = body(v)
-	}
-	if err != nil {
-		return true, b.within(e.Lo, "macro", name, err)
-	}
-	for _, w := range v.warnings {
-		b.warn(w)
-	}
-	return true, b.charge(e.Lo, b.budget-v.budget)
+	return err
 }
 
 // macroCall binds a call in an expression that is of no function.
-func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
-	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
+func (b *binder) macroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	o, found, err := b.expand(e, sc, false, func(v *binder) (_ outcome, err error) {
+		sc := sc
 		if !sc.inAgg {
 			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT
-				return err
+				return outcome{}, err
 			}
 		}
-		x, err = v.expr(v.macro.Expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
-		return err
+		x, err := v.expr(v.macro.Expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
+		return outcome{binder: v, expr: x}, err
 	})
 	if !found {
 		return nil, b.unknownFunction(e.Name, e.Lo)
@@ -158,7 +189,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.compacted(x), nil
+	return b.compacted(o.expr), nil
 }
 
 // maxRepeating is the size up to which an expression keeps a copy of an argument or an alias at
@@ -175,16 +206,16 @@ func (b *binder) compacted(x plan.Expr) plan.Expr {
 }
 
 // macroTable binds a call in FROM that is of no function.
-func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
+func (b *binder) macroTable(e *ast.Call, outer *scope) (*rel, error) {
 	sc := &scope{outer: outer, clause: inFrom}
-	found, err := b.expand(e, sc, true, func(v *binder) (err error) {
+	o, found, err := b.expand(e, sc, true, func(v *binder) (outcome, error) {
 		v.macro.depth = sc.depth()
-		r, err = v.query(v.Body, outer)
-		return err
+		r, err := v.query(v.Body, outer)
+		return outcome{binder: v, rel: r}, err
 	})
 	if !found {
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(syntax.ForeignFunctions[e.Name],
 			tableFunctionsHint), "unknown function %s in FROM", e.Name).Because(errUnknownFunction)
 	}
-	return r, err
+	return o.rel, err
 }

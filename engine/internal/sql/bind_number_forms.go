@@ -22,7 +22,7 @@ func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	from := plan.TypeOf(x)
 	col, isColumn := x.(*plan.Column)
 	switch to := from.AsNumber(); {
-	case to == from:
+	case to == from, b.fallback.applies(storedNumbers):
 		return x
 	case !to.IsNested():
 		b.hasUBigInts = b.hasUBigInts || to.Domain == collate.UBigInt

@@ -41,7 +41,8 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return b.shiftDate(shifts[name], e.Right, iv, opAfter(e.Left), sc)
 	}
 	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
-	if err == nil && name == "-" && b.deletesFrom(plan.TypeOf(args[0])) {
+	// No release with the former precedence could delete from JSON.
+	if err == nil && name == "-" && b.reading == nil && b.deletesFrom(plan.TypeOf(args[0])) {
 		if x := withoutPart(args[0], args[1]); x != nil {
 			return x, nil
 		}

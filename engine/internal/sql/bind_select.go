@@ -145,6 +145,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 
 // exprName returns the name of an item without an alias. It needs only the text.
 func (b *binder) exprName(x ast.Expr) string {
+	x = b.reading.Of(x)
 	switch rules := b.Dialect.Rules(); {
 	case rules.ShortColumnNames:
 		name, _ := b.resultName(x)

@@ -7,26 +7,36 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // ParseView parses the text of a view. Its names without a schema are those of public.
 func ParseView(text string) (*syntax.Query, error) {
+	text, version := sqltext.CutVersion(catalog.DecodeView(text).Query)
 	s, err := parseStored[*syntax.Select](text)
 	if err != nil {
 		return nil, err
 	}
-	s.Query.IsView = true
+	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: version}
 	return s.Query, nil
 }
 
 // ParseMacro parses the text of a macro.
 func ParseMacro(text string) (*syntax.CreateMacro, error) {
-	return parseStored[*syntax.CreateMacro](text)
+	text, version := sqltext.CutVersion(text)
+	m, err := parseStored[*syntax.CreateMacro](text)
+	if err != nil {
+		return nil, err
+	}
+	m.Query.Stored = &syntax.Stored{Version: version, Name: "macro " + m.Name.Name}
+	return m, nil
 }
 
 func parseStored[S syntax.Statement](text string) (s S, err error) {
@@ -45,8 +55,8 @@ func parseStored[S syntax.Statement](text string) (s S, err error) {
 // maxViews is how many views may be between a query and a table.
 const maxViews = 200
 
-// view binds the query of a view, whose name is at token at.
-func (b *binder) view(at int, name string, view contract.Traits) (*rel, error) {
+// view binds the query of a view, whose name is at token at. It was made with some columns.
+func (b *binder) view(at int, name string, view contract.Traits, columns []column.Field) (*rel, error) {
 	if slices.Contains(b.views, name) {
 		return nil, b.Errorf(at, "", "view %s uses itself", name).Because(errUsesItself)
 	}
@@ -58,20 +68,21 @@ func (b *binder) view(at int, name string, view contract.Traits) (*rel, error) {
 	if err != nil {
 		return nil, b.within(at, "view", name, err)
 	}
-	v := b.nested(q, name)
-	v.ctx = InView(b.ctx, view)
+	q.Stored.Name, q.Stored.Columns = "view "+name, columns
+	cat, tables := b.cat, b.tables
 	if view.Database != "" {
-		v.cat, v.tables = Within(b.cat, view.Database), map[string]plan.Table{}
+		cat, tables = Within(b.cat, view.Database), map[string]plan.Table{}
 	}
-	if err := v.bindParams(nil); err != nil {
-		return nil, b.within(at, "view", name, err)
-	}
-	r, err := v.query(q.Body, nil)
+	o, err := b.readNested(q, func(reading syntax.Reading) (outcome, error) {
+		v := b.nested(q, name)
+		v.ctx, v.cat, v.tables, v.reading = InView(b.ctx, view), cat, tables, reading
+		return v.bind(nil)
+	})
 	if err != nil {
 		return nil, b.within(at, "view", name, err)
 	}
-	b.warnings = append(b.warnings, v.warnings...)
-	return r, b.charge(at, b.budget-v.budget)
+	b.warnings = append(b.warnings, o.binder.warnings...)
+	return o.rel, b.charge(at, b.budget-o.binder.budget)
 }
 
 // InView returns the context in which the query of a view is bound. If the engine stores the view,
@@ -87,7 +98,7 @@ func InView(ctx context.Context, view contract.Traits) context.Context {
 func (b *binder) nested(q *syntax.Query, name string) *binder {
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.defining, v.runsCTEs, v.allowed = b.defining, b.runsCTEs, b.allowed
+	v.defining, v.runsCTEs, v.allowed, v.fallback, v.inBranch = b.defining, b.runsCTEs, b.allowed, b.fallback, b.inBranch
 	v.untyped, v.varies, v.showsTypes, v.allMembers = b.untyped, b.varies, b.showsTypes, b.allMembers
 	return v
 }

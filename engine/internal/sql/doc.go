@@ -16,6 +16,8 @@
 // The binder reads the tree of package ast. To it, a token is only a position: for errors, for the
 // names of columns, for the values of parameters, and for edits of stored SQL (stored_*.go).
 //
+// SQL that was written for earlier rules is bound by those (bind_former.go).
+//
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //

@@ -25,7 +25,8 @@ func (t callTable) addForms() {
 	t.arguments(regexpFlags(2), "REGEXP_LIKE", "REGEXP_FULL_MATCH")
 	t.arguments(regexpFlags(3), "REGEXP_REPLACE", "REGEXP_EXTRACT_ALL")
 	t.arguments(aggregateSynonym, "LIST_AGGREGATE")
-	t.arguments(formattedTexts, "FORMAT", "PRINTF")
+	t.arguments(formatArguments, "FORMAT")
+	t.arguments(formattedTexts, "PRINTF")
 	t.result(bucketType, "TIME_BUCKET")
 	t.result(zippedRows, "LIST_ZIP")
 	t.result(allMatches, "REGEXP_EXTRACT_ALL")
@@ -48,8 +49,8 @@ func (t callTable) addForms() {
 }
 
 // wholeAsDouble converts the argument of a function that DuckDB does not have for integers.
-func wholeAsDouble(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
-	if t := plan.TypeOf(args[0]); t.Definition().Bits > 0 {
+func wholeAsDouble(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
+	if t := plan.TypeOf(args[0]); t.Definition().Bits > 0 && !b.fallback.applies(wholeFloors) {
 		args[0] = asDouble(args[0])
 	}
 	return args, nil
@@ -151,6 +152,14 @@ func aggregateSynonym(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 		}
 	}
 	return args, nil
+}
+
+// formatArguments is formattedTexts, and lets the digits of FORMAT(x, digits) come from FLOOR.
+func formatArguments(b *binder, at int, args []plan.Expr) ([]plan.Expr, error) {
+	if len(args) == 2 && args[0].Type() != column.String && args[1].Type() == column.Float {
+		args[1] = b.asInt(args[1])
+	}
+	return formattedTexts(b, at, args)
 }
 
 // formattedTexts gives BLOBs, lists, structs and maps their canonicalText.

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // This file has the table functions with which DuckDB lists the catalogue.
@@ -44,7 +45,7 @@ func catalogView(d syntax.Dialect, name string) string {
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
 	text := syntax.Postgres.String() + " " + catalogViews[strings.ToUpper(name)]
-	r, err := b.view(e.Lo, name, contract.Traits{View: text})
+	r, err := b.view(e.Lo, name, contract.Traits{View: sqltext.CurrentVersion.Mark(text)}, nil)
 	if err != nil {
 		return nil, err
 	}

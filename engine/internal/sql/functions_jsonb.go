@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -173,14 +172,13 @@ func (b *binder) assignedPart(json plan.Expr, at *ast.List, e ast.Expr, col int,
 	return b.assignable(x, col, start(e))
 }
 
-// checkedJSON returns a text that must be JSON.
-func checkedJSON(text plan.Expr) (plan.Expr, error) {
+// checkedJSON returns a text whose evaluation fails unless it is JSON.
+func checkedJSON(text plan.Expr) plan.Expr {
 	checked := plan.TypedCall(function.OfPostgres("JSON"), stringType, text)
-	if _, ok := text.(*plan.Const); ok {
-		_, err := eval.Constant(checked)
-		return text, err
+	if _, ok := text.(*plan.Const); ok && !alwaysFails(checked) {
+		return text
 	}
-	return checked, nil
+	return checked
 }
 
 // asMemberName returns the right side of ->. In the dialect postgres, a name such as $ref, which is

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // parseExpr parses a stored expression. The tokens of the query are only those of x.
@@ -102,5 +103,6 @@ func (e RowExpr) with(edits []syntax.Edit) string {
 	if edits == nil {
 		return e.text
 	}
-	return e.query.Edited(edits)
+	_, version := sqltext.CutVersion(e.text)
+	return version.Mark(e.query.Edited(edits))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // This file has the parts of a definition that only a strict table stores: CHECK, foreign keys and
@@ -95,7 +96,7 @@ func (d *definition) addStrict(a syntax.Alteration) (err error) {
 	switch a.Action {
 	case syntax.AddCheck:
 		c := cluster.Check(a.Check)
-		c.Condition = d.storedExpr(c.Dialect, c.Condition)
+		c.Condition = d.storedExpr(a, c.Dialect, c.Condition)
 		columns := d.columnsIn(c.Dialect, c.Condition)
 		if len(columns) > 1 {
 			columns = nil
@@ -109,9 +110,9 @@ func (d *definition) addStrict(a syntax.Alteration) (err error) {
 		if !catalog.IsMaterialized(&d.Schema) { // a method would give a table a newer format
 			x.Method = ""
 		}
-		x.Keys, x.Where = nil, d.storedExpr(x.Dialect, x.Where)
+		x.Keys, x.Where = nil, d.storedExpr(a, x.Dialect, x.Where)
 		for _, key := range a.Index.Keys {
-			x.Keys = append(x.Keys, d.storedExpr(x.Dialect, key))
+			x.Keys = append(x.Keys, d.storedExpr(a, x.Dialect, key))
 		}
 		all := strings.Join(append(slices.Clip(x.Keys), cmp.Or(x.Where, "TRUE")), ", ")
 		x.Name = d.nameFor(a, d.columnsIn(x.Dialect, x.Keys...), "idx")
@@ -146,10 +147,18 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 
 // storedExpr returns the expression of a new CHECK or index in a form that depends neither on the
 // search path nor on the name of the table.
-func (d *definition) storedExpr(dialect, expr string) string {
+func (d *definition) storedExpr(a syntax.Alteration, dialect, expr string) string {
 	// The only error is an unknown sequence, and checkRowExpr allows none.
 	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, syntax.Ref{})
-	return d.rowExpr(dialect, expr).Unqualified()
+	return withVersion(a, d.rowExpr(dialect, expr).Unqualified())
+}
+
+// withVersion returns an expression of a with the version of its rules.
+func withVersion(a syntax.Alteration, expr string) string {
+	if a.IsCopy {
+		return expr
+	}
+	return sqltext.CurrentVersion.Mark(expr)
 }
 
 // columnsIn returns the columns that some expressions use.

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -359,7 +360,7 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
 	case syntax.SetDefault:
-		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: a.Text}, a.Name)
+		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: withVersion(a, a.Text)}, a.Name)
 		if err != nil {
 			return err
 		}
@@ -429,7 +430,8 @@ func identityStart(s cluster.Schema) int64 {
 // checkValues returns an error if the default or the identity of a column does not fit its type.
 func (d *definition) checkValues(col int, at syntax.Ref) error {
 	c, t := &d.Columns[col], d.typeOf(col)
-	if strings.EqualFold(c.Default, "NULL") {
+	text, version := sqltext.CutVersion(c.Default)
+	if strings.EqualFold(text, "NULL") {
 		c.Default = ""
 	}
 	if isIdentity(*c) && (c.Type != column.Int || c.Default != "") {
@@ -437,13 +439,14 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 	} else if c.Default == "" {
 		return nil
 	}
-	c.Default = syntax.DefaultFor(c.Default, t)
+	text = syntax.DefaultFor(text, t)
+	c.Default = version.Mark(text)
 	v, _, err := d.bindDefault(c, t)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
-		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
+		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", text, e.Reason())
 	}
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
-		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)
+		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", text, t)
 	}
 	return err
 }

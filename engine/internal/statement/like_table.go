@@ -102,7 +102,7 @@ func (l *likeSource) column(col int) syntax.Alteration {
 	value := syntax.Alteration{Action: syntax.AddIdentity, Name: a.Name, Always: c.Identity == cluster.IdentityAlways}
 	switch defaults := l.including.Has(syntax.IncludingDefaults); {
 	case defaults && c.Default != "":
-		value.Action, value.Text = syntax.SetDefault, c.Default
+		value.Action, value.Text, value.IsCopy = syntax.SetDefault, c.Default, true
 	case defaults && c.Identity == cluster.IdentityByDefault:
 		value.Start = l.NextIdentity // it may be a SERIAL, whose sequence PostgreSQL shares
 	case l.including.Has(syntax.IncludingIdentity) && isIdentity(c):
@@ -120,7 +120,7 @@ func (l *likeSource) constraints() (all []syntax.Alteration) {
 	if l.including.Has(syntax.IncludingConstraints) {
 		for _, c := range l.Checks {
 			all = append(all, syntax.Alteration{
-				Action: syntax.AddCheck, Name: l.ref(c.Name), Check: syntax.Check(c), Text: c.Name,
+				Action: syntax.AddCheck, Name: l.ref(c.Name), Check: syntax.Check(c), Text: c.Name, IsCopy: true,
 			})
 		}
 	}
@@ -139,7 +139,7 @@ func (l *likeSource) constraints() (all []syntax.Alteration) {
 	}
 	for _, x := range l.Indexes {
 		index := syntax.Index(x)
-		all = append(all, syntax.Alteration{Action: syntax.AddIndex, Name: l.ref(""), Index: &index, Text: x.Name})
+		all = append(all, syntax.Alteration{Action: syntax.AddIndex, IsCopy: true, Name: l.ref(""), Index: &index, Text: x.Name})
 	}
 	return all
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // refresh replaces the rows of a materialized view in one transaction. So readers never wait, and
@@ -62,6 +63,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 		return nil, err
 	}
 	q.UniqueNames = true
+	q.Stored.Version = max(q.Stored.Version, sqltext.PostgresPrecedence) // No materialized view is older.
 	defer func(caller *Session) { s.session = caller }(s.session)
 	s.session = s.session.asOwner(schema.Rights.Owner)
 	s.renewTables(false)

@@ -31,8 +31,9 @@ var givenTable = names.Macro.Of("the rows")
 type violation struct {
 	dialect syntax.Dialect
 	query   string
-	ofKey   bool // it reads the parent of a foreign key, which needs no privilege
-	whole   bool // it must see the older rows, too
+	stored  *syntax.Stored // It describes the CHECK or index in the query, if there is one.
+	ofKey   bool           // it reads the parent of a foreign key, which needs no privilege
+	whole   bool           // it must see the older rows, too
 	err     func(row []column.Value) error
 }
 
@@ -96,10 +97,15 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
 	var b *sql.Bound
 	if err == nil {
-		b, err = tables.bind(ctx, st.(*syntax.Select).Query, nil)
+		q := st.(*syntax.Select).Query
+		q.Stored = v.stored
+		b, err = tables.bind(ctx, q, nil)
 	}
 	if err != nil {
 		return inStoredSQL("a constraint of "+t.Name(), err)
+	}
+	for _, w := range b.Ambiguities {
+		Warn(ctx, w)
 	}
 	n := b.Plan
 	if len(chunks) == 0 {
@@ -116,7 +122,11 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if err != nil || row == nil {
 		return err
 	}
-	return v.err(shownRow(ctx, t.Name(), row))
+	err = v.err(shownRow(ctx, t.Name(), row))
+	if b.Ambiguities != nil { // A statement that fails has no warnings.
+		return fmt.Errorf("%w; %s", err, b.Ambiguities[0])
+	}
+	return err
 }
 
 // fromGiven returns the FROM clause for the rows of a table.
@@ -196,18 +206,23 @@ func dialectOf(name string) syntax.Dialect {
 }
 
 func checkViolation(table string, c cluster.Check) violation {
-	return violation{dialect: dialectOf(c.Dialect), query: "SELECT *" + fromGiven(table) + " WHERE NOT (" + c.Condition + ")", err: func(row []column.Value) error {
-		return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s", cluster.ErrConstraint, c.Name, c.Condition, table, keyText(row[:min(len(row), 20)]))
+	condition, version := sqltext.CutVersion(c.Condition)
+	stored := &syntax.Stored{Version: version, Name: "the constraint " + c.Name + " of " + table}
+	query := "SELECT *" + fromGiven(table) + " WHERE NOT (" + condition + ")"
+	return violation{dialect: dialectOf(c.Dialect), query: query, stored: stored, err: func(row []column.Value) error {
+		return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s", cluster.ErrConstraint, c.Name, condition, table, keyText(row[:min(len(row), 20)]))
 	}}
 }
 
 func indexViolation(table string, x cluster.Index) violation {
 	conditions, positions := []string{"(" + cmp.Or(x.Where, "TRUE") + ")"}, []string(nil)
+	stored := &syntax.Stored{Name: "the index " + x.Name + " of " + table}
 	for i, key := range x.Keys {
+		_, stored.Version = sqltext.CutVersion(key)
 		conditions, positions = append(conditions, "("+key+") IS NOT NULL"), append(positions, strconv.Itoa(i+1))
 	}
 	query := "SELECT " + strings.Join(x.Keys, ", ") + fromGiven(table) + " WHERE " + strings.Join(conditions, " AND ") + " GROUP BY " + strings.Join(positions, ", ") + " HAVING COUNT(*) > 1"
-	return violation{dialect: dialectOf(x.Dialect), query: query, whole: true, err: func(row []column.Value) error {
+	return violation{dialect: dialectOf(x.Dialect), query: query, stored: stored, whole: true, err: func(row []column.Value) error {
 		return fmt.Errorf("%w: the unique index %s of %s would have %s twice", cluster.ErrConstraint, x.Name, table, keyText(row))
 	}}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -429,7 +430,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			continue
 		}
 		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
-		info.View = catalog.DecodeView(t.View()).Query
+		info.View = sqltext.Unmarked(catalog.DecodeView(t.View()).Query)
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()
 		}

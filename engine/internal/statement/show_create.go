@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // showCreate returns the statement that makes a table or a view like t.
@@ -21,8 +22,8 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Res
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
 		comments = commentStatements(stored)
-		if view = catalog.DecodeView(stored.View()).Query; view == "" {
-			s = stored.Schema()
+		if view = sqltext.Unmarked(catalog.DecodeView(stored.View()).Query); view == "" {
+			s = catalog.Shown(stored.Schema())
 			view = s.Materialized.Query
 		}
 	}

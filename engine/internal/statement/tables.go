@@ -241,9 +241,13 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
+	q.Stored.Name, q.Stored.Columns = "view "+t.Name(), t.Fields()
 	b, err := sql.Bind(sql.InView(ctx, t.Traits()), q, sql.Within(s, t.Traits().Database), nil)
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
+	}
+	for _, w := range b.Ambiguities {
+		Warn(ctx, w)
 	}
 	return b.Plan, nil
 }

@@ -65,6 +65,12 @@ func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
 		if err == nil {
 			st, err = parseAs(text, limits, d, escapes)
 		}
+		if errors.Is(err, errOperators) && d.Rules().postgresPrecedence { // a = b && c = d
+			limits.formerPrecedence = true
+			if former, failed := parseAs(text, limits, d, escapes); failed == nil {
+				st, err = former, nil
+			}
+		}
 		return err
 	})
 	if p := (*task.Panic)(nil); errors.As(err, &p) {

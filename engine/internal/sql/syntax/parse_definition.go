@@ -31,6 +31,7 @@ type Alteration struct {
 	Index      *Index
 	References References
 	Including  Including
+	IsCopy     bool // Its expressions are stored ones, which keep their versions.
 }
 
 // Action says what an Alteration does.

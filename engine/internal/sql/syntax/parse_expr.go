@@ -31,11 +31,12 @@ func (p *queryParser) upTo(end int, read func()) {
 
 // read reads operands with operators between them.
 func (p *queryParser) read(to slot) {
-	start := len(p.parts)
+	lo, start := p.i, len(p.parts)
 	for more := true; more; more = p.infix() {
 		p.signedOperand()
 	}
-	if p.Dialect.Rules().postgresPrecedence {
+	if p.hasPostgresPrecedence() {
+		p.noteIfMoved(lo, start, to)
 		p.groupOperands(start)
 	}
 	p.complete(start, to)
@@ -44,6 +45,10 @@ func (p *queryParser) read(to slot) {
 // signedOperand reads an operand with the operators before it.
 func (p *queryParser) signedOperand() {
 	for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
+		if p.hasFlatBits() && p.isOp(p.i, "~") {
+			p.complement()
+			return
+		}
 		p.operator(p.raw(p.i), 1)
 	}
 	x := p.operand()
@@ -65,7 +70,7 @@ func (p *queryParser) operator(text string, n int) {
 // infix reads the operators after an operand, and reports whether another operand must follow.
 func (p *queryParser) infix() bool {
 	for p.i < p.end {
-		if p.isOp(p.i, "::") && p.Dialect.Rules().postgresPrecedence { // a IS NULL::int
+		if p.isOp(p.i, "::") && p.hasPostgresPrecedence() { // a IS NULL::int
 			at := p.i
 			p.operator("^", 0)
 			p.parts = append(p.parts, part{":n", at, &ast.Cast{Type: p.castType(), At: at + 1}})
@@ -92,7 +97,7 @@ func (p *queryParser) infix() bool {
 		case p.isSimilarTo(p.i):
 			p.operator("like", 2)
 			return true
-		case p.Dialect.Rules().postgresPrecedence && p.acceptWords("at", "time", "zone"):
+		case p.hasPostgresPrecedence() && p.acceptWords("at", "time", "zone"):
 			p.parts = append(p.parts, part{text: "^", tok: p.i - 3})
 			return true
 		case p.peekWord("in"):
@@ -143,9 +148,10 @@ func (p *queryParser) sign() {
 		}
 	case sign == "?": // ?| and ?& are two tokens
 		p.operator(">", len(p.existenceSign(p.i)))
-	case sign == "||" && !p.Dialect.Rules().pipesMeanOr, likePipes[sign] && p.Dialect.Rules().postgresPrecedence:
+	case sign == "||" && !p.Dialect.Rules().pipesMeanOr, likePipes[sign] && p.hasPostgresPrecedence(),
+		p.hasFlatBits() && KeywordIn(sign, "&", "<<", ">>"):
 		p.operator("|", 1)
-	case sign == "::" || sign == "->" || sign == "->>":
+	case sign == "::" || sign == "->" || sign == "->>", sign[0] == '#': // To sqlparser, # begins a comment.
 		p.unexpected("")
 	default:
 		p.operator(cmp.Or(signs[sign], sign), 1)
@@ -177,7 +183,7 @@ func (p *queryParser) operand() ast.Expr {
 	}
 	lo := p.i
 	x := p.primary()
-	if _, ok := x.(*ast.Quantified); ok && p.Dialect.Rules().postgresPrecedence { // a cast is that of the comparison
+	if _, ok := x.(*ast.Quantified); ok && p.hasPostgresPrecedence() { // a cast is that of the comparison
 		return x
 	}
 	for p.i < p.end {
@@ -191,7 +197,7 @@ func (p *queryParser) operand() ast.Expr {
 			x = p.member(x, lo)
 		case p.kind(at) == bracketToken:
 			x = p.subscript(x, lo)
-		case p.Dialect.Rules().postgresPrecedence && !p.castsResult(at): // infix reads the others
+		case p.hasPostgresPrecedence() && !p.castsResult(at): // infix reads the others
 			return x
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
 			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == numberToken {
@@ -202,6 +208,8 @@ func (p *queryParser) operand() ast.Expr {
 			}
 			x = &ast.Binary{Op: p.raw(at), Symbol: p.raw(at), FromEnd: p.isOp(at+1, "-"), Left: x, Right: p.path(),
 				Span: p.span(lo)}
+		case p.isOp(at, "#>"), p.isOp(at, "#>>"):
+			x = p.pathAfter(x, lo)
 		case p.acceptWords("at", "time", "zone"):
 			if !p.isFile(p.i) && !p.isName(p.i) {
 				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")

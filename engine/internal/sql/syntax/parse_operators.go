@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"sort"
 	"strconv"
@@ -19,8 +20,9 @@ type pending struct {
 	parts []part // of the expressions that are being read, the innermost last
 	out   []byte // the complete ones
 	marks []mark
-	slots []slot     // where they belong
-	nodes []ast.Expr // their operands
+	slots []slot      // where they belong
+	nodes []ast.Expr  // their operands
+	noted []movedExpr // None of these includes another.
 }
 
 // part is an operator, or an operand with the beginning of its parameter.
@@ -40,12 +42,17 @@ type slot struct {
 	at   int
 }
 
-func (s slot) set(x ast.Expr) {
+func (s slot) place() *ast.Expr {
 	if s.one == nil {
-		s.one = &(*s.list)[s.at]
+		return &(*s.list)[s.at]
 	}
-	*s.one = x
+	return s.one
 }
+
+func (s slot) set(x ast.Expr) { *s.place() = x }
+
+// errOperators is the cause of errors in the order of operators.
+var errOperators = errors.New("sqlparser")
 
 // complete ends the expression whose parts begin at start.
 func (p *queryParser) complete(start int, to slot) {
@@ -80,11 +87,15 @@ func (p *queryParser) parseOperators() {
 		_, _ = fmt.Sscanf(err.Error(), "syntax error at position %d", &pos)
 		at := sort.Search(len(p.marks)-1, func(i int) bool { return p.marks[i].end >= pos-1 })
 		e := p.syntaxError(p.marks[at].tok, "")
-		e.Code, e.Err = "42601", fmt.Errorf("sqlparser: %w", err)
+		e.Code, e.Err = "42601", fmt.Errorf("%w: %w", errOperators, err)
 		p.check(e)
 	}
 	for i, to := range p.slots {
 		to.set(p.convert(stmt.(*sqlparser.Select).SelectExprs[i].(*sqlparser.AliasedExpr).Expr))
+	}
+	for _, m := range p.noted {
+		m.current = *m.place()
+		p.moved = append(p.moved, m)
 	}
 }
 

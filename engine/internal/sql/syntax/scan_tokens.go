@@ -28,6 +28,10 @@ type Tokens struct {
 	sources     []*ast.Source // the names in FROM, without files in single quotes
 	fileSources []int         // the first tokens of those files, and of the calls in FROM
 
+	Stored              *Stored     // It is nil in a statement of a user.
+	HasFormerPrecedence bool        // See parse_former.go.
+	moved               []movedExpr // See FormerReading.
+
 	NamesCTID  bool // a name in it is ctid, the hidden column of PostgreSQL
 	locks      bool // it has FOR UPDATE
 	parsed     bool
@@ -49,6 +53,8 @@ type Limits struct {
 	check     func(bytes int64) error // see ParseWithin; may be nil
 	args      *[]Arg
 	functions FunctionSet // may be nil
+
+	formerPrecedence bool
 }
 
 func (l Limits) orDefaults() Limits {
@@ -168,7 +174,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 			"load long lists of values as a table", nil)
 	}
 	s := &Tokens{Source: text, Dialect: d, functions: limits.functions, escapes: escapes}
-	s.maxJoins, s.maxOperands = limits.Joins, limits.Operands
+	s.maxJoins, s.maxOperands, s.HasFormerPrecedence = limits.Joins, limits.Operands, limits.formerPrecedence
 	s.all = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
@@ -346,6 +352,7 @@ func (s *Tokens) parseRewritten(text string) (Statement, error) {
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewCodedError(e.Code, s.Source, 0, e.Msg, e.Hint, nil)
 	}
+	n.HasFormerPrecedence = s.HasFormerPrecedence
 	n.original, n.rewrites = cmp.Or(s.original, s.Source), s.rewrites+1
 	if n.rewrites > maxRewrites {
 		return nil, s.Errorf(0, "", "the statement is not understood")

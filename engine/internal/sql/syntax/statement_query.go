@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // Query is a parsed SELECT, with its WITH and UNIONs, that is not bound to tables yet. Several
@@ -29,6 +31,21 @@ type Query struct {
 	Target *Target
 
 	Frame any // if it is set, the query has no text: see RunFrame of package statement
+}
+
+// Stored describes the object that a text belongs to.
+type Stored struct {
+	Version sqltext.Version
+	Name    string         // Warnings call the object so: "view v".
+	Columns []column.Field // A view had these when it was made.
+}
+
+// Version returns that of the rules for which the text was written.
+func (s *Tokens) Version() sqltext.Version {
+	if s.Stored == nil {
+		return sqltext.CurrentVersion
+	}
+	return s.Stored.Version
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.
@@ -82,7 +99,7 @@ func (q *Query) Tables() (written []string) {
 }
 
 // ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
-// unless that is Standard.
+// unless that is Standard, and ends with its version.
 func (q *Query) ViewText() string { return q.EditedViewText(nil) }
 
 // EditedViewText is ViewText with some edits.
@@ -92,6 +109,7 @@ func (q *Query) EditedViewText(edits []Edit) string {
 		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
 		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
+	text = q.Version().Mark(text)
 	if q.Dialect == Standard {
 		return text
 	}
