@@ -13,7 +13,7 @@ SEEDS     ?= 12# simulations of each kind in `make stress`
 REPEATS   ?= 100# of each test in `make repeat`
 WITHIN    ?= 10s# for each statement in `make chaos`
 SIZES     ?= -short# of the tests in `make processors` and `make modules`; empty for the long ones
-RELEASES  ?= 376bff11 7a2b02c6# the commits from which `make upgrade` starts
+RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8# the commits from which `make upgrade` starts
 TEST_BINARIES ?=# the absolute path of a folder for the test binaries, so that later stages need not link them again
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
@@ -229,7 +229,7 @@ chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries wi
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
 	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
 
-upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes one by one under writes, from each of RELEASES
+upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes one by one under writes, and compare stored SQL, from each of RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m ./internal/tools/systest/upgrade $(^:%=-from "$(CURDIR)/%")
 
 # The program of a commit never changes, so it is built once. A shallow clone lacks the commit.

@@ -1,4 +1,4 @@
-// Package upgrade tests a rolling upgrade with the programs of earlier releases. It has only tests,
+// Package upgrade tests upgrades with the programs of earlier releases. It has only tests,
 // which skip unless they are given these programs:
 //
 //	make upgrade
@@ -8,4 +8,9 @@
 // each inserts rows. Before and after each step, every node makes and changes tables as the
 // coordinator, and all nodes must give the same known answers to the old and the new shell. An
 // INSERT may fail only while a node restarts. Each acknowledged row must be there exactly once.
+//
+// Each old release also stores the expressions of testdata/expressions.txt as views, macros, CHECKs
+// and defaults, in all its dialects. The new one must give the same values, in that directory and in
+// its backup, unless the file cites a correction. Corrections name a release by its commit, so the
+// program must be called eau2sh-COMMIT.
 package upgrade

@@ -21,6 +21,14 @@ func init() {
 }
 
 func TestRollingUpgrade(t *testing.T) {
+	fromEachRelease(t, func(t *testing.T, old, current string) {
+		u := &upgrade{t: t, old: old, current: current, drawn: map[string]bool{}}
+		u.run()
+	})
+}
+
+// fromEachRelease runs a subtest with each old program and the current one.
+func fromEachRelease(t *testing.T, test func(t *testing.T, old, current string)) {
 	if releases == nil {
 		t.Skip("it needs the programs of earlier releases: run make upgrade")
 	}
@@ -29,10 +37,7 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, old := range releases {
-		t.Run(filepath.Base(old), func(t *testing.T) {
-			u := &upgrade{t: t, old: old, current: current, drawn: map[string]bool{}}
-			u.run()
-		})
+		t.Run(filepath.Base(old), func(t *testing.T) { test(t, old, current) })
 	}
 }
 
@@ -43,6 +48,7 @@ type upgrade struct {
 	nodes        []*node
 	writers      *writers
 
+	oldFormat  int // The old program writes this one.
 	tables     int
 	answers    []answer
 	hasSchemas bool            // all nodes have sequences, strict tables and the details of types
@@ -68,6 +74,7 @@ func (u *upgrade) run() {
 	u.hasSchemas = proctest.Command(t, u.old, "-e", "CREATE SEQUENCE s").Run() == nil
 	u.makeLargeTable()
 	u.work()
+	u.oldFormat = u.nodes[0].format(t)
 	for i, n := range u.nodes {
 		u.replace(n)
 		if i == len(u.nodes)-1 {
@@ -111,12 +118,18 @@ func (u *upgrade) returnAsOld(n *node) {
 	n.stop(u.t)
 }
 
-// checkFormat checks that the nodes have begun to write the latest format, and refuse older ones.
+const latestFormat = 12
+
+// checkFormat checks that the nodes have begun to write the latest format, and refuse a release that
+// cannot read it.
 func (u *upgrade) checkFormat() {
 	for _, n := range u.nodes {
-		if format := n.format(u.t); format != 12 {
+		if format := n.format(u.t); format != latestFormat {
 			u.t.Errorf("node %s has format %d", n.name, format)
 		}
+	}
+	if u.oldFormat == latestFormat {
+		return
 	}
 	late := newNode(u.t, "late", u.nodes[0].gossip)
 	if late.tryStart(u.t, u.old) || late.Logged("do not work together") == nil {
@@ -172,6 +185,7 @@ func (u *upgrade) work() {
 		u.useTypes(maker, changer)
 		if u.hasSchemas {
 			u.useSchemas(maker, changer)
+			u.useStoredSQL(maker, changer)
 		}
 	}
 	u.writers.awaitProgress(u.t)
@@ -213,6 +227,17 @@ func (u *upgrade) useSchemas(maker, changer *node) {
 		u.t.Errorf("node %s draws %s again", changer.name, value)
 	}
 	u.drawn[value] = true
+}
+
+// useStoredSQL lets one node obey and rewrite the SQL that another has stored.
+func (u *upgrade) useStoredSQL(maker, changer *node) {
+	maker.run(u.t, u.numbered(`SET dialect = 'postgres'; SET strict = true;
+		CREATE TABLE checked# (a INT CHECK (a / 2 = 1), b INT DEFAULT 2 + 3);
+		CREATE MACRO half#(x) AS x / 2`))
+	changer.run(u.t, u.numbered(`INSERT INTO checked# (a) VALUES (3);
+		ALTER TABLE checked# RENAME COLUMN a TO c`))
+	maker.run(u.t, u.numbered("INSERT INTO checked# (c) VALUES (3)"))
+	u.expect(u.numbered("SELECT SUM(half#(b)) FROM checked#"), "4")
 }
 
 // check asks each node for all answers, with both shells.
