@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -82,19 +84,21 @@ func (c *masked) count(b *vector.Batch) (int, error) {
 	return c.bits.count(), nil
 }
 
-// andCondition is AND. It applies the masks first, because they are fast and cannot fail, and then
-// the other conditions to the rows that are left.
+// andCondition is AND. It applies the masks first, because they are fast, and then the other
+// conditions to the rows that are left. A mask that is not ready may fail, and then runs again
+// after the conditions that were written before it.
 type andCondition struct {
 	masks    []*masked
 	rest     []condition
+	written  []condition // masks and rest, in the order of the expression
 	sub      vector.Batch
 	bits     bitmap
 	deferred []condition
 	out      []int32
 }
 
-// narrowReady sets c.bits to the rows of b that meet all masks that are ready, and c.late to the
-// other conditions.
+// narrowReady sets c.bits to the rows of b that meet all masks that are ready, and c.deferred to
+// the other conditions.
 func (c *andCondition) narrowReady(b *vector.Batch) {
 	c.bits = c.bits.ones(b.Len())
 	c.deferred = c.deferred[:0]
@@ -120,19 +124,27 @@ func (c *andCondition) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	c.out = c.bits.rows(c.out)
 	translate(c.out, rows)
 	left := c.out
-	for _, k := range c.deferred {
-		if len(left) == 0 {
-			break
-		}
+	for pending := c.deferred; len(pending) > 0 && len(left) > 0; {
+		k, selection := pending[0], left
 		if len(left) == b.Len() {
-			left = nil
+			selection = nil
 		}
-		var err error
-		if left, err = k.keep(b, left); err != nil {
+		kept, err := k.keep(b, selection)
+		if err == nil {
+			pending, left = pending[1:], kept
+			continue
+		}
+		pending = c.asWritten(pending)
+		if pending[0] == k {
 			return nil, err
 		}
 	}
 	return left, nil
+}
+
+// asWritten returns some of the conditions in the order of the expression.
+func (c *andCondition) asWritten(some []condition) []condition {
+	return slices.DeleteFunc(slices.Clone(c.written), func(k condition) bool { return !slices.Contains(some, k) })
 }
 
 func (c *andCondition) count(b *vector.Batch) (int, error) {
@@ -239,12 +251,13 @@ func (p *Program) andCondition(args []plan.Expr, negate bool) condition {
 		switch k := p.condition(a, negate).(type) {
 		case *andCondition:
 			c.masks, c.rest = append(c.masks, k.masks...), append(c.rest, k.rest...)
+			c.written = append(c.written, k.written...)
 		case *masked:
 			if !c.intersect(k) {
-				c.masks = append(c.masks, k)
+				c.masks, c.written = append(c.masks, k), append(c.written, k)
 			}
 		default:
-			c.rest = append(c.rest, k)
+			c.rest, c.written = append(c.rest, k), append(c.written, k)
 		}
 	}
 	if len(c.masks) == 1 && len(c.rest) == 0 {
