@@ -11,39 +11,67 @@ import (
 // subquery becomes a column on the right of them.
 type outer struct {
 	*unnester
-	first  Node // the rows before any subquery
-	rows   Node
-	known  []*Subquery
-	values []Expr
-	used   Node // the rows of the last domain that decorrelate has made of first
+	first Node // the rows before any subquery
+	rows  Node
+	known []joinedSubquery
+	used  Node // the rows of the last domain that decorrelate has made of first
+}
+
+// joinedSubquery has the value of a subquery for the rows that pass a guard.
+type joinedSubquery struct {
+	of    *Subquery
+	guard guard
+	value Expr
 }
 
 func (u *unnester) outer(rows Node) *outer { return &outer{unnester: u, first: rows, rows: rows} }
 
 // replace replaces the correlated subqueries in e by columns of o.rows.
-func (o *outer) replace(e Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
-		s, ok := e.(*Subquery)
-		if !ok || !s.Nested() {
-			return e
+func (o *outer) replace(e Expr) Expr { return o.replaceUnder(e, nil) }
+
+// replaceUnder is replace for an expression that only the rows that pass g need.
+func (o *outer) replaceUnder(e Expr, g guard) Expr {
+	if c, ok := e.(*Case); ok {
+		if !hasCorrelated(c) {
+			return c
 		}
-		for i, k := range o.known {
-			if Equal(k, s) && (k.Plan == s.Plan || !variesWithin(s.Plan)) {
-				return o.values[i]
-			}
+		return o.replaceInCase(c, g)
+	}
+	e, _ = MapChildren(e, func(x Expr) (Expr, error) { return o.replaceUnder(x, g), nil })
+	s, ok := e.(*Subquery)
+	if !ok || !s.Nested() {
+		return e
+	}
+	for _, k := range o.known {
+		if k.guard.covers(g) && Equal(k.of, s) && (k.of.Plan == s.Plan || !variesWithin(s.Plan)) {
+			return k.value
 		}
-		var v Expr
-		if s.Kind == Scalar {
-			v = o.scalar(s)
-		} else {
-			n, on, test := o.matches(s)
-			o.rows = &Join{Kind: Mark, Left: o.rows, Right: n, On: on, Test: test, Name: s.String()}
-			cols := ColumnsOf(o.rows)
-			v = cols[len(cols)-1]
-		}
-		o.known, o.values = append(o.known, s), append(o.values, v)
-		return v
-	})
+	}
+	k := o.joinSubquery(s, g)
+	o.known = append(o.known, k)
+	return k.value
+}
+
+// joinSubquery adds the value of s to o.rows, at least for the rows that pass g.
+func (o *outer) joinSubquery(s *Subquery, g guard) joinedSubquery {
+	k := joinedSubquery{of: s}
+	s = o.withGuardedArgs(s, g)
+	if s != k.of {
+		k.guard = g
+	}
+	if s.Kind != Scalar {
+		n, on, test := o.matches(s)
+		o.rows = &Join{Kind: Mark, Left: o.rows, Right: n, On: on, Test: test, Name: s.String()}
+		k.value = ColumnsOf(o.rows)[widthOf(o.rows)-1]
+		return k
+	}
+	n := o.plan(s.Plan)
+	if a, value := aggregateOf(n); a != nil {
+		k.value = o.aggregate(a, value, s)
+	} else {
+		k.value, k.guard = o.single(n, s, g), g
+	}
+	return k
 }
 
 // semiJoin keeps the rows for which s, which is not Scalar, is true (kind is Semi) or false (Anti).
@@ -137,25 +165,27 @@ func bind(e Expr, args []Expr, width int) Expr {
 	})
 }
 
-// scalar returns the value of s.
-func (o *outer) scalar(s *Subquery) Expr {
-	n := o.plan(s.Plan)
-	if a, value := aggregateOf(n); a != nil {
-		return o.aggregate(a, value, s)
+// single returns the value of the scalar subquery s, whose unnested plan is n. It may be NULL for
+// the rows that g excludes.
+func (o *outer) single(n Node, s *Subquery, g guard) Expr {
+	n, value := withoutOuterResult(n, s.Args, g)
+	if MaxRows(n) <= 1 { // there is no second row to guard against
+		g = nil
 	}
-	n, value := withoutOuterResult(n, s.Args)
 	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
-	o.rows = &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(conds...)}
+	o.rows = &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(append(conds, g.passes())...)}
 	return bind(value, s.Args, width)
 }
 
 // withoutOuterResult returns the rows of a scalar subquery, and its value as an expression over
-// them. If the value has Params, it is computed after the join, which then needs no domain.
-func withoutOuterResult(n Node, args []Expr) (rows Node, value Expr) {
+// them. If the value has Params, it is computed after the join, which then needs no domain. So is
+// a value that may fail under a guard.
+func withoutOuterResult(n Node, args []Expr, g guard) (rows Node, value Expr) {
 	p, ok := n.(*Project)
 	varies := Varies(n) || slices.ContainsFunc(args, VariesPerRow)
-	if !ok || !hasParam(p.Exprs[0]) || varies {
+	isLate := ok && (hasParam(p.Exprs[0]) || len(g) > 0 && anySubexpr(p.Exprs[0], rejectsValues))
+	if !isLate || varies {
 		return n, ColumnsOf(n)[0]
 	}
 	in, t := p.Input, p.Exprs[0].Type()

@@ -129,8 +129,8 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 	// Without rows, nothing asks for the results.
 	needless := func() bool { return len(done) == 1 && plan.MaxRows(done[0]) == 0 }
 	var failed error
-	n = plan.MapExprs(n, func(x plan.Expr) plan.Expr {
-		y, err := plan.Map(x, func(x plan.Expr) (plan.Expr, error) {
+	n = plan.MapExprs(n, func(whole plan.Expr) plan.Expr {
+		y, err := plan.Map(whole, func(x plan.Expr) (plan.Expr, error) {
 			q, ok := x.(*plan.Subquery)
 			if !ok || q.Step != "" {
 				return x, nil
@@ -140,11 +140,17 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 			}
 			if !q.Nested() {
 				f, _ := n.(*plan.Filter)
-				return c.planSubquery(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
+				result, err := c.planSubquery(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
+				if err != nil {
+					return postponed(whole, q, err)
+				}
+				return result, nil
 			}
 			within, err := c.runWithin(ctx, q.Plan, tables)
-			if err != nil || within == q.Plan {
-				return q, err
+			if err != nil {
+				return postponed(whole, q, err)
+			} else if within == q.Plan {
+				return q, nil
 			}
 			done := *q
 			done.Plan = within
@@ -154,7 +160,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 			if failed == nil {
 				failed = err
 			}
-			return x
+			return whole
 		}
 		return y
 	})
