@@ -11,7 +11,7 @@ import (
 // resolutionOf returns a unit within which a format writes all times alike.
 func resolutionOf(format string) times.Unit {
 	switch {
-	case hasCode(format, "isSfTr"+string(cNoZeros)+string(cMillis)+string(cEpoch)):
+	case hasCode(format, "isSfTr"+string(cMillis)+string(cEpoch)):
 		return times.Micro
 	case hasCode(format, timeCodes):
 		return hour * times.Micro
@@ -42,7 +42,11 @@ const (
 func hasCode(format, codes string) bool {
 	for i := 0; i+1 < len(format); i++ {
 		if format[i] == '%' {
-			if i++; strings.IndexByte(codes, format[i]) >= 0 {
+			i++
+			if format[i] == cNoZeros && i+1 < len(format) {
+				i++
+			}
+			if strings.IndexByte(codes, format[i]) >= 0 {
 				return true
 			}
 		}

@@ -33,8 +33,10 @@ type dateParts struct {
 	micros                    int64
 	ahead                     int64  // how far the time zone is ahead of UTC, in microseconds
 	zone                      string // its name, if it has that in place of an offset
-	hour12, pm                bool
+	hour12                    bool   // the hour must be from 1 to 12
+	am, pm                    bool
 	hasYear, hasOffset        bool
+	twelveIsNoon              bool // without AM or PM
 	ignoresWeek               bool
 }
 
@@ -62,14 +64,13 @@ func (p *dateParts) weekDate() (days int, ok bool) {
 // clock returns the time of the day.
 func (p *dateParts) clock() (int64, bool) {
 	h := p.hour
-	if p.hour12 {
-		if h < 1 || h > 12 {
-			return 0, false
-		}
-		h %= 12
-		if p.pm {
-			h += 12
-		}
+	switch {
+	case p.hour12 && (h < 1 || h > 12):
+		return 0, false
+	case p.pm && h < 12:
+		h += 12
+	case h == 12 && (p.am || p.hour12 && !p.pm && !p.twelveIsNoon):
+		h = 0
 	}
 	if h > 23 || p.minute > 59 || p.second > 59 {
 		return 0, false
@@ -102,6 +103,7 @@ func (p *dateParts) parseCode(s string, code byte) (rest string, ok bool) {
 			return "", false
 		}
 		p.pm = s[0]|0x20 == 'p'
+		p.am = !p.pm
 		return s[2:], true
 	case cZone, cZoneName:
 		if name := times.ZoneName(s); name != "" {

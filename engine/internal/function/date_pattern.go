@@ -104,7 +104,7 @@ func cReader(format string) (*dateReader, error) {
 		return nil, errors.New("%s stands in formats of STRFTIME only; FROM_UNIXTIME takes such a number")
 	}
 	r := newDateReader(format)
-	r.missing = dateParts{year: 1900, hasYear: true, month: 1, day: 1}
+	r.missing = dateParts{year: 1900, hasYear: true, month: 1, day: 1, twelveIsNoon: true}
 	r.ignores = func(rest string) bool { return strings.TrimSpace(rest) == "" }
 	return r, nil
 }

@@ -290,7 +290,7 @@ var FirstMode = strict("FIRST MODE", prepared(func() Overload {
 	})
 }))
 
-// WeekTime is TRY_STRPTIME for formats with weeks. See weekReader.
+// WeekTime is TRY_STRPTIME for formats that may have weeks, or no date. See weekReader.
 var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
 	readers := formatCache[*dateReader]{compile: weekReader}
 	return func(args []*vector.Vec, out *vector.Vec) error {
@@ -316,6 +316,8 @@ func weekReader(format string) (*dateReader, error) {
 	if err != nil {
 		return nil, err
 	}
+	format = strings.ReplaceAll(format, "%-", "%")
+	r.hasDate = true // a time alone is on 1900-01-01
 	r.missing.weekday = 1
 	if hasCode(format, "V") {
 		r.missing.weekYear, r.missing.weekYearCode = r.missing.year, 'x'

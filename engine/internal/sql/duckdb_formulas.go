@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -13,7 +14,7 @@ import (
 
 // duckDBFormulas returns what functions mean under the rule Formulas, where that differs.
 func duckDBFormulas() []sqlFormula {
-	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: TRY_STRPTIME(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
+	const firstFormat = "LIST_FILTER(LIST_TRANSFORM(f, lambda one: `STRICT WEEK TIME`(s, one)), lambda t: t IS NOT NULL)[1]::TIMESTAMP"
 	const otherFormat = "s || ' does not have the format ' || f"
 	const shifted = "(TIME_BUCKET((width), t - shift) + shift)"
 	const shiftedInUTC = "(TIME_BUCKET((width), (t AT TIME ZONE 'UTC') - shift) + shift) AT TIME ZONE 'UTC'"
@@ -39,6 +40,10 @@ func duckDBFormulas() []sqlFormula {
 		{"TIMEZONE(t)", "EXTRACT(TIMEZONE FROM t)", nil},
 		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMP", both(calledAs("TRY_STRPTIME"), hasCodes("UWVG"))},
 		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMP", otherFormat), hasCodes("UWVG")},
+		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMPTZ", both(calledAs("TRY_STRPTIME"), both(mayLackDate, hasCodes("zZ")))},
+		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMPTZ", otherFormat), both(mayLackDate, hasCodes("zZ"))},
+		{"STRPTIME(s, f)", "`STRICT WEEK TIME`(s, f)::TIMESTAMP", both(calledAs("TRY_STRPTIME"), mayLackDate)},
+		{"STRPTIME(s, f)", orRefusal("`STRICT WEEK TIME`(s, f)::TIMESTAMP", otherFormat), mayLackDate},
 		{"STRPTIME(s, f)", "TRY_STRPTIME(s, f)::TIMESTAMPTZ", both(calledAs("TRY_STRPTIME"), hasCodes("zZ"))},
 		{"STRPTIME(s, f)", orRefusal("TRY_STRPTIME(s, f)::TIMESTAMPTZ", otherFormat), hasCodes("zZ")},
 		{"STRPTIME(s, f)", firstFormat, func(e *ast.Call, args []plan.Expr) bool { return e.Name == "TRY_STRPTIME" && isList(args[1]) }},
@@ -147,6 +152,19 @@ func hasCodes(codes string) func(*ast.Call, []plan.Expr) bool {
 		format, ok := args[1].(*plan.Const)
 		return ok && !isList(format) && strings.ContainsFunc(codes, func(code rune) bool { return strings.Contains(format.Value.Str, "%"+string(code)) })
 	}
+}
+
+// mayLackDate tells the calls of STRPTIME whose format comes from a column, or has no code for a date.
+func mayLackDate(_ *ast.Call, args []plan.Expr) bool {
+	if isList(args[1]) {
+		return false
+	}
+	format, ok := args[1].(*plan.Const)
+	if !ok {
+		return len(plan.ColumnsIn(args[1])) > 0
+	}
+	_, hasDate := function.BuiltIn("STRPTIME").SampleDate(format.Value.Str)
+	return format.Value.Valid && !hasDate
 }
 
 func both(a, b func(*ast.Call, []plan.Expr) bool) func(*ast.Call, []plan.Expr) bool {
