@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// A magnitude leaf is the value leaf of a column with lists of wide numbers. It exists for its
+// A magnitude leaf is the value leaf of a column with nested wide numbers. It exists for its
 // statistics: all rows of a chunk have the most digits that any number in the chunk has before its
 // point. It is Unused as soon as a FLOAT may not hold one of these numbers.
 
@@ -31,10 +31,11 @@ func MagnitudeLeaf(col int) Leaf { return valueLeaf(col, magnitudePath) }
 func WithMagnitudes(leaves []Leaf, kinds collate.Kinds, isLarge bool) []Leaf {
 	hasWideElements := func(k collate.Kind) bool { return !k.IsStruct() && k.HasWideParts() }
 	isDecimal := func(t collate.Type) bool { return t.Of == column.Decimal }
+	isWideDecimal := func(t collate.Type) bool { return isDecimal(t) && t.IsWide() && !t.AnyScale }
 	for col, k := range kinds {
 		has := func(l Leaf) bool { return l.Col == col && l.IsMagnitude() }
 		hasNumbers := k.IsList() && (k.Elem().Storage == column.Int || k.Type().HasScalar(isDecimal))
-		isUseful := isLarge && hasNumbers || anyNested(k, hasWideElements)
+		isUseful := isLarge && hasNumbers || anyNested(k, hasWideElements) || k.IsStruct() && k.Type().HasScalar(isWideDecimal)
 		if isUseful && !slices.ContainsFunc(leaves, has) {
 			leaves = append(slices.Clip(leaves), MagnitudeLeaf(col))
 		}

@@ -62,7 +62,7 @@ func (n number) ofScannedParts(s *plan.Scan, i int) number {
 	k, leaves := kindOf(n.x), plan.LeavesOf(s.Table)
 	magnitude := slices.Index(leaves, shapes.MagnitudeLeaf(s.Cols[i]))
 	if magnitude < 0 || shapes.HasNumberKeys(k) {
-		n.short = hasShortLeaves(s.Table, s.Cols[i], k)
+		n.short = hasShortLeaves(s, s.Cols[i], k)
 		return n
 	}
 	n.short, n.partBound = true, once(func() float64 { return math.Pow(10, s.LargestIn(magnitude)) })
@@ -82,8 +82,9 @@ func (n number) partOf(whole number, t collate.Type) number {
 	return n
 }
 
-// hasShortLeaves reports whether a table has a leaf of FLOATs for each wide part of a column.
-func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
+// hasShortLeaves reports whether a table has a leaf of FLOATs with all digits for each wide part of
+// a column.
+func hasShortLeaves(s *plan.Scan, col int, k collate.Kind) bool {
 	var covers func(path string, k collate.Kind) bool
 	covers = func(path string, k collate.Kind) bool {
 		switch {
@@ -98,13 +99,23 @@ func hasShortLeaves(t plan.Table, col int, k collate.Kind) bool {
 				return !covers(path+jsontext.Path{{Key: m.Name}}.String()[1:], m.Type.Kind)
 			})
 		}
-		return slices.ContainsFunc(plan.LeavesOf(t), func(l shapes.Leaf) bool {
+		leaf := slices.IndexFunc(plan.LeavesOf(s.Table), func(l shapes.Leaf) bool {
 			isShort := l.Type.Storage != column.String || l.Type.Elem().Storage != column.String
 			usable := isShort && !l.Unused && !l.Length
 			return usable && l.Col == col && l.Path == path
 		})
+		return leaf >= 0 && hasAllDigits(s, leaf, k)
 	}
 	return k.IsNested() && k.HasWideParts() && covers("$", k)
+}
+
+// hasAllDigits reports whether a leaf has the exact numbers of a wide part of the kind k. Files have
+// no other leaves. But a table stores the nearest FLOAT there, and the digits in the column.
+func hasAllDigits(s *plan.Scan, leaf int, k collate.Kind) bool {
+	if t := s.Table.Traits(); t.ReadsFile || t.Sample || k.IsHuge() {
+		return true
+	}
+	return s.LargestIn(leaf)*math.Pow10(int(k.Scale)) < function.MaxUnits
 }
 
 // typeAt returns the type in an argument of a call.

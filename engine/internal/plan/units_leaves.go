@@ -43,13 +43,13 @@ func (n *Scan) UnitsOf(i int) *Units {
 	return u
 }
 
-// LargestIn returns a limit for the absolute values in a leaf of INTs of the table.
+// LargestIn returns a limit for the absolute values in a leaf of numbers of the table.
 func (n *Scan) LargestIn(leaf int) float64 {
 	b := (&Scan{Table: n.Table, Cols: []int{len(n.Table.Fields()) + leaf}}).bounds(0)
 	if !b.Min.Valid {
 		return 1 << 63
 	}
-	return max(-float64(b.Min.Int), float64(b.Max.Int))
+	return max(-float64(b.Min.Int), float64(b.Max.Int), -b.Min.Float, b.Max.Float)
 }
 
 func (n *Scan) hasUnits() bool {

@@ -77,6 +77,7 @@ func (m *matrix) checkType(t *testing.T, s sampleType, table string) {
 	if m.dialect == spillingDialect && spills.Load() == 0 {
 		t.Error("nothing has spilled")
 	}
+	m.checkLargeTable(t, table)
 }
 
 // query sorts values that count as equal against their ranks.
