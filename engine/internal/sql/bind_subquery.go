@@ -125,10 +125,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		}
 	}
 	if len(xs) == 1 && name == "=" && !not {
-		sides := []plan.Expr{xs[0], cols[0]}
-		b.argsCompared(sides)
-		b.stringsAsNumbers(sides)
-		b.inOneZone(sides)
+		sides := b.operandsOfIn(xs[0], cols[0], at)
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, compareHintFor(sides...),
@@ -156,4 +153,15 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		test = &plan.Not{X: test}
 	}
 	return b.newSubquery(plan.Subquery{Kind: plan.AnyRow, Test: test, Plan: r.node, T: column.Bool}, q, around), nil
+}
+
+// operandsOfIn converts x and the column of a subquery as = does. A literal that = would refuse stays
+// as it is written.
+func (b *binder) operandsOfIn(x, col plan.Expr, at int) []plan.Expr {
+	sides := []plan.Expr{x, col}
+	if b.comparable(at, sides, true) != nil || b.textsAsNumbers(at, sides) != nil {
+		return []plan.Expr{x, col}
+	}
+	b.asFloat32s(sides)
+	return sides
 }

@@ -164,7 +164,7 @@ func (p *queryParser) inList() ast.Expr {
 	case p.kind(lo) == paramToken:
 		x := p.literal()
 		return &ast.Row{Span: x.Span, Items: []ast.Expr{x}}
-	case p.isQuery(lo, false):
+	case p.isQuery(lo, true):
 		return p.subquery()
 	case p.mate(lo)-lo > longList && p.kind(p.mate(lo)+1) != bracketToken && p.constants(lo):
 		p.i = p.mate(lo) + 1
