@@ -212,6 +212,8 @@ type binder struct {
 	runsCTEs    bool              // see isWorthRunning
 	longNumbers bool              // see allowLongNumbers
 	hasUBigInts bool              // as digits: see asResult
+	inRound     bool              // see round
+	counted     []string          // the countedTables of the SELECT whose FROM is being bound
 	inExpr      bool              // the expression to bind is part of another one
 	sizes       map[plan.Expr]int // sizes of bound expressions
 	views       []string          // whose queries are being bound, the innermost last

@@ -129,7 +129,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 			return nil, err
 		}
 		b.ctes[w] = boundCTE{rel: self}
-		next, err := b.query(last.Body, outer)
+		next, err := b.round(last.Body, working, outer)
 		if err != nil {
 			return nil, err
 		}

@@ -38,7 +38,7 @@ func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, ou
 			return nil, err
 		}
 		b.ctes[w] = self
-		next, err := b.query(step.Body, outer)
+		next, err := b.round(step.Body, working, outer)
 		if err != nil {
 			return nil, err
 		}

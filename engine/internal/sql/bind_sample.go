@@ -1,20 +1,23 @@
 package sql
 
 import (
+	"sync"
+
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
+
+// sampleDraw returns the call of RAND that all samples share.
+var sampleDraw = sync.OnceValue(func() *plan.Call { return plan.TypedCall(function.BuiltIn("RAND"), floatType) })
 
 // sampled returns r with only those rows that are in the sample, which may be nil.
 func sampled(r *rel, s *ast.Sample) (*rel, error) {
 	if s == nil {
 		return r, nil
 	}
-	random, err := plan.NewCall("RAND")
-	if err != nil {
-		return nil, err
-	}
+	random := sampleDraw()
 	c := *r
 	if s.Share {
 		below, err := plan.NewCall("<", random, &plan.Const{Value: column.FloatValue(s.Size)})

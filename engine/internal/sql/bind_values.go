@@ -73,7 +73,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		if common.Is(floatType) && common.Domain == collate.NoDomain {
 			v.Kinds.Set(i, plan.FloatType(all...).Kind)
 		}
-		if slices.ContainsFunc(all, needsRows) {
+		if slices.ContainsFunc(all, b.isComputedCell) {
 			computed[i] = all
 		}
 		for r := range all {
@@ -118,10 +118,13 @@ func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
 // needsRows reports whether x has a subquery, or a column of the outer query.
 func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subquery](x) }
 
+// isComputedCell reports whether a value of VALUES cannot become a constant.
+func (b *binder) isComputedCell(x plan.Expr) bool { return needsRows(x) || b.inRound && draws(x) }
+
 // cell binds a value of VALUES, as a constant if possible.
 func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {
 	x, err := b.expr(e, &scope{outer: outer, clause: inValues})
-	if err != nil || needsRows(x) || b.hasTyped(e) { // a constant NULL would lose its type
+	if err != nil || b.isComputedCell(x) || b.hasTyped(e) { // a constant NULL would lose its type
 		return x, err
 	}
 	v, err := eval.Cell(x, "VALUES", losses)

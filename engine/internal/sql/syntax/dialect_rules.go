@@ -84,6 +84,7 @@ type Rules struct {
 	NestedLiterals     bool // '[a, b]' is a list next to one, and [1, '2'] has two INTs
 	TextsAdapt         bool // = and IN cast a text beside a number, and UNION casts the number
 	CompactJSON        bool // JSON has no white space, and DuckDB's spellings of numbers
+	WarnsOfJSONIndex   bool // j[1] of JSON warns, because the other database counts from 0
 	EscapedBytes       bool // each \xFF in the text of a BLOB is one byte
 	FiniteResults      bool // 'infinity'::FLOAT may be a bound, but a result of that size is an error
 	// ShowsScales writes a DECIMAL as 12.50 in the shell and in CSV, and not as 12.5.
@@ -107,6 +108,9 @@ type Rules struct {
 	WeeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
 	FractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
 	NumericSums         bool // the SUM of 64-bit integers is numeric
+	NumericQuotients    bool // a quotient or an average of exact numbers is a collate.Quotient
+	CountsOwnRows       bool // COUNT(t.*) leaves out the rows that an outer join adds for t
+	SubqueriesDrawOnce  bool // as a value, (SELECT random()) is the same in all rounds of a recursion
 	HugeSums            bool // the SUM of integers is a HUGEINT
 	TextsOfServer       bool // PostgreSQL's texts, patterns and formats, and its rounding of numbers and dates
 	Formulas            bool // the variants of duckdb_formulas.go and duckdb_forms.go
@@ -229,6 +233,10 @@ var dialects = [...]Rules{
 		NumericSums:       true,
 		TextsOfServer:     true,
 
+		NumericQuotients:   true,
+		CountsOwnRows:      true,
+		SubqueriesDrawOnce: true,
+
 		ShortColumnNames: true,
 		ValuesFromOne:    true,
 
@@ -305,6 +313,8 @@ func duckDB(name string, nullsFirst bool) Rules {
 		FiniteResults:   true,
 		TextsAdapt:      true,
 		ShowsScales:     true,
+
+		WarnsOfJSONIndex: true,
 
 		StrictFunctions:     true,
 		Formulas:            true,
