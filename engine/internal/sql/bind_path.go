@@ -57,7 +57,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 func (b *binder) wholeRow(sc *scope, table *ast.Name) (plan.Expr, error) {
 	s := &ast.Struct{Span: table.Span}
 	for _, c := range sc.cols {
-		if strings.EqualFold(c.table, table.Name) {
+		if strings.EqualFold(c.table, table.Name) && !c.system {
 			n := &ast.Name{Span: table.Span, Qualifiers: []string{c.table}, Name: c.name}
 			x, err := b.columnName(sc, n)
 			if err != nil {
@@ -186,6 +186,10 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 		}
 		if !t.IsNested() {
 			return plan.NewCallOf(function.TextSlice, x, key, key, intConst(1))
+		}
+		isFromEnd := constant && c.Value.Int < 0
+		if t.IsAnyJSON() && !isFromEnd && b.Dialect.Rules().WarnsOfJSONIndex {
+			b.warn("j[n] of JSON counts from 1 here, but from 0 in DuckDB; j -> n counts from 0 in both")
 		}
 	}
 	if c, ok := key.(*plan.Const); ok {
