@@ -24,6 +24,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if err != nil {
 		return nil, err
 	}
+	sc = sc.ofPresentRows(e)
 	g := plan.Agg{Func: f, Distinct: e.Distinct && !f.Idempotent}
 	if f == function.Count && !e.Distinct && (len(e.Args) == 0 || isStar(e.Args[0]) && len(e.Args) == 1) {
 		for _, x := range e.Args {

@@ -34,11 +34,17 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	}
 	for i, c := range r.cols {
 		isFirst := i == 0 || c.table != r.cols[i-1].table || c.schema != r.cols[i-1].schema
-		if isFirst && c.table != "" && (&scope{cols: l.cols}).hasTable(names.Qualified(c.schema, c.table)) {
+		if isFirst && c.table != "" && !c.system && (&scope{cols: l.cols}).hasTable(names.Qualified(c.schema, c.table)) {
 			return nil, b.Errorf(start(e.Right), "give one of them another name: "+c.table+" AS x", "two tables in FROM are called %s", c.table)
 		}
 	}
 	tok, t := e.At, syntax.JoinTypes[e.Kind]
+	if t.KeepLeft {
+		r = b.withPresence(r)
+	}
+	if t.KeepRight {
+		l = b.withPresence(l)
+	}
 	width := len(l.cols)
 	if err := b.charge(tok, width+len(r.cols)); err != nil {
 		return nil, err

@@ -15,8 +15,10 @@ import (
 // selectStmt binds a SELECT. It binds the clauses in the order FROM, WHERE, the list, GROUP BY,
 // HAVING, ORDER BY, QUALIFY and LIMIT, and adds their operators to the plan.
 func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*rel, error) {
-	before := b.budget
+	before, counted := b.budget, b.counted
+	b.counted = b.countedTables(s, around.Order)
 	in, err := b.from(s.From, outer)
+	b.counted = counted
 	if err == nil {
 		in, err = sampled(in, s.Sample)
 	}
