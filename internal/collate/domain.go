@@ -33,6 +33,7 @@ const (
 	Real
 	OtherNumeric // a DECIMAL(Length, 0), or one without a precision, whose column is no DECIMAL
 	Literal      // FLOATs that were written as digits: see LiteralOf
+	Quotient     // FLOATs that approximate a numeric of PostgreSQL; only queries have it
 	Varchar
 	Char
 	Identifier

@@ -15,8 +15,8 @@ func TestEachDomainSurvivesItsDeclaration(t *testing.T) {
 		}
 		for _, typ := range []Type{d.Type, ListOf(d.Type), StructOf(Member{`a~"integer"`, d.Type})} {
 			declared, want := typ.Declaration(), typ
-			if typ.Domain == Literal {
-				want = typ.Base() // a column is no literal
+			if typ.Domain == Literal || typ.Domain == Quotient {
+				want = typ.Base() // only queries have these
 			}
 			if got := (Type{typ.Storage, declared.Kind}).AsDeclared(declared.Name); got != want {
 				t.Errorf("%#v has become %#v", typ, got)

@@ -19,6 +19,7 @@ const (
 	KeptOrigins                  // the mark of a recovered segment keeps its origin
 	Vitals                       // nodes tell their time and the state of their disks
 	RetainZone                   // retention reads local times in the zone of their table
+	Quotients                    // plans correct the rounding errors of quotients of decimals
 
 	Count // the number of features
 )

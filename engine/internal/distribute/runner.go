@@ -99,6 +99,7 @@ func (r *Runner) places() fragment.Options {
 		OnText:      cluster.AnyLacks(members, feature.NativeTimes),
 		ParseToText: cluster.AnyLacks(members, feature.NativeParsers),
 		BaseTypes:   cluster.AnyLacks(members, feature.FullTypes),
+		NoQuotients: cluster.AnyLacks(members, feature.Quotients),
 	}
 }
 

@@ -18,6 +18,7 @@ type Options struct {
 	OnText      bool                  // a node lacks native date functions, so fragments call those on text
 	ParseToText bool                  // the same for only the functions that parse times
 	BaseTypes   bool                  // a node lacks what plan.NeedsProtocol8 looks for
+	NoQuotients bool                  // a node lacks what plan.CorrectsQuotients looks for
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -33,7 +34,7 @@ func (o *Options) IsTooNew(n plan.Node) bool {
 	if o.OnText && plan.NeedsProtocol6(n) {
 		return true
 	}
-	return o.BaseTypes && plan.NeedsProtocol8(n)
+	return o.BaseTypes && plan.NeedsProtocol8(n) || o.NoQuotients && plan.CorrectsQuotients(n)
 }
 
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the

@@ -223,3 +223,29 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 	}
 	return nil
 }
+
+// withoutRoundingError returns x, the lowered form of e, corrected if it is arithmetic on quotients.
+func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
+	if e.Kind.Domain != collate.Quotient {
+		return x
+	}
+	switch e.Operator() {
+	case "+":
+		return mustCall(function.NearSum, plan.Children(x)...)
+	case "-":
+		return mustCall(function.NearDifference, plan.Children(x)...)
+	case "*":
+		return mustCall(function.NearDecimal, x)
+	case "/":
+		a, b := args[0], args[1]
+		scale := max(scaleOf(e.Args[0], a, decimal.MaxDigits), scaleOf(e.Args[1], b, decimal.MaxDigits))
+		switch { // a quotient of whole numbers is rounded only once
+		case scale == 0:
+		case scale <= 15 && a.fitsFloat(scale) && b.fitsFloat(scale):
+			return rebuilt(e, inUnits(a.x, scale), inUnits(b.x, scale))
+		default:
+			return mustCall(function.NearDecimal, x)
+		}
+	}
+	return x
+}

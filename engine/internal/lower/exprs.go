@@ -381,6 +381,7 @@ func (s rowScope) call(e *plan.Call) number {
 			return n
 		}
 		n := s.onNarrow(e, args, number.nearest)
+		n.x = withoutRoundingError(e, args, n.x)
 		n.bound, n.huge = boundOfCall(e, args), hugenessOf(e, args)
 		return n
 	}

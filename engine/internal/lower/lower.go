@@ -73,7 +73,7 @@ func isDecimal(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
 		inBody := e.Body != nil && anySubexpr(e.Body, isDecimal)
-		return inBody || e.Func.WritesDigits() || hasDecimalType(e)
+		return inBody || e.Func.WritesDigits() || e.Kind.Domain == collate.Quotient || hasDecimalType(e)
 	}
 	return hasDecimalType(e)
 }

@@ -57,6 +57,15 @@ func isOfProtocol8(c *Call) bool {
 	return c.Body != nil && anyCall(&Project{Exprs: []Expr{c.Body}}, isOfProtocol8)
 }
 
+// CorrectsQuotients reports whether n has functions that a node without feature.Quotients lacks.
+func CorrectsQuotients(n Node) bool {
+	return anyNode(n, func(n Node) bool { return anyCall(n, correctsQuotient) })
+}
+
+func correctsQuotient(c *Call) bool {
+	return c.Func.Class == function.ClassQuotient || c.Body != nil && anyCall(&Project{Exprs: []Expr{c.Body}}, correctsQuotient)
+}
+
 // anyNode reports whether f is true for n, or for a node below it, also in deferred tables.
 func anyNode(n Node, f func(Node) bool) bool {
 	if t := DeferredOf(n); t != nil && anyNode(t.Plan, f) {

@@ -105,8 +105,9 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
-	inherited bool     // the name is that of the column which COLUMNS(…) stands for in expr
-	written   ast.Expr // the expression if it is not bound yet
+	isQuotient bool     // see binder.isQuotient, which cannot tell once the aggregates are columns
+	inherited  bool     // the name is that of the column which COLUMNS(…) stands for in expr
+	written    ast.Expr // the expression if it is not bound yet
 }
 
 // columnName resolves the name of a column, with or without a table.

@@ -103,6 +103,7 @@ func (s *selectBinder) list() error {
 		}
 		s.noteItems(e, items)
 		for _, it := range items {
+			it.isQuotient = s.isQuotient(it.expr)
 			if err := s.add(it); err != nil {
 				return err
 			}
@@ -394,6 +395,9 @@ func (s *selectBinder) result() *rel {
 	r := relOf(s.node)
 	for i, it := range s.items {
 		r.cols[i].null = plan.IsAlwaysNull(it.expr)
+		if it.isQuotient {
+			r.cols[i].t = quotientType
+		}
 	}
 	return r
 }

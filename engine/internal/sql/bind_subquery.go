@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -34,6 +35,9 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	q := b.newSubquery(plan.Subquery{Kind: plan.Scalar, Plan: r.node, T: r.cols[0].t.Storage}, e, around)
 	if e.Array {
 		return b.array(e, q)
+	}
+	if t := r.cols[0].t; t.Domain == collate.Quotient {
+		return plan.InDomain(q, t.Kind), nil
 	}
 	return q, nil
 }

@@ -83,6 +83,9 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	}
 	for i := range types {
 		t := collate.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
+		if types[i] == column.Float && uniteAsQuotients(l, r, i) {
+			t = quotientType
+		}
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
 	}
 	return out, nil

@@ -31,7 +31,7 @@ func (b *binder) appliedInUTC(f *function.Func, at int, args ...plan.Expr) (plan
 	} else if short && x.Type() == column.Float {
 		return toFloat32(x, b.trying), nil
 	}
-	return b.withResultWidth(b.withPrecision(x, f, args), b.division(f, args), args...), nil
+	return b.withQuotient(b.withResultWidth(b.withPrecision(x, f, args), b.division(f, args), args...)), nil
 }
 
 // appliedToBase is appliedInUTC without the width of the result.
@@ -128,9 +128,10 @@ func strictly(f *function.Func, x plan.Expr) plan.Expr {
 }
 
 // isDouble reports whether PostgreSQL would have x as double precision, and not as numeric. It
-// rounds their halves differently. A FLOAT column counts as double precision.
+// rounds their halves differently. A plain FLOAT column counts as double precision.
 func isDouble(x plan.Expr) bool {
-	if x.Type() != column.Float || plan.TypeOf(x).Of == column.Decimal {
+	t := plan.TypeOf(x)
+	if t.Storage != column.Float || t.Of == column.Decimal || t.Domain == collate.Quotient {
 		return false
 	}
 	switch x := x.(type) {

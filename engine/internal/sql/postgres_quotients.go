@@ -1,0 +1,71 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// In PostgreSQL, a quotient or an average of exact numbers is a numeric. Here it is a FLOAT in the
+// domain collate.Quotient, which keeps it apart from a double precision in outer queries, too.
+
+var quotientType = floatType.In(collate.Quotient)
+
+// These functions and aggregates return a numeric for numerics. So do those that pick an argument.
+var (
+	numericOperators  = []string{"+", "-", "*", "/"}
+	numericFunctions  = []string{"%", "NEG", "ABS", "ROUND", "TRUNCATE", "FLOOR", "CEIL", "COALESCE", "NULLIF", "GREATEST", "LEAST"}
+	numericAggregates = []string{"AVG", "SUM", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP"}
+)
+
+// isQuotient reports whether x is an inexact FLOAT that stands for a numeric.
+func (b *binder) isQuotient(x plan.Expr) bool {
+	if !b.Dialect.Rules().NumericQuotients || x.Type() != column.Float {
+		return false
+	}
+	_, exact := plan.ExactType(x)
+	return !exact && isNumeric(x)
+}
+
+// withQuotient returns x, the result of a call, in the domain Quotient if it is arithmetic on
+// numerics. Package lower then removes its rounding error.
+func (b *binder) withQuotient(x plan.Expr) plan.Expr {
+	if c, ok := x.(*plan.Call); ok && b.Dialect.Rules().NumericQuotients && slices.Contains(numericOperators, c.Operator()) && b.isQuotient(x) {
+		return plan.WithKind(x, quotientType.Kind)
+	}
+	return x
+}
+
+// isNumeric reports whether PostgreSQL would surely have x as a numeric or an integer.
+func isNumeric(x plan.Expr) bool {
+	if _, exact := plan.ExactType(x); exact || plan.TypeOf(x).Domain == collate.Quotient {
+		return true
+	}
+	var operands []plan.Expr
+	switch x := x.(type) {
+	case *plan.Cast: // see asDouble
+		return x.X.Type() != column.Float && isNumeric(x.X)
+	case *windowRef:
+		return isNumeric(&x.aggRef)
+	case *aggRef:
+		if f := x.agg.Func; f.Picks() || slices.Contains(numericAggregates, f.Name) {
+			operands = x.agg.Args
+		}
+	case *plan.Case:
+		operands = plan.Children(x)
+	case *plan.Call:
+		if slices.Contains(numericOperators, x.Operator()) || slices.Contains(numericFunctions, x.Operator()) {
+			operands = x.Args
+		}
+	}
+	return len(operands) > 0 && !slices.ContainsFunc(operands, func(x plan.Expr) bool { return !isNumeric(x) })
+}
+
+// uniteAsQuotients reports whether a column of a set operation has quotients, and else only numerics.
+func uniteAsQuotients(l, r *rel, col int) bool {
+	hasNumerics := func(side *rel) bool { return side.cols[col].null || isNumeric(columnOf(side.cols, col)) }
+	hasQuotients := l.cols[col].t.Domain == collate.Quotient || r.cols[col].t.Domain == collate.Quotient
+	return hasQuotients && hasNumerics(l) && hasNumerics(r)
+}
