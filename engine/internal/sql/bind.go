@@ -103,8 +103,9 @@ func (b *binder) bindOrRelax(args []syntax.Arg) (outcome, error) {
 // hasEmpty reports whether a table of the query has a STRING column without values.
 func (b *binder) hasEmpty() bool {
 	for _, t := range b.tables {
+		kinds := t.Kinds()
 		for i, f := range t.Fields() {
-			if collate.NewType(f.Type, t.Kinds().At(i)).Seen().Storage == column.String && isEmpty(t, i) {
+			if collate.NewType(f.Type, kinds.At(i)).Seen().Storage == column.String && isEmpty(t, i) {
 				return true
 			}
 		}
