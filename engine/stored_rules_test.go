@@ -51,6 +51,8 @@ func TestViewWithoutVersionKeepsItsReading(t *testing.T) {
 		{"s ~ j #>> '{a}' AS v FROM t", column.Bool, "true", 0},
 		{"s || j ->> 'a' AS v FROM t", column.String, "abb", 0},
 		{"j ->> 'a'::text AS v FROM t", column.String, "b", 0},
+		{"j ->> 'a'::text AS v FROM t WHERE id IN (SELECT id FROM t)", column.String, "b", 0},
+		{"(SELECT id | 3 & 1) AS v FROM t", column.Int, "1", 1},
 		{"id | 3 & 1 AS v FROM t", column.Int, "1", 1},
 		{"id | 3 & 1 # 0 AS v FROM t", column.Int, "1", 0},
 		{"(s ~ '^' || 'a')::text AS v FROM t", column.String, "true", 1},
@@ -77,6 +79,16 @@ func TestAmbiguousTextsAreNotBoundTwiceAtEachLevel(t *testing.T) {
 	}
 	expectWarnings(t, e, "FROM v40", 41)
 	enginetest.Expect(t, e, "DROP MACRO m\nFROM v40 => error: unknown function")
+}
+
+func TestEachOverloadOfAMacroHasItsOwnReading(t *testing.T) {
+	e := openWithOneRow(t, "duckdb")
+	const text = "duckdb CREATE MACRO m(x) AS x + 1, (x, y) AS x > 1 && y"
+	fields := []column.Field{{Name: "v", Type: column.Bool}}
+	if err := enginetest.Core(e).Node.CreateView(t.Context(), names.Macro.Of("m"), text, fields, true); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.Expect(t, e, "SELECT m(1), m(5, false) => 2 false")
 }
 
 func TestStoredSQLKeepsAndHidesItsVersion(t *testing.T) {

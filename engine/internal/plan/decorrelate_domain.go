@@ -44,7 +44,7 @@ func (o *outer) domainOf(s *Subquery, rows Node) *domain {
 // fail sets an error at the position of the subquery.
 func (d *domain) fail(message string) {
 	if d.err == nil {
-		d.err = d.of.At(errors.New(message))
+		d.err = d.of.Wrap(errors.New(message))
 	}
 }
 

@@ -17,7 +17,7 @@ func Unnest(n Node) (Node, error) {
 
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
 // over the left side. at adds the position in the SQL text to an error.
-func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
+func Lateral(n *Join, args []Expr, at Location) (Node, error) {
 	// LATERAL (SELECT x + 1) and LATERAL (VALUES …) are computed for each row of the left side.
 	if v, exprs := overValues(n.Right); v != nil && n.Kind == Inner && (!n.KeepLeft || len(v.Rows) > 0 && alwaysTrue(n.On)) {
 		in := n.Left

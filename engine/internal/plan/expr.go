@@ -123,10 +123,24 @@ type Subquery struct {
 	Args []Expr // over the columns of the outer query
 	Plan Node
 	T    column.Type
-	Step string            // for EXPLAIN, which does not run it: the name of its plan
-	At   func(error) error // adds the position of the subquery in the statement to an error
+	Step string   // for EXPLAIN, which does not run it: the name of its plan
+	At   Location // It is nil if the planner has made the subquery.
 
 	PerRound bool // Plan reads the working table of a recursion around it
+}
+
+// Location is a place in a statement. It is not a function, so that plans can be compared.
+type Location interface {
+	// Wrap adds the position to an error.
+	Wrap(error) error
+}
+
+// Wrap adds the position of e, if it has one, to an error.
+func (e *Subquery) Wrap(err error) error {
+	if e.At == nil {
+		return err
+	}
+	return e.At.Wrap(err)
 }
 
 // Param is an expression of the outer query: Args[Index] of the innermost Subquery in whose Plan or

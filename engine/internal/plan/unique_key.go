@@ -113,10 +113,10 @@ func (n *Join) Narrowed() *Join {
 		}
 		if !kept && !k.NullSafe && needsList(k.Left, k.Right) && MaxRows(small) <= maxListedKeys && MaxRows(*large) > maxListedKeys {
 			list := &Project{Input: small, Exprs: []Expr{k.Right}, Names: []string{"key"}}
-			values := &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool, At: func(err error) error { return err }}
+			values := &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool}
 			cond := Expr(values)
 			if MaxRows(small) == 1 { // = is faster
-				cond = operator("=", k.Left, &Subquery{Plan: list, T: k.Left.Type(), At: values.At})
+				cond = operator("=", k.Left, &Subquery{Plan: list, T: k.Left.Type()})
 			}
 			*large = &Filter{Input: *large, Cond: cond}
 		}

@@ -41,6 +41,7 @@ type fallback struct {
 // attempt is a text with all that decides whether it binds.
 type attempt struct {
 	text    string
+	params  int // This number tells the overloads of a macro apart.
 	types   formerTypes
 	untyped bool
 }
@@ -130,9 +131,9 @@ func (f *fallback) readStatement(q *syntax.Query, bind bindReading) (outcome, er
 	return o, nil
 }
 
-// readNested is read for a view or macro that b uses.
-func (b *binder) readNested(q *syntax.Query, bind bindReading) (outcome, error) {
-	f, key := b.fallback, attempt{q.Source, b.fallback.active, b.untyped}
+// readNested is read for a view or macro that b uses. params is the number of its parameters.
+func (b *binder) readNested(q *syntax.Query, params int, bind bindReading) (outcome, error) {
+	f, key := b.fallback, attempt{q.Source, params, b.fallback.active, b.untyped}
 	isFormer, known := f.chosen[key]
 	if isFormer {
 		return bind(q.FormerReading())

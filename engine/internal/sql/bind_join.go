@@ -71,7 +71,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	case lateral && (t.KeepRight || t.AsOf || t.Positional):
 		err = b.Errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
 	case lateral:
-		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.Wrap(tok, "", err) })
+		both.node, err = plan.Lateral(n, around.args, tokenLocation{b.Tokens, tok})
 	case t.AsOf:
 		var rows plan.Node
 		if rows, err = plan.AsOf(n); err != nil {

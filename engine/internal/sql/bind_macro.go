@@ -114,7 +114,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 		return o, true, err
 	}
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
-	o, err = b.readNested(m.Query, func(reading syntax.Reading) (outcome, error) {
+	o, err = b.readNested(m.Query, len(m.Params), func(reading syntax.Reading) (outcome, error) {
 		v := b.nested(m.Query, key)
 		v.ctx = access.WithReader(b.ctx, access.Reader{}) // also in a view, it has the rights of the caller
 		v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: slices.Clone(args)}, b.sizes, b.depth

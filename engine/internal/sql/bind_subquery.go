@@ -44,14 +44,17 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 
 // newSubquery returns q, which is written as e in the scope around, with what all kinds have.
 func (b *binder) newSubquery(q plan.Subquery, e *ast.Subquery, around *scope) *plan.Subquery {
-	q.Args, q.At, q.PerRound = around.args, b.positioned(e), plan.ReadsWorking(q.Plan)
+	q.Args, q.At, q.PerRound = around.args, tokenLocation{b.Tokens, e.Query.Lo}, plan.ReadsWorking(q.Plan)
 	return &q
 }
 
-// positioned returns a function that adds the position of q to an error.
-func (b *binder) positioned(q *ast.Subquery) func(error) error {
-	return func(err error) error { return b.Wrap(q.Query.Lo, "", err) }
+// tokenLocation is the plan.Location of a token.
+type tokenLocation struct {
+	tokens *syntax.Tokens
+	at     int
 }
+
+func (p tokenLocation) Wrap(err error) error { return p.tokens.Wrap(p.at, "", err) }
 
 // quantified binds a comparison with ANY or ALL of the rows of a subquery, or the values of a list.
 func (b *binder) quantified(e *ast.Compare, q *ast.Quantified, sc *scope) (plan.Expr, error) {

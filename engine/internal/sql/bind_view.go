@@ -73,7 +73,7 @@ func (b *binder) view(at int, name string, view contract.Traits, columns []colum
 	if view.Database != "" {
 		cat, tables = Within(b.cat, view.Database), map[string]plan.Table{}
 	}
-	o, err := b.readNested(q, func(reading syntax.Reading) (outcome, error) {
+	o, err := b.readNested(q, 0, func(reading syntax.Reading) (outcome, error) {
 		v := b.nested(q, name)
 		v.ctx, v.cat, v.tables, v.reading = InView(b.ctx, view), cat, tables, reading
 		return v.bind(nil)

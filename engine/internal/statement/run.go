@@ -243,7 +243,7 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 		case 1:
 			return &plan.Const{Value: values[0]}, nil
 		}
-		return nil, q.At(sqlstate.New(sqlstate.CardinalityViolation, "a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate"))
+		return nil, q.Wrap(sqlstate.New(sqlstate.CardinalityViolation, "a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate"))
 	}
 	in := &plan.In{X: q.X, HasNull: hasNull}
 	if numbers != nil {
