@@ -65,6 +65,9 @@ func (o *outer) withGuardedArgs(s *Subquery, g guard) *Subquery {
 	if len(g) == 0 || !anyNode(s.Plan, func(n Node) bool { return anyCall(n, rejectsParam) }) {
 		return s
 	}
+	if anyNode(s.Plan, mayRejectNullParams) {
+		return s
+	}
 	passes, width := g.passes(), widthOf(o.first)
 	if Varies(o.first) || refersTo(passes, func(i int) bool { return i >= width }) {
 		return s // a domain would have to compute these columns again
@@ -75,6 +78,30 @@ func (o *outer) withGuardedArgs(s *Subquery, g guard) *Subquery {
 		guarded.Args[i] = &Case{Whens: []When{{passes, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
 	}
 	return &guarded
+}
+
+// mayRejectNullParams reports whether n may fail just because its Params are NULL, as
+// 1 / COALESCE(p, 0) and 1 / COUNT(p) do.
+func mayRejectNullParams(n Node) bool {
+	computesWithParams := func(in Node) bool {
+		_, isFilter := in.(*Filter)
+		return in != n && !isFilter && slices.ContainsFunc(Exprs(in), hasParam)
+	}
+	return anyCall(n, func(c *Call) bool {
+		return rejectsValues(c) && !isNullWithParams(c) && (hasParam(c) || anyNode(n, computesWithParams))
+	})
+}
+
+// isNullWithParams reports whether e is known to be NULL if its Params are.
+func isNullWithParams(e Expr) bool {
+	unused := slices.Max(append(ColumnsIn(e), 0)) + 1
+	e = rewrite(e, func(e Expr) Expr {
+		if _, ok := e.(*Param); ok {
+			return ColumnFor(e, unused, "")
+		}
+		return e
+	})
+	return rejectsNulls(&Not{X: &IsNull{X: e}}, func(col int) bool { return col == unused })
 }
 
 // rejectsValues reports whether e is a call that fails for ordinary values, as a strict cast or a

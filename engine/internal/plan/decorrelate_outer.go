@@ -174,7 +174,12 @@ func (o *outer) single(n Node, s *Subquery, g guard) Expr {
 	}
 	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
-	o.rows = &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(append(conds, g.passes())...)}
+	j := &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(conds...)}
+	if keys, rest := j.Keys(); rest == nil && len(g) > 0 {
+		j.GuardedKeys = len(keys)
+	}
+	j.On = And(j.On, g.passes())
+	o.rows = j
 	return bind(value, s.Args, width)
 }
 

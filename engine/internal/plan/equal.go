@@ -95,7 +95,8 @@ func equalNodes(a, b Node) bool {
 		_, same = b.(*Union)
 	case *Join:
 		b, ok := b.(*Join)
-		same = ok && a.Kind == b.Kind && a.KeepLeft == b.KeepLeft && a.KeepRight == b.KeepRight && Equal(a.On, b.On) && Equal(a.Test, b.Test)
+		same = ok && a.GuardedKeys == b.GuardedKeys &&
+			a.Kind == b.Kind && a.KeepLeft == b.KeepLeft && a.KeepRight == b.KeepRight && Equal(a.On, b.On) && Equal(a.Test, b.Test)
 	}
 	return same && slices.EqualFunc(a.Inputs(), b.Inputs(), equalNodes)
 }

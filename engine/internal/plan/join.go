@@ -47,6 +47,9 @@ type Join struct {
 	AsOf bool
 	// Ungrouped is the estimate of the rows before eager aggregation has grouped a side, or 0.
 	Ungrouped float64
+	// GuardedKeys is the number of keys of a Single whose other conditions are a guard, or else 0. See
+	// ResidualOnlyGuards.
+	GuardedKeys int
 	// Domain is the part of Right that has the values of Left which a LATERAL uses; only for Unnest.
 	Domain Node
 }
@@ -78,6 +81,17 @@ func (n *Join) Keys() (keys []JoinKey, rest Expr) {
 		}
 	}
 	return keys, And(others...)
+}
+
+// ResidualOnlyGuards reports whether the conditions beside the keys only prevent the error of a second
+// match, for rows whose match nobody reads. They are needless if the keys of Right are unique. It is
+// false once a rule has changed the shape of the join.
+func (n *Join) ResidualOnlyGuards() bool {
+	if n.GuardedKeys == 0 || !n.KeepLeft || n.BuildLeft {
+		return false
+	}
+	keys, rest := n.Keys()
+	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, widthOf(n.Left)) == leftSide
 }
 
 func joinKey(e Expr, width int) (k JoinKey, ok bool) {

@@ -35,6 +35,7 @@ type Join struct {
 	index       index
 	on, test    *eval.Program // residual conditions for candidates; nil if there are none
 	beyondRange *eval.Program // the part of on that a rangeIndex does not decide; may be nil
+	onlyGuards  bool          // see plan.Join.ResidualOnlyGuards
 	missing     [2]*vector.Batch
 	matched     []bitmap // by worker: build rows that had a match; nil if nobody needs them
 
@@ -59,7 +60,7 @@ func New(n *plan.Join, threads int, budget column.Budget) *Join {
 		j.prepareKeys(keys)
 	}
 	if residual != nil {
-		j.on = eval.Prepare(residual)
+		j.on, j.onlyGuards = eval.Prepare(residual), n.ResidualOnlyGuards()
 	}
 	if n.Test != nil {
 		j.test = eval.Prepare(n.Test)

@@ -97,6 +97,10 @@ func (p *Prober) probe(b *vector.Batch) error {
 	p.on = p.residual
 	oneIsEnough := !p.inner() && p.matched == nil
 	switch s := p.search.(type) {
+	case *uniqueSearch:
+		if p.j.onlyGuards {
+			p.on = nil
+		}
 	case *keySearch:
 		if !p.inner() && p.on == nil && p.test == nil {
 			s.skipRepeats(p.matched)
