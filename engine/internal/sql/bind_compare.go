@@ -349,6 +349,9 @@ func (b *binder) between(e *ast.Between, sc *scope) (plan.Expr, error) {
 func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	at := opAfter(e.Left)
 	if q, ok := e.Right.(*ast.Subquery); ok {
+		if _, isRow := tuple(e.Left); !isRow && sc.namesLambdaParam(e.Left) {
+			return b.inRowsAsList(*e, *q, sc)
+		}
 		return b.anyRow("IN", "=", false, e.Left, q, sc)
 	}
 	if list, ok := e.Right.(*ast.Elements); ok {

@@ -319,3 +319,22 @@ func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
 	}
 	return values
 }
+
+// namesLambdaParam reports whether e has the name of a parameter of a lambda around it.
+func (sc *scope) namesLambdaParam(e ast.Expr) (found bool) {
+	for _, p := range sc.lambdaParams {
+		isParam := func(name string) bool { return strings.EqualFold(name, p.name) }
+		ast.Walk(e, func(n ast.Node) {
+			name, ok := n.(*ast.Name)
+			found = found || ok && (isParam(name.Name) || slices.ContainsFunc(name.Qualifiers, isParam))
+		})
+	}
+	return found
+}
+
+// inRowsAsList binds x IN (SELECT …) as x = ANY(ARRAY(SELECT …)), because no subquery can see the
+// parameters of a lambda.
+func (b *binder) inRowsAsList(e ast.Compare, q ast.Subquery, sc *scope) (plan.Expr, error) {
+	e.Op, e.Not, q.Array = "=", false, true
+	return b.anyElement(e, &ast.Quantified{Word: "ANY"}, &ast.Elements{Span: q.Span, X: &q}, sc)
+}
