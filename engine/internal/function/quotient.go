@@ -17,6 +17,8 @@ var (
 	// NearSum and NearDifference take the operands, because their error is that of the larger one.
 	NearSum        = quotientFunc("NEAR SUM", twoFloats, nearSums(1))
 	NearDifference = quotientFunc("NEAR DIFFERENCE", twoFloats, nearSums(-1))
+	// NearRemainder takes x % y, x and y. A remainder that is nearly y becomes 0.
+	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float}, nearRemainders)
 )
 
 // ClassQuotient is the class of these functions.
@@ -73,4 +75,15 @@ func nearSums(sign float64) Kernel {
 		}
 		return checkFinite(out)
 	}
+}
+
+func nearRemainders(args []*vector.Vec, out *vector.Vec) error {
+	scales, results := scalesByExponent(), out.Float
+	for i, r := range args[0].Float[:len(results)] {
+		results[i] = scales.near(r, math.Abs(args[1].Float[i]))
+		if math.Abs(results[i]) >= math.Abs(args[2].Float[i]) {
+			results[i] = 0
+		}
+	}
+	return nil
 }

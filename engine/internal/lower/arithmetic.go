@@ -234,6 +234,10 @@ func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
 		return mustCall(function.NearSum, plan.Children(x)...)
 	case "-":
 		return mustCall(function.NearDifference, plan.Children(x)...)
+	case "%":
+		if !plan.VariesPerRow(x) {
+			return mustCall(function.NearRemainder, append([]plan.Expr{x}, plan.Children(x)...)...)
+		}
 	case "*":
 		return mustCall(function.NearDecimal, x)
 	case "/":

@@ -15,8 +15,8 @@ var quotientType = floatType.In(collate.Quotient)
 
 // These functions and aggregates return a numeric for numerics. So do those that pick an argument.
 var (
-	numericOperators  = []string{"+", "-", "*", "/"}
-	numericFunctions  = []string{"%", "NEG", "ABS", "ROUND", "TRUNCATE", "FLOOR", "CEIL", "COALESCE", "NULLIF", "GREATEST", "LEAST"}
+	numericOperators  = []string{"+", "-", "*", "/", "%"}
+	numericFunctions  = []string{"NEG", "ABS", "ROUND", "TRUNCATE", "FLOOR", "CEIL", "COALESCE", "NULLIF", "GREATEST", "LEAST"}
 	numericAggregates = []string{"AVG", "SUM", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP"}
 )
 

@@ -10,6 +10,7 @@ func TestQuotientsOfNumericsRoundAsNumerics(t *testing.T) {
 		SELECT floor(10.10 / 0.05)::int, 0.3 / 0.1 = 3, ceil(0.07 / 0.01)::int, pg_typeof(1.0 / 3)::text => 202 true 7 double precision
 		SELECT floor(p / 0.05)::int, floor(p::float8 / 0.05)::int, floor(p / nullif(0.05, n))::int FROM t ORDER BY n => 202 201 202; 6 5 6
 		SELECT round(q * 100, 1)::text, (q + 1 - 1) * 100 = 5.15 FROM (SELECT 103::numeric / 2000 AS q) s => 5.2 true
+		SELECT p / 2 % 0.05, mod(-p / 1, 0.4), p / 1 % nullif(n, 4) FROM t ORDER BY n => 0.0 -0.1 NULL; 0.0 -0.3 0.3
 		SELECT 0.1 / 0.3 = 1::float8 / 3, 1.00000000000001 / 0.5 > 2 => true true
 		SELECT round(a)::int, a::int, f::int, c::int, d::int, a::float8::int, (a + f - f)::int FROM (SELECT * FROM v) s => 5 5 4 5 4 4 4
 		SELECT round((SELECT avg(n) FROM t))::int, (SELECT max(a) FROM v)::int => 5 5
