@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A plain append holds no lock while it writes, so its table may be rewritten meanwhile: by Vacuum,
@@ -75,6 +76,7 @@ func (w *Writer) targetName() string {
 // lockTarget takes lockAppending of the table to which w appends, so that it is not replaced, and
 // then calls follow.
 func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
+	var limit task.RestartLimit
 	for {
 		name := w.targetName()
 		release, err := w.node.locks.lock(ctx, lockAppending+name)
@@ -83,6 +85,9 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 		}
 		if w.targetName() != name {
 			release()
+			if err := limit.Check(ErrReplaced); err != nil {
+				return nil, err
+			}
 			continue
 		}
 		if err := w.follow(ctx); err != nil {

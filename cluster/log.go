@@ -209,9 +209,12 @@ func (n *Node) isGone(m Member) bool {
 type Hooks struct {
 	Warn      func(ctx context.Context, text string) // about the change that runs with ctx
 	Retention func()                                 // a table with retention or a history was committed
-	Uses      func(view, table string) bool          // whether the text of a view names a table
 
-	// Needs returns the objects that a table refers to or owns. It may use the Snapshot.
+	// Uses reports whether the text of a view names a table. A program that sets Needs can do without.
+	Uses func(view, table string) bool
+
+	// Needs returns the objects that an object refers to or owns, also missing tables. It may use the
+	// Snapshot.
 	Needs func(ctx context.Context, in Snapshot, table string) []string
 }
 

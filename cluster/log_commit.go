@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // record is a commit to the log.
@@ -163,7 +164,11 @@ func (n *Node) changeName(ctx context.Context, op operation, name string,
 	if err == nil {
 		err = n.checkGuard(ctx)
 	}
+	var limit task.RestartLimit
 	for again := err == nil; again; again = errors.Is(err, ErrConflict) {
+		if err := limit.Check(err); err != nil {
+			return byLog, err
+		}
 		if way := n.routeOf(op, name, hasMajority); way != byLog {
 			return way, nil
 		} else if err = n.settleNames(ctx); err != nil {

@@ -59,6 +59,7 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 		return err
 	}
 	defer release()
+	var limit task.RestartLimit
 	for {
 		pulled, _ := n.provisionalChanges()
 		if pulled == nil {
@@ -74,6 +75,9 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 			err = n.makeFinal(ctx, changes, tables)
 		}
 		if again := errors.Is(err, ErrConflict) && n.backend.State() != before; err != nil && !again {
+			return err
+		}
+		if err := limit.Check(ErrConflict); err != nil {
 			return err
 		}
 	}

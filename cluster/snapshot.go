@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Snapshot is the catalogue as it was at one time. The tables and views that it returns are
@@ -45,9 +46,14 @@ func (n *Node) Tables() []string { return n.Snapshot().Tables() }
 // Table returns a table and holds it: its columns stay valid until Release. If there is no such
 // table the error is ErrNoTable.
 func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
+	var limit task.RestartLimit
 	for {
-		if t, err := n.SnapshotOf(ctx).Table(ctx, name); !errors.Is(err, ErrStaleSnapshot) {
+		t, err := n.SnapshotOf(ctx).Table(ctx, name)
+		if !errors.Is(err, ErrStaleSnapshot) {
 			return t, err
+		}
+		if err := limit.Check(err); err != nil {
+			return nil, err
 		}
 	}
 }

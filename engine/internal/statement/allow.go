@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // allow returns an error unless a role has one of some privileges on the object with a stored name.
@@ -111,13 +112,13 @@ func (s *Session) Allow(ctx context.Context, anyOf access.Privilege, name string
 
 // inPresent calls f with the snapshot of ctx, and again if that was stale.
 func (c *Core) inPresent(ctx context.Context, f func(cluster.Snapshot) error) error {
-	var limit restartLimit
+	var limit task.RestartLimit
 	for {
 		if err := f(c.Node.SnapshotOf(ctx)); !errors.Is(err, cluster.ErrStaleSnapshot) {
 			return err
 		} else if cluster.TxOf(ctx) != nil { // its snapshot stays
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
-		} else if err := limit.check(err); err != nil {
+		} else if err := limit.Check(err); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A DROP or RENAME shares no lock with a statement that makes a dependent. Instead each has a
@@ -76,13 +77,13 @@ func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
 		defer tx.Release(before)
 		undo = func() { tx.RollbackTo(before) }
 	}
-	var limit restartLimit
+	var limit task.RestartLimit
 	for {
 		r, err := f()
 		if !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
 			return r, err
 		}
-		if err := limit.check(err); err != nil {
+		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
 		undo()

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // bindTables binds q, and reads of its files only what it needs.
@@ -73,11 +74,11 @@ func (s *Tables) FirstValue(call string, v column.Value) column.Value {
 // a file while they are read. run must leave the tables to its caller.
 func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
-	var limit restartLimit
+	var limit task.RestartLimit
 	for warnings := s.warnings; ; s.warnings = warnings {
 		r, err := run()
 		if s.tables.files.Ended(err) {
-			if err := limit.check(err); err != nil {
+			if err := limit.Check(err); err != nil {
 				return nil, err
 			}
 			continue

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // defineSequence makes or alters a sequence.
@@ -179,7 +180,7 @@ func (c *Core) editSequence(ctx context.Context, name string,
 // editSequenceAlone is editSequence in a transaction of its own, whatever ctx has.
 func (c *Core) editSequenceAlone(ctx context.Context, name string,
 	edit func(*catalog.Sequence) error) (q catalog.Sequence, err error) {
-	var limit restartLimit
+	var limit task.RestartLimit
 	for {
 		tx := c.Node.Begin()
 		if q, err = c.editSequence(tx.Context(ctx), name, edit); err == nil {
@@ -189,7 +190,7 @@ func (c *Core) editSequenceAlone(ctx context.Context, name string,
 		if !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil {
 			return q, err
 		}
-		if err := limit.check(err); err != nil {
+		if err := limit.Check(err); err != nil {
 			return q, err
 		}
 	}

@@ -180,7 +180,7 @@ const retryTime = 6 * time.Second
 func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
-	var limit restartLimit
+	var limit task.RestartLimit
 	for failed := (time.Time{}); ; {
 		changed := s.core.Node.Changed()
 		r, err := s.dispatch(st)
@@ -200,7 +200,7 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 				return r, err
 			}
 		}
-		if err := limit.check(err); err != nil {
+		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
 		s.tables, s.warnings = s.session.newTables(s.ctx), warnings

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
@@ -191,13 +192,13 @@ func (s *Tables) snapshot() cluster.Snapshot {
 // lookUp calls f, which asks for the tables of a statement. If one of them is gone before f asks
 // for it, all are those of a later snapshot, and lookUp calls f again.
 func (s *Tables) lookUp(f func() error) error {
-	var limit restartLimit
+	var limit task.RestartLimit
 	for {
 		err := f()
 		if !s.stale {
 			return err
 		}
-		if err := limit.check(cluster.ErrStaleSnapshot); err != nil {
+		if err := limit.Check(cluster.ErrStaleSnapshot); err != nil {
 			return err
 		}
 		s.mu.Lock()
@@ -333,13 +334,13 @@ func (s *Tables) release() {
 
 // peek opens a table to look at its definition. A transaction does not come to depend on its rows.
 func (s *statement) peek(name string) (*cluster.Table, error) {
-	var limit restartLimit
+	var limit task.RestartLimit
 	for {
 		t, err := s.core.Node.SnapshotOf(s.ctx).Peek(s.ctx, name)
 		if !errors.Is(err, cluster.ErrStaleSnapshot) || cluster.TxOf(s.ctx) != nil {
 			return t, err
 		}
-		if err := limit.check(err); err != nil {
+		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // ErrTxDone is the error of a statement whose transaction has ended.
@@ -380,13 +381,13 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		}
 		return r, nil
 	}
-	var limit restartLimit
+	var limit task.RestartLimit
 	for again := false; ; again = true {
 		r, err := attempt(again)
 		if !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil || s.consumes {
 			return r, err
 		}
-		if err := limit.check(err); err != nil {
+		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
 	}

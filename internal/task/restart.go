@@ -1,4 +1,4 @@
-package statement
+package task
 
 import (
 	"errors"
@@ -15,15 +15,15 @@ const (
 
 var errTooManyRestarts = fmt.Errorf("the statement has restarted more than %d times", maxRestarts)
 
-// restartLimit bounds a loop that restarts a statement or a part of it. The zero value is ready.
-type restartLimit struct {
+// RestartLimit bounds a loop that restarts a statement or a part of it. The zero value is ready.
+type RestartLimit struct {
 	count int
 	first time.Time
 }
 
-// check counts a restart. If the loop must end instead, it returns an error that wraps the cause.
+// Check counts a restart. If the loop must end instead, it returns an error that wraps the cause.
 // That error also ends all outer loops.
-func (l *restartLimit) check(cause error) error {
+func (l *RestartLimit) Check(cause error) error {
 	if errors.Is(cause, errTooManyRestarts) {
 		return cause
 	}
