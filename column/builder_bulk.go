@@ -10,6 +10,41 @@ func (b *Builder) ExtendInts(n int) []int64 {
 	return b.ints[b.n-n:]
 }
 
+// ExtendNulls appends n NULLs.
+func (b *Builder) ExtendNulls(n int) {
+	if n <= 0 {
+		return
+	}
+	switch {
+	case b.typ == Bool:
+		b.bools = appendZeros(b.bools, n)
+	case b.typ == Int:
+		b.ints = appendZeros(b.ints, n)
+	case b.typ == Float:
+		b.floats = appendZeros(b.floats, n)
+	case b.times.on:
+		b.times.Numbers = appendZeros(b.times.Numbers, n)
+		b.times.Codes = appendZeros(b.times.Codes, n)
+	case b.uuids.on:
+		b.extendUUIDs(n)
+	case b.plain:
+		b.off = extend(b.off, n)
+		for i := len(b.off) - n; i < len(b.off); i++ {
+			b.off[i] = int32(len(b.data))
+		}
+	default:
+		b.codes = appendZeros(b.codes, n)
+	}
+	first := b.n
+	b.n += n
+	b.markNull(b.n - 1)
+	for row := first; row < b.n; row = row&^63 + 64 {
+		b.null[row/64] |= (1<<min(b.n-row, 64) - 1) << (row % 64)
+	}
+}
+
+func appendZeros[T any](s []T, n int) []T { return append(s, make([]T, n)...) }
+
 // ExtendFloats is ExtendInts for a FLOAT column.
 func (b *Builder) ExtendFloats(n int) []float64 {
 	if b.floats == nil {

@@ -323,3 +323,29 @@ func TestTakenFloats(t *testing.T) {
 	b.Finish()
 	checkArray(t, first, []Value{FloatValue(1), FloatValue(2), FloatValue(3)})
 }
+
+func TestExtendNullsIsAppendNullManyTimes(t *testing.T) {
+	values := []Value{BoolValue(true), IntValue(7), FloatValue(0.5), StringValue("a"), StringValue("2024-01-05")}
+	rapid.Check(t, func(t *rapid.T) {
+		v := rapid.SampledFrom(values).Draw(t, "value")
+		b := NewBuilder(v.Type, nil)
+		if rapid.Bool().Draw(t, "times") {
+			b.AllowTimes()
+		}
+		var want []Value
+		for _, n := range rapid.SliceOf(rapid.IntRange(0, 200)).Draw(t, "runs") {
+			b.ExtendNulls(n)
+			b.Append(v)
+			for range n {
+				want = append(want, Null(v.Type))
+			}
+			want = append(want, v)
+		}
+		a := b.Finish()
+		for row, v := range want {
+			if got := a.Value(row); got != v {
+				t.Fatalf("row %d is %v, want %v", row, got, v)
+			}
+		}
+	})
+}

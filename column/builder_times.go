@@ -63,18 +63,28 @@ func (b *Builder) timesToStrings() {
 		b.dictEncoder.dict.noTimes.Store(true)
 	}
 	var text []byte
-	starts, ends := make([]uint32, b.n), make([]uint32, b.n)
-	for i := range b.n {
-		if b.isNull(i) {
+	lo, hi, rows := 0, b.n, b.n // a sparse column has only NULLs before lo, and from hi on
+	for lo < hi && b.isNull(lo) {
+		lo++
+	}
+	for lo < hi && b.isNull(hi-1) {
+		hi--
+	}
+	starts, ends := make([]uint32, hi-lo), make([]uint32, hi-lo)
+	for i := range starts {
+		if b.isNull(lo + i) {
 			starts[i] = 1 // and ends before that
 			continue
 		}
 		starts[i] = uint32(len(text))
-		text = b.times.AppendText(text, i)
+		text = b.times.AppendText(text, lo+i)
 		ends[i] = uint32(len(text))
 	}
 	b.n = 0
+	b.joinTrial()
+	b.ExtendNulls(lo)
 	b.ExtendStrings(text, starts, ends)
+	b.ExtendNulls(rows - hi)
 }
 
 // finishTimes makes an Array of the numbers. If strings serve better, it makes those of the rows

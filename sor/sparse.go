@@ -24,25 +24,4 @@ func (w *worker) defers(v *vector, j int) bool {
 }
 
 // padWithNulls appends NULLs until b has a number of rows.
-func padWithNulls(b *column.Builder, rows int) {
-	from := b.Len()
-	if from >= rows {
-		return
-	}
-	switch b.Type() {
-	case column.Bool:
-		clear(b.ExtendBools(rows - from))
-	case column.Int:
-		clear(b.ExtendInts(rows - from))
-	case column.Float:
-		clear(b.ExtendFloats(rows - from))
-	case column.String:
-		for range rows - from {
-			b.AppendNull()
-		}
-		return
-	}
-	for row := from; row < rows; row++ {
-		b.SetNull(row)
-	}
-}
+func padWithNulls(b *column.Builder, rows int) { b.ExtendNulls(rows - b.Len()) }
