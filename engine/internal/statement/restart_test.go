@@ -2,6 +2,7 @@ package statement
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,7 +20,7 @@ func TestNestedRestartsEndTogether(t *testing.T) {
 				return nil, errNewDependent
 			})
 		})
-		if runs != maxRestarts+1 || !errors.Is(err, errTooManyRestarts) || !errors.Is(err, cluster.ErrConflict) {
+		if runs != 101 || !errors.Is(err, cluster.ErrConflict) || !strings.Contains(err.Error(), "restarted more than 100 times") {
 			t.Errorf("%d runs end with %v", runs, err)
 		}
 	})
