@@ -162,7 +162,7 @@ func (n *Node) stayOutWhileStalled(ctx context.Context) {
 	}
 	n.logger().Error("the disk of this node hangs") // the log may be on that disk
 	for pause(ctx, diskTick) {
-		// The first probe may have begun long ago.
+		//lint:ignore SA4000 Two probes are needed, because the first may have begun long ago.
 		if n.disk.awaitProbe(ctx) && n.disk.awaitProbe(ctx) && !n.disk.monitor.Status().Late {
 			n.logger().Info("the disk of this node works again", "after", time.Since(began).Round(time.Second))
 			return
