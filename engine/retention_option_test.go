@@ -101,7 +101,8 @@ func TestReplacingWarnsOfLostRetention(t *testing.T) {
 func TestExpiryIsLoggedAndCounted(t *testing.T) {
 	nodetest.Bubble(t, func(t *testing.T) {
 		var log strings.Builder
-		e := OpenEngine(t, Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		logger := slog.New(slog.NewTextHandler(&log, nil))
+		e := OpenEngine(t, Options{Logger: logger})
 		Expect(t, e, `
 			CREATE TABLE t (ts TIMESTAMP) WITH (retain = '1 hour', retain_by = ts)
 			INSERT INTO t VALUES ('1999-01-01'), ('1999-01-02'), (NOW())
@@ -110,15 +111,16 @@ func TestExpiryIsLoggedAndCounted(t *testing.T) {
 			CREATE TABLE gone (n INT) WITH (history = '1 minute')
 			INSERT INTO gone VALUES (1)
 			DROP TABLE gone`)
-		log.Reset()
+		logger.Info("waiting")
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
+		_, text, _ := strings.Cut(log.String(), "msg=waiting\n")
 		for _, want := range []string{
 			`table=t rows=2 cutoff="1999-12-31 23:00:10"`,
 			"table=kept dropped=false versions=1",
 			"table=gone dropped=true versions=2",
 		} {
-			if text := log.String(); !strings.Contains(text, want) || strings.Count(text, "\n") != 3 {
+			if !strings.Contains(text, want) || strings.Count(text, "\n") != 3 {
 				t.Errorf("want three lines, one with %s:\n%s", want, text)
 			}
 		}
