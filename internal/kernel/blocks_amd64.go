@@ -104,4 +104,10 @@ func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables
 func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *byte, end *byte, at int)
 
 //go:noescape
-func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64)
+func unpackBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64)
+
+//go:noescape
+func unpackScaledBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64, scale *byte)
+
+//go:noescape
+func runsBlocks(variant int, n int, dst *byte, src *byte, begins *byte, ranks *byte)

@@ -6861,32 +6861,676 @@ variant96_step:
 	VZEROUPPER
 	RET
 
-// func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64)
-// Requires: AVX, AVX2
-TEXT ·unpackBlocks(SB), NOSPLIT, $0-56
-	MOVQ         dst+8(FP), CX
-	MOVQ         src+16(FP), DX
-	MOVQ         table+24(FP), AX
-	MOVQ         size+32(FP), BX
-	MOVQ         half+40(FP), SI
+// func unpackBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64)
+// Requires: AVX, AVX2, AVX512F, MMX+
+TEXT ·unpackBlocks(SB), NOSPLIT, $0-64
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000001
+	JEQ  variant1
+	CMPQ AX, $0x00000021
+	JEQ  variant33
+	CMPQ AX, $0x00000002
+	JEQ  variant2
+	CMPQ AX, $0x00000022
+	JEQ  variant34
+	CMPQ AX, $0x00000004
+	JEQ  variant4
+	CMPQ AX, $0x00000024
+	JEQ  variant36
+	CMPQ AX, $0x00000008
+	JEQ  variant8
+	CMPQ AX, $0x00000028
+	JEQ  variant40
+	UD2
+
+variant1:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
 	MOVQ         mask+48(FP), DI
 	VMOVQ        DI, X0
 	VPBROADCASTD X0, Y0
-	VMOVUPS      (AX), Y1
-	VMOVUPS      32(AX), Y2
-	XORQ         AX, AX
-	MOVQ         n+0(FP), DI
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Y1
+	VMOVUPS      (BX), Y2
+	VMOVUPS      64(BX), Y3
+	MOVQ         $0x00000000000000ff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Y5
+	VPADDD       Y5, Y2, Y5
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X6
+	VPBROADCASTD X6, Y6
+	VPSUBD       Y3, Y6, Y6
+	MOVQ         n+8(FP), BX
 
-unpack_loop:
-	VMOVUPS     (DX), X3
-	VINSERTI128 $0x01, (DX)(SI*1), Y3, Y3
-	VPSHUFB     Y1, Y3, Y4
-	VPSRLVD     Y2, Y4, Y4
-	VPAND       Y0, Y4, Y4
-	VMOVUPS     Y4, (CX)(AX*4)
-	ADDQ        BX, DX
+variant1_loop:
+	PREFETCHT0   2048(DX)
+	VMOVUPS      (DX), Y7
+	VPERMD       Y7, Y2, Y8
+	VPSRLVD      Y3, Y8, Y8
+	VPERMD       Y7, Y5, Y7
+	VPSLLVD      Y6, Y7, Y7
+	VPOR         Y8, Y7, Y7
+	VPAND        Y0, Y7, Y7
+	VPADDD       Y1, Y7, Y7
+	VPAND        Y4, Y7, Y7
+	VEXTRACTI128 $0x01, Y7, X8
+	VPACKUSDW    X8, X7, X8
+	VPACKUSWB    X8, X8, X8
+	VMOVQ        X8, (CX)(AX*1)
+	LEAQ         (DX)(SI*1), DX
+	ADDQ         $0x00000008, AX
+	CMPQ         AX, BX
+	JLT          variant1_loop
+	VZEROUPPER
+	RET
+
+variant33:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Z0
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Z1
+	VMOVUPS      (BX), Z2
+	VMOVUPS      64(BX), Z3
+	MOVQ         $0x00000000000000ff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	VPADDD       Z4, Z2, Z4
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Z5
+	VPSUBD       Z3, Z5, Z5
+	MOVQ         n+8(FP), BX
+
+variant33_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Z6
+	VPERMD     Z6, Z2, Z7
+	VPSRLVD    Z3, Z7, Z7
+	VPERMD     Z6, Z4, Z6
+	VPSLLVD    Z5, Z6, Z6
+	VPORQ      Z7, Z6, Z6
+	VPANDQ     Z0, Z6, Z6
+	VPADDD     Z1, Z6, Z6
+	VPMOVDB    Z6, (CX)(AX*1)
+	LEAQ       (DX)(SI*2), DX
+	ADDQ       $0x00000010, AX
+	CMPQ       AX, BX
+	JLT        variant33_loop
+	VZEROUPPER
+	RET
+
+variant2:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Y1
+	VMOVUPS      (BX), Y2
+	VMOVUPS      64(BX), Y3
+	MOVQ         $0x000000000000ffff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Y5
+	VPADDD       Y5, Y2, Y5
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X6
+	VPBROADCASTD X6, Y6
+	VPSUBD       Y3, Y6, Y6
+	MOVQ         n+8(FP), BX
+
+variant2_loop:
+	PREFETCHT0   2048(DX)
+	VMOVUPS      (DX), Y7
+	VPERMD       Y7, Y2, Y8
+	VPSRLVD      Y3, Y8, Y8
+	VPERMD       Y7, Y5, Y7
+	VPSLLVD      Y6, Y7, Y7
+	VPOR         Y8, Y7, Y7
+	VPAND        Y0, Y7, Y7
+	VPADDD       Y1, Y7, Y7
+	VPAND        Y4, Y7, Y7
+	VEXTRACTI128 $0x01, Y7, X8
+	VPACKUSDW    X8, X7, X8
+	VMOVUPS      X8, (CX)(AX*2)
+	LEAQ         (DX)(SI*1), DX
+	ADDQ         $0x00000008, AX
+	CMPQ         AX, BX
+	JLT          variant2_loop
+	VZEROUPPER
+	RET
+
+variant34:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Z0
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Z1
+	VMOVUPS      (BX), Z2
+	VMOVUPS      64(BX), Z3
+	MOVQ         $0x000000000000ffff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	VPADDD       Z4, Z2, Z4
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Z5
+	VPSUBD       Z3, Z5, Z5
+	MOVQ         n+8(FP), BX
+
+variant34_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Z6
+	VPERMD     Z6, Z2, Z7
+	VPSRLVD    Z3, Z7, Z7
+	VPERMD     Z6, Z4, Z6
+	VPSLLVD    Z5, Z6, Z6
+	VPORQ      Z7, Z6, Z6
+	VPANDQ     Z0, Z6, Z6
+	VPADDD     Z1, Z6, Z6
+	VPMOVDW    Z6, (CX)(AX*2)
+	LEAQ       (DX)(SI*2), DX
+	ADDQ       $0x00000010, AX
+	CMPQ       AX, BX
+	JLT        variant34_loop
+	VZEROUPPER
+	RET
+
+variant4:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Y1
+	VMOVUPS      (BX), Y2
+	VMOVUPS      64(BX), Y3
+	MOVQ         $0x00000000ffffffff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
+	VPADDD       Y4, Y2, Y4
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Y5
+	VPSUBD       Y3, Y5, Y5
+	MOVQ         n+8(FP), BX
+
+variant4_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Y6
+	VPERMD     Y6, Y2, Y7
+	VPSRLVD    Y3, Y7, Y7
+	VPERMD     Y6, Y4, Y6
+	VPSLLVD    Y5, Y6, Y6
+	VPOR       Y7, Y6, Y6
+	VPAND      Y0, Y6, Y6
+	VPADDD     Y1, Y6, Y6
+	VMOVUPS    Y6, (CX)(AX*4)
+	LEAQ       (DX)(SI*1), DX
+	ADDQ       $0x00000008, AX
+	CMPQ       AX, BX
+	JLT        variant4_loop
+	VZEROUPPER
+	RET
+
+variant36:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Z0
+	MOVQ         base+56(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTD X1, Z1
+	VMOVUPS      (BX), Z2
+	VMOVUPS      64(BX), Z3
+	MOVQ         $0x00000000ffffffff, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	MOVQ         $0x0000000000000001, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Z4
+	VPADDD       Z4, Z2, Z4
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X5
+	VPBROADCASTD X5, Z5
+	VPSUBD       Z3, Z5, Z5
+	MOVQ         n+8(FP), BX
+
+variant36_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Z6
+	VPERMD     Z6, Z2, Z7
+	VPSRLVD    Z3, Z7, Z7
+	VPERMD     Z6, Z4, Z6
+	VPSLLVD    Z5, Z6, Z6
+	VPORQ      Z7, Z6, Z6
+	VPANDQ     Z0, Z6, Z6
+	VPADDD     Z1, Z6, Z6
+	VMOVUPS    Z6, (CX)(AX*4)
+	LEAQ       (DX)(SI*2), DX
+	ADDQ       $0x00000010, AX
+	CMPQ       AX, BX
+	JLT        variant36_loop
+	VZEROUPPER
+	RET
+
+variant8:
+	XORQ         AX, AX
+	MOVQ         base+56(FP), CX
+	VMOVQ        CX, X0
+	VPBROADCASTQ X0, Y0
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTQ X1, Y1
+	VMOVUPS      128(BX), Y2
+	VMOVUPS      192(BX), Y3
+	VMOVUPS      160(BX), Y4
+	VMOVUPS      224(BX), Y5
+	MOVQ         n+8(FP), BX
+
+variant8_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Y6
+	VPERMD     Y6, Y2, Y7
+	VPSRLVQ    Y3, Y7, Y7
+	VPAND      Y1, Y7, Y7
+	VPADDQ     Y0, Y7, Y7
+	VMOVUPS    Y7, (CX)(AX*8)
+	VPERMD     Y6, Y4, Y6
+	VPSRLVQ    Y5, Y6, Y6
+	VPAND      Y1, Y6, Y6
+	VPADDQ     Y0, Y6, Y6
+	VMOVUPS    Y6, 32(CX)(AX*8)
+	ADDQ       SI, DX
+	ADDQ       $0x00000008, AX
+	CMPQ       AX, BX
+	JLT        variant8_loop
+	VZEROUPPER
+	RET
+
+variant40:
+	XORQ         AX, AX
+	MOVQ         base+56(FP), CX
+	VMOVQ        CX, X0
+	VPBROADCASTQ X0, Z0
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X1
+	VPBROADCASTQ X1, Z1
+	VMOVUPS      128(BX), Z2
+	VMOVUPS      192(BX), Z3
+	MOVQ         n+8(FP), BX
+
+variant40_loop:
+	PREFETCHT0 2048(DX)
+	VMOVUPS    (DX), Y4
+	VPERMD     Z4, Z2, Z5
+	VPSRLVQ    Z3, Z5, Z5
+	VPANDQ     Z1, Z5, Z5
+	VPADDQ     Z0, Z5, Z5
+	VMOVUPS    Z5, (CX)(AX*8)
+	ADDQ       SI, DX
+	ADDQ       $0x00000008, AX
+	CMPQ       AX, BX
+	JLT        variant40_loop
+	VZEROUPPER
+	RET
+
+// func unpackScaledBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64, scale *byte)
+// Requires: AVX, AVX2, AVX512F, FMA3, MMX+
+TEXT ·unpackScaledBlocks(SB), NOSPLIT, $0-72
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         scale+64(FP), CX
+	MOVQ         $0x4338000000000000, DX
+	VMOVQ        DX, X0
+	VPBROADCASTQ X0, Y0
+	VPBROADCASTQ 8(CX), Y1
+	VPBROADCASTQ 16(CX), Y2
+	MOVQ         base+56(FP), CX
+	VMOVQ        CX, X3
+	VPBROADCASTQ X3, Y3
+	VPADDQ       Y0, Y3, Y3
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X4
+	VPBROADCASTQ X4, Y4
+	VMOVUPS      128(BX), Y5
+	VMOVUPS      192(BX), Y6
+	VMOVUPS      160(BX), Y7
+	VMOVUPS      224(BX), Y8
+	MOVQ         n+8(FP), BX
+
+variant0_loop:
+	PREFETCHT0  2048(DX)
+	VMOVUPS     (DX), Y9
+	VPERMD      Y9, Y5, Y10
+	VPSRLVQ     Y6, Y10, Y10
+	VPAND       Y4, Y10, Y10
+	VPADDQ      Y3, Y10, Y10
+	VSUBPD      Y0, Y10, Y10
+	VMULPD      Y2, Y10, Y11
+	VFMADD231PD Y1, Y10, Y11
+	VMOVUPS     Y11, (CX)(AX*8)
+	VPERMD      Y9, Y7, Y9
+	VPSRLVQ     Y8, Y9, Y9
+	VPAND       Y4, Y9, Y9
+	VPADDQ      Y3, Y9, Y9
+	VSUBPD      Y0, Y9, Y9
+	VMULPD      Y2, Y9, Y10
+	VFMADD231PD Y1, Y9, Y10
+	VMOVUPS     Y10, 32(CX)(AX*8)
+	ADDQ        SI, DX
 	ADDQ        $0x00000008, AX
-	CMPQ        AX, DI
-	JLT         unpack_loop
+	CMPQ        AX, BX
+	JLT         variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         scale+64(FP), CX
+	MOVQ         $0x4338000000000000, DX
+	VMOVQ        DX, X0
+	VPBROADCASTQ X0, Z0
+	VPBROADCASTQ 8(CX), Z1
+	VPBROADCASTQ 16(CX), Z2
+	MOVQ         base+56(FP), CX
+	VMOVQ        CX, X3
+	VPBROADCASTQ X3, Z3
+	VPADDQ       Z0, Z3, Z3
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         table+32(FP), BX
+	MOVQ         size+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X4
+	VPBROADCASTQ X4, Z5
+	VMOVUPS      128(BX), Z6
+	VMOVUPS      192(BX), Z7
+	MOVQ         n+8(FP), BX
+
+variant32_loop:
+	PREFETCHT0  2048(DX)
+	VMOVUPS     (DX), Y4
+	VPERMD      Z4, Z6, Z8
+	VPSRLVQ     Z7, Z8, Z8
+	VPANDQ      Z5, Z8, Z8
+	VPADDQ      Z3, Z8, Z8
+	VSUBPD      Z0, Z8, Z8
+	VMULPD      Z2, Z8, Z9
+	VFMADD231PD Z1, Z8, Z9
+	VMOVUPS     Z9, (CX)(AX*8)
+	ADDQ        SI, DX
+	ADDQ        $0x00000008, AX
+	CMPQ        AX, BX
+	JLT         variant32_loop
+	VZEROUPPER
+	RET
+
+// func runsBlocks(variant int, n int, dst *byte, src *byte, begins *byte, ranks *byte)
+// Requires: AVX, AVX2, POPCNT
+TEXT ·runsBlocks(SB), NOSPLIT, $0-48
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+24(FP), DX
+	MOVQ begins+32(FP), BX
+	MOVQ ranks+40(FP), SI
+	MOVQ $0x0000000000000000, DI
+	MOVQ n+8(FP), R8
+
+variant0_loop:
+	MOVBQZX (BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, (CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 1(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 32(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 2(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 64(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 3(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 96(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 4(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 128(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 5(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 160(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 6(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 192(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 7(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 224(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	ADDQ    $0x08, BX
+	ADDQ    $0x00000040, AX
+	CMPQ    AX, R8
+	JLT     variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+24(FP), DX
+	MOVQ begins+32(FP), BX
+	MOVQ ranks+40(FP), SI
+	MOVQ $0x0000000000000000, DI
+	MOVQ n+8(FP), R8
+
+variant32_loop:
+	MOVBQZX (BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, (CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 1(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 32(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 2(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 64(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 3(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 96(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 4(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 128(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 5(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 160(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 6(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 192(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	MOVBQZX 7(BX), R9
+	MOVQ    R9, R10
+	ANDQ    $0x01, R10
+	ADDQ    DI, R10
+	IMUL3Q  $0x20, R9, R11
+	VMOVUPS (SI)(R11*1), Y0
+	VPERMD  -4(DX)(R10*4), Y0, Y0
+	VMOVUPS Y0, 224(CX)(AX*4)
+	POPCNTQ R9, R9
+	ADDQ    R9, DI
+	ADDQ    $0x08, BX
+	ADDQ    $0x00000040, AX
+	CMPQ    AX, R8
+	JLT     variant32_loop
 	VZEROUPPER
 	RET

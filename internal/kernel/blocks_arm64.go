@@ -23,7 +23,13 @@ func fillBlocks(variant, n int, dst, src, null, value *byte)
 func expandBlocks(variant, n int, dst, src, spread *byte, flip uint64)
 
 //go:noescape
-func unpackBlocks(n int, dst, src, table *byte, size, half int, mask uint64)
+func unpackBlocks(variant, n int, dst, src, table *byte, size int, mask, base uint64)
+
+//go:noescape
+func unpackScaledBlocks(variant, n int, dst, src, table *byte, size int, mask, base uint64, scale *byte)
+
+//go:noescape
+func runsBlocks(variant, n int, dst, src, begins, ranks *byte)
 
 //go:noescape
 func operatorBlocks(variant, n int, dst, a, b *byte) (failed uint64)

@@ -3348,34 +3348,377 @@ loop2:
 other1:
 	UNDEF
 
-TEXT ·unpackBlocks(SB), NOSPLIT, $0-56
-	MOVD dst+8(FP), R0
-	MOVD src+16(FP), R1
-	MOVD size+32(FP), R2
-	MOVD half+40(FP), R3
-	MOVD table+24(FP), R4
+TEXT ·unpackBlocks(SB), NOSPLIT, $0-64
+	MOVD variant+0(FP), R0
+	CMP $1, R0
+	BNE other1
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD size+40(FP), R2
+	MOVD table+32(FP), R4
 	VLD1 (R4), [V0.B16, V1.B16, V2.B16, V3.B16]
 	MOVD mask+48(FP), R15
 	VDUP R15, V4.S4
-	VMOVI $0, V7.B16
-	WORD $0x6ea284e2 // sub v2.4s, v7.4s, v2.4s
-	WORD $0x6ea384e3 // sub v3.4s, v7.4s, v3.4s
-	ADD R1, R3
-	MOVD n+0(FP), R5
+	VMOVI $0, V5.B16
+	WORD $0x6ea284a2 // sub v2.4s, v5.4s, v2.4s
+	WORD $0x6ea384a3 // sub v3.4s, v5.4s, v3.4s
+	ADD R2>>1, R1, R3
+	MOVD base+56(FP), R15
+	VDUP R15, V6.B16
+	MOVD n+8(FP), R5
 
-loop1:
-	VLD1.P (R1)(R2), [V5.B16]
-	VTBL V0.B16, [V5.B16], V5.B16
-	VLD1.P (R3)(R2), [V6.B16]
-	VTBL V1.B16, [V6.B16], V6.B16
-	WORD $0x6ea244a5 // ushl v5.4s, v5.4s, v2.4s
-	WORD $0x6ea344c6 // ushl v6.4s, v6.4s, v3.4s
-	WORD $0x4e241ca5 // and v5.16b, v5.16b, v4.16b
-	WORD $0x4e241cc6 // and v6.16b, v6.16b, v4.16b
-	VST1.P [V5.B16, V6.B16], 32(R0)
-	SUBS $8, R5
-	BGT loop1
+loop2:
+	VLD1.P (R1)(R2), [V15.B16]
+	VTBL V0.B16, [V15.B16], V15.B16
+	WORD $0x6ea245ef // ushl v15.4s, v15.4s, v2.4s
+	VLD1.P (R3)(R2), [V16.B16]
+	VTBL V1.B16, [V16.B16], V16.B16
+	WORD $0x6ea34610 // ushl v16.4s, v16.4s, v3.4s
+	VLD1.P (R1)(R2), [V17.B16]
+	VTBL V0.B16, [V17.B16], V17.B16
+	WORD $0x6ea24631 // ushl v17.4s, v17.4s, v2.4s
+	VLD1.P (R3)(R2), [V18.B16]
+	VTBL V1.B16, [V18.B16], V18.B16
+	WORD $0x6ea34652 // ushl v18.4s, v18.4s, v3.4s
+	WORD $0x4e241def // and v15.16b, v15.16b, v4.16b
+	WORD $0x4e241e10 // and v16.16b, v16.16b, v4.16b
+	WORD $0x4e241e31 // and v17.16b, v17.16b, v4.16b
+	WORD $0x4e241e52 // and v18.16b, v18.16b, v4.16b
+	WORD $0x4e5019eb // uzp1 v11.8h, v15.8h, v16.8h
+	WORD $0x4e521a2c // uzp1 v12.8h, v17.8h, v18.8h
+	VLD1.P (R1)(R2), [V15.B16]
+	VTBL V0.B16, [V15.B16], V15.B16
+	WORD $0x6ea245ef // ushl v15.4s, v15.4s, v2.4s
+	VLD1.P (R3)(R2), [V16.B16]
+	VTBL V1.B16, [V16.B16], V16.B16
+	WORD $0x6ea34610 // ushl v16.4s, v16.4s, v3.4s
+	VLD1.P (R1)(R2), [V17.B16]
+	VTBL V0.B16, [V17.B16], V17.B16
+	WORD $0x6ea24631 // ushl v17.4s, v17.4s, v2.4s
+	VLD1.P (R3)(R2), [V18.B16]
+	VTBL V1.B16, [V18.B16], V18.B16
+	WORD $0x6ea34652 // ushl v18.4s, v18.4s, v3.4s
+	WORD $0x4e241def // and v15.16b, v15.16b, v4.16b
+	WORD $0x4e241e10 // and v16.16b, v16.16b, v4.16b
+	WORD $0x4e241e31 // and v17.16b, v17.16b, v4.16b
+	WORD $0x4e241e52 // and v18.16b, v18.16b, v4.16b
+	WORD $0x4e5019ed // uzp1 v13.8h, v15.8h, v16.8h
+	WORD $0x4e521a2e // uzp1 v14.8h, v17.8h, v18.8h
+	WORD $0x4e0c1967 // uzp1 v7.16b, v11.16b, v12.16b
+	WORD $0x4e0e19a8 // uzp1 v8.16b, v13.16b, v14.16b
+	VLD1.P (R1)(R2), [V15.B16]
+	VTBL V0.B16, [V15.B16], V15.B16
+	WORD $0x6ea245ef // ushl v15.4s, v15.4s, v2.4s
+	VLD1.P (R3)(R2), [V16.B16]
+	VTBL V1.B16, [V16.B16], V16.B16
+	WORD $0x6ea34610 // ushl v16.4s, v16.4s, v3.4s
+	VLD1.P (R1)(R2), [V17.B16]
+	VTBL V0.B16, [V17.B16], V17.B16
+	WORD $0x6ea24631 // ushl v17.4s, v17.4s, v2.4s
+	VLD1.P (R3)(R2), [V18.B16]
+	VTBL V1.B16, [V18.B16], V18.B16
+	WORD $0x6ea34652 // ushl v18.4s, v18.4s, v3.4s
+	WORD $0x4e241def // and v15.16b, v15.16b, v4.16b
+	WORD $0x4e241e10 // and v16.16b, v16.16b, v4.16b
+	WORD $0x4e241e31 // and v17.16b, v17.16b, v4.16b
+	WORD $0x4e241e52 // and v18.16b, v18.16b, v4.16b
+	WORD $0x4e5019eb // uzp1 v11.8h, v15.8h, v16.8h
+	WORD $0x4e521a2c // uzp1 v12.8h, v17.8h, v18.8h
+	VLD1.P (R1)(R2), [V15.B16]
+	VTBL V0.B16, [V15.B16], V15.B16
+	WORD $0x6ea245ef // ushl v15.4s, v15.4s, v2.4s
+	VLD1.P (R3)(R2), [V16.B16]
+	VTBL V1.B16, [V16.B16], V16.B16
+	WORD $0x6ea34610 // ushl v16.4s, v16.4s, v3.4s
+	VLD1.P (R1)(R2), [V17.B16]
+	VTBL V0.B16, [V17.B16], V17.B16
+	WORD $0x6ea24631 // ushl v17.4s, v17.4s, v2.4s
+	VLD1.P (R3)(R2), [V18.B16]
+	VTBL V1.B16, [V18.B16], V18.B16
+	WORD $0x6ea34652 // ushl v18.4s, v18.4s, v3.4s
+	WORD $0x4e241def // and v15.16b, v15.16b, v4.16b
+	WORD $0x4e241e10 // and v16.16b, v16.16b, v4.16b
+	WORD $0x4e241e31 // and v17.16b, v17.16b, v4.16b
+	WORD $0x4e241e52 // and v18.16b, v18.16b, v4.16b
+	WORD $0x4e5019ed // uzp1 v13.8h, v15.8h, v16.8h
+	WORD $0x4e521a2e // uzp1 v14.8h, v17.8h, v18.8h
+	WORD $0x4e0c1969 // uzp1 v9.16b, v11.16b, v12.16b
+	WORD $0x4e0e19aa // uzp1 v10.16b, v13.16b, v14.16b
+	WORD $0x4e2684e7 // add v7.16b, v7.16b, v6.16b
+	WORD $0x4e268508 // add v8.16b, v8.16b, v6.16b
+	WORD $0x4e268529 // add v9.16b, v9.16b, v6.16b
+	WORD $0x4e26854a // add v10.16b, v10.16b, v6.16b
+	VST1.P [V7.B16, V8.B16, V9.B16, V10.B16], 64(R0)
+	SUBS $64, R5
+	BGT loop2
 	RET
+
+other1:
+	CMP $2, R0
+	BNE other3
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD size+40(FP), R2
+	MOVD table+32(FP), R4
+	VLD1 (R4), [V0.B16, V1.B16, V2.B16, V3.B16]
+	MOVD mask+48(FP), R15
+	VDUP R15, V4.S4
+	VMOVI $0, V5.B16
+	WORD $0x6ea284a2 // sub v2.4s, v5.4s, v2.4s
+	WORD $0x6ea384a3 // sub v3.4s, v5.4s, v3.4s
+	ADD R2>>1, R1, R3
+	MOVD base+56(FP), R15
+	VDUP R15, V6.H8
+	MOVD n+8(FP), R5
+
+loop4:
+	VLD1.P (R1)(R2), [V11.B16]
+	VTBL V0.B16, [V11.B16], V11.B16
+	WORD $0x6ea2456b // ushl v11.4s, v11.4s, v2.4s
+	VLD1.P (R3)(R2), [V12.B16]
+	VTBL V1.B16, [V12.B16], V12.B16
+	WORD $0x6ea3458c // ushl v12.4s, v12.4s, v3.4s
+	VLD1.P (R1)(R2), [V13.B16]
+	VTBL V0.B16, [V13.B16], V13.B16
+	WORD $0x6ea245ad // ushl v13.4s, v13.4s, v2.4s
+	VLD1.P (R3)(R2), [V14.B16]
+	VTBL V1.B16, [V14.B16], V14.B16
+	WORD $0x6ea345ce // ushl v14.4s, v14.4s, v3.4s
+	WORD $0x4e241d6b // and v11.16b, v11.16b, v4.16b
+	WORD $0x4e241d8c // and v12.16b, v12.16b, v4.16b
+	WORD $0x4e241dad // and v13.16b, v13.16b, v4.16b
+	WORD $0x4e241dce // and v14.16b, v14.16b, v4.16b
+	WORD $0x4e4c1967 // uzp1 v7.8h, v11.8h, v12.8h
+	WORD $0x4e4e19a8 // uzp1 v8.8h, v13.8h, v14.8h
+	VLD1.P (R1)(R2), [V11.B16]
+	VTBL V0.B16, [V11.B16], V11.B16
+	WORD $0x6ea2456b // ushl v11.4s, v11.4s, v2.4s
+	VLD1.P (R3)(R2), [V12.B16]
+	VTBL V1.B16, [V12.B16], V12.B16
+	WORD $0x6ea3458c // ushl v12.4s, v12.4s, v3.4s
+	VLD1.P (R1)(R2), [V13.B16]
+	VTBL V0.B16, [V13.B16], V13.B16
+	WORD $0x6ea245ad // ushl v13.4s, v13.4s, v2.4s
+	VLD1.P (R3)(R2), [V14.B16]
+	VTBL V1.B16, [V14.B16], V14.B16
+	WORD $0x6ea345ce // ushl v14.4s, v14.4s, v3.4s
+	WORD $0x4e241d6b // and v11.16b, v11.16b, v4.16b
+	WORD $0x4e241d8c // and v12.16b, v12.16b, v4.16b
+	WORD $0x4e241dad // and v13.16b, v13.16b, v4.16b
+	WORD $0x4e241dce // and v14.16b, v14.16b, v4.16b
+	WORD $0x4e4c1969 // uzp1 v9.8h, v11.8h, v12.8h
+	WORD $0x4e4e19aa // uzp1 v10.8h, v13.8h, v14.8h
+	WORD $0x4e6684e7 // add v7.8h, v7.8h, v6.8h
+	WORD $0x4e668508 // add v8.8h, v8.8h, v6.8h
+	WORD $0x4e668529 // add v9.8h, v9.8h, v6.8h
+	WORD $0x4e66854a // add v10.8h, v10.8h, v6.8h
+	VST1.P [V7.B16, V8.B16, V9.B16, V10.B16], 64(R0)
+	SUBS $32, R5
+	BGT loop4
+	RET
+
+other3:
+	CMP $4, R0
+	BNE other5
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD size+40(FP), R2
+	MOVD table+32(FP), R4
+	VLD1 (R4), [V0.B16, V1.B16, V2.B16, V3.B16]
+	MOVD mask+48(FP), R15
+	VDUP R15, V4.S4
+	VMOVI $0, V5.B16
+	WORD $0x6ea284a2 // sub v2.4s, v5.4s, v2.4s
+	WORD $0x6ea384a3 // sub v3.4s, v5.4s, v3.4s
+	ADD R2>>1, R1, R3
+	MOVD base+56(FP), R15
+	VDUP R15, V6.S4
+	MOVD n+8(FP), R5
+
+loop6:
+	VLD1.P (R1)(R2), [V7.B16]
+	VTBL V0.B16, [V7.B16], V7.B16
+	WORD $0x6ea244e7 // ushl v7.4s, v7.4s, v2.4s
+	VLD1.P (R3)(R2), [V8.B16]
+	VTBL V1.B16, [V8.B16], V8.B16
+	WORD $0x6ea34508 // ushl v8.4s, v8.4s, v3.4s
+	WORD $0x4e241ce7 // and v7.16b, v7.16b, v4.16b
+	WORD $0x4e241d08 // and v8.16b, v8.16b, v4.16b
+	WORD $0x4ea684e7 // add v7.4s, v7.4s, v6.4s
+	WORD $0x4ea68508 // add v8.4s, v8.4s, v6.4s
+	VST1.P [V7.B16, V8.B16], 32(R0)
+	SUBS $8, R5
+	BGT loop6
+	RET
+
+other5:
+	CMP $8, R0
+	BNE other7
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD size+40(FP), R2
+	MOVD table+32(FP), R4
+	VLD1 (R4), [V0.B16, V1.B16, V2.B16, V3.B16]
+	MOVD mask+48(FP), R15
+	VDUP R15, V4.S4
+	VMOVI $0, V5.B16
+	WORD $0x6ea284a2 // sub v2.4s, v5.4s, v2.4s
+	WORD $0x6ea384a3 // sub v3.4s, v5.4s, v3.4s
+	ADD R2>>1, R1, R3
+	MOVD base+56(FP), R15
+	VDUP R15, V6.D2
+	MOVD n+8(FP), R5
+
+loop8:
+	VLD1.P (R1)(R2), [V7.B16]
+	VTBL V0.B16, [V7.B16], V7.B16
+	WORD $0x6ea244e7 // ushl v7.4s, v7.4s, v2.4s
+	VLD1.P (R3)(R2), [V8.B16]
+	VTBL V1.B16, [V8.B16], V8.B16
+	WORD $0x6ea34508 // ushl v8.4s, v8.4s, v3.4s
+	VLD1.P (R1)(R2), [V9.B16]
+	VTBL V0.B16, [V9.B16], V9.B16
+	WORD $0x6ea24529 // ushl v9.4s, v9.4s, v2.4s
+	VLD1.P (R3)(R2), [V10.B16]
+	VTBL V1.B16, [V10.B16], V10.B16
+	WORD $0x6ea3454a // ushl v10.4s, v10.4s, v3.4s
+	WORD $0x4e241ce7 // and v7.16b, v7.16b, v4.16b
+	WORD $0x4e241d08 // and v8.16b, v8.16b, v4.16b
+	WORD $0x4e241d29 // and v9.16b, v9.16b, v4.16b
+	WORD $0x4e241d4a // and v10.16b, v10.16b, v4.16b
+	WORD $0x2f20a4eb // uxtl v11.2d, v7.2s
+	WORD $0x6f20a4ec // uxtl2 v12.2d, v7.4s
+	WORD $0x2f20a50d // uxtl v13.2d, v8.2s
+	WORD $0x6f20a50e // uxtl2 v14.2d, v8.4s
+	WORD $0x4ee6856b // add v11.2d, v11.2d, v6.2d
+	WORD $0x4ee6858c // add v12.2d, v12.2d, v6.2d
+	WORD $0x4ee685ad // add v13.2d, v13.2d, v6.2d
+	WORD $0x4ee685ce // add v14.2d, v14.2d, v6.2d
+	VST1.P [V11.B16, V12.B16, V13.B16, V14.B16], 64(R0)
+	WORD $0x2f20a52b // uxtl v11.2d, v9.2s
+	WORD $0x6f20a52c // uxtl2 v12.2d, v9.4s
+	WORD $0x2f20a54d // uxtl v13.2d, v10.2s
+	WORD $0x6f20a54e // uxtl2 v14.2d, v10.4s
+	WORD $0x4ee6856b // add v11.2d, v11.2d, v6.2d
+	WORD $0x4ee6858c // add v12.2d, v12.2d, v6.2d
+	WORD $0x4ee685ad // add v13.2d, v13.2d, v6.2d
+	WORD $0x4ee685ce // add v14.2d, v14.2d, v6.2d
+	VST1.P [V11.B16, V12.B16, V13.B16, V14.B16], 64(R0)
+	SUBS $16, R5
+	BGT loop8
+	RET
+
+other7:
+	UNDEF
+
+TEXT ·unpackScaledBlocks(SB), NOSPLIT, $0-72
+	MOVD variant+0(FP), R0
+	CMP $0, R0
+	BNE other1
+	MOVD scale+64(FP), R0
+	VLD1R (R0), [V0.D2]
+	MOVD dst+16(FP), R1
+	MOVD src+24(FP), R2
+	MOVD size+40(FP), R3
+	MOVD table+32(FP), R5
+	VLD1 (R5), [V1.B16, V2.B16, V3.B16, V4.B16]
+	MOVD mask+48(FP), R15
+	VDUP R15, V5.S4
+	VMOVI $0, V6.B16
+	WORD $0x6ea384c3 // sub v3.4s, v6.4s, v3.4s
+	WORD $0x6ea484c4 // sub v4.4s, v6.4s, v4.4s
+	ADD R3>>1, R2, R4
+	MOVD base+56(FP), R15
+	VDUP R15, V7.D2
+	MOVD n+8(FP), R6
+
+loop2:
+	VLD1.P (R2)(R3), [V8.B16]
+	VTBL V1.B16, [V8.B16], V8.B16
+	WORD $0x6ea34508 // ushl v8.4s, v8.4s, v3.4s
+	VLD1.P (R4)(R3), [V9.B16]
+	VTBL V2.B16, [V9.B16], V9.B16
+	WORD $0x6ea44529 // ushl v9.4s, v9.4s, v4.4s
+	VLD1.P (R2)(R3), [V10.B16]
+	VTBL V1.B16, [V10.B16], V10.B16
+	WORD $0x6ea3454a // ushl v10.4s, v10.4s, v3.4s
+	VLD1.P (R4)(R3), [V11.B16]
+	VTBL V2.B16, [V11.B16], V11.B16
+	WORD $0x6ea4456b // ushl v11.4s, v11.4s, v4.4s
+	WORD $0x4e251d08 // and v8.16b, v8.16b, v5.16b
+	WORD $0x4e251d29 // and v9.16b, v9.16b, v5.16b
+	WORD $0x4e251d4a // and v10.16b, v10.16b, v5.16b
+	WORD $0x4e251d6b // and v11.16b, v11.16b, v5.16b
+	WORD $0x2f20a50c // uxtl v12.2d, v8.2s
+	WORD $0x6f20a50d // uxtl2 v13.2d, v8.4s
+	WORD $0x2f20a52e // uxtl v14.2d, v9.2s
+	WORD $0x6f20a52f // uxtl2 v15.2d, v9.4s
+	WORD $0x4ee7858c // add v12.2d, v12.2d, v7.2d
+	WORD $0x4ee785ad // add v13.2d, v13.2d, v7.2d
+	WORD $0x4ee785ce // add v14.2d, v14.2d, v7.2d
+	WORD $0x4ee785ef // add v15.2d, v15.2d, v7.2d
+	WORD $0x4e61d98c // scvtf v12.2d, v12.2d
+	WORD $0x4e61d9ad // scvtf v13.2d, v13.2d
+	WORD $0x4e61d9ce // scvtf v14.2d, v14.2d
+	WORD $0x4e61d9ef // scvtf v15.2d, v15.2d
+	WORD $0x6e60fd8c // fdiv v12.2d, v12.2d, v0.2d
+	WORD $0x6e60fdad // fdiv v13.2d, v13.2d, v0.2d
+	WORD $0x6e60fdce // fdiv v14.2d, v14.2d, v0.2d
+	WORD $0x6e60fdef // fdiv v15.2d, v15.2d, v0.2d
+	VST1.P [V12.B16, V13.B16, V14.B16, V15.B16], 64(R1)
+	WORD $0x2f20a54c // uxtl v12.2d, v10.2s
+	WORD $0x6f20a54d // uxtl2 v13.2d, v10.4s
+	WORD $0x2f20a56e // uxtl v14.2d, v11.2s
+	WORD $0x6f20a56f // uxtl2 v15.2d, v11.4s
+	WORD $0x4ee7858c // add v12.2d, v12.2d, v7.2d
+	WORD $0x4ee785ad // add v13.2d, v13.2d, v7.2d
+	WORD $0x4ee785ce // add v14.2d, v14.2d, v7.2d
+	WORD $0x4ee785ef // add v15.2d, v15.2d, v7.2d
+	WORD $0x4e61d98c // scvtf v12.2d, v12.2d
+	WORD $0x4e61d9ad // scvtf v13.2d, v13.2d
+	WORD $0x4e61d9ce // scvtf v14.2d, v14.2d
+	WORD $0x4e61d9ef // scvtf v15.2d, v15.2d
+	WORD $0x6e60fd8c // fdiv v12.2d, v12.2d, v0.2d
+	WORD $0x6e60fdad // fdiv v13.2d, v13.2d, v0.2d
+	WORD $0x6e60fdce // fdiv v14.2d, v14.2d, v0.2d
+	WORD $0x6e60fdef // fdiv v15.2d, v15.2d, v0.2d
+	VST1.P [V12.B16, V13.B16, V14.B16, V15.B16], 64(R1)
+	SUBS $16, R6
+	BGT loop2
+	RET
+
+other1:
+	UNDEF
+
+TEXT ·runsBlocks(SB), NOSPLIT, $0-48
+	MOVD variant+0(FP), R0
+	CMP $0, R0
+	BNE other1
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD begins+32(FP), R2
+	MOVD ranks+40(FP), R3
+	SUB $4, R1
+	MOVD n+8(FP), R5
+
+loop2:
+	MOVBU.P 1(R2), R15
+	ADD R15<<5, R3, R4
+	AND $1, R15
+	ADD R15<<2, R1
+	VLD1 (R1), [V0.B16, V1.B16]
+	VLD1 (R4), [V2.B16, V3.B16]
+	VTBL V2.B16, [V0.B16, V1.B16], V2.B16
+	VTBL V3.B16, [V0.B16, V1.B16], V3.B16
+	VST1.P [V2.B16, V3.B16], 32(R0)
+	MOVBU 28(R4), R15
+	ADD R15, R1
+	SUBS $8, R5
+	BGT loop2
+	RET
+
+other1:
+	UNDEF
 
 TEXT ·operatorBlocks(SB), NOSPLIT, $0-48
 	MOVD variant+0(FP), R0

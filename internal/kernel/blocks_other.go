@@ -100,7 +100,15 @@ func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *by
 	panic(noAssembly)
 }
 
-func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64) {
+func unpackBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64) {
+	panic(noAssembly)
+}
+
+func unpackScaledBlocks(variant int, n int, dst *byte, src *byte, table *byte, size int, mask uint64, base uint64, scale *byte) {
+	panic(noAssembly)
+}
+
+func runsBlocks(variant int, n int, dst *byte, src *byte, begins *byte, ranks *byte) {
 	panic(noAssembly)
 }
 

@@ -95,6 +95,13 @@ func (b batch) callDecoders() {
 	const size, length = 11, 20
 	packed, codes := guarded(b, make([]byte, b.rows*size/8+Padding)), output[uint32](b)
 	b.run("Unpack", func() { Unpack(codes, packed, 0, size) })
+	numbers, cents := BitPacked{packed, size, -7}, NewDivisor(100)
+	bytes, ints, floats := output[int8](b), output[int64](b), output[float64](b)
+	b.run("UnpackInts/int8", func() { UnpackInts(bytes, numbers) })
+	b.run("UnpackInts/int64", func() { UnpackInts(ints, numbers) })
+	b.run("UnpackScaled", func() { UnpackScaled(floats, numbers, &cents) })
+	values, begins := guarded(b, make([]uint32, b.rows+8)), input(b, func(int) uint8 { return 0xff })
+	b.run("ExpandRuns", func() { ExpandRuns(codes, values, begins) })
 	text := make([]byte, length*b.rows+Padding)
 	dst, src, off := guarded(b, text), guarded(b, text), guarded(b, make([]int32, b.rows+1))
 	starts := input(b, func(i int) uint32 { return uint32(length * i) })

@@ -1,38 +1,161 @@
 package kernel
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"math"
+	"math/bits"
+	"unsafe"
+)
 
-// unpackTables has, for each width that assembly takes, the bytes of eight numbers in their lanes,
-// and then their shifts. The second half of a register is loaded from the byte of the fifth number.
-var unpackTables = func() (all [26][16]uint32) {
+// BitPacked is a sequence of numbers in frame-of-reference encoding. Each is Base plus Size bits,
+// of which the least significant comes first.
+type BitPacked struct {
+	Bits []byte // with Padding
+	Size int    // up to 56, or 64
+	Base int64
+}
+
+func (p BitPacked) mask() uint64 { return 1<<p.Size - 1 }
+
+// first returns the address of the bits, after checking that n numbers may be loaded from there.
+func (p BitPacked) first(n int) *byte { return start(p.Bits[:n*p.Size/8+Padding]) }
+
+// bitsAt returns at least 57 bits from a position on.
+func bitsAt(src *byte, at uint) uint64 {
+	return binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(unsafe.Pointer(src), at/8))[:]) >> (at % 8)
+}
+
+// unpackTables says where assembly finds the numbers of each size that it takes.
+//
+// For amd64 there are the first words of sixteen numbers and their shifts, and then, in lanes of 64
+// bits, both words of eight numbers and their shifts. For NEON there are the bytes of eight numbers
+// and their shifts. Its second register is loaded from the byte of the fifth number.
+var unpackTables = func() [][64]uint32 {
+	if neon {
+		all := make([][64]uint32, 26)
+		for size := range all {
+			for i := range 8 {
+				bit := uint32(i*size - i/4*(4*size&^7))
+				all[size][i], all[size][8+i] = laneOfBytes(bit/8), bit%8
+			}
+		}
+		return all
+	}
+	all := make([][64]uint32, 33)
 	for size := range all {
+		t := &all[size]
+		for i := range 16 {
+			t[i], t[16+i] = uint32(i*size/32), uint32(i*size%32)
+		}
 		for i := range 8 {
-			bit := uint32(i*size - i/4*(4*size&^7))
-			all[size][i], all[size][8+i] = bit/8*0x01010101+0x03020100, bit%8
+			t[32+2*i], t[33+2*i], t[48+2*i] = t[i], t[i]+1, t[16+i]
 		}
 	}
 	return all
 }()
 
+// laneOfBytes returns the indexes of four consecutive bytes, for a table look-up of NEON.
+func laneOfBytes(first uint32) uint32 { return first*0x01010101 + 0x03020100 }
+
+// UnpackInts sets dst to the first numbers of p, cut to the size of T.
+func UnpackInts[T Integer](dst []T, p BitPacked) {
+	src, mask, n, variant := p.first(len(dst)), p.mask(), blocks(len(dst)), width|sizeOf[T]()
+	if fast && sizeOf[T]() == 4 && len(dst)%64 >= 8 { // as in the short runs of Parquet
+		n, variant = min(len(dst)&^7, longest), 4
+	}
+	switch {
+	case n > 0 && p.Size < len(unpackTables):
+		unpackBlocks(variant, n, start(dst), src, start(unpackTables[p.Size][:]), p.Size, mask, uint64(p.Base))
+	case n > 0 && sizeOf[T]() == 8 && (p.Size == 32 || p.Size == 64):
+		shiftBlocks(width|p.Size/8|p.Size/64*signed, n, start(dst), src, 0, uint64(p.Base))
+	default:
+		n = 0
+	}
+	rest, size, base := dst[n:], uint(p.Size), p.Base
+	for i := range rest {
+		rest[i] = T(base + int64(bitsAt(src, uint(n+i)*size)&mask))
+	}
+}
+
+// PickInts is UnpackInts for the numbers at the positions rows[i]-first, which must be below n.
+func PickInts[T Integer](dst []T, p BitPacked, n int, rows []int32, first int32) {
+	src, mask, size, base, last := p.first(n), p.mask(), uint(p.Size), p.Base, uint(n-1)
+	dst = dst[:len(rows)]
+	for i, row := range rows {
+		at := uint(row - first)
+		if at > last {
+			panic("kernel: a position is out of range")
+		}
+		dst[i] = T(base + int64(bitsAt(src, at*size)&mask))
+	}
+}
+
+// Divisor is a power of ten, and its reciprocal as the sum of two FLOATs. A fused multiply-add with
+// these is off by 2^-104 of the quotient at most. The quotient of a whole number below 2^51 is much
+// further from the middle between two FLOATs, so it is rounded as by a division. See Brisebarre,
+// Muller and Raina, "Accelerating correctly rounded floating-point division when the divisor is
+// known in advance" (2004).
+type Divisor [3]float64
+
+// NewDivisor returns the Divisor for a power of ten from 1 to 1e12.
+func NewDivisor(scale float64) Divisor {
+	high := 1 / scale
+	fraction, exponent := math.Frexp(high)
+	// high*scale-1 is so small that the lowest 64 bits of the product tell it.
+	excess := int64(uint64(math.Ldexp(fraction, 53))*uint64(scale) - 1<<uint(53-exponent))
+	return Divisor{scale, high, math.Ldexp(float64(-excess), exponent-53) / scale}
+}
+
+// UnpackScaled sets dst to the first numbers of p, each divided by d.
+func UnpackScaled(dst []float64, p BitPacked, d *Divisor) {
+	src, mask, n := p.first(len(dst)), p.mask(), blocks(len(dst))
+	if n > 0 && p.Size < len(unpackTables) && -1<<50 < p.Base && p.Base < 1<<50 {
+		unpackScaledBlocks(width, n, start(dst), src, start(unpackTables[p.Size][:]), p.Size, mask, uint64(p.Base), start(d[:]))
+	} else {
+		n = 0
+	}
+	rest, size, base, scale := dst[n:], uint(p.Size), p.Base, d[0]
+	for i := range rest {
+		rest[i] = float64(base+int64(bitsAt(src, uint(n+i)*size)&mask)) / scale
+	}
+}
+
 // Unpack sets dst to the numbers of size bits each, at most 32, that begin at a bit of src. The
 // least significant bit comes first. src must have Padding.
 func Unpack(dst []uint32, src []byte, bit, size int) {
 	src = src[:(bit+len(dst)*size)/8+Padding]
-	for mask := uint64(1)<<size - 1; len(dst) > 0; {
-		n := min(len(dst)&^7, longest)
-		if fast && bit%8 == 0 && n > 0 && size < len(unpackTables) {
-			unpackBlocks(n, start(dst), &src[bit/8], start(unpackTables[size][:]), size, size/2, mask)
-		} else {
-			n = len(dst)
-			if fast && size < len(unpackTables) { // assembly can go on at the next whole byte
-				n = 1
-			}
-			for i := range dst[:n] {
-				at := bit + i*size
-				dst[i] = uint32(binary.LittleEndian.Uint64(src[at>>3:]) >> (at & 7) & mask)
+	for ; bit%8 != 0 && len(dst) > 0; dst, bit = dst[1:], bit+size {
+		dst[0] = uint32(bitsAt(start(src), uint(bit)) & (1<<size - 1))
+	}
+	UnpackInts(dst, BitPacked{Bits: src[bit/8:], Size: size})
+}
+
+// runRanks has, for each byte of a bitmap of the rows that begin runs, the run of each of its rows,
+// counted from that of the first.
+var runRanks = func() (all [256][8]uint32) {
+	for b := range all {
+		for i := range 8 {
+			all[b][i] = uint32(bits.OnesCount(uint(b) & (2<<i - 2)))
+			if neon {
+				all[b][i] = laneOfBytes(4 * all[b][i])
 			}
 		}
-		dst, bit = dst[n:], bit+n*size
+	}
+	return all
+}()
+
+// ExpandRuns gives each row of dst the value of its run. begins is a bitmap of the rows that begin
+// one, among which is the first. values must have the capacity for eight more than dst.
+func ExpandRuns[T uint32 | int64](dst, values []T, begins []byte) {
+	values, begins = values[:len(dst)+8], begins[:(len(dst)+7)/8]
+	if n := blocks(len(dst)); n > 0 && n == len(dst) && sizeOf[T]() == 4 && begins[0]&1 != 0 {
+		runsBlocks(width, n, start(dst), start(values), start(begins), start(runRanks[:]))
+		return
+	}
+	run := -1
+	for i := range dst {
+		run += int(begins[i/8] >> (i % 8) & 1)
+		dst[i] = values[run]
 	}
 }
 

@@ -28,7 +28,7 @@ func detect() (fast bool, width int) {
 	if x.HasAVX512F && x.HasAVX512BW && x.HasAVX512DQ && x.HasAVX512VL {
 		width = avx512
 	}
-	return neon || hasAssembly && x.HasAVX2 && x.HasPOPCNT, width
+	return neon || hasAssembly && x.HasAVX2 && x.HasFMA && x.HasPOPCNT, width
 }
 
 // Instructions names the instructions that the kernels use in this process.

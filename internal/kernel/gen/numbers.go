@@ -85,9 +85,14 @@ func expand(v *variant) {
 // narrow cuts values to 2^option bytes.
 func narrow(v *variant) {
 	size := 1 << v.option
-	dst, src, mask := v.values("dst", size), v.values("src", v.size), v.constant(4, 1<<(8*size)-1)
-	v.loop(v.bytes/4, func() {
-		x := v.load32(src)
+	dst, src, store := v.values("dst", size), v.values("src", v.size), v.narrowStore(size)
+	v.loop(v.bytes/4, func() { store(v.load32(src), dst) })
+}
+
+// narrowStore returns a function that stores the lowest size bytes of lanes of 32 bits.
+func (v *variant) narrowStore(size int) func(x vec, dst Mem) {
+	mask := v.constant(4, 1<<(8*size)-1)
+	return func(x vec, dst Mem) {
 		if v.wide || size == 4 {
 			sized(size, VPMOVDB, VPMOVDW, VMOVUPS, nil)(x, dst)
 			return
@@ -102,7 +107,7 @@ func narrow(v *variant) {
 		}
 		VPACKUSWB(packed, packed, packed)
 		VMOVQ(packed, dst)
-	})
+	}
 }
 
 // floats converts INTs. AVX2 converts their halves exactly, and rounds once when it adds them.

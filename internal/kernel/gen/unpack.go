@@ -1,6 +1,8 @@
 package main
 
 import (
+	"math"
+
 	. "github.com/mmcloughlin/avo/build"
 	. "github.com/mmcloughlin/avo/operand"
 	"github.com/mmcloughlin/avo/reg"
@@ -8,7 +10,9 @@ import (
 
 func unpacking() {
 	function("concat", "dst, off, src, start, end *byte, at int)", only, 2, concat)
-	unpack()
+	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", []int{1, 2, 4, 8}, 1, unpack)
+	function("unpackScaled", "dst, src, table *byte, size int, mask, base uint64, scale *byte)", only, 1, unpackScaled)
+	function("runs", "dst, src, begins, ranks *byte)", only, 1, runs)
 }
 
 // concat copies strings in steps of 64<<option bytes.
@@ -34,22 +38,77 @@ func concat(v *variant) {
 	})
 }
 
-// unpack takes a multiple of eight numbers: see Unpack.
-func unpack() {
-	TEXT("unpackBlocks", NOSPLIT, "func(n int, dst, src, table *byte, size, half int, mask uint64)")
-	Pragma("noescape")
-	v := &variant{name: "unpack", bytes: 32, i: GP64()}
-	dst, src, table := v.values("dst", 4), argument("src"), Mem{Base: argument("table")}
-	size, half, mask := argument("size"), argument("half"), v.all(4, argument("mask"))
-	places, shifts := v.load(table), v.load(table.Offset(32))
-	XORQ(v.i, v.i)
+// prefetchDistance reaches into the next page, at whose start the processor's own prefetcher stops.
+const prefetchDistance = 2048
+
+// unpack joins each number from the two words that have its bits: see unpackTables. With AVX2 it
+// takes any multiple of eight numbers.
+func unpack(v *variant) {
+	if v.size == 8 {
+		v.unpack64(v.all(8, argument("base")), func(x vec) vec { return x })
+		return
+	}
+	dst, src, table := v.values("dst", v.size), argument("src"), Mem{Base: argument("table")}
+	size, mask, base := argument("size"), v.all(4, argument("mask")), v.all(4, argument("base"))
+	words, shifts, store := v.load(table), v.load(table.Offset(64)), v.narrowStore(v.size)
+	nextWords, rests := v.do(VPADDD, v.constant(4, 1), words), v.do(VPSUBD, shifts, v.constant(4, 32))
+	v.loop(v.bytes/4, func() {
+		PREFETCHT0(Mem{Base: src, Disp: prefetchDistance})
+		x := v.load(Mem{Base: src})
+		low, high := v.do(VPSRLVD, shifts, v.do(VPERMD, x, words)), v.do(VPSLLVD, rests, v.do(VPERMD, x, nextWords))
+		store(v.do(VPADDD, base, v.do(v.and, mask, v.do(v.or, low, high))), dst)
+		LEAQ(Mem{Base: src, Index: size, Scale: uint8(v.bytes / 32)}, src)
+	})
+}
+
+// unpack64 is unpack for lanes of 64 bits, of which it stores what convert makes.
+func (v *variant) unpack64(base vec, convert func(vec) vec) {
+	dst, src, table := v.values("dst", 8), argument("src"), Mem{Base: argument("table")}
+	size, mask := argument("size"), v.all(8, argument("mask"))
+	var pairs, shifts []vec
+	for at := 0; at < 64; at += v.bytes {
+		pairs, shifts = append(pairs, v.load(table.Offset(128+at))), append(shifts, v.load(table.Offset(192+at)))
+	}
 	v.loop(8, func() {
-		x := YMM()
-		VMOVUPS(Mem{Base: src}, x.AsX())
-		VINSERTI128(U8(1), Mem{Base: src, Index: half, Scale: 1}, x, x)
-		VMOVUPS(v.do(v.and, mask, v.do(VPSRLVD, shifts, v.do(VPSHUFB, places, x))), dst)
+		PREFETCHT0(Mem{Base: src, Disp: prefetchDistance})
+		x := either(v, YMM, ZMM)()
+		VMOVUPS(Mem{Base: src}, x.AsY())
+		for k := range pairs {
+			numbers := v.do(v.and, mask, v.do(VPSRLVQ, shifts[k], v.do(VPERMD, x, pairs[k])))
+			VMOVUPS(convert(v.do(VPADDQ, base, numbers)), dst.Offset(k*v.bytes))
+		}
 		ADDQ(size, src)
 	})
-	VZEROUPPER()
-	RET()
+}
+
+// unpackScaled divides by multiplying with both parts of the reciprocal: see Divisor.
+func unpackScaled(v *variant) {
+	scale, magic := Mem{Base: argument("scale")}, v.constant(8, math.Float64bits(3<<51))
+	high, low := v.do(VPBROADCASTQ, scale.Offset(8)), v.do(VPBROADCASTQ, scale.Offset(16))
+	v.unpack64(v.do(VPADDQ, magic, v.all(8, argument("base"))), func(x vec) vec {
+		whole := v.do(VSUBPD, magic, x)
+		quotient := v.do(VMULPD, low, whole)
+		VFMADD231PD(high, whole, quotient)
+		return quotient
+	})
+}
+
+// runs expands eight rows at a time: see runRanks. It has one width.
+func runs(v *variant) {
+	v.wide = false
+	dst, src, begins, ranks, begun := v.values("dst", 4), argument("src"), argument("begins"), argument("ranks"), number(0)
+	v.loop(64, func() {
+		for k := range 8 {
+			bits, first, entry := GP64(), GP64(), GP64()
+			MOVBQZX(Mem{Base: begins, Disp: k}, bits)
+			MOVQ(bits, first)
+			ANDQ(U8(1), first)
+			ADDQ(begun, first)
+			IMUL3Q(U8(32), bits, entry)
+			lanes := v.load(Mem{Base: ranks, Index: entry, Scale: 1})
+			VMOVUPS(v.do(VPERMD, Mem{Base: src, Index: first, Scale: 4, Disp: -4}, lanes), dst.Offset(32*k))
+			countBits(bits, begun)
+		}
+		ADDQ(U8(8), begins)
+	})
 }

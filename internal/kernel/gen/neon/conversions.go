@@ -7,7 +7,9 @@ func conversions() {
 	function("floats", "dst, src *byte)", only, 1, floats)
 	function("fill", "dst, src, null, value *byte)", sizes, 1, fill)
 	function("expand", "dst, src, spread *byte, flip uint64)", only, 1, expand)
-	unpack()
+	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", sizes, 1, unpack)
+	function("unpackScaled", "dst, src, table *byte, size int, mask, base uint64, scale *byte)", only, 1, unpackScaled)
+	function("runs", "dst, src, begins, ranks *byte)", only, 1, runs)
 }
 
 func convert(v variant, size int) {
@@ -78,22 +80,76 @@ func expand(variant) {
 	})
 }
 
-// unpack takes a multiple of eight numbers: see Unpack.
-func unpack() {
-	begin("unpack", "(n int, dst, src, table *byte, size, half int, mask uint64)")
-	dst, src, size, fifth := argument("dst"), argument("src"), argument("size"), argument("half")
-	both, mask, x := table(4, "table"), all(4, "mask"), vectors(2)
+// unpacker returns a function that fills pairs of registers with the next numbers, in lanes of 32
+// bits: see unpackTables.
+func unpacker() func(x group) {
+	src, size, fifth := argument("src"), argument("size"), newScalar()
+	both, mask := table(4, "table"), all(4, "mask")
 	places, shifts := both[:2], both[2:]
 	sub(4, shifts, zeros(1), shifts)
-	emit("ADD %s, %s", src, fifth)
-	loop(8, func() {
-		for k, from := range []scalar{src, fifth} {
-			emit("VLD1.P (%s)(%s), %s", from, size, x[k:k+1])
-			tbl(x[k:k+1], x[k:k+1], places[k:])
+	emit("ADD %s>>1, %s, %s", size, src, fifth)
+	return func(x group) {
+		for k := range x {
+			one := x[k : k+1]
+			emit("VLD1.P (%s)(%s), %s", either(k%2 == 0, src, fifth), size, one)
+			tbl(one, one, places[k%2:])
+			ushl(4, one, one, shifts[k%2:])
 		}
-		ushl(4, x, x, shifts)
 		and(x, x, mask)
+	}
+}
+
+// unpack takes any multiple of eight numbers if they get four bytes.
+func unpack(v variant) {
+	if v.size == 8 {
+		unpack64(func(group) {})
+		return
+	}
+	dst, next, base, x := argument("dst"), unpacker(), all(v.size, "base"), vectors(either(v.size == 4, 2, 4))
+	loop(16*len(x)/v.size, func() {
+		narrow(x, 4, v.size, next)
+		add(v.size, x, x, base)
 		store(x, dst)
 	})
-	emit("RET")
+}
+
+// unpack64 is unpack for lanes of 64 bits, which convert may change.
+func unpack64(convert func(x group)) {
+	dst, next, base, x := argument("dst"), unpacker(), all(8, "base"), vectors(4)
+	loop(16, func() {
+		next(x)
+		widen(x, 4, 8, false, func(wide group) {
+			add(8, wide, wide, base)
+			convert(wide)
+			store(wide, dst)
+		})
+	})
+}
+
+func unpackScaled(variant) {
+	scale := vectors(1)
+	emit("VLD1R (%s), [%s]", argument("scale"), scale.arranged(8))
+	unpack64(func(x group) {
+		scvtf(x, x)
+		fdiv(x, x, scale)
+	})
+}
+
+// runs expands eight rows at a time: see runRanks. src follows the run of the last row.
+func runs(variant) {
+	dst, src, begins, ranks, entry := argument("dst"), argument("src"), argument("begins"), argument("ranks"), newScalar()
+	values, x := vectors(2), vectors(2)
+	emit("SUB $4, %s", src)
+	loop(8, func() {
+		emit("MOVBU.P 1(%s), %s", begins, scratch)
+		emit("ADD %s<<5, %s, %s", scratch, ranks, entry)
+		emit("AND $1, %s", scratch)
+		emit("ADD %s<<2, %s", scratch, src)
+		peek(values, src)
+		peek(x, entry)
+		tbl(x, values, x)
+		store(x, dst)
+		emit("MOVBU 28(%s), %s", entry, scratch)
+		emit("ADD %s, %s", scratch, src)
+	})
 }
