@@ -88,6 +88,19 @@ func IsPacked(frame []byte) bool {
 		(Kind(frame[6]) == KindArray || Kind(frame[6]) == KindDict)
 }
 
+// IsSeekable reports whether an Unpacker reads any range of the rows of a frame at its share of the
+// cost of all. It does not check the frame.
+func IsSeekable(frame []byte) bool {
+	if !IsPacked(frame) || IsNestedFrame(frame) {
+		return false
+	}
+	if versionOf(frame) == pagedVersion {
+		return true
+	}
+	p, err := parseFrame(frame, false)
+	return err == nil && !p.columns[0].isText()
+}
+
 // AppendUnpacked appends a packed frame as AppendBytes has written it.
 func AppendUnpacked(dst, frame []byte) ([]byte, error) {
 	if IsNestedFrame(frame) {
@@ -173,10 +186,9 @@ func zeroIfNull[T kernel.Integer | float64](v []T, valid []byte) bool {
 	return zero
 }
 
-// integerCodec packs and reads the buffer of integers of one type.
+// integerCodec packs the buffer of integers of one type.
 type integerCodec struct {
 	pack  func(dst, buffer []byte, n int, valid []byte) ([]byte, error)
-	store func(buffer []byte, numbers []int64)
 	width int // bytes of a number
 }
 
@@ -188,10 +200,6 @@ func codecOf[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32]() integer
 				return dst, errNotPacked
 			}
 			return appendIntegers(dst, numbers, valid), nil
-		},
-		func(buffer []byte, numbers []int64) {
-			to, _ := values[T](buffer, len(numbers))
-			kernel.Convert(to, numbers)
 		},
 		int(unsafe.Sizeof(T(0))),
 	}

@@ -5,9 +5,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
-	"unsafe"
 
-	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -26,11 +24,10 @@ const (
 	packedBlock = 1024
 	deltaBlock  = 0x80
 	widestBits  = 56 // that one load of eight bytes gets wherever they begin; wider values take 64
-	runSlack    = 8  // words after its numbers that readRuns may overwrite
 )
 
 // numberBlock has the values of a block.
-type numberBlock [packedBlock + runSlack]int64
+type numberBlock [packedBlock]int64
 
 func widthOf(lo, hi int64) int {
 	if w := bits.Len64(uint64(hi - lo)); w <= widestBits {
@@ -131,91 +128,6 @@ func deltaWidth(v []int64) int {
 		lo, hi = min(lo, x-v[i]), max(hi, x-v[i])
 	}
 	return widthOf(lo, hi)
-}
-
-// readBlock reads a block of n numbers.
-func readBlock(r *codec.Reader, to *numberBlock, n int) {
-	if len(r.B) > 0 && r.B[0] == runsBlock {
-		readRuns(r, bytesOf(to[:]), 8, n, new(numberBlock))
-	} else {
-		readBits(r, r.Byte(), to[:n])
-	}
-}
-
-// readRuns reads a block of n numbers in runs, and gives each width bytes of dst. It fills a run
-// with whole words, and the next one overwrites those that were too many.
-func readRuns(r *codec.Reader, dst []byte, width, n int, scratch *numberBlock) {
-	r.Byte()
-	var begins [packedBlock/64 + 1]uint64
-	b := r.Bytes()
-	runs := onesCount(b)
-	if len(b) != (n+7)/8 || b[0]&1 == 0 || b[len(b)-1]>>((n-1)%8) > 1 {
-		r.Failf("%d runs in %d numbers", runs, n)
-		return
-	}
-	readBits(r, r.Byte(), scratch[:runs])
-	copy(bytesOf(begins[:]), b)
-	begins[0] &^= 1 // so each bit ends a run
-	begins[n/64] |= 1 << (n % 64)
-	mask, values, at := ^uint64(0)>>(64-8*width), scratch[:runs], 0
-	out, spread := unsafe.Pointer(&dst[:n*width+8*runSlack][0]), ^uint64(0)/mask
-	for i, w := range begins {
-		for ; w != 0; w, values = w&(w-1), values[1:] {
-			x, end := uint64(values[0])&mask*spread, (64*i+bits.TrailingZeros64(w))*width
-			for ; at < end; at += 8 * runSlack {
-				to := (*[runSlack]uint64)(unsafe.Add(out, at))
-				to[0], to[1], to[2], to[3], to[4], to[5], to[6], to[7] = x, x, x, x, x, x, x, x
-			}
-			at = end
-		}
-	}
-}
-
-// skipBlock is readBlock without the values.
-func skipBlock(r *codec.Reader) {
-	head := r.Byte()
-	if head == runsBlock {
-		r.Bytes()
-		head = r.Byte()
-	}
-	if head&deltaBlock != 0 {
-		r.Varint()
-	}
-	r.Varint()
-	r.Bytes()
-}
-
-// readBits is readBlock without runs. head is the first byte.
-func readBits(r *codec.Reader, head byte, v []int64) {
-	first := int64(0)
-	if head&deltaBlock != 0 {
-		first = r.Varint()
-	}
-	width, least, packed := uint(head&^deltaBlock), r.Varint(), r.Bytes()
-	if r.Err != nil || width > widestBits && width != 64 || len(packed) != (len(v)*int(width)+7)/8 {
-		r.Failf("a block of %d bytes for %d numbers of %d bits", len(packed), len(v), width)
-		return
-	}
-	if cap(packed)-len(packed) < kernel.Padding {
-		packed = append(make([]byte, 0, len(packed)+kernel.Padding), packed...)
-	}
-	if width <= 32 {
-		var narrow [packedBlock]uint32
-		kernel.Unpack(narrow[:len(v)], packed, 0, int(width))
-		kernel.Shift64(unsafe.Slice((*uint64)(unsafe.Pointer(&v[0])), len(v)), narrow[:], 0, uint64(least))
-	} else {
-		packed = packed[:len(packed)+8]
-		for i, mask, at := 0, uint64(1)<<width-1, uint(0); i < len(v); i, at = i+1, at+width {
-			v[i] = least + int64(binary.LittleEndian.Uint64(packed[at/8:at/8+8])>>(at%8)&mask)
-		}
-	}
-	if head&deltaBlock != 0 {
-		v[0] = first
-		for i, x := range v[1:] {
-			first += x
-			v[i+1] = first
-		}
-	}
 }
 
 // appendIntegers appends numbers in blocks. The values of NULL rows get lost.
@@ -335,18 +247,4 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 		dst = binary.LittleEndian.AppendUint64(binary.AppendUvarint(dst, uint64(row)), math.Float64bits(floats[row]))
 	}
 	return dst, true
-}
-
-// readExceptions reads the floats of a column of n rows that are exceptions. It sets those that
-// belong to floats, which are the given rows, or all if rows is nil.
-func readExceptions(r *codec.Reader, n int, rows []int32, floats []float64) {
-	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
-		row, x := r.Count(n-1), math.Float64frombits(r.Uint64())
-		if rows == nil && floats != nil {
-			floats[row] = x
-		}
-		for i, _ := slices.BinarySearch(rows, int32(row)); i < len(rows) && int(rows[i]) == row; i++ {
-			floats[i] = x
-		}
-	}
 }

@@ -34,19 +34,20 @@ type Packed struct {
 // packedColumn says where the parts of a column are.
 type packedColumn struct {
 	typ    arrow.Type
+	width  int // see widthOfType
 	nulls  int
 	valid  []byte
 	body   []byte  // begins with the blocks of its numbers, or of the lengths of its strings
 	blocks []int32 // where each begins in body, and where the last one ends
 	digits int     // of FLOATs
-	odd    []byte  // the exceptions: FLOATs that are not decimals
-	zipped []byte  // the compressed string data; in a paged frame the symbol table
+	odd    exceptions
+	zipped []byte // the compressed string data; in a paged frame the symbol table
 }
 
 func (c *packedColumn) isText() bool { return c.typ == arrow.STRING || c.typ == arrow.BINARY }
 
-// width returns the bytes that a row takes, without its text.
-func (c *packedColumn) width() int {
+// widthOfType returns the bytes that a row takes, without its text.
+func (c *packedColumn) widthOfType() int {
 	switch {
 	case c.isText():
 		return 4
@@ -63,6 +64,7 @@ func (c *packedColumn) width() int {
 func (p *Packed) parse(payload []byte, index *codec.Reader) error {
 	in, head := &codec.Reader{B: payload}, payload // head begins after the last block
 	p.rows = in.Count(max(mostPackedRows, min(len(payload)*(packedBlock/2), maxElements)))
+	p.meta = make([]string, 0, 12)
 	for n := in.Count(len(payload)); n > 0 && in.Err == nil; n-- {
 		p.meta = append(p.meta, in.Text())
 	}
@@ -97,7 +99,7 @@ func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
 	if c.valid = in.Bytes(); len(c.valid) != min(c.nulls, 1)*((n+7)/8) {
 		in.Failf("a bitmap of %d bytes for %d rows", len(c.valid), n)
 	}
-	if c.width() == 0 {
+	if c.width = c.widthOfType(); c.width == 0 {
 		in.Failf("packed values of Arrow type %d", c.typ)
 	}
 	if c.typ == arrow.FLOAT64 {
@@ -105,7 +107,7 @@ func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
 	}
 	symbols := p.paged && c.isText()
 	if symbols {
-		c.zipped, p.starts = in.Bytes(), []int64{0}
+		c.zipped, p.starts = in.Bytes(), make([]int64, 1, 2+n/packedBlock)
 	}
 	c.body, c.blocks = in.B, make([]int32, 1+(n+packedBlock-1)/packedBlock)
 	for i := 1; i < len(c.blocks) && in.Err == nil; i++ {
@@ -130,8 +132,7 @@ func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
 		c.blocks[i] = int32(len(c.body) - len(in.B))
 	}
 	if c.typ == arrow.FLOAT64 {
-		c.odd = in.B
-		readExceptions(in, n, nil, nil)
+		c.odd = readExceptions(in, n)
 	} else if c.isText() && !symbols {
 		c.zipped = in.Bytes()
 	}
@@ -168,7 +169,7 @@ func UnpackedSize(frame []byte) (size int64) {
 	}
 	for _, c := range p.columns {
 		var h zstd.Header // only that of a very short text lacks the size
-		size += int64(p.rows*c.width() + len(c.valid))
+		size += int64(p.rows*c.width + len(c.valid))
 		if !p.paged && c.isText() && h.Decode(c.zipped) == nil {
 			size += int64(min(h.FrameContentSize, mostPackedText))
 		}
@@ -182,14 +183,23 @@ func OpenPacked(frame []byte) (*Packed, error) {
 	if !IsPacked(frame) || IsNestedFrame(frame) {
 		return nil, fmt.Errorf("%w: the frame is not packed", ErrCorrupt)
 	}
-	return openPacked(frame, Kind(frame[6]), false)
+	return openPacked(frame, Kind(frame[6]), checkFrame, nil)
 }
 
-// openPacked is OpenPacked for a frame that is packed. With byPages, a paged frame is not checked
-// as a whole.
-func openPacked(frame []byte, kind Kind, byPages bool) (*Packed, error) {
+// checks says which checksums of a frame are verified.
+type checks uint8
+
+const (
+	checkFrame checks = iota
+	checkPages        // those that are read, or the frame if it has no pages
+	checkNothing
+)
+
+// openPacked is OpenPacked for a frame that is packed. symbols is nil, or memory that it may use.
+func openPacked(frame []byte, kind Kind, check checks, symbols *symbolTable) (*Packed, error) {
 	_, whole := FirstFrame(frame)
-	if byPages = byPages && whole && versionOf(frame) == pagedVersion && Kind(frame[6]) == kind; !byPages {
+	byPages := check == checkPages && whole && versionOf(frame) == pagedVersion && Kind(frame[6]) == kind
+	if !byPages && check != checkNothing {
 		if _, err := ReadFrame(frame, kind); err != nil {
 			return nil, err
 		}
@@ -199,11 +209,14 @@ func openPacked(frame []byte, kind Kind, byPages bool) (*Packed, error) {
 		return nil, fmt.Errorf("read %v: %w", kind, err)
 	}
 	if c := &p.columns[0]; c.isText() && p.paged {
-		p.symbols = readSymbols(c.zipped)
+		if p.symbols = symbols; symbols == nil {
+			p.symbols = new(symbolTable)
+		}
+		p.symbols.read(c.zipped)
 	} else if c.isText() {
 		p.starts = make([]int64, 1, len(c.blocks))
 		for lo := 0; lo < p.rows; lo += packedBlock {
-			size, err := c.textSize(p.rows, lo, min(packedBlock, p.rows-lo))
+			size, err := p.textSize(lo, min(packedBlock, p.rows-lo))
 			if err != nil {
 				return nil, err
 			}
@@ -224,15 +237,14 @@ func (p *Packed) textLen() int64 {
 	return p.starts[len(p.starts)-1]
 }
 
-// textSize returns the length of n strings from lo on, the first row of a block, of all rows.
-func (c *packedColumn) textSize(rows, lo, n int) (size int64, err error) {
-	var block numberBlock
-	in := &codec.Reader{B: c.body[c.blocks[lo/packedBlock]:]}
-	readBlock(in, &block, min(packedBlock, rows-lo))
-	for _, length := range block[:n] {
-		size += int64(uint32(length))
-	}
-	return size, corrupt(in.Err)
+// textSize returns the length of n strings from lo on, which begin a block and lie within it.
+func (p *Packed) textSize(lo, n int) (size int64, err error) {
+	err = p.eachBlock(&p.columns[0], span{lo: lo, n: n}, func(b *blockRows) {
+		for _, length := range b.numbers(&b.block)[:n] {
+			size += int64(uint32(length))
+		}
+	})
+	return size, err
 }
 
 // Len returns the number of rows.
@@ -245,7 +257,7 @@ func (p *Packed) TextOffset(row int) int64 {
 	}
 	at, within := p.starts[row/packedBlock], row%packedBlock
 	if within > 0 {
-		size, _ := p.columns[0].textSize(p.rows, row-within, within) // a read of these rows fails, too
+		size, _ := p.textSize(row-within, within) // a read of these rows fails, too
 		at += size
 	}
 	return at
@@ -253,7 +265,7 @@ func (p *Packed) TextOffset(row int) int64 {
 
 // Size returns about the bytes that n rows from lo on take when they are unpacked.
 func (p *Packed) Size(lo, n int) int64 {
-	return int64(n*p.columns[0].width()) + p.TextOffset(lo+n) - p.TextOffset(lo)
+	return int64(n*p.columns[0].width) + p.TextOffset(lo+n) - p.TextOffset(lo)
 }
 
 // PackedStreamBytes is about the memory that a Packed has between ReadAt and Close.
@@ -302,7 +314,7 @@ func (p *Packed) readBlocksAt(b []byte, at int64) (n int, err error) {
 				return n, fmt.Errorf("%w: no text at %d", ErrCorrupt, pos)
 			}
 			p.at, p.block = p.starts[next-1], extend(p.block[:0], int(p.starts[next]-p.starts[next-1]))
-			if err := p.eachBlock(&p.columns[0], next-1, next, nil, decode); err != nil {
+			if err := p.eachBlock(&p.columns[0], span{lo: (next - 1) * packedBlock, n: 1}, decode); err != nil {
 				p.Close()
 				return n, err
 			}
@@ -324,11 +336,7 @@ func (p *Packed) Close() {
 // Array returns n rows of an array from lo on, as ReadArray and then Slice would. It reads their
 // text from text, which is p or a copy.
 func (p *Packed) Array(lo, n int, d *Dict, text io.ReaderAt) (*Array, error) {
-	rows := make([]int32, n)
-	for i := range rows {
-		rows[i] = int32(lo + i)
-	}
-	r, err := new(Unpacker).unpack(p, rows, text)
+	r, err := new(Unpacker).unpack(p, span{lo: lo, n: n}, text)
 	if err != nil {
 		return nil, err
 	}
@@ -343,7 +351,7 @@ func (p *Packed) Array(lo, n int, d *Dict, text io.ReaderAt) (*Array, error) {
 // Dict returns a dictionary, as ReadDict would. Its strings point into text, which is a copy of all
 // that ReadAt returns.
 func (p *Packed) Dict(text []byte) (*Dict, error) {
-	r, err := (&Unpacker{text: text}).unpack(p, nil, nil)
+	r, err := (&Unpacker{text: text}).unpack(p, span{n: p.rows}, nil)
 	if err != nil {
 		return nil, err
 	}

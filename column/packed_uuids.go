@@ -41,8 +41,8 @@ func appendUUIDs(dst, buffer []byte, n int) ([]byte, error) {
 }
 
 // readUUIDs is readNumbers for UUIDs.
-func (p *Packed) readUUIDs(c *packedColumn, rows []int32, ids []uuid) error {
-	return p.eachBlock(c, 0, len(c.blocks)-1, rows, func(b *blockRows) {
+func (p *Packed) readUUIDs(c *packedColumn, s span, ids []uuid) error {
+	return p.eachBlock(c, s, func(b *blockRows) {
 		runOf, last := b.numbers(&b.block), int64(-1)
 		for i, begins := range runOf {
 			last += begins & 1
@@ -56,7 +56,7 @@ func (p *Packed) readUUIDs(c *packedColumn, rows []int32, ids []uuid) error {
 		for i, row := range b.rows {
 			to[i] = runs[runOf[row%packedBlock]]
 		}
-		for i := 0; b.rows == nil && i < len(runOf); i++ {
+		for i := 0; b.rows == nil && i < b.wanted; i++ {
 			to[i] = runs[runOf[i]]
 		}
 	})

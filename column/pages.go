@@ -24,7 +24,7 @@ func appendIndex(dst []byte, at int) []byte {
 		for i, end := range c.blocks[1:] {
 			dst = binary.AppendUvarint(dst, uint64(end-c.blocks[i]))
 			if c.isText() {
-				text, _ := c.textSize(p.rows, i*packedBlock, min(packedBlock, p.rows-i*packedBlock))
+				text, _ := p.textSize(i*packedBlock, min(packedBlock, p.rows-i*packedBlock))
 				dst = binary.AppendUvarint(dst, uint64(text))
 			}
 		}

@@ -21,16 +21,16 @@ type symbol [maxSymbol + 1]byte
 
 type symbolTable [maxSymbols]symbol
 
-// readSymbols returns the single bytes, and the symbols in b, each of which follows its length.
-func readSymbols(b []byte) *symbolTable {
-	t, in := new(symbolTable), &codec.Reader{B: b}
+// read sets t to the single bytes, and the symbols in b, each of which follows its length.
+func (t *symbolTable) read(b []byte) {
+	in := &codec.Reader{B: b}
+	clear(t[:])
 	for code := range 256 {
 		t[code][0], t[code][maxSymbol] = byte(code), 1
 	}
 	for code := 256; code < len(t) && len(in.B) > 0; code++ {
 		t[code][maxSymbol] = byte(copy(t[code][:maxSymbol], in.Bytes()))
 	}
-	return t
 }
 
 // decode writes n symbols to dst, from the one at position from in codes on. It may change all of

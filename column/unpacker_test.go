@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -71,6 +72,92 @@ func TestUnpackerReadsTheRowsOfAllForms(t *testing.T) {
 						checkRows(t, name, got, want.Gather(rows))
 					}
 				}
+			}
+		}
+	}
+}
+
+func TestOpenArrayIsReadInPartsInAnyOrder(t *testing.T) {
+	r, u := rand.New(rand.NewPCG(1, 2)), &Unpacker{Reuse: true}
+	values := maps.Clone(packedValues)
+	values["odd"] = oddText
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		for i, n := range []int{3072, 4097} {
+			frame := packable(t, n, i == 1, values[name])
+			whole, _ := ReadArray(frame, nil)
+			for _, form := range [][]byte{AppendPacked(nil, frame), appendPacked(nil, frame, new(Packer))} {
+				p, err := u.Open(form, r.IntN(2) == 0)
+				if err != nil {
+					t.Fatal(name, err)
+				}
+				parts := []span{{n: 1024}, {lo: 1024, n: 1024}, {lo: 2048, n: n - 2048}, {n: 70}, {lo: 70}, spanOf(someRows(r, n, 50))}
+				for range 4 {
+					lo := 1 + r.IntN(n-1)
+					parts = append(parts, span{lo: lo, n: r.IntN(n - lo + 1)})
+				}
+				for _, s := range parts {
+					got, err := u.Read(s.lo, s.n, s.rows)
+					if err != nil {
+						t.Fatal(name, err)
+					}
+					checkRows(t, name, got, whole.Gather(s.list()))
+				}
+				if _, err := u.Read(n-1, 2, nil); !errors.Is(err, ErrCorrupt) {
+					t.Errorf("%s: rows after the last: %v", name, err)
+				}
+				p.Close()
+			}
+		}
+	}
+}
+
+// The steps cross the limits between the sums of 32 and of 64 bits.
+func TestDeltasAndRunsOfAllSizesAreRestored(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for round := range 64 * 6 {
+		numbers, x, step := make([]int64, 2100), int64(r.Uint64()), int64(1<<(round/6)-1)
+		least, run := []int64{0, step, -step}[round%3], 1+round/3%2*5
+		for i := range numbers {
+			if r.IntN(run) == 0 {
+				x += least + int64(r.Uint64())&step
+			}
+			numbers[i] = x
+		}
+		b := &blockRows{Reader: codec.Reader{B: appendIntegers(nil, numbers, nil)}}
+		for want := range slices.Chunk(numbers, packedBlock) {
+			b.n = len(want)
+			if !slices.Equal(b.numbers(&b.block), want) {
+				t.Fatalf("steps of %d plus up to %d in runs of %d give other numbers: %v", least, step, run, b.Err)
+			}
+		}
+	}
+}
+
+func TestNarrowKeepsEqualStringsAndFewOthers(t *testing.T) {
+	const n, lo = 5000, 1024
+	r, u := rand.New(rand.NewPCG(1, 2)), &Unpacker{Reuse: true}
+	id := func(i int) Value { return StringValue(fmt.Sprintf("trace-%032x", uint64(i)*0x9e3779b97f4a7c15)) }
+	for k, value := range []func(int) Value{id, oddText} {
+		frame := packable(t, n, k == 1, value)
+		whole, _ := ReadArray(frame, nil)
+		if _, err := u.Open(appendPacked(nil, frame, new(Packer)), false); err != nil {
+			t.Fatal(err)
+		}
+		for range 30 {
+			wanted := []string{whole.Value(r.IntN(n)).Str, whole.Value(n - 1).Str, ""}[:1+r.IntN(3)]
+			candidates, kept := slices.Repeat([]uint64{1<<64 - 1}, (n-lo+63)/64), 0
+			if err := u.Narrow(candidates, lo, wanted); err != nil {
+				t.Fatal(err)
+			}
+			for i := range n - lo {
+				if v := whole.Value(lo + i); candidates[i/64]>>(i%64)&1 != 0 {
+					kept++
+				} else if v.Valid && slices.Contains(wanted, v.Str) {
+					t.Fatalf("row %d with %q is no candidate", lo+i, v.Str)
+				}
+			}
+			if k == 0 && kept > n/10 {
+				t.Errorf("%d candidates for %q", kept, wanted)
 			}
 		}
 	}
@@ -179,6 +266,12 @@ func readPaged(t *testing.T, payload []byte, row uint16) {
 	UnpackedSize(frame)
 	use(new(Unpacker).Array(frame, nil))
 	use(new(Unpacker).Array(frame, []int32{int32(row / 2), int32(row)}))
+	u := &Unpacker{Reuse: true}
+	if _, err := u.Open(frame, true); err == nil {
+		use(u.Read(int(row/2), int(row), nil))
+		use(u.Read(packedBlock, packedBlock, nil))
+		_ = u.Narrow(slices.Repeat([]uint64{1<<64 - 1}, 40), 0, []string{"", "7/page"})
+	}
 	endFrameOf(frame, KindDict, pagedVersion)
 	use(new(Unpacker).LookUp(&Array{C16: []uint16{row, 0}}, frame))
 	if p, err := OpenPacked(frame); err == nil {

@@ -16,7 +16,7 @@ func (a *Array) Without(deleted []uint64) *Array {
 	return a.pick(new(Sieve).choose(a.N, deleted), &Array{})
 }
 
-// Sieve removes deleted rows from one array after the other, in memory that it reuses. The zero
+// Sieve removes rows from one array after the other, in memory that it reuses. The zero
 // value is ready. Only one goroutine may use it at a time.
 type Sieve struct {
 	live []uint64
@@ -35,11 +35,21 @@ func (s *Sieve) Without(a *Array, col int, deleted []uint64) *Array {
 	if len(deleted) == 0 || s.deleted != &deleted[0] || s.of != a.N {
 		s.deleted, s.of, s.chosen = unsafe.SliceData(deleted), a.N, s.choose(a.N, deleted)
 	}
+	return s.pick(a, col, s.chosen)
+}
+
+// Gather is Array.Gather, but its result is Reused by the next call for the same column. a must not
+// be the last result for that column.
+func (s *Sieve) Gather(a *Array, col int, rows []int32) *Array {
+	return s.pick(a, col, selection{n: len(rows), rows: rows})
+}
+
+func (s *Sieve) pick(a *Array, col int, rows selection) *Array {
 	if s.last == nil {
 		s.last = map[int]Array{}
 	}
 	old := s.last[col]
-	r := a.pick(s.chosen, &old)
+	r := a.pick(rows, &old)
 	old, r.Reused = *r, true
 	old.Dict = nil // the memory of a dictionary counts for as long as anything refers to it
 	s.last[col] = old

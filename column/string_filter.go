@@ -1,0 +1,106 @@
+package column
+
+import (
+	"encoding/binary"
+	"math/bits"
+)
+
+// stringFilter finds the compressed strings that may equal one of some values. Such a string has
+// the length of a value, a first symbol with which one begins, and a last with which one ends. So
+// the filter does not depend on how the writer has cut a string into symbols.
+type stringFilter struct {
+	values  []string
+	affixes map[symbol]uint8 // isPrefix and isSuffix
+	lengths [256]bool        // by their lowest byte
+
+	frame *Packed
+	roles [maxSymbols]uint8 // of the symbols of frame: 0, or isKnown and their entries in affixes
+}
+
+const (
+	isPrefix = 1 << iota
+	isSuffix
+	isKnown
+)
+
+func newStringFilter(values []string) *stringFilter {
+	f := &stringFilter{values: values, affixes: map[symbol]uint8{}}
+	add := func(affix string, role uint8) {
+		var s symbol
+		s[maxSymbol] = byte(copy(s[:maxSymbol], affix))
+		f.affixes[s] |= role
+	}
+	for _, v := range values {
+		f.lengths[uint8(len(v))] = true
+		for n := 1; n <= min(len(v), maxSymbol); n++ {
+			add(v[:n], isPrefix)
+			add(v[len(v)-n:], isSuffix)
+		}
+	}
+	return f
+}
+
+// Narrow clears bit i of candidates if row lo+i of the open array certainly has none of some
+// strings. It decodes no string, and may leave any bit set. It is fast if each call gets the same
+// slice of values, which must not change.
+func (u *Unpacker) Narrow(candidates []uint64, lo int, values []string) error {
+	p := u.open
+	if p.symbols == nil || lo%packedBlock != 0 || len(values) == 0 {
+		return nil
+	}
+	if u.filter == nil || &u.filter.values[0] != &values[0] || len(u.filter.values) != len(values) {
+		u.filter = newStringFilter(values)
+	}
+	f := u.filter
+	if f.frame != p {
+		f.frame = p
+		clear(f.roles[:])
+	}
+	return p.eachBlock(&p.columns[0], span{lo: lo, n: min(64*len(candidates), p.rows-lo)}, func(b *blockRows) {
+		f.narrow(candidates[b.at/64:(b.at+b.wanted+63)/64], b)
+	})
+}
+
+// narrow is Unpacker.Narrow for a block.
+func (f *stringFilter) narrow(candidates []uint64, b *blockRows) {
+	var lengths [packedBlock]uint8
+	var starts [packedBlock + 1]uint32 // of the symbols of each string
+	readWanted(b, lengths[:])
+	readWanted(b, starts[1:])
+	addUp(starts[:b.wanted+1], 0)
+	codes := b.Bytes()
+	if b.Err != nil {
+		return
+	}
+	for i, w := range candidates {
+		var kept uint64
+		for ; w != 0; w &= w - 1 {
+			row := uint(64*i+bits.TrailingZeros64(w)) % packedBlock
+			if !f.lengths[lengths[row]] {
+				continue
+			}
+			first, end := starts[row], starts[row+1]
+			if first == end || f.mayBe(isSuffix, codeAt(codes, end-1)) && f.mayBe(isPrefix, codeAt(codes, first)) {
+				kept |= w & -w
+			}
+		}
+		candidates[i] = kept
+	}
+}
+
+// codeAt returns the code at a position, or 0 if there are fewer.
+func codeAt(codes []byte, position uint32) uint16 {
+	at := uint(position) * 3 / 2
+	if at+2 > uint(len(codes)) {
+		return 0
+	}
+	return binary.LittleEndian.Uint16(codes[at:at+2]) >> (position & 1 * 4) % maxSymbols
+}
+
+// mayBe reports whether a symbol has a role in one of the values.
+func (f *stringFilter) mayBe(role uint8, code uint16) bool {
+	if f.roles[code] == 0 {
+		f.roles[code] = isKnown | f.affixes[f.frame.symbols[code]]
+	}
+	return f.roles[code]&role != 0
+}
