@@ -50,6 +50,8 @@
 // integers are bit-packed, decimal floats are scaled to integers, and strings are compressed.
 // [AppendPaged] also gives a large frame an index and a checksum for each page, and compresses each
 // string alone. An [Unpacker] then reads some rows, or some strings of a dictionary, at their cost.
+// A scan opens a frame once, and reads it in ranges that stay in the processor's cache. One kernel
+// turns the bits of a block into the values of the layout, and single rows are picked from them.
 // A [Packer] makes such frames directly, with several threads.
 //
 // A frame is packed only if that saves an eighth. A short text uses zstd. A large frame has blocks

@@ -156,31 +156,17 @@ func (b *blockRows) next() kernel.BitPacked {
 	case isDelta && p.Size <= smallDelta && -1<<smallDelta < p.Base && p.Base < 1<<smallDelta:
 		values := b.narrow[0][:n]
 		kernel.UnpackInts(values, p)
-		addUp(values, math.MaxInt32)
+		values[0] = math.MaxInt32
+		kernel.PrefixSums(values[:(n+63)&^63]) // whole blocks of the kernel are faster
 		return kernel.BitPacked{Bits: expanded(b.narrow[1][:b.n], values, begins), Size: 32, Base: first - math.MaxInt32}
 	}
 	values := b.wide[0][:n]
 	kernel.UnpackInts(values, p)
 	if isDelta {
-		addUp(values, first)
+		values[0] = first
+		kernel.PrefixSums(values)
 	}
 	return kernel.BitPacked{Bits: expanded(b.wide[1][:b.n], values, begins), Size: 64}
-}
-
-// addUp sets the first of v, and replaces the others by their running sums.
-func addUp[T int32 | uint32 | int64](v []T, sum T) {
-	v[0] = sum
-	for v = v[1:]; len(v) > 4; v = v[4:] {
-		a := sum + v[0]
-		b := a + v[1]
-		c := b + v[2]
-		sum = c + v[3]
-		v[0], v[1], v[2], v[3] = a, b, c, sum
-	}
-	for i, x := range v {
-		sum += x
-		v[i] = sum
-	}
 }
 
 // expanded returns the bytes of a number for each row, with all their capacity. If there are runs,

@@ -3,6 +3,8 @@ package column
 import (
 	"encoding/binary"
 	"math/bits"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // stringFilter finds the compressed strings that may equal one of some values. Such a string has
@@ -67,7 +69,7 @@ func (f *stringFilter) narrow(candidates []uint64, b *blockRows) {
 	var starts [packedBlock + 1]uint32 // of the symbols of each string
 	readWanted(b, lengths[:])
 	readWanted(b, starts[1:])
-	addUp(starts[:b.wanted+1], 0)
+	kernel.PrefixSums(starts[1 : b.wanted+1])
 	codes := b.Bytes()
 	if b.Err != nil {
 		return

@@ -41,7 +41,8 @@ func (u *Unpacker) blocksOfStrings(p *Packed, s span) (off []int32, text []byte,
 		return p.eachBlock(c, span{lo: s.lo + lo, n: hi - lo}, func(b *blockRows) {
 			from, to, ends := p.starts[b.index]-first, p.starts[b.index+1]-first, off[lo+b.at+1:][:b.n]
 			readWanted(b, ends)
-			addUp(ends, int32(from)+ends[0])
+			ends[0] += int32(from)
+			kernel.PrefixSums(ends)
 			if int64(ends[b.n-1]) != to {
 				b.Failf("the strings of block %d have other lengths", b.index)
 			} else if u.text == nil && p.paged {
@@ -103,7 +104,7 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 	var lengths [packedBlock]uint32
 	var starts [packedBlock + 1]uint32 // of the strings of a block: in its text, or in its codes
 	err = p.eachBlock(&p.columns[0], spanOf(rows), func(b *blockRows) {
-		sizes, needed := b.next(), int(b.rows[len(b.rows)-1]%packedBlock)+1
+		sizes := b.next()
 		kernel.PickInts(lengths[:], sizes, b.n, b.rows, int32(b.index*packedBlock))
 		var codes []byte
 		if p.paged {
@@ -111,7 +112,7 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 			codes = b.Bytes()
 		}
 		kernel.UnpackInts(starts[1:b.n+1], sizes)
-		addUp(starts[:needed+1], 0)
+		kernel.PrefixSums(starts[1 : b.n+1])
 		for i, row := range b.rows {
 			k, n := uint32(row)%packedBlock, int(lengths[i])
 			if len(text)+n > mostPackedText {

@@ -111,3 +111,6 @@ func unpackScaledBlocks(variant int, n int, dst *byte, src *byte, table *byte, s
 
 //go:noescape
 func runsBlocks(variant int, n int, dst *byte, src *byte, begins *byte, ranks *byte)
+
+//go:noescape
+func prefixSumsBlocks(variant int, n int, dst *byte)

@@ -7534,3 +7534,73 @@ variant32_loop:
 	JLT     variant32_loop
 	VZEROUPPER
 	RET
+
+// func prefixSumsBlocks(variant int, n int, dst *byte)
+// Requires: AVX, AVX2
+TEXT ·prefixSumsBlocks(SB), NOSPLIT, $0-24
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	VMOVQ        DX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         $0x0000000000000007, DX
+	VMOVQ        DX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         n+8(FP), DX
+
+variant0_loop:
+	VMOVUPS    (CX)(AX*4), Y2
+	VPSLLDQ    $0x04, Y2, Y3
+	VPADDD     Y3, Y2, Y2
+	VPSLLDQ    $0x08, Y2, Y3
+	VPADDD     Y3, Y2, Y2
+	VPSHUFD    $0xff, Y2, Y3
+	VPERM2I128 $0x08, Y3, Y3, Y3
+	VPADDD     Y3, Y2, Y2
+	VPADDD     Y0, Y2, Y3
+	VMOVUPS    Y3, (CX)(AX*4)
+	VPERMD     Y2, Y1, Y2
+	VPADDD     Y2, Y0, Y0
+	ADDQ       $0x00000008, AX
+	CMPQ       AX, DX
+	JLT        variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	VMOVQ        DX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         $0x0000000000000007, DX
+	VMOVQ        DX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         n+8(FP), DX
+
+variant32_loop:
+	VMOVUPS    (CX)(AX*4), Y2
+	VPSLLDQ    $0x04, Y2, Y3
+	VPADDD     Y3, Y2, Y2
+	VPSLLDQ    $0x08, Y2, Y3
+	VPADDD     Y3, Y2, Y2
+	VPSHUFD    $0xff, Y2, Y3
+	VPERM2I128 $0x08, Y3, Y3, Y3
+	VPADDD     Y3, Y2, Y2
+	VPADDD     Y0, Y2, Y3
+	VMOVUPS    Y3, (CX)(AX*4)
+	VPERMD     Y2, Y1, Y2
+	VPADDD     Y2, Y0, Y0
+	ADDQ       $0x00000008, AX
+	CMPQ       AX, DX
+	JLT        variant32_loop
+	VZEROUPPER
+	RET

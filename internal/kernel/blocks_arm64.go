@@ -32,6 +32,9 @@ func unpackScaledBlocks(variant, n int, dst, src, table *byte, size int, mask, b
 func runsBlocks(variant, n int, dst, src, begins, ranks *byte)
 
 //go:noescape
+func prefixSumsBlocks(variant, n int, dst *byte)
+
+//go:noescape
 func operatorBlocks(variant, n int, dst, a, b *byte) (failed uint64)
 
 //go:noescape

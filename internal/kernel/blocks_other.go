@@ -115,3 +115,5 @@ func runsBlocks(variant int, n int, dst *byte, src *byte, begins *byte, ranks *b
 func expandBlocks(variant int, n int, dst *byte, src *byte, spread *byte, flip uint64) {
 	panic(noAssembly)
 }
+
+func prefixSumsBlocks(variant int, n int, dst *byte) { panic(noAssembly) }

@@ -130,6 +130,19 @@ func Unpack(dst []uint32, src []byte, bit, size int) {
 	UnpackInts(dst, BitPacked{Bits: src[bit/8:], Size: size})
 }
 
+// PrefixSums adds to each value all that come before it.
+func PrefixSums[T int32 | uint32 | int64](v []T) {
+	var sum T
+	if n := blocks(len(v)); n > 0 && sizeOf[T]() == 4 {
+		prefixSumsBlocks(width, n, start(v))
+		sum, v = v[n-1], v[n:]
+	}
+	for i, x := range v {
+		sum += x
+		v[i] = sum
+	}
+}
+
 // runRanks has, for each byte of a bitmap of the rows that begin runs, the run of each of its rows,
 // counted from that of the first.
 var runRanks = func() (all [256][8]uint32) {

@@ -55,6 +55,14 @@ func TestUnpackScaledRoundsAsADivision(t *testing.T) {
 	})
 }
 
+func TestPrefixSumsAgree(t *testing.T) {
+	agree(t, "PrefixSums", func(r *rand.Rand, n int) []any {
+		v := mixed[int32](r, n+1)
+		PrefixSums(v[:n])
+		return []any{v}
+	})
+}
+
 func TestExpandRunsAgrees(t *testing.T) {
 	agree(t, "ExpandRuns", func(r *rand.Rand, n int) []any {
 		dst, begins := make([]uint32, n+1), mixed[uint8](r, (n+7)/8)

@@ -13,6 +13,7 @@ func unpacking() {
 	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", []int{1, 2, 4, 8}, 1, unpack)
 	function("unpackScaled", "dst, src, table *byte, size int, mask, base uint64, scale *byte)", only, 1, unpackScaled)
 	function("runs", "dst, src, begins, ranks *byte)", only, 1, runs)
+	function("prefixSums", "dst *byte)", only, 1, prefixSums)
 }
 
 // concat copies strings in steps of 64<<option bytes.
@@ -110,5 +111,21 @@ func runs(v *variant) {
 			countBits(bits, begun)
 		}
 		ADDQ(U8(8), begins)
+	})
+}
+
+// prefixSums adds up the lanes within each half of a register, then the halves. It has one width.
+func prefixSums(v *variant) {
+	v.wide = false
+	dst, sum, last := v.values("dst", 4), v.constant(4, 0), v.constant(4, 7)
+	v.loop(8, func() {
+		x := v.load(dst)
+		VPADDD(v.do(three(VPSLLDQ), U8(4), x), x, x)
+		VPADDD(v.do(three(VPSLLDQ), U8(8), x), x, x)
+		lower := v.do(VPSHUFD, U8(0xff), x)
+		VPERM2I128(U8(0x08), lower, lower, lower)
+		VPADDD(lower, x, x)
+		VMOVUPS(v.do(VPADDD, sum, x), dst)
+		VPADDD(v.do(VPERMD, x, last), sum, sum)
 	})
 }

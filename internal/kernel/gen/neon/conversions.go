@@ -10,6 +10,7 @@ func conversions() {
 	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", sizes, 1, unpack)
 	function("unpackScaled", "dst, src, table *byte, size int, mask, base uint64, scale *byte)", only, 1, unpackScaled)
 	function("runs", "dst, src, begins, ranks *byte)", only, 1, runs)
+	function("prefixSums", "dst *byte)", only, 1, prefixSums)
 }
 
 func convert(v variant, size int) {
@@ -151,5 +152,24 @@ func runs(variant) {
 		store(x, dst)
 		emit("MOVBU 28(%s), %s", entry, scratch)
 		emit("ADD %s, %s", scratch, src)
+	})
+}
+
+func prefixSums(variant) {
+	dst, sum, zero, x, other := argument("dst"), zeros(1), zeros(1), vectors(4), vectors(4)
+	loop(16, func() {
+		peek(x, dst)
+		for _, lanes := range []int{1, 2} {
+			for k := range x {
+				emit("VEXT $%d, V%d.B16, V%d.B16, V%d.B16", 16-4*lanes, x[k], zero[0], other[k])
+			}
+			add(4, x, x, other)
+		}
+		for k := range x {
+			emit("VDUP V%d.S[3], V%d.S4", x[k], other[k])
+			add(4, x[k:k+1], x[k:], sum)
+			add(4, sum, sum, other[k:])
+		}
+		store(x, dst)
 	})
 }
