@@ -3760,7 +3760,37 @@ loop2:
 	WORD $0x4ea084a5 // add v5.4s, v5.4s, v0.4s
 	WORD $0x4ea98400 // add v0.4s, v0.4s, v9.4s
 	VST1.P [V2.B16, V3.B16, V4.B16, V5.B16], 64(R0)
-	SUBS $16, R1
+	VLD1 (R0), [V2.B16, V3.B16, V4.B16, V5.B16]
+	VEXT $12, V2.B16, V1.B16, V6.B16
+	VEXT $12, V3.B16, V1.B16, V7.B16
+	VEXT $12, V4.B16, V1.B16, V8.B16
+	VEXT $12, V5.B16, V1.B16, V9.B16
+	WORD $0x4ea68442 // add v2.4s, v2.4s, v6.4s
+	WORD $0x4ea78463 // add v3.4s, v3.4s, v7.4s
+	WORD $0x4ea88484 // add v4.4s, v4.4s, v8.4s
+	WORD $0x4ea984a5 // add v5.4s, v5.4s, v9.4s
+	VEXT $8, V2.B16, V1.B16, V6.B16
+	VEXT $8, V3.B16, V1.B16, V7.B16
+	VEXT $8, V4.B16, V1.B16, V8.B16
+	VEXT $8, V5.B16, V1.B16, V9.B16
+	WORD $0x4ea68442 // add v2.4s, v2.4s, v6.4s
+	WORD $0x4ea78463 // add v3.4s, v3.4s, v7.4s
+	WORD $0x4ea88484 // add v4.4s, v4.4s, v8.4s
+	WORD $0x4ea984a5 // add v5.4s, v5.4s, v9.4s
+	VDUP V2.S[3], V6.S4
+	WORD $0x4ea08442 // add v2.4s, v2.4s, v0.4s
+	WORD $0x4ea68400 // add v0.4s, v0.4s, v6.4s
+	VDUP V3.S[3], V7.S4
+	WORD $0x4ea08463 // add v3.4s, v3.4s, v0.4s
+	WORD $0x4ea78400 // add v0.4s, v0.4s, v7.4s
+	VDUP V4.S[3], V8.S4
+	WORD $0x4ea08484 // add v4.4s, v4.4s, v0.4s
+	WORD $0x4ea88400 // add v0.4s, v0.4s, v8.4s
+	VDUP V5.S[3], V9.S4
+	WORD $0x4ea084a5 // add v5.4s, v5.4s, v0.4s
+	WORD $0x4ea98400 // add v0.4s, v0.4s, v9.4s
+	VST1.P [V2.B16, V3.B16, V4.B16, V5.B16], 64(R0)
+	SUBS $32, R1
 	BGT loop2
 	RET
 

@@ -102,7 +102,8 @@ func (b batch) callDecoders() {
 	b.run("UnpackScaled", func() { UnpackScaled(floats, numbers, &cents) })
 	values, begins := guarded(b, make([]uint32, b.rows+8)), input(b, func(int) uint8 { return 0xff })
 	b.run("PrefixSums", func() { PrefixSums(codes) })
-	b.run("ExpandRuns", func() { ExpandRuns(codes, values, begins) })
+	expanded := guarded(b, values)[:b.rows]
+	b.run("ExpandRuns", func() { ExpandRuns(expanded, values, begins) })
 	text := make([]byte, length*b.rows+Padding)
 	dst, src, off := guarded(b, text), guarded(b, text), guarded(b, make([]int32, b.rows+1))
 	starts := input(b, func(i int) uint32 { return uint32(length * i) })

@@ -158,17 +158,31 @@ var runRanks = func() (all [256][8]uint32) {
 }()
 
 // ExpandRuns gives each row of dst the value of its run. begins is a bitmap of the rows that begin
-// one, among which is the first. values must have the capacity for eight more than dst.
+// one, among which is the first. dst and values must have the capacity for eight more than the
+// rows, and those of dst may be overwritten.
 func ExpandRuns[T uint32 | int64](dst, values []T, begins []byte) {
 	values, begins = values[:len(dst)+8], begins[:(len(dst)+7)/8]
 	if n := blocks(len(dst)); n > 0 && n == len(dst) && sizeOf[T]() == 4 && begins[0]&1 != 0 {
 		runsBlocks(width, n, start(dst), start(values), start(begins), start(runRanks[:]))
 		return
 	}
-	run := -1
-	for i := range dst {
-		run += int(begins[i/8] >> (i % 8) & 1)
-		dst[i] = values[run]
+	n, at, run := len(dst), 0, 0
+	dst = dst[:n+8]
+	for lo := 0; lo <= n; lo += 64 {
+		var word [8]byte
+		copy(word[:], begins[lo/8:])
+		ends := binary.LittleEndian.Uint64(word[:]) &^ bit64(lo == 0)
+		if n-lo < 64 {
+			ends = ends&(1<<(n-lo)-1) | 1<<(n-lo)
+		}
+		for ; ends != 0; ends, run = ends&(ends-1), run+1 {
+			x, end := values[run], lo+bits.TrailingZeros64(ends)
+			for ; at < end; at += 8 { // the next run overwrites those that are too many
+				to := (*[8]T)(dst[at : at+8])
+				to[0], to[1], to[2], to[3], to[4], to[5], to[6], to[7] = x, x, x, x, x, x, x, x
+			}
+			at = end
+		}
 	}
 }
 

@@ -65,10 +65,10 @@ func TestPrefixSumsAgree(t *testing.T) {
 
 func TestExpandRunsAgrees(t *testing.T) {
 	agree(t, "ExpandRuns", func(r *rand.Rand, n int) []any {
-		dst, begins := make([]uint32, n+1), mixed[uint8](r, (n+7)/8)
+		dst, begins := make([]uint32, n+8), mixed[uint8](r, (n+7)/8)
 		begins[0] |= 1
 		ExpandRuns(dst[:n], mixed[uint32](r, n+8), begins)
-		return []any{dst}
+		return []any{dst[:n]}
 	})
 }
 

@@ -157,7 +157,7 @@ func runs(variant) {
 
 func prefixSums(variant) {
 	dst, sum, zero, x, other := argument("dst"), zeros(1), zeros(1), vectors(4), vectors(4)
-	loop(16, func() {
+	sixteen := func() {
 		peek(x, dst)
 		for _, lanes := range []int{1, 2} {
 			for k := range x {
@@ -171,5 +171,9 @@ func prefixSums(variant) {
 			add(4, sum, sum, other[k:])
 		}
 		store(x, dst)
+	}
+	loop(32, func() {
+		sixteen()
+		sixteen()
 	})
 }
