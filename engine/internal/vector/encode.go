@@ -67,24 +67,39 @@ func Gather(bs []*Batch, i int, t column.Type, stop func() error) (*column.Array
 	return nil, v, nil
 }
 
-// joinArrays is Gather for ranges of arrays that have the same layout, and neither NULLs nor bits.
-// It returns nil for all others.
-func joinArrays(bs []*Batch, i int, t column.Type) *column.Array {
-	var first *column.Array
-	n := 0
+// NarrowBytes returns by how much the batches take less than their Bytes, because they have narrow
+// arrays that Gather will not widen.
+func NarrowBytes(bs ...*Batch) (less int64) {
+	for i := 0; len(bs) > 0 && i < bs[0].Width(); i++ {
+		if a, n := likeArrays(bs, i); a != nil && a.N > 0 {
+			less += int64(n) * max(8-a.Size()/int64(a.N), 0)
+		}
+	}
+	return less
+}
+
+// likeArrays returns the first array of column i and the rows of all batches, if these are ranges
+// of arrays that have the same layout, and neither NULLs nor bits. It returns nil for all others.
+func likeArrays(bs []*Batch, i int) (first *column.Array, n int) {
 	for k, b := range bs {
 		a, _, sel, ok := b.Array(i)
 		if !ok || sel != nil || a.Valid != nil || a.Layout == column.Bits || a.Layout == column.Plain {
-			return nil
+			return nil, 0
 		}
 		if k == 0 {
 			first = a
 		}
 		if a.Layout != first.Layout || a.Dict != first.Dict {
-			return nil
+			return nil, 0
 		}
 		n += b.Len()
 	}
+	return first, n
+}
+
+// joinArrays is Gather for likeArrays. It returns nil for all others.
+func joinArrays(bs []*Batch, i int, t column.Type) *column.Array {
+	first, n := likeArrays(bs, i)
 	if first == nil {
 		return nil
 	}

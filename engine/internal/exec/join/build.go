@@ -15,6 +15,7 @@ import (
 // builder stores the build rows of one worker.
 type builder struct {
 	batches []*vector.Batch
+	narrow  int64 // the sum of their vector.NarrowBytes
 	enc     key.Encoder
 	memory  key.Account
 	room    *vector.Room // for strings in the keys
@@ -25,7 +26,9 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 	k := &j.builders[w]
 	d := b.Retain()
 	d.Stop = b.Stop
-	if err := k.memory.Use(d.Bytes()); err != nil {
+	narrow := vector.NarrowBytes(d)
+	k.narrow += narrow
+	if err := k.memory.Use(d.Bytes() - narrow); err != nil {
 		return err
 	}
 	k.batches = append(k.batches, d)
@@ -55,6 +58,17 @@ func (j *Join) batches() (all []*vector.Batch) {
 	}
 	slices.SortStableFunc(all, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
 	return all
+}
+
+// reserveWidened reserves memory for the narrow columns that gather must widen, because their
+// batches differ. It returns the vector.NarrowBytes of the others.
+func (j *Join) reserveWidened(all []*vector.Batch) (narrow int64, err error) {
+	narrow = vector.NarrowBytes(all...)
+	widened := -narrow
+	for w := range j.builders {
+		widened += j.builders[w].narrow
+	}
+	return narrow, j.builders[0].memory.Use(max(widened, 0))
 }
 
 // maxDictRows is the number of rows up to which strings get a dictionary if each has several

@@ -128,10 +128,14 @@ func (j *Join) Finish(ctx context.Context) error {
 	if n > math.MaxInt32 {
 		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a join cannot keep %d rows at once", n)
 	}
+	narrow, err := j.reserveWidened(all)
+	if err != nil {
+		return err
+	}
 	if j.memory != nil && !j.Reserved {
 		// Until the index is made, there are two copies of the rows.
 		_, build := j.missingSides()
-		copied := 8 * int64(n) * int64(build.Width())
+		copied := 8*int64(n)*int64(build.Width()) - narrow
 		if err := j.memory.Grow(copied, operator); err != nil {
 			return err
 		}
