@@ -123,6 +123,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 			q.opt.Stats.alias(keys, n)
 			return q.project(keys, s)
 		}
+		if ranges := q.byKeyRanges(n); ranges != nil {
+			return q.feed(ranges, s)
+		}
 		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(q.withOwnBounds(n), q.threads, m, s) })
 	case *plan.Window:
 		return q.window(n, s)
@@ -282,10 +285,11 @@ type Options struct {
 
 // Trial has settings that change how a query runs, but not its result. Only tests change them.
 type Trial struct {
-	BatchRows int     // the most rows of a batch; 0 means vector.Size
-	Spill     int     // how often each operator partitions its rows to disk, even if they fit
-	Useful    float64 // overrides maxSelectivity unless it is 0
-	NoStages  bool    // other nodes run only plan.Remote
+	BatchRows   int     // the most rows of a batch; 0 means vector.Size
+	Spill       int     // how often each operator partitions its rows to disk, even if they fit
+	Useful      float64 // overrides maxSelectivity unless it is 0
+	RangeGroups int64   // overrides minRangeGroups unless it is 0
+	NoStages    bool    // other nodes run only plan.Remote
 }
 
 // ThreadCount returns the number of workers of the query.

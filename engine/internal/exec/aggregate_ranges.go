@@ -1,0 +1,111 @@
+package exec
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// A table that is clustered by a key, as by an id or a time, is partitioned by it already. So an
+// aggregate with very many groups runs for one range of that key after the other, each over its own
+// chunks. It then needs the memory of one range, and spills nothing.
+
+const (
+	minRangeGroups = 1 << 22 // fewer groups are not worth it
+	rangeChunks    = 8       // of a range, for each worker
+)
+
+// byKeyRanges returns the union of n over ranges of a key, or nil if n should run as it is.
+func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
+	least := cmp.Or(q.opt.Trial.RangeGroups, minRangeGroups)
+	if len(n.Keys) == 0 || q.loop != nil || q.opt.Chunks != nil || q.opt.GlobalSeq {
+		return nil
+	}
+	if !scansOnly(n.Input) || plan.MaxRows(n.Input) < least || !plan.Rescannable(n.Input) || q.hasRuntimeFilter(n.Input) {
+		return nil
+	}
+	for _, key := range n.Keys {
+		ranges := plan.Ranges(n.Input, key)
+		if len(ranges) < 3*rangeChunks*q.threads || !plan.BoundsOf(n.Input, key).NonNull {
+			continue
+		}
+		if min(group.EstimateOf(n).Groups, plan.Rows(n.Input)) < float64(least) || group.MayBeDense(n) {
+			return nil
+		}
+		scan, col := plan.ScanOf(n.Input, key)
+		all := &plan.Union{}
+		for _, part := range splitScan(scan, col, ranges, rangeChunks*q.threads) {
+			all.Ins = append(all.Ins, q.withScan(n, part))
+		}
+		if len(all.Ins) > 1 {
+			return partitionUnion{all}
+		}
+	}
+	return nil
+}
+
+// scansOnly reports whether n is a scan below filters and projections.
+func scansOnly(n plan.Node) bool {
+	switch n.(type) {
+	case *plan.Scan:
+		return true
+	case *plan.Filter, *plan.Project:
+		return scansOnly(n.Inputs()[0])
+	}
+	return false
+}
+
+// splitScan returns scans of about step chunks each, which have disjoint ranges of an INT column
+// without NULLs. It returns nil if too many chunks would be read more than once.
+func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step int) (parts []*plan.Scan) {
+	var starts []int64 // of all parts but the first
+	for i := step; i < len(ranges); i += step {
+		starts = append(starts, ranges[i].From)
+	}
+	starts = slices.Compact(starts)
+	partOf := func(v column.Value) int {
+		i, found := slices.BinarySearch(starts, v.Int)
+		if found {
+			i++
+		}
+		return i
+	}
+	all, chunks, reads := scan.ChunkList(), make([][]int, len(starts)+1), 0
+	for _, c := range all {
+		s := scan.Stats(c, col)
+		for i := partOf(s.Min); i <= partOf(s.Max); i++ {
+			chunks[i], reads = append(chunks[i], c), reads+1
+		}
+		if !s.Min.Valid || !s.Max.Valid || reads > len(all)+len(all)/4 {
+			return nil
+		}
+	}
+	key := plan.ColumnsOf(scan)[col]
+	for i, some := range chunks {
+		var within []plan.Expr
+		if i > 0 {
+			within = append(within, compared(">=", key, column.IntValue(starts[i-1])))
+		}
+		if i < len(starts) {
+			within = append(within, compared("<", key, column.IntValue(starts[i])))
+		}
+		if some != nil {
+			parts = append(parts, scan.Within(some).Narrow(within...))
+		}
+	}
+	return parts
+}
+
+// withScan returns n, whose operators have one input each, over another scan. The statistics of the
+// copies count for their originals.
+func (q *query) withScan(n plan.Node, scan *plan.Scan) plan.Node {
+	var other plan.Node = scan
+	if ins := n.Inputs(); len(ins) > 0 {
+		other = n.WithInputs([]plan.Node{q.withScan(ins[0], scan)})
+	}
+	q.opt.Stats.alias(other, n)
+	return other
+}
