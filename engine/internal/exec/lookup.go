@@ -117,13 +117,14 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	scan := *l.scan
 	scan.Table = t
 	search := searchKeys(&scan, values)
-	left, searched, found := l.limit, 0, 0
+	left, candidates, searched, found := l.limit, 0, 0, 0
 	for chunk, chunks := 0, t.Chunks(); chunk < chunks && left > 0 && key.Valid; chunk++ {
-		if _, listed := slices.BinarySearch(scan.Chunks, chunk); !listed && scan.Chunks != nil {
+		if !l.mayHave(&scan, chunk, key) {
 			continue
 		}
-		if s := scan.Stats(chunk, l.key); s.Min.Valid && key.Compare(s.Min) < 0 || s.Max.Valid && key.Compare(s.Max) > 0 {
-			continue
+		candidates++
+		if candidates == 2 && search == nil && l.limit == math.MaxInt64 && l.searchesTooMuch(&scan, key) {
+			return nil, ErrNoLookup // before it unpacks chunks in vain
 		}
 		probe := probeKeys(ctx, search, chunk)
 		if probe == contract.NoFilter || probe == contract.FilterDue {
@@ -161,6 +162,29 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	}
 	l.workers.Put(w)
 	return result, nil
+}
+
+// mayHave reports whether the scan reads a chunk, and its statistics allow the key.
+func (l *Lookup) mayHave(scan *plan.Scan, chunk int, key column.Value) bool {
+	if _, listed := slices.BinarySearch(scan.Chunks, chunk); !listed && scan.Chunks != nil {
+		return false
+	}
+	s := scan.Stats(chunk, l.key)
+	return (!s.Min.Valid || key.Compare(s.Min) >= 0) && (!s.Max.Valid || key.Compare(s.Max) <= 0)
+}
+
+// searchesTooMuch reports whether the chunks that may have the key exceed lookupSearched.
+func (l *Lookup) searchesTooMuch(scan *plan.Scan, key column.Value) bool {
+	t, rows := scan.Table, 0
+	if t.Rows() <= lookupSearched {
+		return false
+	}
+	for chunk := 0; chunk < t.Chunks() && rows <= lookupSearched; chunk++ {
+		if l.mayHave(scan, chunk, key) {
+			rows += t.ChunkRows(chunk)
+		}
+	}
+	return rows > lookupSearched
 }
 
 // scanChunk finds and opens the rows of a chunk in which column i of the scan equals key.
