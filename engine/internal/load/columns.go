@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -18,12 +19,15 @@ import (
 )
 
 // ColumnFile is a file that queries read in place: the columns and chunks that they need, when they
-// need them. Chunks that were read are cached while there is room. Any number of goroutines may use
-// a ColumnFile.
+// need them. Some are cached: see columns_admission.go. Any number of goroutines may use a
+// ColumnFile.
 type ColumnFile struct {
 	format.Reader
 	// Incomplete, if not nil, is set when there is work for Complete.
 	Incomplete *atomic.Bool
+	// EvictUnused, if not nil, frees the memory of another file that was not used since a time. It
+	// returns false if there is none.
+	EvictUnused func(since time.Time) bool
 
 	name        string
 	typed       bool     // see contract.Traits
@@ -52,8 +56,7 @@ type fileColumn struct {
 	dict     *column.DictBuilder // nil unless the column has strings
 	builders sync.Pool
 	slabs    *slabs   // of all columns
-	asked    sync.Map // the chunks of which some rows were read
-	copied   sync.Map // the chunks that were read without caching, because of CachePolicy.Copying
+	asked    sync.Map // the chunks that were read, but not cached
 	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
 	sampled  sync.Once
@@ -66,6 +69,7 @@ type fileColumn struct {
 
 	mu      sync.Mutex // guards the fields below
 	chunks  map[int]*column.Array
+	reads   map[int]chunkReads
 	bytes   int64 // reserved from memory
 	evicted bool  // nothing more is cached
 }
@@ -193,7 +197,7 @@ func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
 func (f *ColumnFile) Evict() {
 	memory := new(slabs)
 	for i := range f.columns {
-		c := &fileColumn{typ: format.TypeOf(f, i%f.width), slabs: memory, chunks: map[int]*column.Array{}}
+		c := &fileColumn{typ: format.TypeOf(f, i%f.width), slabs: memory, chunks: map[int]*column.Array{}, reads: map[int]chunkReads{}}
 		if c.typ == column.String && i < f.width {
 			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one is worthwhile for few queries
 			c.dict.Ask(func(n int64) error { return f.reserve(c, n) })
@@ -219,15 +223,6 @@ func (c *fileColumn) cached(chunk int) *column.Array {
 // askedAgain reports whether it was called for the chunk before.
 func (c *fileColumn) askedAgain(chunk int) bool {
 	_, again := c.asked.LoadOrStore(chunk, true)
-	return again
-}
-
-// keeps reports whether a policy caches a chunk that is read now.
-func (c *fileColumn) keeps(p CachePolicy, chunk int) bool {
-	if !p.Copying || !p.KeepColumns {
-		return p.KeepColumns
-	}
-	_, again := c.copied.LoadOrStore(chunk, true)
 	return again
 }
 

@@ -3,7 +3,9 @@ package load_test
 import (
 	"fmt"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
@@ -63,4 +65,39 @@ func TestCopiedColumnsAreCachedTheSecondTime(t *testing.T) {
 			t.Errorf("cached is not %v, %v", want, err)
 		}
 	}
+}
+
+func TestALargeFileIsCachedWhenItIsReadAgainAndFindsRoom(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "f.parquet")
+	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT i % 3 FROM RANGE(1100000) i) TO '`+file+`'`)
+	const limit = 1 << 30
+	memory := exec.NewMemory(limit)
+	f, err := load.OpenColumns(t.Context(), load.Found(file, nil), memory)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Release()
+	f.Incomplete = new(atomic.Bool)
+	read := func(chunk int, cached ...bool) {
+		t.Helper()
+		for i, want := range cached {
+			if _, err := f.Column(t.Context(), chunk, 0); err != nil || f.Cached(chunk, 0) != want {
+				t.Fatalf("after read %d of chunk %d, cached is not %v, %v", i+1, chunk, want, err)
+			}
+		}
+	}
+	read(0, false, true)
+	read(1, false)
+	f.Complete(t.Context())
+	if !f.Cached(1, 0) || f.Cached(2, 0) {
+		t.Error("an idle engine caches other chunks than those that were read")
+	}
+	others := limit - memory.Used()
+	if err := memory.Grow(others, "other files"); err != nil {
+		t.Fatal(err)
+	}
+	f.EvictUnused = func(time.Time) bool { return false }
+	read(2, false, false, false, false)
+	f.EvictUnused = func(time.Time) bool { memory.Shrink(others); return true }
+	read(2, false, false, false, true)
 }

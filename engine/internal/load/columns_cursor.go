@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"slices"
 	"sync"
+	"time"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -78,17 +79,21 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 	if a != nil {
 		c.repeatLosses(ctx, chunk)
 	} else {
-		r.caches = c.keeps(r.policy, chunk)
+		r.caches = f.admits(c, r.policy, chunk)
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
-		} else if r.caches && len(rows) > 16 && f.Incomplete != nil {
+		}
+		if later := r.policy.KeepColumns && !r.policy.Copying && f.Incomplete != nil; later && (!r.caches && rows == nil || len(some) > 16) {
+			c.asked.Store(chunk, true)
 			f.Incomplete.Store(true)
 		}
 		var err error
+		began := time.Now()
 		if a, err = r.decode(loss.With(ctx, &r.lost), c, chunk, col, some); err != nil {
 			return nil, fmt.Errorf("read %s: %w", f.name, err)
 		}
+		c.decoded(chunk, f.ChunkRows(chunk), a, time.Since(began))
 		lost := r.lost.Take()
 		loss.From(ctx).Merge(lost...) // a query may read a chunk twice
 		if r.caches && (some == nil || a.N == f.ChunkRows(chunk)) {
@@ -184,14 +189,14 @@ func repeats(a *column.Array) bool {
 	return reached[0] < column.ChunkRows/32 || 4*reached[1] >= reached[0]
 }
 
-// Complete caches the columns of which queries have read only some rows, while there is room.
+// Complete caches the columns that queries have read without caching them, while there is room.
 func (f *ColumnFile) Complete(ctx context.Context) {
 	cursor := f.Cursor(ctx)
 	defer cursor.Close()
 	for col := range f.columns {
 		c := f.columns[col].Load()
 		for chunk := range f.Chunks() {
-			if _, asked := c.asked.Load(chunk); asked && c.cached(chunk) == nil {
+			if _, asked := c.asked.Load(chunk); asked && c.cached(chunk) == nil && f.wouldAdmit(c, chunk) {
 				// The query that needs the column reports an error.
 				if _, err := cursor.Read(ctx, chunk, col, nil); err != nil || c.cached(chunk) == nil {
 					return

@@ -67,6 +67,7 @@ type cached struct {
 	settled  bool          // the file was old enough for its stamp to show every later change
 	disk     *cluster.Node // that caches its unpacked columns; nil if the table is in memory
 	used     int           // number of its last use
+	usedAt   time.Time
 }
 
 // NewCache returns a Cache that takes up to half of the memory of l. The rest is for what queries
@@ -245,6 +246,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 	} else if !objstore.Is(path) {
 		k.columns.Incomplete = &c.idle.wanted
 	}
+	k.columns.EvictUnused = func(since time.Time) bool { return c.evictUnused(since, k) }
 	t, _, err := c.add(ctx, c.entry(key), k)
 	columns, _ := t.(*load.ColumnFile)
 	return columns, err
@@ -290,7 +292,7 @@ func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp
 // use returns the table in k. The caller must release it, and hold c.mu.
 func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []string, error) {
 	c.uses++
-	k.used = c.uses
+	k.used, k.usedAt = c.uses, time.Now()
 	if k.columns != nil {
 		k.columns.Acquire() // k has a reference
 		return k.columns, nil, nil
@@ -383,11 +385,32 @@ func (c *Cache) evict(forCache bool) bool {
 			return true
 		}
 	}
+	return c.evictOldest(func(k *cached) bool { return k.columns == nil || !forCache || k.used < c.uses })
+}
+
+// evictUnused is load.ColumnFile.EvictUnused for the file of k.
+func (c *Cache) evictUnused(since time.Time, k *cached) bool {
+	if c.idle.loading.Load() {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, p := range c.ranges {
+		if p.used < k.used && p.bytes > 0 {
+			p.evict()
+			return true
+		}
+	}
+	return c.evictOldest(func(other *cached) bool { return other != k && other.usedAt.Before(since) })
+}
+
+// evictOldest is Evict among some files. The caller must hold c.mu.
+func (c *Cache) evictOldest(among func(*cached) bool) bool {
 	key, n := c.oldest(func(k *cached) bool {
 		if k.columns != nil {
-			return k.columns.HasCache() && (!forCache || k.used < c.uses)
+			return k.columns.HasCache() && among(k)
 		}
-		return k.stamp.Regular && k.disk == nil
+		return k.stamp.Regular && k.disk == nil && among(k)
 	})
 	if n == 0 {
 		return false

@@ -1,0 +1,88 @@
+package load
+
+import (
+	"time"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// A small file is cached as it is read. Of a large one the cache takes only the chunks that are
+// read again, or that an idle engine has time for, and evicts nothing that is in use for them.
+
+const (
+	largeFile = 8 * column.ChunkRows
+	// A column that would take more than 1/wideShare of the cache must first have taken rentPerByte
+	// to decode. So the room goes to those that are slow, such as the ones that are compressed.
+	wideShare, rentPerByte = 8, 4 * time.Nanosecond
+	// evictingReads is the number of reads of a chunk after which it evicts the files that were not
+	// used meanwhile.
+	evictingReads = 4
+)
+
+// chunkReads counts the reads of a column in a chunk that is not cached.
+type chunkReads struct {
+	count int
+	since time.Time     // of the first, or of the last attempt to evict
+	spent time.Duration // to decode it
+	size  int64         // of all its rows, as estimated by the last read
+}
+
+// admits counts a read of a chunk, and reports whether the cache should take it now.
+func (f *ColumnFile) admits(c *fileColumn, p CachePolicy, chunk int) bool {
+	if !p.KeepColumns {
+		return false
+	}
+	reads := c.countRead(chunk)
+	switch {
+	case reads.count == 1 && p.Copying, !f.isWorthCaching(reads):
+		return false
+	case f.hasRoom(reads):
+		return true
+	}
+	return reads.count%evictingReads == 0 && f.EvictUnused != nil && f.EvictUnused(reads.since)
+}
+
+// wouldAdmit is admits for an idle engine. It counts and evicts nothing.
+func (f *ColumnFile) wouldAdmit(c *fileColumn, chunk int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	reads := c.reads[chunk]
+	reads.count++
+	return f.isWorthCaching(reads) && f.hasRoom(reads)
+}
+
+func (f *ColumnFile) isWorthCaching(reads chunkReads) bool {
+	if f.rows <= largeFile || f.Incomplete == nil { // a remote file costs too much to read again
+		return true
+	}
+	isWide := reads.size*int64(f.Chunks()) > f.memory.Limit()/wideShare
+	return reads.count > 1 && (!isWide || reads.spent >= time.Duration(reads.size)*rentPerByte)
+}
+
+// hasRoom leaves a sixteenth of the cache to dictionaries and small files, which may evict others.
+func (f *ColumnFile) hasRoom(reads chunkReads) bool {
+	return f.rows <= largeFile || f.memory.Used()+reads.size <= f.memory.Limit()/16*15
+}
+
+// countRead returns the reads of a chunk, with one more.
+func (c *fileColumn) countRead(chunk int) chunkReads {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	reads := c.reads[chunk]
+	if reads.count%evictingReads == 0 {
+		reads.since = time.Now()
+	}
+	reads.count++
+	c.reads[chunk] = reads
+	return reads
+}
+
+// decoded notes the time that it took to decode a, which has some of the rows of a chunk.
+func (c *fileColumn) decoded(chunk, rows int, a *column.Array, took time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	reads := c.reads[chunk]
+	reads.spent += took
+	reads.size = a.Size() * int64(rows) / int64(max(a.N, 1))
+	c.reads[chunk] = reads
+}
