@@ -11,6 +11,7 @@
 //	go run . -n 1000000 -scale 0.1            everything at a tenth of the size
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
+//	go run . -only _large/                    tables that are larger than memory
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
 //	go run . -only ^go/                       the Go API, beside duckdb-go
@@ -36,11 +37,20 @@
 //	write   As hot, but statements also write to eau2's directory or DuckDB's file. In the mean, no
 //	        query counts as more than ten times as fast.
 //
+// The suites tpch_large and pageviews_large have ten times the usual rows, in a directory and in
+// DuckDB's file, and the same limit of memory for both. One process runs all queries in turn, and
+// the mean of its passes counts. Their modes:
+//
+//	2GB, 600MB     Five passes with 2 GB, and one with 600 MB.
+//	first, second  That pass with 10 GB.
+//	file           One pass over Parquet, with 2 GB.
+//	cold           Each query has a new process with 2 GB, and nothing in the page cache. Linux only.
+//
 // # How it measures
 //
 // Each side runs in a child process, with a thread for each core. A new engine has a new process.
 // Neither the start of the process is timed nor that of DuckDB's empty instance; opening eau2 and
-// attaching DuckDB's file are. All files are in the page cache.
+// attaching DuckDB's file are. All files are in the page cache, except in the mode cold.
 //
 // The fastest of -runs runs counts, or of fewer once they have taken -patience. So a slow query
 // that is not hot runs only once. Memory is the peak of the resident size during that run, on

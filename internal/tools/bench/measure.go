@@ -78,6 +78,9 @@ func (s *session) measure(ctx context.Context, suite suite, report func(line, er
 			}
 		}
 	}
+	if suite.mode.passes > 0 {
+		return s.measurePasses(ctx, suite, workers, report)
+	}
 	for _, q := range suite.queries {
 		if ctx.Err() == nil {
 			report(s.queryLine(ctx, workers, suite.source, q))
@@ -244,7 +247,7 @@ func (s *session) queryLine(ctx context.Context, workers []*worker, from source,
 		// DuckDB in memory has nothing to cache.
 		warmUp := !w.Once && (reads || !w.Side.Duck)
 		best, err := s.bestOn(w, warmUp, run)
-		if err != nil && w.Memory > 0 && strings.Contains(err.Error(), "Out of Memory Error") {
+		if w.Memory > 0 && isOutOfMemory(err) {
 			l.note = fmt.Sprintf("DuckDB ran out of memory in %s, and got twice as much for it.", q.Name)
 			w.Memory *= 2
 			best, err = s.bestOn(w, warmUp, run)
@@ -267,6 +270,11 @@ func (s *session) queryLine(ctx context.Context, workers []*worker, from source,
 		return l, s.takeTurns(ctx, workers, l)
 	}
 	return l, nil
+}
+
+// isOutOfMemory reports whether DuckDB has refused a query for its limit of memory.
+func isOutOfMemory(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "Out of Memory Error")
 }
 
 // runQuery runs a query once, and removes what it has made.

@@ -80,6 +80,18 @@ func generated(name string, size any, tables ...string) source {
 	}}
 }
 
+// after returns s for tables that are made from the files of another source.
+func (s source) after(first source) source {
+	own := s.tables
+	s.tables = func(ctx context.Context, o options) ([]dataset, error) {
+		if _, err := first.tables(ctx, o); err != nil {
+			return nil, err
+		}
+		return own(ctx, o)
+	}
+	return s
+}
+
 // computed returns the tables that each system makes with statements, in which $n is rows.
 func computed(name string, rows, memory int, statements ...string) source {
 	var all []dataset

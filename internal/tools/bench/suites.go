@@ -29,6 +29,10 @@ type mode struct {
 	cold        bool   // each run has a new process
 	inPlace     bool   // queries read files, not tables
 	writes      bool   // statements change the stored tables
+
+	// With passes, one process runs all queries in turn, so often. Those to warm up do not count.
+	passes, warmUp int
+	uncached       bool // each query begins with its tables out of the page cache
 }
 
 var (
@@ -90,7 +94,7 @@ func (o options) suites() []suite {
 		warehouse     = tablesIn("pipeline", o.rows/10)
 	)
 	warehouse.dialect = "duckdb"
-	return []suite{
+	usual := []suite{
 		{"load", "Loads", inMemory, source{}, []query{
 			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "h2o_csv", Load: &xFromCSV}}},
 		{"load", "Loads", stored, source{}, []query{
@@ -132,6 +136,10 @@ func (o options) suites() []suite {
 		{"sweep", "Small queries of all operators and functions", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
+	manyViews := generated("pageviews_tenfold", o.rows*3/10, "pageviews=*.parquet").after(pageViews)
+	return slices.Concat(usual,
+		largeSuites("tpch", "TPC-H", inParquet("dbgen", 10*o.scale, tpchTables), o.tpchQueries(10*o.scale)),
+		largeSuites("pageviews", "Page views", manyViews, views))
 }
 
 // tpch returns the tables of TPC-H as DuckDB generates them, with DATE and DECIMAL.
