@@ -23,23 +23,48 @@ func (t *Table) Cached(chunk, col int) bool {
 	return at.piece.content.values.Cached(at.chunk, at.col)
 }
 
-// Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
-// which more than a few rows are read, or a few often, unless the statement is the last one or the
-// column is too large. Its arrays may have dictionaries of their own. Close it before t is
-// released.
+// Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array that is
+// read again and again, unless the statement is the last one or the cache has no room. Its arrays
+// may have dictionaries of their own. Close it before t is released.
 func (t *Table) Cursor(context.Context) column.Cursor { return t.newCursor() }
 
 func (t *Table) newCursor() *cursor {
-	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}}
+	return &cursor{table: t, expected: t.Rows(), columns: map[int]*cursorColumn{}}
 }
 
 type cursor struct {
 	table    *Table
 	expected int64
-	columns  map[int]*storage.ColumnReader
+	columns  map[int]*cursorColumn
 	sieve    *column.Sieve // nil until a chunk has deletions
 	leaves   *cursor       // of the piece of the last nested array
 	ownCodes bool          // arrays have the dictionaries of their pieces, so that none is merged
+	copies   bool          // see ExpectCopies
+	streams  int           // see storage.ColumnReader
+}
+
+// cursorColumn is what a cursor keeps for a column.
+type cursorColumn struct {
+	storage.ColumnReader
+	recoder recoder
+
+	// An array that had to be read whole serves the further ranges of its chunk.
+	chunk        int
+	live, stored *column.Array // that of the table, and that of its piece
+}
+
+// column returns the state of a column, for a read of a chunk.
+func (c *cursor) column(chunk, col int) *cursorColumn {
+	k := c.columns[col]
+	if k == nil {
+		k = new(cursorColumn)
+		k.Streams, k.Copied, c.columns[col] = &c.streams, c.copies, k
+	}
+	k.Expected = c.expected
+	if k.chunk != chunk {
+		k.chunk, k.live, k.stored = chunk, nil, nil
+	}
+	return k
 }
 
 // Expect says how many rows the chunks have that this and the other cursors of a scan will visit.
@@ -48,72 +73,83 @@ func (c *cursor) Expect(rows int64) { c.expected = rows }
 // PreferCodes does nothing: the writer of a table has decided which strings have codes.
 func (c *cursor) PreferCodes([]int) {}
 
+func (c *cursor) ExpectCopies() { c.copies = true }
+
+func (c *cursor) Limit(memory int64) {
+	for _, k := range c.columns {
+		k.Close()
+		k.live, k.stored = nil, nil
+	}
+	c.ownCodes, c.streams = memory > 0, int(max(memory/column.PackedStreamBytes, min(memory, 1)))
+}
+
+func (c *cursor) Seekable(chunk, col int) bool {
+	at := c.table.locate(chunk, col)
+	return at.col < 0 || at.deleted == nil && at.piece.content.values.Seekable(at.chunk, at.col)
+}
+
+func (c *cursor) Size(chunk, col, lo, n int) int64 {
+	at := c.table.locate(chunk, col)
+	if at.col < 0 {
+		return 0
+	}
+	return c.column(chunk, col).Size(at.piece.content.values, at.storedRange(lo, n))
+}
+
+func (c *cursor) Narrow(chunk, col, lo int, values []string, candidates []uint64) {
+	if at := c.table.locate(chunk, col); at.col >= 0 && at.deleted == nil {
+		c.column(chunk, col).Narrow(at.piece.content.values, at.storedRange(lo, 0), values, candidates)
+	}
+}
+
 func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
-	t := c.table
-	if t.check(ctx, col) == nil && chunk >= 0 && chunk < t.Chunks() {
-		if a := c.read(ctx, chunk, col, rows); a != nil {
+	if chunk < 0 || chunk >= c.table.Chunks() {
+		return c.table.Column(ctx, chunk, col) // for its error
+	}
+	return c.ReadRange(ctx, chunk, col, 0, c.table.ChunkRows(chunk), rows)
+}
+
+func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []int32) (_ *column.Array, err error) {
+	t, p := c.table, storage.Part{Chunk: chunk, Col: col, Lo: lo, N: n, Rows: rows}
+	if t.check(ctx, col) != nil {
+		return t.Column(ctx, chunk, col) // for its error
+	}
+	k := c.column(chunk, col)
+	if k.live == nil {
+		if a := c.read(ctx, k, p); a != nil {
 			return forReader(ctx, a)
 		}
+		// Column finds damage too, names it, and asks other nodes.
+		if k.live, err = t.Column(task.WithChildren(ctx), chunk, col); err != nil {
+			return nil, err
+		}
 	}
-	a, err := t.Column(task.WithChildren(ctx), chunk, col) // it finds damage too, names it, and asks other nodes
-	if err != nil {
-		return nil, err
-	}
-	if rows != nil {
-		a = a.Gather(rows)
+	a := p.Of(k.live)
+	if lo+n == k.live.N {
+		k.live = nil
 	}
 	return forReader(ctx, a)
 }
 
 // read returns nil if Table.Column is the better way, and after an error.
-func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *column.Array) {
-	t, at := c.table, c.table.locate(chunk, col)
-	switch n := t.ChunkRows(chunk); {
-	case at.col >= 0:
-	case t.version.isRowID(col) && rows != nil:
-		return rowIDs(chunk, 0, len(rows), rows)
-	case t.version.isRowID(col):
+func (c *cursor) read(ctx context.Context, k *cursorColumn, p storage.Part) *column.Array {
+	t, at := c.table, c.table.locate(p.Chunk, p.Col)
+	all := p.Rows == nil && p.N == t.ChunkRows(p.Chunk)
+	switch {
+	case at.col < 0:
+		return c.unstored(p)
+	case at.deleted == nil:
+		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
+	case !c.ownCodes && (t.Cached(p.Chunk, p.Col) || at.countRead(ctx, all) > uncachedReads*smallReads && t.hasRoomFor(at)):
 		return nil
-	case rows != nil:
-		return repeat(t.version.fill(col), len(rows))
-	case c.ownCodes:
-		return repeat(t.version.fill(col), n)
-	default:
-		return nil
+	case !all:
+		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
 	}
-	if at.deleted != nil && !c.ownCodes && (t.Cached(chunk, col) || at.countRead(ctx, rows == nil) > uncachedReads*smallReads) {
-		return nil
-	}
-	if rows != nil && at.deleted != nil {
-		rows = at.deleted.Rows(rows)
-	}
-	if !at.piece.Cached(at.chunk, at.col) {
-		r := c.columns[col]
-		if r == nil {
-			r = &storage.ColumnReader{Merged: !c.ownCodes && t.mergesDicts(col)}
-			c.columns[col] = r
-		}
-		r.Col = at.col
-		var err error
-		if a, err = at.piece.content.values.ReadRows(ctx, r, at.chunk, rows, c.expected); a != nil && err == nil {
-			a, err = c.withLeaves(ctx, a, at, rows)
-		}
-		if err != nil {
-			return nil
-		}
-	}
-	if a == nil && (c.ownCodes || rows != nil && at.deleted != nil) { // few rows are not worth a copy of all live ones
-		if a, _ = at.piece.array(ctx, at.chunk, at.col); a != nil && rows != nil {
-			a = a.Gather(rows)
-		}
-	}
-	if rows != nil || at.deleted == nil {
-		return a
-	}
+	a := c.readStored(ctx, k, at, at.whole(), p.Col)
 	if a == nil && !c.ownCodes {
-		whole := t.version.source(chunk, col)
+		whole := t.version.source(p.Chunk, p.Col)
 		whole.deleted = nil
-		a, _ = t.version.arrayOf(ctx, whole, col)
+		a, _ = t.version.arrayOf(ctx, whole, p.Col)
 	}
 	if a == nil {
 		return nil
@@ -121,7 +157,80 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	if c.sieve == nil {
 		c.sieve = sieves.Get().(*column.Sieve)
 	}
-	return c.sieve.Without(a, col, at.deleted.Bits)
+	return c.sieve.Without(a, p.Col, at.deleted.Bits)
+}
+
+// unstored is read for the ids of the rows, and for a column that was added after them.
+func (c *cursor) unstored(p storage.Part) *column.Array {
+	switch g := c.table.version; {
+	case g.isRowID(p.Col) && p.Rows != nil:
+		return rowIDs(p.Chunk, 0, len(p.Rows), p.Rows)
+	case g.isRowID(p.Col):
+		return rowIDs(p.Chunk, p.Lo, p.N, nil)
+	case p.Rows != nil || c.ownCodes:
+		return repeat(g.fill(p.Col), p.Len())
+	}
+	return nil
+}
+
+// readStored is read for a part of an array of a piece, which has column col of the table.
+func (c *cursor) readStored(ctx context.Context, k *cursorColumn, at location, p storage.Part, col int) *column.Array {
+	if k.stored != nil {
+		return p.Of(k.stored)
+	}
+	a, err := k.Read(ctx, at.piece.content.values, p)
+	switch {
+	case err != nil:
+	case a == nil && (c.ownCodes || p.Rows != nil && at.deleted != nil): // few rows are not worth a copy of all live ones
+		if k.stored, err = at.piece.array(ctx, at.chunk, at.col); err == nil {
+			a = p.Of(k.stored)
+		}
+	case a == nil:
+	case a.Layout.IsNested():
+		a, err = c.withLeaves(ctx, a, at, p.List(at.piece.ChunkRows(at.chunk)))
+	case a.Reused && a.Dict != nil && !c.ownCodes && c.table.version != nil:
+		a, err = k.recoder.recode(ctx, c.table, k.chunk, col, a)
+	}
+	if err != nil {
+		k.stored = nil
+		return nil
+	}
+	return a
+}
+
+// whole returns all stored rows of the array.
+func (at location) whole() storage.Part {
+	return storage.Part{Chunk: at.chunk, Col: at.col, N: at.piece.ChunkRows(at.chunk)}
+}
+
+// storedRange returns the range of stored rows that has n live rows from lo on.
+func (at location) storedRange(lo, n int) storage.Part {
+	p := at.whole()
+	switch {
+	case at.deleted == nil || n == 0:
+		p.Lo, p.N = lo, n
+	case n < p.N-at.deleted.Len():
+		ends := at.deleted.Rows([]int32{int32(lo), int32(lo + n - 1)})
+		p.Lo, p.N = int(ends[0]), int(ends[1]-ends[0])+1
+	}
+	return p
+}
+
+// storedPart returns the stored rows for some live ones.
+func (at location) storedPart(live storage.Part) storage.Part {
+	p := at.storedRange(live.Lo, live.N)
+	switch {
+	case at.deleted == nil:
+		p.Rows = live.Rows
+	case live.Rows != nil:
+		p.Rows = at.deleted.Rows(live.Rows)
+	case p.N > live.N:
+		p.Rows = at.deleted.Live(p.Lo, p.N)
+		for i := range p.Rows {
+			p.Rows[i] += int32(p.Lo)
+		}
+	}
+	return p
 }
 
 // sieves spares short scans the new memory for a chunk, which costs more than filling it.
@@ -131,6 +240,12 @@ var sieves = sync.Pool{New: func() any { return &column.Sieve{} }}
 // memory costs as much as that many copies, and the next deletion would make it useless. One such
 // read counts as smallReads of some rows.
 const uncachedReads, smallReads = 8, 4
+
+// hasRoomFor reports whether the live rows of an array may be cached without flushing the cache.
+func (t *Table) hasRoomFor(at location) bool {
+	size := max(at.piece.content.values.ArraySize(at.chunk, at.col), 8*int64(at.piece.ChunkRows(at.chunk)))
+	return t.stored.node.unpacked.Takes(size, t.Chunks())
+}
 
 // liveReads stands in the cache for live rows that are not there yet.
 type liveReads struct {
@@ -156,6 +271,9 @@ func (at location) countRead(ctx context.Context, all bool) int {
 }
 
 func (c *cursor) Close() {
+	for _, k := range c.columns {
+		k.Close()
+	}
 	clear(c.columns)
 	c.leaves = nil
 	if c.sieve != nil {

@@ -88,10 +88,14 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 		t.Errorf("a scan of one chunk has %d strings", a.Dict.Len())
 	}
 	cached(0)
-	readPages(ctx, t, tab, tab.Rows(), 3, 1, nil)
-	cached(1) // and no dictionary
-	readPages(ctx, t, tab, pageRows, 1, 1, nil)
-	cached(3)
+	for read := range 2 {
+		readPages(ctx, t, tab, tab.Rows(), 3, 1, nil)
+		cached(read) // and no dictionary
+	}
+	for read := range 2 {
+		readPages(ctx, t, tab, pageRows, 1, 1, nil)
+		cached(1 + 2*read)
+	}
 	if !tab.Cached(1, 1) || tab.Cached(2, 1) {
 		t.Error("other arrays are cached")
 	}
@@ -103,8 +107,10 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 	for i := range many {
 		many[i] = int32(100 * i)
 	}
-	readPages(ctx, t, tab, tab.Rows(), 1, 0, many)
-	cached(5)
+	for read := range 2 {
+		readPages(ctx, t, tab, tab.Rows(), 1, 0, many)
+		cached(4 + read)
+	}
 }
 
 func TestCursorReadsSegments(t *testing.T) {

@@ -49,7 +49,7 @@ func (c *cursor) withLeaves(ctx context.Context, a *column.Array, at location, r
 	if c.leaves == nil || c.leaves.table != at.piece {
 		c.leaves = at.piece.newCursor()
 	}
-	c.leaves.expected = c.expected
+	c.leaves.expected, c.leaves.copies = c.expected, c.copies
 	return at.piece.withLeaves(a, at.col, func(col int) (*column.Array, error) {
 		leaf, err := c.leaves.Read(ctx, at.chunk, col, rows)
 		if err != nil {

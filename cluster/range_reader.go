@@ -2,8 +2,8 @@ package cluster
 
 import (
 	"context"
+	"math"
 
-	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -61,142 +61,34 @@ func (t *Table) MergedDictSize(col int) int64 {
 // Without pages, the text of a column can be unpacked only from its beginning, by a stream that
 // needs memory. If there are more columns than streams, the others restart for each range.
 type RangeReader struct {
-	table   *Table
-	chunk   int
-	streams int // that further columns may have
-	columns map[int]*rangeColumn
-}
-
-// rangeColumn has the whole array, its packed form or a cursor, or none if it is not stored.
-type rangeColumn struct {
-	from   location
-	whole  *column.Array
-	nested *cursor // of its piece
-	packed *column.Packed
-	at     storage.Location // of packed
-	dict   *column.Dict     // of its codes
-	stream bool             // it has one from range to range
+	cursor *cursor
+	chunk  int
 }
 
 // ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
 // memory bytes, but at least column.PackedStreamBytes.
 func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
-	streams := int(max(memory/column.PackedStreamBytes, 1))
-	return &RangeReader{table: t, chunk: chunk, streams: streams, columns: map[int]*rangeColumn{}}
-}
-
-// open returns a column, and opens it if it is the first time.
-func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err error) {
-	if c = r.columns[col]; c != nil {
-		return c, nil
-	}
-	if err := r.table.check(ctx, col); err != nil {
-		return nil, failTable("read", r.table.name, err)
-	}
-	c = &rangeColumn{from: r.table.locate(r.chunk, col)}
-	p, chunk, at := c.from.piece, c.from.chunk, c.from.col
-	if at < 0 {
-		return c, nil
-	}
-	if p.content.values.IsNested(chunk, at) {
-		c.nested, r.columns[col] = p.newCursor(), c
-		return c, nil
-	}
-	if p.UnpackedSize(chunk, at) != 0 {
-		c.packed, c.dict, c.at, err = p.content.values.OpenPacked(ctx, chunk, at)
-	}
-	if c.packed == nil || err != nil {
-		c.packed = nil // after damage, Column finds it too, and asks other nodes
-		if c.whole, err = p.Column(task.WithChildren(ctx), chunk, at); err != nil {
-			return nil, err
-		}
-	}
-	if c.stream = c.packed != nil && c.packed.TextOffset(c.packed.Len()) > 0 && r.streams > 0; c.stream {
-		r.streams--
-	}
-	r.columns[col] = c
-	return c, nil
+	c := t.newCursor()
+	c.Expect(math.MaxInt32) // so that codes are those of the whole dictionary
+	c.Limit(max(memory, 1))
+	return &RangeReader{c, chunk}
 }
 
 // Size returns about the memory that Column takes for n rows from lo on.
 func (r *RangeReader) Size(ctx context.Context, col, lo, n int) (size int64, err error) {
-	c, err := r.open(ctx, col)
-	if err != nil || c.packed == nil && c.nested == nil {
-		return 0, err
+	if err := r.cursor.table.check(ctx, col); err != nil {
+		return 0, failTable("read", r.cursor.table.name, err)
 	}
-	p := c.from.piece
-	if c.nested != nil {
-		_, rows := c.stored(lo, n)
-		return p.UnpackedSize(c.from.chunk, c.from.col) * int64(rows) / int64(p.ChunkRows(c.from.chunk)), nil
-	}
-	return c.packed.Size(c.stored(lo, n)), nil
-}
-
-// stored returns the range of stored rows that has n live rows from lo on.
-func (c *rangeColumn) stored(lo, n int) (first, rows int) {
-	if c.from.deleted == nil || n == 0 {
-		return lo, n
-	}
-	ends := c.from.deleted.Rows([]int32{int32(lo), int32(lo + n - 1)})
-	return int(ends[0]), int(ends[1]-ends[0]) + 1
+	return r.cursor.Size(r.chunk, col, lo, n), nil
 }
 
 // Column is Table.Column for n rows from lo on; see column.Array.Slice.
 func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Array, err error) {
-	c, err := r.open(ctx, col)
-	if err != nil {
+	if a, err = r.cursor.ReadRange(task.Once(ctx), r.chunk, col, lo, n, nil); err != nil {
 		return nil, err
 	}
-	switch g := r.table.version; {
-	case c.from.col >= 0:
-	case g.isRowID(col):
-		return rowIDs(r.chunk, lo, n, nil), nil
-	default:
-		return repeat(g.fill(col), n), nil
-	}
-	first, rows := c.stored(lo, n)
-	if a, err = c.read(ctx, first, rows); err != nil {
-		return nil, storage.Wrap(Error{Op: "read", Table: r.table.name, Chunk: r.chunk, Column: r.table.columnName(col)}, err)
-	}
-	if rows > n {
-		a = a.Gather(c.from.deleted.Live(first, rows))
-	}
-	return forReader(ctx, a)
-}
-
-// read returns n stored rows from lo on.
-func (c *rangeColumn) read(ctx context.Context, lo, n int) (a *column.Array, err error) {
-	if c.nested != nil {
-		rows := make([]int32, n)
-		for i := range rows {
-			rows[i] = int32(lo + i)
-		}
-		return c.nested.Read(task.WithChildren(task.Once(ctx)), c.from.chunk, c.from.col, rows)
-	}
-	if c.whole != nil {
-		return c.whole.Slice(lo, n), nil
-	}
-	err = c.at.Read(func([]byte) (err error) {
-		if !c.stream {
-			defer c.packed.Close()
-		}
-		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != c.from.piece.content.manifest.Fields[c.from.col].Type {
-			err = ErrCorrupt
-		}
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	a.Transient = true
-	return a, nil
+	return a.Owned(), nil
 }
 
 // Close frees the memory of the reader. Its arrays stay valid.
-func (r *RangeReader) Close() {
-	for _, c := range r.columns {
-		if c.packed != nil {
-			c.packed.Close()
-		}
-	}
-}
+func (r *RangeReader) Close() { r.cursor.Close() }

@@ -197,16 +197,6 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 	return m, err
 }
 
-// mergesDicts reports whether a column has values in other pieces than the first.
-func (t *Table) mergesDicts(col int) bool {
-	for piece := 1; piece < len(t.pieces()); piece++ {
-		if !t.version.isPatch(piece) || t.version.positions[piece][col] >= 0 {
-			return true
-		}
-	}
-	return false
-}
-
 // RowIDName is the name of the column that Table.WithRowIDs adds. It is not UTF-8, so no other
 // column has it.
 const RowIDName = "\xffrow"

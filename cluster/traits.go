@@ -8,6 +8,7 @@ var (
 	_ contract.RangeTable   = (*Table)(nil)
 	_ contract.KeyTable     = (*Table)(nil)
 	_ contract.HintedCursor = (*cursor)(nil)
+	_ contract.RangeCursor  = (*cursor)(nil)
 )
 
 // Traits describes t to the engine. Programs have ID, BaseID and View.
@@ -15,7 +16,9 @@ func (t *Table) Traits() contract.Traits {
 	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner}
 }
 
-// OpenRanges is ReadRanges for the operators of the engine, which do not import this package.
+// OpenRanges is ReadRanges.
+//
+// Deprecated: Use ReadRanges.
 func (t *Table) OpenRanges(chunk, end int, memory int64) contract.RangeReader {
 	return t.ReadRanges(chunk, end, memory)
 }

@@ -51,7 +51,7 @@ func (osFS) Map(name string) (Mapping, error) {
 		return nil, err
 	}
 	if st.Size() == 0 {
-		return &mapping{}, nil
+		return &mapping{name: name, info: st}, nil
 	}
 	if st.Size() != int64(int(st.Size())) {
 		return nil, &os.PathError{Op: "mmap", Path: name, Err: unix.EFBIG}
@@ -60,10 +60,14 @@ func (osFS) Map(name string) (Mapping, error) {
 	if err != nil {
 		return nil, &os.PathError{Op: "mmap", Path: name, Err: err}
 	}
-	return &mapping{unsafe.Slice((*byte)(start), st.Size())}, nil
+	return &mapping{unsafe.Slice((*byte)(start), st.Size()), name, st}, nil
 }
 
-type mapping struct{ b []byte }
+type mapping struct {
+	b    []byte
+	name string
+	info os.FileInfo // from when it was mapped
+}
 
 func (m *mapping) Bytes() []byte { return m.b }
 

@@ -91,18 +91,36 @@ type HintedCursor interface {
 	PreferCodes(cols []int)
 }
 
-// RangeTable is a Table whose arrays take memory when they are read. A scan reads a chunk that does
-// not fit in its budget in ranges of rows.
+// RangeTable is a Table whose arrays are packed, and take memory when they are read. Its cursors
+// are RangeCursors.
 type RangeTable interface {
-	Table
+	CursorTable
 	// UnpackedSize returns about the memory that Column takes for an array.
 	UnpackedSize(chunk, col int) int64
-	// OpenRanges returns a reader for the rows of a chunk before end, which the caller must close.
-	// Beside the ranges, it takes about memory bytes.
-	OpenRanges(chunk, end int, memory int64) RangeReader
 }
 
-// RangeReader reads a chunk a few rows at a time. Only one goroutine may use it.
+// RangeCursor reads a chunk in ranges of rows, which are the n rows from lo on. It is fast if those
+// of a column ascend, and begin at multiples of 1,024.
+type RangeCursor interface {
+	column.Cursor
+	// ReadRange is Read for a range. rows count from the start of the chunk, and lie in the range.
+	ReadRange(ctx context.Context, chunk, col, lo, n int, rows []int32) (*column.Array, error)
+	// Seekable reports whether the ranges of an array together cost no more than one Read.
+	Seekable(chunk, col int) bool
+	// Narrow clears bit i of candidates if it is quick to tell that row lo+i has none of some
+	// strings. These must not change while the cursor is open.
+	Narrow(chunk, col, lo int, values []string, candidates []uint64)
+	// Size returns about the memory that ReadRange takes.
+	Size(chunk, col, lo, n int) int64
+	// ExpectCopies says that the caller copies each array that is Reused, so that caching costs
+	// nothing more. It comes before the first read.
+	ExpectCopies()
+	// Limit lets later reads take only about so much memory beside their results, even if that makes
+	// them slower. 0 is no limit.
+	Limit(memory int64)
+}
+
+// RangeReader is the result of the deprecated cluster.Table.OpenRanges.
 type RangeReader interface {
 	// Size returns about the memory that Column takes.
 	Size(ctx context.Context, col, lo, n int) (int64, error)

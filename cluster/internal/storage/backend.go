@@ -128,12 +128,9 @@ type Values interface {
 	DictSize(col int) (unpacked, stored int64)
 	// PackedDict returns a copy of the packed frame of a dictionary, or nil if there is no sound one.
 	PackedDict(col int) []byte
-	// ReadRows returns some rows of the column of r in the i-th chunk without caching them, or nil
-	// if Array is the better way.
-	ReadRows(ctx context.Context, r *ColumnReader, i int, rows []int32, expected int64) (*column.Array, error)
-	// OpenPacked opens a packed array of the i-th chunk without unpacking it. p is nil if the values
-	// have no packs.
-	OpenPacked(ctx context.Context, i, col int) (p *column.Packed, d *column.Dict, at Location, err error)
+	// Seekable reports whether reading an array of the i-th chunk in parts costs no more than
+	// reading it at once.
+	Seekable(i, col int) bool
 	// Verify checks every byte of the packs, and calls read after each value.
 	Verify(read func(bytes int64) error) error
 }
@@ -143,17 +140,10 @@ type NoPacks struct{}
 
 func (NoPacks) InPacks() bool                         { return false }
 func (NoPacks) Cached(int, int) bool                  { return true }
+func (NoPacks) Seekable(int, int) bool                { return true }
 func (NoPacks) IsNested(int, int) bool                { return false }
 func (NoPacks) Uncache(int, int)                      {}
 func (NoPacks) ArraySize(int, int) int64              { return 0 }
 func (NoPacks) PackedDict(int) []byte                 { return nil }
 func (NoPacks) DictSize(int) (unpacked, stored int64) { return 0, 0 }
 func (NoPacks) Verify(func(int64) error) error        { return nil }
-
-func (NoPacks) ReadRows(context.Context, *ColumnReader, int, []int32, int64) (*column.Array, error) {
-	return nil, nil
-}
-
-func (NoPacks) OpenPacked(context.Context, int, int) (*column.Packed, *column.Dict, Location, error) {
-	return nil, nil, Location{}, nil
-}

@@ -46,6 +46,7 @@ type cacheEntry struct {
 	size    int64
 	err     error
 	at      *list.Element
+	used    int64 // the uptime when it was last asked for
 
 	fingerprint fingerprint // zero unless the array has many strings, and was unpacked from frame
 	frame       Location
@@ -89,6 +90,7 @@ func (c *Cache) GetVersion(ctx context.Context, key CacheKey, version any, fetch
 		} else if e.at != nil {
 			c.lru.MoveToFront(e.at)
 		}
+		e.used = uptime()
 		c.mu.Unlock()
 		if !known {
 			defer c.fetched(e)

@@ -11,8 +11,8 @@ import (
 )
 
 // A statement that copies the strings of a whole array or dictionary has just read them, so they
-// are in the cache. Their new table gets a copy of their frame, and nothing is compressed twice.
-// They are recognized by their content, whichever operators they have passed.
+// are in the cache if it has room. Their new table gets a copy of their frame, and nothing is
+// compressed twice. They are recognized by their content, whichever operators they have passed.
 
 // minCopiedText is the length of a text from which it is worth a search.
 const minCopiedText = 64 << 10

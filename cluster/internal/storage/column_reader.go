@@ -8,84 +8,256 @@ import (
 )
 
 const (
-	lookUpCost = 64 // bytes of a whole dictionary that are unpacked in the time of one look-up
+	lookUpCost = 64        // bytes of a whole dictionary that are unpacked in the time of one look-up
+	smallDict  = 256 << 10 // bytes that are not worth look-ups in a scan
 
-	// The first read of an array caches it, but a read of few rows counts as half of one. It is only
-	// a small read if the array and its dictionary are large, and so is a read of one row.
-	smallReads, fewRows, largeArray = 64, 16, 2 << 20
+	// sparseRead is the mean distance of rows from which a read verifies only their pages, and reads
+	// nothing ahead.
+	sparseRead = 4096
 )
+
+// Part is the N rows from Lo on of an array, or only those of them in Rows, unless that is nil.
+type Part struct {
+	Chunk, Col int
+	Lo, N      int
+	Rows       []int32 // of the chunk; they ascend
+}
+
+// Len returns the number of rows.
+func (p Part) Len() int {
+	if p.Rows != nil {
+		return len(p.Rows)
+	}
+	return p.N
+}
+
+// Of returns these rows of a whole array.
+func (p Part) Of(a *column.Array) *column.Array {
+	switch {
+	case p.Rows != nil:
+		return a.Gather(p.Rows)
+	case p.N < a.N:
+		return a.Slice(p.Lo, p.N)
+	}
+	return a
+}
+
+// List returns the numbers of the rows, or nil if they are all of an array of n rows.
+func (p Part) List(n int) []int32 {
+	if p.Rows != nil || p.N == n {
+		return p.Rows
+	}
+	rows := make([]int32, p.N)
+	for i := range rows {
+		rows[i] = int32(p.Lo + i)
+	}
+	return rows
+}
 
 // ColumnReader reads packed arrays of a column without caching them, into memory that it reuses.
 // Only one goroutine may use it at a time.
 type ColumnReader struct {
-	Col    int
-	Merged bool // the table has segments, so that the column's dictionary is not that of the values
+	Expected int64 // the rows in all chunks of the scan
+	Copied   bool  // the caller copies all that it reads
+	// Streams is the number of readers that may yet keep a stream of text from one part to the next,
+	// which takes memory. The others begin again for each part. Only frames without pages need one.
+	Streams *int
 
-	unpacker column.Unpacker
-	dict     *column.Dict // stays unpacked, whatever the cache does
+	unpacker  column.Unpacker
+	hasStream bool
+	counted   *lazy[column.Array] // the array of the last read
+	dict      *column.Dict        // stays unpacked, whatever the cache does
+	dictOf    *lazy[column.Array]
+	opened    *lazy[column.Array] // by unpacker
+	packed    *column.Packed      // of that array
+	verified  bool                // all of it
+
+	scanned       *DirectoryValues // see readAhead
+	last, ascents int              // its last chunk, and how often the chunks have ascended since they did not
+	cold          bool             // an array was not in the page cache
+	unmodified    *pack            // see verify
 }
 
-// ReadRows returns the given rows of the i-th chunk, or all if rows is nil. expected is the number
-// of rows in all chunks of the scan. ReadRows returns nil if v.Array is the better way.
-func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, rows []int32, expected int64) (a *column.Array, err error) {
-	m := v.manifest
-	l, dict, n := &v.arrays[i*len(m.Fields)+r.Col], &v.dicts[r.Col], int64(m.Rows[i])
-	cost, dictSize := int64(smallReads), int64(0)
-	if m.HasDict[r.Col] && !v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: r.Col})) {
-		dictSize = dict.unpackedSize()
+// Read returns a part of an array, or nil if values.Array is the better way. Unless it is Reused,
+// it may have a dictionary of its own.
+func (r *ColumnReader) Read(ctx context.Context, values Values, p Part) (a *column.Array, err error) {
+	v, ok := values.(*DirectoryValues)
+	if !ok || !v.Has(p.Chunk) {
+		return nil, nil
 	}
-	if rows != nil {
-		expected = expected * int64(len(rows)) / n
-		if len(rows) == 1 || len(rows) <= fewRows && l.unpackedSize()+dictSize > largeArray {
-			cost = 1
-		} else if len(rows) <= fewRows {
-			cost /= 2
+	l, n, lookUp := v.array(p.Chunk, p.Col), v.manifest.Rows[p.Chunk], false
+	isScan := p.Len() >= p.N/sparseRead && p.Len() > 1
+	if r.counted != l || p.Lo == 0 {
+		if v.Cached(p.Chunk, p.Col) {
+			return nil, nil
 		}
+		if isScan {
+			v.readAhead(r, p.Chunk, p.Col)
+		}
+		dictSize := v.uncachedDictSize(p.Col)
+		lookUp = p.N == n && r.Expected*int64(p.Len())/int64(max(n, 1))*lookUpCost < dictSize
+		if !lookUp && !l.isPacked() || !task.IsOnce(ctx) && v.admits(p.Chunk, p.Col, p.Len()*n/max(p.N, 1), dictSize, r.Copied) {
+			return nil, nil
+		}
+		r.counted = l
 	}
-	lookUp := expected*lookUpCost < dictSize
-	if !lookUp && !l.isPacked() {
-		return nil, nil
+	a, err = r.unpack(l, n, p, isScan)
+	switch {
+	case err != nil || a.Type != v.manifest.Fields[p.Col].Type || a.N != p.Len():
+		return nil, err
+	case IsCoded(a.Layout):
+		return r.withDict(ctx, v, p.Col, a, lookUp)
+	case a.Reused || a.Layout.IsNested():
+		return a, nil
 	}
-	if !task.IsOnce(ctx) && l.reads.Add(cost) >= smallReads && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
-		return nil, nil
-	}
+	return nil, nil // it is used in place, and need not be checked again
+}
+
+// unpack returns a part of an array of n rows.
+func (r *ColumnReader) unpack(l *lazy[column.Array], n int, p Part, isScan bool) (a *column.Array, err error) {
 	r.unpacker.Reuse = true
-	err = l.at.Read(func(b []byte) (err error) {
-		a, err = r.unpacker.Array(b, rows)
+	err = l.at.Read(func(frame []byte) (err error) {
+		if !l.isPacked() || l.nested.Load() {
+			a, err = r.unpacker.Array(frame, p.List(n))
+			return err
+		}
+		if err := r.open(l, frame, n, isScan); err != nil {
+			return err
+		}
+		if !r.hasStream && !l.seekable.Load() && r.Streams != nil && *r.Streams > 0 {
+			r.hasStream = true
+			*r.Streams--
+		}
+		if !r.hasStream {
+			defer r.packed.Close()
+		}
+		a, err = r.unpacker.Read(p.Lo, p.N, p.Rows)
 		return err
 	})
-	switch {
-	case err != nil || a.Type != m.Fields[r.Col].Type || rows == nil && a.N != m.Rows[i]:
-		return nil, err
-	case !IsCoded(a.Layout) && a.Reused, a.Layout.IsNested():
-		return a, nil
-	case !IsCoded(a.Layout):
-		return nil, nil // it is used in place, and need not be checked again
-	case lookUp:
-		var own *column.Array
+	if err != nil {
+		l.verified.Store(0)
+	}
+	return a, err
+}
+
+// open makes l, a packed array of n rows, that of the unpacker. For a scan it verifies all of it.
+func (r *ColumnReader) open(l *lazy[column.Array], frame []byte, n int, isScan bool) (err error) {
+	if r.opened == l && (r.verified || !isScan) {
+		return nil
+	}
+	r.Close()
+	if isScan {
+		if err := r.verify(l, frame); err != nil {
+			return err
+		}
+	}
+	if r.packed, err = r.unpacker.Open(frame, isScan); err != nil {
+		return err
+	}
+	if r.packed.Len() != n {
+		return ErrCorrupt
+	}
+	r.opened, r.verified = l, isScan
+	return nil
+}
+
+// Close frees the stream of r, if it has one.
+func (r *ColumnReader) Close() {
+	if r.packed != nil {
+		r.packed.Close()
+	}
+	if r.hasStream {
+		*r.Streams++
+	}
+	r.opened, r.packed, r.hasStream = nil, nil, false
+}
+
+// withDict gives the codes of a their strings. With lookUp, it unpacks only these if it can.
+func (r *ColumnReader) withDict(ctx context.Context, v *DirectoryValues, col int, a *column.Array, lookUp bool) (own *column.Array, err error) {
+	dict := &v.dicts[col]
+	if lookUp {
 		err = dict.at.Read(func(b []byte) (err error) {
 			own, err = r.unpacker.LookUp(a, b)
 			return err
 		})
-		if own != nil || err != nil {
+		if own != nil || err != nil || !a.Reused {
 			return own, err
 		}
 	}
-	if r.Merged {
-		return nil, nil
-	}
-	if r.dict, err = v.Dict(ctx, r.Col); err != nil {
-		return nil, err
-	}
-	if err := dict.touch(); err != nil {
-		return nil, err
+	if r.dictOf != r.counted {
+		if err := dict.touch(); err != nil {
+			return nil, err
+		}
+		d, err := v.Dict(ctx, col)
+		if err != nil {
+			return nil, err
+		}
+		r.dict, r.dictOf = d, r.counted
 	}
 	return a, a.SetDict(r.dict)
 }
 
+// Size returns about the memory that Read takes for a range of rows.
+func (r *ColumnReader) Size(values Values, p Part) (size int64) {
+	v, ok := values.(*DirectoryValues)
+	if !ok || v.ArraySize(p.Chunk, p.Col) == 0 {
+		return 0
+	}
+	l, n := v.array(p.Chunk, p.Col), v.manifest.Rows[p.Chunk]
+	size = v.ArraySize(p.Chunk, p.Col) * int64(p.N) / int64(n)
+	if v.manifest.Fields[p.Col].Type == column.String && !v.IsNested(p.Chunk, p.Col) {
+		_ = l.at.Read(func(frame []byte) (err error) { // Read finds the damage, too
+			if err = r.open(l, frame, n, false); err == nil {
+				size = r.packed.Size(p.Lo, p.N)
+			}
+			return err
+		})
+	}
+	return size
+}
+
+// Narrow is column.Unpacker.Narrow for a range of rows. It clears no bit because of damage.
+func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidates []uint64) {
+	v, ok := values.(*DirectoryValues)
+	if !ok || v.Cached(p.Chunk, p.Col) {
+		return
+	}
+	l := v.array(p.Chunk, p.Col)
+	if !l.isPacked() || !l.seekable.Load() {
+		return
+	}
+	if r.opened != l {
+		v.readAhead(r, p.Chunk, p.Col)
+	}
+	_ = l.at.Read(func(frame []byte) error { // Read finds the damage, too
+		if err := r.open(l, frame, v.manifest.Rows[p.Chunk], true); err != nil {
+			return err
+		}
+		return r.unpacker.Narrow(candidates, p.Lo, strings)
+	})
+}
+
+// uncachedDictSize returns the bytes that must be unpacked for the dictionary of a column.
+func (v *DirectoryValues) uncachedDictSize(col int) int64 {
+	if !v.manifest.HasDict[col] || v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: col})) {
+		return 0
+	}
+	return v.dicts[col].unpackedSize()
+}
+
+// Seekable is false while a large dictionary is packed, because look-ups in that are cheaper for
+// many rows at once.
+func (v *DirectoryValues) Seekable(i, col int) bool {
+	if !v.Has(i) {
+		return true
+	}
+	l := v.array(i, col)
+	return (!l.isPacked() || l.seekable.Load()) && v.uncachedDictSize(col) <= smallDict
+}
+
 // Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
 func (v *DirectoryValues) Cached(i, col int) bool {
-	cached := !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
+	cached := !v.Has(i) || v.array(i, col).value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
 	for k := 0; cached && k < len(v.manifest.Leaves); k++ {
 		leaf, ok := v.child(i, col, k)
 		cached = !ok || v.Cached(i, leaf)
@@ -98,7 +270,7 @@ func (v *DirectoryValues) IsNested(i, col int) bool {
 	if !v.Has(i) || v.manifest.Fields[col].Type != column.String {
 		return false
 	}
-	l := &v.arrays[i*len(v.manifest.Fields)+col]
+	l := v.array(i, col)
 	return l.isPacked() && l.nested.Load()
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// Most values in a directory are packed (see column.AppendPaged). They are unpacked for their
-// first reader, and stay in the node's cache while nobody else needs the memory. Other nodes never
-// see the packed form.
+// Most values in a directory are packed (see column.AppendPaged). Those that are unpacked whole
+// stay in the node's cache while nobody else needs the memory. Other nodes never see the packed
+// form.
 
 // LimitedBudget is a budget that knows its size.
 type LimitedBudget interface{ Limit() int64 }
@@ -25,6 +25,7 @@ func (l *lazy[T]) isPacked() bool {
 	if !l.packed.Load() && l.value.Load() == nil {
 		_ = l.at.Read(func(b []byte) error {
 			l.nested.Store(column.IsNestedFrame(b))
+			l.seekable.Store(column.IsSeekable(b))
 			l.packed.Store(column.IsPacked(b))
 			return nil
 		})
@@ -190,7 +191,7 @@ func (v *DirectoryValues) ArraySize(i, col int) int64 {
 	if !v.Has(i) {
 		return 0
 	}
-	size := v.arrays[i*len(v.manifest.Fields)+col].unpackedSize()
+	size := v.array(i, col).unpackedSize()
 	for k := range v.manifest.Leaves {
 		if leaf, ok := v.child(i, col, k); ok {
 			size += v.ArraySize(i, leaf)
@@ -205,25 +206,6 @@ func (v *DirectoryValues) DictSize(col int) (unpacked, stored int64) {
 		return 0, 0
 	}
 	return v.dicts[col].unpackedSize(), v.dicts[col].at.size
-}
-
-// OpenPacked opens a packed array of the i-th chunk without unpacking it, and returns it with the
-// dictionary of its codes. p reads from a mapped file: use it only within at.Read.
-func (v *DirectoryValues) OpenPacked(ctx context.Context, i, col int) (p *column.Packed, d *column.Dict, at Location, err error) {
-	at = v.arrays[i*len(v.manifest.Fields)+col].at
-	err = at.Read(func(b []byte) (err error) {
-		if p, err = column.OpenPacked(b); err != nil {
-			return err
-		}
-		if p.Len() != v.manifest.Rows[i] {
-			return ErrCorrupt
-		}
-		return v.dicts[col].touch()
-	})
-	if err == nil && p.TextOffset(p.Len()) == 0 { // else it has plain strings
-		d, err = v.Dict(ctx, col)
-	}
-	return p, d, at, err
 }
 
 func (v *DirectoryValues) PackedDict(col int) (frame []byte) {

@@ -29,14 +29,17 @@ type DirectoryValues struct {
 
 // lazy is a value that is read when it is first needed.
 type lazy[T any] struct {
-	at      Location
-	mu      sync.Mutex
-	value   atomic.Pointer[T]
-	recheck atomic.Bool // the next reader must check the bytes again
-	packed  atomic.Bool
-	nested  atomic.Bool  // it is set before packed
-	size    atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
-	reads   atomic.Int64 // by ColumnReaders, in small reads
+	at        Location
+	mu        sync.Mutex
+	value     atomic.Pointer[T]
+	recheck   atomic.Bool // the next reader must check the bytes again
+	packed    atomic.Bool
+	nested    atomic.Bool  // it is set before packed
+	seekable  atomic.Bool  // the same
+	size      atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
+	reads     atomic.Int64 // by ColumnReaders, in small reads
+	firstRead atomic.Int64 // the uptime of the first of these
+	verified  atomic.Int64 // the uptime when a scan verified its checksum, or 0
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
@@ -202,6 +205,7 @@ func (v *DirectoryValues) invalidate() {
 	v.unpacked.Invalidate(map[uint64]bool{v.cached.Load(): true})
 	for i := range v.arrays {
 		v.arrays[i].recheck.Store(true)
+		v.arrays[i].verified.Store(0)
 	}
 	for i := range v.dicts {
 		v.dicts[i].recheck.Store(true)
@@ -217,6 +221,11 @@ func (v *DirectoryValues) lacks(i int) bool {
 		}
 	}
 	return true
+}
+
+// array returns the array of a column in the i-th chunk.
+func (v *DirectoryValues) array(i, col int) *lazy[column.Array] {
+	return &v.arrays[i*len(v.manifest.Fields)+col]
 }
 
 func (v *DirectoryValues) Has(i int) bool {
@@ -237,14 +246,18 @@ func (v *DirectoryValues) Array(ctx context.Context, i, col int) (*column.Array,
 		}
 		return a, v.manifest.CheckArray(a, i, col)
 	}
-	l := &v.arrays[i*len(v.manifest.Fields)+col]
+	l := v.array(i, col)
 	if !l.isPacked() {
 		return l.get(read)
 	}
 	if err := v.dicts[col].touch(); err != nil {
 		return nil, err
 	}
-	return v.unpackedArray(ctx, ValueID{Chunk: i, Col: col}, l.at, read)
+	a, err := v.unpackedArray(ctx, ValueID{Chunk: i, Col: col}, l.at, read)
+	if err != nil {
+		l.verified.Store(0)
+	}
+	return a, err
 }
 
 func (v *DirectoryValues) Dict(ctx context.Context, col int) (*column.Dict, error) {

@@ -54,13 +54,16 @@
 // Values, indexes and entries are frames of package column, with a version and a checksum. Only the
 // padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
 // into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
-// (see column.AppendPaged), and a [Cache] has those that were unpacked last. Others are used in
-// place. A [ColumnReader] checks and unpacks only the pages of a large value that have its rows.
+// (see column.AppendPaged). Others are used in place.
 //
-// A column is unpacked whole if scans read many of its rows, or a few rows often. It stays in the
-// cache until its memory is needed, and its mapped pages are released. A statement that no other
-// follows (engine.Once) caches nothing, and reuses its buffers instead. Other nodes are sent
-// unpacked columns.
+// Scans read packed arrays with a [ColumnReader], which reuses its buffers. For a few rows it
+// checks only their pages. Otherwise it reads the column's next arrays ahead, and checks the whole
+// array: again after a minute, after it has left the page cache, and once its file was written to
+// (page_cache.go).
+//
+// An array that is read again and again is unpacked whole for the [Cache] (cache_admission.go). It
+// stays there until its memory is needed, and its mapped pages are released. A statement that no
+// other follows (engine.Once) caches only dictionaries. Other nodes are sent unpacked columns.
 //
 // A new table gets copies of the frames of cached strings that it has unchanged (cache_frames.go).
 // Its packs are synced while they are written, so that a commit waits only for their ends.

@@ -2,6 +2,7 @@ package eval
 
 import (
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -88,6 +89,27 @@ func (ev *Evaluator) Filter(b *vector.Batch) (rows []int32, err error) {
 		return nil, withPosition(err, b)
 	}
 	return rows, nil
+}
+
+// Narrow is Filter for a bitmap of the rows of b, in which it clears those that fail. It does
+// nothing and returns false unless the condition works on encoded data alone, and cannot fail.
+func (ev *Evaluator) Narrow(b *vector.Batch, rows []uint64) bool {
+	var masks []*masked
+	switch c := ev.condition().(type) {
+	case *masked:
+		masks = []*masked{c}
+	case *andCondition:
+		if len(c.rest) == 0 {
+			masks = c.masks
+		}
+	}
+	if masks == nil || ev.and != nil || slices.ContainsFunc(masks, func(m *masked) bool { return !m.ready(b) }) {
+		return false
+	}
+	for i := 0; i < len(masks) && !bitmap(rows).none(); i++ {
+		masks[i].narrow(b, rows)
+	}
+	return true
 }
 
 // Count returns the number of rows that Filter would return, often without listing them.

@@ -20,11 +20,12 @@
 //
 // # Scans
 //
-// A chunk that is not cached is read through a cursor, into buffers that are reused
-// (scan_stages.go). The columns of the filter come first, beginning with the cheapest conditions
-// and the threshold of a top-k. Later columns are read only for the rows that are left, if these
-// are few. A chunk that does not fit the memory budget is unpacked in ranges of rows
-// (scan_ranges.go).
+// A chunk that is not cached is read through a cursor, into buffers that are reused. That of a
+// directory unpacks ranges of some thousand rows, which stay in the processor's cache, and shorter
+// ones if the budget demands it (scan_cursor.go). The columns of the filter come first, beginning
+// with the cheapest conditions and the threshold of a top-k (scan_stages.go). Equality and IN look
+// at strings while they are compressed. Later columns are read only for the rows that are left, if
+// these are few.
 //
 // ORDER BY with LIMIT begins with the chunks whose statistics promise the first rows, so most rows
 // are never read. It sorts only its keys and the ids of the rows, and fetches the other columns at
@@ -41,8 +42,8 @@
 // # Rules
 //
 // A worker owns its batches, its evaluators and its sinkWorker, so the inner loops share and lock
-// nothing. A sink copies what it retains, or refers to its arrays. So only aggregates and top-ks
-// get arrays that are Reused, and they must copy each string that is Borrowed before they keep it.
+// nothing. A sink copies what it retains, or refers to its arrays. So only some sinks get arrays
+// that are Reused (see [lending]), and they must copy each string that is Borrowed to keep it.
 // Every loop over batches checks the context, so that a query ends within a few milliseconds after
 // it was cancelled. An operator reserves from the [Memory] budget before it allocates memory that
 // grows with the data. If that is refused, a sort, aggregate, join or window spills to disk
@@ -55,6 +56,8 @@
 // on one after the other. Rows are partitioned by the hashes of their keys, or for a sort by
 // splitters from a sample. A partition that is still too large is split again. A join without keys
 // cuts one side into blocks, and probes each with all of the other side.
+//
+// An aggregate by a key by which its table is clustered needs no disk (aggregate_ranges.go).
 //
 // If the order of the result is visible (order.go), the rows of a window or join are numbered
 // first, and the results are sorted by these numbers. An aggregate with a group that is too large

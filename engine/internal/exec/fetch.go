@@ -173,10 +173,15 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 
 // fetchRanges fetches column i from a chunk that does not fit in memory.
 func (f *fetchSink) fetchRanges(p *fetchPart, i int, values []column.Value, memory *Memory) error {
-	r := f.scan.Table.(contract.RangeTable).OpenRanges(p.chunk, int(p.rows[len(p.rows)-1])+1, 0)
-	defer r.Close()
+	ctx := task.Once(task.WithChildren(f.q.ctx))
+	c := f.scan.Table.(contract.RangeTable).Cursor(ctx).(contract.RangeCursor)
+	defer c.Close()
+	c.Limit(1)
 	for k, row := range p.rows {
-		a, err := readRange(f.q.ctx, f.scan, r, i, int(row), 1)
+		a, err := c.ReadRange(ctx, p.chunk, f.scan.Cols[i], int(row), 1, nil)
+		if err == nil {
+			a, err = f.scan.Viewed(i, a)
+		}
 		if err == nil {
 			err = storeValues(values, p.at[k:k+1], a, memory)
 		}

@@ -38,7 +38,7 @@ type readChunk struct {
 func (q *query) read(n *plan.Read, s sink) error {
 	ctx, cancel := context.WithCancel(q.ctx)
 	r := &reading{done: make([]chan struct{}, q.threads), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
-	lends := borrows(s) || lendToTopK(s)
+	lends := lendingTo(s) == lendAll || lendToTopK(s)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()

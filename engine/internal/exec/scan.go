@@ -32,7 +32,7 @@ type scan struct {
 	merges  bool  // see pushRows
 	rowIDs  bool  // see withRowIDs
 
-	// For chunks that are not cached; see scan_stages.go.
+	// For chunks that are not cached; see scan_cursor.go.
 	table    contract.CursorTable
 	keys     contract.KeySearch // may be nil
 	all      []int              // the indexes of the columns
@@ -40,7 +40,7 @@ type scan struct {
 	complete bool  // the stages are all of the filter
 	sharers  int   // workers that read a chunk together
 	want     int64 // the rows of a chunk that can be needed, or 0 for all
-	lends    bool  // the sink may get Reused arrays
+	lends    lending
 
 	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
 
@@ -63,10 +63,9 @@ type scanWorker struct {
 	push   func(*vector.Batch) error // takes the rows that pass the filter
 	batch  vector.Batch
 	arrays []*column.Array
-	chunk  int        // of arrays, or -1
-	ranges *rangeScan // nil unless the arrays are those of a range
-	few    int        // if fewer rows of a batch pass the filter, they wait in passed
-	passed []int32    // rows of the arrays
+	chunk  int     // of arrays, or -1
+	few    int     // if fewer rows of a batch pass the filter, they wait in passed
+	passed []int32 // rows of the arrays
 }
 
 // scan runs n, which is node or stands for it, into s.
@@ -81,12 +80,12 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 			c.Close()
 		}
 	}()
-	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
+	src.step, src.want, src.lends = q.rows, orderedPrefix(s), lendingTo(s)
 	src.merges, src.bound = !streams(s), q.lowerBounds[node]
 	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
 		src.split(32 * q.threads)
 	}
-	for i := 0; src.lends && src.sharers > 0 && i < len(node.Cols); i++ {
+	for i := 0; src.lends == lendAll && src.sharers > 0 && i < len(node.Cols); i++ {
 		if src.filter == nil || !slices.Contains(src.filter.cols, i) {
 			src.aggregated = append(src.aggregated, node.Cols[i])
 		}
@@ -98,7 +97,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if q.pruner != nil && q.pruner.scan == node {
 		src.pruner = q.pruner
 		q.pruner.order(src.parts)
-		src.lends = src.sharers > 0 && q.pruner.sorter.keep <= vector.Size && lendToTopK(s)
+		if src.sharers > 0 && q.pruner.sorter.keep <= vector.Size && lendToTopK(s) {
+			src.lends = lendAll
+		}
 	}
 	return q.run(n, src, s)
 }
@@ -124,7 +125,7 @@ func newScan(ctx context.Context, n *plan.Scan, o Options, rowIDs bool) *scan {
 		var staged *stagedChunk
 		if rowIDs || searched || !s.cached(c, s.all) {
 			if s.sharers == 0 {
-				s.planStages(c, len(n.ChunkList()))
+				s.planStages(ctx, c, len(n.ChunkList()))
 			}
 			if s.sharers == 1 || searched {
 				most = max(rows, 1)
@@ -171,11 +172,11 @@ func (s *scan) split(n int) {
 
 // planStages prepares for chunks that are not cached, from the first on. Each is one morsel, so
 // that a worker uses what it has decoded. But the workers share them if there are few, or if the
-// budget has no room for a chunk each.
-func (s *scan) planStages(first, chunks int) {
+// budget has no room for a chunk each, and ranges would cost more.
+func (s *scan) planStages(ctx context.Context, first, chunks int) {
 	stages, complete := plan.Stages(s.node.Filter)
 	for _, st := range stages {
-		s.stages = append(s.stages, newStage(st))
+		s.stages = append(s.stages, newStage(st).withStrings(st))
 	}
 	threads := len(s.workers)
 	s.complete, s.sharers = complete, 1
@@ -184,7 +185,11 @@ func (s *scan) planStages(first, chunks int) {
 		s.sharers = max(threads/min(chunks, full), 1)
 	}
 	if !s.memory.fitsChunk(unpackedSize(s.node, first, s.node.Cols...), threads*chunkWorkers) {
-		s.sharers = min(threads, chunkWorkers)
+		c := s.table.Cursor(ctx)
+		defer c.Close()
+		if !s.seekable(c, first) {
+			s.sharers = min(threads, chunkWorkers)
+		}
 	}
 }
 
@@ -226,14 +231,18 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		}
 	}
 	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, p.chunk, s.node.Cols...), len(s.workers), sharers)
+	limit := int64(0)
 	if !whole {
-		return s.readRanges(ctx, sw, p)
+		limit, taken = s.memory.reserveRanges(len(s.workers))
 	}
 	if taken > 0 {
 		defer s.memory.Shrink(taken)
 	}
-	if p.staged != nil {
-		return s.readStaged(ctx, sw, p)
+	switch {
+	case !whole || p.staged != nil && s.sharers == 1:
+		return s.readRanges(ctx, sw, p, limit)
+	case p.staged != nil:
+		return s.readShared(ctx, sw, p)
 	}
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
@@ -244,14 +253,14 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 			defer func() { sw.cutoff = nil }()
 		}
 	}
-	return s.pushRows(ctx, sw, p, max(p.lo, s.bound.firstRow(sw.arrays)), p.lo+p.n, 0)
+	return s.pushRows(ctx, sw, p, max(p.lo, s.bound.firstRow(sw.arrays)), p.lo+p.n)
 }
 
-// pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first
-// of the chunk. If the filter leaves few, those of several windows make one batch, since each batch
-// costs all operators some time. But no row waits that could end the scan early, or is a result.
-func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi, first int) error {
-	if s.merges && s.pruner == nil && sw.ranges == nil && len(sw.arrays) > 0 {
+// pushRows passes on the rows from lo to hi of the arrays of a worker. If the filter leaves few,
+// those of several windows make one batch, since each batch costs all operators some time. But no
+// row waits that could end the scan early, or is a result.
+func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi int) error {
+	if s.merges && s.pruner == nil && len(sw.arrays) > 0 {
 		sw.few, sw.passed = s.step/8, sw.passed[:0]
 		defer func() { sw.few = 0 }()
 	}
@@ -259,7 +268,7 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 		b := &sw.batch
 		b.SetWindow(sw.arrays, lo, min(s.step, hi-lo))
 		b.Expected = s.total
-		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + lo}
+		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: lo}
 		if err := sw.pass(b); err != nil {
 			return err
 		}
@@ -267,7 +276,7 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 			b.SetWindow(sw.arrays, 0, hi)
 			b.Select(sw.passed)
 			b.Expected = s.total * int64(n) / int64(min(lo+s.step, hi)-int(sw.passed[0]))
-			b.Place = vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + int(sw.passed[0])}
+			b.Place = vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: int(sw.passed[0])}
 			sw.passed = sw.passed[:0]
 			if err := sw.push(b); err != nil {
 				return err
@@ -298,11 +307,6 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 	sel, err := sw.filter.Filter(b)
 	if err != nil || len(sel) == 0 {
 		return err
-	}
-	if sw.ranges != nil {
-		if err := sw.ranges.load(sw.ranges.all); err != nil {
-			return err
-		}
 	}
 	b.Select(sel)
 	if len(sel) >= sw.few && len(sw.passed) == 0 {

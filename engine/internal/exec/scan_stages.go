@@ -3,8 +3,8 @@ package exec
 import (
 	"context"
 	"errors"
+	"math/bits"
 	"slices"
-	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -12,35 +12,57 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// A chunk that is not cached is read through a cursor, in stages. Each stage reads the columns of
-// a part of the filter, and narrows the rows. The other columns come last. A column is not read if
-// no row is left, and only for these rows if few are left (late materialization).
+// A range of rows is read in stages. Each stage reads the columns of a part of the filter, and
+// narrows the rows. The other columns come last. A column is not read if no row is left, and only
+// for these rows if few are left (late materialization).
 
-// fewRows is the divisor for the rows of a chunk up to which they are read one by one.
-const fewRows = 16
+const (
+	// fewRows is the divisor for the rows of a range up to which they are read one by one.
+	fewRows = 16
+	// maxPackedStrings is the length of an IN list up to which it rules out most compressed strings.
+	maxPackedStrings = 256
+)
 
 // stage is a condition, and the columns that it reads.
 type stage struct {
 	cols    []int
 	program *eval.Program
+	strings []string // unless it is nil, the only column must have one of these
 }
 
-func newStage(cond plan.Expr) *stage { return &stage{plan.ColumnsIn(cond), eval.Prepare(cond)} }
-
-// stagedChunk is a chunk that the first of its morsels reads for all.
-type stagedChunk struct {
-	mu      sync.Mutex
-	reader  *chunkReader // nil until it has been read
-	morsels int          // that have not ended
+func newStage(cond plan.Expr) *stage {
+	return &stage{cols: plan.ColumnsIn(cond), program: eval.Prepare(cond)}
 }
 
-// chunkReader reads one chunk after the other.
+// withStrings sets the strings of st, whose condition is cond.
+func (st *stage) withStrings(cond plan.Expr) *stage {
+	x, values := listedValues(plan.Conjuncts(cond)[0], nil, maxPackedStrings)
+	if c, ok := x.(*plan.Column); ok && c.T == column.String && len(st.cols) == 1 {
+		for _, v := range values {
+			st.strings = append(st.strings, v.Str)
+		}
+	}
+	return st
+}
+
+// rowsForm says how a chunkReader knows which rows of its arrays are left.
+type rowsForm uint8
+
+const (
+	everyRow   rowsForm = iota
+	maskedRows          // only between stages
+	listedRows
+)
+
+// chunkReader reads one range after the other.
 type chunkReader struct {
 	scan    *scan
-	cursors []column.Cursor // for goroutines that read different columns
+	cursors []column.Cursor      // for goroutines that read different columns
+	ranges  contract.RangeCursor // the first of these, or nil
 	filters map[*stage]*eval.Evaluator
 	room    *vector.Room
 	batch   vector.Batch
@@ -49,123 +71,90 @@ type chunkReader struct {
 	filter  *eval.Evaluator
 	passed  []int32 // the rows that it has kept
 
-	chunk    int
+	morsel scanMorsel
+	shared bool   // the range is the whole chunk, which all cursors read
+	cached []bool // by column
+	stages []*stage
+	cutoff *stage // of a top-k, which is the first of stages; may be nil
+
+	lo, size int             // the range
+	unpacked int64           // bytes that were read for it
 	arrays   []*column.Array // nil if not read yet
 	n        int             // rows of each array
-	rows     []int32         // of the chunk that the arrays have; nil for all
-	sel      []int32         // the rows of the arrays that are left, if narrowed
-	ids      []int64         // memory for the ids of the rows
-	narrowed bool
-	filtered bool // all of the filter has been applied
+	rows     []int32         // of the chunk that the arrays have; nil for the whole range
+	form     rowsForm
+	mask     []uint64 // of maskedRows
+	masked   int      // its set bits
+	sel      []int32  // of listedRows
+	filtered bool     // all of the filter has been applied
+	enough   bool     // no later row of the chunk is needed
+
+	// Memory that is used again.
+	sieves  [2]column.Sieve // which take turns
+	compact int             // how often they were used
+	rowList []int32
+	ids     []int64
+	missing []int
 }
 
-// readStaged is scan.read for a morsel of a stagedChunk.
-func (s *scan) readStaged(ctx context.Context, sw *scanWorker, p scanMorsel) error {
-	r, err := s.openStaged(ctx, p)
-	if err != nil {
-		return err
+// begin prepares for the ranges of a morsel.
+func (r *chunkReader) begin(p scanMorsel, shared bool) {
+	s := r.scan
+	delete(r.filters, r.cutoff)
+	r.morsel, r.shared, r.stages, r.cutoff, r.cached = p, shared, s.stages, nil, r.cached[:0]
+	for _, col := range s.node.Cols {
+		r.cached = append(r.cached, s.table.Cached(p.chunk, col))
 	}
-	lo, hi := p.lo, p.lo+p.n
-	if r.rows != nil {
-		lo, hi = between(r.rows, lo, hi)
-	}
-	if r.narrowed {
-		lo, hi = between(r.sel, lo, hi)
-	}
-	for b, stop := &sw.batch, ctx.Err; lo < hi && err == nil; lo += s.step {
-		first := r.window(b, lo, min(lo+s.step, hi))
-		if r.rows != nil {
-			first = int(r.rows[first])
-		}
-		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first}
-		if r.filtered {
-			err = sw.push(b)
-		} else {
-			err = sw.pass(b)
-		}
-	}
-	return err
-}
-
-// between returns the range of rows, which ascend, that has those from lo to hi.
-func between(rows []int32, lo, hi int) (from, to int) {
-	from, _ = slices.BinarySearch(rows, int32(lo))
-	to, _ = slices.BinarySearch(rows, int32(hi))
-	return from, to
-}
-
-// openStaged returns the reader that has the chunk of p.
-func (s *scan) openStaged(ctx context.Context, p scanMorsel) (*chunkReader, error) {
-	c := p.staged
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.reader == nil {
-		r := s.idleReader(ctx)
-		if err := r.read(ctx, p); err != nil {
-			return nil, err
-		}
-		c.reader = r
-	}
-	return c.reader, nil
-}
-
-// idleReader returns a reader that no chunk uses.
-func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if last := len(s.idle) - 1; last >= 0 {
-		r, s.idle = s.idle[last], s.idle[:last]
-		return r
-	}
-	r = &chunkReader{scan: s, filters: map[*stage]*eval.Evaluator{}, arrays: s.newArrays()}
-	r.room = vector.NewRoom(s.memory, r.run)
-	for range s.sharers {
-		c := newCursor(ctx, s.table, s.total)
-		if c, ok := c.(contract.HintedCursor); ok {
-			c.PreferCodes(s.aggregated)
-		}
-		r.cursors = append(r.cursors, c)
-	}
-	s.cursors = append(s.cursors, r.cursors...)
-	return r
-}
-
-// newCursor returns a cursor for a scan of an estimated number of rows. If these are few, it need
-// not unpack a dictionary that serves all rows of the table.
-func newCursor(ctx context.Context, t contract.CursorTable, rows int64) column.Cursor {
-	c := t.Cursor(ctx)
-	if hinted, ok := c.(contract.HintedCursor); ok {
-		hinted.Expect(rows)
-	}
-	return c
-}
-
-// endStaged ends a morsel of c. The last one frees the reader.
-func (s *scan) endStaged(c *stagedChunk) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.morsels--; c.morsels == 0 && c.reader != nil {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.idle = append(s.idle, c.reader)
+	if s.filter != nil && s.complete && r.areCached(s.filter.cols) {
+		r.stages = []*stage{s.filter} // faster as a whole
 	}
 }
 
-// read reads the rows of the chunk of p that may pass the filter.
-func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
+func (r *chunkReader) areCached(cols []int) bool {
+	return !slices.ContainsFunc(cols, func(i int) bool { return !r.cached[i] })
+}
+
+// read reads those of n rows from lo on that may pass the filter.
+func (r *chunkReader) read(ctx context.Context, lo, n int) error {
 	s := r.scan
 	clear(r.arrays)
-	r.chunk, r.n, r.rows, r.narrowed, r.filtered = p.chunk, s.node.Table.ChunkRows(p.chunk), nil, false, s.complete
-	stages := s.stages
-	if s.filter != nil && s.complete && s.cached(p.chunk, s.filter.cols) {
-		stages = []*stage{s.filter} // faster as a whole
+	r.lo, r.size, r.unpacked, r.n, r.rows, r.form = lo, n, 0, n, nil, everyRow
+	r.filtered, r.enough = s.complete, false
+	err := r.runStages(ctx)
+	r.list()
+	if err != nil || r.left() == 0 {
+		return err
 	}
-	if cond := s.pruner.stage(p); cond != nil {
-		cutoff := newStage(cond)
-		defer delete(r.filters, cutoff)
-		stages = append([]*stage{cutoff}, stages...)
+	if r.filtered && 0 < s.want && s.want < int64(r.left()) {
+		if r.form == everyRow {
+			r.sel, r.form = vector.Range(0, int(s.want)), listedRows
+		}
+		r.sel, r.enough = r.sel[:s.want], true
 	}
-	for _, st := range stages {
+	if err := r.load(ctx, s.all); err != nil {
+		return err
+	}
+	r.handOver()
+	return nil
+}
+
+// runStages narrows the rows of the range, until none is left.
+func (r *chunkReader) runStages(ctx context.Context) error {
+	s := r.scan
+	if r.cutoff == nil {
+		if cond := s.pruner.stage(r.morsel); cond != nil {
+			r.cutoff = newStage(cond)
+			r.stages = append([]*stage{r.cutoff}, r.stages...)
+		}
+	}
+	for _, st := range r.stages {
+		if i := st.cols[0]; st.strings != nil && r.ranges != nil && r.arrays[i] == nil && r.rows == nil && r.beginMask() {
+			r.ranges.Narrow(r.morsel.chunk, s.node.Cols[i], r.lo, st.strings, r.mask)
+			r.endMask()
+		}
+		if r.left() == 0 {
+			break
+		}
 		if err := r.load(ctx, st.cols); err != nil {
 			return err
 		}
@@ -174,70 +163,118 @@ func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
 			break
 		}
 		if r.left() == 0 {
-			return nil
+			break
 		}
 	}
-	if r.filtered && 0 < s.want && s.want < int64(r.left()) {
-		if !r.narrowed {
-			r.sel, r.narrowed = vector.Range(0, int(s.want)), true
-		}
-		r.sel = r.sel[:s.want]
+	return ctx.Err()
+}
+
+// handOver copies the arrays that the sink may not borrow, and adds the ids of the rows.
+func (r *chunkReader) handOver() {
+	s := r.scan
+	arrays, needsCopy := r.arrays[:len(s.all)], func(a *column.Array) bool { return a.Reused && !s.lends.covers(a) }
+	if r.form == listedRows && (slices.ContainsFunc(arrays, needsCopy) || s.rowIDs && len(r.sel) <= r.n/fewRows) {
+		r.gather(s.lends)
 	}
-	if err := r.load(ctx, s.all); err != nil {
-		return err
-	}
-	copies := !s.lends && slices.ContainsFunc(r.arrays[:len(s.all)], func(a *column.Array) bool { return a.Reused })
-	if r.narrowed && (copies || s.rowIDs && len(r.sel) <= r.n/fewRows) {
-		r.compact()
-	} else if copies {
-		for i := range s.all {
-			r.arrays[i] = r.arrays[i].Owned()
+	for i, a := range arrays {
+		if needsCopy(a) {
+			arrays[i] = a.Owned()
 		}
 	}
-	if s.rowIDs {
-		if !s.lends {
-			r.ids = nil
-		}
-		ids := rowIDs(r.ids, r.chunk, 0, r.n, r.rows)
-		r.arrays[len(s.all)], r.ids, ids.Reused = ids, ids.I64, s.lends
+	if !s.rowIDs {
+		return
 	}
-	return nil
+	if s.lends != lendAll {
+		r.ids = nil
+	}
+	lo := r.lo
+	if r.rows != nil {
+		lo = 0
+	}
+	ids := rowIDs(r.ids, r.morsel.chunk, lo, r.n, r.rows)
+	r.arrays[len(s.all)], r.ids, ids.Reused = ids, ids.I64, s.lends == lendAll
 }
 
 // left returns the number of rows that are left.
 func (r *chunkReader) left() int {
-	if r.narrowed {
+	switch r.form {
+	case maskedRows:
+		return r.masked
+	case listedRows:
 		return len(r.sel)
 	}
 	return r.n
 }
 
+// expected returns vector.Batch.Expected for the rows that are left.
+func (r *chunkReader) expected() int64 { return r.scan.total * int64(r.left()) / int64(r.size) }
+
+// beginMask makes the rows maskedRows, and returns false if they are listed already.
+func (r *chunkReader) beginMask() bool {
+	if r.form == everyRow {
+		r.mask, r.masked, r.form = slices.Grow(r.mask[:0], r.n/64+1)[:(r.n+63)/64], r.n, maskedRows
+		for i := range r.mask {
+			r.mask[i] = 1<<64 - 1
+		}
+		r.mask[len(r.mask)-1] >>= -r.n & 63
+	}
+	return r.form == maskedRows
+}
+
+// endMask is called when bits of the mask may have been cleared.
+func (r *chunkReader) endMask() {
+	n := 0
+	for _, w := range r.mask {
+		n += bits.OnesCount64(w)
+	}
+	r.masked = n
+}
+
+// list gives maskedRows one of the other forms.
+func (r *chunkReader) list() {
+	switch {
+	case r.form != maskedRows:
+	case r.masked == r.n:
+		r.form = everyRow
+	case r.masked == 0:
+		r.sel, r.form = r.sel[:0], listedRows
+	default:
+		r.sel = slices.Grow(r.sel[:0], 64*len(r.mask)+kernel.RowsSlack)
+		r.sel, r.form = r.sel[:kernel.Rows(r.sel, r.mask)], listedRows
+	}
+}
+
 // window makes b those from lo to hi of the rows that are left. It returns the first.
 func (r *chunkReader) window(b *vector.Batch, lo, hi int) (first int) {
 	first = lo
-	if r.narrowed {
+	if r.form == listedRows {
 		first = int(r.sel[lo])
 	}
-	if !r.narrowed || int(r.sel[hi-1])-first == hi-lo-1 {
+	if r.form == everyRow || int(r.sel[hi-1])-first == hi-lo-1 {
 		b.SetWindow(r.arrays, first, hi-lo)
 	} else {
 		b.SetWindow(r.arrays, 0, r.n)
 		b.Select(r.sel[lo:hi])
 	}
-	b.Expected = r.scan.total * int64(r.left()) / int64(r.scan.node.Table.ChunkRows(r.chunk))
+	b.Expected = r.expected()
 	return first
 }
 
-// narrow keeps the rows that pass a stage. If that fails or loses a value, it changes nothing and
-// returns false. The whole filter then runs batch by batch, and reports what the query reaches.
+// narrow keeps the rows that pass a stage. If that fails or loses a value, it may keep others, too,
+// and returns false. The whole filter then runs batch by batch, and reports what the query reaches.
 func (r *chunkReader) narrow(ctx context.Context, st *stage) bool {
 	if r.filters[st] == nil {
 		r.filters[st] = st.program.New()
 	}
 	r.stage, r.filter, r.passed = st, r.filters[st], r.passed[:0]
-	b, left := &r.batch, r.left()
+	b := &r.batch
 	b.Stop, b.Losses = ctx.Err, &r.losses
 	defer passTimeTexts(ctx, &r.losses)
+	if r.beginMask() && r.narrowMask() {
+		return true
+	}
+	r.list()
+	left := r.left()
 	for lo := 0; lo < left; lo += r.scan.step {
 		r.window(b, lo, min(lo+r.scan.step, left))
 		if err := errors.Join(ctx.Err(), r.room.Run(b)); r.losses.Take() != nil || err != nil {
@@ -245,7 +282,23 @@ func (r *chunkReader) narrow(ctx context.Context, st *stage) bool {
 		}
 	}
 	if len(r.passed) < left {
-		r.sel, r.passed, r.narrowed = r.passed, r.sel, true
+		r.sel, r.passed, r.form = r.passed, r.sel, listedRows
+	}
+	return true
+}
+
+// narrowMask is narrow for a condition that works on bitmaps. It returns false for any other.
+func (r *chunkReader) narrowMask() bool {
+	defer r.endMask()
+	b, expected := &r.batch, r.expected()
+	b.Within(r.room)
+	for lo := 0; lo < r.n; lo += vector.Size {
+		n := min(vector.Size, r.n-lo)
+		b.SetWindow(r.arrays, lo, n)
+		b.Expected = expected
+		if !r.filter.Narrow(b, r.mask[lo/64:(lo+n+63)/64]) || b.Stop() != nil {
+			return false
+		}
 	}
 	return true
 }
@@ -270,61 +323,60 @@ func (r *chunkReader) run(b *vector.Batch) error {
 	return err
 }
 
-// compact replaces the arrays by copies of the rows that are left.
-func (r *chunkReader) compact() {
+// gather replaces the arrays by copies of the listed rows. Those that reuse covers are Reused.
+func (r *chunkReader) gather(reuse lending) {
+	r.compact++
 	for i, a := range r.arrays {
-		if a != nil {
+		switch {
+		case a == nil:
+		case reuse.covers(a) && !a.Layout.IsNested():
+			r.arrays[i] = r.sieves[r.compact%2].Gather(a, i, r.sel)
+		default:
 			r.arrays[i] = a.Gather(r.sel)
 		}
 	}
-	rows := slices.Clone(r.sel)
-	for i := 0; r.rows != nil && i < len(rows); i++ {
-		rows[i] = r.rows[rows[i]]
+	if r.rows == nil {
+		r.rowList = appendShifted(r.rowList[:0], r.sel, r.lo)
+	} else {
+		kernel.Gather(r.rowList[:len(r.sel)], r.rows, r.sel) // a row is read before it is overwritten
 	}
-	r.rows, r.n, r.narrowed = rows, len(rows), false
+	r.rows, r.n, r.form = r.rowList[:len(r.sel)], len(r.sel), everyRow
 }
 
 // load reads those of some columns that r does not have yet.
-func (r *chunkReader) load(ctx context.Context, cols []int) error {
-	s := r.scan
-	cols = slices.DeleteFunc(slices.Clone(cols), func(i int) bool { return r.arrays[i] != nil })
-	if r.narrowed && len(r.sel) <= s.node.Table.ChunkRows(r.chunk)/fewRows && !s.cached(r.chunk, cols) {
-		r.compact()
+func (r *chunkReader) load(ctx context.Context, cols []int) (err error) {
+	r.missing = slices.DeleteFunc(append(r.missing[:0], cols...), func(i int) bool { return r.arrays[i] != nil })
+	if left := r.left(); left < r.n && left <= r.size/fewRows && !r.areCached(r.missing) {
+		r.list()
+		r.gather(lendAll)
 	}
-	return task.ForEach(ctx, len(r.cursors), len(cols), func(_ context.Context, w, k int) (err error) {
-		r.arrays[cols[k]], err = readColumn(ctx, s.node, r.cursors[w], r.chunk, cols[k], r.rows)
-		return err
-	})
+	if r.shared {
+		return task.ForEach(ctx, len(r.cursors), len(r.missing), func(_ context.Context, w, k int) (err error) {
+			i := r.missing[k]
+			r.arrays[i], err = readColumn(ctx, r.scan.node, r.cursors[w], r.morsel.chunk, i, r.rows)
+			return err
+		})
+	}
+	for _, i := range r.missing {
+		if r.arrays[i], err = r.readColumn(ctx, i); err != nil {
+			return err
+		}
+		if !r.cached[i] {
+			r.unpacked += r.arrays[i].Size()
+		}
+	}
+	return nil
 }
 
-// readColumn returns column i of a scan of a contract.CursorTable, as column.Cursor.Read does.
-func readColumn(ctx context.Context, n *plan.Scan, c column.Cursor, chunk, i int, rows []int32) (a *column.Array, err error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
+// readColumn returns the rows of column i that the other arrays have.
+func (r *chunkReader) readColumn(ctx context.Context, i int) (*column.Array, error) {
+	n := r.scan.node
+	if r.ranges == nil {
+		return readColumn(ctx, n, r.cursors[0], r.morsel.chunk, i, r.rows)
 	}
-	ctx = task.WithChildren(ctx)
-	if col := n.Cols[i]; !n.Table.(contract.CursorTable).Cached(chunk, col) {
-		a, err = c.Read(ctx, chunk, col, rows)
-	} else if a, err = n.Table.Column(ctx, chunk, col); err == nil && rows != nil {
-		a = a.Gather(rows)
-	}
+	a, err := r.ranges.ReadRange(ctx, r.morsel.chunk, n.Cols[i], r.lo, r.size, r.rows)
 	if err != nil {
 		return nil, err
 	}
 	return n.Viewed(i, a)
-}
-
-// borrows reports whether s copies whatever it retains, so that it may get Reused arrays.
-func borrows(s sink) bool {
-	switch s := s.(type) {
-	case aggregate, partial:
-		return true
-	case nil:
-		return false
-	case *flatSink:
-		if s.node.Func != nil { // it is the user's
-			return false
-		}
-	}
-	return borrows(downstream(s))
 }

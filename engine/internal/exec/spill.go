@@ -385,7 +385,7 @@ func (p *spiller) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []pl
 	if ordered {
 		s = newOrdered(q, -1, 0, s)
 	} else {
-		s = anyOrder{s}
+		s = spillSink{anyOrder{s}}
 	}
 	columns := plan.ColumnsOf(in)
 	keys = slices.Clone(keys)
@@ -403,6 +403,9 @@ func (p *spiller) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []pl
 	}
 	return err
 }
+
+// spillSink copies rows to the buffers of a spool as they come.
+type spillSink struct{ anyOrder }
 
 // noDisk turns a disk error into the operator's error. It returns nil for nil.
 func (p *spiller) noDisk(err error) error {

@@ -2,6 +2,7 @@ package vector
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -446,14 +447,14 @@ func (b *Batch) detachBut(stays []bool) *Batch {
 
 // Retain returns a batch of the same rows, as Detach does. But ranges of arrays stay where they
 // are, so the caller must not keep the batch for longer than their table. Selected numbers and
-// codes keep their narrow layout.
+// codes keep their narrow layout. Only arrays of these may be Reused.
 func (b *Batch) Retain() *Batch {
 	if b.fresh {
 		return b.Detach()
 	}
 	k := &Batch{Seq: b.Seq, Losses: b.Losses, Place: b.Place, n: b.n, rows: make([]selection, 1)}
 	k.arrays, k.vecs = make([]*column.Array, len(b.cols)), make([]*Vec, len(b.cols))
-	ranges := false
+	ranges, copies := false, slices.ContainsFunc(b.arrays, func(a *column.Array) bool { return a != nil && a.Reused })
 	for i := range b.cols {
 		a, lo, sel, ok := b.AnyArray(i)
 		if b.IsNested(i) && (!ok || sel != nil) && k.rows[0].lo == 0 && b.Nested(i).IsLight() {
@@ -461,6 +462,8 @@ func (b *Batch) Retain() *Batch {
 			ok = a.Layout.IsNested()
 		} else if ok && len(sel) > 0 && isGatheredFast(a) && k.rows[0].lo == 0 {
 			a, lo, sel = a.Slice(lo, a.N-lo).Gather(sel), 0, nil
+		} else if ok && sel == nil && copies { // all ranges must begin at the same row
+			a, lo = a.Slice(lo, b.n).Owned(), 0
 		}
 		if !ok || sel != nil || ranges && lo != k.rows[0].lo {
 			k.vecs[i] = b.Take(i)

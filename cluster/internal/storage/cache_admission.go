@@ -1,0 +1,63 @@
+package storage
+
+// Unpacking an array into new memory costs several times as much as scanning it packed. So the
+// cache takes only arrays that are read again, and for which it has room.
+
+const (
+	// A scan of an array counts as smallReads reads of one row. So does a read of more than fewRows,
+	// or of several rows if the array and its dictionary are not large.
+	smallReads, fewRows, largeArray = 32, 16, 2 << 20
+
+	// largeColumn is the unpacked size beyond which the processor's caches do not hold a column. Its
+	// numbers are then unpacked nearly as fast as they are read from memory. Text is slower to unpack,
+	// and counts as large only beyond 1/smallShare of the cache.
+	largeColumn, smallShare = 32 << 20, 8
+
+	// A small column is cached by its second scan. A large one is cached from a later scan on, a part
+	// at a time, so that no query is much slower for it.
+	scansOfSmall, scansOfLarge, partsOfLarge = 2, 4, 16
+)
+
+// admits counts a read of some rows of an array, and reports whether it should be cached now.
+// dictSize is that of its dictionary, if that must be unpacked for it. copied is as in a
+// ColumnReader.
+func (v *DirectoryValues) admits(i, col, rows int, dictSize int64, copied bool) bool {
+	l, n, limit := v.array(i, col), v.manifest.Rows[i], v.unpacked.limit
+	size, cost, scans := l.unpackedSize(), int64(smallReads), scansOfSmall
+	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
+	switch {
+	case copied && isText && rows == n && all <= limit && v.unpacked.hasRoom(size, 0):
+		return true // see cache_frames.go
+	case rows < n && (rows == 1 || rows <= fewRows && size+dictSize > largeArray):
+		cost = 1
+	case all > largeColumn && (!isText || all > limit/smallShare):
+		scans = scansOfLarge + i%partsOfLarge
+	}
+	reads := l.reads.Add(cost)
+	if reads == cost {
+		l.firstRead.Store(uptime())
+	}
+	if reads < int64(scans*smallReads) {
+		return false
+	}
+	l.reads.Store(0) // if it is refused or evicted, it must earn its place again
+	return all <= limit && v.unpacked.hasRoom(size, l.firstRead.Load())
+}
+
+// Takes reports whether one of the arrays of a column fits in the free room, or whether all of them
+// together would evict little.
+func (c *Cache) Takes(size int64, arrays int) bool {
+	return size*int64(arrays) <= c.limit/smallShare || c.hasRoom(size, 0)
+}
+
+// hasRoom reports whether size more bytes would evict only arrays that were not used since an
+// uptime. So scans that come round in turn do not evict each other, but new ones replace old ones.
+func (c *Cache) hasRoom(size, since int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	free := c.limit - c.used
+	for e := c.lru.Back(); free < size && e != nil && e.Value.(*cacheEntry).used < since; e = e.Prev() {
+		free += e.Value.(*cacheEntry).size
+	}
+	return free >= size
+}
