@@ -322,6 +322,7 @@ func (s rowScope) call(e *plan.Call) number {
 	if e.Func == function.DisplayScale { // no column has one here
 		return s.number(displayScales{}.of(e.Args[0]))
 	}
+	e = fusedSum(e)
 	args, f := s.numbers(e.Args), e.Func
 	if scale, ok := fixedScale(e); ok {
 		return arithmetic(e, scale, args[0], args[1])

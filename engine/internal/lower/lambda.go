@@ -34,6 +34,9 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	if list := args[0]; list.partBound != nil && (elem.IsWide() || elem.Storage == column.Int) {
 		cols[function.LambdaElement].bound = list.partBound
 	}
+	if elem.IsNested() {
+		cols[function.LambdaElement].partBound = args[0].partBound
+	}
 	cols[function.LambdaIndex] = constantNumber(&plan.Const{Value: column.IntValue(math.MaxInt32)})
 	cols[function.LambdaResult] = parameter(e.Body, function.LambdaResult, false)
 	if cols[function.LambdaElement].wide {
@@ -42,7 +45,8 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	if e.Func.Name == "LIST_AGGREGATE" {
 		return s.over(cols).ofElements(&c, args[0])
 	}
-	switch body := s.over(cols).number(e.Body); {
+	body := s.over(cols).number(e.Body)
+	switch {
 	case e.Func.Name == "LIST_REDUCE" && result.IsWide():
 		return ofDigits(withBody(&c, body.asPart(result), textType, column.String), result)
 	case e.Func.Name == "LIST_TRANSFORM" && body.needsDigits(result):
@@ -52,10 +56,44 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	default: // the function only compares its values
 		return plain(withBody(&c, body.key(), textType, e.Type()))
 	}
+	n := plain(&c)
 	if c.Body == e.Body && slices.Equal(c.Args, e.Args) {
-		return plain(e)
+		n = plain(e)
 	}
-	return plain(&c)
+	switch list := args[0]; {
+	case e.Func.Name == "LIST_FILTER":
+		n.short, n.partBound, n.lengthBound = list.short, list.partBound, list.lengthBound
+	case e.Func.Name == "LIST_TRANSFORM" && isWideDecimal(e.Body) && body.fitsFloat(int(result.Scale)):
+		n.short, n.partBound, n.lengthBound = true, body.most, list.lengthBound
+	}
+	return n
+}
+
+// isWideDecimal reports whether e is a DECIMAL with a fixed scale and more than 15 digits.
+func isWideDecimal(e plan.Expr) bool {
+	k := kindOf(e)
+	return hasScale(k) && k.IsWide()
+}
+
+// fusedSum returns e without the list between, if it is the LIST_SUM of a LIST_TRANSFORM to wide
+// DECIMALs. That list might need their digits as text.
+func fusedSum(e *plan.Call) *plan.Call {
+	const name = function.LambdaParams
+	element, ok := e.Body.(*plan.Column)
+	if !ok || e.Func.Name != "LIST_AGGREGATE" || !plan.Equal(e.Args[name], text(function.Sum.Name)) {
+		return e
+	}
+	list, ok := e.Args[0].(*plan.Call)
+	if !ok || list.Func != function.BuiltIn("LIST_TRANSFORM") || list.Try != e.Try {
+		return e
+	}
+	if !isWideDecimal(list.Body) || kindOf(list.Body) != element.Kind {
+		return e
+	}
+	c, own := *e, e.Args[name:]
+	c.Args = slices.Concat(list.Args[:name], own, list.Args[name:])
+	c.Body = shift(list.Body, name, len(own))
+	return &c
 }
 
 // let returns a call of function.Let. Its values and its result pass as columns do.
@@ -118,7 +156,7 @@ func (s rowScope) ofElements(c *plan.Call, list number) number {
 		return aggregator{s, list.lengthBound, add}.result(g)
 	}
 	elements := float64(usualElements)
-	if list.partBound != nil || c.Kind.IsHuge() {
+	if list.partBound != nil || c.Kind.IsHuge() || isWideDecimal(c.Body) {
 		elements = math.MaxInt32
 	}
 	n := aggregator{s, func() float64 { return elements }, add}.result(g)

@@ -137,7 +137,11 @@ func (s rowScope) nested(e *plan.Call, args []number) (_ number, ok bool) {
 			return ofDigits(partAsText(f, args[0].x, args[1].narrowed()), t), true
 		}
 		if args[0].partBound != nil {
-			return s.onNarrow(e, args, number.narrowed).partOf(args[0], t), true
+			n := s.onNarrow(e, args, number.narrowed).partOf(args[0], t)
+			if t.Storage == column.Int && kindOf(e.Args[0]).IsStruct() {
+				n.bound = n.partBound
+			}
+			return n, true
 		}
 	case f == function.MakeList || f == function.MakeStruct:
 		isWhole := func(x plan.Expr) bool { return plan.IsLongWhole(plan.TypeOf(x)) }
