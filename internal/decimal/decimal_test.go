@@ -181,3 +181,14 @@ func TestOfWholeHasAllDigits(t *testing.T) {
 		}
 	}
 }
+
+func TestTextsHaveAllDigitsAndNoFurtherZeros(t *testing.T) {
+	r := rand.New(rand.NewPCG(7, 8))
+	for range 20_000 {
+		n, x := random(t, r)
+		want := "0.0" + strings.TrimSuffix(strings.TrimRight(x.FloatString(60), "0"), ".")
+		if got := string(n.Append([]byte("0.0"))); got != want {
+			t.Fatalf("got %s, want %s", got, want)
+		}
+	}
+}

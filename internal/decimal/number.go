@@ -56,7 +56,10 @@ func OfFloat(x float64) Number {
 		}
 	}
 	var buf [32]byte
-	n, _, _ := Parse(string(strconv.AppendFloat(buf[:0], x, 'e', -1, 64)))
+	digits, power, _ := bytes.Cut(strconv.AppendFloat(buf[:0], x, 'e', -1, 64), []byte("e"))
+	n, _ := parsePlain(string(digits))
+	exp, _ := strconv.Atoi(string(power))
+	n.exp += int32(exp)
 	return n
 }
 
@@ -182,19 +185,26 @@ func (n Number) isShort() bool {
 
 // Nearest is Float64 without the test, which takes longer than the conversion.
 func (n Number) Nearest() float64 {
+	if n.exp > 0 {
+		if whole, ok := n.coef.shifted(int(n.exp)); ok {
+			n.coef, n.exp = whole, 0
+		}
+	}
 	var x float64
 	switch {
 	case n.isShort():
 		x = float64(int64(n.coef.lo)) / floatPowers[-n.exp]
-	case n.coef.hi < 1<<42 && uint32(-n.exp) < uint32(len(floatPowers)):
+	case n.coef.hi < 1<<36 && uint32(-n.exp) <= wordDigits: // more digits may be too close to a tie
 		// The coefficient is the sum of two floats. The remainder of the first quotient is exact.
 		upper, lower := float64(float64(int64(n.coef.hi<<11|n.coef.lo>>53))*0x1p53), float64(int64(n.coef.lo&(1<<53-1)))
 		sum, p := upper+lower, floatPowers[-n.exp]
 		q := sum / p
 		x = q + (math.FMA(-q, p, sum)+(lower-(sum-upper)))/p
+	case uint32(-n.exp) <= MaxDigits:
+		x = n.coef.nearest(int(-n.exp))
 	default:
-		var buf [64]byte
-		x, _ = strconv.ParseFloat(string(strconv.AppendInt(append(n.coef.append(buf[:0]), 'e'), int64(n.exp), 10)), 64)
+		var buf digitBuffer
+		x, _ = strconv.ParseFloat(string(n.coef.text(&buf))+"e"+strconv.Itoa(int(n.exp)), 64)
 	}
 	if n.negative {
 		return 0 - x

@@ -109,14 +109,41 @@ func parseAny(s string) (n Number, exact, ok bool) {
 	return carried(coef, int32(exp), s[0] == '-'), exact, true
 }
 
-// append appends the digits of u.
-func (u uint128) append(dst []byte) []byte {
-	if u.hi == 0 {
-		return strconv.AppendUint(dst, u.lo, 10)
+// paddedWord is the number of digits that putWord writes.
+const paddedWord = 24
+
+// digitBuffer has room for the digits of a coefficient.
+type digitBuffer [paddedWord + wordDigits]byte
+
+// text returns the digits of u, which must fit, at the end of buf.
+func (u uint128) text(buf *digitBuffer) []byte {
+	switch {
+	case u.hi != 0:
+		upper, lower := u.divWord(1e19)
+		putWord(buf[wordDigits:], lower)
+		putWord(buf[:], upper.lo)
+	case u.lo >= 1e8:
+		putWord(buf[wordDigits:], u.lo)
+	default:
+		binary.LittleEndian.PutUint64(buf[len(buf)-8:], eightDigits(u.lo))
 	}
-	upper, lower := u.divWord(1e19)
-	dst = appendZeros(upper.append(dst), wordDigits-max(1, uint128{lo: lower}.digits()))
-	return strconv.AppendUint(dst, lower, 10)
+	return buf[len(buf)-max(1, u.digits()):]
+}
+
+// putWord writes the digits of w, with zeros before them.
+func putWord(dst []byte, w uint64) {
+	binary.LittleEndian.PutUint64(dst[16:paddedWord], eightDigits(w%1e8))
+	binary.LittleEndian.PutUint64(dst[8:16], eightDigits(w/1e8%1e8))
+	binary.LittleEndian.PutUint64(dst[:8], eightDigits(w/1e16))
+}
+
+// eightDigits returns the characters of a w below 10^8, the first in the lowest byte.
+func eightDigits(w uint64) uint64 {
+	fours := w/1e4 | w%1e4<<32
+	hundreds := fours * 10486 >> 20 & 0x7f_0000_007f
+	pairs := hundreds | (fours-100*hundreds)<<16
+	tens := pairs * 103 >> 10 & 0xf_000f_000f_000f
+	return tens | (pairs-10*tens)<<8 | 0x3030_3030_3030_3030
 }
 
 func appendZeros(dst []byte, n int) []byte {
@@ -127,7 +154,16 @@ func appendZeros(dst []byte, n int) []byte {
 }
 
 // Append appends the digits of n, without an exponent and without zeros at the end of a fraction.
-func (n Number) Append(dst []byte) []byte { return n.trimmed().appendPlain(dst, 0) }
+func (n Number) Append(dst []byte) []byte {
+	if n.coef.isZero() {
+		return append(dst, '0')
+	}
+	dst = n.appendPlain(dst, 0)
+	if n.exp >= 0 {
+		return dst
+	}
+	return bytes.TrimSuffix(bytes.TrimRight(dst, "0"), []byte("."))
+}
 
 // String returns what Append appends.
 func (n Number) String() string { return string(n.Append(nil)) }
@@ -189,8 +225,8 @@ func (n Number) appendPlain(dst []byte, scale int) []byte {
 	if n.negative {
 		dst = append(dst, '-')
 	}
-	var buf [MaxDigits]byte
-	digits, fraction := n.coef.append(buf[:0]), max(0, -int(n.exp))
+	var buf digitBuffer
+	digits, fraction := n.coef.text(&buf), max(0, -int(n.exp))
 	whole := max(0, len(digits)-fraction)
 	if whole == 0 {
 		dst = append(dst, '0')

@@ -37,7 +37,15 @@ func (u uint128) sub(v uint128) uint128 {
 	return uint128{u.hi - v.hi - borrow, lo}
 }
 
-// mulWord returns u * w. ok is false if that exceeds 128 bits.
+// lsh returns u * 2^n, modulo 2^128.
+func (u uint128) lsh(n int) uint128 {
+	if n >= 64 {
+		return uint128{hi: u.lo << (n - 64)}
+	}
+	return uint128{u.hi<<n | u.lo>>(64-n), u.lo << n}
+}
+
+// mulWord returns u * w, modulo 2^128. ok is false if the product exceeds 128 bits.
 func (u uint128) mulWord(w uint64) (_ uint128, ok bool) {
 	carry, lo := bits.Mul64(u.lo, w)
 	over, hi := bits.Mul64(u.hi, w)

@@ -33,7 +33,7 @@ func ParseFloat(s string) (float64, bool) {
 		}
 		return x, true
 	}
-	if 15 < len(s) && len(s) <= 28 { // Nearest rounds so few digits correctly, and is faster
+	if 15 < len(s) && scale <= 19 && count-scale <= 19 { // Nearest is faster
 		if n, _, ok := decimal.Parse(s); ok && n.Sign() != 0 && n.ExponentWithin(19) {
 			return n.Nearest(), true
 		}

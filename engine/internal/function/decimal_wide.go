@@ -357,10 +357,21 @@ func wideText(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 
 // appendAsFloat appends n as a FLOAT is written if one holds it, and else all its digits.
 func appendAsFloat(dst []byte, n decimal.Number) []byte {
-	if x, exact := n.Float64(); exact && math.Abs(x) < maxPlain {
-		return column.AppendFloat(dst, x)
+	all := n.Append(dst)
+	text, lead := all[len(dst):], 0
+	for lead < len(text) && text[lead] <= '0' { // the sign, zeros and the point
+		lead++
 	}
-	return n.Append(dst)
+	switch digits := len(text) - lead; { // one of them may be the point
+	case digits > 18:
+		return all
+	case digits <= 15 && lead <= len("0.0000"): // a FLOAT has the same digits, and no exponent
+		return decimal.Pad(all, len(dst), 1)
+	}
+	if x, exact := n.Float64(); exact && math.Abs(x) < maxPlain {
+		return column.AppendFloat(all[:len(dst)], x)
+	}
+	return all
 }
 
 func wideOfText() Kernel {
