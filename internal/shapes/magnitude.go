@@ -83,7 +83,7 @@ func magnitudeOf(a *column.Array, isJSON bool) (digits int) {
 	for _, c := range a.Children {
 		digits = max(digits, magnitudeOf(c, c.JSON))
 	}
-	for row := 0; isJSON && !a.Layout.IsNested() && row < a.N; row++ {
+	for row := 0; isJSON && !a.Layout.IsNested() && row < a.N && digits < tooLong; row++ {
 		digits = max(digits, magnitudeOfText(textOf(a, row)))
 	}
 	if a.Type != column.String {

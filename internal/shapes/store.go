@@ -108,7 +108,11 @@ func Compact(a *column.Array, of column.TextKind) *column.Array {
 	}
 	b.Brief()
 	b.Reserve(a.N)
-	appendInSteps(b, a, func(int) {})
+	appendInSteps(b, a, func(int) {
+		if a.Layout == column.Plain && b.TextLen() > 0 { // the dictionary has given up
+			b.ReserveText(a.N-b.Len(), int(a.Off[a.N]-a.Off[b.Len()]))
+		}
+	})
 	r := b.Finish()
 	r.JSON = a.JSON
 	if r.Layout >= column.Code8 && r.Layout <= column.Code32 {

@@ -163,6 +163,9 @@ func (c *Collector) AddNumbers(u Unit, forms []Form, numbers []int64, codes []in
 // addRun adds times in one of the forms of c.
 func (c *Collector) addRun(numbers []int64, form int) {
 	at, digits := len(c.Codes), c.forms[form].Digits
+	if len(numbers) > cap(c.Numbers)-len(c.Numbers) { // append would add only a quarter
+		c.Numbers = slices.Grow(c.Numbers, len(c.Numbers)+len(numbers))
+	}
 	c.Numbers, c.Codes = append(c.Numbers, numbers...), slices.Grow(c.Codes, len(numbers))[:at+len(numbers)]
 	codes := c.Codes[at:]
 	for i := range codes {

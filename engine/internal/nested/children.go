@@ -190,7 +190,7 @@ func UnquotedKeys(keys *column.Array, rows []int32) *column.Array {
 
 // jsonChild is Child for the texts of nested values.
 func jsonChild(v *vector.Vec, t *collate.Type) *column.Array {
-	var parts Texts
+	parts := Texts{ends: make([]int32, 1, v.Len()+1), text: make([]byte, 0, v.TextLen())}
 	var buf []byte
 	for i, s := range v.Strings() {
 		if v.IsNull(i) {
