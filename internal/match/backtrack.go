@@ -1,6 +1,7 @@
 package match
 
 import (
+	"encoding/binary"
 	"regexp/syntax"
 	"strings"
 	"unicode"
@@ -14,21 +15,52 @@ type backtracker struct {
 	ops      []op
 	start    int
 	anchored bool // matches begin at the start of the string
-	first    firstSet
+	first    *firstSet
 
 	s      string
 	groups []int // as in regexp.FindStringSubmatchIndex
 	steps  int   // left; negative if the result is void
+	stack  []choice
+}
+
+// choice is what to do when the rest of the program fails: take the other branch at a position,
+// shorten a run that ends there, or give a group this former position.
+type choice struct {
+	pc    int
+	at    int
+	least int // the end of the shortest run
 }
 
 // op is an instruction of a program.
 type op struct {
 	syntax.Inst
-	lit   string    // of several InstRune1, which Out follows
-	class *class    // of the other instructions for one character
-	run   *class    // of an InstAlt that repeats one character greedily; Arg follows the run
-	after *firstSet // of what follows the run
+	kind        opKind
+	next, other *op // what follows; other is the second choice of a branch
+	pc          int
+	lit         string    // of several InstRune1, which Out follows
+	word, mask  uint64    // the first eight bytes of lit
+	class       *class    // of the other instructions for one character
+	run         *class    // of an InstAlt that repeats one character greedily; Arg follows the run
+	after       *firstSet // of next, for a run or a branch
+	final       bool      // of a run or a branch: where after allows next, no other choice can match
 }
+
+type opKind uint8
+
+const (
+	opFail opKind = iota
+	opLiteral
+	opClass
+	opStar // a run
+	opPlus // a run of at least one character
+	opBranch
+	opCapture
+	opBegin
+	opEnd
+	opEmptyWidth // other than these two
+	opNop
+	opMatch
+)
 
 // firstSet says how a match of a program can begin.
 type firstSet struct {
@@ -39,6 +71,16 @@ type firstSet struct {
 // allows reports whether a match can begin at a position.
 func (f *firstSet) allows(s string, at int) bool { return at < len(s) && f.bytes[s[at]] || f.empty }
 
+// excludes reports whether no position is allowed by both sets.
+func (f *firstSet) excludes(g *firstSet) bool {
+	for i, member := range f.bytes {
+		if member && g.bytes[i] {
+			return false
+		}
+	}
+	return !f.empty && !g.empty
+}
+
 // class is a set of characters.
 type class struct {
 	inst  *syntax.Inst
@@ -48,8 +90,8 @@ type class struct {
 }
 
 const (
-	maxOps   = 500 // of a program that a backtracker runs
-	maxDepth = 1000
+	maxOps   = 500  // of a program that a backtracker runs
+	maxDepth = 1000 // of the stack
 )
 
 // newBacktracker returns nil if the program is large or odd.
@@ -73,13 +115,55 @@ func newBacktracker(prog *syntax.Prog, groups int) *backtracker {
 		}
 	}
 	for pc := range b.ops {
-		if o := &b.ops[pc]; o.Op == syntax.InstAlt && int(b.ops[o.Out].Out) == pc && b.ops[o.Out].class != nil {
-			o.run, o.after = b.ops[o.Out].class, new(firstSet)
-			b.addFirst(o.after, int(o.Arg), make([]bool, len(b.ops)))
+		b.link(pc)
+	}
+	for pc := range b.ops {
+		if o := &b.ops[pc]; o.kind == opClass && o.next.kind == opStar && o.next.run == o.class {
+			star := o.next
+			o.kind, o.run, o.next, o.after, o.final = opPlus, star.run, star.next, star.after, star.final
 		}
 	}
-	b.addFirst(&b.first, b.start, make([]bool, len(b.ops)))
+	b.first = b.firstAt(uint32(b.start))
 	return b
+}
+
+// link sets the kind of an instruction, and what follows it.
+func (b *backtracker) link(pc int) {
+	o := &b.ops[pc]
+	o.pc, o.next = pc, &b.ops[o.Out]
+	switch {
+	case o.lit != "":
+		var word [8]byte
+		n := copy(word[:], o.lit)
+		o.kind, o.word, o.mask = opLiteral, binary.LittleEndian.Uint64(word[:]), 1<<(8*n)-1
+	case o.class != nil:
+		o.kind = opClass
+	case o.Op == syntax.InstAlt && int(o.next.Out) == pc && o.next.class != nil:
+		o.kind, o.run, o.next, o.after = opStar, o.next.class, &b.ops[o.Arg], b.firstAt(o.Arg)
+		o.final = o.after.excludes(b.firstAt(o.Out))
+	case o.Op == syntax.InstAlt:
+		o.kind, o.other, o.after = opBranch, &b.ops[o.Arg], b.firstAt(o.Out)
+		o.final = o.after.excludes(b.firstAt(o.Arg))
+	case o.Op == syntax.InstCapture:
+		o.kind = opCapture
+	case o.Op == syntax.InstEmptyWidth && syntax.EmptyOp(o.Arg) == syntax.EmptyBeginText:
+		o.kind = opBegin
+	case o.Op == syntax.InstEmptyWidth && syntax.EmptyOp(o.Arg) == syntax.EmptyEndText:
+		o.kind = opEnd
+	case o.Op == syntax.InstEmptyWidth:
+		o.kind = opEmptyWidth
+	case o.Op == syntax.InstNop:
+		o.kind = opNop
+	case o.Op == syntax.InstMatch:
+		o.kind = opMatch
+	}
+}
+
+// firstAt returns how the program can go on at pc.
+func (b *backtracker) firstAt(pc uint32) *firstSet {
+	first := new(firstSet)
+	b.addFirst(first, int(pc), make([]bool, len(b.ops)))
+	return first
 }
 
 func newClass(in *syntax.Inst) *class {
@@ -156,15 +240,9 @@ func (b *backtracker) begin(s string) { b.s, b.steps = s, 256+8*len(s) }
 
 // find sets groups to the leftmost match from at on. The result is void if the budget is spent.
 func (b *backtracker) find(at int) bool {
-	for i := range b.groups {
-		b.groups[i] = -1
-	}
 	for s := b.s; at <= len(s) && b.steps >= 0 && (at == 0 || !b.anchored); {
-		if b.first.allows(s, at) {
-			b.groups[0] = at
-			if b.try(b.start, at, 0) {
-				return true
-			}
+		if b.first.allows(s, at) && b.try(at) {
+			return true
 		}
 		if at++; at <= len(s) && s[at-1] >= utf8.RuneSelf {
 			_, w := utf8.DecodeRuneInString(s[at-1:])
@@ -174,74 +252,124 @@ func (b *backtracker) find(at int) bool {
 	return false
 }
 
-// try reports whether the program from pc on matches at a position. If not, groups stay as they
-// are.
-func (b *backtracker) try(pc, at, depth int) bool {
-	if depth > maxDepth {
-		b.steps = -1
+// try reports whether the program matches at a position.
+func (b *backtracker) try(at int) bool {
+	for i := 2; i < len(b.groups); i++ {
+		b.groups[i] = -1
 	}
-	for s := b.s; ; {
-		if b.steps--; b.steps < 0 {
-			return false
+	b.groups[0], b.stack = at, b.stack[:0]
+	for o := &b.ops[b.start]; o != nil; o, at = b.retreat() {
+		if b.advance(o, at) {
+			return true
 		}
-		o := &b.ops[pc]
-		pc = int(o.Out)
-		switch {
-		case o.lit != "":
-			if len(s)-at < len(o.lit) || s[at] != o.lit[0] || len(o.lit) > 1 && s[at:at+len(o.lit)] != o.lit {
+	}
+	return false
+}
+
+// advance runs the program from o on with the first choices, and pushes the others.
+func (b *backtracker) advance(o *op, at int) bool {
+	for s := b.s; ; {
+		b.steps--
+		switch o.kind {
+		case opLiteral:
+			if len(o.lit) <= 8 && at+8 <= len(s) {
+				if binary.LittleEndian.Uint64([]byte(s[at:at+8]))&o.mask != o.word {
+					return false
+				}
+			} else if !strings.HasPrefix(s[at:], o.lit) {
 				return false
 			}
 			at += len(o.lit)
-		case o.class != nil:
+		case opClass:
 			w := o.class.width(s[at:])
-			at += w
 			if w == 0 {
 				return false
 			}
-		case o.run != nil:
-			end := at + o.run.span(s[at:])
-			for b.steps -= (end - at) / 4; end > at && b.steps >= 0; {
-				if o.after.allows(s, end) && b.try(int(o.Arg), end, depth+1) {
-					return true
-				}
-				if end--; s[end] >= utf8.RuneSelf {
-					_, w := utf8.DecodeLastRuneInString(s[at : end+1])
-					end -= w - 1
-				}
+			at += w
+		case opStar, opPlus:
+			least, n := at+int(o.kind-opStar), o.run.span(s[at:])
+			at, b.steps = at+n, b.steps-n>>2
+			if !o.final && at > least {
+				b.stack = append(b.stack, choice{o.pc, at, least})
+			}
+			if at < least || !o.after.allows(s, at) {
+				return false
+			}
+		case opBranch: // each loop passes one
+			if b.steps < 0 || len(b.stack) > maxDepth {
+				b.steps = -1
+				return false
 			}
 			if !o.after.allows(s, at) {
-				return false
+				o = o.other
+				continue
 			}
-			pc = int(o.Arg)
-		case o.Op == syntax.InstAlt:
-			if b.try(pc, at, depth+1) {
-				return true
+			if !o.final {
+				b.stack = append(b.stack, choice{pc: o.pc, at: at})
 			}
-			pc = int(o.Arg)
-		case o.Op == syntax.InstCapture:
-			old := b.groups[o.Arg]
+		case opCapture:
+			if len(b.stack) > 0 {
+				b.stack = append(b.stack, choice{pc: o.pc, at: b.groups[o.Arg]})
+			}
 			b.groups[o.Arg] = at
-			if b.try(pc, at, depth+1) {
-				return true
-			}
-			b.groups[o.Arg] = old
-			return false
-		case o.Op == syntax.InstEmptyWidth:
-			before, after := rune(-1), rune(-1) // only ASCII characters matter
+		case opBegin:
 			if at > 0 {
-				before = rune(s[at-1])
-			}
-			if at < len(s) {
-				after = rune(s[at])
-			}
-			if !o.MatchEmptyWidth(before, after) {
 				return false
 			}
-		case o.Op == syntax.InstMatch:
+		case opEnd:
+			if at < len(s) {
+				return false
+			}
+		case opEmptyWidth:
+			if !o.holdsAt(s, at) {
+				return false
+			}
+		case opNop:
+		case opMatch:
 			b.groups[1] = at
 			return true
-		case o.Op != syntax.InstNop:
+		case opFail:
 			return false
 		}
+		o = o.next
 	}
+}
+
+// retreat returns where the latest choice goes on, or nil if there is none.
+func (b *backtracker) retreat() (_ *op, at int) {
+	for s := b.s; len(b.stack) > 0 && b.steps >= 0; b.stack = b.stack[:len(b.stack)-1] {
+		c := &b.stack[len(b.stack)-1]
+		switch o := &b.ops[c.pc]; o.kind {
+		case opCapture:
+			b.groups[o.Arg] = c.at
+		case opBranch:
+			b.stack = b.stack[:len(b.stack)-1]
+			return o.other, c.at
+		default:
+			for end := c.at; end > c.least; {
+				end--
+				if s[end] >= utf8.RuneSelf {
+					_, w := utf8.DecodeLastRuneInString(s[:end+1])
+					end -= w - 1
+				}
+				if end >= c.least && o.after.allows(s, end) {
+					c.at = end
+					return o.next, end
+				}
+			}
+		}
+	}
+	return nil, 0
+}
+
+// holdsAt reports whether the condition of an InstEmptyWidth holds at a position.
+func (o *op) holdsAt(s string, at int) bool {
+	before, after := rune(-1), rune(-1) // only ASCII characters matter
+	if at > 0 {
+		before = rune(s[at-1])
+	}
+	if at < len(s) {
+		after = rune(s[at])
+	}
+	return o.MatchEmptyWidth(before, after)
 }

@@ -130,3 +130,17 @@ func TestContainsInStringsThatLieAnywhere(t *testing.T) {
 		}
 	}
 }
+
+func TestHostsAreFoundAsByPackageRegexp(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 4))
+	for _, pattern := range []string{`^https?://(?:www\.)?([^/]+)/.*$`, `(https://|http://www\.)(.+)(.+)/`} {
+		e, err := CompileExpression(pattern, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 2000 {
+			s := pick(r, "http://", "https://", "https:/") + pick(r, "", "www.", "www") + randomText(r, 12)
+			checkExpression(t, e, e.full, s)
+		}
+	}
+}

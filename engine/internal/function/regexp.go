@@ -124,7 +124,12 @@ func regexpInstr(out *vector.Vec, i int, _ *match.Expression, s string, at []int
 }
 
 func regexpReplace(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
-	to, b, end := args[2].Strings()[i], out.Tail(), 0
+	to := args[2].Strings()[i]
+	if part, ok := remainingGroup(to, s, matches, e.Groups()); ok {
+		out.Str[i] = part
+		return nil
+	}
+	b, end := out.Tail(), 0
 	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
 		b = expand(append(b, s[end:at[0]]...), to, s, at)
 		end = at[1]
@@ -134,6 +139,18 @@ func regexpReplace(out *vector.Vec, i int, e *match.Expression, s string, matche
 	}
 	out.SetTail(i, append(b, s[end:]...))
 	return nil
+}
+
+// remainingGroup is regexpReplace without a copy, if one group replaces all of s.
+func remainingGroup(to, s string, at []int, groups int) (_ string, ok bool) {
+	if len(to) != 2 || to[0] != '\\' || len(at) != 2+2*groups || at[1]-at[0] != len(s) {
+		return "", false
+	}
+	group := int(to[1] - '0')
+	if group > min(groups, 9) || at[2*group] < 0 {
+		return "", false
+	}
+	return s[at[2*group]:at[2*group+1]], true
 }
 
 // expand appends the replacement to for the match at of s. In it, \1 stands for the first group of

@@ -60,3 +60,29 @@ func words(letters []string, n int) []string {
 	}
 	return all
 }
+
+func TestRemainingGroupIsTheWholeReplacement(t *testing.T) {
+	taken := 0
+	for _, pat := range words([]string{"(a)?", "(.*)", "b", "^", "|"}, 3) {
+		e, err := regexpCache{}.compile(pat, "", false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		model := regexp.MustCompile(pat)
+		for _, s := range words([]string{"a", "b", "\n"}, 3) {
+			for to, same := range map[string]string{`\0`: "$0", `\1`: "$1", `\2`: "$2", `\.`: ".", "a1": "a1"} {
+				got, ok := remainingGroup(to, s, e.Find(s, -1), e.Groups())
+				if !ok {
+					continue
+				}
+				taken++
+				if want := model.ReplaceAllString(s, same); got != want {
+					t.Fatalf("%q with %s for %s is %q, want %q", s, to, pat, got, want)
+				}
+			}
+		}
+	}
+	if taken == 0 {
+		t.Error("no group has replaced a whole string")
+	}
+}
