@@ -18,6 +18,9 @@ SELECT COUNT(*) FROM ledger WHERE tokens > 500000000000.000000000000000001;
 -- name: decimal38_top
 SELECT id FROM ledger ORDER BY tokens DESC, id LIMIT 10;
 
+-- name: decimal38_double
+SELECT COUNT(*) FROM ledger WHERE (tokens * 100000)::DOUBLE > 5e16;
+
 -- name: trunc_infinity
 SELECT COUNT(DISTINCT DATE_TRUNC('day', expires)) FROM ledger;
 

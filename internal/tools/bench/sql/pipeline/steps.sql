@@ -51,6 +51,13 @@ SELECT round(sum(m)) FROM (SELECT mad((n * 104729 % 9001)::DOUBLE) OVER (ORDER B
 CREATE OR REPLACE TABLE result AS SELECT n % 9001 AS k, list({began: began, n: n} ORDER BY n DESC) AS l FROM trips GROUP BY k;
 SELECT 0 AS position, COLUMNS(*)::TEXT FROM result;
 
+-- name: lists_of_wide_decimals
+CREATE OR REPLACE TABLE result AS SELECT n // 4 AS k, list({began: began, credits: credits} ORDER BY began) AS l FROM trips GROUP BY k;
+SELECT 0 AS position, COLUMNS(*)::TEXT FROM result;
+
+-- name: products_in_lists
+SELECT sum(list_sum([s.toll * s.toll FOR s IN stops]))::TEXT FROM trips;
+
 -- name: unnest_words
 SELECT count(*), max(w) FROM (SELECT unnest(string_split(note, ' ')) AS w FROM trips);
 
