@@ -4753,22 +4753,50 @@ variant18_loop:
 	VPSRLD       $0x05, Y5, Y6
 	VPMINUD      Y3, Y6, Y7
 	VPBROADCASTD X7, Y8
-	VPSUBD       Y8, Y6, Y8
-	VPTEST       Y4, Y8
+	VPSUBD       Y8, Y6, Y6
+	VPTEST       Y4, Y6
 	JNE          variant18_far
 	VMOVD        X7, R8
-	VPERMD       (DX)(R8*4), Y8, Y7
+	VPERMD       (DX)(R8*4), Y6, Y6
 	JMP          variant18_found
 
 variant18_far:
-	VPMINUD    Y1, Y5, Y7
-	VPCMPEQD   Y5, Y7, Y8
-	VPXOR      Y2, Y2, Y7
-	VPGATHERDD Y8, (DX)(Y6*4), Y7
+	VPMINUD      Y1, Y5, Y6
+	VPCMPEQD     Y5, Y6, Y7
+	VPSRLD       $0x05, Y6, Y6
+	VEXTRACTI128 $0x01, Y6, X8
+	VPEXTRQ      $0x00, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y9
+	VPBROADCASTD (DX)(R9*4), Y10
+	VPBLENDD     $0x02, Y10, Y9, Y9
+	VPEXTRQ      $0x01, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x04, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x08, Y6, Y9, Y9
+	VPEXTRQ      $0x00, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x10, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x20, Y6, Y9, Y9
+	VPEXTRQ      $0x01, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x40, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x80, Y6, Y9, Y9
+	VPAND        Y7, Y9, Y6
 
 variant18_found:
 	VPANDN    Y2, Y5, Y5
-	VPSLLVD   Y5, Y7, Y5
+	VPSLLVD   Y5, Y6, Y5
 	VMOVMSKPS Y5, R8
 	ORQ       R8, DI
 	ADDQ      $0x00000008, AX
@@ -4815,22 +4843,50 @@ variant50_loop:
 	VPSRLD       $0x05, Y5, Y6
 	VPMINUD      Y3, Y6, Y7
 	VPBROADCASTD X7, Y8
-	VPSUBD       Y8, Y6, Y8
-	VPTEST       Y4, Y8
+	VPSUBD       Y8, Y6, Y6
+	VPTEST       Y4, Y6
 	JNE          variant50_far
 	VMOVD        X7, R8
-	VPERMD       (DX)(R8*4), Y8, Y7
+	VPERMD       (DX)(R8*4), Y6, Y6
 	JMP          variant50_found
 
 variant50_far:
-	VPMINUD    Y1, Y5, Y7
-	VPCMPEQD   Y5, Y7, Y8
-	VPXOR      Y2, Y2, Y7
-	VPGATHERDD Y8, (DX)(Y6*4), Y7
+	VPMINUD      Y1, Y5, Y6
+	VPCMPEQD     Y5, Y6, Y7
+	VPSRLD       $0x05, Y6, Y6
+	VEXTRACTI128 $0x01, Y6, X8
+	VPEXTRQ      $0x00, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y9
+	VPBROADCASTD (DX)(R9*4), Y10
+	VPBLENDD     $0x02, Y10, Y9, Y9
+	VPEXTRQ      $0x01, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x04, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x08, Y6, Y9, Y9
+	VPEXTRQ      $0x00, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x10, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x20, Y6, Y9, Y9
+	VPEXTRQ      $0x01, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x40, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x80, Y6, Y9, Y9
+	VPAND        Y7, Y9, Y6
 
 variant50_found:
 	VPANDN    Y2, Y5, Y5
-	VPSLLVD   Y5, Y7, Y5
+	VPSLLVD   Y5, Y6, Y5
 	VMOVMSKPS Y5, R8
 	ORQ       R8, DI
 	ADDQ      $0x00000008, AX
@@ -4877,22 +4933,50 @@ variant20_loop:
 	VPSRLD       $0x05, Y5, Y6
 	VPMINUD      Y3, Y6, Y7
 	VPBROADCASTD X7, Y8
-	VPSUBD       Y8, Y6, Y8
-	VPTEST       Y4, Y8
+	VPSUBD       Y8, Y6, Y6
+	VPTEST       Y4, Y6
 	JNE          variant20_far
 	VMOVD        X7, R8
-	VPERMD       (DX)(R8*4), Y8, Y7
+	VPERMD       (DX)(R8*4), Y6, Y6
 	JMP          variant20_found
 
 variant20_far:
-	VPMINUD    Y1, Y5, Y7
-	VPCMPEQD   Y5, Y7, Y8
-	VPXOR      Y2, Y2, Y7
-	VPGATHERDD Y8, (DX)(Y6*4), Y7
+	VPMINUD      Y1, Y5, Y6
+	VPCMPEQD     Y5, Y6, Y7
+	VPSRLD       $0x05, Y6, Y6
+	VEXTRACTI128 $0x01, Y6, X8
+	VPEXTRQ      $0x00, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y9
+	VPBROADCASTD (DX)(R9*4), Y10
+	VPBLENDD     $0x02, Y10, Y9, Y9
+	VPEXTRQ      $0x01, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x04, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x08, Y6, Y9, Y9
+	VPEXTRQ      $0x00, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x10, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x20, Y6, Y9, Y9
+	VPEXTRQ      $0x01, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x40, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x80, Y6, Y9, Y9
+	VPAND        Y7, Y9, Y6
 
 variant20_found:
 	VPANDN    Y2, Y5, Y5
-	VPSLLVD   Y5, Y7, Y5
+	VPSLLVD   Y5, Y6, Y5
 	VMOVMSKPS Y5, R8
 	ORQ       R8, DI
 	ADDQ      $0x00000008, AX
@@ -4939,22 +5023,50 @@ variant52_loop:
 	VPSRLD       $0x05, Y5, Y6
 	VPMINUD      Y3, Y6, Y7
 	VPBROADCASTD X7, Y8
-	VPSUBD       Y8, Y6, Y8
-	VPTEST       Y4, Y8
+	VPSUBD       Y8, Y6, Y6
+	VPTEST       Y4, Y6
 	JNE          variant52_far
 	VMOVD        X7, R8
-	VPERMD       (DX)(R8*4), Y8, Y7
+	VPERMD       (DX)(R8*4), Y6, Y6
 	JMP          variant52_found
 
 variant52_far:
-	VPMINUD    Y1, Y5, Y7
-	VPCMPEQD   Y5, Y7, Y8
-	VPXOR      Y2, Y2, Y7
-	VPGATHERDD Y8, (DX)(Y6*4), Y7
+	VPMINUD      Y1, Y5, Y6
+	VPCMPEQD     Y5, Y6, Y7
+	VPSRLD       $0x05, Y6, Y6
+	VEXTRACTI128 $0x01, Y6, X8
+	VPEXTRQ      $0x00, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y9
+	VPBROADCASTD (DX)(R9*4), Y10
+	VPBLENDD     $0x02, Y10, Y9, Y9
+	VPEXTRQ      $0x01, X6, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x04, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x08, Y6, Y9, Y9
+	VPEXTRQ      $0x00, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x10, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x20, Y6, Y9, Y9
+	VPEXTRQ      $0x01, X8, R9
+	MOVL         R9, R8
+	SHRQ         $0x20, R9
+	VPBROADCASTD (DX)(R8*4), Y6
+	VPBLENDD     $0x40, Y6, Y9, Y9
+	VPBROADCASTD (DX)(R9*4), Y6
+	VPBLENDD     $0x80, Y6, Y9, Y9
+	VPAND        Y7, Y9, Y6
 
 variant52_found:
 	VPANDN    Y2, Y5, Y5
-	VPSLLVD   Y5, Y7, Y5
+	VPSLLVD   Y5, Y6, Y5
 	VMOVMSKPS Y5, R8
 	ORQ       R8, DI
 	ADDQ      $0x00000008, AX

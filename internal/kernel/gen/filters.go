@@ -125,11 +125,31 @@ func member(v *variant) {
 		VPERMD(Mem{Base: set, Index: r, Scale: 4}, near, words)
 		JMP(LabelRef(v.name + "_found"))
 		Label(v.name + "_far")
-		inside := v.do(VPCMPEQD, at, v.do(VPMINUD, last, at))
-		VPXOR(low, low, words)
-		VPGATHERDD(inside, Mem{Base: set, Index: index, Scale: 4}, words)
+		clamped := v.do(VPMINUD, last, at)
+		VPAND(v.do(VPCMPEQD, at, clamped), v.gather(set, v.do(VPSRLD, U8(5), clamped)), words)
 		Label(v.name + "_found")
 		VMOVMSKPS(v.do(VPSLLVD, v.do(three(VPANDN), low, at), words), r.As32())
 		return r
 	}, func(bits, word Op) { ANDQ(bits, word) })
+}
+
+// gather returns eight words of 32 bits. VPGATHERDD takes twice as long on some processors.
+func (v *variant) gather(words reg.Register, indexes vec) (all vec) {
+	upper := XMM()
+	VEXTRACTI128(U8(1), indexes, upper)
+	for pair := range 4 {
+		first, second := GP64(), GP64()
+		VPEXTRQ(U8(pair%2), []Op{indexes.AsX(), upper}[pair/2], second)
+		MOVL(second.As32(), first.As32())
+		SHRQ(U8(32), second)
+		for k, index := range []reg.Register{first, second} {
+			word := v.do(VPBROADCASTD, Mem{Base: words, Index: index, Scale: 4})
+			if all == nil {
+				all = word
+			} else {
+				VPBLENDD(U8(1<<(2*pair+k)), word, all, all)
+			}
+		}
+	}
+	return all
 }
