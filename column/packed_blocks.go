@@ -1,6 +1,7 @@
 package column
 
 import (
+	"encoding/binary"
 	"math"
 	"sync"
 
@@ -124,6 +125,9 @@ func skipBlock(r *codec.Reader) {
 // next reads a number for each row of the block. Only deltas and runs are decoded for that. The
 // result is valid until the next call, and has zeros after an error.
 func (b *blockRows) next() kernel.BitPacked {
+	if p, ok := b.nextPlain(); ok {
+		return p
+	}
 	head, n, begins, first := b.Byte(), b.n, []byte(nil), int64(0)
 	if head == runsBlock {
 		begins = b.Bytes()
@@ -167,6 +171,23 @@ func (b *blockRows) next() kernel.BitPacked {
 		kernel.PrefixSums(values)
 	}
 	return kernel.BitPacked{Bits: expanded(b.wide[1][:b.n], values, begins), Size: 64}
+}
+
+// nextPlain is a faster next for the usual block: a full one, without deltas or runs, and with
+// padding. It reads nothing of any other.
+func (b *blockRows) nextPlain() (p kernel.BitPacked, ok bool) {
+	in := b.B
+	if b.n != packedBlock || len(in) < packedBlock/8 || in[0] > 32 {
+		return p, false
+	}
+	zigzag, n := binary.Uvarint(in[1:])
+	from, size := n+3, int(in[0])
+	to := from + size*packedBlock/8 // the varint of that length has the bytes 0x80 and size
+	if n <= 0 || in[n+1] != 0x80 || in[n+2] != in[0] || to > len(in) || to+kernel.Padding > cap(in) {
+		return p, false
+	}
+	b.B = in[to:]
+	return kernel.BitPacked{Bits: in[from:to], Size: size, Base: int64(zigzag>>1) ^ -int64(zigzag&1)}, true
 }
 
 // expanded returns the bytes of a number for each row, with all their capacity. If there are runs,
