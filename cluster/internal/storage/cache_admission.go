@@ -8,14 +8,12 @@ const (
 	// or of several rows if the array and its dictionary are not large.
 	smallReads, fewRows, largeArray = 32, 16, 2 << 20
 
-	// largeColumn is the unpacked size beyond which the processor's caches do not hold a column. Its
-	// numbers are then unpacked nearly as fast as they are read from memory. Text is slower to unpack,
-	// and counts as large only beyond 1/smallShare of the cache.
-	largeColumn, smallShare = 32 << 20, 8
+	// A column is cached from its second scan on. So that no query is much slower for it, each scan
+	// caches only a step of it: 1/stepShare of the cache, within these bounds.
+	stepShare, minStep, maxStep = 64, 32 << 20, 128 << 20
 
-	// A small column is cached by its second scan. A large one is cached from a later scan on, a part
-	// at a time, so that no query is much slower for it.
-	scansOfSmall, scansOfLarge, partsOfLarge = 2, 4, 16
+	// A column of up to 1/smallShare of the cache evicts little.
+	smallShare = 8
 )
 
 // admits counts a read of some rows of an array, and reports whether it should be cached now.
@@ -23,21 +21,21 @@ const (
 // ColumnReader.
 func (v *DirectoryValues) admits(i, col, rows int, dictSize int64, copied bool) bool {
 	l, n, limit := v.array(i, col), v.manifest.Rows[i], v.unpacked.limit
-	size, cost, scans := l.unpackedSize(), int64(smallReads), scansOfSmall
+	size, cost, scans := l.unpackedSize(), int64(smallReads), int64(2)
 	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
 	switch {
 	case copied && isText && rows == n && all <= limit && v.unpacked.hasRoom(size, 0):
 		return true // see cache_frames.go
 	case rows < n && (rows == 1 || rows <= fewRows && size+dictSize > largeArray):
 		cost = 1
-	case all > largeColumn && (!isText || all > limit/smallShare):
-		scans = scansOfLarge + i%partsOfLarge
+	default:
+		scans += int64(i) % (1 + all/min(max(limit/stepShare, minStep), maxStep))
 	}
 	reads := l.reads.Add(cost)
 	if reads == cost {
 		l.firstRead.Store(uptime())
 	}
-	if reads < int64(scans*smallReads) {
+	if reads < scans*smallReads {
 		return false
 	}
 	l.reads.Store(0) // if it is refused or evicted, it must earn its place again
