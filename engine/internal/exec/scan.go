@@ -174,7 +174,10 @@ func (s *scan) split(n int) {
 // that a worker uses what it has decoded. But the workers share them if there are few, or if the
 // budget has no room for a chunk each, and ranges would cost more.
 func (s *scan) planStages(ctx context.Context, first, chunks int) {
-	stages, complete := plan.Stages(s.node.Filter)
+	stages, complete := plan.Stages(s.node.Filter, func(i int) bool {
+		distinct := s.node.Stats(first, i).Distinct
+		return 0 < distinct && distinct <= fewStrings
+	})
 	for _, st := range stages {
 		s.stages = append(s.stages, newStage(st).withStrings(st))
 	}

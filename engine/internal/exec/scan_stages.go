@@ -23,6 +23,8 @@ import (
 const (
 	// fewRows is the divisor for the rows of a range up to which they are read one by one.
 	fewRows = 16
+	// fewStrings is the number of values up to which strings are as quick to filter as numbers.
+	fewStrings = 256
 	// maxPackedStrings is the length of an IN list up to which it rules out most compressed strings.
 	maxPackedStrings = 256
 )

@@ -22,16 +22,17 @@ func Renumber(n, input Node, at []int) Node {
 }
 
 // Stages cuts a filter into stages that each read more columns than those before. Comparisons of
-// numbers come first and those of strings next. The others may fail, so they keep their order.
-// complete is false if the stages leave out some of the filter, which must run exactly once.
-func Stages(filter Expr) (stages []Expr, complete bool) {
+// numbers and of the columns for which hasCodes is true come first, and those of other strings
+// next. The others may fail, so they keep their order. complete is false if the stages leave out
+// some of the filter, which must run exactly once.
+func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete bool) {
 	rank := func(e Expr) int {
 		if cost(e) == 3 {
 			return 2
 		}
 		text := 0
 		eachColumn(e, func(c *Column) {
-			if c.T == column.String {
+			if c.T == column.String && !hasCodes(c.Index) {
 				text = 1
 			}
 		})
