@@ -96,7 +96,7 @@ const (
 
 // newBacktracker returns nil if the program is large or odd.
 func newBacktracker(prog *syntax.Prog, groups int) *backtracker {
-	if len(prog.Inst) > maxOps {
+	if len(prog.Inst) > maxOps || groups > maxOps { // each attempt resets all groups
 		return nil
 	}
 	b := &backtracker{ops: make([]op, len(prog.Inst)), start: prog.Start, groups: make([]int, 2+2*groups)}
