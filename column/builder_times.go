@@ -168,6 +168,9 @@ func (a *Array) Texts() *Array {
 	var w times.Writer
 	r := &Array{Type: String, Layout: Plain, N: a.N, Valid: a.Valid, Stats: a.Stats, Off: make([]int32, a.N+1), Transient: true}
 	r.Stats.Time, r.Stats.Times = 0, nil
+	if a.Reused {
+		r.Valid = slices.Clone(a.Valid)
+	}
 	if a.N > 0 {
 		r.Data = make([]byte, 0, a.N*len(a.appendText(nil, &w, 0)))
 	}

@@ -139,7 +139,7 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("read dictionary: %w", err)
 	}
-	r := NarrowCodes(codes, a.Valid, newTextDict(off, text))
+	r := NarrowCodes(codes, slices.Clone(a.Valid), newTextDict(off, text))
 	r.Stats, r.Transient = a.Stats, true
 	return r, nil
 }

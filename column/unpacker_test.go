@@ -150,7 +150,8 @@ func TestNarrowKeepsEqualStringsAndFewOthers(t *testing.T) {
 				t.Fatal(err)
 			}
 			for i := range n - lo {
-				if v := whole.Value(lo + i); candidates[i/64]>>(i%64)&1 != 0 {
+				v := whole.Value(lo + i)
+				if candidates[i/64]>>(i%64)&1 != 0 {
 					kept++
 				} else if v.Valid && slices.Contains(wanted, v.Str) {
 					t.Fatalf("row %d with %q is no candidate", lo+i, v.Str)
@@ -199,7 +200,10 @@ func TestPagedDictionary(t *testing.T) {
 			codes[i] = uint32(r.IntN(most) * min(i%8, 1))
 		}
 		a := NarrowCodes(codes, valid, NewDict(want.Strings()[:most]))
-		got, err := u.LookUp(a, frame)
+		reused := *a
+		reused.Valid, reused.Reused = slices.Clone(valid), true
+		got, err := u.LookUp(&reused, frame)
+		clear(reused.Valid) // as the next read may
 		if err != nil || got.Dict.Len() > min(most, len(codes)) {
 			t.Fatal(most, err)
 		}

@@ -61,11 +61,7 @@ func (v View) array(a *column.Array) (*column.Array, error) {
 		return a, nil
 	}
 	if v.Scale == nil {
-		r := a.Texts()
-		if r != a && a.Reused {
-			r.Valid = slices.Clone(r.Valid)
-		}
-		return r, nil
+		return a.Texts(), nil
 	}
 	n := collate.NotesOf(a.Stats)
 	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats), Transient: a.Transient, Reused: a.Reused}
