@@ -140,7 +140,7 @@ func (c *cursor) read(ctx context.Context, k *cursorColumn, p storage.Part) *col
 		return c.unstored(p)
 	case at.deleted == nil:
 		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
-	case !c.ownCodes && (t.Cached(p.Chunk, p.Col) || at.countRead(ctx, all) > uncachedReads*smallReads && t.hasRoomFor(at)):
+	case !c.ownCodes && (t.Cached(p.Chunk, p.Col) || t.admitsLiveRows(ctx, at, all)):
 		return nil
 	case !all:
 		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
@@ -179,16 +179,18 @@ func (c *cursor) readStored(ctx context.Context, k *cursorColumn, at location, p
 		return p.Of(k.stored)
 	}
 	a, err := k.Read(ctx, at.piece.content.values, p)
+	fewLive := p.Rows != nil && at.deleted != nil // they are not worth a copy of all live rows
+	merges := !c.ownCodes && c.table.version != nil
 	switch {
 	case err != nil:
-	case a == nil && (c.ownCodes || p.Rows != nil && at.deleted != nil): // few rows are not worth a copy of all live ones
+	case a == nil && (c.ownCodes || fewLive):
 		if k.stored, err = at.piece.array(ctx, at.chunk, at.col); err == nil {
 			a = p.Of(k.stored)
 		}
 	case a == nil:
 	case a.Layout.IsNested():
 		a, err = c.withLeaves(ctx, a, at, p.List(at.piece.ChunkRows(at.chunk)))
-	case a.Reused && a.Dict != nil && !c.ownCodes && c.table.version != nil:
+	case a.Reused && a.Dict != nil && merges:
 		a, err = k.recoder.recode(ctx, c.table, k.chunk, col, a)
 	}
 	if err != nil {
@@ -241,8 +243,12 @@ var sieves = sync.Pool{New: func() any { return &column.Sieve{} }}
 // read counts as smallReads of some rows.
 const uncachedReads, smallReads = 8, 4
 
-// hasRoomFor reports whether the live rows of an array may be cached without flushing the cache.
-func (t *Table) hasRoomFor(at location) bool {
+// admitsLiveRows counts a read of all live rows of an array or of some, and reports whether they
+// should be cached now.
+func (t *Table) admitsLiveRows(ctx context.Context, at location, all bool) bool {
+	if at.countRead(ctx, all) <= uncachedReads*smallReads {
+		return false
+	}
 	size := max(at.piece.content.values.ArraySize(at.chunk, at.col), 8*int64(at.piece.ChunkRows(at.chunk)))
 	return t.stored.node.unpacked.Takes(size, t.Chunks())
 }

@@ -150,6 +150,7 @@ func (b *blockRows) next() kernel.BitPacked {
 		p.Bits = b.padded[:copy(b.padded, p.Bits)]
 	}
 	const smallDelta = 19 // bits of deltas whose sum over a block fits in an int32
+	isSmall := p.Size <= smallDelta && -1<<smallDelta < p.Base && p.Base < 1<<smallDelta
 	switch {
 	case !isDelta && begins == nil:
 		return p
@@ -157,7 +158,7 @@ func (b *blockRows) next() kernel.BitPacked {
 		values := b.narrow[0][:n]
 		kernel.UnpackInts(values, kernel.BitPacked{Bits: p.Bits, Size: p.Size})
 		return kernel.BitPacked{Bits: expanded(b.narrow[1][:b.n], values, begins), Size: 32, Base: p.Base}
-	case isDelta && p.Size <= smallDelta && -1<<smallDelta < p.Base && p.Base < 1<<smallDelta:
+	case isDelta && isSmall:
 		values := b.narrow[0][:n]
 		kernel.UnpackInts(values, p)
 		values[0] = math.MaxInt32
@@ -182,8 +183,9 @@ func (b *blockRows) nextPlain() (p kernel.BitPacked, ok bool) {
 	}
 	zigzag, n := binary.Uvarint(in[1:])
 	from, size := n+3, int(in[0])
-	to := from + size*packedBlock/8 // the varint of that length has the bytes 0x80 and size
-	if n <= 0 || in[n+1] != 0x80 || in[n+2] != in[0] || to > len(in) || to+kernel.Padding > cap(in) {
+	to := from + size*packedBlock/8
+	hasLength := n > 0 && in[n+1] == 0x80 && in[n+2] == in[0] // the varint of 128*size
+	if !hasLength || to > len(in) || to+kernel.Padding > cap(in) {
 		return p, false
 	}
 	b.B = in[to:]

@@ -209,9 +209,10 @@ func openPacked(frame []byte, kind Kind, check checks, symbols *symbolTable) (*P
 		return nil, fmt.Errorf("read %v: %w", kind, err)
 	}
 	if c := &p.columns[0]; c.isText() && p.paged {
-		if p.symbols = symbols; symbols == nil {
-			p.symbols = new(symbolTable)
+		if symbols == nil {
+			symbols = new(symbolTable)
 		}
+		p.symbols = symbols
 		p.symbols.read(c.zipped)
 	} else if c.isText() {
 		p.starts = make([]int64, 1, len(c.blocks))

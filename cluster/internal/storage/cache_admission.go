@@ -23,10 +23,12 @@ func (v *DirectoryValues) admits(i, col, rows int, dictSize int64, copied bool) 
 	l, n, limit := v.array(i, col), v.manifest.Rows[i], v.unpacked.limit
 	size, cost, scans := l.unpackedSize(), int64(smallReads), int64(2)
 	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
+	copiesText := copied && isText && rows == n
+	isFew := rows == 1 || rows <= fewRows && size+dictSize > largeArray
 	switch {
-	case copied && isText && rows == n && all <= limit && v.unpacked.hasRoom(size, 0):
+	case copiesText && all <= limit && v.unpacked.hasRoom(size, 0):
 		return true // see cache_frames.go
-	case rows < n && (rows == 1 || rows <= fewRows && size+dictSize > largeArray):
+	case isFew && rows < n:
 		cost = 1
 	default:
 		scans += int64(i) % (1 + all/min(max(limit/stepShare, minStep), maxStep))

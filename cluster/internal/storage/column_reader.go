@@ -96,7 +96,10 @@ func (r *ColumnReader) Read(ctx context.Context, values Values, p Part) (a *colu
 		}
 		dictSize := v.uncachedDictSize(p.Col)
 		lookUp = p.N == n && r.Expected*int64(p.Len())/int64(max(n, 1))*lookUpCost < dictSize
-		if !lookUp && !l.isPacked() || !task.IsOnce(ctx) && v.admits(p.Chunk, p.Col, p.Len()*n/max(p.N, 1), dictSize, r.Copied) {
+		if !lookUp && !l.isPacked() {
+			return nil, nil
+		}
+		if !task.IsOnce(ctx) && v.admits(p.Chunk, p.Col, p.Len()*n/max(p.N, 1), dictSize, r.Copied) {
 			return nil, nil
 		}
 		r.counted = l
@@ -124,7 +127,7 @@ func (r *ColumnReader) unpack(l *lazy[column.Array], n int, p Part, isScan bool)
 		if err := r.open(l, frame, n, isScan); err != nil {
 			return err
 		}
-		if !r.hasStream && !l.seekable.Load() && r.Streams != nil && *r.Streams > 0 {
+		if !r.hasStream && !l.seekable.Load() && *r.Streams > 0 {
 			r.hasStream = true
 			*r.Streams--
 		}

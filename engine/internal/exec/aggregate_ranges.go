@@ -21,10 +21,12 @@ const (
 // byKeyRanges returns the union of n over ranges of a key, or nil if n should run as it is.
 func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
 	least := cmp.Or(q.opt.Trial.RangeGroups, minRangeGroups)
-	if len(n.Keys) == 0 || q.loop != nil || q.opt.Chunks != nil || q.opt.GlobalSeq {
+	isFragment := q.opt.Chunks != nil || q.opt.GlobalSeq
+	if len(n.Keys) == 0 || q.loop != nil || isFragment {
 		return nil
 	}
-	if !scansOnly(n.Input) || plan.MaxRows(n.Input) < least || !plan.Rescannable(n.Input) || q.hasRuntimeFilter(n.Input) {
+	isLargeScan := scansOnly(n.Input) && plan.MaxRows(n.Input) >= least
+	if !isLargeScan || !plan.Rescannable(n.Input) || q.hasRuntimeFilter(n.Input) {
 		return nil
 	}
 	for _, key := range n.Keys {

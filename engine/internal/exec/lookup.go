@@ -117,13 +117,14 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	scan := *l.scan
 	scan.Table = t
 	search := searchKeys(&scan, values)
+	scansAll := search == nil && l.limit == math.MaxInt64
 	left, candidates, searched, found := l.limit, 0, 0, 0
 	for chunk, chunks := 0, t.Chunks(); chunk < chunks && left > 0 && key.Valid; chunk++ {
 		if !l.mayHave(&scan, chunk, key) {
 			continue
 		}
 		candidates++
-		if candidates == 2 && search == nil && l.limit == math.MaxInt64 && l.searchesTooMuch(&scan, key) {
+		if candidates == 2 && scansAll && l.searchesTooMuch(&scan, key) {
 			return nil, ErrNoLookup // before it unpacks chunks in vain
 		}
 		probe := probeKeys(ctx, search, chunk)

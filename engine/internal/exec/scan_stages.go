@@ -93,7 +93,7 @@ type chunkReader struct {
 
 	// Memory that is used again.
 	sieves  [2]column.Sieve // which take turns
-	compact int             // how often they were used
+	gathers int             // how often they were used
 	rowList []int32
 	ids     []int64
 	missing []int
@@ -150,8 +150,9 @@ func (r *chunkReader) runStages(ctx context.Context) error {
 		}
 	}
 	for _, st := range r.stages {
-		if i := st.cols[0]; st.strings != nil && r.ranges != nil && r.arrays[i] == nil && r.rows == nil && r.beginMask() {
-			r.ranges.Narrow(r.morsel.chunk, s.node.Cols[i], r.lo, st.strings, r.mask)
+		isPacked := r.ranges != nil && r.rows == nil && r.arrays[st.cols[0]] == nil
+		if st.strings != nil && isPacked && r.beginMask() {
+			r.ranges.Narrow(r.morsel.chunk, s.node.Cols[st.cols[0]], r.lo, st.strings, r.mask)
 			r.endMask()
 		}
 		if r.left() == 0 {
@@ -327,12 +328,12 @@ func (r *chunkReader) run(b *vector.Batch) error {
 
 // gather replaces the arrays by copies of the listed rows. Those that reuse covers are Reused.
 func (r *chunkReader) gather(reuse lending) {
-	r.compact++
+	r.gathers++
 	for i, a := range r.arrays {
 		switch {
 		case a == nil:
 		case reuse.covers(a) && !a.Layout.IsNested():
-			r.arrays[i] = r.sieves[r.compact%2].Gather(a, i, r.sel)
+			r.arrays[i] = r.sieves[r.gathers%2].Gather(a, i, r.sel)
 		default:
 			r.arrays[i] = a.Gather(r.sel)
 		}

@@ -84,7 +84,9 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
 		}
-		if later := r.policy.KeepColumns && !r.policy.Copying && f.Incomplete != nil; later && (!r.caches && rows == nil || len(some) > 16) {
+		completes := r.policy.KeepColumns && !r.policy.Copying && f.Incomplete != nil
+		staysUncached := !r.caches && rows == nil || len(some) > 16
+		if completes && staysUncached {
 			c.asked.Store(chunk, true)
 			f.Incomplete.Store(true)
 		}

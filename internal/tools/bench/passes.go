@@ -77,7 +77,8 @@ func (s *session) runInPass(ctx context.Context, w *worker, m mode, pass int, l 
 	if s.cpu {
 		took.Took = took.CPU
 	}
-	if mean := &l.best[side]; pass >= m.warmUp {
+	if pass >= m.warmUp {
+		mean := &l.best[side]
 		mean.Took += took.Took / time.Duration(m.passes-m.warmUp)
 		mean.Peak, mean.Answer = max(mean.Peak, took.Peak), took.Answer
 	}
