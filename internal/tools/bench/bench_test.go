@@ -46,7 +46,8 @@ func everyNth(suites []suite, n int) *regexp.Regexp {
 func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 	var head, out bytes.Buffer
 	o := tiny(t, "")
-	o.only = everyNth(o.suites(), testsize.Of(3, 3, 1))
+	suites := slices.DeleteFunc(o.suites(), func(s suite) bool { return testing.Short() && s.name == "pageviews_large" })
+	o.only = everyNth(suites, testsize.Of(3, 3, 1))
 	if err := o.bench(t.Context(), &head, &out); err != nil {
 		t.Fatal(err, "\n", &head)
 	}
@@ -55,7 +56,7 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 			t.Errorf("no result of %s", c.name)
 		}
 	}
-	for _, s := range o.suites() {
+	for _, s := range suites {
 		_, section, _ := strings.Cut(out.String(), "("+s.name+"/"+s.mode.name+")")
 		section, _, _ = strings.Cut(section, "##")
 		counted := 0
