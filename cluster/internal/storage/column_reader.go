@@ -95,7 +95,7 @@ func (r *ColumnReader) Read(ctx context.Context, values Values, p Part) (a *colu
 			v.readAhead(r, p.Chunk, p.Col)
 		}
 		dictSize := v.uncachedDictSize(p.Col)
-		lookUp = p.N == n && r.Expected*int64(p.Len())/int64(max(n, 1))*lookUpCost < dictSize
+		lookUp = p.N == n && v.looksUp(p, r.Expected, dictSize)
 		if !lookUp && !l.isPacked() {
 			return nil, nil
 		}
@@ -238,6 +238,15 @@ func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidate
 		}
 		return r.unpacker.Narrow(candidates, p.Lo, strings)
 	})
+}
+
+// looksUp reports whether a scan of chunks with the expected rows, which reads a part like p of
+// each, should unpack only its own strings of a dictionary. No budget counts these, and unlike the
+// whole dictionary they cannot go to a temporary file, so they must be few.
+func (v *DirectoryValues) looksUp(p Part, expected, dictSize int64) bool {
+	rows, n := int64(p.Len()), int64(max(p.N, 1))
+	share := dictSize * rows / (n * int64(len(v.manifest.Chunks)))
+	return expected*rows/n*lookUpCost < dictSize && share <= min(dictSize/2, v.unpacked.limit/smallShare)
 }
 
 // uncachedDictSize returns the bytes that must be unpacked for the dictionary of a column.
