@@ -158,9 +158,7 @@ func (e *Expression) backtrack(s string, n int) bool {
 	for at, previous, left := 0, -1, n; left != 0 && b.find(at); {
 		start, end := b.groups[0], b.groups[1]
 		if end > at || start != previous { // an empty match does not count directly after another
-			for _, position := range b.groups { // a wider copy would wait for the stores of try
-				e.matches = append(e.matches, position)
-			}
+			e.matches = append(e.matches, b.groups...)
 			left--
 		}
 		if b.anchored {
