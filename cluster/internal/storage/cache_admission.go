@@ -12,6 +12,10 @@ const (
 	// caches only a step of it: 1/stepShare of the cache, within these bounds.
 	stepShare, minStep, maxStep = 64, 32 << 20, 128 << 20
 
+	// Many numbers are unpacked nearly as fast as they are read from memory. So a column of several
+	// steps of them waits for numberScans scans, and takes as many for each step.
+	numberScans = 16
+
 	// A column of up to 1/smallShare of the cache evicts little.
 	smallShare = 8
 )
@@ -25,13 +29,16 @@ func (v *DirectoryValues) admits(i, col, rows int, dictSize int64, copied bool) 
 	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
 	copiesText := copied && isText && rows == n
 	isFew := rows == 1 || rows <= fewRows && size+dictSize > largeArray
+	steps := 1 + all/min(max(limit/stepShare, minStep), maxStep)
 	switch {
 	case copiesText && all <= limit && v.unpacked.hasRoom(size, 0):
 		return true // see cache_frames.go
 	case isFew && rows < n:
 		cost = 1
+	case steps > 1 && !isText:
+		scans = numberScans + int64(i)%(steps*numberScans)
 	default:
-		scans += int64(i) % (1 + all/min(max(limit/stepShare, minStep), maxStep))
+		scans += int64(i) % steps
 	}
 	reads := l.reads.Add(cost)
 	if reads == cost {
