@@ -60,7 +60,7 @@ type ColumnReader struct {
 	Expected int64 // the rows in all chunks of the scan
 	Copied   bool  // the caller copies all that it reads
 	// Streams is the number of readers that may yet keep a stream of text from one part to the next,
-	// which takes memory. The others begin again for each part. Only frames without pages need one.
+	// which takes memory. The others restart for each part. Only frames without pages need one.
 	Streams *int
 
 	unpacker  column.Unpacker
