@@ -4,7 +4,7 @@ import "strings"
 
 // dollarTag returns the $$ or $tag$ that begins a string of PostgreSQL at byte i, or "".
 func dollarTag(text string, i int) string {
-	if text[i] != '$' || i > 0 && isWordByte(text[i-1]) {
+	if text[i] != '$' || followsWord(text, i) {
 		return ""
 	}
 	for j := i + 1; j < len(text) && isWordByte(text[j]) && !IsDigit(text[i+1]); j++ {

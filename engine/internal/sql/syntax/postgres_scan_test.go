@@ -66,17 +66,11 @@ func FuzzPostgres(f *testing.F) {
 		if err != nil {
 			return
 		}
-		end := 0
 		for i, tok := range s.all {
 			if m := s.mate(i); s.mate(m) != i || tok.kind.opens() != (m > i) || s.token(m).up != tok.up {
 				t.Fatalf("token %d has the mate %d", i, m)
 			}
-			if tok.kind == semiToken && end == 0 {
-				end = int(tok.end)
-			}
 		}
-		if n := (&Splitter{Dialect: Postgres}).Next(text, true); n != end {
-			t.Errorf("the statement ends at %d for the splitter, and at %d for the lexer", n, end)
-		}
+		checkEnd(t, s)
 	})
 }

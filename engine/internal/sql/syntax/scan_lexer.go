@@ -86,8 +86,8 @@ func (l *lexer) next() (token, *errAt) {
 		}
 		l.pos = start // a name such as $1a
 		return l.word()
-	case c == '$' && l.dialect.Rules().dollarStrings && dollarTag(l.text, start) != "":
-		return l.dollarString(dollarTag(l.text, start))
+	case c == '$' && l.dollarTag() != "":
+		return l.dollarString(l.dollarTag())
 	case isWordStart(c):
 		return l.word()
 	case IsDigit(c), c == '.' && start+1 < len(l.text) && IsDigit(l.text[start+1]):
@@ -198,7 +198,7 @@ func (l *lexer) skip() *errAt {
 			l.pos = end
 		case c >= utf8.RuneSelf:
 			r, size := utf8.DecodeRuneInString(l.text[l.pos:])
-			if !unicode.IsSpace(r) && r != '\ufeff' {
+			if !isSpace(r) {
 				return nil
 			}
 			l.pos += size
@@ -243,6 +243,23 @@ func isWordStart(c byte) bool {
 }
 func isWordByte(c byte) bool { return isWordStart(c) || IsDigit(c) }
 
+// isSpace reports whether r is white space or a byte order mark.
+func isSpace(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' }
+
+// followsWord reports whether the character before byte i is a part of a word or a number.
+func followsWord(text string, i int) bool {
+	r, size := utf8.DecodeLastRuneInString(text[:i])
+	return size > 0 && isWordByte(text[i-1]) && !isSpace(r)
+}
+
+// dollarTag returns the tag of the string that begins at the current byte, or "".
+func (l *lexer) dollarTag() string {
+	if l.at(0) != '$' || !l.dialect.Rules().dollarStrings {
+		return ""
+	}
+	return dollarTag(l.text, l.pos)
+}
+
 func (l *lexer) word() (token, *errAt) {
 	start := l.pos
 	for l.pos < len(l.text) && isWordByte(l.text[l.pos]) {
@@ -268,8 +285,6 @@ func (l *lexer) word() (token, *errAt) {
 			return l.hex(start)
 		}
 		if c == '\'' && (strings.EqualFold(w, "e") || strings.EqualFold(w, "n")) { // E'a\n', N'a'
-			defer func(was bool) { l.escapes = was }(l.escapes)
-			l.escapes = l.escapes || len(w) == 1 && w[0]|0x20 == 'e'
 			t, err := l.quote(c, stringToken)
 			t.pos = int32(start)
 			return t, err
@@ -344,7 +359,7 @@ const nameHint = "names that start with a digit go in `backticks`"
 // quote reads a string or quoted name up to its closing delimiter.
 func (l *lexer) quote(delim byte, k tokenKind) (token, *errAt) {
 	start := l.pos
-	end, _ := closing(l.text, start+1, delim, l.escapes && k != quotedToken)
+	end, _ := closing(l.text, start+1, delim, l.escapes && k != quotedToken || isEscaping(l.text, start))
 	if end < 0 {
 		what := "string"
 		if k == quotedToken {
@@ -373,11 +388,18 @@ func (l *lexer) colon(start int) token {
 	case l.at(0) == '=':
 		l.pos++
 		return l.tok(assignToken, start)
-	case !isWordStart(l.at(0)):
+	case !isWordStart(l.at(0)) || l.dollarTag() != "":
 		return l.tok(colonToken, start)
 	}
 	for isWordByte(l.at(0)) {
-		l.pos++
+		r, size := utf8.DecodeRuneInString(l.text[l.pos:])
+		if isSpace(r) {
+			break
+		}
+		l.pos += size
+	}
+	if l.pos == start+1 {
+		return l.tok(colonToken, start)
 	}
 	return l.tok(paramToken, start)
 }
@@ -388,7 +410,7 @@ var operators = strings.Fields("<=> ->> -> #>> #> @> <@ <= <> << >= >> != == ** 
 func (l *lexer) operator(start int) (token, *errAt) {
 	rest := l.text[start:]
 	for _, sign := range operators {
-		if strings.HasPrefix(rest, sign) {
+		if strings.HasPrefix(rest, sign) && !strings.HasPrefix(rest[len(sign)-1:], "/*") {
 			l.pos = start + len(sign)
 			return l.tok(opToken, start), nil
 		}

@@ -252,7 +252,7 @@ func (c *stmtScanner) close(text string) {
 
 // isEscaping reports whether the string that starts at i is the '…' of E'…'.
 func isEscaping(text string, i int) bool {
-	return text[i] == '\'' && i > 0 && text[i-1]|0x20 == 'e' && (i == 1 || !isWordByte(text[i-2]))
+	return text[i] == '\'' && i > 0 && text[i-1]|0x20 == 'e' && !followsWord(text, i-1)
 }
 
 // closing returns the index after the quote that ends a string or quoted name, of which i is a
