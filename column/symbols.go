@@ -36,19 +36,14 @@ func (t *symbolTable) read(b []byte) {
 // decode writes n symbols to dst, from the one at position from in codes on. It may change all of
 // dst. It returns the number of bytes, or -1 if dst or codes is too short.
 func (t *symbolTable) decode(dst, codes []byte, from, n int) (size int) {
-	out, at, shift := unsafe.Pointer(unsafe.SliceData(dst)), from*3/2, from&1*4
-	for ; n >= 4 && size+4*len(symbol{}) <= len(dst) && at+8 <= len(codes); n, at = n-4, at+6 {
-		w := binary.LittleEndian.Uint64(codes[at:at+8]) >> (shift & 4)
-		a, b, c, d := &t[w%maxSymbols], &t[w>>12%maxSymbols], &t[w>>24%maxSymbols], &t[w>>36%maxSymbols]
-		i := size + int(a[maxSymbol])
-		j := i + int(b[maxSymbol])
-		k := j + int(c[maxSymbol])
-		end := k + int(d[maxSymbol])
-		*(*symbol)(unsafe.Add(out, size)) = *a
-		*(*symbol)(unsafe.Add(out, i)) = *b
-		*(*symbol)(unsafe.Add(out, j)) = *c
-		*(*symbol)(unsafe.Add(out, k)) = *d
-		size = end
+	at, shift := from*3/2, from&1*4
+	for n >= 4 {
+		quads := min(n/4, (len(dst)-size)/(4*len(symbol{})), (len(codes)-at-2)/6)
+		if quads <= 0 {
+			break
+		}
+		size += t.decodeQuads(&dst[size], &codes[at], shift, quads)
+		n, at = n-4*quads, at+6*quads
 	}
 	for bit := 8*at + shift; n > 0; n, bit = n-1, bit+12 {
 		if bit/8+2 > len(codes) {
@@ -63,4 +58,27 @@ func (t *symbolTable) decode(dst, codes []byte, from, n int) (size int) {
 		size += int(s[maxSymbol])
 	}
 	return size
+}
+
+// decodeQuads is decode for n times four symbols, whose first code begins at bit shift. dst must have
+// room for the longest symbols, and two more bytes must follow the codes. With indexes or checks of
+// bounds the loop takes twice as long.
+func (t *symbolTable) decodeQuads(dst, codes *byte, shift, n int) (size int) {
+	const offsets = (maxSymbols - 1) << 4
+	table, out, in := unsafe.Pointer(t), unsafe.Pointer(dst), unsafe.Pointer(codes)
+	for ; n > 0; n, in = n-1, unsafe.Add(in, 6) {
+		w := binary.LittleEndian.Uint64((*[8]byte)(in)[:]) >> (shift & 4)
+		a, b := (*symbol)(unsafe.Add(table, w<<4&offsets)), (*symbol)(unsafe.Add(table, w>>8&offsets))
+		c, d := (*symbol)(unsafe.Add(table, w>>20&offsets)), (*symbol)(unsafe.Add(table, w>>32&offsets))
+		second := unsafe.Add(out, a[maxSymbol])
+		third := unsafe.Add(second, b[maxSymbol])
+		fourth := unsafe.Add(third, c[maxSymbol])
+		end := unsafe.Add(fourth, d[maxSymbol])
+		*(*symbol)(out) = *a
+		*(*symbol)(second) = *b
+		*(*symbol)(third) = *c
+		*(*symbol)(fourth) = *d
+		out = end
+	}
+	return int(uintptr(out) - uintptr(unsafe.Pointer(dst)))
 }
