@@ -54,6 +54,19 @@ var unpackTables = func() [][64]uint32 {
 	return all
 }()
 
+// longTables is unpackTables for the sizes from 33 on, and only for amd64. It has the first two words
+// of eight numbers, and their shifts. The last four are loaded from the byte of the fifth.
+var longTables = func() (all [24][32]uint32) {
+	for k := range all {
+		for i := range 8 {
+			size := 33 + k
+			bit := uint32(i*size - i/4*(4*size&^7))
+			all[k][2*i], all[k][2*i+1], all[k][16+2*i] = bit/32, bit/32+1, bit%32
+		}
+	}
+	return all
+}()
+
 // laneOfBytes returns the indexes of four consecutive bytes, for a table look-up of NEON.
 func laneOfBytes(first uint32) uint32 { return first*0x01010101 + 0x03020100 }
 
@@ -68,6 +81,8 @@ func UnpackInts[T Integer](dst []T, p BitPacked) {
 		unpackBlocks(variant, n, start(dst), src, start(unpackTables[p.Size][:]), p.Size, mask, uint64(p.Base))
 	case n > 0 && sizeOf[T]() == 8 && (p.Size == 32 || p.Size == 64):
 		shiftBlocks(width|p.Size/8|p.Size/64*signed, n, start(dst), src, 0, uint64(p.Base))
+	case n > 0 && sizeOf[T]() == 8 && !neon:
+		unpackBlocks(8|signed, n, start(dst), src, start(longTables[p.Size-33][:]), p.Size, mask, uint64(p.Base))
 	default:
 		n = 0
 	}
@@ -157,16 +172,31 @@ var runRanks = func() (all [256][8]uint32) {
 	return all
 }()
 
+// longRunRanks is runRanks for both words of four rows of 64 bits, and only for amd64.
+var longRunRanks = func() (all [16][8]uint32) {
+	for b := range all {
+		for i := range all[b] {
+			all[b][i] = 2*runRanks[b][i/2] + uint32(i%2)
+		}
+	}
+	return all
+}()
+
 // ExpandRuns gives each row of dst the value of its run. begins is a bitmap of the rows that begin
 // one, among which is the first. dst and values must have the capacity for eight more than the
 // rows, and those of dst may be overwritten.
 func ExpandRuns[T uint32 | int64](dst, values []T, begins []byte) {
 	values, begins = values[:len(dst)+8], begins[:(len(dst)+7)/8]
-	if n := blocks(len(dst)); n > 0 && n == len(dst) && sizeOf[T]() == 4 && begins[0]&1 != 0 {
+	n, at, run := len(dst), 0, 0
+	switch {
+	case n == 0 || blocks(n) < n || begins[0]&1 == 0:
+	case sizeOf[T]() == 4:
 		runsBlocks(width, n, start(dst), start(values), start(begins), start(runRanks[:]))
 		return
+	case !neon:
+		runsBlocks(8, n, start(dst), start(values), start(begins), start(longRunRanks[:]))
+		return
 	}
-	n, at, run := len(dst), 0, 0
 	dst = dst[:n+8]
 	for lo := 0; lo <= n; lo += 64 {
 		var word [8]byte

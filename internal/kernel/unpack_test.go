@@ -68,7 +68,9 @@ func TestExpandRunsAgrees(t *testing.T) {
 		dst, begins := make([]uint32, n+8), mixed[uint8](r, (n+7)/8)
 		begins[0] |= 1
 		ExpandRuns(dst[:n], mixed[uint32](r, n+8), begins)
-		return []any{dst[:n]}
+		long := make([]int64, n+8)
+		ExpandRuns(long[:n], mixed[int64](r, n+8), begins)
+		return []any{dst[:n], long[:n]}
 	})
 }
 

@@ -10,9 +10,9 @@ import (
 
 func unpacking() {
 	function("concat", "dst, off, src, start, end *byte, at int)", only, 2, concat)
-	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", []int{1, 2, 4, 8}, 1, unpack)
+	function("unpack", "dst, src, table *byte, size int, mask, base uint64)", []int{1, 2, 4, 8, 8 | signed}, 1, unpack)
 	function("unpackScaled", "dst, src, table *byte, size int, mask, base uint64, scale *byte)", only, 1, unpackScaled)
-	function("runs", "dst, src, begins, ranks *byte)", only, 1, runs)
+	function("runs", "dst, src, begins, ranks *byte)", []int{0, 8}, 1, runs)
 	function("prefixSums", "dst *byte)", only, 1, prefixSums)
 }
 
@@ -45,6 +45,10 @@ const prefetchDistance = 2048
 // unpack joins each number from the two words that have its bits: see unpackTables. With AVX2 it
 // takes any multiple of eight numbers.
 func unpack(v *variant) {
+	if v.signed {
+		unpackLong(v)
+		return
+	}
 	if v.size == 8 {
 		v.unpack64(v.all(8, argument("base")), func(x vec) vec { return x })
 		return
@@ -82,6 +86,29 @@ func (v *variant) unpack64(base vec, convert func(vec) vec) {
 	})
 }
 
+// unpackLong is unpack for numbers of more than 32 bits: see longTables. It has one width.
+func unpackLong(v *variant) {
+	v.wide = false
+	dst, src, table := v.values("dst", 8), argument("src"), Mem{Base: argument("table")}
+	size, mask, base, half := argument("size"), v.all(8, argument("mask")), v.all(8, argument("base")), argument("size")
+	SHRQ(U8(1), half)
+	var words, nextWords, shifts, rests [2]vec
+	for k := range 2 {
+		words[k], shifts[k] = v.load(table.Offset(32*k)), v.load(table.Offset(64+32*k))
+		nextWords[k], rests[k] = v.do(VPADDD, v.constant(4, 2), words[k]), v.do(VPSUBQ, shifts[k], v.constant(8, 64))
+	}
+	v.loop(8, func() {
+		PREFETCHT0(Mem{Base: src, Disp: prefetchDistance})
+		for k, from := range []Mem{{Base: src}, {Base: src, Index: half, Scale: 1}} {
+			x := v.load(from)
+			low := v.do(VPSRLVQ, shifts[k], v.do(VPERMD, x, words[k]))
+			high := v.do(VPSLLVQ, rests[k], v.do(VPERMD, x, nextWords[k]))
+			VMOVUPS(v.do(VPADDQ, base, v.do(v.and, mask, v.do(v.or, low, high))), dst.Offset(32*k))
+		}
+		ADDQ(size, src)
+	})
+}
+
 // unpackScaled divides by multiplying with both parts of the reciprocal: see Divisor.
 func unpackScaled(v *variant) {
 	scale, magic := Mem{Base: argument("scale")}, v.constant(8, math.Float64bits(3<<51))
@@ -94,20 +121,28 @@ func unpackScaled(v *variant) {
 	})
 }
 
-// runs expands eight rows at a time: see runRanks. It has one width.
+// runs expands a register of rows at a time: see runRanks and longRunRanks. It has one width.
 func runs(v *variant) {
 	v.wide = false
-	dst, src, begins, ranks, begun := v.values("dst", 4), argument("src"), argument("begins"), argument("ranks"), number(0)
+	size, begun := max(v.size, 4), number(0)
+	dst, src, begins, ranks := v.values("dst", size), argument("src"), argument("begins"), argument("ranks")
 	v.loop(64, func() {
-		for k := range 8 {
+		for k := range 2 * size {
 			bits, first, entry := GP64(), GP64(), GP64()
-			MOVBQZX(Mem{Base: begins, Disp: k}, bits)
+			MOVBQZX(Mem{Base: begins, Disp: k * 4 / size}, bits)
+			switch {
+			case size == 8 && k%2 == 0:
+				ANDQ(U8(15), bits)
+			case size == 8:
+				SHRQ(U8(4), bits)
+			}
 			MOVQ(bits, first)
 			ANDQ(U8(1), first)
 			ADDQ(begun, first)
 			IMUL3Q(U8(32), bits, entry)
 			lanes := v.load(Mem{Base: ranks, Index: entry, Scale: 1})
-			VMOVUPS(v.do(VPERMD, Mem{Base: src, Index: first, Scale: 4, Disp: -4}, lanes), dst.Offset(32*k))
+			values := Mem{Base: src, Index: first, Scale: uint8(size), Disp: -size}
+			VMOVUPS(v.do(VPERMD, values, lanes), dst.Offset(32*k))
 			countBits(bits, begun)
 		}
 		ADDQ(U8(8), begins)
