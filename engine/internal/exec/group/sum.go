@@ -112,13 +112,21 @@ func (f *sumWide) updateOne(w *Worker, rec []uint64) {
 		addTo128(rec[f.at:], int64(s[0]))
 		return
 	}
-	lo, hi := rec[f.at], rec[f.at+1]
-	for _, x := range v.I64 {
-		var carry uint64
-		lo, carry = bits.Add64(lo, uint64(x), 0)
-		hi += uint64(x>>63) + carry
+	// The sums of the upper and of the lower halves cannot overflow, so no addition waits for a carry.
+	upper := sumOfUpperHalves(v.I64)
+	addTo128(rec[f.at:], kernel.Sum(v.I64)-upper<<32)
+	lo, carry := bits.Add64(rec[f.at], uint64(upper<<32), 0)
+	rec[f.at], rec[f.at+1] = lo, rec[f.at+1]+uint64(upper>>32)+carry
+}
+
+func sumOfUpperHalves(v []int64) (sum int64) {
+	for ; len(v) > 8; v = v[8:] {
+		sum += v[0]>>32 + v[1]>>32 + v[2]>>32 + v[3]>>32 + v[4]>>32 + v[5]>>32 + v[6]>>32 + v[7]>>32
 	}
-	rec[f.at], rec[f.at+1] = lo, hi
+	for _, x := range v {
+		sum += x >> 32
+	}
+	return sum
 }
 
 func addTo128(p []uint64, x int64) {
