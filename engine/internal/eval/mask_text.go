@@ -1,11 +1,13 @@
 package eval
 
 import (
+	"math/bits"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // searchedPerRow is the number of a dictionary's strings that a textIs looks at for each row.
@@ -17,6 +19,9 @@ type textIs struct {
 	dictMask
 	text string
 	dict *column.Dict // for which runs is set
+
+	lengths []uint32
+	equal   bitmap
 }
 
 // dictSearch is the search for one string in a dictionary, which all workers share.
@@ -74,13 +79,38 @@ func (k *textIs) narrow(b *vector.Batch, m bitmap) {
 		k.dictMask.narrow(b, m)
 		return
 	}
-	for i := range b.Len() {
-		row := lo + i
-		if sel != nil {
-			row = lo + int(sel[i])
-		}
-		if a.IsNull(row) || (string(a.Data[a.Off[row]:a.Off[row+1]]) == k.text) == k.negate {
+	if sel == nil {
+		k.narrowRange(a, lo, b.Len(), m)
+		return
+	}
+	for i, row := range sel {
+		row := lo + int(row)
+		if a.IsNull(row) || k.isAt(a, row) == k.negate {
 			m[i/64] &^= 1 << (i % 64)
 		}
+	}
+}
+
+func (k *textIs) isAt(a *column.Array, row int) bool {
+	return string(a.Data[a.Off[row]:a.Off[row+1]]) == k.text
+}
+
+// narrowRange is narrow for n plain strings from lo on. It reads only those of the right length.
+func (k *textIs) narrowRange(a *column.Array, lo, n int, m bitmap) {
+	const minusOne = 1<<32 - 1
+	k.lengths, k.equal = grow(k.lengths, n), append(k.equal[:0], m...)
+	kernel.Affine32(k.lengths, a.Off[lo+1:][:n], 1, 0)
+	kernel.AffineAdd32(k.lengths, a.Off[lo:][:n], minusOne, 0)
+	kernel.Within(k.equal, k.lengths, uint32(len(k.text)), 0, true)
+	for i, equal := range k.equal {
+		for w := equal; w != 0 && k.text != ""; w &= w - 1 {
+			if !k.isAt(a, lo+64*i+bits.TrailingZeros64(w)) {
+				equal &^= w & -w
+			}
+		}
+		m[i] &= equal ^ -bit64(k.negate)
+	}
+	if a.Valid != nil {
+		m.andBits(a.Valid, lo, true)
 	}
 }

@@ -45,3 +45,31 @@ func TestEqualityOfStringsWhileDictionariesAreSearched(t *testing.T) {
 		}
 	}
 }
+
+func TestEqualityOfPlainStrings(t *testing.T) {
+	strs, r := []string{"", "a", "b", "ab", "abc", "abd"}, rand.New(rand.NewPCG(1, 2))
+	in := vector.Make(column.String, 500)
+	for i := range in.Str {
+		in.Str[i] = strs[r.IntN(len(strs))]
+		if r.IntN(5) == 0 {
+			in.SetNull(i)
+		}
+	}
+	for round := range 200 {
+		op, text := []string{"=", "<>"}[round%2], strs[r.IntN(len(strs))]
+		e, err := plan.NewCall(op, &plan.Column{T: column.String}, &plan.Const{Value: column.StringValue(text)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		b, lo, want := &vector.Batch{}, r.IntN(200), []int32{}
+		b.SetWindow([]*column.Array{in.Array()}, lo, 1+r.IntN(300))
+		for i := range b.Len() {
+			if !in.IsNull(lo+i) && (in.Str[lo+i] == text) == (op == "=") {
+				want = append(want, int32(i))
+			}
+		}
+		if got, err := New(e).Filter(b); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("%s from row %d on: got %v and %v, want %v", e, lo, got, err, want)
+		}
+	}
+}
