@@ -23,6 +23,8 @@ import (
 const (
 	// fewRows is the divisor for the rows of a range up to which they are read one by one.
 	fewRows = 16
+	// fewTexts takes its place for a column with more than longText bytes in a row.
+	fewTexts, longText = 4, 20
 	// fewStrings is the number of values up to which strings are as quick to filter as numbers.
 	fewStrings = 256
 	// maxPackedStrings is the length of an IN list up to which it rules out most compressed strings.
@@ -346,10 +348,19 @@ func (r *chunkReader) gather(reuse lending) {
 	r.rows, r.n, r.form = r.rowList[:len(r.sel)], len(r.sel), everyRow
 }
 
+// picksRows reports whether column i is read faster for only the rows that are left.
+func (r *chunkReader) picksRows(i int) bool {
+	if r.cached[i] || r.left() > r.size/fewTexts {
+		return false
+	}
+	n, chunk := r.scan.node, r.morsel.chunk
+	return r.left() <= r.size/fewRows || unpackedSize(n, chunk, n.Cols[i]) > longText*int64(n.Table.ChunkRows(chunk))
+}
+
 // load reads those of some columns that r does not have yet.
 func (r *chunkReader) load(ctx context.Context, cols []int) (err error) {
 	r.missing = slices.DeleteFunc(append(r.missing[:0], cols...), func(i int) bool { return r.arrays[i] != nil })
-	if left := r.left(); left < r.n && left <= r.size/fewRows && !r.areCached(r.missing) {
+	if r.left() < r.n && slices.ContainsFunc(r.missing, r.picksRows) {
 		r.list()
 		r.gather(lendAll)
 	}
