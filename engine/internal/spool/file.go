@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/uninit"
 )
 
 // Space makes the files and spools of queries.
@@ -55,7 +56,7 @@ func (f *File) Write(arrays []*column.Array, buffer *[]byte) (b Block, err error
 
 // Read returns the columns of a block, which have the given types. They have no statistics.
 func (f *File) Read(b Block, types []column.Type) ([]*column.Array, error) {
-	frame := make([]byte, b.size)
+	frame := uninit.Buffer(b.size)[:b.size]
 	if _, err := f.storage.ReadAt(frame, b.at); err != nil {
 		return nil, fmt.Errorf("read a temporary file: %w", err)
 	}

@@ -14,11 +14,22 @@ type Spool struct {
 	*File
 	types []column.Type
 
-	mu     sync.Mutex
-	blocks [][]Block // by partition
-	ends   [][]int64 // by partition and block: the rows up to its end
-	rows   []int64
-	dicts  map[*column.Dict]bool // those that blocks may refer to
+	mu      sync.Mutex
+	blocks  [][]Block // by partition
+	ends    [][]int64 // by partition and block: the rows up to its end
+	rows    []int64
+	dicts   map[*column.Dict]bool // those that blocks may refer to
+	codings []coding              // by column
+}
+
+// coding says whether all blocks of a column have codes of one dictionary.
+type coding struct {
+	dict        *column.Dict // may be nil
+	seen, mixed bool
+}
+
+func (c *coding) add(d *column.Dict) {
+	*c = coding{dict: d, seen: true, mixed: c.mixed || c.seen && c.dict != d}
 }
 
 // maxDicts is the number of dictionaries for each column that a Spool keeps alive.
@@ -29,7 +40,7 @@ func (s *Space) New(fields []column.Field, parts int) (*Spool, error) {
 	f, err := s.NewFile()
 	p := &Spool{File: f, blocks: make([][]Block, parts), ends: make([][]int64, parts), rows: make([]int64, parts), dicts: map[*column.Dict]bool{}}
 	for _, field := range fields {
-		p.types = append(p.types, field.Type)
+		p.types, p.codings = append(p.types, field.Type), append(p.codings, coding{})
 	}
 	return p, err
 }
@@ -50,9 +61,21 @@ func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error
 	var b vector.Batch
 	for lo := 0; err == nil && lo < arrays[0].N; lo += vector.Size {
 		b.SetWindow(arrays, lo, min(vector.Size, arrays[0].N-lo))
-		err = push(b.Detach())
+		err = push(s.withoutMixedCodes(b.Detach()))
 	}
 	return err
+}
+
+// withoutMixedCodes turns codes into strings if other blocks have other dictionaries, or none. To
+// compare these, an operator would hash the whole dictionary for each partition.
+func (s *Spool) withoutMixedCodes(b *vector.Batch) *vector.Batch {
+	for i, c := range s.codings {
+		if v := b.Col(i); c.mixed && v.Dict != nil {
+			v.Str = v.Strings()
+			v.Code, v.Dict = nil, nil
+		}
+	}
+	return b
 }
 
 // keeps reports whether blocks may have codes of d.
@@ -74,14 +97,17 @@ type Writer struct {
 	places      []int32
 	spare       vector.Vec
 	frame       []byte
+	arena       arena    // has the buffered strings
+	texts       [][]byte // by column: memory for the strings of a block
 }
 
 // Writer returns a Writer that takes about the given memory.
 func (s *Spool) Writer(memory int64) *Writer {
-	return &Writer{spool: s, most: memory / 2, columns: make([]vector.Vec, len(s.types))}
+	n := len(s.types)
+	return &Writer{spool: s, most: memory / 2, columns: make([]vector.Vec, n), texts: make([][]byte, n)}
 }
 
-// Add adds the first columns of each row of b to its partition. Flush must follow the last call.
+// Add copies the first columns of each row of b to its partition. Flush must follow the last call.
 func (w *Writer) Add(b *vector.Batch, parts []uint8) error {
 	for i := range w.columns {
 		to, v := &w.columns[i], b.Col(i)
@@ -96,6 +122,11 @@ func (w *Writer) Add(b *vector.Batch, parts []uint8) error {
 	w.parts, w.bytes = append(w.parts, parts...), w.bytes+5*int64(len(parts))
 	if w.bytes >= w.most {
 		return w.Flush()
+	}
+	for i := range w.columns {
+		if strs := w.columns[i].Str; len(strs) > 0 && b.Col(i).Dict == nil {
+			w.arena.own(strs[len(strs)-len(parts):])
+		}
 	}
 	return nil
 }
@@ -152,6 +183,7 @@ func (w *Writer) Flush() error {
 		move(&v.Null, new([]bool), w.places)
 	}
 	w.parts, w.bytes = w.parts[:0], 0
+	defer w.arena.reset()
 	for p, lo := 0, 0; lo < len(w.places); p, lo = p+1, int(ends[p]) {
 		if err := w.write(p, lo, int(ends[p])); err != nil {
 			return err
@@ -187,7 +219,10 @@ func (w *Writer) write(part, lo, hi int) error {
 		for i := range arrays {
 			var v vector.Vec
 			v.Slice(&w.columns[i], lo, lo+n)
-			arrays[i] = v.Array()
+			arrays[i] = v.ArrayIn(w.texts[i])
+			if text := arrays[i].Data; int64(cap(text)*len(arrays)) <= w.most/8 {
+				w.texts[i] = text
+			}
 		}
 		b, err := s.Write(arrays, &w.frame)
 		if err != nil {
@@ -196,6 +231,9 @@ func (w *Writer) write(part, lo, hi int) error {
 		s.mu.Lock()
 		s.blocks[part], s.rows[part], lo = append(s.blocks[part], b), s.rows[part]+int64(n), lo+n
 		s.ends[part] = append(s.ends[part], s.rows[part])
+		for i, a := range arrays {
+			s.codings[i].add(a.Dict)
+		}
 		s.mu.Unlock()
 	}
 	return nil

@@ -12,7 +12,10 @@ func (v *Vec) Encode() *column.Array {
 }
 
 // Array is like Encode, but copies strings without a dictionary. They must have less than 2 GB.
-func (v *Vec) Array() *column.Array {
+func (v *Vec) Array() *column.Array { return v.ArrayIn(nil) }
+
+// ArrayIn is Array, and uses the memory of text for the strings if that is enough.
+func (v *Vec) ArrayIn(text []byte) *column.Array {
 	valid := v.Valid()
 	switch {
 	case v.Type == column.Bool:
@@ -24,7 +27,10 @@ func (v *Vec) Array() *column.Array {
 	case v.Dict != nil:
 		return column.NarrowCodes(ZeroNulls(v.Code, v.Null), valid, v.Dict)
 	}
-	off, text := make([]int32, len(v.Str)+1), make([]byte, 0, v.TextLen())
+	if size := v.TextLen(); text == nil || int(size) > cap(text) {
+		text = make([]byte, size)
+	}
+	off, text := make([]int32, len(v.Str)+1), text[:0]
 	for i, s := range v.Str {
 		if !v.IsNull(i) {
 			text = append(text, s...)
