@@ -35,6 +35,7 @@ func (t *Table) newCursor() *cursor {
 type cursor struct {
 	table    *Table
 	expected int64
+	query    uint64
 	columns  map[int]*cursorColumn
 	sieve    *column.Sieve // nil until a chunk has deletions
 	leaves   *cursor       // of the piece of the last nested array
@@ -60,7 +61,7 @@ func (c *cursor) column(chunk, col int) *cursorColumn {
 		k = new(cursorColumn)
 		k.Streams, k.Copied, c.columns[col] = &c.streams, c.copies, k
 	}
-	k.Expected = c.expected
+	k.Expected, k.Query = c.expected, c.query
 	if k.chunk != chunk {
 		k.chunk, k.live, k.stored = chunk, nil, nil
 	}
@@ -72,6 +73,8 @@ func (c *cursor) Expect(rows int64) { c.expected = rows }
 
 // PreferCodes does nothing: the writer of a table has decided which strings have codes.
 func (c *cursor) PreferCodes([]int) {}
+
+func (c *cursor) SetQuery(number uint64) { c.query = number }
 
 func (c *cursor) ExpectCopies() { c.copies = true }
 

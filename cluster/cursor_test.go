@@ -113,6 +113,19 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 	}
 }
 
+func TestTheScansOfOneQueryCacheNothing(t *testing.T) {
+	tab := commitPages(t, open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()}).Create)
+	for _, query := range []uint64{1, 1, 1, 2} {
+		c := tab.newCursor()
+		c.SetQuery(query)
+		_, err := c.Read(t.Context(), 1, 0, nil)
+		c.Close()
+		if err != nil || tab.Cached(1, 0) != (query == 2) {
+			t.Fatalf("query %d: cached is %t: %v", query, tab.Cached(1, 0), err)
+		}
+	}
+}
+
 func TestCursorReadsSegments(t *testing.T) {
 	n, r := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()}), rand.New(rand.NewPCG(1, 2))
 	commitPages(t, n.Create)

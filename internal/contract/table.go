@@ -82,13 +82,15 @@ type CursorTable interface {
 }
 
 // HintedCursor is a cursor that reads faster if it knows more of its scan. Hints come before the
-// first Read, and change no value. A cursor may ignore either.
+// first Read, and change no value. A cursor may ignore them.
 type HintedCursor interface {
 	column.Cursor
 	// Expect says how many rows the chunks have that all cursors of the scan will visit.
 	Expect(rows int64)
 	// PreferCodes names the columns whose strings may become keys.
 	PreferCodes(cols []int)
+	// SetQuery gives the number of the query, or 0. Its scans of an array count as one use of it.
+	SetQuery(number uint64)
 }
 
 // RangeTable is a Table whose arrays are packed, and take memory when they are read. Its cursors

@@ -4,51 +4,63 @@ package storage
 // cache takes only arrays that are read again, and for which it has room.
 
 const (
-	// A scan of an array counts as smallReads reads of one row. So does a read of more than fewRows,
-	// or of several rows if the array and its dictionary are not large.
-	smallReads, fewRows, largeArray = 32, 16, 2 << 20
+	// Each read earns an array a share of fullCredit, with which it is cached.
+	fullCredit = 1 << 30
 
-	// A column is cached from its second scan on. So that no query is much slower for it, each scan
+	// That takes smallReads reads of one row, or of up to fewRows if the array and its dictionary are
+	// large. All other reads count as scans.
+	smallReads, fewRows, largeArray = 64, 16, 2 << 20
+
+	// A column is cached from the second query on. So that none is much slower for it, each
 	// caches only a step of it: 1/stepShare of the cache, within these bounds.
 	stepShare, minStep, maxStep = 64, 32 << 20, 128 << 20
 
 	// Many numbers are unpacked nearly as fast as they are read from memory. So a column of several
-	// steps of them waits for numberScans scans, and takes as many for each step.
-	numberScans = 16
+	// steps of them waits for numberScans scans, and takes as many for each step. So does text of
+	// more than maxTextSteps, of which one step would speed up too little.
+	numberScans, maxTextSteps = 16, 4
 
 	// A column of up to 1/smallShare of the cache evicts little.
 	smallShare = 8
 )
 
 // admits counts a read of some rows of an array, and reports whether it should be cached now.
-// dictSize is that of its dictionary, if that must be unpacked for it. copied is as in a
-// ColumnReader.
-func (v *DirectoryValues) admits(i, col, rows int, dictSize int64, copied bool) bool {
-	l, n, limit := v.array(i, col), v.manifest.Rows[i], v.unpacked.limit
-	size, cost, scans := l.unpackedSize(), int64(smallReads), int64(2)
+// dictSize is that of its dictionary, if that must be unpacked for it.
+func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
+	l, n, limit := v.array(p.Chunk, p.Col), v.manifest.Rows[p.Chunk], v.unpacked.limit
+	rows, size := p.Len()*n/max(p.N, 1), l.unpackedSize()
 	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
-	copiesText := copied && isText && rows == n
-	isFew := rows == 1 || rows <= fewRows && size+dictSize > largeArray
-	steps := 1 + all/min(max(limit/stepShare, minStep), maxStep)
-	switch {
-	case copiesText && all <= limit && v.unpacked.hasRoom(size, 0):
+	copiesText := r.Copied && isText && rows == n
+	if copiesText && all <= limit && v.unpacked.hasRoom(size, 0) {
 		return true // see cache_frames.go
-	case isFew && rows < n:
-		cost = 1
-	case steps > 1 && !isText:
-		scans = numberScans + int64(i)%(steps*numberScans)
-	default:
-		scans += int64(i) % steps
 	}
-	reads := l.reads.Add(cost)
-	if reads == cost {
-		l.firstRead.Store(uptime())
-	}
-	if reads < scans*smallReads {
+	if r.Query != 0 && l.lastQuery.Swap(r.Query) == r.Query {
 		return false
 	}
-	l.reads.Store(0) // if it is refused or evicted, it must earn its place again
+	isFew := rows == 1 || rows <= fewRows && size+dictSize > largeArray
+	steps := 1 + all/min(max(limit/stepShare, minStep), maxStep)
+	earned := creditOfRead(int64(p.Chunk), steps, isFew && rows < n, isText)
+	credit := l.credit.Add(earned)
+	if credit == earned {
+		l.firstRead.Store(uptime())
+	}
+	if credit < fullCredit {
+		return false
+	}
+	l.credit.Store(0) // if it is refused or evicted, it must earn its place again
 	return all <= limit && v.unpacked.hasRoom(size, l.firstRead.Load())
+}
+
+// creditOfRead returns what a read of few rows, or else a scan, earns a chunk of a column.
+func creditOfRead(chunk, steps int64, isFew, isText bool) int64 {
+	reads := 2 + chunk%steps
+	switch {
+	case isFew:
+		reads = smallReads + chunk%steps
+	case steps > 1 && !isText, steps > maxTextSteps:
+		reads = numberScans + chunk%(steps*numberScans)
+	}
+	return fullCredit/reads + 1
 }
 
 // Takes reports whether one of the arrays of a column fits in the free room, or whether all of them

@@ -57,8 +57,9 @@ func (p Part) List(n int) []int32 {
 // ColumnReader reads packed arrays of a column without caching them, into memory that it reuses.
 // Only one goroutine may use it at a time.
 type ColumnReader struct {
-	Expected int64 // the rows in all chunks of the scan
-	Copied   bool  // the caller copies all that it reads
+	Expected int64  // the rows in all chunks of the scan
+	Query    uint64 // the number of the query, or 0
+	Copied   bool   // the caller copies all that it reads
 	// Streams is the number of readers that may yet keep a stream of text from one part to the next,
 	// which takes memory. The others restart for each part. Only frames without pages need one.
 	Streams *int
@@ -75,7 +76,8 @@ type ColumnReader struct {
 	scanned       *DirectoryValues // see readAhead
 	last, ascents int              // its last chunk, and how often the chunks have ascended since they did not
 	cold          bool             // an array was not in the page cache
-	unmodified    *pack            // see verify
+	unmodified    *pack            // see isUnmodified
+	unmodifiedAt  int64            // an uptime
 }
 
 // Read returns a part of an array, or nil if values.Array is the better way. Unless it is Reused,
@@ -99,7 +101,7 @@ func (r *ColumnReader) Read(ctx context.Context, values Values, p Part) (a *colu
 		if !lookUp && !l.isPacked() {
 			return nil, nil
 		}
-		if !task.IsOnce(ctx) && v.admits(p.Chunk, p.Col, p.Len()*n/max(p.N, 1), dictSize, r.Copied) {
+		if !task.IsOnce(ctx) && v.admits(r, p, dictSize) {
 			return nil, nil
 		}
 		r.counted = l

@@ -34,12 +34,13 @@ type lazy[T any] struct {
 	value     atomic.Pointer[T]
 	recheck   atomic.Bool // the next reader must check the bytes again
 	packed    atomic.Bool
-	nested    atomic.Bool  // it is set before packed
-	seekable  atomic.Bool  // the same
-	size      atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
-	reads     atomic.Int64 // by ColumnReaders, in small reads
-	firstRead atomic.Int64 // the uptime of the first of these
-	verified  atomic.Int64 // the uptime when a scan verified its checksum, or 0
+	nested    atomic.Bool   // it is set before packed
+	seekable  atomic.Bool   // the same
+	size      atomic.Int64  // see unpackedSize; 1 more, and 0 if it is not known yet
+	credit    atomic.Int64  // from the reads of ColumnReaders: see fullCredit
+	firstRead atomic.Int64  // the uptime of the first of these
+	lastQuery atomic.Uint64 // the ColumnReader.Query of the last of these
+	verified  atomic.Int64  // the uptime when a scan verified its checksum, or 0
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {

@@ -20,6 +20,8 @@ const (
 	// verifiedFor bounds how long damage goes unnoticed if the page cache has lost an array, and
 	// something else than a scan has read it from the disk again.
 	verifiedFor = time.Minute
+	// unmodifiedFor is how long a reader relies on the answer that nobody has written to a file.
+	unmodifiedFor = time.Millisecond
 	// smallFrame is the size up to which a checksum costs less than asking the system.
 	smallFrame = 32 << 10
 )
@@ -61,9 +63,19 @@ func (l *lazy[T]) wasVerified() bool {
 	return last != 0 && uptime()-last < int64(verifiedFor)
 }
 
+// isResident reports whether the value is in the page cache. The system is slow to tell of pages
+// that were not used yet, so a sample decides unless a checksum depends on the answer.
+func (l *lazy[T]) isResident(pages pageCache) bool {
+	const sample = 16 << 10
+	if l.wasVerified() || l.at.size <= 2*sample {
+		return pages.Resident(l.at.off, l.at.size)
+	}
+	return pages.Resident(l.at.off+l.at.size/2, sample)
+}
+
 // fetch begins to read an array from the disk, unless it is in the page cache.
 func (r *ColumnReader) fetch(l *lazy[column.Array]) {
-	if pages, ok := l.at.pack.m.(pageCache); ok && !pages.Resident(l.at.off, l.at.size) {
+	if pages, ok := l.at.pack.m.(pageCache); ok && !l.isResident(pages) {
 		l.verified.Store(0)
 		r.cold = true
 		pages.ReadAhead(l.at.off, l.at.size)
@@ -74,9 +86,9 @@ func (r *ColumnReader) fetch(l *lazy[column.Array]) {
 // left the page cache nor been written to since.
 func (r *ColumnReader) verify(l *lazy[column.Array], frame []byte) error {
 	if pages, ok := l.at.pack.m.(pageCache); ok && len(frame) > smallFrame {
+		wasVerified := l.wasVerified()
 		r.fetch(l)
-		if l.wasVerified() && (r.unmodified == l.at.pack || !pages.Modified()) {
-			r.unmodified = l.at.pack
+		if wasVerified && l.wasVerified() && r.isUnmodified(l.at.pack, pages) {
 			return nil
 		}
 	}
@@ -86,4 +98,15 @@ func (r *ColumnReader) verify(l *lazy[column.Array], frame []byte) error {
 	}
 	l.verified.Store(uptime())
 	return nil
+}
+
+// isUnmodified reports whether nobody has written to a pack since it was opened.
+func (r *ColumnReader) isUnmodified(p *pack, pages pageCache) bool {
+	if now := uptime(); r.unmodified != p || now-r.unmodifiedAt > int64(unmodifiedFor) {
+		if pages.Modified() {
+			return false
+		}
+		r.unmodified, r.unmodifiedAt = p, now
+	}
+	return true
 }

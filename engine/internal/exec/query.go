@@ -20,6 +20,7 @@ type query struct {
 	ctx        context.Context
 	cancel     context.CancelCauseFunc
 	opt        Options
+	number     uint64 // no other query of the process has it
 	threads    int
 	before     uint64          // see paced
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
@@ -37,9 +38,12 @@ type query struct {
 	loop *loop // nil unless a recursion runs
 }
 
+var queryCount atomic.Uint64
+
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
 	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
+	q.number = queryCount.Add(1)
 	if q.opt.Memory = o.Memory.child(); q.opt.Memory != nil {
 		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
 		q.disk = &spillState{memory: q.opt.Memory}

@@ -41,6 +41,7 @@ type scan struct {
 	sharers  int   // workers that read a chunk together
 	want     int64 // the rows of a chunk that can be needed, or 0 for all
 	lends    lending
+	query    uint64 // see contract.HintedCursor
 
 	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
 
@@ -82,6 +83,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), lendingTo(s)
 	src.merges, src.bound = !streams(s), q.lowerBounds[node]
+	if q.loop == nil { // the rounds of a recursion gain from the cache
+		src.query = q.number
+	}
 	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
 		src.split(32 * q.threads)
 	}

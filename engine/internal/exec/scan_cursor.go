@@ -160,6 +160,7 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 		c := newCursor(ctx, s.table, s.total)
 		if c, ok := c.(contract.HintedCursor); ok {
 			c.PreferCodes(s.aggregated)
+			c.SetQuery(s.query)
 		}
 		if c, ok := c.(contract.RangeCursor); ok && s.copiesAll() {
 			c.ExpectCopies()
@@ -226,9 +227,9 @@ const (
 
 func lendingTo(s sink) lending {
 	switch s := s.(type) {
-	case aggregate, partial:
+	case aggregate, partial, spillSink:
 		return lendAll
-	case buildSink, spillSink:
+	case buildSink:
 		return lendNumbers
 	case nil:
 		return lendNothing

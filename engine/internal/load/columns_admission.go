@@ -22,17 +22,19 @@ const (
 // chunkReads counts the reads of a column in a chunk that is not cached.
 type chunkReads struct {
 	count int
+	query uint64        // the number of the query that made the last
 	since time.Time     // of the first, or of the last attempt to evict
 	spent time.Duration // to decode it
 	size  int64         // of all its rows, as estimated by the last read
 }
 
 // admits counts a read of a chunk, and reports whether the cache should take it now.
-func (f *ColumnFile) admits(c *fileColumn, p CachePolicy, chunk int) bool {
+func (r *fileCursor) admits(c *fileColumn, chunk int) bool {
+	f, p := r.file, r.policy
 	if !p.KeepColumns {
 		return false
 	}
-	reads := c.countRead(chunk)
+	reads := c.countRead(chunk, r.query)
 	switch {
 	case reads.count == 1 && p.Copying, !f.isWorthCaching(reads):
 		return false
@@ -64,11 +66,15 @@ func (f *ColumnFile) hasRoom(reads chunkReads) bool {
 	return f.rows <= largeFile || f.memory.Used()+reads.size <= f.memory.Limit()/16*15
 }
 
-// countRead returns the reads of a chunk, with one more.
-func (c *fileColumn) countRead(chunk int) chunkReads {
+// countRead returns the reads of a chunk, with one more unless the same query has made the last.
+func (c *fileColumn) countRead(chunk int, query uint64) chunkReads {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	reads := c.reads[chunk]
+	if query != 0 && query == reads.query {
+		return reads
+	}
+	reads.query = query
 	if reads.count%evictingReads == 0 {
 		reads.since = time.Now()
 	}

@@ -20,6 +20,7 @@ import (
 type fileCursor struct {
 	file     *ColumnFile
 	policy   CachePolicy
+	query    uint64
 	caches   bool                     // the current read
 	decoders map[int]*parquet.Decoder // by column
 	coded    []int                    // see PreferCodes
@@ -35,6 +36,8 @@ const shortString = 16
 // PreferCodes names the columns whose strings may become keys. If these are short and repeat, they
 // get codes even though they are not cached.
 func (r *fileCursor) PreferCodes(cols []int) { r.coded = cols }
+
+func (r *fileCursor) SetQuery(number uint64) { r.query = number }
 
 // Expect does nothing: a file is decoded in the same way for any number of rows.
 func (r *fileCursor) Expect(int64) {}
@@ -79,7 +82,7 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 	if a != nil {
 		c.repeatLosses(ctx, chunk)
 	} else {
-		r.caches = f.admits(c, r.policy, chunk)
+		r.caches = r.admits(c, chunk)
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
