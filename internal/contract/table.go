@@ -89,7 +89,7 @@ type HintedCursor interface {
 	Expect(rows int64)
 	// PreferCodes names the columns whose strings may become keys.
 	PreferCodes(cols []int)
-	// SetQuery gives the number of the query, or 0. Its scans of an array count as one use of it.
+	// SetQuery gives the number of the query, or 0. A cache may count its scans as one use.
 	SetQuery(number uint64)
 }
 

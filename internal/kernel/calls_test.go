@@ -104,6 +104,12 @@ func (b batch) callDecoders() {
 	b.run("PrefixSums", func() { PrefixSums(codes) })
 	expanded := guarded(b, values)[:b.rows]
 	b.run("ExpandRuns", func() { ExpandRuns(expanded, values, begins) })
+	if !neon {
+		long, runs := BitPacked{guarded(b, make([]byte, 7*b.rows+Padding)), 56, 0}, guarded(b, make([]int64, b.rows+8))
+		b.run("UnpackInts/long", func() { UnpackInts(ints, long) })
+		expanded := guarded(b, runs)[:b.rows]
+		b.run("ExpandRuns/int64", func() { ExpandRuns(expanded, runs, begins) })
+	}
 	text := make([]byte, length*b.rows+Padding)
 	dst, src, off := guarded(b, text), guarded(b, text), guarded(b, make([]int32, b.rows+1))
 	starts := input(b, func(i int) uint32 { return uint32(length * i) })

@@ -353,8 +353,10 @@ func (r *chunkReader) picksRows(i int) bool {
 	if r.cached[i] || r.left() > r.size/fewTexts {
 		return false
 	}
-	n, chunk := r.scan.node, r.morsel.chunk
-	return r.left() <= r.size/fewRows || unpackedSize(n, chunk, n.Cols[i]) > longText*int64(n.Table.ChunkRows(chunk))
+	if r.left() <= r.size/fewRows {
+		return true
+	}
+	return r.ranges != nil && r.ranges.Size(r.morsel.chunk, r.scan.node.Cols[i], r.lo, r.size) > longText*int64(r.size)
 }
 
 // load reads those of some columns that r does not have yet.

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// A small file is cached as it is read. Of a large one the cache takes only the chunks that are
-// read again, or that an idle engine has time for, and evicts nothing that is in use for them.
+// A small file is cached as it is read. Of a large one the cache takes only the chunks that a later
+// query reads again, or that an idle engine has time for, and evicts nothing in use for them.
 
 const (
 	largeFile = 8 * column.ChunkRows
@@ -19,7 +19,7 @@ const (
 	evictingReads = 4
 )
 
-// chunkReads counts the reads of a column in a chunk that is not cached.
+// chunkReads counts the queries that read a column in a chunk that is not cached.
 type chunkReads struct {
 	count int
 	query uint64        // the number of the query that made the last

@@ -37,7 +37,12 @@ const shortString = 16
 // get codes even though they are not cached.
 func (r *fileCursor) PreferCodes(cols []int) { r.coded = cols }
 
-func (r *fileCursor) SetQuery(number uint64) { r.query = number }
+// SetQuery does nothing for a remote file, which costs too much to read again.
+func (r *fileCursor) SetQuery(number uint64) {
+	if r.file.Incomplete != nil {
+		r.query = number
+	}
+}
 
 // Expect does nothing: a file is decoded in the same way for any number of rows.
 func (r *fileCursor) Expect(int64) {}

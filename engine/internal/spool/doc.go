@@ -1,7 +1,7 @@
 // Package spool stores the rows that operators spill to disk.
 //
 // A [File] has blocks: frames of column.AppendRows, with narrow columns and a checksum, as they
-// travel between nodes. Codes stay codes, because their dictionaries stay in this process. A
+// travel between nodes. Codes are written as such, since their dictionaries stay in memory. A
 // [Spool] is a File whose blocks belong to numbered partitions, and each worker adds rows with its
 // own [Writer].
 //

@@ -61,16 +61,21 @@ func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error
 	var b vector.Batch
 	for lo := 0; err == nil && lo < arrays[0].N; lo += vector.Size {
 		b.SetWindow(arrays, lo, min(vector.Size, arrays[0].N-lo))
-		err = push(s.withoutMixedCodes(b.Detach()))
+		err = push(s.withoutMixedCodes(b.Detach(), part))
 	}
 	return err
 }
 
 // withoutMixedCodes turns codes into strings if other blocks have other dictionaries, or none. To
-// compare these, an operator would hash the whole dictionary for each partition.
-func (s *Spool) withoutMixedCodes(b *vector.Batch) *vector.Batch {
+// compare these, an operator would hash the whole dictionary for each partition. That matters only
+// if it is large, beside the partition, too. Other codes stay, since they take less memory.
+func (s *Spool) withoutMixedCodes(b *vector.Batch, part int) *vector.Batch {
+	if len(s.rows) == 1 {
+		return b
+	}
+	large := max(s.rows[part]/2, blockRows)
 	for i, c := range s.codings {
-		if v := b.Col(i); c.mixed && v.Dict != nil {
+		if v := b.Col(i); c.mixed && v.Dict != nil && int64(v.Dict.Len()) > large {
 			v.Str = v.Strings()
 			v.Code, v.Dict = nil, nil
 		}

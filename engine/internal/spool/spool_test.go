@@ -18,7 +18,11 @@ func TestStringsAreCopiedAndOnlyUnmixedCodesStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	coded := column.NarrowCodes([]uint32{0}, nil, column.NewDict([]string{"coded"}))
+	var many []string
+	for i := range 2 * blockRows {
+		many = append(many, strconv.Itoa(-i))
+	}
+	coded := column.NarrowCodes([]uint32{7}, nil, column.NewDict(many))
 	w, text := s.Writer(1000), []byte(nil)
 	var want, got [2][]string
 	for i := range 300 {
