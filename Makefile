@@ -5,6 +5,7 @@ VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo de
 N         ?= 10000000# rows of `make bench`
 SCALE     ?= 10# of TPC-H in `make bench-cluster`
 FUZZTIME  ?= 20000x# of each fuzz target in `make fuzz`
+FUZZLIMIT ?= 20# seconds after which a guided target ends with fewer inputs; 0 for no limit
 MINUTES   ?= 2# of `make chaos` and `make history`
 SEED      ?= 0# of their random choices; 0 takes a new one
 NODES     ?= 0# of `make history`; 0 means one, and then three
@@ -240,16 +241,19 @@ bin/releases/eau2sh-%:
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.
 FUZZED = $$(grep -rEl '^func Fuzz' --include='*_test.go' . | xargs -n1 dirname | sort -u)
+# Some targets run ten inputs a second. They pass if they are interrupted. By default, Go would also
+# take a minute to minimize each input that reaches new code.
+INTERRUPTED = $(and $(GUIDED),$(shell command -v timeout),timeout --foreground --preserve-status -s INT $(FUZZLIMIT))
 
-fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
+fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs, or FUZZLIMIT (20) seconds
 	@work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && built="$(or $(TEST_BINARIES),$$work)" && \
 	kept=$$($(GO) env GOCACHE)/fuzz/$$($(GO) list -m) && $(GO) test -c -vet off -o "$$built/" $(GUIDED) $(FUZZED) && \
 	for package in $(FUZZED); do \
 		cd "$(CURDIR)/$$package" || exit 1; \
 		for target in $$(grep -hEo '^func Fuzz[A-Za-z0-9_]+' *_test.go | cut -d' ' -f2); do \
 			echo "fuzz $$target in $$package" && \
-			"$$built/$${package##*/}.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) \
-				-test.fuzzcachedir "$$kept/$$package" </dev/null || exit 1; \
+			$(INTERRUPTED) "$$built/$${package##*/}.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) \
+				-test.fuzzminimizetime 50x -test.fuzzcachedir "$$kept/$$package" </dev/null || exit 1; \
 		done; \
 	done
 

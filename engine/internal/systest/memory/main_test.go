@@ -1,10 +1,13 @@
 package memory
 
 import (
+	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"strings"
 	"testing"
 
@@ -23,10 +26,13 @@ func TestMain(m *testing.M) {
 	if strings.Contains(settings, exactHeap) {
 		nodetest.VerifyTestMain(m)
 	}
-	child := exec.Command(os.Args[0], os.Args[1:]...)
+	interrupted, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	child := exec.CommandContext(interrupted, os.Args[0], os.Args[1:]...)
+	child.Cancel = func() error { return child.Process.Signal(os.Interrupt) } // which ends fuzzing
 	child.Env = append(os.Environ(), "GODEBUG="+settings+","+exactHeap)
 	child.Stdout, child.Stderr = os.Stdout, os.Stderr
-	if err := child.Run(); err != nil {
+	if err := child.Run(); err != nil && !errors.Is(err, context.Canceled) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
